@@ -1,4 +1,4 @@
-//! What goes into the state machine and what comes out of it.
+//! The inputs (events) and outputs (actions) of the state machine.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -10,38 +10,37 @@ use crate::{EtcdFacts, LocalState, Position, Record, Report};
 pub enum Role {
     /// Its unacknowledged tail is committed (`--init-rpl-role=MASTER`).
     Primary,
-    /// Its unacknowledged tail is cut off (`--init-rpl-role=SLAVE`).
+    /// Its unacknowledged tail is truncated (`--init-rpl-role=SLAVE`).
     Replica,
 }
 
-/// Work on the local server; one at a time, but for [`Action::Kill`].
+/// An operation on the local server. Only one runs at a time, but [`Action::Kill`] can interrupt it.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Task {
-    /// Start the stopped server, read-only, receiving nothing.
+    /// Start the stopped server read-only, with replication stopped.
     Start(Role),
-    /// Receive from this host what this server does not have, throwing away what it received and did not apply, and
-    /// give it a new instance first.
+    /// Assign a new instance ID, discard the unapplied relay log, and replicate from this host.
     Follow(String),
-    /// Stop receiving. Done only when the receiving thread has ended.
+    /// Stop the I/O thread. Completes only when that thread has ended.
     StopIo,
-    /// Receive again, where the applying thread runs; nothing may be thrown away.
+    /// Restart the I/O thread while the applier runs. The relay log must not be discarded.
     StartIo,
-    /// Start or stop acknowledging, and reconnect so that the source knows; nothing may be thrown away.
+    /// Start or stop acknowledging, and reconnect so that the source notices. The relay log must not be discarded.
     SemiReplica(bool),
-    /// Let commits wait for an acknowledgement, or not.
+    /// Set whether commits wait for an acknowledgement.
     SemiPrimary(bool),
-    /// End the wait of commits if all that the log holds goes no further than this, which the one host that may acknowledge
-    /// has received: it never will acknowledge what it received before it was asked to.
+    /// Release waiting commits if the log ends at or before this position, which the only replica that may acknowledge
+    /// has received. A replica never acknowledges transactions that it received asynchronously.
     Confirm(Position),
-    /// End all sessions of clients: what they hold keeps the applying thread waiting.
+    /// Close all client sessions, because their locks can block the applier.
     Dismiss,
-    /// Forget the source, and acknowledge no more.
+    /// Reset the replication source, and stop acknowledging.
     Detach,
-    /// Take writes, unless it is past this moment.
+    /// Accept writes, unless `until` has passed.
     Writable { until: Duration },
-    /// End all sessions of clients and take no more writes.
+    /// Close all client sessions and stop accepting writes.
     Quiesce,
-    /// Replace the data by a copy of this host's, keeping the old beside. The server is stopped or will be.
+    /// Replace the data with a clone of this host, and keep the old data. The server is stopped if it is running.
     Rebuild(String),
     /// Restore the variables that the guarantee depends on.
     RestoreSettings,
@@ -53,11 +52,11 @@ pub enum Task {
     AuditLog,
 }
 
-/// A change of the record.
+/// A compare-and-swap update of the record.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Amendment {
     pub record: Record,
-    /// The record's revision that it replaces; 0: there is none.
+    /// The expected revision of the record; 0 if it must not exist.
     pub seen: u64,
     /// The leader key must have this create revision; `None`: there must be no leader.
     pub epoch: Option<u64>,
@@ -65,55 +64,55 @@ pub struct Amendment {
     pub unchanged: BTreeMap<String, u64>,
 }
 
-/// What is to be done.
+/// An effect that the driver executes.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Action {
-    /// Let clients in until this moment and hold the virtual IP; the kernel itself shuts the door then.
+    /// Open the client port and hold the virtual IP. The kernel closes the port at `until`.
     Open { until: Duration },
-    /// Let clients in until this moment although the server only reads; without the virtual IP.
+    /// Open the client port of a read-only server until `until`, without the virtual IP.
     Read { until: Duration },
-    /// Shut the door to clients at once.
+    /// Close the client port immediately.
     Shut,
-    /// Give the virtual IP up.
+    /// Release the virtual IP.
     Withdraw,
-    /// Let exactly these hosts copy the log; established connections of others are silenced too.
+    /// Allow only these hosts to replicate. Established connections of other hosts are blocked too.
     Admit(BTreeSet<String>),
-    /// End the server's processes at once (SIGKILL) and see them gone.
+    /// Kill the server's processes (SIGKILL) and wait until they have exited.
     Kill,
-    /// Work on the server.
+    /// Run a task on the server.
     Serve(Task),
-    /// Take the lead: with a new lease, if nobody has it and the record is still at this revision.
+    /// Create the leader key with a new lease, if the key is absent and the record is still at this revision.
     Claim { record: u64 },
-    /// Prolong the lease.
+    /// Renew the lease.
     Renew,
     /// Call [`crate::Node::confirm_primary`] on all other members. Ends with [`Event::PeersAnswered`].
     AskPeers,
-    /// Give the lead of this epoch up.
+    /// Release the leader key of this epoch.
     Release { epoch: u64 },
     /// Delete another host's leader key of this epoch, if these hosts' reports are still at these revisions. Ends with
     /// [`Event::Released`].
     Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
     /// Change the record.
     Amend(Amendment),
-    /// Say this of this host's server, if what it said last still is at the revision `seen` (0: nothing): what comes late
-    /// must not replace what is newer. With `record`: only if the record is still at this revision.
+    /// Publish this host's report if the previous one is still at revision `seen` (0: none), so that a delayed write
+    /// cannot replace a newer report. If `record` is set, the record must also still be at that revision.
     Tell { report: Report, seen: u64, record: Option<u64> },
-    /// Remember the lease beyond an end of this process, and forget it.
+    /// Persist the lease for the next agent process. `None` clears it.
     Keep(Option<crate::Lease>),
 }
 
-/// How a change in etcd ended.
+/// The outcome of a write to etcd.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Stored {
-    /// Done, at this revision.
+    /// Committed at this revision.
     Done(u64),
-    /// Not done: something it depended on had changed.
+    /// Rejected, because a precondition no longer held.
     Refused,
-    /// Nobody knows: it may yet be done.
+    /// No response. The write may still be committed.
     Unknown,
 }
 
-/// How work on the server ended.
+/// The outcome of a [`Task`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Ended {
     Done,
@@ -122,40 +121,40 @@ pub enum Ended {
     RecoveryFailed,
 }
 
-/// What an operator asks of this host.
+/// An operator's request to this host.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Order {
-    /// Found the database here: there is no record, and the plan has looked at every host.
+    /// Bootstrap the database on this host. There is no record, and the plan has checked every host.
     Found,
-    /// Hand the lead over, to this host or to the synchronous one.
+    /// Switch over to the given host, or by default to the synchronous replica.
     Switchover { to: Option<String> },
     /// Become primary although acknowledged writes may be missing here.
     Force,
-    /// Throw this host's data away and copy the primary's.
+    /// Replace this host's data with a clone of the primary.
     Rebuild,
-    /// This host's server is about to be stopped: another one should be synchronous.
+    /// This host's server is about to be stopped, so another replica should become synchronous.
     Rest,
     /// Pause automatic failover, or resume it.
     Pause(bool),
 }
 
-/// What has happened.
+/// An input to the state machine.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 #[expect(clippy::large_enum_variant, reason = "events are consumed one at a time")]
 pub enum Event {
-    /// Nothing but that time has passed.
+    /// Only time has passed.
     Tick,
     /// A read of etcd that was sent at `asked`.
     EtcdFacts {
         view: EtcdFacts,
         asked: Duration,
     },
-    /// A look at the server that began at `asked`.
+    /// A probe of the server that started at `asked`.
     ServerFacts {
         local: LocalState,
         asked: Duration,
     },
-    /// The claim sent at `sent` ended; with the epoch when it succeeded.
+    /// The result of the claim sent at `sent`. On success, the revision is the new epoch.
     Claimed {
         stored: Stored,
         sent: Duration,
@@ -164,15 +163,15 @@ pub enum Event {
     Renewed {
         sent: Duration,
     },
-    /// A renewal failed; `gone` when etcd says that the lease is no more.
+    /// A renewal failed. `gone`: etcd reported that the lease no longer exists.
     NotRenewed {
         gone: bool,
     },
-    /// The change of the record ended.
+    /// The result of [`Action::Amend`].
     Amended(Stored),
-    /// The report was put, or not.
+    /// The result of [`Action::Tell`].
     Told(Stored),
-    /// The lead was given up, or nobody knows.
+    /// The leader key was released, or the outcome is unknown.
     Released,
     /// The server's processes are gone.
     Killed,
@@ -181,9 +180,9 @@ pub enum Event {
         task: Task,
         ended: Ended,
     },
-    /// Exactly these hosts can copy the log now.
+    /// Only these hosts can replicate now.
     Admitted(BTreeSet<String>),
-    /// Somebody works on these hosts: others are synchronous, where there are any.
+    /// These hosts are in maintenance, so other replicas are preferred as synchronous.
     Resting(BTreeSet<String>),
     /// These hosts have packet loss, an MTU problem or a flapping link.
     Impaired(BTreeSet<String>),

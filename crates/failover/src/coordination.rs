@@ -1,23 +1,23 @@
-//! Where etcd's own leader should be: not on the host of the database's primary, whose loss would then cost an election
-//! of etcd's leader before any host can be promoted.
+//! Keeps the etcd leader off the database primary's host. If both failed together, a promotion would have to wait for
+//! an etcd election.
 //!
-//! Whoever is the primary hands etcd's lead on, and nobody ever takes it; so it is moved once and stays where it is. That
-//! is done only while the cluster is whole and has been so for a while: a lead that moves holds up etcd for a moment.
+//! Only the primary transfers etcd leadership, and no host claims it, so it moves once and does not flap. A transfer
+//! briefly stalls etcd, so it happens only after the cluster has been healthy for a while.
 
 use std::time::Duration;
 
-/// So long a primary must have been one, with a synchronous host beside it.
-const SETTLED: Duration = Duration::from_secs(4);
-/// Entries of its log that a member may lack; more, and etcd would wait for it.
-const BEHIND: u64 = 100;
+/// How long a host must have been the primary, with a synchronous replica, before a transfer.
+const SETTLE_DELAY: Duration = Duration::from_secs(4);
+/// How many Raft log entries the successor may lack. With more, etcd would wait for it.
+const LAG_LIMIT: u64 = 100;
 
-/// What a member of etcd says of itself.
+/// The status of an etcd member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Coordinator {
     pub id: String,
-    /// Whom it follows; its own number where it leads.
+    /// The ID of the leader that it follows, or its own ID if it is the leader.
     pub leader: String,
-    /// How far its log goes.
+    /// Its Raft log index.
     pub index: u64,
     /// Whether it shares its host with a server of the database.
     pub database: bool,
@@ -25,22 +25,22 @@ pub struct Coordinator {
     pub rests: bool,
 }
 
-/// To which member this host's one should hand etcd's lead on. `primary_for`: how long this host has been a primary with
-/// a synchronous host; `others`: every other member of the configuration, `None` for one that does not answer.
+/// The member to which this host should transfer etcd leadership. `primary_for`: how long this host has been the
+/// primary with a synchronous replica. `others`: all other configured members, with `None` for an unreachable one.
 pub fn successor<'o>(
     primary_for: Option<Duration>,
     own: &Coordinator,
     others: &'o [Option<Coordinator>],
 ) -> Option<&'o str> {
-    if own.id != own.leader || primary_for.is_none_or(|since| since < SETTLED) {
+    if own.id != own.leader || primary_for.is_none_or(|since| since < SETTLE_DELAY) {
         return None;
     }
     let others: Vec<&Coordinator> = others.iter().map(Option::as_ref).collect::<Option<_>>()?;
     if others.iter().any(|other| other.leader != own.id) {
         return None;
     }
-    let ready = others.into_iter().filter(|other| !other.rests && other.index + BEHIND >= own.index);
-    // A host that may become the primary would have to hand it on again; among equals the first in the file.
+    let ready = others.into_iter().filter(|other| !other.rests && other.index + LAG_LIMIT >= own.index);
+    // A database host may become the primary and need another transfer. Ties follow the order of the cluster file.
     ready.min_by_key(|other| other.database).map(|other| other.id.as_str())
 }
 
@@ -52,23 +52,23 @@ mod tests {
         Coordinator { id: id.into(), leader: "1".into(), index, database, rests: false }
     }
 
-    const LONG: Option<Duration> = Some(SETTLED);
+    const LONG: Option<Duration> = Some(SETTLE_DELAY);
 
     #[test]
-    fn a_settled_primary_hands_the_lead_of_etcd_to_a_host_without_a_database() {
+    fn etcd_leadership_moves_to_a_host_without_a_database() {
         let own = member("1", 500, true);
         let of = |others: &[Option<Coordinator>]| successor(LONG, &own, others).map(str::to_owned);
         let (database, other) = (|| Some(member("2", 500, true)), || Some(member("3", 500, false)));
         assert_eq!(of(&[database(), other()]).as_deref(), Some("3"));
         assert_eq!(of(&[database(), Some(member("4", 500, true))]).as_deref(), Some("2"));
-        // One that lags behind would be waited for.
+        // etcd would wait for a lagging member.
         assert_eq!(of(&[database(), Some(member("3", 399, false))]).as_deref(), Some("2"));
         assert_eq!(of(&[Some(member("2", 399, true))]), None);
         assert_eq!(of(&[]), None);
     }
 
     #[test]
-    fn a_drained_host_is_not_given_back_what_it_has_handed_on() {
+    fn etcd_leadership_never_moves_to_a_drained_host() {
         let own = member("1", 500, true);
         let drained = || Some(Coordinator { rests: true, ..member("2", 500, false) });
         assert_eq!(successor(LONG, &own, &[drained(), Some(member("3", 500, true))]), Some("3"));
@@ -76,11 +76,11 @@ mod tests {
     }
 
     #[test]
-    fn nothing_moves_in_a_cluster_that_is_not_whole_or_not_settled() {
+    fn etcd_leadership_stays_until_the_cluster_is_healthy_and_settled() {
         let own = member("1", 500, true);
         let others = [Some(member("2", 500, true)), Some(member("3", 500, false))];
         assert_eq!(successor(None, &own, &others), None);
-        assert_eq!(successor(Some(SETTLED / 2), &own, &others), None);
+        assert_eq!(successor(Some(SETTLE_DELAY / 2), &own, &others), None);
         assert_eq!(successor(LONG, &own, &[others[0].clone(), None]), None);
         // In the middle of an election they do not agree.
         let elsewhere = Coordinator { leader: "3".into(), ..member("3", 500, false) };
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn who_does_not_lead_etcd_has_nothing_to_hand_on() {
+    fn an_etcd_follower_transfers_nothing() {
         let others = [Some(member("1", 500, false)), Some(member("3", 500, false))];
         assert_eq!(successor(LONG, &member("2", 500, true), &others), None);
         assert_eq!(successor(LONG, &Coordinator::default(), &[]), None);

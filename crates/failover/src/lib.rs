@@ -1,15 +1,14 @@
-//! Which of a replicated database's hosts is written to, and how that changes without losing an acknowledged write.
+//! Selects the primary of a replicated database, and fails over without losing an acknowledged write.
 //!
-//! The protocol is one state machine, [`Node::step`], without I/O, clock or randomness of its own: what the host and
-//! etcd show comes in as [`Event`]s with the time, what is to be done goes out as [`Action`]s. The agent's driver
-//! carries them out on real hosts; the models in `tests/` carry them out in a world where anything may fail.
+//! The protocol is one state machine, [`Node::step`], without I/O, clock or randomness. It receives the state of the
+//! host and of etcd as timestamped [`Event`]s, and returns [`Action`]s. The agent's driver executes them on real hosts,
+//! and the models in `tests/` execute them in a simulation with injected faults.
 //!
-//! What makes it safe, in one paragraph: a write is acknowledged to a client only after one *synchronous* host has it
-//! (semi-synchronous replication, which waits for exactly one acknowledgement), etcd's [`Record`] names that host,
-//! nobody but it or the last primary may take the lead, and a host that takes the lead first stops receiving and
-//! applies all it has received. From that moment the old primary can acknowledge nothing, whatever it believes, however
-//! long it was paused: no clock is needed for that. Leases and the gate in front of the client port only bound how long
-//! two hosts may *answer*.
+//! Safety: a write is acknowledged to a client only after one *synchronous* replica has it (semi-synchronous
+//! replication waits for exactly one acknowledgement). The [`Record`] in etcd names that replica, and only it or the
+//! last primary may acquire the lease. A replica that acquires the lease first stops receiving and applies everything
+//! it has received. From then on, the old primary cannot acknowledge writes, regardless of clocks or pauses. The lease
+//! and the firewall rule for the client port only bound how long two hosts can *respond*.
 
 mod action;
 pub mod bricks;

@@ -1,8 +1,8 @@
-//! The local server, as one look shows it.
+//! The state of the local server, as observed by one probe.
 
 use crate::Position;
 
-/// One look at this host.
+/// The result of one probe of this host.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct LocalState {
     /// The identity of the data directory; `None` before it has one.
@@ -33,16 +33,16 @@ pub enum Server {
     Up(Box<Up>),
 }
 
-/// A server that answers.
+/// The state of a responsive server.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Up {
-    /// This life as a replica; see [`crate::Member`].
+    /// The server's incarnation as a replica; see [`crate::Member`].
     pub instance: String,
     /// Whether it takes writes from clients (`read_only=0`).
     pub writable: bool,
-    /// Whose log it copies; `None` for a primary.
+    /// Its replication source; `None` for a primary.
     pub source: Option<Source>,
-    /// How far its own log goes: all that it has committed.
+    /// The position of its binary log, which includes all its commits.
     pub written: Position,
     /// Whether commits here wait for an acknowledgement.
     pub semi_primary: bool,
@@ -56,7 +56,7 @@ pub struct Up {
     pub acknowledged: u64,
     /// How often semi-synchronous mode was turned off. `FLUSH STATUS` resets the count.
     pub fallbacks: u64,
-    /// Whether a write of the agent's own was completed lately; `None` while none was tried.
+    /// Whether the agent's own test write has completed recently; `None` if none was attempted.
     pub canary: Option<bool>,
     pub log: BinaryLog,
     /// The data directory has run out of blocks or inodes.
@@ -67,18 +67,18 @@ pub struct Up {
     pub foreign_replica: bool,
 }
 
-/// Where a replica's log comes from.
+/// A replica's source and replication status.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Source {
     pub host: String,
-    /// The receiving thread is connected, or tries to be.
+    /// The I/O thread is connected or connecting.
     pub io: bool,
-    /// The applying thread runs.
+    /// The applier (SQL thread) is running.
     pub sql: bool,
-    /// How far what it received goes.
+    /// The last position received.
     pub received: Position,
-    /// The source does not have what this server asks for (error 1236): their logs differ, or it was thrown away.
-    /// Also of a server that has left writes out.
+    /// The source lacks the requested position (error 1236), because the logs differ or the source's was purged. Also
+    /// set if this server has skipped writes.
     pub diverged: bool,
     /// Its own log has transactions that the source never sent, or may have skipped one. See [`crate::Task::AuditLog`].
     pub unaudited: bool,

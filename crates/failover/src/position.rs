@@ -1,7 +1,7 @@
-//! How far a server's log goes: MariaDB's global transaction identifiers.
+//! Replication positions, as MariaDB global transaction identifiers (GTIDs).
 //!
-//! One primary at a time writes, so within a domain all logs are beginnings of one another, up to a tail that nobody
-//! acknowledged; how far one goes is told by the sequence number.
+//! Only one primary writes at a time. Within a domain, all logs are therefore prefixes of one another, except for an
+//! unacknowledged tail, and the sequence number orders them.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -22,7 +22,7 @@ pub struct Gtid {
 #[serde(try_from = "String", into = "String")]
 pub struct Position(BTreeMap<u32, Gtid>);
 
-/// The text is no list of GTIDs.
+/// The text is not a list of GTIDs.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a replication position: expected DOMAIN-SERVER-SEQUENCE, separated by commas")]
 pub struct NoPosition(String);
@@ -33,12 +33,12 @@ impl Position {
         Self([(0, Gtid { server, sequence })].into())
     }
 
-    /// Whether everything up to `other` is also up to here.
+    /// Whether this position is at or beyond `other` in every domain of `other`.
     pub fn covers(&self, other: &Self) -> bool {
         other.0.iter().all(|(domain, theirs)| self.0.get(domain).is_some_and(|own| own.sequence >= theirs.sequence))
     }
 
-    /// The further one of both, for each domain.
+    /// The later of the two positions in each domain.
     #[must_use]
     pub fn or_further(mut self, other: &Self) -> Self {
         for (domain, theirs) in &other.0 {
@@ -60,7 +60,7 @@ impl Position {
         self.0.is_empty()
     }
 
-    /// How many transactions `other` goes further than this.
+    /// How many transactions this position is behind `other`.
     pub fn behind(&self, other: &Self) -> u64 {
         let own = |domain| self.0.get(domain).map_or(0, |g| g.sequence);
         other.0.iter().map(|(domain, theirs)| theirs.sequence.saturating_sub(own(domain))).sum()
@@ -97,7 +97,7 @@ impl FromStr for Position {
             if parts.next().is_some() {
                 return Err(wrong());
             }
-            // MariaDB lists the last of each server in gtid_binlog_state; the furthest counts.
+            // `gtid_binlog_state` lists the last GTID of each server. The highest one counts.
             let domain = domain.parse().map_err(|_| wrong())?;
             let known = domains.entry(domain).or_insert(gtid);
             if gtid.sequence > known.sequence {
@@ -142,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn the_further_log_covers_the_other() {
+    fn a_later_position_covers_an_earlier_one() {
         assert!(position("0-2-10").covers(&position("0-1-10")));
         assert!(!position("0-1-9").covers(&position("0-1-10")));
         assert!(position("0-1-9").covers(&position("")));

@@ -1,4 +1,4 @@
-//! What etcd keeps: who leads, which hosts hold every acknowledged write, and what each host last said of itself.
+//! The state in etcd: the lease holder, the hosts that have every acknowledged write, and each host's latest report.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -7,27 +7,28 @@ use serde::{Deserialize, Serialize};
 
 use crate::Position;
 
-/// Who may be primary. Changed only by compare-and-swap.
+/// Determines which hosts may become the primary. Updated only by compare-and-swap.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Record {
     /// The epoch whose primary wrote this record: the revision at which its leader key was created.
     pub epoch: u64,
-    /// The primary of that epoch, with the data that it wrote to. It may always take the lead again.
+    /// The primary of that epoch, and its data directory. It is always eligible to reacquire the lease.
     pub primary: Place,
-    /// The epoch in which the primary was promoted. It stays when the same primary takes the lead again: as long as it
-    /// does, what was copied from it before still is a beginning of its log.
+    /// The epoch in which the primary was promoted. It is kept when the same primary reacquires the lease. Within a
+    /// lineage, everything replicated from the primary remains a prefix of its log.
     pub lineage: u64,
-    /// How far its log went when it was promoted: what another log has beyond this without having copied it in this
-    /// lineage, nobody acknowledged.
+    /// The primary's log position at its promotion. Later transactions in another host's log were never acknowledged,
+    /// unless they were replicated in this lineage.
     pub begins: Position,
-    /// The hosts of which one is sure to have whatever was acknowledged. Empty: writes are acknowledged by the primary
-    /// alone, and only it may be primary. One: the usual. Two: while one takes the other's place.
+    /// The synchronous replicas, at least one of which has every acknowledged write. Normally there is one, and there
+    /// are two while one replaces the other. If it is empty, the primary acknowledges writes alone, and no other host
+    /// may be promoted.
     pub sync: Vec<Member>,
     /// The host that the primary asks to become synchronous.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wanted: Option<String>,
-    /// The host for which the primary stands back: for a moment nobody else takes the lead.
+    /// The target of a switchover. For a short time, no other host acquires the lease.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub handover: Option<String>,
     /// An operator has paused automatic failover: only the primary may acquire the lease.
@@ -38,15 +39,15 @@ pub struct Record {
     pub log_broken_at: Option<u64>,
 }
 
-/// A host and its data directory. A directory that was recreated is another place.
+/// A host and its data directory. A recreated directory has a new identity.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Place {
     pub host: String,
     pub data: String,
 }
 
-/// A host and one life of its server as a replica. A server that was restarted, or whose received log was thrown
-/// away, is another instance: it may lack what it acknowledged before.
+/// A host and one incarnation of its server as a replica. A server that restarts or discards its relay log is a new
+/// instance, because it may lack writes that it has acknowledged.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Member {
     pub host: String,
@@ -57,31 +58,32 @@ pub struct Member {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Leader {
     pub host: String,
-    /// Its create revision: larger than that of every leader before.
+    /// Its create revision, which is higher than that of every earlier leader key.
     pub epoch: u64,
 }
 
-/// What a host says of its server.
+/// The replication status that a host publishes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
     pub instance: String,
-    /// Whose log it receives.
+    /// Its replication source.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
     /// Whether it is receiving.
     pub io: bool,
-    /// Whether it applies what it received.
+    /// Whether its applier is running.
     pub sql: bool,
-    /// Whether it *may* acknowledge commits. Said before it is switched on and taken back after it is off.
+    /// Whether it *may* acknowledge commits. Set before acknowledgements are enabled, and cleared after they are
+    /// disabled.
     pub semi: bool,
-    /// How far what it received goes, applied or not.
+    /// The last position received, whether applied or not.
     pub received: Position,
     pub applied: Position,
-    /// The lineage that its log is a beginning of: the one that it last followed, or was copied from.
+    /// The lineage of which its log is a prefix: the one that it last followed or was cloned from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lineage: Option<u64>,
-    /// The epoch for whose sake it has stopped receiving.
+    /// The epoch of the promotion for which it has stopped receiving.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped_for: Option<u64>,
     /// Whether it is about to be stopped.
@@ -118,10 +120,10 @@ pub struct LeaseTerms {
     pub suspicion: Duration,
 }
 
-/// One consistent read of all that etcd keeps.
+/// One consistent read of the leader key, the record and all reports.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct EtcdFacts {
-    /// etcd's revision at the read: of two views the one with the smaller is the older.
+    /// etcd's revision at the read. A view with a lower revision is older.
     pub revision: u64,
     pub leader: Option<Leader>,
     /// The record, and its modification revision for compare-and-swap.

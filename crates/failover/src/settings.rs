@@ -1,4 +1,4 @@
-//! What one host's part in the protocol is told by the cluster file.
+//! One host's protocol settings, derived from the cluster file.
 
 use std::time::Duration;
 
@@ -18,42 +18,42 @@ pub struct Settings {
     pub on_replica_loss: OnReplicaLoss,
 }
 
-/// What becomes of writes when no synchronous host is left.
+/// What happens to writes when no synchronous replica is left.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum OnReplicaLoss {
-    /// They wait until there is one again: nothing is ever on one host alone.
+    /// Writes wait for a synchronous replica, so no acknowledged write exists on only one host.
     Block,
-    /// They go on after a pause, and until there is one again only this host may be the primary.
+    /// Writes continue after a pause. Until a replica is synchronous again, only this host may be the primary.
     #[default]
     Degrade,
 }
 
-/// All times of the protocol.
+/// The protocol's intervals and timeouts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Timing {
-    /// Life of the leader's lease in etcd after its last renewal.
+    /// The TTL of the leader's lease in etcd.
     pub ttl: Duration,
-    /// Between two renewals.
+    /// The interval between renewals.
     pub renew: Duration,
-    /// So long after the last renewal that succeeded was *sent* the leader closes its door and ends its server. Shorter
-    /// than `ttl` by what clocks that run at slightly different speeds, and the closing itself, may cost.
+    /// The leader closes its client port and kills its server this long after it *sent* the last successful renewal.
+    /// The margin to `ttl` covers different clock rates and the time that fencing takes.
     pub fence: Duration,
-    /// So long may commits wait for the synchronous host without any progress, or may it be missing, before it counts
-    /// as lost.
+    /// How long commits may wait without progress, or the synchronous replica may be disconnected, before that replica
+    /// counts as lost.
     pub patience: Duration,
     /// The unit of the limits for an unresponsive server. A primary that can be replaced is killed after twice this.
     pub silence: Duration,
-    /// So long the last primary waits before it takes the lead again, where another host could: that one is ready.
+    /// How long the last primary waits before it reacquires the lease if a replica is eligible too, because the replica
+    /// is ready sooner.
     pub courtesy: Duration,
     /// After this age a host's report counts as missing.
     pub report: Duration,
 }
 
 impl Timing {
-    /// The safe default: an election of etcd's own leader, with its renewals refused meanwhile, does not fence a healthy
-    /// primary.
+    /// The default. A healthy primary is not fenced by an etcd leader election, during which renewals fail.
     pub const SAFE: Self = Self {
         ttl: Duration::from_secs(5),
         renew: Duration::from_secs(1),
@@ -64,9 +64,8 @@ impl Timing {
         report: Duration::from_secs(5),
     };
 
-    /// For networks and disks that are known to be quick: two seconds is the shortest lease that etcd grants with its
-    /// default election timeout (its minimum is 1.5 election timeouts, rounded up to seconds). An election of etcd's
-    /// leader may fence the primary.
+    /// For fast networks and disks. Two seconds is the shortest lease that etcd grants with its default election
+    /// timeout (1.5 election timeouts, rounded up to seconds). An etcd leader election may fence the primary.
     pub const FAST: Self = Self {
         ttl: Duration::from_secs(2),
         renew: Duration::from_millis(400),

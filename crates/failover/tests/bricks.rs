@@ -181,7 +181,7 @@ fn a_snapshot_from_a_release_without_ledgers_is_detected() {
 }
 
 #[test]
-fn blame_is_wrong_only_on_the_word_of_an_intact_arbiter() {
+fn only_an_intact_arbiter_can_refute_blame() {
     let mut healthy = Set::new(3, true);
     let (witness, snapshot) = (healthy.bricks[2].ledger.incarnation, healthy.bricks[2].ledger.clone());
     healthy.run();

@@ -1,5 +1,5 @@
-//! Keepers and fences in a world where hosts are frozen with their clocks, cut off, and lose their power: between any look
-//! and the order that follows from it, too.
+//! Simulates lease controllers and fencing while hosts freeze with their clocks, are partitioned or lose power,
+//! including between an observation and the resulting action.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -18,7 +18,7 @@ const STOP: Duration = Duration::from_secs(5);
 struct Etcd {
     revision: u64,
     keys: BTreeMap<String, (String, u64)>,
-    /// Its number, and its end.
+    /// The lease's ID and expiry time.
     lease: (u64, Duration),
 }
 
@@ -43,9 +43,9 @@ struct Host {
     clock: Duration,
     /// With the revision of the lease under which it was started.
     server: Option<u64>,
-    /// Decided on, with what was seen and the term then, and not yet done.
+    /// A pending order, with the records and the term at the time of the decision.
     order: Option<(Order, Option<Records>, u64)>,
-    /// What its brick refuses; that outlasts a boot.
+    /// The hosts that its brick rejects. This survives a reboot.
     refuses: BTreeSet<String>,
     frozen: bool,
     cut: bool,
@@ -59,7 +59,7 @@ struct World {
     now: Duration,
     etcd: Etcd,
     hosts: Vec<Host>,
-    /// What the keepers are told of the bricks.
+    /// The replica sets as configured in the lease controllers.
     sets: Vec<ReplicaSet>,
     /// The latest term whose server has been started.
     latest: u64,
@@ -84,12 +84,12 @@ impl World {
         Self { now: Duration::ZERO, etcd: Etcd::default(), hosts: HOSTS.map(host).into(), sets, latest: 0 }
     }
 
-    /// A cut is from etcd alone: that is the worse one.
+    /// A partition affects only etcd and not the bricks, which is the worst case.
     fn can_write(&self, at: usize) -> bool {
         self.hosts.iter().filter(|brick| !brick.refuses.contains(HOSTS[at])).count() >= 2
     }
 
-    fn look(&mut self, at: usize) {
+    fn observe(&mut self, at: usize) {
         let (storage, host) = (self.can_write(at), &mut self.hosts[at]);
         let records = (!host.cut).then(|| self.etcd.read());
         let holds = records.as_ref().is_some_and(|records| records.holder.is_some());
@@ -144,7 +144,8 @@ impl World {
         }
     }
 
-    /// Whether no server of an earlier term can write. `fences`: which of them get to look.
+    /// Advances one tick, and returns whether no server of an earlier term can write. `fences`: which bricks update
+    /// their rules.
     fn tick(&mut self, fences: [bool; 3]) -> bool {
         self.now += TICK;
         if self.now >= self.etcd.lease.1 {
@@ -157,7 +158,7 @@ impl World {
             self.hosts[at].clock += TICK;
             match self.hosts[at].order.take() {
                 Some(order) => self.act(at, order),
-                None => self.look(at),
+                None => self.observe(at),
             }
             if fences && !self.hosts[at].cut {
                 self.fence(at);
@@ -175,13 +176,13 @@ impl World {
         self.hosts.iter().zip(HOSTS).filter(serves).map(|(_, name)| name).collect()
     }
 
-    /// Whether that held throughout.
-    fn suffer(&mut self, seed: u64) -> bool {
-        let mut chance = StdRng::seed_from_u64(seed);
+    /// Injects random faults, and returns whether the invariant of `tick` held throughout.
+    fn survives_random_faults(&mut self, seed: u64) -> bool {
+        let mut rng = StdRng::seed_from_u64(seed);
         (0..2000).all(|_| {
-            let at = chance.random_range(0..HOSTS.len());
+            let at = rng.random_range(0..HOSTS.len());
             let host = &mut self.hosts[at];
-            match chance.random_range(0..120) {
+            match rng.random_range(0..120) {
                 0 | 1 => host.frozen ^= true,
                 2 | 3 => host.cut ^= true,
                 4 => host.maintenance ^= true,
@@ -194,7 +195,7 @@ impl World {
                 }
                 _ => {}
             }
-            self.tick([(); 3].map(|()| chance.random_range(0..4) == 0))
+            self.tick([(); 3].map(|()| rng.random_range(0..4) == 0))
         })
     }
 }
@@ -203,7 +204,7 @@ impl World {
 fn a_former_server_never_writes_after_the_next_one_has_started_and_one_serves_in_the_end() {
     for seed in 0..300 {
         let mut world = World::new(2);
-        assert!(world.suffer(seed), "seed {seed}");
+        assert!(world.survives_random_faults(seed), "seed {seed}");
         world.hosts.iter_mut().for_each(|host| (host.frozen, host.cut) = (false, false));
         world.pass(90);
         assert_eq!(world.serving().len(), 1, "seed {seed}");
@@ -212,12 +213,12 @@ fn a_former_server_never_writes_after_the_next_one_has_started_and_one_serves_in
 }
 
 #[test]
-fn the_word_of_one_brick_would_be_too_little() {
-    assert!((0..300).any(|seed| !World::new(3).suffer(seed)));
+fn fencing_by_one_brick_is_not_enough() {
+    assert!((0..300).any(|seed| !World::new(3).survives_random_faults(seed)));
 }
 
 #[test]
-fn a_frozen_holder_is_followed_within_its_lease_and_two_seconds() {
+fn a_frozen_holder_is_replaced_within_its_lease_and_two_seconds() {
     let mut world = World::new(2);
     world.pass(2);
     assert_eq!(world.serving(), ["a"]);
@@ -230,7 +231,7 @@ fn a_frozen_holder_is_followed_within_its_lease_and_two_seconds() {
 }
 
 #[test]
-fn a_restart_keeps_the_service_where_it_is_and_a_stop_hands_it_on_without_a_fence() {
+fn a_restart_keeps_the_service_and_a_stop_moves_it_without_fencing() {
     let mut world = World::new(2);
     world.pass(2);
     for (ending, then) in [(Ending::Restart, "a"), (Ending::Stop, "b")] {

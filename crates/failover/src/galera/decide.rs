@@ -1,5 +1,5 @@
-//! What a member does next, from what all of them last said. Pure: the agent's recovery reads, decides and carries out,
-//! again and again.
+//! Decides a member's next recovery action from all members' reports, without I/O. The recovery daemon calls it in a
+//! loop.
 
 use std::collections::BTreeMap;
 
@@ -7,30 +7,30 @@ use wire::{Note, code};
 
 use super::{Report, State, candidates};
 
-/// What a member does now.
+/// A member's next recovery action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Act {
     Nothing,
     /// Tells the operator why it does nothing.
     Say(Note),
-    /// Ends its server, which serves nobody, and forgets its saved view: from here it can only join or lead.
+    /// Stops its server, which serves no clients, and deletes its saved view. It can then only join or bootstrap.
     Hold,
-    /// Takes the lock, if no report has changed meanwhile, and starts as the first of the group.
+    /// Takes the lock if no report has changed, and bootstraps the cluster.
     Lead,
     /// Starts, to join the others.
     Join,
-    /// Ends its server and starts it again: it fell out of the group and does not come back by itself.
+    /// Restarts its server, which has dropped out of the cluster and does not return by itself.
     Rejoin,
 }
 
-/// The next act of `me`, which has a report of its own among `reports`; `members` in the file's order. `locked`: a
-/// member has been told to lead lately, and may be on its way.
+/// The next action of `me`, whose own report is in `reports`. `members` is in the order of the cluster file. `locked`:
+/// a member has recently taken the lock, and may be bootstrapping.
 pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, locked: bool) -> Act {
     let Some(own) = reports.get(me) else { return Act::Nothing };
     if reports.values().any(|r| r.state == State::Primary) {
-        return beside_a_group(me, own, members, reports);
+        return decide_join(me, own, members, reports);
     }
-    // Stopped by hand, or about to be something else: others are no business of this one.
+    // A member that was stopped manually or is in a transient state takes no action.
     let in_trouble = match own.state {
         State::Held => true,
         State::Waiting | State::Outside | State::Failed => own.lasting,
@@ -43,26 +43,26 @@ pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, 
     if !absent.is_empty() {
         return Act::Say(Note::new("galera-recovery-needs-all").with("absent", absent.join(", ")));
     }
-    // Bootstrapping belongs to the operator's program.
+    // The CLI performs the initial bootstrap.
     if reports.values().all(|r| !r.position.formed) {
         return Act::Nothing;
     }
-    let still = |r: &Report| matches!(r.state, State::Held | State::Stopped);
-    if reports.values().any(|r| !still(r) && (!r.lasting || r.state == State::Busy)) {
+    let is_stopped = |r: &Report| matches!(r.state, State::Held | State::Stopped);
+    if reports.values().any(|r| !is_stopped(r) && (!r.lasting || r.state == State::Busy)) {
         return Act::Nothing;
     }
     let positions: Vec<_> = members.iter().filter_map(|m| Some((m.as_str(), &reports.get(m)?.position))).collect();
-    let all_still = reports.values().all(still);
+    let all_stopped = reports.values().all(is_stopped);
     let chosen = match candidates(&positions) {
         Ok(chosen) => chosen,
-        // A position that is not known yet may be once the member stands still; anything else will not change.
-        Err(note) if all_still || note.code != code::GALERA_POSITION_UNKNOWN => return Act::Say(note),
+        // An unknown position may become known once the member has stopped. Other errors are permanent.
+        Err(note) if all_stopped || note.code != code::GALERA_POSITION_UNKNOWN => return Act::Say(note),
         Err(_) => vec![],
     };
     if own.state != State::Held {
         return Act::Hold;
     }
-    if !all_still {
+    if !all_stopped {
         return Act::Nothing;
     }
     let stopped = |m: &str| reports.get(m).is_none_or(|r| r.state == State::Stopped);
@@ -78,16 +78,16 @@ pub fn can_rejoin(reports: &BTreeMap<String, Report>, is_reachable: impl Fn(&str
     reports.iter().any(|(host, report)| report.state == State::Primary && is_reachable(host))
 }
 
-/// There is a group: whoever is not in it joins it, one after another. A view that changes while a member catches up can
-/// make Galera give that member up ("IST didn't contain all write sets"), and it stays running, outside.
-fn beside_a_group(me: &str, own: &Report, members: &[String], reports: &BTreeMap<String, Report>) -> Act {
+/// A primary component exists, and the other members join it one at a time. A view change during catch-up can leave a
+/// member running outside the cluster ("IST didn't contain all write sets").
+fn decide_join(me: &str, own: &Report, members: &[String], reports: &BTreeMap<String, Report>) -> Act {
     let state = |m: &String| reports.get(m).map(|r| r.state);
     match own.state {
         State::Outside if own.lasting => Act::Rejoin,
         State::Failed if own.lasting => Act::Join,
         State::Held => {
             let first = members.iter().find(|m| state(m) == Some(State::Held));
-            // One that takes long copies everything; the others do not wait for that.
+            // A slow joiner is receiving a full state transfer, and the others do not wait for that.
             let joining = reports
                 .values()
                 .any(|r| matches!(r.state, State::Waiting | State::Busy | State::Outside) && !r.lasting);

@@ -1,24 +1,24 @@
-//! For how long a member has stood where it is: one that is stuck is restarted, and one that is merely slow must not be, for it
-//! would begin the same work again, and never end it.
+//! Detects a member that makes no progress. A stuck member is restarted, but a slow one must not be, because it would
+//! repeat the same work and never finish.
 
 use std::time::Duration;
 
 use super::{LASTING, State};
 
-/// How far a member is with the writes that it has missed.
+/// A member's progress in applying the writes that it has missed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CatchUp {
     pub committed: Option<u64>,
-    /// It is in the middle of one: a change of a large table takes as long as it took the others.
+    /// It is applying a write. Altering a large table takes as long as it did on the other members.
     pub applying: bool,
 }
 
-/// What was seen of a member last, and since when.
+/// A member's last observed state, and since when it is unchanged.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Since(Option<((State, Option<CatchUp>), Duration)>);
 
 impl Since {
-    /// Takes in a look; whether nothing has moved for [`LASTING`].
+    /// Records an observation, and returns whether there has been no progress for [`LASTING`].
     pub fn lasts(&mut self, state: State, catching_up: Option<CatchUp>, now: Duration) -> bool {
         let (seen, works) = ((state, catching_up), catching_up.is_some_and(|c| c.applying));
         let since = self.0.filter(|(before, _)| *before == seen && !works).map_or(now, |(_, since)| since);
@@ -38,7 +38,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_that_catches_up_is_stuck_only_when_it_gets_no_further() {
+    fn a_member_that_catches_up_is_stuck_only_without_progress() {
         let at = |committed, applying| Some(CatchUp { committed: Some(committed), applying });
         assert_eq!(stuck(|_| None), Some(20));
         assert_eq!(stuck(|s| at(s, false)), None, "many writes");

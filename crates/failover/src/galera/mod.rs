@@ -1,14 +1,13 @@
-//! Which member of a Galera group leads it after a full outage, and when nobody may.
+//! Selects the member that bootstraps a Galera cluster after a full outage, or refuses if that is unsafe.
 //!
-//! After a power cut the members find each other by the view that each has saved. Where the views differ, or were
-//! given up in order, they wait for each other for ever: only a member that is told to lead helps, and it must be the
-//! one with the latest writes. [`candidates`] says who that is, for `quorate apply` and for the hosts themselves alike;
-//! [`decide`] is how the hosts agree on it through etcd, without an operator.
+//! After a power loss, the members recover their saved view. If the views differ, or were deleted by a clean shutdown,
+//! they wait for each other indefinitely. The member with the latest writes must then bootstrap the cluster.
+//! [`candidates`] selects it, both for `quorate apply` and for the hosts. [`decide`] lets the hosts agree on it through
+//! etcd, without an operator.
 //!
-//! What makes it safe: nobody leads before every member has reported, stands still and has told its position. A member
-//! that stands still has forgotten its saved view, so it can only join; whoever leads takes a lock in etcd in the same
-//! transaction that proves that no report has changed. A member that is merely unreachable has no report, and without
-//! it nothing begins.
+//! Safety: no member bootstraps until every member has stopped and reported its position. A member that is stopped for
+//! recovery has deleted its saved view, so it can only join. The bootstrapping member takes a lock in the same etcd
+//! transaction that verifies that no report has changed. An unreachable member has no report, which blocks recovery.
 
 mod decide;
 mod failed_log;
@@ -28,24 +27,24 @@ pub use lasting::{CatchUp, Since};
 pub use shutdown::Shutdown;
 pub use split::{Split, SplitDetector, SplitResponse, rival_size};
 
-/// Members that have waited for each other for so long are stuck: a group that can form by itself does so within a few
-/// seconds of its last member's coming.
+/// Members that have waited for each other this long are stuck. A cluster that can form by itself does so within
+/// seconds of its last member's start.
 pub const LASTING: Duration = Duration::from_secs(20);
 
-/// Where a member's data stand.
+/// The cluster identity and position of a member's data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Position {
-    /// The group that the data belong to; `None` where that is not known.
+    /// The cluster that the data belongs to; `None` if unknown.
     pub uuid: Option<String>,
-    /// The last committed write; `None` where that is not known.
+    /// The last committed write; `None` if unknown.
     pub seqno: Option<i64>,
-    /// The directory holds data of a group at all.
+    /// The directory contains data of a cluster.
     pub formed: bool,
-    /// Galera has given these data up while a group went on without them, and that group's replace them: whoever gave them
-    /// has every write. They are no reason to wait, and never lead.
+    /// Galera has invalidated this data for a state transfer, whose donor has every write. Such a member neither blocks
+    /// recovery nor bootstraps.
     #[serde(default)]
     pub given_up: bool,
-    /// It ought to: the member has been in a group before.
+    /// The member has been in a cluster before, so its directory should contain data.
     pub known: bool,
 }
 
@@ -59,27 +58,27 @@ pub enum State {
     Outside,
     /// Starting, and waiting for the others.
     Waiting,
-    /// Starting or stopping: it will be something else soon.
+    /// Starting or stopping; a transient state.
     Busy,
-    /// Its start failed, as happens when it has waited for the others in vain.
+    /// Its start failed, for example because it timed out waiting for the others.
     Failed,
     /// Stopped for the recovery: its position is final until it is started again.
     Held,
-    /// Stopped by somebody's hand.
+    /// Stopped manually.
     Stopped,
 }
 
-/// What a member last said of itself, in etcd under a lease: one that is gone has no report.
+/// The state that a member publishes in etcd under a lease. An unreachable member has no report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     pub state: State,
-    /// It has been in this state, and got no further, for longer than a group needs to form by itself.
+    /// It has been in this state without progress for longer than a cluster needs to form by itself.
     pub lasting: bool,
     pub position: Position,
 }
 
-/// The members that may lead, in the order given: those with the latest writes. Otherwise the facts, and what the
-/// operator can do.
+/// The members that may bootstrap, in the given order: those with the latest writes. The error tells the operator why
+/// none may, and what to do.
 pub fn candidates<'m>(all: &[(&'m str, &Position)]) -> Result<Vec<&'m str>, Note> {
     let positions: Vec<_> = all.iter().filter(|(_, p)| !p.given_up).collect();
     if positions.is_empty() {

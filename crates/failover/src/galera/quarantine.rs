@@ -87,7 +87,7 @@ struct Isolation {
 }
 
 impl Quarantine {
-    /// Takes in an observation. The result must be published before [`Self::decide`] asks the peers, so that two members
+    /// Records an observation. The result must be published before [`Self::decide`] asks the peers, so that two members
     /// cannot each leave in reliance on the other.
     pub fn observe(&mut self, seen: &Observation) -> Condition {
         self.stalls.retain(|(at, _)| seen.now.saturating_sub(*at) < STALL_WINDOW);

@@ -1,4 +1,4 @@
-//! Reports in, acts out; and every order in which members may act, to the end.
+//! Tests of the recovery decisions, including every order in which the members can act.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +32,7 @@ fn of(states: [(State, i64); 3]) -> [String; 3] {
 }
 
 #[test]
-fn members_that_wait_for_each_other_stand_still_and_the_latest_leads() {
+fn deadlocked_members_stop_and_the_most_advanced_bootstraps() {
     use State::{Held, Waiting};
     assert_eq!(of([(Waiting, 7), (Waiting, 9), (Waiting, 9)]), ["Hold", "Hold", "Hold"]);
     assert_eq!(of([(Held, 7), (Waiting, 9), (Held, 9)]), ["Nothing", "Hold", "Nothing"]);
@@ -41,7 +41,7 @@ fn members_that_wait_for_each_other_stand_still_and_the_latest_leads() {
 }
 
 #[test]
-fn nobody_leads_while_another_may_be_on_its_way() {
+fn no_member_bootstraps_while_the_lock_is_held() {
     let reports: BTreeMap<_, _> = members().into_iter().map(|m| (m, report(State::Held, at(7)))).collect();
     assert_eq!(decide("a", &members(), &reports, false), Act::Lead);
     assert!(matches!(decide("a", &members(), &reports, true), Act::Say(_)));
@@ -56,14 +56,14 @@ fn a_group_is_given_time_to_form_by_itself() {
 }
 
 #[test]
-fn a_member_that_is_missing_may_know_more() {
+fn a_missing_member_blocks_recovery() {
     let held = Some(report(State::Held, at(9)));
     let refused = "galera-recovery-needs-all absent=c";
     assert_eq!(acts([held.clone(), held, None]), [refused, refused, "Nothing"]);
 }
 
 #[test]
-fn what_is_not_known_is_not_guessed() {
+fn unknown_or_conflicting_positions_block_recovery() {
     let held = |position| Some(report(State::Held, position));
     let unknown = || Position { seqno: None, ..at(0) };
     let other = Position { uuid: Some("v".to_owned()), ..at(3) };
@@ -73,14 +73,14 @@ fn what_is_not_known_is_not_guessed() {
         acts([held(at(7)), held(other), held(at(7))])[0].starts_with("galera-several-clusters uuids=a u, b v, c u")
     );
     assert!(acts([held(at(7)), held(empty), held(at(7))])[0].starts_with("galera-member-empty hosts=b"));
-    // One that crashed tells its position once it stands still.
+    // A crashed member reports its position once it has stopped.
     let waiting = Some(report(State::Waiting, unknown()));
     assert_eq!(acts([waiting.clone(), waiting.clone(), waiting]), ["Hold", "Hold", "Hold"]);
 }
 
-/// The power failed while a member got the data of another one.
+/// The power failed while a member was receiving a state transfer.
 #[test]
-fn whose_data_were_being_replaced_holds_nobody_up_and_never_leads() {
+fn an_interrupted_joiner_neither_blocks_recovery_nor_bootstraps() {
     let held = |position| Some(report(State::Held, position));
     // Whether its old data were still there or not.
     for formed in [true, false] {
@@ -94,7 +94,7 @@ fn whose_data_were_being_replaced_holds_nobody_up_and_never_leads() {
 }
 
 #[test]
-fn what_somebody_stopped_stays_stopped() {
+fn a_manually_stopped_member_stays_stopped() {
     use State::{Failed, Held, Stopped};
     assert_eq!(of([(Stopped, 7), (Stopped, 8), (Stopped, 9)]), ["Nothing", "Nothing", "Nothing"]);
     let refused = "galera-recovery-latest-stopped hosts=c";
@@ -111,7 +111,7 @@ fn members_join_a_group_one_after_another() {
     let joining = Some(Report { lasting: false, ..report(Waiting, at(7)) });
     let (held, primary) = (Some(report(Held, at(7))), Some(report(Primary, at(9))));
     assert_eq!(acts([joining, primary, held])[2], "galera-recovery-queued");
-    // Fell out of the group, or failed to start while the others were away: neither comes back by itself.
+    // Neither a member that dropped out nor one that failed to start during the outage returns by itself.
     assert_eq!(of([(Outside, 7), (Primary, 9), (Failed, 9)]), ["Rejoin", "Nothing", "Join"]);
 }
 
@@ -123,15 +123,15 @@ fn the_last_report_of_a_lost_member_restarts_no_survivor() {
 }
 
 #[test]
-fn bootstrapping_is_not_the_hosts_business() {
+fn recovery_never_bootstraps_a_new_cluster() {
     let fresh = || Some(report(State::Waiting, Position::default()));
     assert_eq!(acts([fresh(), fresh(), fresh()]), ["Nothing", "Nothing", "Nothing"]);
 }
 
-/// From every mixture of states that a full outage can leave: whatever member acts first, at most one leads, it has the
-/// latest writes, and all end up in its group.
+/// For the states that a full outage can leave, and any order of actions: at most one member bootstraps, it has the
+/// latest writes, and all members join it.
 #[test]
-fn every_order_of_acting_ends_in_one_group() {
+fn every_order_of_actions_ends_in_one_cluster() {
     use State::{Failed, Held, Outside, Primary, Waiting};
     fn walk(world: &BTreeMap<String, Report>, led: Option<&str>, seen: &mut Vec<(BTreeMap<String, Report>, bool)>) {
         if seen.contains(&(world.clone(), led.is_some())) {

@@ -17,14 +17,14 @@ impl Node {
         let Phase::Lead(lead) = &self.phase else { return };
         let lease = lead.lease;
         if self.has_lost_key() && !self.may_reacquire(now) {
-            self.lose("lease-gone", false, now, out);
+            self.lose_lease("lease-gone", false, now, out);
         } else if lease.has_expired(now) {
             let restarted = self.first_view.is_none_or(|first| now < first + RESTART_GRACE);
             if lease.opened && (restarted || self.own_record().is_some_and(|record| !allows_failover(record))) {
                 self.close_gate("lease", out);
-                self.withdraw(out);
+                self.release_virtual_ip(out);
             } else {
-                self.lose("lease-over", true, now, out);
+                self.lose_lease("lease-over", true, now, out);
             }
         }
     }
@@ -66,9 +66,9 @@ impl Node {
         lead.lease.until = lead.lease.until.max(until);
         lead.renewal = Renewal::new(until);
         self.lanes.heartbeat = None;
-        if view.what.revision < epoch {
-            view.what.leader = Some(Leader { host: self.settings.me.clone(), epoch });
-            view.what.revision = epoch;
+        if view.value.revision < epoch {
+            view.value.leader = Some(Leader { host: self.settings.me.clone(), epoch });
+            view.value.revision = epoch;
         }
         out.push(Action::Keep(Some(lead.lease)));
     }

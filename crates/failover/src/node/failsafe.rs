@@ -31,7 +31,7 @@ impl Node {
     /// after an outage, because the primary may reconnect later.
     pub fn confirm_primary(&mut self, now: Duration) -> Option<Duration> {
         let timing = self.settings.timing;
-        let lacks_etcd = !self.hears(now) || now < self.reconnected + timing.ttl;
+        let lacks_etcd = !self.has_recent_view(now) || now < self.reconnected + timing.ttl;
         (lacks_etcd && matches!(self.phase, Phase::Follow { .. }) && !self.orders.force).then(|| {
             self.promised_until = now + timing.ttl;
             timing.fence
@@ -61,7 +61,7 @@ impl Node {
 
     pub(super) fn ask_peers(&mut self, now: Duration, out: &mut Vec<Action>) {
         let timing = self.settings.timing;
-        let continues = self.is_confirmed_by_peers(now) && !self.hears(now);
+        let continues = self.is_confirmed_by_peers(now) && !self.has_recent_view(now);
         let Phase::Lead(lead) = &mut self.phase else { return };
         let needed =
             lead.lease.opened && now < lead.lease.until && (continues || timing.overdue(lead.lease.until, now));

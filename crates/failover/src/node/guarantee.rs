@@ -47,7 +47,7 @@ impl Node {
         self.log_broken_at.and(Some("log-broken")).or(lead.unconfirmed.then_some("semi-sync-off"))
     }
 
-    pub(super) fn withdraw_promise(&mut self, record: &Record, out: &mut Vec<Action>) {
+    pub(super) fn clear_sync_replicas(&mut self, record: &Record, out: &mut Vec<Action>) {
         let log_broken_at = record.log_broken_at.or(self.log_broken_at);
         self.update_record(Record { sync: vec![], wanted: None, handover: None, log_broken_at, ..record.clone() }, out);
     }
@@ -87,7 +87,7 @@ impl Node {
         } else {
             let received = view.reports.values().flat_map(|(report, _)| [&report.received, &report.watermark]);
             let after = received.map(Position::sequence).fold(highest, u64::max) + SEQUENCE_GAP;
-            self.serve_task(Task::RestartLog { after }, out);
+            self.start_task(Task::RestartLog { after }, out);
         }
         true
     }
@@ -99,7 +99,7 @@ impl Node {
             self.restoring = None;
         } else if self.server_idle() && self.restoring.is_none_or(|(_, last)| now >= last + RESTORE_INTERVAL) {
             self.restoring = Some((self.restoring.map_or(now, |(first, _)| first), now));
-            self.serve_task(Task::RestoreSettings, out);
+            self.start_task(Task::RestoreSettings, out);
         }
     }
 }

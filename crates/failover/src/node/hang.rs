@@ -6,7 +6,7 @@ use super::{Lead, Node, Phase};
 use crate::{OnReplicaLoss, Record, Report};
 
 /// Without a successor, a kill only helps a server that would never recover by itself.
-const WITHOUT_SUCCESSOR: Duration = Duration::from_secs(30);
+const NO_SUCCESSOR_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl Node {
     /// Whether a synchronous replica could be promoted now.
@@ -19,7 +19,7 @@ impl Node {
             && record.sync.iter().any(|member| {
                 let ready =
                     |r: &Report| r.instance == member.instance && r.io && r.sql && !r.rows_differ && !r.out_of_space;
-                self.heard_lately(now, &member.host) && view.report(&member.host).is_some_and(ready)
+                self.has_recent_report(now, &member.host) && view.report(&member.host).is_some_and(ready)
             })
     }
 
@@ -30,14 +30,15 @@ impl Node {
 
     /// Without etcd, no server could be made the primary afterwards.
     pub(super) fn primary_is_hung(&self, now: Duration, since: Duration) -> bool {
-        let limit = if self.has_successor(now) { 2 * self.settings.timing.silence } else { WITHOUT_SUCCESSOR };
-        self.hears(now) && self.is_hung(now, since, limit)
+        let limit = if self.has_successor(now) { 2 * self.settings.timing.silence } else { NO_SUCCESSOR_TIMEOUT };
+        self.has_recent_view(now) && self.is_hung(now, since, limit)
     }
 
     /// Whether the primary answers queries but cannot commit, and a failover or a restart would help.
     pub(super) fn cannot_commit(&self, now: Duration, record: &Record) -> bool {
         let Phase::Lead(Lead { stuck, stalled, .. }) = &self.phase else { return false };
-        // Commits were told not to wait, and still do: the server hangs for the new connection that would tell it.
+        // With `degrade`, commits should no longer wait. If they do, the server hangs on the new connection that would
+        // turn the wait off.
         let degrades = record.sync.is_empty() && self.settings.on_replica_loss == OnReplicaLoss::Degrade;
         let since = if degrades { stalled.map(|(since, _)| since) } else { stuck.filter(|_| self.has_successor(now)) };
         since.is_some_and(|since| self.primary_is_hung(now, since))

@@ -1,38 +1,46 @@
-//! Which hosts are synchronous: the primary's changes of the record.
+//! How the primary adds, replaces and removes synchronous replicas in the record.
 //!
-//! The one rule behind all of them: whatever was acknowledged is on one of the hosts that the record names. So a host is
-//! taken off the record first and off the database then; a first one is put on the record only when nobody else can
-//! acknowledge and it has everything up to that moment; a second one is put on the record before it acknowledges.
+//! Invariant: every acknowledged write is on a host that the record names. A replica is therefore removed from the
+//! record before commits stop waiting for it. A first replica is added only when no other host can acknowledge and it
+//! has all earlier writes. A second one is added before it acknowledges.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use super::unsteady::MAX_LOSSES;
-use super::{At, Lead, Lost, Node, Phase, Trail};
+use super::{Lead, LostReplica, Node, Observed, Phase, Trail};
 use crate::{Action, Amendment, EtcdFacts, Member, OnReplicaLoss, Position, Record, Report, Task, Up};
 
-/// A host that did not manage to become synchronous is not asked again before this.
-const AGAIN: Duration = Duration::from_secs(4);
-/// For a host that is asked to connect as one that acknowledges; no commit waits meanwhile.
-const CONNECT: Duration = Duration::from_secs(5);
-/// A host that is asked to become synchronous has received what was written this long ago, or up to twice as long. One
-/// that lags more would keep commits waiting until it has caught up; of one that does not, its word is half a second
-/// late, however much is written meanwhile.
-const NEAR: Duration = Duration::from_secs(1);
-/// So long after a host was lost it is noted how far the log goes: the agent's own writes, one a second, have moved it.
-const PROGRESS: Duration = Duration::from_millis(1200);
+/// The delay after a failed attempt to add a synchronous replica.
+const ADD_RETRY_INTERVAL: Duration = Duration::from_secs(4);
+/// How long a candidate may take to connect in synchronous mode. Commits do not wait meanwhile.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
+/// A candidate must have received the writes from between one and two times this long ago. With more lag, commits would
+/// wait until it has caught up. The limit is a time because even a current replica's report is half a second old,
+/// whatever the write rate.
+const LAG_LIMIT: Duration = Duration::from_secs(1);
+/// The log position is recorded this long after a replica's loss, when the agent's own writes (one a second) have
+/// advanced it.
+const LOST_MARK_DELAY: Duration = Duration::from_millis(1200);
 
 impl Node {
-    pub(super) fn members(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
-        self.remember(now, up);
+    pub(super) fn update_sync_replicas(
+        &mut self,
+        now: Duration,
+        record: &Record,
+        up: &Up,
+        view: &EtcdFacts,
+        out: &mut Vec<Action>,
+    ) {
+        self.track_positions(now, up);
         if !self.store_idle() {
             return;
         }
         self.confirm(now, record, up, view, out);
         let change = match record.sync.as_slice() {
-            [] => self.add(now, record, up, view),
-            [one] => self.keep(now, record, one, up, view),
-            _ => self.move_on(now, record, up, view),
+            [] => self.add_first_replica(now, record, up, view),
+            [one] => self.maintain_replica(now, record, one, up, view),
+            _ => self.finish_replacement(now, record, up, view),
         };
         let Phase::Lead(Lead { lease, .. }) = &self.phase else { return };
         let epoch = lease.epoch;
@@ -41,10 +49,11 @@ impl Node {
         }
     }
 
-    fn remember(&mut self, now: Duration, up: &Up) {
+    fn track_positions(&mut self, now: Duration, up: &Up) {
         let Phase::Lead(lead) = &mut self.phase else { return };
-        // Also while another host is synchronous, or the lost one could never relieve it.
-        let unmarked = |lost: &&mut Lost| lost.mark.is_none() && now.saturating_sub(lost.since) >= PROGRESS;
+        // Also while another replica is synchronous, or the lost one could never replace it.
+        let unmarked =
+            |lost: &&mut LostReplica| lost.mark.is_none() && now.saturating_sub(lost.since) >= LOST_MARK_DELAY;
         for lost in lead.lost.values_mut().filter(unmarked) {
             lost.mark = Some(up.written.clone());
         }
@@ -53,15 +62,15 @@ impl Node {
             newer: up.written.clone(),
             since: now,
         });
-        if now.saturating_sub(trail.since) >= NEAR {
+        if now.saturating_sub(trail.since) >= LAG_LIMIT {
             trail.older = std::mem::replace(&mut trail.newer, up.written.clone());
             trail.since = now;
         }
     }
 
-    /// What commits wait for is on the synchronous host, and yet they wait: it received that before it was asked to
-    /// acknowledge, as every host does that copies while nobody acknowledges. The server has no more than two such commits,
-    /// or groups of them, and lets nothing further into its log, so nothing comes that could be acknowledged.
+    /// Releases commits that the synchronous replica received asynchronously, and therefore never acknowledges. The
+    /// server logs at most two waiting commits or commit groups, so no later transaction can trigger an
+    /// acknowledgement.
     fn confirm(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
         let [one] = record.sync.as_slice() else { return };
         let acknowledges = |r: &&Report| r.instance == one.instance && r.semi && r.io;
@@ -69,33 +78,34 @@ impl Node {
         if let Some(report) = report
             && self.in_vain(now) >= self.settings.timing.patience / 2
         {
-            // Again at each look, for what waits behind it; should that not help, the host counts as lost as any other would.
-            self.serve_task(Task::Confirm(report.received.clone()), out);
+            // Repeated after each probe, for the commits queued behind. If that does not help, the replica counts as
+            // lost.
+            self.start_task(Task::Confirm(report.received.clone()), out);
         }
     }
 
-    /// Nobody is synchronous.
-    fn add(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
+    /// The next change while the record has no synchronous replica.
+    fn add_first_replica(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
         let candidate = self.candidate(now, record, view);
         let Phase::Lead(lead) = &mut self.phase else { return None };
         lead.asked = record.wanted.clone().map(|wanted| match lead.asked.take() {
             Some((host, since)) if host == wanted => (host, since),
             _ => (wanted, now),
         });
-        // Where commits wait for as long as nobody is synchronous, only what it was asked for counts.
+        // With `block`, commits were already waiting, so only the time since this host was asked counts.
         let over =
             |asked: Duration, since: Duration| now.saturating_sub(since.max(asked)) >= self.settings.timing.patience;
         let in_vain = lead.asked.as_ref().is_some_and(|(_, asked)| {
             lead.stalled.is_some_and(|(since, _)| over(*asked, since))
                 || lead.alone.is_some_and(|since| over(*asked, since))
-                || (!up.semi_primary && now.saturating_sub(*asked) >= CONNECT)
+                || (!up.semi_primary && now.saturating_sub(*asked) >= CONNECT_TIMEOUT)
         });
         if in_vain {
-            // Where nobody can write without one, a pause would spare nobody anything.
+            // With `block`, writes need a replica, so a delay would not help.
             if self.settings.on_replica_loss == OnReplicaLoss::Degrade {
-                lead.no_adding_before = now + AGAIN;
+                lead.no_adding_before = now + ADD_RETRY_INTERVAL;
             }
-            lead.lost.extend(lead.asked.take().map(|(host, _)| (host, Lost { since: now, mark: None })));
+            lead.lost.extend(lead.asked.take().map(|(host, _)| (host, LostReplica { since: now, mark: None })));
             return Some(Record { wanted: None, ..record.clone() }.into());
         }
         if candidate != record.wanted {
@@ -109,31 +119,30 @@ impl Node {
             return None;
         }
         let member = Member { host, instance: report.instance.clone() };
-        self.has_all(&member, record, report, up, view).then(|| {
+        self.has_all_writes(&member, record, report, up, view).then(|| {
             if let Phase::Lead(lead) = &mut self.phase {
-                // What waits has waited for others.
+                // The current stall is not this replica's fault.
                 lead.stalled = None;
                 lead.lost.remove(&member.host);
             }
             let record = Record { sync: vec![member], wanted: None, ..record.clone() };
-            let unchanged = self.silent_ones(&record, view);
+            let unchanged = self.non_acknowledging_reports(&record, view);
             Change { record, unchanged }
         })
     }
 
-    /// Whether a host has everything up to a moment when already nobody but those on the record and it could
-    /// acknowledge.
-    fn has_all(&mut self, member: &Member, record: &Record, report: &Report, up: &Up, view: &EtcdFacts) -> bool {
+    /// Whether a replica has all writes up to a time when only it and the replicas in the record could acknowledge.
+    fn has_all_writes(&mut self, member: &Member, record: &Record, report: &Report, up: &Up, view: &EtcdFacts) -> bool {
         let closed = match &self.admitted {
-            Some(at) if at.what == self.may_copy(record, view) => at.asked,
+            Some(at) if at.value == self.allowed_replicas(record, view) => at.asked,
             _ => return false,
         };
-        // A look that began after the others were shut out, and with no task in between.
+        // The probe must have started after the other hosts were blocked, with no task since.
         let idle = self.server_idle();
         let seen = self.local.as_ref().and_then(|at| at.since(closed)).is_some() && idle;
         let Phase::Lead(lead) = &mut self.phase else { return false };
         match &lead.mark {
-            // Nothing is under way that could let commits go on without waiting.
+            // No task is in progress that could turn off the wait for acknowledgements.
             Some((instance, mark)) if *instance == member.instance => idle && report.received.covers(mark),
             _ => {
                 if seen {
@@ -144,21 +153,28 @@ impl Node {
         }
     }
 
-    /// The reports of those that must go on not acknowledging.
-    fn silent_ones(&self, record: &Record, view: &EtcdFacts) -> BTreeMap<String, u64> {
+    /// The report revisions of the admitted hosts outside the record, which must not start acknowledging.
+    fn non_acknowledging_reports(&self, record: &Record, view: &EtcdFacts) -> BTreeMap<String, u64> {
         let others = self.settings.hosts.iter().filter(|h| *h != self.me() && record.member(h).is_none());
         others
-            .filter(|h| self.admitted.as_ref().is_some_and(|a| a.what.contains(*h)))
+            .filter(|h| self.admitted.as_ref().is_some_and(|a| a.value.contains(*h)))
             .map(|h| (h.clone(), view.report_revision(h)))
             .collect()
     }
 
-    /// One host is synchronous: as long as it is, and nobody asked for another.
-    fn keep(&mut self, now: Duration, record: &Record, one: &Member, up: &Up, view: &EtcdFacts) -> Option<Change> {
+    /// The next change with one synchronous replica. It stays unless it is lost or another one should replace it.
+    fn maintain_replica(
+        &mut self,
+        now: Duration,
+        record: &Record,
+        one: &Member,
+        up: &Up,
+        view: &EtcdFacts,
+    ) -> Option<Change> {
         let wanted = self.candidate(now, record, view).filter(|c| *c != one.host);
-        if self.lost(one, up, view) || (wanted.is_some() && self.unattended(&one.host)) {
+        if self.is_lost(one, up, view) || (wanted.is_some() && self.is_agent_unresponsive(&one.host)) {
             if let Phase::Lead(lead) = &mut self.phase {
-                let known = lead.lost.insert(one.host.clone(), Lost { since: now, mark: None });
+                let known = lead.lost.insert(one.host.clone(), LostReplica { since: now, mark: None });
                 if known.is_none() {
                     lead.losses.add(now, &one.host);
                 }
@@ -172,12 +188,12 @@ impl Node {
         lead.mark = None;
         let to = lead.handover.as_ref().map(|h| h.to.clone()).or(relief).filter(|to| *to != one.host);
         match to {
-            // On the record before it acknowledges anything.
+            // The replacement enters the record before it acknowledges anything.
             Some(to) => {
-                let report = view.report(&to).filter(|r| self.fit(r))?;
+                let report = view.report(&to).filter(|r| self.is_suitable(r))?;
                 let second = Member { host: to.clone(), instance: report.instance.clone() };
                 let record = Record { sync: vec![one.clone(), second], wanted: Some(to), ..record.clone() };
-                let unchanged = self.silent_ones(&record, view);
+                let unchanged = self.non_acknowledging_reports(&record, view);
                 Some(Change { record, unchanged })
             }
             None if record.handover.is_some() && lead.handover.is_none() => {
@@ -187,19 +203,19 @@ impl Node {
         }
     }
 
-    /// Two hosts are synchronous: the wanted one stays.
-    fn move_on(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
+    /// The next change with two synchronous replicas. The wanted one stays.
+    fn finish_replacement(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
         let stays = record.sync.iter().find(|m| record.wanted.as_ref() == Some(&m.host)).cloned();
         let Some(stays) = stays else { return Some(Record { sync: vec![], wanted: None, ..record.clone() }.into()) };
-        if self.lost(&stays, up, view) {
+        if self.is_lost(&stays, up, view) {
             if let Phase::Lead(lead) = &mut self.phase {
                 lead.losses.add(now, &stays.host);
-                lead.lost.insert(stays.host, Lost { since: now, mark: None });
+                lead.lost.insert(stays.host, LostReplica { since: now, mark: None });
             }
             return Some(Record { sync: vec![], wanted: None, handover: None, ..record.clone() }.into());
         }
         // It would never report that it has stopped acknowledging, and no promotion is possible without its position.
-        if record.sync.iter().any(|member| member.host != stays.host && self.unattended(&member.host)) {
+        if record.sync.iter().any(|member| member.host != stays.host && self.is_agent_unresponsive(&member.host)) {
             return Some(Record { sync: vec![], handover: None, ..record.clone() }.into());
         }
         let left =
@@ -211,19 +227,19 @@ impl Node {
             }
             return None;
         }
-        self.has_all(&stays, record, report, up, view).then(|| {
+        self.has_all_writes(&stays, record, report, up, view).then(|| {
             let record = Record { sync: vec![stays], wanted: None, ..record.clone() };
-            let unchanged = self.silent_ones(&record, view);
+            let unchanged = self.non_acknowledging_reports(&record, view);
             Change { record, unchanged }
         })
     }
 
-    /// Whether a synchronous host is one no longer: it began a new life, or commits wait for it in vain. They must do so as
-    /// of a question to etcd that was answered: a primary that hears nobody misses its replica too, and what it asks of etcd
-    /// is done, though it does not learn so. It would take from the record the one host that can follow it.
-    fn lost(&self, member: &Member, up: &Up, view: &EtcdFacts) -> bool {
+    /// Whether a synchronous replica is lost: it is a new instance, or it does not acknowledge. The wait is measured
+    /// only up to the last answered etcd read. A primary that receives no packets also loses its replica, and its
+    /// update could succeed without a reply, which would remove the only failover candidate.
+    fn is_lost(&self, member: &Member, up: &Up, view: &EtcdFacts) -> bool {
         let Phase::Lead(lead) = &self.phase else { return false };
-        let Some(At { asked, .. }) = self.view else { return false };
+        let Some(Observed { asked, .. }) = self.view else { return false };
         // A server that froze while a commit waited must not cost the replica that could replace it.
         let observed = self.local.as_ref().map_or(asked, |at| at.asked.min(asked));
         let over = |since: Duration| observed.saturating_sub(since) >= self.settings.timing.patience;
@@ -233,22 +249,23 @@ impl Node {
             || self.obstacle().is_some()
     }
 
-    /// Whether a host's agent has said nothing for long. Its server goes on acknowledging, and nobody would promote it.
-    fn unattended(&self, host: &str) -> bool {
-        let (Phase::Lead(lead), Some(At { asked, .. })) = (&self.phase, &self.view) else { return false };
+    /// Whether a host's agent has stopped reporting. Its server still acknowledges, but no agent could promote it.
+    fn is_agent_unresponsive(&self, host: &str) -> bool {
+        let (Phase::Lead(lead), Some(Observed { asked, .. })) = (&self.phase, &self.view) else { return false };
         // No agent can report while etcd is unreachable or rejects writes.
         let could_report = lead.since.max(self.reconnected).max(self.report_failed);
         let silent = |heard: Duration| asked.saturating_sub(heard.max(could_report));
-        self.heard.get(host).is_some_and(|(_, heard)| silent(*heard) > self.settings.timing.report)
+        self.reports_seen.get(host).is_some_and(|(_, heard)| silent(*heard) > self.settings.timing.report)
     }
 
-    /// The host that is asked to become synchronous: the one that is already asked, while it is fit, or the first.
+    /// The replica to make synchronous: the switchover target or the current candidate if suitable, or else the first
+    /// suitable host.
     fn candidate(&self, now: Duration, record: &Record, view: &EtcdFacts) -> Option<String> {
         let Phase::Lead(lead) = &self.phase else { return None };
         if now < lead.no_adding_before || self.obstacle().is_some() {
             return None;
         }
-        // A host that is frozen or cut off goes on saying what it said last.
+        // The report of a frozen or isolated host does not change, so a lost replica must show progress.
         let moved = |host: &String, report: &Report| {
             lead.lost.get(host).is_none_or(|lost| lost.mark.as_ref().is_some_and(|mark| report.received.covers(mark)))
         };
@@ -259,8 +276,8 @@ impl Node {
             sick && self.settings.on_replica_loss == OnReplicaLoss::Degrade
         };
         let fit = |host: &&String| {
-            let near = |r: &Report| self.fit(r) && moved(host, r) && !keeps_failing(host);
-            **host != self.me() && self.heard_lately(now, host) && view.report(host).is_some_and(near)
+            let near = |r: &Report| self.is_suitable(r) && moved(host, r) && !keeps_failing(host);
+            **host != self.me() && self.has_recent_report(now, host) && view.report(host).is_some_and(near)
         };
         let wished = lead.handover.as_ref().map(|h| &h.to);
         let known = [wished, record.wanted.as_ref()].into_iter().flatten().find(fit);
@@ -272,21 +289,25 @@ impl Node {
 
     /// Whether another replica should be synchronous instead, if there is one.
     fn avoids(&self, now: Duration, host: &str, view: &EtcdFacts) -> bool {
-        self.rests(host, view) || matches!(&self.phase, Phase::Lead(lead) if lead.stalls.count(now, host) >= 2)
+        self.is_undependable(host, view)
+            || matches!(&self.phase, Phase::Lead(lead) if lead.stalls.count(now, host) >= 2)
     }
 
-    /// Whether a host copies this one's log, closely.
-    fn fit(&self, report: &Report) -> bool {
-        report.source.as_deref() == Some(self.me()) && report.io && report.sql && self.near(&report.received)
+    /// Whether a host replicates from this one with little lag.
+    fn is_suitable(&self, report: &Report) -> bool {
+        report.source.as_deref() == Some(self.me())
+            && report.io
+            && report.sql
+            && self.is_within_lag_limit(&report.received)
     }
 
-    /// Whether this goes as far as this host's log did a while ago.
-    pub(super) fn near(&self, reached: &Position) -> bool {
+    /// Whether a position is within the lag limit of this host's log.
+    pub(super) fn is_within_lag_limit(&self, reached: &Position) -> bool {
         matches!(&self.phase, Phase::Lead(Lead { trail: Some(trail), .. }) if reached.covers(&trail.older))
     }
 }
 
-/// A new record, and whose reports it rests on.
+/// A new record, and the revisions of the reports that it depends on.
 struct Change {
     record: Record,
     unchanged: BTreeMap<String, u64>,

@@ -1,15 +1,15 @@
-//! One host's part in the protocol.
+//! The replication state machine of one host.
 //!
-//! A step takes in what has happened (`take_in`), then compares the world with what it should be and asks for the next
-//! pieces of work. Nothing is remembered that a look can show, so a task that failed is simply asked for again, and an
-//! agent that was restarted goes on where the last one ended. Work is done in lanes, one piece at a time in each: on
-//! the store, on the lease, on the server. [`Action::Kill`] and the door wait for nothing.
+//! A step applies an event (`take_in`), compares the observed state with the desired state, and returns the next
+//! actions. It remembers nothing that a probe can show, so a failed task is simply requested again, and a restarted
+//! agent resumes where the previous one stopped. Work runs in lanes (etcd, the lease, the server), with one operation
+//! at a time in each. [`Action::Kill`] and changes to the client port never wait.
 //!
-//! `follow` is what a host does that does not lead, `promote` how the lead becomes an open primary, `serve` what a
-//! primary does, `members` how it changes the synchronous hosts, `rest` when a server may be stopped, `tell` what a
-//! host says of itself. `renewal` extends the lease, and `takeover` deposes a holder that has stopped doing so.
-//! `failsafe` and `expiry` cover a lease that cannot be renewed, `guarantee` a server that no longer protects writes, `hang`
-//! one that stalls, and `pause` an operator who takes control.
+//! `follow` covers a host without the lease, `promote` the steps from acquiring it to accepting writes, and `serve` a
+//! running primary. `members` changes the synchronous replicas, `rest` decides when a server may be stopped, and `tell`
+//! publishes the host's report. `renewal` extends the lease, and `takeover` deposes a holder that has stopped doing so.
+//! `failsafe` and `expiry` cover a lease that cannot be renewed, `guarantee` a server that no longer protects writes,
+//! `hang` one that stalls, and `pause` an operator who takes control.
 
 mod expiry;
 mod failsafe;
@@ -40,17 +40,17 @@ use self::takeover::Heartbeat;
 use self::unsteady::Strikes;
 use crate::{Action, Amendment, EtcdFacts, Event, LocalState, Record, Report, Server, Settings, Task, Up};
 
-/// So long an operator's word holds.
-const ORDER: Duration = Duration::from_secs(60);
+/// How long operator orders stay valid.
+const ORDER_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// A lead that was won: the epoch, and when it ends on this host unless it is renewed.
+/// An acquired lease: its epoch, and its deadline on this host unless it is renewed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Lease {
     pub epoch: u64,
     /// On the clock of [`Node::step`].
     pub until: Duration,
-    /// Whether the server was told to take writes: then only its end is sure to stop them. So it is where that is not known.
+    /// Whether the server was told to accept writes, after which only a kill reliably stops them. Assumed if unknown.
     #[serde(default = "unknown")]
     pub opened: bool,
     /// Failover is paused, and client access does not end at `until`.
@@ -62,21 +62,21 @@ fn unknown() -> bool {
     true
 }
 
-/// What a host is doing, in words for `status`, verdicts and logs.
+/// A host's state, for `status`, health checks and logs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum NodeState {
     /// Nothing was read from etcd yet.
     Starting,
-    /// It follows, or waits; the code says what for.
+    /// It follows the primary, or waits for the reason in `waits`.
     Following { waits: Option<&'static str> },
-    /// It has the lead and is not open yet; the code says what it waits for.
+    /// It holds the lease but does not accept writes yet, for the reason in `waits`.
     Promoting { waits: &'static str },
-    /// It takes writes until this moment, unless its lease is renewed. Asynchronous: no other host must have them.
+    /// It accepts writes until `until`, unless its lease is renewed. `asynchronous`: there is no synchronous replica.
     Primary { until: Duration, asynchronous: bool },
-    /// It hands the lead over to this host.
+    /// It is switching over to this host.
     HandingOver { to: String },
-    /// It shuts itself off; the code says why.
+    /// It is fencing itself, for the reason in `why`.
     Fencing { why: &'static str },
 }
 
@@ -86,32 +86,32 @@ pub struct Node {
     settings: Settings,
     phase: Phase,
     /// What etcd showed last.
-    view: Option<At<EtcdFacts>>,
+    view: Option<Observed<EtcdFacts>>,
     /// What the server showed last.
-    local: Option<At<LocalState>>,
+    local: Option<Observed<LocalState>>,
     lanes: Lanes,
-    door: Door,
-    /// The hosts that can copy the log, as far as this is known.
-    admitted: Option<At<BTreeSet<String>>>,
+    client_port: ClientPort,
+    /// The hosts that are allowed to replicate, if known.
+    admitted: Option<Observed<BTreeSet<String>>>,
     /// Since when etcd shows no leader.
-    leaderless: Option<Duration>,
-    /// Since when the server has been silent.
-    silent: Option<Duration>,
+    leaderless_since: Option<Duration>,
+    /// Since when the server has been unresponsive.
+    unresponsive_since: Option<Duration>,
     /// No claim before this.
     hold_off: Duration,
-    /// No start, and no copying again, before this: the last one failed.
-    retry: Duration,
+    /// After a failed start or copy, the earliest time for the next attempt.
+    retry_at: Duration,
     /// The server did not start as a replica, and only a clone repairs it ([`crate::Ended::RecoveryFailed`]).
     recovery_failed: bool,
-    /// Each host's report by its revision, and when this revision was first seen.
-    heard: BTreeMap<String, (u64, Duration)>,
+    /// The revision of each host's report, and when that revision was first seen.
+    reports_seen: BTreeMap<String, (u64, Duration)>,
     heartbeat: Option<Heartbeat>,
-    /// The lineage that this host's log is a beginning of.
+    /// The lineage of which this host's log is a prefix.
     lineage: Option<u64>,
-    /// When something was last said, and what.
-    said: Option<At<Report>>,
-    /// Nothing is said before this: it was just refused.
-    tell_after: Duration,
+    /// The last published report.
+    last_report: Option<Observed<Report>>,
+    /// After a failed write, the earliest time for the next report.
+    next_report_at: Duration,
     orders: Orders,
     /// Hosts that may be stopped at any moment.
     resting: BTreeSet<String>,
@@ -141,14 +141,14 @@ enum Phase {
     },
     Claim,
     Lead(Lead),
-    /// The server is being ended; then the lead of this epoch is given up, if it may still be held.
+    /// The server is being killed. The leader key of the epoch in `release` is released afterwards.
     Fence {
         why: &'static str,
         release: Option<u64>,
     },
 }
 
-/// Having the lead.
+/// The state of the lease holder.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Lead {
     lease: Lease,
@@ -156,26 +156,27 @@ struct Lead {
     renew_at: Duration,
     renewal: Renewal,
     waits: &'static str,
-    /// Since when commits wait without progress, and the count of acknowledged ones then.
+    /// Since when commits have waited without progress, and the count of acknowledged commits at that time.
     stalled: Option<(Duration, u64)>,
     /// That wait has been observed for [`unsteady::STALL`].
     long_stall: bool,
-    /// Since when nobody acknowledges.
+    /// Since when no acknowledging replica has been connected.
     alone: Option<Duration>,
-    /// Since when the agent's own write has not come through.
+    /// Since when the agent's test write has not completed.
     stuck: Option<Duration>,
-    /// How far the log went when only the synchronous host could already acknowledge: what it must have.
+    /// The instance that is becoming synchronous, and the position that it must reach: the end of the log once only
+    /// synchronous replicas could acknowledge.
     mark: Option<(String, crate::Position)>,
     /// The host that is asked to become synchronous, and since when.
     asked: Option<(String, Duration)>,
-    /// How far the log went a while ago.
+    /// Recent log positions, against which replica lag is measured.
     trail: Option<Trail>,
-    /// Hosts for which commits waited in vain: none is asked again before it has received something new.
-    lost: BTreeMap<String, Lost>,
-    /// No host is asked to become synchronous before this: the last one did not manage.
+    /// Replicas that failed to acknowledge. Each must receive new writes before it is a candidate again.
+    lost: BTreeMap<String, LostReplica>,
+    /// After a failed attempt to add a synchronous replica, the earliest time for the next.
     no_adding_before: Duration,
     handover: Option<Handover>,
-    /// Whether the sessions were ended that could keep the applying thread waiting.
+    /// Whether the client sessions that could block the applier were closed.
     dismissed: bool,
     /// This process has seen the server accept writes.
     was_writable: bool,
@@ -193,11 +194,11 @@ struct Lead {
     losses: Strikes,
 }
 
-/// A host for which commits waited in vain.
+/// A replica that failed to acknowledge.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Lost {
+struct LostReplica {
     since: Duration,
-    /// How far the log went a while later.
+    /// The log position shortly after the loss, which the replica must reach.
     mark: Option<crate::Position>,
 }
 
@@ -215,46 +216,46 @@ struct Handover {
     ordered: Duration,
     /// Since when the record names that host.
     named: Option<Duration>,
-    /// When the door was shut for it, and whether the server takes no more writes since.
+    /// When the client port was closed for the switchover, and when the server stopped accepting writes.
     shut: Option<Duration>,
     quiesced: Option<Duration>,
 }
 
-/// How much depends on the next look.
+/// Determines how often the server and etcd are polled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Press {
-    /// Nobody can write.
+enum Urgency {
+    /// No host accepts writes.
     Urgent,
-    /// Commits wait, or somebody is to become synchronous, or to be found fit for it.
+    /// Commits are waiting, or a replica is being selected or made synchronous.
     Busy,
     Idle,
 }
 
-/// Something known, and since when it is known to be so at least.
+/// An observed value, and a time at or after which it was observed.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct At<T> {
-    what: T,
+struct Observed<T> {
+    value: T,
     asked: Duration,
 }
 
-/// Work under way.
+/// The operations in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Lanes {
     store: Option<StoreWork>,
-    /// The record's revision that this process wrote itself, unless it may have sent a change since that is yet to be
-    /// done: at this revision nothing of its own is under way.
+    /// The record's revision after this process's last update; `None` if an update's outcome is unknown. While the
+    /// record is at this revision, no update from this process can still take effect.
     settled: Option<u64>,
-    /// Decisions on the record wait for a view that was asked for after this.
+    /// Decisions on the record wait for a read of etcd that was sent after this.
     store_floor: Duration,
     renewal: bool,
     asking: bool,
-    telling: Option<Report>,
-    /// When the report in `telling` was sent, if it is a heartbeat.
+    pending_report: Option<Report>,
+    /// When `pending_report` was sent, if it is a heartbeat.
     heartbeat: Option<Duration>,
     server: Option<Task>,
-    /// The lineage that a copy under way is of.
+    /// The lineage of the `Follow` or `Rebuild` task in progress.
     copying: Option<u64>,
-    /// What the server showed before this may have changed since.
+    /// Probes that started before this may be outdated.
     server_floor: Duration,
     killing: bool,
     admitting: bool,
@@ -269,58 +270,62 @@ enum StoreWork {
     Depose,
 }
 
-/// What stands between clients and the server.
+/// The state of the client port's firewall rule and of the virtual IP.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-struct Door {
-    /// Whether it is known to be shut, or open until then.
+struct ClientPort {
+    /// Whether the rule is known to match `open_until`.
     known: bool,
     open_until: Option<Duration>,
-    /// The same for those who only read.
+    /// The deadline for read-only access to a replica.
     read_until: Option<Duration>,
     address: bool,
 }
 
-/// The operator's word. It holds for a while only: nobody expects an old one to be followed.
+/// Pending operator orders. They expire, because an operator does not expect an old order to take effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Orders {
     given: Duration,
     found: bool,
     force: bool,
     rebuild: bool,
-    /// Since when.
+    /// When `Order::Rest` was first received.
     rest: Option<Duration>,
     switchover: Option<Option<String>>,
     pause: Option<bool>,
 }
 
 impl Node {
-    /// A host's part, as its agent starts. `kept`: the lease that an earlier process of the agent had on this boot.
+    /// The state at agent startup. `kept`: the lease that an earlier agent process held during this boot.
     pub fn new(settings: Settings, kept: Option<Lease>) -> Self {
         let phase = match kept {
             Some(lease) => Phase::Lead(Lead::new(lease, Duration::ZERO)),
             None => Phase::Follow { waits: None },
         };
-        // With a lease the door is as the earlier process left it: open for no longer than the lease.
-        let door =
-            Door { known: kept.is_some(), open_until: kept.map(Lease::gate_deadline), read_until: None, address: true };
+        // With an inherited lease, the client port is as the earlier process left it: open no longer than the lease.
+        let client_port = ClientPort {
+            known: kept.is_some(),
+            open_until: kept.map(Lease::gate_deadline),
+            read_until: None,
+            address: true,
+        };
         Self {
             settings,
             phase,
             view: None,
             local: None,
             lanes: Lanes::default(),
-            door,
+            client_port,
             admitted: None,
-            leaderless: None,
-            silent: None,
+            leaderless_since: None,
+            unresponsive_since: None,
             hold_off: Duration::ZERO,
-            retry: Duration::ZERO,
+            retry_at: Duration::ZERO,
             recovery_failed: false,
-            heard: BTreeMap::new(),
+            reports_seen: BTreeMap::new(),
             heartbeat: None,
             lineage: None,
-            said: None,
-            tell_after: Duration::ZERO,
+            last_report: None,
+            next_report_at: Duration::ZERO,
             orders: Orders::default(),
             resting: BTreeSet::new(),
             impaired: BTreeSet::new(),
@@ -335,13 +340,13 @@ impl Node {
         }
     }
 
-    /// Takes in what has happened at `now` (a clock that never goes back and never stops); what is to be done, in order.
+    /// Handles an event, and returns the actions to execute in order. The clock of `now` must never go back or stop.
     pub fn step(&mut self, now: Duration, event: Event) -> Vec<Action> {
         let mut out = Vec::new();
-        if now.saturating_sub(self.orders.given) > ORDER {
+        if now.saturating_sub(self.orders.given) > ORDER_TIMEOUT {
             self.orders = Orders { given: now, ..Orders::default() };
         }
-        self.take_in(now, event, &mut out);
+        self.apply_event(now, event, &mut out);
         self.observe_challenge(now);
         self.check_guarantee(&mut out);
         self.check_lease(now, &mut out);
@@ -354,7 +359,7 @@ impl Node {
                 self.end_fence(now, release, &mut out);
             }
         }
-        self.tell(now, &mut out);
+        self.publish_report(now, &mut out);
         self.restore_settings(now, &mut out);
         out
     }
@@ -366,7 +371,7 @@ impl Node {
             Phase::Follow { waits } => NodeState::Following { waits: *waits },
             Phase::Claim => NodeState::Promoting { waits: "claim" },
             Phase::Fence { why, .. } => NodeState::Fencing { why },
-            Phase::Lead(lead) => match (&lead.handover, self.door.open_until) {
+            Phase::Lead(lead) => match (&lead.handover, self.client_port.open_until) {
                 (Some(Handover { to, shut: Some(_), .. }), _) => NodeState::HandingOver { to: to.clone() },
                 (_, Some(until)) if self.serves(lead) => {
                     NodeState::Primary { until, asynchronous: self.record().is_some_and(|r| r.sync.is_empty()) }
@@ -381,7 +386,7 @@ impl Node {
         matches!(self.state(), NodeState::Primary { until, .. } if self.settings.timing.overdue(until, now))
     }
 
-    /// The host whose data are being copied to this one.
+    /// The host from which this one is being cloned.
     pub fn copies_from(&self) -> Option<&str> {
         match &self.lanes.server {
             Some(Task::Rebuild(source)) => Some(source),
@@ -394,82 +399,81 @@ impl Node {
         self.clone_reason
     }
 
-    /// Whether a host whose gate is open counts as the primary. A stall does not end that, or load balancers would close
-    /// the sessions of a busy server.
+    /// Whether a host whose client port is open counts as the primary. A stall does not end that, or load balancers
+    /// would close the sessions of a busy server.
     fn serves(&self, lead: &Lead) -> bool {
         let known = self.own_record().is_some() || lead.lease.pinned || lead.failsafe.was_confirmed();
         known && (lead.was_writable || self.up().is_some_and(|up| up.writable || lead.lease.pinned))
     }
 
-    /// How soon the server should be looked at again. Its end is noticed without a look.
+    /// The delay until the next probe of the server. An exit of the server is noticed without a probe.
     pub fn look_again(&self) -> Duration {
-        Duration::from_millis(match self.press() {
-            Press::Urgent => 50,
-            Press::Busy => 200,
-            Press::Idle => 400,
+        Duration::from_millis(match self.urgency() {
+            Urgency::Urgent => 50,
+            Urgency::Busy => 200,
+            Urgency::Idle => 400,
         })
     }
 
-    /// How soon etcd should be read again. Whoever follows learns from it that the lead is free; whoever leads renews only
-    /// what it has read lately.
+    /// The delay until the next read of etcd. A replica learns from it that the lease is free, and the holder renews
+    /// the lease only after a recent read.
     pub fn read_again(&self) -> Duration {
         let (urgent, busy, idle) = (Duration::from_millis(50), Duration::from_millis(200), Duration::from_millis(250));
-        match self.press() {
-            Press::Urgent => urgent,
-            Press::Idle if matches!(self.phase, Phase::Lead(_)) => idle.max(self.settings.timing.renew * 2 / 5),
-            Press::Busy | Press::Idle => busy,
+        match self.urgency() {
+            Urgency::Urgent => urgent,
+            Urgency::Idle if matches!(self.phase, Phase::Lead(_)) => idle.max(self.settings.timing.renew * 2 / 5),
+            Urgency::Busy | Urgency::Idle => busy,
         }
     }
 
-    /// For how long commits have waited here without any being acknowledged. Until it is known whether this server or a
-    /// replica keeps them waiting, a look over an open connection does not tell: a server can hang for everybody who
-    /// connects, and for the commits, and go on answering those that it knows.
+    /// How long commits have waited without any acknowledgement. A probe over an existing connection cannot show
+    /// whether this server or a replica is the cause: a server can hang on new connections and commits while it still
+    /// answers existing sessions.
     pub fn in_vain(&self, now: Duration) -> Duration {
         let Phase::Lead(Lead { stalled: Some((since, _)), .. }) = &self.phase else { return Duration::ZERO };
         now.saturating_sub(*since)
     }
 
-    fn press(&self) -> Press {
+    fn urgency(&self) -> Urgency {
         let record = self.record();
         let (urgent, busy) = match &self.phase {
             Phase::Claim | Phase::Fence { .. } => (true, false),
             Phase::Follow { .. } => {
                 let next = record.and_then(|r| r.handover.as_deref()) == Some(self.me());
-                let urgent = !self.is_paused() && (next || self.leaderless.is_some() || self.leader_overdue());
-                (urgent, self.view().is_none_or(|view| self.awaited(view)))
+                let urgent = !self.is_paused() && (next || self.leaderless_since.is_some() || self.leader_overdue());
+                (urgent, self.view().is_none_or(|view| self.is_position_awaited(view)))
             }
             Phase::Lead(lead) => {
                 let settled = record.is_some_and(|r| r.sync.len() == 1 && r.wanted.is_none());
                 let waits = lead.stalled.is_some() || lead.alone.is_some() || lead.stuck.is_some();
-                let serves = self.door.open_until.is_some() && self.up().is_some();
+                let serves = self.client_port.open_until.is_some() && self.up().is_some();
                 (lead.handover.is_some() || !serves, waits || !settled)
             }
         };
         if urgent {
-            Press::Urgent
+            Urgency::Urgent
         } else if busy {
-            Press::Busy
+            Urgency::Busy
         } else {
-            Press::Idle
+            Urgency::Idle
         }
     }
 
-    /// Whether the leader has said nothing for so long that its lease may soon be over; it says something every second, for
-    /// its agent writes as often.
+    /// Whether the leader's report is so old that its lease may expire soon. Its agent writes at least once a second.
     fn leader_overdue(&self) -> bool {
-        let Some(At { what: view, asked }) = &self.view else { return false };
-        let heard = view.leader.as_ref().and_then(|leader| self.heard.get(&leader.host));
+        let Some(Observed { value: view, asked }) = &self.view else { return false };
+        let heard = view.leader.as_ref().and_then(|leader| self.reports_seen.get(&leader.host));
         heard.is_some_and(|(_, since)| asked.saturating_sub(*since) >= self.settings.timing.ttl * 3 / 4)
     }
 
     /// What etcd showed last.
     pub fn view(&self) -> Option<&EtcdFacts> {
-        self.view.as_ref().map(|at| &at.what)
+        self.view.as_ref().map(|at| &at.value)
     }
 
     /// What the server showed last.
     pub fn local(&self) -> Option<&LocalState> {
-        self.local.as_ref().map(|at| &at.what)
+        self.local.as_ref().map(|at| &at.value)
     }
 
     fn me(&self) -> &str {
@@ -493,38 +497,38 @@ impl Node {
     }
 
     /// Whether a host's report is new enough to count.
-    fn heard_lately(&self, now: Duration, host: &str) -> bool {
-        self.heard.get(host).is_some_and(|(_, since)| now.saturating_sub(*since) <= self.settings.timing.report)
+    fn has_recent_report(&self, now: Duration, host: &str) -> bool {
+        self.reports_seen.get(host).is_some_and(|(_, since)| now.saturating_sub(*since) <= self.settings.timing.report)
     }
 
-    /// Whether what the server shows is as the last task left it, and none is under way.
+    /// Whether no task or kill is in progress, and the server was probed after the last one.
     fn server_idle(&self) -> bool {
         let fresh = self.local.as_ref().is_some_and(|at| at.asked >= self.lanes.server_floor);
         self.lanes.server.is_none() && !self.lanes.killing && fresh
     }
 
-    /// Whether what etcd shows is as the last change left it, and none is under way.
+    /// Whether no write to the record or leader key is in progress, and the view reflects the last one.
     fn store_idle(&self) -> bool {
         let fresh = self.view.as_ref().is_some_and(|at| at.asked >= self.lanes.store_floor);
         self.lanes.store.is_none() && fresh
     }
 
-    /// The lineage that this host's log is a beginning of, as this process knows it or an earlier one has told.
+    /// The lineage of which this host's log is a prefix, from memory or else from this host's last report.
     fn lineage(&self) -> Option<u64> {
         self.lineage.or_else(|| self.view()?.report(self.me())?.lineage)
     }
 
-    /// Asks for work on the server, if none is under way.
-    fn serve_task(&mut self, task: Task, out: &mut Vec<Action>) {
+    /// Starts a task, if the server is idle.
+    fn start_task(&mut self, task: Task, out: &mut Vec<Action>) {
         if self.server_idle() {
             self.lanes.server = Some(task.clone());
             out.push(Action::Serve(task));
         }
     }
 
-    /// The lead is over, or no longer sure. A server that never took writes in it need not be ended: a replica that had
-    /// to give up is still as good as it was.
-    fn lose(&mut self, why: &'static str, release: bool, now: Duration, out: &mut Vec<Action>) {
+    /// Handles a lease that is lost or in doubt. A server that never accepted writes under it is not killed, because it
+    /// is still a valid replica.
+    fn lose_lease(&mut self, why: &'static str, release: bool, now: Duration, out: &mut Vec<Action>) {
         match &self.phase {
             Phase::Lead(lead) if !lead.lease.opened => {
                 let epoch = lead.lease.epoch;
@@ -538,14 +542,14 @@ impl Node {
         }
     }
 
-    /// Shuts the door, ends the server, and then, if `release`, gives the lead up.
+    /// Closes the client port, kills the server, and then releases the lease if `release` is set.
     fn fence(&mut self, why: &'static str, release: bool, out: &mut Vec<Action>) {
         let epoch = match &self.phase {
             Phase::Lead(lead) => Some(lead.lease.epoch),
             _ => None,
         };
         out.push(Action::Shut);
-        self.door = Door { known: true, open_until: None, read_until: None, address: true };
+        self.client_port = ClientPort { known: true, open_until: None, read_until: None, address: true };
         if !self.lanes.killing {
             self.lanes.killing = true;
             out.push(Action::Kill);
@@ -558,8 +562,8 @@ impl Node {
         if self.lanes.killing {
             return;
         }
-        // Only now: the sessions that ended with the server could still say so to their clients.
-        self.withdraw(out);
+        // The virtual IP was kept until now, so that clients could be notified of their closed connections.
+        self.release_virtual_ip(out);
         match release {
             Some(epoch) if self.lanes.store.is_none() => {
                 self.release(now, epoch, out);
@@ -569,19 +573,19 @@ impl Node {
         }
     }
 
-    /// Gives the lead of an epoch up. The server takes no writes, or is gone.
+    /// Releases the leader key of an epoch. The server must be read-only or stopped.
     fn release(&mut self, now: Duration, epoch: u64, out: &mut Vec<Action>) {
         self.lanes.store = Some(StoreWork::Release);
         out.push(Action::Keep(None));
         out.push(Action::Release { epoch });
-        // Where nobody else may have it, nobody is waited for.
+        // Hold off only if another host is eligible.
         let others = self.record().is_some_and(|r| !r.sync.is_empty());
         self.hold_off = if others { now + self.settings.timing.courtesy / 4 } else { now };
         self.phase = Phase::Follow { waits: None };
     }
 
-    fn withdraw(&mut self, out: &mut Vec<Action>) {
-        if std::mem::take(&mut self.door.address) {
+    fn release_virtual_ip(&mut self, out: &mut Vec<Action>) {
+        if std::mem::take(&mut self.client_port.address) {
             out.push(Action::Withdraw);
         }
     }

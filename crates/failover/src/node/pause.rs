@@ -49,7 +49,7 @@ impl Node {
                 let lease = lead.lease;
                 self.renew_gate(out);
                 out.push(Action::Keep(Some(lease)));
-                // The gate's actions run in order, so the next admission proves that its deadline is in force.
+                // Firewall actions run in order, so the next admission proves that its deadline is in force.
                 self.admitted = None;
             }
         } else if wanted && record.paused && settled {

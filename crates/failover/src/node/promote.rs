@@ -1,20 +1,20 @@
-//! From the lead to an open primary.
+//! Promotion: the steps from acquiring the lease to accepting writes.
 //!
-//! A synchronous host stops receiving, applies what it has, forgets its source, and makes the record its own. The last
-//! primary comes up with its unacknowledged tail and waits until a synchronous host has that too. Nothing is open
-//! before the record names this epoch.
+//! A synchronous replica stops receiving, applies its relay log, resets its source, and updates the record. The last
+//! primary starts with its unacknowledged tail, and waits until a synchronous replica has that tail too. The client
+//! port stays closed until the record names this epoch.
 
 use std::time::Duration;
 
 use super::{Node, Phase};
 use crate::{Action, BinaryLog, EtcdFacts, Member, Place, Position, Record, Role, Server, Task, Up};
 
-/// How long the report of the other one of two synchronous hosts is waited for.
-const OTHER: Duration = Duration::from_secs(3);
-/// Two or three reads of a primary that is not settled, and more than one of one that is.
-const LATELY: Duration = Duration::from_millis(500);
-/// How long a last primary's server may take to come up before it lets others have the lead.
-const START: Duration = Duration::from_secs(60);
+/// With two synchronous replicas, how long to wait for the other's report.
+const OTHER_REPLICA_TIMEOUT: Duration = Duration::from_secs(3);
+/// The maximum age of a recent view: two or three read intervals of a busy primary, and more than one of an idle one.
+const VIEW_AGE_LIMIT: Duration = Duration::from_millis(500);
+/// How long the last primary's server may take to start before the lease is released.
+const START_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl Node {
     pub(super) fn lead(&mut self, now: Duration, out: &mut Vec<Action>) {
@@ -26,7 +26,7 @@ impl Node {
         if self.has_lost_key() {
             return self.reacquire(out);
         }
-        let heard = self.hears(now);
+        let heard = self.has_recent_view(now);
         let Phase::Lead(lead) = &mut self.phase else { return };
         if heard && !self.lanes.renewal && now >= lead.renew_at {
             self.lanes.renewal = true;
@@ -57,10 +57,10 @@ impl Node {
         }
     }
 
-    /// Whether etcd has answered a read lately. A host that can send and not hear would prolong its lease for as long as
-    /// it tries, and use it for nothing; and so would one that does not understand what it reads.
-    pub(super) fn hears(&self, now: Duration) -> bool {
-        let lately = LATELY.max(self.settings.timing.renew * 3 / 5);
+    /// Whether etcd has answered a read recently. Without this check, a host that can send but not receive, or cannot
+    /// parse what it reads, would keep renewing a lease that it cannot use.
+    pub(super) fn has_recent_view(&self, now: Duration) -> bool {
+        let lately = VIEW_AGE_LIMIT.max(self.settings.timing.renew * 3 / 5);
         self.view.as_ref().is_some_and(|at| now.saturating_sub(at.asked) <= lately)
     }
 
@@ -77,17 +77,17 @@ impl Node {
         let up = match self.local().map(|s| s.server.clone()) {
             Some(Server::Up(up)) => up,
             Some(Server::Stopped) if last => {
-                if now >= self.retry {
-                    self.serve_task(Task::Start(Role::Primary), out);
+                if now >= self.retry_at {
+                    self.start_task(Task::Start(Role::Primary), out);
                 }
-                if now.saturating_sub(since) > START {
+                if now.saturating_sub(since) > START_TIMEOUT {
                     self.stand_down(now, "start-failed", out);
                 }
                 return Some("start");
             }
-            Some(Server::Silent) if last && now.saturating_sub(since) <= START => return Some("start"),
+            Some(Server::Silent) if last && now.saturating_sub(since) <= START_TIMEOUT => return Some("start"),
             Some(Server::Silent)
-                if self.silent.is_none_or(|at| now.saturating_sub(at) < self.settings.timing.silence) =>
+                if self.unresponsive_since.is_none_or(|at| now.saturating_sub(at) < self.settings.timing.silence) =>
             {
                 return Some("look");
             }
@@ -99,14 +99,14 @@ impl Node {
         // A last primary that the operator has forced starts a new lineage, because its log may be shorter than it was.
         let forced = member.as_ref().is_some_and(|member| member.instance == up.instance);
         if last && !forced {
-            self.come_back(now, since, record, &up, view, out)
+            self.resume_as_primary(now, since, record, &up, view, out)
         } else {
             self.take_over(now, since, member, &up, view, out)
         }
     }
 
-    /// The last primary, or the first one of all.
-    fn come_back(
+    /// Promotes the last primary, or the first one during bootstrap.
+    fn resume_as_primary(
         &mut self,
         now: Duration,
         since: Duration,
@@ -125,15 +125,15 @@ impl Node {
         }
         let sync = record.filter(|_| self.log_broken_at.is_none()).map(|r| r.sync.clone()).unwrap_or_default();
         if !sync.is_empty() && !up.semi_primary {
-            self.serve_task(Task::SemiPrimary(true), out);
+            self.start_task(Task::SemiPrimary(true), out);
             return Some("semi");
         }
-        // Its tail becomes visible when it opens: then it counts as acknowledged.
+        // The tail becomes visible to clients when the port opens, and then counts as acknowledged.
         let has_tail = |m: &Member| {
             view.report(&m.host).is_some_and(|r| r.instance == m.instance && r.received.covers(&up.written))
         };
         let kept = sync.is_empty() || sync.iter().any(has_tail);
-        // As of a question to etcd that was answered, as in `lost`.
+        // Measured up to the last answered etcd read, as in `is_lost`.
         let asked = self.view.as_ref().map_or(since, |at| at.asked);
         let patient = asked.saturating_sub(since) < 2 * self.settings.timing.patience;
         if !kept && patient {
@@ -141,11 +141,11 @@ impl Node {
         }
         let sync = if kept { sync } else { vec![] };
         let log = record.map_or((None, up.written.clone()), |r| (Some(r.lineage), r.begins.clone()));
-        self.own(sync, log, view, out);
+        self.claim_record(sync, log, view, out);
         Some("record")
     }
 
-    /// A synchronous host.
+    /// Promotes a synchronous replica.
     fn take_over(
         &mut self,
         now: Duration,
@@ -159,9 +159,9 @@ impl Node {
             self.stand_down(now, "other-instance", out);
             return None;
         }
-        // From here on the old primary can acknowledge nothing: this is the fence that needs no clock.
+        // From here on, the old primary cannot acknowledge writes. This fence does not depend on clocks.
         if up.source.as_ref().is_some_and(|s| s.io) {
-            self.serve_task(Task::StopIo, out);
+            self.start_task(Task::StopIo, out);
             return Some("stop-receiving");
         }
         if !self.server_idle() {
@@ -169,13 +169,13 @@ impl Node {
         }
         let received =
             up.source.as_ref().map_or_else(Position::default, |s| s.received.clone()).or_further(&up.written);
-        match self.other_goes_further(&received, view) {
+        match self.other_is_ahead(&received, view) {
             Some(false) => {}
             Some(true) => {
                 self.stand_down(now, "other-goes-further", out);
                 return None;
             }
-            None if now.saturating_sub(since) < OTHER => return Some("other-member"),
+            None if now.saturating_sub(since) < OTHER_REPLICA_TIMEOUT => return Some("other-member"),
             None => {
                 self.stand_down(now, "other-member", out);
                 return None;
@@ -187,30 +187,30 @@ impl Node {
                 return None;
             }
             if !up.written.covers(&received) {
-                self.dismiss(out);
+                self.close_sessions(out);
                 return Some("drain");
             }
-            self.serve_task(Task::Detach, out);
+            self.start_task(Task::Detach, out);
             return Some("detach");
         }
-        self.own(vec![], (None, up.written.clone()), view, out);
+        self.claim_record(vec![], (None, up.written.clone()), view, out);
         Some("record")
     }
 
-    /// A reader's transaction, or a backup, can keep the applying thread waiting for as long as it likes. The door is shut,
-    /// so nobody comes after those that are there.
-    fn dismiss(&mut self, out: &mut Vec<Action>) {
+    /// A reader's transaction or a backup can block the applier indefinitely. The client port is closed, so no new
+    /// sessions follow.
+    fn close_sessions(&mut self, out: &mut Vec<Action>) {
         if let Phase::Lead(lead) = &mut self.phase
             && !lead.dismissed
         {
             lead.dismissed = true;
-            self.serve_task(Task::Dismiss, out);
+            self.start_task(Task::Dismiss, out);
         }
     }
 
-    /// Whether another synchronous host has received more; `None` while it has not said how far it went when it stopped
-    /// receiving for this epoch.
-    fn other_goes_further(&self, received: &Position, view: &EtcdFacts) -> Option<bool> {
+    /// Whether another synchronous replica has received more. `None` until it has stopped receiving for this epoch and
+    /// reported its position.
+    fn other_is_ahead(&self, received: &Position, view: &EtcdFacts) -> Option<bool> {
         let Phase::Lead(lead) = &self.phase else { return None };
         for other in view.known()?.sync.iter().filter(|m| m.host != self.me()) {
             let report = view
@@ -223,8 +223,15 @@ impl Node {
         Some(false)
     }
 
-    /// Makes the record this epoch's. The log goes on in its lineage, or begins a new one here.
-    fn own(&mut self, sync: Vec<Member>, log: (Option<u64>, Position), view: &EtcdFacts, out: &mut Vec<Action>) {
+    /// Writes the record for this epoch. `log` is the lineage to continue (`None` starts a new one) and its start
+    /// position.
+    fn claim_record(
+        &mut self,
+        sync: Vec<Member>,
+        log: (Option<u64>, Position),
+        view: &EtcdFacts,
+        out: &mut Vec<Action>,
+    ) {
         let Phase::Lead(lead) = &self.phase else { return };
         let epoch = lead.lease.epoch;
         let Some(data) = self.local().and_then(|s| s.data.clone()) else { return };
@@ -242,13 +249,13 @@ impl Node {
         }
     }
 
-    /// Gives a lead up in which nothing was opened.
+    /// Releases a lease under which no write was accepted.
     fn stand_down(&mut self, now: Duration, why: &'static str, out: &mut Vec<Action>) {
         if self.lanes.store.is_some() {
             return;
         }
-        self.lose(why, true, now, out);
-        // Longer than the last primary waits: where this host cannot, that one may.
+        self.lose_lease(why, true, now, out);
+        // Longer than the last primary's delay, so that it can acquire the lease instead.
         self.hold_off = now + self.settings.timing.courtesy * 3 / 2;
     }
 }

@@ -71,7 +71,7 @@ impl Node {
     /// committed after it. The primary therefore keeps serving while etcd's writes are slow or refused by an alarm.
     pub(super) fn extend_by_read(&mut self, view: &EtcdFacts, asked: Duration, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &mut self.phase else { return };
-        let heartbeat = self.heard.get(&self.settings.me).copied();
+        let heartbeat = self.reports_seen.get(&self.settings.me).copied();
         let challenged = |revision| view.reports.values().any(|(report, _)| report.challenges == Some(revision));
         let timing = self.settings.timing;
         let terms = timing.terms(lead.lease.epoch);

@@ -1,31 +1,31 @@
-//! What a primary does: keep its door open for as long as its lease is sure, notice when its own server fails, and hand
-//! the lead over when it is asked to.
+//! A running primary: it keeps the client port open while its lease is valid, detects failures of its own server, and
+//! performs switchovers.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use super::unsteady::{MAX_LOSSES, STALL};
-use super::{At, Handover, Lead, Node, Phase};
+use super::{Handover, Lead, Node, Observed, Phase};
 use crate::{Action, EtcdFacts, OnReplicaLoss, Record, Server, Task, Up};
 
-/// After so long a handover that does not succeed is taken back.
-const HANDOVER: Duration = Duration::from_secs(3);
-/// For the host that is to take over to read that it is.
-const HEED: Duration = Duration::from_millis(250);
-/// For the host that is to take over to become synchronous.
-const PREPARE: Duration = Duration::from_secs(60);
+/// A switchover is aborted this long after the client port was closed.
+const HANDOVER_TIMEOUT: Duration = Duration::from_secs(3);
+/// The time for the switchover target to read its name in the record.
+const HANDOVER_NOTICE_DELAY: Duration = Duration::from_millis(250);
+/// How long the switchover target may take to become synchronous.
+const PREPARE_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl Node {
     pub(super) fn serve(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         if self.breach().is_some() {
-            return self.withdraw_promise(record, out);
+            return self.clear_sync_replicas(record, out);
         }
         self.apply_pause(now, record, view, out);
         self.admit(record, view, out);
         let up = match self.local().map(|s| s.server.clone()) {
             Some(Server::Up(up)) => up,
             Some(Server::Silent) => {
-                if self.primary_is_hung(now, self.silent.unwrap_or(now)) {
+                if self.primary_is_hung(now, self.unresponsive_since.unwrap_or(now)) {
                     self.fence("server-silent", true, out);
                 }
                 return;
@@ -35,23 +35,23 @@ impl Node {
         if up.source.is_some() {
             return self.fence("follows", true, out);
         }
-        self.watch(now, record, &up);
+        self.track_stalls(now, record, &up);
         if self.cannot_commit(now, record) {
             return self.fence("server-stuck", true, out);
         }
         if self.repair_log(record, &up, view, out) {
             return;
         }
-        self.take_order(now, record);
+        self.start_switchover(now, record);
         if self.hand_over(now, record, &up, view, out) {
             return;
         }
-        self.members(now, record, &up, view, out);
+        self.update_sync_replicas(now, record, &up, view, out);
         self.open(now, record, &up, view, out);
     }
 
-    /// Notes since when commits wait in vain.
-    fn watch(&mut self, now: Duration, record: &Record, up: &Up) {
+    /// Tracks since when commits have been blocked, and why.
+    fn track_stalls(&mut self, now: Duration, record: &Record, up: &Up) {
         let Phase::Lead(lead) = &mut self.phase else { return };
         let (before, observed) = (lead.stalled, self.local.as_ref().map_or(now, |at| at.asked));
         lead.stalled = match lead.stalled {
@@ -67,13 +67,13 @@ impl Node {
         }
         let alone = up.semi_primary && up.acknowledging == 0;
         lead.alone = if alone { lead.alone.or(Some(now)) } else { None };
-        // A write that waits for an acknowledgement is the replica's matter.
+        // A write that waits for an acknowledgement is not a failure of this server.
         let stuck = up.canary == Some(false) && up.waiting == 0;
         lead.stuck = if stuck { lead.stuck.or(Some(now)) } else { None };
     }
 
-    /// Who may copy the log: all but those that might acknowledge without being asked to.
-    pub(super) fn may_copy(&self, record: &Record, view: &EtcdFacts) -> BTreeSet<String> {
+    /// The hosts that may replicate: all except those that might acknowledge without being asked to.
+    pub(super) fn allowed_replicas(&self, record: &Record, view: &EtcdFacts) -> BTreeSet<String> {
         let trusted = |host: &&String| {
             let asked =
                 record.member(host).is_some() || (record.sync.is_empty() && record.wanted.as_ref() == Some(*host));
@@ -83,8 +83,8 @@ impl Node {
     }
 
     fn admit(&mut self, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
-        let hosts = self.may_copy(record, view);
-        if !self.lanes.admitting && self.admitted.as_ref().is_none_or(|at| at.what != hosts) {
+        let hosts = self.allowed_replicas(record, view);
+        if !self.lanes.admitting && self.admitted.as_ref().is_none_or(|at| at.value != hosts) {
             self.lanes.admitting = true;
             self.admitted = None;
             if let Phase::Lead(lead) = &mut self.phase {
@@ -94,17 +94,17 @@ impl Node {
         }
     }
 
-    /// Takes writes, behind a door that shuts by itself.
+    /// Makes the server writable, and opens the client port until the lease's deadline.
     fn open(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
         let needs_semi = self.needs_semi(now, record, up, view);
         if needs_semi && !up.semi_primary {
-            self.serve_task(Task::SemiPrimary(true), out);
+            self.start_task(Task::SemiPrimary(true), out);
         }
         if !needs_semi && up.semi_primary && self.store_idle() {
-            // Off only here: the record says that nobody else may be primary, and no change that names somebody is still
-            // on its way.
+            // Safe to turn off: the record names no other candidate, and no update that names one can still take
+            // effect.
             if self.lanes.settled == Some(view.record_revision()) {
-                self.serve_task(Task::SemiPrimary(false), out);
+                self.start_task(Task::SemiPrimary(false), out);
             } else {
                 self.update_record(record.clone(), out);
             }
@@ -119,9 +119,9 @@ impl Node {
         if !protected {
             return self.close_gate("synchronous", out);
         }
-        if !up.writable && self.door.open_until.is_some() && (lead.was_writable || lead.lease.pinned) {
+        if !up.writable && self.client_port.open_until.is_some() && (lead.was_writable || lead.lease.pinned) {
             if !record.paused {
-                self.serve_task(Task::RestoreReadOnly(false), out);
+                self.start_task(Task::RestoreReadOnly(false), out);
             }
             return;
         }
@@ -129,10 +129,10 @@ impl Node {
             lead.waits = "writable";
             if self.lanes.server.is_none() && !lead.lease.opened {
                 lead.lease.opened = true;
-                // Before it is done: an agent that is restarted must know.
+                // Persisted before the task runs, because a restarted agent must know.
                 out.push(Action::Keep(Some(lead.lease)));
             }
-            self.serve_task(Task::Writable { until }, out);
+            self.start_task(Task::Writable { until }, out);
             return;
         }
         lead.was_writable = true;
@@ -142,17 +142,18 @@ impl Node {
     fn open_gate(&mut self, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &self.phase else { return };
         let until = lead.lease.gate_deadline();
-        if self.door.open_until.replace(until) != Some(until) {
-            self.door.address = true;
+        if self.client_port.open_until.replace(until) != Some(until) {
+            self.client_port.address = true;
             out.push(Action::Open { until });
         }
     }
 
-    /// Moves an open gate's deadline with the lease, even while the server stalls. A new agent first checks its server.
+    /// Moves an open client port's deadline with the lease, even while the server stalls. A new agent first checks its
+    /// server.
     pub(super) fn renew_gate(&mut self, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &self.phase else { return };
         let serving = lead.was_writable || self.up().is_some_and(|up| up.writable);
-        if self.door.open_until.is_some_and(|until| serving || lead.lease.gate_deadline() < until) {
+        if self.client_port.open_until.is_some_and(|until| serving || lead.lease.gate_deadline() < until) {
             self.open_gate(out);
         }
     }
@@ -162,14 +163,14 @@ impl Node {
         if let Phase::Lead(lead) = &mut self.phase {
             lead.waits = why;
         }
-        if self.door.open_until.take().is_some() {
+        if self.client_port.open_until.take().is_some() {
             out.push(Action::Shut);
         }
     }
 
-    /// The operator's switchover becomes a handover, if there is somebody to hand over to.
-    fn take_order(&mut self, now: Duration, record: &Record) {
-        // Where it does not matter to whom, somebody is waited for who has everything; orders do not last for ever.
+    /// Starts the switchover that the operator has ordered, if there is a valid target.
+    fn start_switchover(&mut self, now: Duration, record: &Record) {
+        // Without a named target, wait for a synchronous replica. The order eventually expires.
         if self.orders.switchover == Some(None) && record.sync.is_empty() {
             return;
         }
@@ -184,16 +185,16 @@ impl Node {
         }
     }
 
-    /// One step of a handover; whether it has got so far that nothing else is to be done.
+    /// Advances a switchover. Returns whether it has reached the stage at which the primary does nothing else.
     fn hand_over(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) -> bool {
         let Phase::Lead(Lead { handover: Some(handover), lease, losses, .. }) = &self.phase else {
-            // One that was taken back leaves its name in the record.
+            // An aborted switchover leaves its target in the record.
             return false;
         };
         let (handover, epoch) = (handover.clone(), lease.epoch);
         let late = match handover.shut {
-            Some(shut) => now.saturating_sub(shut) > HANDOVER,
-            None => now.saturating_sub(handover.ordered) > PREPARE,
+            Some(shut) => now.saturating_sub(shut) > HANDOVER_TIMEOUT,
+            None => now.saturating_sub(handover.ordered) > PREPARE_TIMEOUT,
         };
         // Each attempt to make such a host synchronous pauses writes, and costs the replica that works.
         let is_sick = record.member(&handover.to).is_none()
@@ -215,8 +216,8 @@ impl Node {
             return false;
         };
         if handover.shut.is_none() {
-            // Not while it has much to apply first, or one large change: clients would wait for it.
-            let much = report.applied.behind(&up.written) > 1000 || !self.near(&report.applied);
+            // Wait while the target has a backlog or a large transaction to apply, because clients would wait for it.
+            let much = report.applied.behind(&up.written) > 1000 || !self.is_within_lag_limit(&report.applied);
             if much || self.may_have_bound_peers(now) || !self.server_idle() || !self.store_idle() {
                 return false;
             }
@@ -225,25 +226,25 @@ impl Node {
                 return false;
             }
             let Phase::Lead(Lead { handover: Some(handover), .. }) = &mut self.phase else { return false };
-            // Once it has read its name it looks and tells more often, and clients are kept waiting for less long.
-            if now.saturating_sub(*handover.named.get_or_insert(now)) < HEED {
+            // Once the target has read its name, it polls and reports more often, which shortens the interruption.
+            if now.saturating_sub(*handover.named.get_or_insert(now)) < HANDOVER_NOTICE_DELAY {
                 return false;
             }
             handover.shut = Some(now);
             out.push(Action::Shut);
-            self.door.open_until = None;
-            self.serve_task(Task::Quiesce, out);
+            self.client_port.open_until = None;
+            self.start_task(Task::Quiesce, out);
             return true;
         }
         let Some(quiesced) = handover.quiesced else {
-            self.serve_task(Task::Quiesce, out);
+            self.start_task(Task::Quiesce, out);
             return true;
         };
-        // Seen after the last write was done.
+        // The probe must have started after the last write completed.
         let settled = self.local.as_ref().is_some_and(|at| at.asked >= quiesced) && !up.writable && up.waiting == 0;
         if settled && report.received.covers(&up.written) && self.store_idle() && self.server_idle() {
             out.push(Action::Withdraw);
-            self.door.address = false;
+            self.client_port.address = false;
             self.release(now, epoch, out);
             self.hold_off = now + self.settings.timing.courtesy;
         }
@@ -256,19 +257,19 @@ impl Node {
             return true;
         }
         let Phase::Lead(lead) = &self.phase else { return false };
-        // Only while a host is about to become synchronous, and only once it has connected to acknowledge. Its report is
-        // a promise that comes before that, and what it receives in between it never acknowledges.
+        // Only for a candidate that has connected in synchronous mode. Its report announces that mode earlier, and it
+        // never acknowledges what it receives in between.
         let connected =
-            |host: &String| up.acknowledging > 0 && self.admitted.as_ref().is_some_and(|a| a.what.contains(host));
+            |host: &String| up.acknowledging > 0 && self.admitted.as_ref().is_some_and(|a| a.value.contains(host));
         let ready =
             |host: &String| view.report(host).is_some_and(|r| r.semi && r.io) && (up.semi_primary || connected(host));
         now >= lead.no_adding_before && record.wanted.as_ref().is_some_and(ready)
     }
 }
 
-impl<T> At<T> {
-    /// The thing, if it was known after this moment.
+impl<T> Observed<T> {
+    /// The value, if it was observed at or after `moment`.
     pub(super) fn since(&self, moment: Duration) -> Option<&T> {
-        (self.asked >= moment).then_some(&self.what)
+        (self.asked >= moment).then_some(&self.value)
     }
 }

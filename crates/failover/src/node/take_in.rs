@@ -1,19 +1,19 @@
-//! What has happened, noted; nothing is decided here but what an answer itself decides.
+//! Applies events to the node's state. It decides only what follows directly from a reply.
 
 use std::time::Duration;
 
-use super::{At, Lead, Lease, Node, Phase, StoreWork};
+use super::{Lead, Lease, Node, Observed, Phase, StoreWork};
 use crate::{Action, Ended, Event, Leader, Order, Server, Stored, Task};
 
-/// Between two starts, or two copies, that failed.
-const AGAIN: Duration = Duration::from_secs(3);
-/// What was refused once is so until there is news.
-const NEWS: Duration = Duration::from_millis(100);
+/// The delay after a failed start or copy.
+const RETRY_INTERVAL: Duration = Duration::from_secs(3);
+/// The delay after a failed report. A rejected write would be rejected again until etcd has been read.
+const REPORT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// Reads of etcd that are further apart were interrupted by an outage.
 const INTERRUPTION: Duration = Duration::from_secs(1);
 
 impl Node {
-    pub(super) fn take_in(&mut self, now: Duration, event: Event, out: &mut Vec<Action>) {
+    pub(super) fn apply_event(&mut self, now: Duration, event: Event, out: &mut Vec<Action>) {
         match event {
             Event::Tick => {}
             Event::Resting(hosts) => self.resting = hosts,
@@ -25,14 +25,14 @@ impl Node {
                     return;
                 }
                 match local.server {
-                    Server::Silent => self.silent = self.silent.or(Some(asked)),
-                    Server::Up(_) | Server::Stopped => self.silent = None,
+                    Server::Silent => self.unresponsive_since = self.unresponsive_since.or(Some(asked)),
+                    Server::Up(_) | Server::Stopped => self.unresponsive_since = None,
                 }
                 if local.busy {
                     self.busy_at = now;
                 }
                 self.orders.rest = self.orders.rest.filter(|_| local.server != Server::Stopped);
-                self.local = Some(At { what: local, asked });
+                self.local = Some(Observed { value: local, asked });
             }
             Event::Claimed { stored, sent } if self.lanes.store == Some(StoreWork::Reacquire) => {
                 self.reacquired(now, stored, sent, out);
@@ -45,25 +45,25 @@ impl Node {
             Event::NotRenewed { gone } => {
                 self.lanes.renewal = false;
                 if gone && matches!(self.phase, Phase::Lead(_)) && !self.may_reacquire(now) {
-                    self.lose("lease-gone", false, now, out);
+                    self.lose_lease("lease-gone", false, now, out);
                 } else if let Phase::Lead(lead) = &mut self.phase {
                     lead.renew_at = now + self.settings.timing.renew / 5;
                 }
             }
             Event::Amended(stored) => self.amended(now, stored),
             Event::Told(stored) => {
-                let told = self.lanes.telling.take().filter(|_| matches!(stored, Stored::Done(_)));
-                self.heartbeat_ended(now, told.is_some(), out);
-                if told.is_none() {
-                    (self.tell_after, self.report_failed) = (now + NEWS, now);
+                let published_report = self.lanes.pending_report.take().filter(|_| matches!(stored, Stored::Done(_)));
+                self.heartbeat_ended(now, published_report.is_some(), out);
+                if published_report.is_none() {
+                    (self.next_report_at, self.report_failed) = (now + REPORT_RETRY_INTERVAL, now);
                 }
-                if let (Stored::Done(revision), Some(report)) = (stored, told) {
-                    self.said = Some(At { what: report.clone(), asked: now });
+                if let (Stored::Done(revision), Some(report)) = (stored, published_report) {
+                    self.last_report = Some(Observed { value: report.clone(), asked: now });
                     let me = self.settings.me.clone();
                     if let Some(at) = &mut self.view
-                        && at.what.reports.get(&me).is_none_or(|(_, known)| *known < revision)
+                        && at.value.reports.get(&me).is_none_or(|(_, known)| *known < revision)
                     {
-                        at.what.reports.insert(me, (report, revision));
+                        at.value.reports.insert(me, (report, revision));
                     }
                 }
             }
@@ -74,9 +74,9 @@ impl Node {
             Event::Killed => {
                 self.lanes.killing = false;
                 self.lanes.server_floor = now;
-                self.silent = None;
+                self.unresponsive_since = None;
                 if let Some(at) = &mut self.local {
-                    at.what.server = Server::Stopped;
+                    at.value.server = Server::Stopped;
                     at.asked = now;
                 }
             }
@@ -95,9 +95,9 @@ impl Node {
                     // Another start would fail in the same way.
                     Task::Start(_) if ended == Ended::RecoveryFailed => {}
                     Task::Start(_) | Task::Rebuild(_) | Task::Follow(_) | Task::AuditLog if !done => {
-                        self.retry = now + AGAIN
+                        self.retry_at = now + RETRY_INTERVAL
                     }
-                    // A rebuilt directory asks for nothing more.
+                    // A completed clone satisfies both reasons for one.
                     Task::Rebuild(_) => (self.orders.rebuild, self.log_broken_at) = (false, None),
                     Task::RestartLog { .. } => {
                         if let Phase::Lead(lead) = &mut self.phase {
@@ -114,7 +114,7 @@ impl Node {
             }
             Event::Admitted(hosts) => {
                 self.lanes.admitting = false;
-                self.admitted = Some(At { what: hosts, asked: now });
+                self.admitted = Some(Observed { value: hosts, asked: now });
             }
             Event::Ordered(order) => {
                 self.orders.given = now;
@@ -124,7 +124,8 @@ impl Node {
                     Order::Rest => self.orders.rest = self.orders.rest.or(Some(now)),
                     Order::Pause(paused) => self.orders.pause = self.own_record().and(Some(paused)),
                     Order::Rebuild => self.orders.rebuild = true,
-                    // Whoever does not lead has nothing to hand over, and shall not do so when it does lead one day.
+                    // A host without the lease drops the order, so that it does not switch over after a later
+                    // promotion.
                     Order::Switchover { to } => {
                         self.orders.switchover = matches!(self.phase, Phase::Lead(_)).then_some(to);
                     }
@@ -134,16 +135,16 @@ impl Node {
     }
 
     fn take_etcd_facts(&mut self, now: Duration, view: crate::EtcdFacts, asked: Duration, out: &mut Vec<Action>) {
-        if self.view.as_ref().is_some_and(|at| at.what.revision > view.revision) {
+        if self.view.as_ref().is_some_and(|at| at.value.revision > view.revision) {
             return;
         }
         self.first_view.get_or_insert(now);
         if self.view.as_ref().is_none_or(|previous| now > previous.asked + INTERRUPTION) {
             self.reconnected = now;
         }
-        self.leaderless = if view.leader.is_some() { None } else { self.leaderless.or(Some(asked)) };
+        self.leaderless_since = if view.leader.is_some() { None } else { self.leaderless_since.or(Some(asked)) };
         for (host, (_, revision)) in &view.reports {
-            let heard = self.heard.entry(host.clone()).or_insert((*revision, now));
+            let heard = self.reports_seen.entry(host.clone()).or_insert((*revision, now));
             if heard.0 != *revision {
                 *heard = (*revision, now);
             }
@@ -154,13 +155,14 @@ impl Node {
         {
             self.extend_by_read(&view, asked, out);
         }
-        self.view = Some(At { what: view, asked });
+        self.view = Some(Observed { value: view, asked });
     }
 
     fn claimed(&mut self, now: Duration, stored: Stored, sent: Duration, out: &mut Vec<Action>) {
         self.lanes.store = None;
         let Stored::Done(epoch) = stored else {
-            // Where nobody knows, a view will show this host as leader, and it gives up what it does not know it has.
+            // If the claim succeeded without a reply, a later view shows this host as the leader, and it releases that
+            // key.
             self.lanes.store_floor = now;
             self.phase = Phase::Follow { waits: None };
             return;
@@ -168,16 +170,16 @@ impl Node {
         let lease = Lease { epoch, until: sent + self.settings.timing.fence, opened: false, pinned: false };
         let me = self.settings.me.clone();
         if let Some(at) = &mut self.view {
-            at.what.leader = Some(Leader { host: me, epoch });
-            at.what.revision = at.what.revision.max(epoch);
+            at.value.leader = Some(Leader { host: me, epoch });
+            at.value.revision = at.value.revision.max(epoch);
         }
-        self.leaderless = None;
+        self.leaderless_since = None;
         self.orders.found = false;
         self.orders.force = false;
         self.lanes.heartbeat = None;
         self.phase = Phase::Lead(Lead::new(lease, now));
-        // From now on it is the lease that says how long.
-        if self.door.read_until.take().is_some() {
+        // From now on, the lease determines client access.
+        if self.client_port.read_until.take().is_some() {
             out.push(Action::Shut);
         }
         out.push(Action::Keep(Some(lease)));
@@ -187,12 +189,12 @@ impl Node {
         let work = self.lanes.store.take();
         match (stored, work, &mut self.view) {
             (Stored::Done(revision), Some(StoreWork::Amend(amendment)), Some(at)) => {
-                at.what.revision = at.what.revision.max(revision);
+                at.value.revision = at.value.revision.max(revision);
                 self.lanes.settled = Some(revision);
                 if amendment.record.primary.host == self.settings.me {
                     self.lineage = Some(amendment.record.lineage);
                 }
-                at.what.record = Some((amendment.record, revision));
+                at.value.record = Some((amendment.record, revision));
             }
             (Stored::Unknown, ..) => {
                 self.lanes.settled = None;

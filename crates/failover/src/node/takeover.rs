@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use super::follow::Right;
+use super::follow::Eligibility;
 use super::{Node, Phase, StoreWork};
 use crate::{Action, EtcdFacts, LeaseTerms};
 
@@ -50,7 +50,7 @@ impl Node {
             let sent_by = previous
                 .filter(|previous| now < previous.window_ends)
                 .map_or(now, |previous| now.min(previous.seen + sent.saturating_sub(previous.sent)));
-            let earlier = self.view.as_ref().filter(|at| at.what.report_revision(&leader.host) < *revision);
+            let earlier = self.view.as_ref().filter(|at| at.value.report_revision(&leader.host) < *revision);
             let window_ends = earlier.map_or(Duration::ZERO, |at| at.asked + CHALLENGE_WINDOW);
             Some(Heartbeat { revision: *revision, terms, window_ends, sent, seen: now, sent_by, challenged: None })
         });
@@ -71,7 +71,8 @@ impl Node {
     pub(super) fn challenge(&self, now: Duration, view: &EtcdFacts) -> Option<u64> {
         let (heartbeat, record, leader) = (self.heartbeat?, view.known()?, view.leader.as_ref()?);
         let follows = matches!(self.phase, Phase::Follow { .. }) && leader.host != self.me();
-        let eligible = follows && leader.epoch == record.epoch && matches!(self.right(record, view), Right::Member);
+        let eligible =
+            follows && leader.epoch == record.epoch && matches!(self.eligibility(record, view), Eligibility::Member);
         let overdue = (heartbeat.sent_by + heartbeat.terms.suspicion..heartbeat.window_ends).contains(&now);
         (eligible && (overdue || heartbeat.challenged.is_some())).then_some(heartbeat.revision)
     }

@@ -1,21 +1,21 @@
-//! What a host says of its own server, for the primary and for whoever asks how things are.
+//! Publishes this host's report, which the primary and status queries read.
 
 use std::time::Duration;
 
 use super::{Node, Phase};
 use crate::{Action, BinaryLog, EtcdFacts, Report, Server, Task, Up};
 
-/// A report that says nothing new is repeated so often: a heartbeat.
-const HEARTBEAT: Duration = Duration::from_secs(2);
-/// Positions change all the time; so often they are told, unless somebody waits for them.
-const PROGRESS: Duration = Duration::from_millis(500);
-const AWAITED: Duration = Duration::from_millis(50);
+/// An unchanged report is repeated at this interval, as a sign of life.
+const UNCHANGED_INTERVAL: Duration = Duration::from_secs(2);
+/// Positions change constantly. They are published at this interval, unless another host is waiting for them.
+const POSITION_INTERVAL: Duration = Duration::from_millis(500);
+const AWAITED_POSITION_INTERVAL: Duration = Duration::from_millis(50);
 
 impl Node {
-    pub(super) fn tell(&mut self, now: Duration, out: &mut Vec<Action>) {
+    pub(super) fn publish_report(&mut self, now: Duration, out: &mut Vec<Action>) {
         let fresh = self.view.as_ref().is_some_and(|at| at.asked >= self.lanes.store_floor);
         // etcd drops a write that it forwards to a lost leader, and the lane would stay blocked beyond the election.
-        if self.lanes.telling.is_some() || now < self.tell_after || !fresh || !self.hears(now) {
+        if self.lanes.pending_report.is_some() || now < self.next_report_at || !fresh || !self.has_recent_view(now) {
             return;
         }
         let Some(view) = self.view() else { return };
@@ -27,11 +27,13 @@ impl Node {
         let repeated = || view.report(self.me()).filter(|_| heartbeat).map(|report| (report.clone(), None));
         let Some((report, record)) = self.report(view).filter(|_| self.server_idle()).or_else(repeated) else { return };
         let report = Report { leads, sent: None, challenges: self.challenge(now, view), ..report };
-        let before = self.said.as_ref();
+        let before = self.last_report.as_ref();
         let since = before.map_or(Duration::MAX, |at| now.saturating_sub(at.asked));
-        let due = match before.map(|at| &at.what) {
-            Some(said) if *said == report => since >= HEARTBEAT,
-            Some(said) if only_positions(said, &report) => since >= if self.awaited(view) { AWAITED } else { PROGRESS },
+        let due = match before.map(|at| &at.value) {
+            Some(said) if *said == report => since >= UNCHANGED_INTERVAL,
+            Some(said) if differs_only_in_positions(said, &report) => {
+                since >= if self.is_position_awaited(view) { AWAITED_POSITION_INTERVAL } else { POSITION_INTERVAL }
+            }
             _ => true,
         };
         if due || heartbeat {
@@ -40,29 +42,29 @@ impl Node {
                 lead.renewal.heartbeat_due = false;
             }
             self.lanes.heartbeat = heartbeat.then_some(now);
-            self.lanes.telling = Some(report.clone());
+            self.lanes.pending_report = Some(report.clone());
             out.push(Action::Tell { report: Report { sent: leads.and(Some(now)), ..report }, seen, record });
         }
     }
 
-    /// The report, and the record's revision that it holds for only.
+    /// The report, and the record revision on which its write is conditional, if any.
     fn report(&self, view: &EtcdFacts) -> Option<(Report, Option<u64>)> {
         let up = match &self.local()?.server {
             // The previous report is the evidence for an agent that restarts now.
             Server::Up(_) if self.breach().is_some() => return None,
             Server::Up(up) => up,
-            // A server that is gone acknowledges nothing, and starts without.
+            // A stopped server acknowledges nothing, and restarts with acknowledgements off.
             Server::Stopped => {
                 return Some((
                     Report { lineage: self.lineage(), watermark: self.watermark(view), ..Report::default() },
                     None,
                 ));
             }
-            // It may yet do what it could.
+            // An unresponsive server may resume in its previous state, so the previous report stays.
             Server::Silent => return None,
         };
         let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == up.instance);
-        let asked = self.asked(up, view);
+        let asked = self.should_acknowledge(up, view);
         let semi = up.semi_replica || asked;
         // A promise to acknowledge counts only as long as the primary still asks for it.
         let guard = (semi && !declared && !up.semi_replica).then(|| view.record_revision());
@@ -71,12 +73,12 @@ impl Node {
             stopped_for: self.stopped_for(up, view),
             rests: self.orders.rest.is_some() || up.log != BinaryLog::Complete,
             watermark: self.watermark(view),
-            ..Self::said_of(up, semi)
+            ..Self::base_report(up, semi)
         };
         Some((report, guard))
     }
 
-    fn said_of(up: &Up, semi: bool) -> Report {
+    fn base_report(up: &Up, semi: bool) -> Report {
         let source = up.source.as_ref();
         Report {
             instance: up.instance.clone(),
@@ -93,7 +95,7 @@ impl Node {
     }
 
     /// Whether the primary asks this host to acknowledge.
-    fn asked(&self, up: &Up, view: &EtcdFacts) -> bool {
+    fn should_acknowledge(&self, up: &Up, view: &EtcdFacts) -> bool {
         let Some(record) = view.known() else { return false };
         let owner = view.leader.as_ref().filter(|l| l.epoch == record.epoch && l.host != self.me());
         let follows = owner.is_some_and(|l| up.source.as_ref().is_some_and(|s| s.host == l.host && s.io && s.sql));
@@ -108,8 +110,8 @@ impl Node {
         (promoted && stopped && leader.host != self.me()).then_some(leader.epoch)
     }
 
-    /// Whether somebody waits for this host's positions.
-    pub(super) fn awaited(&self, view: &EtcdFacts) -> bool {
+    /// Whether another host is waiting for this host's positions.
+    pub(super) fn is_position_awaited(&self, view: &EtcdFacts) -> bool {
         let me = Some(self.me());
         let Some(record) = view.known() else { return false };
         let promotion = view.leader.as_ref().is_some_and(|l| l.epoch != record.epoch);
@@ -117,7 +119,7 @@ impl Node {
     }
 }
 
-fn only_positions(before: &Report, after: &Report) -> bool {
+fn differs_only_in_positions(before: &Report, after: &Report) -> bool {
     let steady = |r: &Report| Report {
         received: Default::default(),
         applied: Default::default(),

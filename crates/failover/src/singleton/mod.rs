@@ -1,9 +1,9 @@
-//! Which host runs a service that exists once: a lease in etcd, and a fence at the bricks. No I/O.
+//! Selects the host that runs a singleton service, with a lease in etcd and fencing at the bricks. No I/O.
 //!
-//! A holder ends its server before its lease can end. That needs its clock and its processor, so nobody relies on it: with
-//! the lease a host leaves a key that outlasts it, and only the host itself removes that, when it has seen the server end.
-//! Bricks refuse every host that has such a key and no lease. The next holder starts when so many of them have said so that
-//! the others can take no write.
+//! The holder stops its server before its lease can expire. A frozen host cannot, so safety does not rely on that. With
+//! the lease, a host writes a key that outlives it, and only that host removes the key, after its server has exited.
+//! Bricks reject every host that has such a key but no lease. The next holder starts when the bricks that have not
+//! confirmed this cannot form a write quorum.
 
 mod records;
 
@@ -14,29 +14,29 @@ use wire::singleton::ReplicaSet;
 
 pub use records::{Holder, Key, Records, Runs};
 
-/// In etcd.
+/// The TTL of the lease in etcd.
 pub const LEASE: Duration = Duration::from_secs(8);
-/// So long a holder goes by it, from when it asked.
-const HOLD: Duration = Duration::from_secs(6);
-/// So long a server may fail its check, or its host lack the storage: longer than writers wait after the loss of a brick.
-const UNWELL: Duration = Duration::from_secs(20);
-/// After a failure the others come first. It doubles with each further one.
-const REST: Duration = Duration::from_secs(3);
-const LONGEST_REST: Duration = Duration::from_secs(60);
-/// So long a host in maintenance leaves a free lease to others.
-const LAST_RESORT: Duration = Duration::from_secs(5);
-/// So long a host counts as a standby while nobody serves: longer than a failover.
-const NOWHERE: Duration = Duration::from_secs(30);
-/// So long etcd may be silent before that is said: longer than its election.
-const SILENT: Duration = Duration::from_secs(4);
+/// How long the holder relies on the lease, from when it sent the request.
+const HOLD_LIMIT: Duration = Duration::from_secs(6);
+/// How long a server may fail its check, or its host lack storage. Longer than writes pause after the loss of a brick.
+const UNHEALTHY_TIMEOUT: Duration = Duration::from_secs(20);
+/// After a failure, this host lets the others claim first. The delay doubles with each further failure.
+const INITIAL_BACKOFF: Duration = Duration::from_secs(3);
+const BACKOFF_LIMIT: Duration = Duration::from_secs(60);
+/// How long a host in maintenance leaves a free lease to the others.
+const LAST_RESORT_DELAY: Duration = Duration::from_secs(5);
+/// How long a host counts as a standby while no host serves. Longer than a failover.
+const NO_SERVER_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long etcd may be unreachable before that is reported. Longer than an etcd election.
+const ETCD_TIMEOUT: Duration = Duration::from_secs(4);
 
-/// A lease that this host has got.
+/// A lease that this host holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Term {
     pub lease: u64,
-    /// Of its key.
+    /// The revision of the lease key.
     pub revision: u64,
-    /// By the host's clock.
+    /// The deadline, on this host's clock.
     pub until: Duration,
 }
 
@@ -47,20 +47,20 @@ pub enum Server {
     Gone,
     /// Its start is under way.
     Starts,
-    /// It stops, or fails its check.
+    /// It is stopping, or fails its check.
     Unwell,
     Works,
 }
 
-/// What the keeper's own unit was told.
+/// Why the lease controller's own unit is stopping.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
-    /// The next keeper goes on with the lease: a new version is tried where the old one can be put back.
+    /// The next controller keeps the lease, so that a new version is tried on a host where it can be rolled back.
     Restart,
     Stop,
 }
 
-/// One look.
+/// The observations of one probe round.
 #[derive(Clone, Copy, Debug)]
 pub struct KeeperFacts<'a> {
     pub now: Duration,
@@ -78,35 +78,35 @@ pub struct KeeperFacts<'a> {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Order {
-    /// Put [`Key::Lease`] and [`Key::Runs`], if nobody has the first; then [`Keeper::claimed`].
+    /// Put [`Key::Lease`] and [`Key::Runs`] if the lease key is absent, and then call [`Keeper::claimed`].
     Claim,
     Start,
     /// Put [`Key::Serves`].
     Tell,
     Stop,
     Kill,
-    /// Remove this host's keys, if they are as they were seen.
+    /// Remove this host's keys, if they are unchanged since they were read.
     Release,
     End,
 }
 
-/// What a keeper says of its host.
+/// The status that a lease controller reports for its host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Activity {
-    /// With the host that has the lease, and whether that serves.
+    /// `holder` has the lease, and `serves` is whether its service is healthy.
     Standby {
         holder: Option<String>,
         serves: bool,
     },
-    /// It would be one, but nobody has served for long.
+    /// It would be a standby, but no host has served for a long time.
     Nowhere,
     NoEtcd,
-    /// Its server has failed.
+    /// It is backing off after a failure of its server.
     Rests,
     /// It has the lease, and waits for these bricks.
     Fencing(Vec<String>),
-    /// Its server starts or stops.
+    /// Its server is starting or stopping.
     Changes,
     Serves,
 }
@@ -123,39 +123,39 @@ enum Phase {
     },
 }
 
-/// One host's part.
+/// The state machine of one host's lease controller.
 #[derive(Clone, Debug)]
 pub struct Keeper {
     host: String,
     /// How long its server may take to stop.
-    stop: Duration,
+    stop_timeout: Duration,
     term: Option<(Term, Phase)>,
-    /// When all was last well here, or the lease was taken.
-    well: Duration,
-    /// When it last saw: etcd, a holder, anybody serve.
-    heard: Duration,
-    held: Duration,
-    served: Duration,
-    rests_until: Duration,
-    rest: Duration,
-    /// It took the lease in maintenance, as nobody else did.
+    /// When the server and storage were last healthy, or the lease was acquired.
+    healthy_at: Duration,
+    /// When it last saw a reply from etcd, a lease holder, and a serving host.
+    etcd_seen_at: Duration,
+    holder_seen_at: Duration,
+    server_seen_at: Duration,
+    backoff_until: Duration,
+    backoff: Duration,
+    /// It acquired the lease during maintenance, because no other host did.
     last_resort: bool,
     activity: Activity,
 }
 
 impl Keeper {
-    /// `term`: of the keeper before it, in this boot.
-    pub fn new(host: &str, stop: Duration, term: Option<Term>, now: Duration) -> Self {
+    /// `term`: the lease that the previous controller held during this boot.
+    pub fn new(host: &str, stop_timeout: Duration, term: Option<Term>, now: Duration) -> Self {
         Self {
             host: host.to_owned(),
-            stop,
+            stop_timeout,
             term: term.map(|term| (term, Phase::Fencing)),
-            well: now,
-            heard: now,
-            held: now,
-            served: now,
-            rests_until: Duration::ZERO,
-            rest: REST,
+            healthy_at: now,
+            etcd_seen_at: now,
+            holder_seen_at: now,
+            server_seen_at: now,
+            backoff_until: Duration::ZERO,
+            backoff: INITIAL_BACKOFF,
             last_resort: false,
             activity: Activity::Standby { holder: None, serves: false },
         }
@@ -165,7 +165,7 @@ impl Keeper {
         self.term.map(|(term, _)| term)
     }
 
-    /// Until when this host may have a server, and its address.
+    /// Until when this host may run the server and hold its virtual IP.
     pub fn may_run(&self) -> Option<Duration> {
         self.term.filter(|(_, phase)| *phase != Phase::Fencing).map(|(term, _)| term.until)
     }
@@ -174,25 +174,26 @@ impl Keeper {
         &self.activity
     }
 
-    /// `asked`: before the lease was.
+    /// Records an acquired lease. `asked` is a time before the lease was requested.
     pub fn claimed(&mut self, lease: u64, revision: u64, asked: Duration) {
-        self.term = Some((Term { lease, revision, until: asked + HOLD }, Phase::Fencing));
-        self.well = asked;
+        self.term = Some((Term { lease, revision, until: asked + HOLD_LIMIT }, Phase::Fencing));
+        self.healthy_at = asked;
     }
 
-    /// etcd has prolonged the lease, and answered a read after that: a leader that was cut off does the first for a while.
+    /// Call this only if etcd has renewed the lease and then answered a read, because an isolated etcd leader keeps
+    /// renewing leases for a while.
     pub fn renewed(&mut self, asked: Duration) {
         if let Some((term, _)) = &mut self.term {
-            term.until = asked + HOLD;
+            term.until = asked + HOLD_LIMIT;
         }
     }
 
     pub fn step(&mut self, facts: KeeperFacts<'_>) -> Option<Order> {
         let KeeperFacts { now, records, .. } = facts;
         if let Some(records) = records {
-            self.heard = now;
-            self.held = if records.holder.is_some() { now } else { self.held };
-            self.served = if records.serves { now } else { self.served };
+            self.etcd_seen_at = now;
+            self.holder_seen_at = if records.holder.is_some() { now } else { self.holder_seen_at };
+            self.server_seen_at = if records.serves { now } else { self.server_seen_at };
         }
         self.last_resort &= facts.maintenance;
         let kept = |term: &Term| {
@@ -208,17 +209,17 @@ impl Keeper {
             }
             None => self.standing_by(facts),
         };
-        self.activity = self.judge(facts);
+        self.activity = self.current_activity(facts);
         order
     }
 
-    /// The next phase; `None` where the lease is given up.
+    /// The next phase and order. The phase is `None` if the lease is released.
     fn holding(&mut self, phase: Phase, facts: KeeperFacts<'_>) -> (Option<Phase>, Option<Order>) {
         let KeeperFacts { now, server, .. } = facts;
         if facts.storage && (phase != Phase::Serving || server == Server::Works) {
-            self.well = now;
+            self.healthy_at = now;
         }
-        let failed = now.saturating_sub(self.well) >= UNWELL;
+        let failed = now.saturating_sub(self.healthy_at) >= UNHEALTHY_TIMEOUT;
         let leaves = facts.ending.is_some() || facts.isolated || (facts.maintenance && !self.last_resort);
         let fenced = facts.records.is_some_and(|records| records.awaited(facts.sets).is_empty());
         match (phase, server) {
@@ -226,7 +227,9 @@ impl Keeper {
                 (Some(phase), Some(Order::End))
             }
             (Phase::Stopping { failed, .. }, Server::Gone) => self.give_up(now, failed),
-            (Phase::Stopping { since, .. }, _) => (Some(phase), (now >= since + self.stop).then_some(Order::Kill)),
+            (Phase::Stopping { since, .. }, _) => {
+                (Some(phase), (now >= since + self.stop_timeout).then_some(Order::Kill))
+            }
             (Phase::Fencing, Server::Starts | Server::Unwell | Server::Works) => (Some(phase), Some(Order::Kill)),
             _ if failed || leaves => (Some(Phase::Stopping { since: now, failed }), Some(Order::Stop)),
             (Phase::Fencing, _) if fenced && facts.storage => (Some(Phase::Starting), Some(Order::Start)),
@@ -241,9 +244,9 @@ impl Keeper {
 
     fn give_up(&mut self, now: Duration, failed: bool) -> (Option<Phase>, Option<Order>) {
         if failed {
-            // One failure after a good while is a first one again.
-            let rest = if now >= self.rests_until + LONGEST_REST * 5 { REST } else { self.rest };
-            (self.rests_until, self.rest) = (now + rest, (rest * 2).min(LONGEST_REST));
+            // The backoff resets after a long time without failures.
+            let backoff = if now >= self.backoff_until + BACKOFF_LIMIT * 5 { INITIAL_BACKOFF } else { self.backoff };
+            (self.backoff_until, self.backoff) = (now + backoff, (backoff * 2).min(BACKOFF_LIMIT));
         }
         (None, Some(Order::Release))
     }
@@ -257,26 +260,27 @@ impl Keeper {
             return Some(Order::Release);
         }
         if facts.ending.is_some() {
-            return (facts.records.is_some() || facts.now >= self.heard + SILENT).then_some(Order::End);
+            return (facts.records.is_some() || facts.now >= self.etcd_seen_at + ETCD_TIMEOUT).then_some(Order::End);
         }
         let free = facts.records.is_some_and(|records| records.holder.is_none());
-        let turn = facts.now >= self.rests_until && (!facts.maintenance || facts.now >= self.held + LAST_RESORT);
+        let turn = facts.now >= self.backoff_until
+            && (!facts.maintenance || facts.now >= self.holder_seen_at + LAST_RESORT_DELAY);
         (free && turn && facts.storage && !facts.isolated).then(|| {
             self.last_resort = facts.maintenance;
             Order::Claim
         })
     }
 
-    fn judge(&self, KeeperFacts { now, records, sets, .. }: KeeperFacts<'_>) -> Activity {
+    fn current_activity(&self, KeeperFacts { now, records, sets, .. }: KeeperFacts<'_>) -> Activity {
         match (self.term.map(|(_, phase)| phase), records) {
             (Some(Phase::Serving), _) => Activity::Serves,
             (Some(Phase::Fencing), Some(records)) if !records.awaited(sets).is_empty() => {
                 Activity::Fencing(records.awaited(sets))
             }
             (Some(_), _) => Activity::Changes,
-            (None, _) if now < self.rests_until => Activity::Rests,
-            (None, None) if now >= self.heard + SILENT => Activity::NoEtcd,
-            (None, _) if now >= self.served + NOWHERE => Activity::Nowhere,
+            (None, _) if now < self.backoff_until => Activity::Rests,
+            (None, None) if now >= self.etcd_seen_at + ETCD_TIMEOUT => Activity::NoEtcd,
+            (None, _) if now >= self.server_seen_at + NO_SERVER_TIMEOUT => Activity::Nowhere,
             (None, records) => {
                 let holder = records.and_then(|records| records.holder.as_ref()).map(|holder| holder.host.clone());
                 let holder = holder.filter(|holder| *holder != self.host);

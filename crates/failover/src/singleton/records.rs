@@ -1,4 +1,4 @@
-//! What etcd holds of one service, and what follows from it for the bricks.
+//! The etcd keys of one service, and the fencing that they require from the bricks.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -8,14 +8,14 @@ use wire::singleton::{PREFIX, ReplicaSet};
 /// A key of a service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Key<'a> {
-    /// Names the host that may run it, and ends with its lease.
+    /// Names the host that may run the service, and expires with its lease.
     Lease,
-    /// There while that host's server works.
+    /// Present while the holder's server is healthy.
     Serves,
-    /// This host may have a server. It holds the server's unit and the host's addresses, and stays until the host itself
-    /// has seen the server end.
+    /// This host may be running a server. The value lists the server's unit and the host's addresses. The key stays
+    /// until that host has seen the server exit.
     Runs(&'a str),
-    /// The revision as of which this brick refuses the hosts that it must.
+    /// The revision for which this brick has applied its fencing rules.
     Fenced(&'a str),
 }
 
@@ -30,14 +30,14 @@ impl Key<'_> {
     }
 }
 
-/// Who has the lease, and since which revision.
+/// The lease holder, and the revision at which it acquired the lease.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Holder {
     pub host: String,
     pub revision: u64,
 }
 
-/// What stands under [`Key::Runs`], and since which revision.
+/// The value of [`Key::Runs`], and its revision.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Runs {
     pub unit: String,
@@ -55,7 +55,7 @@ pub struct Records {
 }
 
 impl Records {
-    /// Of keys with their values and the revisions of their last changes.
+    /// Parses entries of key, value and modification revision.
     pub fn read<'e>(service: &str, entries: impl Iterator<Item = (&'e str, &'e [u8], u64)>) -> Self {
         let (mut records, prefix) = (Self::default(), format!("{PREFIX}{service}/"));
         for (key, value, revision) in entries {
@@ -80,18 +80,18 @@ impl Records {
         self.holder.as_ref().is_some_and(|holder| holder.host == host)
     }
 
-    /// The hosts that may have a server and have no lease: bricks refuse them.
+    /// The hosts that may be running a server without the lease. Bricks reject them.
     pub fn to_fence(&self) -> impl Iterator<Item = (&String, &Runs)> {
         self.runs.iter().filter(|(host, _)| !self.is_held_by(host))
     }
 
-    /// Whether the holder lacks this brick's word that it does.
+    /// Whether the holder still needs this brick to confirm the fencing.
     pub fn lacks(&self, brick: &str) -> bool {
         let since = self.holder.as_ref().filter(|_| self.to_fence().next().is_some()).map(|holder| holder.revision);
         since.is_some_and(|since| self.fenced.get(brick).is_none_or(|told| *told < since))
     }
 
-    /// The bricks whose word is missing, of the sets in which they could take a write by themselves. Without any, the
+    /// The unconfirmed bricks of the replica sets in which they could form a write quorum. If there are none, the
     /// holder may start.
     pub fn awaited(&self, sets: &[ReplicaSet]) -> Vec<String> {
         let open = |set: &ReplicaSet| {

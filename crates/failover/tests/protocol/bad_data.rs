@@ -2,7 +2,7 @@
 
 use failover::{OnReplicaLoss, Order, Timing};
 
-use crate::simulation::{Simulation, bootstrapped, story};
+use crate::simulation::{Simulation, bootstrapped, format_failure};
 use crate::world::check::Ledger;
 use crate::world::fault::Fault;
 use crate::world::{Setup, ms};
@@ -17,7 +17,7 @@ fn run(simulation: &mut Simulation, faults: &[Fault]) -> Option<usize> {
     let now = simulation.world.now;
     let plan = faults.iter().map(|fault| (now, fault.clone())).collect();
     let failure = simulation.run(now + ms(30_000), &plan, |_| false).err();
-    assert_eq!(failure.as_ref().map(story), None);
+    assert_eq!(failure.as_ref().map(format_failure), None);
     (0..simulation.world.hosts.len()).find(|host| simulation.world.takes_writes(*host))
 }
 
@@ -27,7 +27,7 @@ fn a_rolled_back_primary_waits_for_the_operator() {
         let mut simulation = cluster(3);
         let snapshot = simulation.world.hosts[0].disk.clone();
         run(&mut simulation, &[]);
-        (0..3).for_each(|host| simulation.world.strike(&Fault::PowerOff(host), 1));
+        (0..3).for_each(|host| simulation.world.inject(&Fault::PowerOff(host), 1));
         let newer = simulation.world.hosts[1].disk.log.clone();
         simulation.world.hosts[0].disk = snapshot;
         // The rollback itself violates the invariant that the last primary has every acknowledged write.

@@ -2,7 +2,7 @@
 
 use failover::{OnReplicaLoss, Order, Timing};
 
-use crate::simulation::{Simulation, bootstrapped, run, seeded, seeds, setups, story, tell_failure};
+use crate::simulation::{Simulation, bootstrapped, explain_failure, format_failure, run, seeded, seeds, setups};
 use crate::world::fault::Fault::{self, KillServer, Lock, PowerOff, PowerOn};
 use crate::world::relay::Durability::{self, ReplicaDisk, ReplicaMemory};
 use crate::world::{Setup, World, ms};
@@ -12,7 +12,7 @@ const REPLICA: usize = 1;
 
 fn advance(simulation: &mut Simulation, milliseconds: u64) {
     let failure = simulation.run(simulation.world.now + ms(milliseconds), &vec![], |_| false).err();
-    assert_eq!(failure.as_ref().map(story), None);
+    assert_eq!(failure.as_ref().map(format_failure), None);
 }
 
 /// Injects the faults while the replica has acknowledged writes that it has not applied, and forces a failover if none
@@ -20,7 +20,7 @@ fn advance(simulation: &mut Simulation, milliseconds: u64) {
 fn outcome(settings: &[Durability], faults: &[Fault]) -> (bool, bool) {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let mut simulation = Simulation::new(bootstrapped(setup), 1, true);
-    simulation.world.strike(&Lock(REPLICA), 0);
+    simulation.world.inject(&Lock(REPLICA), 0);
     for durability in settings {
         simulation.world.set_durability(*durability);
         advance(&mut simulation, 3000);
@@ -29,13 +29,13 @@ fn outcome(settings: &[Durability], faults: &[Fault]) -> (bool, bool) {
     assert!(acknowledged.len() > simulation.world.hosts[REPLICA].disk.log.len(), "the applier must be behind");
 
     // With these dice, a power loss drops the entire page cache.
-    faults.iter().for_each(|fault| simulation.world.strike(fault, 0));
+    faults.iter().for_each(|fault| simulation.world.inject(fault, 0));
     advance(&mut simulation, 30_000);
     let primary = |world: &World| [PRIMARY, REPLICA].into_iter().find(|host| world.takes_writes(*host));
     let forced = primary(&simulation.world).is_none();
     if forced {
         simulation.world.ledger.forcing = true;
-        simulation.world.strike(&Fault::Order(REPLICA, Order::Force), 0);
+        simulation.world.inject(&Fault::Order(REPLICA, Order::Force), 0);
         advance(&mut simulation, 30_000);
     }
     let log = &simulation.world.hosts[primary(&simulation.world).unwrap()].disk.log;
@@ -73,7 +73,7 @@ fn random_faults_lose_nothing_with_either_setting() {
     for seed in seeds().step_by(2) {
         let (world, plan) = seeded(&worlds, seed);
         if run(world, seed, &plan, false).is_err() {
-            panic!("{:?}\n{}", world.durability, tell_failure(world, seed, &plan).unwrap_or_default());
+            panic!("{:?}\n{}", world.durability, explain_failure(world, seed, &plan).unwrap_or_default());
         }
     }
 }

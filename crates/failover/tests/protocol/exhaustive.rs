@@ -1,9 +1,9 @@
-//! Every course of a small world, to a bound: two hosts, strides of time in which whoever is not kept from it does all
-//! that it has to do, and a number of disturbances, of each kind and at each moment between these.
+//! Bounded model checking of two hosts. Time advances in strides, in which every agent that is not blocked does all its
+//! work. A limited number of disturbances of each kind can occur at any point between strides.
 //!
-//! A disturbance is a fault, or an agent that decides and then stands still with what it handed out, or one of whose
-//! requests the answer never comes. What was held back is let go again at any moment, at no cost; and commits are sent,
-//! received and acknowledged one by one.
+//! A disturbance is a fault, an agent that stalls between deciding and acting, or a lost reply to a request. A stalled
+//! agent can resume at any point, which does not count as a disturbance. Commits are sent, received and acknowledged in
+//! separate steps.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use crate::simulation::bootstrapped;
 use crate::world::check::Violation;
 use crate::world::fault::Fault;
 use crate::world::store::Request;
-use crate::world::{Fate, Op, Setup, What, World, ms};
+use crate::world::{Fate, Op, Setup, Step, World, ms};
 
 /// Strides, disturbances and writes.
 const BOUNDS: &[(u8, u8, u8)] = &[(14, 1, 1), (4, 2, 1)];
@@ -23,7 +23,7 @@ const BOUNDS: &[(u8, u8, u8)] = &[(14, 1, 1), (4, 2, 1)];
 /// A stride of time.
 const STRIDE: Duration = ms(500);
 
-struct Small {
+struct SmallWorld {
     start: World,
     strides: u8,
     disturbances: u8,
@@ -41,51 +41,51 @@ struct State {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Next {
-    /// Time passes, and everybody acts.
+    /// Time passes, and every agent acts.
     Stride,
     Strike(Fault),
-    /// An agent looks and decides, and stands still before anything of it is done.
+    /// An agent probes and decides, and stalls before it executes any action.
     Stop(usize),
-    /// The same, and what it asks of etcd is carried out without an answer.
+    /// Like `Stop`, but the agent resumes, and its etcd requests succeed without a reply.
     Unheard(usize),
-    /// Commits move on.
-    Move(What),
+    /// A commit is transmitted or acknowledged, or the lease expires.
+    Move(Step),
     Write(usize),
 }
 
-/// What takes time of its own: everything else happens at once.
-fn moves(what: &What) -> bool {
-    matches!(what, What::Flow { .. } | What::Acknowledge { .. } | What::Expire)
+/// Whether the checker schedules this step separately. All others run immediately.
+fn moves(what: &Step) -> bool {
+    matches!(what, Step::Flow { .. } | Step::Acknowledge { .. } | Step::Expire)
 }
 
 fn asks_peers(op: &Op) -> bool {
-    matches!(op.what, What::AskPeers { .. })
+    matches!(op.what, Step::AskPeers { .. })
 }
 
-impl Small {
-    /// Gives what was asked for its place.
+impl SmallWorld {
+    /// Schedules the newly enqueued steps.
     fn schedule(world: &mut World) {
         for (what, delay) in std::mem::take(&mut world.fresh) {
-            if !matches!(what, What::Turn { .. } | What::Client | What::Notice { .. }) {
+            if !matches!(what, Step::Turn { .. } | Step::Client | Step::Notice { .. }) {
                 let due = world.now + delay;
                 world.schedule(what, due, 1, Fate::Fine);
             }
         }
     }
 
-    /// Lets happen what waits for nothing.
+    /// Runs all steps that are ready.
     fn settle(world: &mut World, commits: bool) {
         loop {
             Self::schedule(world);
             let ready = |op: &Op| {
                 let expired =
-                    !matches!(op.what, What::Expire) || (world.store.quorum && world.now >= world.store.expires);
+                    !matches!(op.what, Step::Expire) || (world.store.quorum && world.now >= world.store.expires);
                 !op.held && op.due <= world.now && expired && (commits || !moves(&op.what)) && !asks_peers(op)
             };
             let Some(place) = world.ops.iter().position(ready) else { return };
             let op = world.ops.remove(place);
-            // Nothing is seen at the very moment at which it is done.
-            if matches!(op.what, What::Serve { .. } | What::Kill { .. } | What::Admit { .. } | What::Request { .. }) {
+            // Advance the clock, so that an effect and an observation never share a timestamp.
+            if matches!(op.what, Step::Serve { .. } | Step::Kill { .. } | Step::Admit { .. } | Step::Request { .. }) {
                 world.now += Duration::from_micros(1);
             }
             world.happen(op);
@@ -109,18 +109,18 @@ impl Small {
         let agent = &world.hosts[host].agent;
         if agent.alive && !agent.paused {
             let (life, due) = (agent.life, world.now);
-            world.happen(Op { what: What::Turn { host, life }, due, dice: 1, fate: Fate::Fine, held: false });
+            world.happen(Op { what: Step::Turn { host, life }, due, dice: 1, fate: Fate::Fine, held: false });
         }
     }
 
-    /// An agent looks and decides; what it then wants to do stays undone.
+    /// Lets an agent probe and decide, and pauses it before its decisions take effect.
     fn stop(world: &mut World, host: usize) {
         Self::turn(world, host);
         loop {
             Self::schedule(world);
             let sees = |op: &Op| match &op.what {
-                What::Request { request, .. } => *request == Request::Read,
-                What::Look { .. } | What::Deliver { .. } | What::Carry { .. } => true,
+                Step::Request { request, .. } => *request == Request::Read,
+                Step::Look { .. } | Step::Deliver { .. } | Step::Carry { .. } => true,
                 _ => false,
             };
             let Some(place) = world.ops.iter().position(|op| op.what.begun_by() == Some(host) && sees(op)) else {
@@ -173,7 +173,7 @@ impl Small {
     }
 }
 
-impl Model for Small {
+impl Model for SmallWorld {
     type State = State;
     type Action = Next;
 
@@ -191,7 +191,7 @@ impl Model for Small {
             actions.push(Next::Stride);
         }
         for op in &world.ops {
-            if moves(&op.what) && (!matches!(op.what, What::Expire) || world.now >= world.store.expires) {
+            if moves(&op.what) && (!matches!(op.what, Step::Expire) || world.now >= world.store.expires) {
                 actions.push(Next::Move(op.what.clone()));
             }
         }
@@ -240,7 +240,7 @@ impl Model for Small {
                         | Fault::EtcdUpWithoutElection
                 );
                 state.disturbances += u8::from(!repairs);
-                world.strike(&fault, 0);
+                world.inject(&fault, 0);
                 Self::settle(world, false);
             }
             Next::Stop(host) => {
@@ -251,10 +251,10 @@ impl Model for Small {
                 state.disturbances += 1;
                 Self::stop(world, host);
                 let requests = world.ops.iter_mut().filter(|op| op.what.begun_by() == Some(host));
-                for op in requests.filter(|op| matches!(op.what, What::Request { .. })) {
+                for op in requests.filter(|op| matches!(op.what, Step::Request { .. })) {
                     op.fate = Fate::Unheard;
                 }
-                world.strike(&Fault::Resume(host), 0);
+                world.inject(&Fault::Resume(host), 0);
                 Self::settle(world, false);
             }
             Next::Move(what) => {
@@ -281,8 +281,8 @@ impl Model for Small {
     }
 }
 
-/// Explores; how many different states there are, and the way to a broken rule.
-fn explore(small: Small) -> (usize, Option<String>) {
+/// Returns the number of unique states, and the path to a violation if there is one.
+fn explore(small: SmallWorld) -> (usize, Option<String>) {
     let checker = small.checker().threads(1).spawn_bfs().join();
     let broken = checker.discovery("the invariants hold").map(|path| {
         let last = path.last_state().violation.clone().unwrap_or_default();
@@ -292,9 +292,9 @@ fn explore(small: Small) -> (usize, Option<String>) {
     (checker.unique_state_count(), broken)
 }
 
-fn small(broken: Option<Breakage>, strides: u8, disturbances: u8, writes: u8) -> Small {
+fn small(broken: Option<Breakage>, strides: u8, disturbances: u8, writes: u8) -> SmallWorld {
     let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken };
-    Small { start: bootstrapped(setup), strides, disturbances, writes }
+    SmallWorld { start: bootstrapped(setup), strides, disturbances, writes }
 }
 
 /// Shows that the bounds are large enough to include takeovers.
@@ -307,14 +307,14 @@ fn the_small_world_catches_an_ignored_challenge() {
 
 /// Starts from a primary that has served without etcd for longer than its lease. etcd may return at any moment.
 #[test]
-fn every_course_after_an_etcd_outage_has_one_writer() {
+fn every_path_after_an_etcd_outage_has_one_writer() {
     for broken in [None, Some(Breakage::BreaksPromise)] {
         let mut small = small(broken, 7, 1, 1);
-        let mut world = Small::begin(small.start);
-        world.strike(&Fault::EtcdDown, 0);
+        let mut world = SmallWorld::begin(small.start);
+        world.inject(&Fault::EtcdDown, 0);
         for _ in 0..30 {
             world.now += ms(100);
-            Small::round(&mut world);
+            SmallWorld::round(&mut world);
         }
         assert!(world.takes_writes(0) && world.now > world.store.expires);
         small.start = world;
@@ -326,7 +326,7 @@ fn every_course_after_an_etcd_outage_has_one_writer() {
 
 /// FAILOVER_BOUND=STRIDES,DISTURBANCES,WRITES for another bound.
 #[test]
-fn every_course_of_a_small_world_loses_nothing() {
+fn no_path_of_the_small_world_loses_a_write() {
     let bound = std::env::var("FAILOVER_BOUND").unwrap_or_default();
     let bound: Vec<u8> = bound.split(',').filter_map(|n| n.parse().ok()).collect();
     let bounds = if let [strides, disturbances, writes] = *bound {

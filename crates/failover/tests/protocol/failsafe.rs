@@ -5,7 +5,7 @@ use rand::SeedableRng;
 use rand::rngs::StdRng;
 
 use crate::mutants::Breakage;
-use crate::simulation::{bootstrapped, seeds, setups, soup, tell_failure};
+use crate::simulation::{bootstrapped, explain_failure, random_plan, seeds, setups};
 use crate::stages::{DEFAULT, ETCD, assert_caught, clusters, isolate};
 use crate::world::fault::Fault::*;
 use crate::world::{Setup, ms};
@@ -37,7 +37,7 @@ fn agents_may_restart_during_the_outage() {
 }
 
 #[test]
-fn one_missing_member_ends_it() {
+fn one_missing_member_ends_failsafe_mode() {
     for mut cluster in clusters(DEFAULT) {
         cluster.stage(&[EtcdDown], 10_000);
         cluster.stage(&[PowerOff(2)], 3600);
@@ -67,11 +67,11 @@ fn every_broken_failsafe_rule_is_caught() {
 fn random_faults_during_an_etcd_outage_lose_nothing_and_heal() {
     let worlds: Vec<_> = setups(None).into_iter().map(bootstrapped).collect();
     for (seed, world) in seeds().step_by(4).zip(worlds.iter().cycle()) {
-        let faults = soup(world.setup, &mut StdRng::seed_from_u64(seed));
+        let faults = random_plan(world.setup, &mut StdRng::seed_from_u64(seed));
         let mut plan = vec![(ms(0), EtcdDown), (ms(6000 + seed * 37 % 5000), EtcdUpWithoutElection)];
         plan.extend(faults.into_iter().map(|(when, fault)| (when + ms(6000), fault)));
         plan.sort_by_key(|(when, _)| *when);
-        if let Some(trace) = tell_failure(world, seed, &plan) {
+        if let Some(trace) = explain_failure(world, seed, &plan) {
             panic!("{trace}");
         }
     }

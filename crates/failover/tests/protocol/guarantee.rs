@@ -5,7 +5,7 @@ use rand::SeedableRng;
 use rand::rngs::StdRng;
 
 use crate::mutants::Breakage;
-use crate::simulation::{Simulation, bootstrapped, seeds, setups, soup, tell_failure};
+use crate::simulation::{Simulation, bootstrapped, explain_failure, random_plan, seeds, setups};
 use crate::stages::{DEFAULT, assert_caught, clusters, isolate};
 use crate::world::fault::DETECTION_WINDOW;
 use crate::world::fault::Fault::*;
@@ -75,7 +75,7 @@ fn read_only_is_restored_without_a_kill() {
     for mut cluster in clusters(DEFAULT) {
         cluster.world.clients = false;
         cluster.stage(&[ReadOnly(0, true)], 1500);
-        cluster.world.hosts[2].door = None;
+        cluster.world.hosts[2].open_until = None;
         cluster.world.clocks = false;
         cluster.stage(&[ReadOnly(2, false)], 1500);
         let writable = cluster.world.hosts.iter().map(|host| host.process.as_ref().unwrap().writable);
@@ -107,10 +107,10 @@ fn random_faults_during_the_repair_lose_nothing_and_heal() {
     let faults = [FailLog(0), ResetLog(0), DisableSemiSync(0)];
     for ((seed, world), fault) in seeds().step_by(4).zip(worlds.iter().cycle()).zip(faults.iter().cycle()) {
         let mut cluster = Simulation::new(world.clone(), seed, false);
-        cluster.world.strike(fault, 0);
+        cluster.world.inject(fault, 0);
         assert!(cluster.run(world.now + DETECTION_WINDOW, &vec![], |world| world.record().sync.is_empty()).is_ok());
-        let plan = soup(world.setup, &mut StdRng::seed_from_u64(seed));
-        if let Some(trace) = tell_failure(&cluster.world, seed / 4, &plan) {
+        let plan = random_plan(world.setup, &mut StdRng::seed_from_u64(seed));
+        if let Some(trace) = explain_failure(&cluster.world, seed / 4, &plan) {
             panic!("{trace}after {fault:?}");
         }
     }

@@ -1,5 +1,5 @@
-//! The shipped state machine in worlds where anything may fail: random schedules, named ones, and every one of a small
-//! world; and agents that break a rule, each of which is caught.
+//! Tests of the production state machine under injected faults: random schedules, named scenarios, an exhaustive check
+//! of a small model, and mutants that each break one rule.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 

@@ -1,7 +1,7 @@
-//! Agents, and servers, that break one rule each: every rule of the protocol is worth a check that fails without it.
+//! Mutants: agents and servers that each break one protocol rule, so that every rule has a test that fails without it.
 //!
-//! Nothing in the shipped state machine knows of this. What it hears or asks for is altered on its way, and the same
-//! random faults that it survives unaltered must show the break.
+//! The production state machine is unchanged. A mutant alters its events or actions, and the random faults that the
+//! original survives must then violate an invariant.
 
 use std::time::Duration;
 
@@ -12,41 +12,41 @@ use failover::{
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
-use crate::scenarios::{inbound_blocked, writes_go_on};
-use crate::simulation::{bootstrapped, run, soup};
+use crate::scenarios::{check_writes_resume, inbound_blocked};
+use crate::simulation::{bootstrapped, random_plan, run};
 use crate::world::fault::Fault;
 use crate::world::{Setup, ms, name};
 
 /// The rule that is broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Breakage {
-    /// A promoted host goes on receiving.
+    /// A promoted host keeps receiving.
     ReceivesOn,
     /// A promoted host does not apply what it received.
     DoesNotDrain,
-    /// A server that was restarted passes for the one before.
+    /// A restarted server keeps its instance ID.
     SameAfterRestart,
-    /// A server whose received log was thrown away passes for the one before.
+    /// A server keeps its instance ID after it discards its relay log.
     SameAfterPurge,
-    /// Commits wait for nobody before the record says so.
+    /// Commits stop waiting before the replica is removed from the record.
     DegradesFirst,
-    /// Every host can copy the log, whether it may acknowledge or not.
+    /// Every host can replicate, even one that might acknowledge unexpectedly.
     AdmitsAll,
     /// A host acknowledges without being asked to, and says that it does not.
     AcknowledgesUntold,
-    /// The door stays open however long ago the lease was renewed.
+    /// The client port stays open after the lease's deadline.
     OpensForLong,
     /// One of two synchronous hosts does not ask what the other one received.
     IgnoresOther,
-    /// Any host takes the lead.
+    /// Any host acquires the lease.
     AnybodyLeads,
-    /// The tail that nobody acknowledged is committed although another epoch exists.
+    /// The unacknowledged tail is committed although a newer epoch exists.
     StartsAsPrimary,
     /// A host becomes synchronous before it has everything.
     AddsEarly,
-    /// Commits end their wait that the synchronous host has not received.
+    /// Waiting commits are released before the synchronous replica has received them.
     ConfirmsEarly,
-    /// A primary decides by what etcd showed last, however long ago that was asked for.
+    /// A primary treats its last view of etcd as current, however old it is.
     DecidesUnheard,
     /// A primary extends its lease by reads that show a challenge.
     IgnoresChallenge,
@@ -88,12 +88,12 @@ pub enum Breakage {
     IgnoresBusy,
     /// A replica is promoted while failover is paused.
     IgnoresPause,
-    /// A primary resumes failover while its gate is pinned.
+    /// A primary resumes failover while its client port is pinned.
     StaysPinned,
 }
 
-/// What such an agent believes to hear.
-pub fn hears(broken: Breakage, now: Duration, me: &str, node: &Node, event: &mut Event) {
+/// Alters an event before the state machine receives it.
+pub fn mutate_event(broken: Breakage, now: Duration, me: &str, node: &Node, event: &mut Event) {
     let promoting = node.view().is_some_and(|v| {
         let epoch = v.leader.as_ref().filter(|l| l.host == me).map(|l| l.epoch);
         epoch.is_some_and(|epoch| v.known().is_some_and(|r| r.epoch != epoch))
@@ -215,8 +215,8 @@ fn misreads_takeover(broken: Breakage, me: &str, view: &mut EtcdFacts, asked: &m
     }
 }
 
-/// What such an agent does.
-pub fn does(broken: Breakage, node: &Node, actions: &mut Vec<Action>) {
+/// Alters the actions that the state machine returns.
+pub fn mutate_actions(broken: Breakage, node: &Node, actions: &mut Vec<Action>) {
     let later = Duration::from_secs(3600);
     let mut sooner = None;
     let is_first_primary = node.view().and_then(EtcdFacts::known).is_some_and(|record| record.primary.host == name(0));
@@ -270,12 +270,18 @@ const CASES: &[(Breakage, &str, usize, &[u64])] = &[
     (Breakage::ConfirmsEarly, "I2", 2, &[1, 6, 9]),
 ];
 
-/// The first seeds, of so many, that show a break.
-fn shown(broken: Breakage, rule: &str, hosts: usize, seeds: impl Iterator<Item = u64>, enough: usize) -> Vec<u64> {
+/// The first `enough` seeds with which the mutant violates `rule`.
+fn failing_seeds(
+    broken: Breakage,
+    rule: &str,
+    hosts: usize,
+    seeds: impl Iterator<Item = u64>,
+    enough: usize,
+) -> Vec<u64> {
     let setup = Setup { hosts, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: Some(broken) };
     let world = bootstrapped(setup);
     let shows = |seed: &u64| {
-        let plan = soup(setup, &mut StdRng::seed_from_u64(*seed));
+        let plan = random_plan(setup, &mut StdRng::seed_from_u64(*seed));
         run(&world, *seed, &plan, false).is_err_and(|f| f.violation.rule == rule)
     };
     seeds.filter(shows).take(enough).collect()
@@ -285,7 +291,9 @@ fn shown(broken: Breakage, rule: &str, hosts: usize, seeds: impl Iterator<Item =
 fn every_broken_rule_is_caught() {
     let missed: Vec<_> = CASES
         .iter()
-        .filter(|(broken, rule, hosts, seeds)| shown(*broken, rule, *hosts, seeds.iter().copied(), 1).is_empty())
+        .filter(|(broken, rule, hosts, seeds)| {
+            failing_seeds(*broken, rule, *hosts, seeds.iter().copied(), 1).is_empty()
+        })
         .map(|(broken, ..)| broken)
         .collect();
     assert!(missed.is_empty(), "no seed shows {missed:?}; look for others with hunt_for_broken_rules");
@@ -302,12 +310,12 @@ fn a_promoted_host_that_keeps_receiving_loses_a_write() {
     assert_eq!((loses(None), loses(Some(Breakage::ReceivesOn))), (false, true));
 }
 
-/// Committing the tail loses nothing, and costs a copy of all data where the other start costs none.
+/// Committing the tail loses no write, but requires a clone that truncating it avoids.
 #[test]
-fn a_tail_that_is_committed_costs_a_copy() {
+fn committing_the_unacknowledged_tail_requires_a_clone() {
     let copies = |broken| {
         let world = bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
-        // What is written last reaches nobody, and the primary dies before that counts as a loss of the replica.
+        // The last writes reach no replica, and the primary fails before it considers the replica lost.
         let plan = vec![
             (ms(0), Fault::Cut(0, 1)),
             (ms(1000), Fault::PowerOff(0)),
@@ -319,12 +327,12 @@ fn a_tail_that_is_committed_costs_a_copy() {
     assert_eq!((copies(None), copies(Some(Breakage::StartsAsPrimary))), (Some(0), Some(1)));
 }
 
-/// Nothing is lost by it; but nobody can follow a primary that took its replica from the record without hearing anybody.
+/// No write is lost, but no host can succeed an isolated primary that has removed its replica from the record.
 #[test]
-fn who_decides_unheard_cannot_be_followed() {
+fn a_primary_that_acts_on_a_stale_view_prevents_failover() {
     let missed = |broken| {
         let world = bootstrapped(Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken });
-        (0..10).filter(|seed| writes_go_on(&world, &inbound_blocked(0, 2), *seed).is_err()).count()
+        (0..10).filter(|seed| check_writes_resume(&world, &inbound_blocked(0, 2), *seed).is_err()).count()
     };
     assert_eq!(missed(None), 0);
     assert!(missed(Some(Breakage::DecidesUnheard)) > 0);
@@ -335,8 +343,8 @@ fn who_decides_unheard_cannot_be_followed() {
 #[ignore = "a tool"]
 fn hunt_for_broken_rules() {
     for (broken, rule, hosts, seeds) in CASES {
-        if shown(*broken, rule, *hosts, seeds.iter().copied(), 1).is_empty() {
-            println!("{broken:?}: {:?}", shown(*broken, rule, *hosts, 0..20_000, 1));
+        if failing_seeds(*broken, rule, *hosts, seeds.iter().copied(), 1).is_empty() {
+            println!("{broken:?}: {:?}", failing_seeds(*broken, rule, *hosts, 0..20_000, 1));
         }
     }
 }

@@ -5,7 +5,7 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
 use crate::mutants::Breakage;
-use crate::simulation::{Simulation, bootstrapped, seeds, setups, soup, story};
+use crate::simulation::{Simulation, bootstrapped, format_failure, random_plan, seeds, setups};
 use crate::stages::{DEFAULT, assert_caught, clusters};
 use crate::world::fault::Fault::{self, *};
 use crate::world::ms;
@@ -65,11 +65,11 @@ fn random_faults_around_pauses_lose_nothing_and_heal() {
     let worlds: Vec<_> = setups(None).into_iter().map(bootstrapped).collect();
     for (seed, world) in seeds().step_by(4).zip(worlds.iter().cycle()) {
         let order_all = |paused| (0..world.hosts.len()).map(move |host| Order(host, Order::Pause(paused)));
-        let mut chance = StdRng::seed_from_u64(seed);
-        let mut plan = soup(world.setup, &mut chance);
+        let mut rng = StdRng::seed_from_u64(seed);
+        let mut plan = random_plan(world.setup, &mut rng);
         for (when, _) in plan.clone() {
-            let when = when.saturating_sub(ms(chance.random_range(0..200)));
-            plan.extend(order_all(chance.random()).map(|order| (when, order)));
+            let when = when.saturating_sub(ms(rng.random_range(0..200)));
+            plan.extend(order_all(rng.random()).map(|order| (when, order)));
         }
         plan.iter_mut().for_each(|(when, _)| *when += world.now);
         plan.sort_by_key(|(when, _)| *when);
@@ -77,7 +77,7 @@ fn random_faults_around_pauses_lose_nothing_and_heal() {
         cluster.lossy = true;
         let last = plan.last().map_or(world.now, |(when, _)| *when);
         let failure = cluster.run(last + ms(8000), &plan, |_| false).err();
-        assert_eq!(failure.as_ref().map(story), None, "seed {seed}");
+        assert_eq!(failure.as_ref().map(format_failure), None, "seed {seed}");
         cluster.lossy = false;
         cluster.world.repair();
         cluster.stage(&order_all(false).collect::<Vec<_>>(), 30_000);

@@ -1,18 +1,18 @@
-//! Named stories, each with many moments and delays: the failures that operators know by name.
+//! Named scenarios for well-known failures, each with many timings and delays.
 //!
-//! A story is a list of faults with times. `sweep` moves the second half of a story through the whole course of the
-//! first: an old primary returns at every moment of a failover, a switchover loses its servant at every step.
+//! A scenario is a list of timed faults. `sweep` shifts its second part across the course of the first, so that an old
+//! primary returns at every stage of a failover, or a host fails at every step of a switchover.
 
 use std::time::Duration;
 
 use failover::{Needed, OnReplicaLoss, Order, Timing};
 
-use crate::simulation::{Failure, Plan, Run, Simulation, bootstrapped, run, tell_failure};
+use crate::simulation::{Failure, Plan, Run, Simulation, bootstrapped, explain_failure, run};
 use crate::world::fault::Fault::{self, *};
 use crate::world::{Setup, World, ms, name};
 
-/// A story: what happens, what happens after a time that is swept, and what must be true at the end.
-struct Story {
+/// Initial faults, further faults after a varying delay, and the limit on clones.
+struct Scenario {
     name: &'static str,
     first: Vec<(u64, Fault)>,
     then: Vec<(u64, Fault)>,
@@ -35,144 +35,162 @@ fn switchover(from: usize) -> (u64, Fault) {
 }
 
 /// In all of them the primary is 0 and the synchronous host 1.
-fn stories(hosts: usize) -> Vec<Story> {
+fn scenarios(hosts: usize) -> Vec<Scenario> {
     let everybody: Vec<usize> = (1..=hosts).collect();
     let once = (0, 1, 1);
-    let story = |name, first, then, sweep, rebuilds| Story { name, first, then, sweep, rebuilds };
+    let scenario = |name, first, then, sweep, rebuilds| Scenario { name, first, then, sweep, rebuilds };
     let mut all = vec![
-        story("the primary's server is killed", vec![(500, KillServer(0))], vec![], once, 0),
-        story("the primary's host dies", vec![(500, PowerOff(0))], vec![(0, PowerOn(0))], (100, 12_000, 40), 1),
-        story(
+        scenario("the primary's server is killed", vec![(500, KillServer(0))], vec![], once, 0),
+        scenario("the primary's host dies", vec![(500, PowerOff(0))], vec![(0, PowerOn(0))], (100, 12_000, 40), 1),
+        scenario(
             "the primary's host dies as a table is changed",
             vec![(500, Alter(0)), (500, PowerOff(0))],
             vec![(0, PowerOn(0))],
             (100, 12_000, 40),
             1,
         ),
-        story("the primary's server stands still", vec![(500, Freeze(0))], vec![(0, Thaw(0))], (100, 9000, 30), 1),
-        story("the primary's disk hangs", vec![(500, Stick(0))], vec![(0, Thaw(0))], (500, 12_000, 20), 1),
-        story(
+        scenario("the primary's server stands still", vec![(500, Freeze(0))], vec![(0, Thaw(0))], (100, 9000, 30), 1),
+        scenario("the primary's disk hangs", vec![(500, Stick(0))], vec![(0, Thaw(0))], (500, 12_000, 20), 1),
+        scenario(
             "the primary hangs as its replicas are lost",
             (1..hosts).map(|host| (0, PowerOff(host))).chain([(700, Stick(0))]).collect(),
             (1..hosts).map(|host| (0, PowerOn(host))).collect(),
             (100, 20_000, 40),
             2,
         ),
-        story("the primary's agent stands still", vec![(500, Pause(0))], vec![(0, Resume(0))], (100, 12_000, 40), 1),
-        story(
+        scenario("the primary's agent stands still", vec![(500, Pause(0))], vec![(0, Resume(0))], (100, 12_000, 40), 1),
+        scenario(
             "the primary's agent and server stand still",
             vec![(500, Pause(0)), (500, Freeze(0))],
             vec![(0, Thaw(0)), (0, Resume(0))],
             (100, 12_000, 40),
             1,
         ),
-        story(
+        scenario(
             "the primary's agent dies",
             vec![(500, CrashAgent { host: 0, server: false })],
             vec![(0, KillServer(1))],
             (10, 4000, 20),
             1,
         ),
-        story("the primary is cut off", cut(0, &everybody), join(0, &everybody), (100, 12_000, 40), 1),
-        story("the primary is cut off from etcd", cut(0, &[hosts]), join(0, &[hosts]), (100, 12_000, 30), 1),
-        story("the primary's replicas do not hear it", vec![(0, Cut(0, 1))], vec![(0, Join(0, 1))], (100, 8000, 20), 1),
-        story("the primary does not hear its replica", vec![(0, Cut(1, 0))], vec![(0, Join(1, 0))], (100, 8000, 20), 1),
-        story("etcd has no quorum", vec![(500, EtcdDown)], vec![(0, EtcdUp)], (100, 12_000, 40), 1),
-        story("the synchronous host dies", vec![(500, PowerOff(1))], vec![(0, PowerOn(1))], (100, 9000, 20), 1),
-        story(
+        scenario("the primary is cut off", cut(0, &everybody), join(0, &everybody), (100, 12_000, 40), 1),
+        scenario("the primary is cut off from etcd", cut(0, &[hosts]), join(0, &[hosts]), (100, 12_000, 30), 1),
+        scenario(
+            "the primary's replicas do not hear it",
+            vec![(0, Cut(0, 1))],
+            vec![(0, Join(0, 1))],
+            (100, 8000, 20),
+            1,
+        ),
+        scenario(
+            "the primary does not hear its replica",
+            vec![(0, Cut(1, 0))],
+            vec![(0, Join(1, 0))],
+            (100, 8000, 20),
+            1,
+        ),
+        scenario("etcd has no quorum", vec![(500, EtcdDown)], vec![(0, EtcdUp)], (100, 12_000, 40), 1),
+        scenario("the synchronous host dies", vec![(500, PowerOff(1))], vec![(0, PowerOn(1))], (100, 9000, 20), 1),
+        scenario(
             "the synchronous server restarts, then the primary dies",
             vec![(500, KillServer(1))],
             vec![(0, PowerOff(0)), (3000, PowerOn(0))],
             (0, 4000, 40),
             1,
         ),
-        story(
+        scenario(
             "the primary dies, and the synchronous server restarts meanwhile",
             vec![(500, PowerOff(0))],
             vec![(0, KillServer(1)), (3000, PowerOn(0))],
             (0, 9000, 60),
             1,
         ),
-        story(
+        scenario(
             "the primary dies, and the new one soon after",
             vec![(500, PowerOff(0)), (6000, PowerOn(0))],
             vec![(0, PowerOff(1)), (4000, PowerOn(1))],
             (0, 12_000, 60),
             2,
         ),
-        story(
+        scenario(
             "the degraded primary dies and returns",
             vec![(500, PowerOff(1))],
             vec![(0, PowerOff(0)), (2000, PowerOn(0)), (4000, PowerOn(1))],
             (500, 6000, 30),
             1,
         ),
-        story(
+        scenario(
             "the primary's server is killed and its agent stands still",
             vec![(500, Pause(0))],
             vec![(0, KillServer(0)), (3000, Resume(0))],
             (0, 6000, 30),
             1,
         ),
-        story(
+        scenario(
             "the synchronous host is to be stopped, and is",
             vec![(500, Rest(1))],
             vec![(0, PowerOff(1)), (4000, PowerOn(1))],
             (0, 4000, 30),
             1,
         ),
-        story(
+        scenario(
             "the synchronous host is to be stopped, and the primary dies",
             vec![(500, Rest(1))],
             vec![(0, PowerOff(0)), (4000, PowerOn(0))],
             (0, 4000, 30),
             1,
         ),
-        story(
+        scenario(
             "the synchronous host's server is to be restarted, and the primary dies",
             vec![(500, Order(1, Order::Rest))],
             vec![(0, PowerOff(0)), (4000, PowerOn(0))],
             (0, 4000, 30),
             1,
         ),
-        story(
+        scenario(
             "the synchronous host's agent stands still for long, and the primary dies",
             vec![(500, Pause(1))],
             vec![(0, PowerOff(0)), (3000, Resume(1)), (8000, PowerOn(0))],
             (4000, 9000, 30),
             2,
         ),
-        story("a switchover", vec![switchover(0)], vec![], once, 0),
-        story(
+        scenario("a switchover", vec![switchover(0)], vec![], once, 0),
+        scenario(
             "a switchover, and the old primary dies",
             vec![switchover(0)],
             vec![(0, PowerOff(0)), (5000, PowerOn(0))],
             (0, 2500, 60),
             1,
         ),
-        story(
+        scenario(
             "a switchover, and the new primary dies",
             vec![switchover(0)],
             vec![(0, PowerOff(1)), (5000, PowerOn(1))],
             (0, 2500, 60),
             1,
         ),
-        story(
+        scenario(
             "a switchover, and the new primary's server is killed",
             vec![switchover(0)],
             vec![(0, KillServer(1))],
             (0, 2500, 60),
             1,
         ),
-        story(
+        scenario(
             "a switchover, and the old primary's agent stands still",
             vec![switchover(0)],
             vec![(0, Pause(0)), (7000, Resume(0))],
             (0, 2500, 60),
             1,
         ),
-        story("a switchover without etcd", vec![switchover(0)], vec![(0, EtcdDown), (4000, EtcdUp)], (0, 2500, 40), 1),
-        story(
+        scenario(
+            "a switchover without etcd",
+            vec![switchover(0)],
+            vec![(0, EtcdDown), (4000, EtcdUp)],
+            (0, 2500, 40),
+            1,
+        ),
+        scenario(
             "the synchronous host's applier stops, and the primary dies",
             vec![(200, BreakApplier(1))],
             vec![(0, PowerOff(0)), (5000, PowerOn(0))],
@@ -180,7 +198,7 @@ fn stories(hosts: usize) -> Vec<Story> {
             1,
         ),
     ];
-    all.push(story(
+    all.push(scenario(
         "a reader holds the replica up, and the primary dies",
         vec![(200, Lock(1))],
         vec![(0, PowerOff(0)), (20_000, PowerOn(0))],
@@ -190,28 +208,28 @@ fn stories(hosts: usize) -> Vec<Story> {
     if hosts == 3 {
         let to_the_third = || (0, Order(0, Order::Switchover { to: Some("c".to_owned()) }));
         all.extend([
-            story(
+            scenario(
                 "joint, and one member dies",
                 vec![to_the_third()],
                 vec![(0, PowerOff(1)), (5000, PowerOn(1))],
                 (0, 2000, 60),
                 1,
             ),
-            story(
+            scenario(
                 "joint, and the other member dies",
                 vec![to_the_third()],
                 vec![(0, PowerOff(2)), (5000, PowerOn(2))],
                 (0, 2000, 60),
                 1,
             ),
-            story(
+            scenario(
                 "joint, and the primary dies",
                 vec![to_the_third()],
                 vec![(0, PowerOff(0)), (9000, PowerOn(0))],
                 (0, 2000, 60),
                 1,
             ),
-            story(
+            scenario(
                 "joint, and the primary and a member die",
                 vec![to_the_third()],
                 vec![(0, PowerOff(0)), (10, PowerOff(1)), (4000, PowerOn(0)), (9000, PowerOn(1))],
@@ -220,19 +238,19 @@ fn stories(hosts: usize) -> Vec<Story> {
             ),
         ]);
     }
-    for story in &mut all {
-        if hosts == 3 && story.rebuilds > 0 {
+    for scenario in &mut all {
+        if hosts == 3 && scenario.rebuilds > 0 {
             // An asynchronous host may have received what the synchronous one had not.
-            story.rebuilds += 1;
+            scenario.rebuilds += 1;
         }
     }
     all
 }
 
-fn plan(story: &Story, after: Duration) -> Plan {
-    let first = story.first.iter().map(|(when, fault)| (ms(*when), fault.clone()));
-    let begin = ms(story.first.iter().map(|(when, _)| *when).min().unwrap_or(0)) + after;
-    let then = story.then.iter().map(|(when, fault)| (begin + ms(*when), fault.clone()));
+fn plan(scenario: &Scenario, after: Duration) -> Plan {
+    let first = scenario.first.iter().map(|(when, fault)| (ms(*when), fault.clone()));
+    let begin = ms(scenario.first.iter().map(|(when, _)| *when).min().unwrap_or(0)) + after;
+    let then = scenario.then.iter().map(|(when, fault)| (begin + ms(*when), fault.clone()));
     let mut plan: Plan = first.chain(then).collect();
     plan.sort_by_key(|(when, _)| *when);
     plan
@@ -253,27 +271,27 @@ fn worlds() -> Vec<World> {
 }
 
 #[test]
-fn every_story_ends_well_at_every_moment() {
-    // FAILOVER_SEEDS asks for more than the quick look: every moment, not one in three.
+fn every_scenario_recovers_with_every_timing() {
+    // `FAILOVER_SEEDS` selects every timing instead of one in three.
     let thinned = if std::env::var_os("FAILOVER_SEEDS").is_some() { 1 } else { 3 };
     let mut failed = Vec::new();
     for world in worlds() {
-        for story in stories(world.setup.hosts) {
-            for (moment, after) in moments(story.sweep).enumerate().filter(|(moment, _)| moment % thinned == 0) {
-                // A number divisible by three: no requests are lost but by what the story says.
+        for scenario in scenarios(world.setup.hosts) {
+            for (moment, after) in moments(scenario.sweep).enumerate().filter(|(moment, _)| moment % thinned == 0) {
+                // With a seed divisible by three, only the scenario's faults lose requests.
                 let seed = moment as u64 * 3;
-                let plan = plan(&story, after);
-                let name = format!("{} ({} hosts, after {after:?})", story.name, world.setup.hosts);
+                let plan = plan(&scenario, after);
+                let name = format!("{} ({} hosts, after {after:?})", scenario.name, world.setup.hosts);
                 match run(&world, seed, &plan, false) {
                     Ok(Run { world, .. }) => {
                         let rebuilds: u32 = world.hosts.iter().map(|h| h.rebuilds).sum();
-                        if rebuilds > story.rebuilds {
+                        if rebuilds > scenario.rebuilds {
                             failed.push(format!("{name}: {rebuilds} data directories replaced"));
                         }
                     }
                     Err(failure) => {
                         if failed.is_empty() {
-                            println!("{}", tell_failure(&world, seed, &plan).unwrap_or_default());
+                            println!("{}", explain_failure(&world, seed, &plan).unwrap_or_default());
                         }
                         failed.push(format!("{name}: {} {}", failure.violation.rule, failure.violation.what));
                     }
@@ -284,12 +302,12 @@ fn every_story_ends_well_at_every_moment() {
     assert!(failed.is_empty(), "{} failed:\n{}", failed.len(), failed.join("\n"));
 }
 
-/// The operator's word makes a host primary that may lack acknowledged writes; nothing else is given up.
+/// A forced failover promotes a host that may lack acknowledged writes. No other writes are lost.
 #[test]
 fn an_operator_can_force_a_host() {
     let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken: None };
     let world = bootstrapped(setup);
-    // The primary degrades without its replica, goes on, and dies.
+    // The primary degrades without its replica, continues, and fails.
     let plan = vec![
         (ms(100), PowerOff(1)),
         (ms(6000), PowerOff(0)),
@@ -299,14 +317,14 @@ fn an_operator_can_force_a_host() {
     ];
     match run(&world, 3, &plan, false) {
         Ok(run) => assert_eq!(run.world.store.leader.map(|l| l.host).as_deref(), Some("b")),
-        Err(_) => assert_eq!(tell_failure(&world, 3, &plan), None),
+        Err(_) => assert_eq!(explain_failure(&world, 3, &plan), None),
     }
 }
 
-/// etcd is recreated from one survivor that may know an old primary: its record goes, and the host with the furthest log bootstraps
-/// the database again. Nothing that this host has received is missing, and the others follow or copy it.
+/// etcd is recovered from one member whose record may be outdated. The record is deleted, and the host with the longest
+/// log bootstraps the database again. It keeps all that it has received, and the others follow or clone it.
 #[test]
-fn a_database_goes_on_without_the_record_that_etcd_lost() {
+fn the_database_recovers_after_etcd_loses_the_record() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let world = bootstrapped(setup);
     for seed in (0..30).map(|n| n * 3) {
@@ -323,14 +341,14 @@ fn a_database_goes_on_without_the_record_that_etcd_lost() {
                 assert_eq!(run.world.store.leader.map(|l| l.host).as_deref(), Some("b"));
                 assert!(run.world.ledger.acked() >= world.ledger.acked(), "the synchronous host had everything");
             }
-            Err(_) => assert_eq!(tell_failure(&world, seed, &plan), None),
+            Err(_) => assert_eq!(explain_failure(&world, seed, &plan), None),
         }
     }
 }
 
-/// Writes do not wait for a synchronous host that is stopped after it was said to be: another one has its place by then.
+/// Another replica becomes synchronous, so writes do not wait when the host in maintenance is stopped.
 #[test]
-fn a_host_that_rests_is_not_synchronous_for_long() {
+fn a_replica_in_maintenance_loses_the_synchronous_role() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
     let relieved = |world: &World| {
@@ -342,7 +360,7 @@ fn a_host_that_rests_is_not_synchronous_for_long() {
 }
 
 #[test]
-fn a_replica_without_its_agent_is_synchronous_only_for_want_of_another() {
+fn a_replica_without_its_agent_is_replaced_if_possible() {
     for (hosts, synchronous) in [(3, 2), (2, 1)] {
         for policy in [OnReplicaLoss::Degrade, OnReplicaLoss::Block] {
             let setup = Setup { hosts, timing: Timing::SAFE, policy, broken: None };
@@ -381,7 +399,7 @@ fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let ever_free = |faults: Vec<Fault>| {
         let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
-        faults.iter().chain([&Order(1, Order::Rest)]).for_each(|fault| simulation.world.strike(fault, 0));
+        faults.iter().chain([&Order(1, Order::Rest)]).for_each(|fault| simulation.world.inject(fault, 0));
         let now = simulation.world.now;
         assert!(simulation.run(now + ms(100), &vec![], |_| false).is_ok());
         assert!(simulation.run(now + ms(15_000), &vec![], |world| needed(world, 1).is_none()).is_ok());
@@ -392,22 +410,22 @@ fn the_only_replica_may_be_restarted_unless_it_has_to_take_over() {
     assert!(!ever_free(vec![EtcdDown, PowerOff(0)]));
 }
 
-/// A rolling restart asks for a switchover while the last restarted replica is not synchronous yet: it is waited for.
+/// A rolling restart requests a switchover before the last restarted replica is synchronous again.
 #[test]
-fn a_switchover_waits_until_somebody_is_synchronous() {
+fn a_switchover_waits_for_a_synchronous_replica() {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     let world = bootstrapped(setup);
     let plan =
         vec![(ms(100), PowerOff(1)), (ms(6000), Order(0, Order::Switchover { to: None })), (ms(8000), PowerOn(1))];
     match run(&world, 3, &plan, false) {
         Ok(run) => assert_eq!(run.world.store.leader.map(|l| l.host).as_deref(), Some("b")),
-        Err(_) => assert_eq!(tell_failure(&world, 3, &plan), None),
+        Err(_) => assert_eq!(explain_failure(&world, 3, &plan), None),
     }
 }
 
-/// Each time a host is asked to become synchronous and does not manage, writes wait for it in vain.
+/// Each failed attempt to make a replica synchronous pauses writes.
 #[test]
-fn a_host_that_stands_still_is_asked_once() {
+fn a_frozen_replica_is_tried_as_synchronous_at_most_once() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
     for seed in 0..20 {
         for frozen in [1, 2] {
@@ -431,7 +449,7 @@ fn a_host_that_stands_still_is_asked_once() {
     }
 }
 
-/// What it received before, it would never acknowledge: writes would pause each time that a replica comes back.
+/// A replica never acknowledges what it received asynchronously, so writes would otherwise pause whenever one returns.
 #[test]
 fn commits_wait_for_a_host_only_when_it_has_connected_to_acknowledge() {
     let setup = Setup { hosts: 2, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
@@ -454,13 +472,13 @@ fn commits_wait_for_a_host_only_when_it_has_connected_to_acknowledge() {
     }
 }
 
-/// A host hears nobody, and is heard.
+/// A host can send packets but receives none.
 pub fn inbound_blocked(host: usize, hosts: usize) -> Vec<Fault> {
     (0..=hosts).filter(|end| *end != host).map(|end| Cut(end, host)).collect()
 }
 
-/// One thing that stays broken: of every kind, at every place.
-fn lasting(hosts: usize) -> Vec<Vec<Fault>> {
+/// Every kind of single persistent fault, on every host and link.
+fn persistent_faults(hosts: usize) -> Vec<Vec<Fault>> {
     let mut all = Vec::new();
     for host in 0..hosts {
         let alone = [Freeze(host), Stick(host), PowerOff(host), Pause(host), BreakApplier(host), Lock(host)];
@@ -476,9 +494,9 @@ fn lasting(hosts: usize) -> Vec<Vec<Fault>> {
     all
 }
 
-/// Whether writes are acknowledged while something stays broken, as soon as a lease can have ended. The last renewal may
-/// have been taken just before its sender fenced itself.
-pub fn writes_go_on(world: &World, faults: &[Fault], seed: u64) -> Result<(), String> {
+/// Checks that writes resume during a persistent fault once the lease can have expired. etcd may have accepted the last
+/// renewal just before its sender fenced itself.
+pub fn check_writes_resume(world: &World, faults: &[Fault], seed: u64) -> Result<(), String> {
     let Setup { timing, .. } = world.setup;
     let mut simulation = Simulation::new(world.clone(), seed, false);
     let strikes = simulation.world.now + ms(2000 + 70 * seed);
@@ -495,18 +513,18 @@ pub fn writes_go_on(world: &World, faults: &[Fault], seed: u64) -> Result<(), St
     }
 }
 
-/// Nobody waits for a repair: with any one thing broken, writes are soon acknowledged again. A host that hears nobody is the
-/// subtle one: what it asks of etcd is done all the same, and must not take from the record whoever could follow it.
+/// With any single fault, writes soon resume without a repair. The subtle case is a host that receives no packets: its
+/// etcd requests still succeed, and must not remove the failover candidate from the record.
 #[test]
-fn one_lasting_fault_stops_writes_for_a_while_only() {
+fn writes_resume_despite_any_single_persistent_fault() {
     let mut failed = Vec::new();
     // Where writes wait for a replica, a third host takes the place of a lost one.
     let blocks = [Timing::SAFE, Timing::FAST]
         .map(|timing| bootstrapped(Setup { hosts: 3, timing, policy: OnReplicaLoss::Block, broken: None }));
     for world in worlds().into_iter().chain(blocks) {
-        for faults in lasting(world.setup.hosts) {
+        for faults in persistent_faults(world.setup.hosts) {
             for seed in 0..12 {
-                if let Err(what) = writes_go_on(&world, &faults, seed) {
+                if let Err(what) = check_writes_resume(&world, &faults, seed) {
                     failed.push(format!("{:?}, {faults:?}, seed {seed}: {what}", world.setup.policy));
                 }
             }
@@ -515,9 +533,9 @@ fn one_lasting_fault_stops_writes_for_a_while_only() {
     assert!(failed.is_empty(), "{} failed:\n{}", failed.len(), failed.join("\n"));
 }
 
-/// A host that was already being promoted is as fit as before when its agent was restarted, also after its lease.
+/// A host that is being promoted stays eligible when its agent restarts, even after its lease has expired.
 #[test]
-fn a_promotion_goes_on_when_the_agent_is_started_again() {
+fn a_promotion_resumes_after_an_agent_restart() {
     let mut failed = Vec::new();
     for world in worlds() {
         let Setup { hosts, timing, .. } = world.setup;
@@ -544,18 +562,18 @@ fn a_promotion_goes_on_when_the_agent_is_started_again() {
     assert!(failed.is_empty(), "{} failed:\n{}", failed.len(), failed.join("\n"));
 }
 
-/// A replica that is slow to answer once is not a reason to end its readers' sessions; one that answers no more is.
+/// One slow reply does not close the readers' sessions, but a replica that stays unresponsive does.
 #[test]
-fn readers_stay_with_a_replica_that_is_silent_for_a_moment() {
+fn readers_stay_connected_to_a_briefly_unresponsive_replica() {
     let setup = Setup { hosts: 3, timing: Timing::SAFE, policy: OnReplicaLoss::Degrade, broken: None };
-    // One is silent for half a second, the other for good.
+    // One replica is unresponsive for half a second, and the other permanently.
     let mut simulation = Simulation::new(bootstrapped(setup), 3, false);
     let start = simulation.world.now;
     let plan = vec![(start + ms(2000), Freeze(1)), (start + ms(2000), Freeze(2)), (start + ms(2500), Thaw(1))];
     let (mut shut, mut silent) = (false, None);
     let ended = simulation.run(start + ms(8000), &plan, |world| {
         let now = world.now - start;
-        let open = |host: usize| world.hosts[host].door.is_some_and(|until| world.now < until);
+        let open = |host: usize| world.hosts[host].open_until.is_some_and(|until| world.now < until);
         shut |= now > ms(1000) && !open(1);
         if now > ms(2000) && !open(2) {
             silent = silent.or(Some(now - ms(2000)));

@@ -1,5 +1,5 @@
-//! Seeded schedules: every delay, loss and fault of a run comes from one number, and a run that fails is told as its
-//! number, the faults that are needed for it, and what happened last.
+//! Seeded schedules: one seed determines every delay, loss and fault. A failure prints the seed, the faults needed to
+//! reproduce it, and the last events.
 
 use std::collections::VecDeque;
 use std::fmt::Write as _;
@@ -14,15 +14,15 @@ use crate::mutants::Breakage;
 use crate::world::check::Violation;
 use crate::world::fault::Fault;
 use crate::world::store::Request;
-use crate::world::{Fate, Setup, What, World, ms, name};
+use crate::world::{Fate, Setup, Step, World, ms, name};
 
-/// A fault and when it strikes.
+/// Faults, each with its injection time.
 pub type Plan = Vec<(Duration, Fault)>;
 
-/// After the last fault is repaired, everything must be as it should be within this time: a last primary's server may be
-/// waited for for a minute, and what failed is tried again after some seconds.
+/// The cluster must be healthy this soon after the last repair. The last primary's server may take a minute to start,
+/// and failed tasks are retried after some seconds.
 const RECOVERY: Duration = ms(90_000);
-/// A run of events that is shown of a failure.
+/// How many trace lines a failure shows.
 const TRACE: usize = 400;
 
 pub struct Failure {
@@ -31,17 +31,17 @@ pub struct Failure {
     pub trace: VecDeque<String>,
 }
 
-/// How a run went.
+/// The result of a successful simulation.
 pub struct Run {
     pub world: World,
     pub events: usize,
-    /// From the end of all faults until everything was as it should be.
+    /// From the repair of all faults until the cluster was healthy.
     pub recovery: Duration,
 }
 
 pub struct Simulation {
     pub world: World,
-    chance: StdRng,
+    rng: StdRng,
     /// Whether requests are lost now.
     pub lossy: bool,
     pub events: usize,
@@ -50,59 +50,59 @@ pub struct Simulation {
 
 impl Simulation {
     pub fn new(world: World, seed: u64, traced: bool) -> Self {
-        let chance = StdRng::seed_from_u64(seed);
-        Self { world, chance, lossy: false, events: 0, trace: traced.then(VecDeque::new) }
+        let rng = StdRng::seed_from_u64(seed);
+        Self { world, rng, lossy: false, events: 0, trace: traced.then(VecDeque::new) }
     }
 
-    /// Gives everything that was asked for a time.
+    /// Schedules all newly enqueued steps.
     fn schedule(&mut self) {
         for (what, delay) in std::mem::take(&mut self.world.fresh) {
             let due = self.world.now + delay + self.delay(&what);
             let fate = self.fate(&what);
-            let dice = self.chance.random();
+            let dice = self.rng.random();
             self.world.schedule(what, due, dice, fate);
         }
     }
 
-    fn delay(&mut self, what: &What) -> Duration {
-        let slow = self.chance.random_ratio(1, 40);
-        let mut between = |from: u64, to: u64| Duration::from_micros(self.chance.random_range(from * 1000..to * 1000));
+    fn delay(&mut self, what: &Step) -> Duration {
+        let slow = self.rng.random_ratio(1, 40);
+        let mut between = |from: u64, to: u64| Duration::from_micros(self.rng.random_range(from * 1000..to * 1000));
         match what {
-            What::Turn { .. } => between(0, 3),
-            What::Carry { .. } | What::Deliver { .. } => between(0, if slow { 30 } else { 2 }),
-            What::Request { answered: false, .. } => between(100, 6000),
-            What::Request { .. } | What::AskPeers { .. } => between(1, if slow { 400 } else { 8 }),
-            What::Look { .. } | What::Kill { .. } => between(1, if slow { 200 } else { 8 }),
-            What::Admit { .. } | What::Serve { .. } => between(1, if slow { 500 } else { 20 }),
-            What::Started { .. } => between(100, if slow { 3000 } else { 600 }),
-            What::Connect { .. } => between(2, if slow { 1200 } else { 50 }),
-            What::Flow { .. } | What::Acknowledge { .. } => between(0, if slow { 700 } else { 4 }),
-            What::Notice { .. } => between(1, if slow { 8000 } else { 1200 }),
-            What::Apply { .. } => between(0, if slow { 300 } else { 4 }),
-            What::Expire => self.world.store.expires.saturating_sub(self.world.now) + between(1, 500),
-            What::Client => {
+            Step::Turn { .. } => between(0, 3),
+            Step::Carry { .. } | Step::Deliver { .. } => between(0, if slow { 30 } else { 2 }),
+            Step::Request { answered: false, .. } => between(100, 6000),
+            Step::Request { .. } | Step::AskPeers { .. } => between(1, if slow { 400 } else { 8 }),
+            Step::Look { .. } | Step::Kill { .. } => between(1, if slow { 200 } else { 8 }),
+            Step::Admit { .. } | Step::Serve { .. } => between(1, if slow { 500 } else { 20 }),
+            Step::Started { .. } => between(100, if slow { 3000 } else { 600 }),
+            Step::Connect { .. } => between(2, if slow { 1200 } else { 50 }),
+            Step::Flow { .. } | Step::Acknowledge { .. } => between(0, if slow { 700 } else { 4 }),
+            Step::Notice { .. } => between(1, if slow { 8000 } else { 1200 }),
+            Step::Apply { .. } => between(0, if slow { 300 } else { 4 }),
+            Step::Expire => self.world.store.expires.saturating_sub(self.world.now) + between(1, 500),
+            Step::Client => {
                 if self.world.clients {
                     between(20, 300)
                 } else {
                     between(700, 1300)
                 }
             }
-            What::Revive { .. } => between(100, 2000),
+            Step::Revive { .. } => between(100, 2000),
         }
     }
 
-    fn fate(&mut self, what: &What) -> Fate {
+    fn fate(&mut self, what: &Step) -> Fate {
         if !self.lossy {
             return Fate::Fine;
         }
         match what {
-            What::Request { .. } => match self.chance.random_range(0..60) {
+            Step::Request { .. } => match self.rng.random_range(0..60) {
                 0 => Fate::Lost,
                 1 => Fate::Unheard,
                 2 => Fate::Late,
                 _ => Fate::Fine,
             },
-            What::Serve { .. } if self.chance.random_ratio(1, 40) => Fate::Lost,
+            Step::Serve { .. } if self.rng.random_ratio(1, 40) => Fate::Lost,
             _ => Fate::Fine,
         }
     }
@@ -117,15 +117,15 @@ impl Simulation {
             if let Some((when, fault)) = faults.next_if(|(when, _)| *when <= due.min(until)) {
                 self.world.now = self.world.now.max(*when);
                 self.note(|_| format!("fault: {fault:?}"));
-                let dice = self.chance.random();
-                self.world.strike(fault, dice);
+                let dice = self.rng.random();
+                self.world.inject(fault, dice);
             } else if due > until {
                 self.world.now = self.world.now.max(until);
                 return Ok(());
             } else {
                 let op = self.world.ops.swap_remove(place);
                 self.world.now = self.world.now.max(op.due);
-                self.note(|world| told(world, &op.what, op.fate));
+                self.note(|world| trace_line(world, &op.what, op.fate));
                 self.world.happen(op);
                 self.events += 1;
             }
@@ -155,20 +155,20 @@ impl Simulation {
     }
 }
 
-/// One line of a trace; nothing for what happens all the time.
-fn told(world: &World, what: &What, fate: Fate) -> String {
+/// One line of a trace; empty for routine steps.
+fn trace_line(world: &World, what: &Step, fate: Fate) -> String {
     let fate = if fate == Fate::Fine { String::new() } else { format!(" ({fate:?})") };
     let end = |host: usize| {
         let h = &world.hosts[host];
         format!("log {}", h.disk.log.last().map_or_else(String::new, |w| format!("{}@{}", w.sequence, name(w.server))))
     };
     match what {
-        What::Turn { .. } | What::AskPeers { .. } | What::Client | What::Notice { .. } => String::new(),
-        What::Look { .. } | What::Flow { .. } | What::Acknowledge { .. } | What::Apply { .. } => String::new(),
-        What::Request { request: Request::Read | Request::Renew { .. }, .. } => String::new(),
-        What::Expire if world.now < world.store.expires => String::new(),
-        What::Expire => format!("etcd ends the lease of {:?}", world.store.leader.as_ref().map(|l| &l.host)),
-        What::Request { host, request: Request::Tell { report, record, .. }, .. } => {
+        Step::Turn { .. } | Step::AskPeers { .. } | Step::Client | Step::Notice { .. } => String::new(),
+        Step::Look { .. } | Step::Flow { .. } | Step::Acknowledge { .. } | Step::Apply { .. } => String::new(),
+        Step::Request { request: Request::Read | Request::Renew { .. }, .. } => String::new(),
+        Step::Expire if world.now < world.store.expires => String::new(),
+        Step::Expire => format!("etcd ends the lease of {:?}", world.store.leader.as_ref().map(|l| &l.host)),
+        Step::Request { host, request: Request::Tell { report, record, .. }, .. } => {
             let failover::Report { instance, source, io, sql, semi, lineage, stopped_for, .. } = &**report;
             let before = world.store.reports.get(&name(*host)).map(|(r, _)| r.clone()).unwrap_or_default();
             let same = (&before.instance, &before.source, before.io, before.sql, before.semi, before.stopped_for)
@@ -186,18 +186,18 @@ fn told(world: &World, what: &What, fate: Fate) -> String {
                 name(*host)
             )
         }
-        What::Request { host, request, .. } => format!("{} -> etcd{fate}: {request:?}", name(*host)),
-        What::Deliver { host, event, .. } => match &**event {
+        Step::Request { host, request, .. } => format!("{} -> etcd{fate}: {request:?}", name(*host)),
+        Step::Deliver { host, event, .. } => match &**event {
             failover::Event::EtcdFacts { .. }
             | failover::Event::ServerFacts { .. }
             | failover::Event::Renewed { .. } => String::new(),
             failover::Event::Told(_) => String::new(),
             event => format!("{} hears {event:?}", name(*host)),
         },
-        What::Carry { host, .. } => {
+        Step::Carry { host, .. } => {
             let agent = &world.hosts[*host].agent;
             let actions: Vec<String> = agent
-                .wanted()
+                .pending_actions()
                 .filter(|a| {
                     !matches!(
                         a,
@@ -217,12 +217,12 @@ fn told(world: &World, what: &What, fate: Fate) -> String {
                 format!("{} ({state:?}, {}) does {}", name(*host), end(*host), actions.join(", "))
             }
         }
-        What::Serve { host, task, .. } => format!("{}'s server{fate}, {}: {task:?}", name(*host), end(*host)),
-        What::Kill { host, .. } => format!("{}'s server is ended", name(*host)),
-        What::Admit { host, hosts, .. } => format!("{} admits {hosts:?}", name(*host)),
-        What::Started { host, .. } => format!("{}'s server is up, {}", name(*host), end(*host)),
-        What::Connect { host } => format!("{} connects, {}", name(*host), end(*host)),
-        What::Revive { host, .. } => format!("{}'s agent starts", name(*host)),
+        Step::Serve { host, task, .. } => format!("{}'s server{fate}, {}: {task:?}", name(*host), end(*host)),
+        Step::Kill { host, .. } => format!("{}'s server is ended", name(*host)),
+        Step::Admit { host, hosts, .. } => format!("{} admits {hosts:?}", name(*host)),
+        Step::Started { host, .. } => format!("{}'s server is up, {}", name(*host), end(*host)),
+        Step::Connect { host } => format!("{} connects, {}", name(*host), end(*host)),
+        Step::Revive { host, .. } => format!("{}'s agent starts", name(*host)),
     }
 }
 
@@ -240,12 +240,12 @@ fn bootstrap(setup: Setup, seed: u64) -> World {
     let unsettled =
         simulation.world.settled().err().map(|what| simulation.failed(Violation { rule: "founding", what }));
     let failure = outcome.err().or(unsettled);
-    assert!(failure.is_none(), "{}", failure.as_ref().map(story).unwrap_or_default());
+    assert!(failure.is_none(), "{}", failure.as_ref().map(format_failure).unwrap_or_default());
     simulation.world.setup = setup;
     simulation.world
 }
 
-pub fn story(failure: &Failure) -> String {
+pub fn format_failure(failure: &Failure) -> String {
     let mut text = String::new();
     for line in &failure.trace {
         let _ = writeln!(text, "{line}");
@@ -255,7 +255,7 @@ pub fn story(failure: &Failure) -> String {
     text
 }
 
-/// Runs a plan from a bootstrapped world until everything is as it should be again.
+/// Runs a plan from a bootstrapped world until the cluster is healthy again.
 pub fn run(start: &World, seed: u64, plan: &Plan, traced: bool) -> Result<Run, Box<Failure>> {
     let mut simulation = Simulation::new(start.clone(), seed, traced);
     let begin = start.now;
@@ -288,17 +288,17 @@ pub fn run(start: &World, seed: u64, plan: &Plan, traced: bool) -> Result<Run, B
     Ok(Run { events: simulation.events, recovery, world: simulation.world })
 }
 
-/// A random soup of faults: some at once, some one after another, most of them repaired after a while.
-pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
+/// A random plan of faults, some simultaneous and some in sequence. Most are repaired after a while.
+pub fn random_plan(setup: Setup, rng: &mut StdRng) -> Plan {
     let mut plan = Plan::new();
-    let count = if chance.random_ratio(1, 8) { chance.random_range(6..14) } else { chance.random_range(1..5) };
-    let mut when = ms(chance.random_range(50..1500));
+    let count = if rng.random_ratio(1, 8) { rng.random_range(6..14) } else { rng.random_range(1..5) };
+    let mut when = ms(rng.random_range(50..1500));
     for _ in 0..count {
-        let host = chance.random_range(0..setup.hosts);
-        let other = (host + chance.random_range(1..setup.hosts)) % setup.hosts;
-        let short = ms(chance.random_range(50..2000));
-        let long = ms(chance.random_range(1000..9000));
-        let lasting = if chance.random_bool(0.5) { short } else { long };
+        let host = rng.random_range(0..setup.hosts);
+        let other = (host + rng.random_range(1..setup.hosts)) % setup.hosts;
+        let short = ms(rng.random_range(50..2000));
+        let long = ms(rng.random_range(1000..9000));
+        let lasting = if rng.random_bool(0.5) { short } else { long };
         let mut during = |fault, undo| {
             if matches!(fault, Fault::PowerOff(_)) && lasting.as_millis().is_multiple_of(3) {
                 plan.push((when, Fault::Alter(host)));
@@ -306,12 +306,12 @@ pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
             plan.push((when, fault));
             plan.push((when + lasting, undo));
         };
-        match chance.random_range(0..24) {
+        match rng.random_range(0..24) {
             0 | 1 => plan.push((when, Fault::KillServer(host))),
             2 => during(Fault::Freeze(host), Fault::Thaw(host)),
             3 => during(Fault::Stick(host), Fault::Thaw(host)),
             4 | 5 => during(Fault::PowerOff(host), Fault::PowerOn(host)),
-            6 => plan.push((when, Fault::CrashAgent { host, server: chance.random_bool(0.5) })),
+            6 => plan.push((when, Fault::CrashAgent { host, server: rng.random_bool(0.5) })),
             7 | 8 => during(Fault::Pause(host), Fault::Resume(host)),
             9 => during(Fault::Cut(host, other), Fault::Join(host, other)),
             10 => {
@@ -328,7 +328,7 @@ pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
             12 => {
                 let etcd = setup.hosts;
                 let ways = [(host, etcd), (etcd, host)];
-                for (from, to) in ways.into_iter().filter(|_| chance.random_bool(0.7)) {
+                for (from, to) in ways.into_iter().filter(|_| rng.random_bool(0.7)) {
                     during(Fault::Cut(from, to), Fault::Join(from, to));
                 }
             }
@@ -336,8 +336,8 @@ pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
             14 => plan.push((when, Fault::BreakApplier(host))),
             15 => plan.push((when, Fault::LoseLease)),
             16 | 17 => {
-                let to = chance.random_bool(0.5).then(|| name(other));
-                // Only whoever leads follows it.
+                let to = rng.random_bool(0.5).then(|| name(other));
+                // Only the lease holder acts on the order.
                 for at in 0..setup.hosts {
                     plan.push((when, Fault::Order(at, Order::Switchover { to: to.clone() })));
                 }
@@ -353,8 +353,7 @@ pub fn soup(setup: Setup, chance: &mut StdRng) -> Plan {
             23 => plan.push((when, Fault::SetTimeout(host))),
             _ => {}
         }
-        when +=
-            if chance.random_bool(0.3) { ms(chance.random_range(0..40)) } else { ms(chance.random_range(100..5000)) };
+        when += if rng.random_bool(0.3) { ms(rng.random_range(0..40)) } else { ms(rng.random_range(100..5000)) };
     }
     plan.sort_by_key(|(when, _)| *when);
     plan
@@ -373,20 +372,20 @@ pub fn setups(broken: Option<Breakage>) -> Vec<Setup> {
     all
 }
 
-/// One seed: which setup, which faults, which delays.
+/// The world and the fault plan for a seed.
 pub fn seeded(worlds: &[World], seed: u64) -> (&World, Plan) {
-    let mut chance = StdRng::seed_from_u64(seed ^ 0x5EED);
+    let mut rng = StdRng::seed_from_u64(seed ^ 0x5EED);
     // Three hosts and degrading are the usual.
-    let world = worlds.choose(&mut chance).unwrap_or(&worlds[0]);
-    let plan = soup(world.setup, &mut chance);
+    let world = worlds.choose(&mut rng).unwrap_or(&worlds[0]);
+    let plan = random_plan(world.setup, &mut rng);
     (world, plan)
 }
 
-/// Runs a plan; a failure is told with the faults that are needed for it.
-pub fn tell_failure(start: &World, seed: u64, plan: &Plan) -> Option<String> {
+/// Runs a plan. If it fails, returns the trace and the faults needed to reproduce the failure.
+pub fn explain_failure(start: &World, seed: u64, plan: &Plan) -> Option<String> {
     let failure = run(start, seed, plan, false).err()?;
     let mut plan = plan.clone();
-    // A fault that is not needed for the same rule to break says nothing.
+    // Drop each fault that is not needed to violate the same invariant.
     let mut place = 0;
     while place < plan.len() {
         let mut fewer = plan.clone();
@@ -397,7 +396,7 @@ pub fn tell_failure(start: &World, seed: u64, plan: &Plan) -> Option<String> {
         }
     }
     let failure = run(start, seed, &plan, true).err()?;
-    let mut text = story(&failure);
+    let mut text = format_failure(&failure);
     let Setup { hosts, policy, timing, .. } = start.setup;
     let _ = writeln!(text, "seed {seed}: {hosts} hosts, {policy:?}, ttl {:?}", timing.ttl);
     for (when, fault) in &plan {
@@ -406,14 +405,14 @@ pub fn tell_failure(start: &World, seed: u64, plan: &Plan) -> Option<String> {
     Some(text)
 }
 
-/// How many seeds, and from which on.
+/// The range of seeds to run.
 pub fn seeds() -> std::ops::Range<u64> {
     let number = |name: &str, default| std::env::var(name).ok().and_then(|v| v.parse().ok()).unwrap_or(default);
     let first = number("FAILOVER_SEED", 0);
     first..first + number("FAILOVER_SEEDS", 2000)
 }
 
-/// Random soups. FAILOVER_SEEDS says how many, FAILOVER_SEED which one is the first.
+/// `FAILOVER_SEEDS` sets the number of seeds, and `FAILOVER_SEED` the first one.
 #[test]
 fn random_faults_lose_nothing_and_heal() {
     let worlds: Vec<World> = setups(None).into_iter().map(bootstrapped).collect();
@@ -430,7 +429,7 @@ fn random_faults_lose_nothing_and_heal() {
             }
             Err(failure) => {
                 if failed.len() < 3 {
-                    println!("{}", tell_failure(world, seed, &plan).unwrap_or_default());
+                    println!("{}", explain_failure(world, seed, &plan).unwrap_or_default());
                 }
                 failed.push((seed, failure.violation.rule));
             }

@@ -3,7 +3,7 @@
 use failover::{OnReplicaLoss, Record, Timing};
 
 use crate::mutants::Breakage;
-use crate::simulation::{Simulation, bootstrapped, story};
+use crate::simulation::{Simulation, bootstrapped, format_failure};
 use crate::world::fault::Fault;
 use crate::world::{Setup, World, ms};
 
@@ -54,14 +54,14 @@ impl Simulation {
             served &= world.takes_writes(0);
             false
         });
-        ended.map(|()| served && self.world.takes_writes(0)).map_err(|it| (it.violation.rule, story(&it)))
+        ended.map(|()| served && self.world.takes_writes(0)).map_err(|it| (it.violation.rule, format_failure(&it)))
     }
 
     /// Waits until all copies are equal and protected, and returns the primary.
     #[track_caller]
     pub fn settle(&mut self) -> usize {
         let failure = self.run(self.world.now + ms(90_000), &vec![], |world| world.settled().is_ok()).err();
-        assert_eq!(failure.as_ref().map(story), None);
+        assert_eq!(failure.as_ref().map(format_failure), None);
         self.world.settled().unwrap()
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use failover::{Action, Event, Node, OnReplicaLoss, Settings, Stored, Timing};
 
 use crate::mutants::Breakage;
-use crate::simulation::{Failure, Plan, Simulation, bootstrapped, story};
+use crate::simulation::{Failure, Plan, Simulation, bootstrapped, format_failure};
 use crate::world::fault::Fault::{self, *};
 use crate::world::{Setup, World, ms, settings};
 
@@ -63,7 +63,9 @@ fn run(world: &World, seed: u64, faults: &Faults) -> Result<Outcome, Box<Failure
 }
 
 fn outcomes(world: &World, faults: &Faults) -> Vec<Outcome> {
-    (0..SEEDS).map(|seed| run(world, seed, faults).unwrap_or_else(|f| panic!("seed {seed}: {}", story(&f)))).collect()
+    (0..SEEDS)
+        .map(|seed| run(world, seed, faults).unwrap_or_else(|f| panic!("seed {seed}: {}", format_failure(&f))))
+        .collect()
 }
 
 fn election(duration: u64) -> Faults {
@@ -151,7 +153,7 @@ fn hosts_with_different_timings_keep_the_margin() {
             world.setup.timing = Timing { ttl: from.ttl, fence: from.ttl - ms(500), ..from };
             let plan = vec![(start + ms(40 * seed), RefuseWrites(0))];
             let failure = simulation.run(start + ms(20_000), &plan, |_| false).err();
-            assert_eq!(failure.as_ref().map(story), None, "host {host} changes to a lease of {:?}", to.ttl);
+            assert_eq!(failure.as_ref().map(format_failure), None, "host {host} changes to a lease of {:?}", to.ttl);
         }
     }
 }

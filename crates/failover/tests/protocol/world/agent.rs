@@ -1,5 +1,5 @@
-//! The process around a state machine: it hands events over one at a time, carries out what comes back in order, and can
-//! stand still or die between any two of these.
+//! The simulated agent. It passes events to the state machine one at a time, executes the actions in order, and can
+//! stall or crash between any two of these steps.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::time::Duration;
@@ -7,24 +7,24 @@ use std::time::Duration;
 use failover::{Action, Event, Node, Task};
 
 use super::store::Request;
-use super::{What, World, settings};
+use super::{Step, World, settings};
 use crate::mutants::{self, Breakage};
 use crate::takeover;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Agent {
     pub node: Node,
-    /// Grows when it is restarted: nothing of an earlier life reaches it.
+    /// Incremented at each restart, so that events for an earlier process are dropped.
     pub life: u32,
     pub alive: bool,
     pub paused: bool,
     inbox: VecDeque<Event>,
     outbox: VecDeque<Action>,
-    /// Under way on the server.
+    /// The server task in progress.
     pub task: Option<Task>,
     /// A server that was started and is not up yet.
     pub starting: Option<Task>,
-    /// Asked of a server that does not answer.
+    /// Tasks that wait for an unresponsive server.
     pub unanswered: Vec<Task>,
     pub reading: bool,
     pub looking: bool,
@@ -47,12 +47,12 @@ impl Agent {
         }
     }
 
-    /// What it is about to do.
-    pub fn wanted(&self) -> impl Iterator<Item = &Action> {
+    /// Its pending actions.
+    pub fn pending_actions(&self) -> impl Iterator<Item = &Action> {
         self.outbox.iter()
     }
 
-    /// The work on the server that its end has ended.
+    /// Takes the tasks that the server's exit has interrupted.
     pub fn interrupted(&mut self) -> Vec<Task> {
         std::mem::take(&mut self.unanswered).into_iter().chain(self.starting.take()).collect()
     }
@@ -75,13 +75,13 @@ impl World {
         agent.looking = true;
         let again = agent.node.look_again().min(agent.node.read_again());
         if read {
-            self.ask(What::Request { host, life, sent, request: Request::Read, answered: true });
+            self.enqueue(Step::Request { host, life, sent, request: Request::Read, answered: true });
         }
         if look {
-            self.ask(What::Look { host, life, asked: sent });
+            self.enqueue(Step::Look { host, life, asked: sent });
         }
-        self.hear(host, Event::Tick);
-        self.ask_after(What::Turn { host, life }, again);
+        self.receive(host, Event::Tick);
+        self.enqueue_after(Step::Turn { host, life }, again);
     }
 
     pub(super) fn deliver(&mut self, host: usize, life: u32, event: Event) {
@@ -95,7 +95,7 @@ impl World {
             Event::Served { .. } => agent.task = None,
             _ => {}
         }
-        self.hear(host, event);
+        self.receive(host, event);
     }
 
     pub(super) fn ask_peers(&mut self, host: usize, life: u32, sent: Duration) {
@@ -122,35 +122,35 @@ impl World {
         self.answer(host, life, Event::PeersAnswered { sent, confirmed });
     }
 
-    fn hear(&mut self, host: usize, event: Event) {
+    fn receive(&mut self, host: usize, event: Event) {
         self.hosts[host].agent.inbox.push_back(event);
-        self.think(host);
+        self.process_inbox(host);
     }
 
-    /// Hands events over until one asks for something.
-    fn think(&mut self, host: usize) {
+    /// Passes events to the state machine until one produces actions.
+    fn process_inbox(&mut self, host: usize) {
         let (now, broken, legacy) = (self.now, self.setup.broken, self.hosts[host].legacy);
         let agent = &mut self.hosts[host].agent;
         while agent.outbox.is_empty()
             && let Some(mut event) = agent.inbox.pop_front()
         {
             if let Some(broken) = broken {
-                mutants::hears(broken, now, &super::name(host), &agent.node, &mut event);
+                mutants::mutate_event(broken, now, &super::name(host), &agent.node, &mut event);
             }
             let mut actions =
                 if legacy { takeover::legacy_step(&mut agent.node, now, event) } else { agent.node.step(now, event) };
             if let Some(broken) = broken {
-                mutants::does(broken, &agent.node, &mut actions);
+                mutants::mutate_actions(broken, &agent.node, &mut actions);
             }
             agent.outbox.extend(actions);
         }
         if !agent.outbox.is_empty() {
             let life = agent.life;
-            self.ask(What::Carry { host, life });
+            self.enqueue(Step::Carry { host, life });
         }
     }
 
-    /// Usually all at once; where it can stand still in between, one by one.
+    /// Executes the pending actions. It sometimes stops early, so that the agent can stall between two of them.
     pub(super) fn carry(&mut self, host: usize, life: u32, dice: u32) {
         if !self.runs(host, life) {
             return;
@@ -162,15 +162,15 @@ impl World {
             }
         }
         if self.hosts[host].agent.outbox.is_empty() {
-            self.think(host);
+            self.process_inbox(host);
         } else {
-            self.ask(What::Carry { host, life });
+            self.enqueue(Step::Carry { host, life });
         }
     }
 
-    /// The agent's process ends; one that replaces it comes later.
+    /// Ends the agent's process, and schedules its restart.
     pub fn end_agent(&mut self, host: usize) {
-        // What it only wanted to do is gone with it.
+        // Operations that had not left the agent are lost.
         self.ops.retain(|op| !(op.held && op.what.begun_by() == Some(host)));
         let agent = &mut self.hosts[host].agent;
         agent.life += 1;
@@ -178,7 +178,7 @@ impl World {
         agent.paused = false;
         let life = agent.life;
         if self.hosts[host].powered {
-            self.ask(What::Revive { host, life });
+            self.enqueue(Step::Revive { host, life });
         }
     }
 
@@ -189,6 +189,6 @@ impl World {
             return;
         }
         h.agent = Agent { life, ..Agent::new(Node::new(settings(setup, host), h.kept).with_promise(h.promised_until)) };
-        self.ask(What::Turn { host, life });
+        self.enqueue(Step::Turn { host, life });
     }
 }

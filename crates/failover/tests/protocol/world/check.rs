@@ -1,4 +1,4 @@
-//! What must hold after everything that happens.
+//! The invariants, which are checked after every step.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -7,14 +7,14 @@ use failover::Record;
 
 use super::{World, Write, index, name};
 
-/// What clients were told.
+/// The writes that were acknowledged to clients.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Ledger {
     last: u32,
     acked: Vec<Write>,
     /// The operator has accepted a loss.
     pub forcing: bool,
-    /// etcd has no record any more: whoever bootstraps the database again is the operator's word, too.
+    /// etcd has lost the record. The operator's new bootstrap counts as a forced failover.
     pub forgotten: bool,
     forced: Option<String>,
     /// The end of the detection window of a fault that bypasses the synchronous replica.
@@ -66,7 +66,7 @@ fn violation(rule: &'static str, what: impl Into<String>) -> Result<(), Violatio
 impl World {
     pub fn check(&mut self) -> Result<(), Violation> {
         if let Some(host) = self.ledger.forced.take() {
-            // The operator's word: what the forced host lacks is given up, and nothing else.
+            // A forced failover gives up the writes that the forced host lacks, and no others.
             let host = &self.hosts[index(&host)];
             let kept: BTreeSet<u32> = host.disk.received(host.process.as_ref()).map(|w| w.id).collect();
             self.ledger.acked.retain(|w| kept.contains(&w.id));
@@ -90,7 +90,7 @@ impl World {
         }
     }
 
-    /// I1: clients are let in to at most one server that takes writes.
+    /// I1: at most one server accepts writes from clients.
     fn one_writer(&self) -> Result<(), Violation> {
         let open: Vec<String> = (0..self.hosts.len()).filter(|h| self.takes_writes(*h)).map(name).collect();
         if open.len() > 1 {
@@ -99,7 +99,7 @@ impl World {
         Ok(())
     }
 
-    /// I2, and with it I3 to I7: whoever could be the next primary without an operator has every acknowledged write.
+    /// I2, and with it I3 to I7: every host that could be promoted automatically has every acknowledged write.
     fn nothing_lost(&self) -> Result<(), Violation> {
         let Some((record, _)) = &self.store.record else {
             return if self.ledger.acked.is_empty() || self.ledger.forgotten {
@@ -116,12 +116,12 @@ impl World {
         match record.sync.as_slice() {
             [] => Ok(()),
             _ if self.now < self.ledger.undetected_until => Ok(()),
-            [one] => match self.lives(&one.host, &one.instance) {
+            [one] => match self.is_instance_running(&one.host, &one.instance) {
                 true => self.has_all(&one.host, |w| self.received(&one.host, w)),
                 false => Ok(()),
             },
             both => {
-                if both.iter().all(|m| self.lives(&m.host, &m.instance)) {
+                if both.iter().all(|m| self.is_instance_running(&m.host, &m.instance)) {
                     let any = |w| both.iter().any(|m| self.received(&m.host, w));
                     self.has_all("either synchronous host", any)?;
                 }
@@ -130,7 +130,7 @@ impl World {
         }
     }
 
-    fn lives(&self, host: &str, instance: &str) -> bool {
+    fn is_instance_running(&self, host: &str, instance: &str) -> bool {
         self.hosts[index(host)].process.as_ref().is_some_and(|p| p.instance == instance)
     }
 
@@ -153,7 +153,7 @@ impl World {
         }
     }
 
-    /// Whether everything is as it should be when nothing fails: an open primary, a synchronous host, all others
+    /// Returns the primary if the cluster is healthy: it accepts writes, one replica is synchronous, all replicas
     /// follow, and all logs are equal.
     pub fn settled(&self) -> Result<usize, String> {
         let leader = self.store.leader.as_ref().ok_or("nobody leads")?;
@@ -166,7 +166,7 @@ impl World {
             return Err(format!("{} leads and is not open", leader.host));
         }
         let [one] = record.sync.as_slice() else { return Err(format!("synchronous: {:?}", record.sync)) };
-        if record.wanted.is_some() || record.handover.is_some() || !self.lives(&one.host, &one.instance) {
+        if record.wanted.is_some() || record.handover.is_some() || !self.is_instance_running(&one.host, &one.instance) {
             return Err("the synchronous host changes".to_owned());
         }
         let log = &self.hosts[primary].disk.log;

@@ -1,8 +1,8 @@
-//! What goes wrong, and how it is repaired.
+//! Fault injection and repair.
 
 use failover::Order;
 
-use super::{Fate, Op, What, World, ms};
+use super::{Fate, Op, Step, World, ms};
 
 /// A new etcd leader adds this to every lease.
 pub const ELECTION_TIMEOUT: std::time::Duration = ms(1000);
@@ -13,18 +13,18 @@ pub const DETECTION_WINDOW: std::time::Duration = ms(1500);
 pub enum Fault {
     /// The server's process ends.
     KillServer(usize),
-    /// It stands still; it goes on.
+    /// The server freezes until [`Fault::Thaw`].
     Freeze(usize),
     Thaw(usize),
-    /// It takes no writes, and answers looks.
+    /// The server cannot write, but answers probes.
     Stick(usize),
-    /// A client's transaction keeps its applying thread waiting.
+    /// A client's transaction blocks its applier.
     Lock(usize),
-    /// A table is changed there, as the last thing that it logs.
+    /// The last entry in its log is a schema change.
     Alter(usize),
     PowerOff(usize),
     PowerOn(usize),
-    /// The agent ends; with it, as its unit says, the server.
+    /// The agent crashes. If `server` is set, its unit also stops the server.
     CrashAgent {
         host: usize,
         server: bool,
@@ -34,16 +34,16 @@ pub enum Fault {
     Cut(usize, usize),
     Join(usize, usize),
     EtcdDown,
-    /// With an election: the lease has its full life again.
+    /// etcd returns with an election, which resets the lease's TTL.
     EtcdUp,
     /// This host's writes to etcd fail, while its reads and keep-alives succeed. An alarm does this to all hosts.
     RefuseWrites(usize),
     AcceptWrites(usize),
-    /// etcd has lost most members for good, and goes on without what it knew of the database.
+    /// etcd has permanently lost its quorum, and is recovered without the database's keys.
     EtcdForgets,
-    /// etcd ends the lease early, as if its clock ran ahead: nothing may be lost by it.
+    /// etcd expires the lease early, as if its clock ran fast. No write may be lost.
     LoseLease,
-    /// The applying thread stops.
+    /// The applier stops.
     BreakApplier(usize),
     /// Its commits wait for a client's lock, until [`Fault::Thaw`].
     Busy(usize),
@@ -66,7 +66,7 @@ pub enum Fault {
     /// etcd returns without having restarted the lease, so that it may have expired.
     EtcdUpWithoutElection,
     Order(usize, Order),
-    /// Somebody is to work on the host: every agent hears of it.
+    /// The host enters maintenance, and every agent is notified.
     Rest(usize),
 }
 
@@ -76,14 +76,14 @@ fn stop_waiting(process: &mut super::Process) {
 }
 
 impl World {
-    pub fn strike(&mut self, fault: &Fault, dice: u32) {
+    pub fn inject(&mut self, fault: &Fault, dice: u32) {
         match fault.clone() {
             Fault::KillServer(host) => {
                 self.end_process(host, dice);
                 let life = self.hosts[host].agent.life;
                 for task in self.hosts[host].agent.interrupted() {
                     let event = failover::Event::Served { task, ended: failover::Ended::Failed };
-                    self.ask(What::Deliver { host, life, event: Box::new(event) });
+                    self.enqueue(Step::Deliver { host, life, event: Box::new(event) });
                 }
             }
             Fault::Freeze(host) => self.with_server(host, |p| p.frozen = true),
@@ -97,7 +97,7 @@ impl World {
                 self.hosts[host].powered = false;
                 self.end_agent(host);
                 let h = &mut self.hosts[host];
-                h.door = None;
+                h.open_until = None;
                 h.kept = None;
                 h.promised_until = std::time::Duration::ZERO;
                 h.admitted.clear();
@@ -106,7 +106,7 @@ impl World {
                 if !self.hosts[host].powered {
                     self.hosts[host].powered = true;
                     let life = self.hosts[host].agent.life;
-                    self.ask(What::Revive { host, life });
+                    self.enqueue(Step::Revive { host, life });
                 }
             }
             Fault::CrashAgent { host, server } => {
@@ -120,10 +120,10 @@ impl World {
             Fault::Pause(host) => {
                 if self.hosts[host].agent.alive && !self.hosts[host].agent.paused {
                     self.hosts[host].agent.paused = true;
-                    // What has left the agent goes on, what it only wanted to do waits.
+                    // Operations that have left the agent continue, and the others wait.
                     let mut dice = dice;
                     for op in self.ops.iter_mut().filter(|op| op.what.begun_by() == Some(host)) {
-                        let left = !matches!(op.what, What::Turn { .. } | What::Carry { .. } | What::Deliver { .. });
+                        let left = !matches!(op.what, Step::Turn { .. } | Step::Carry { .. } | Step::Deliver { .. });
                         dice = dice.rotate_left(1);
                         op.held = !(left && dice.is_multiple_of(2));
                     }
@@ -191,7 +191,7 @@ impl World {
             Fault::ReadOnly(host, on) => self.with_server(host, |p| p.writable = !on),
             Fault::StopAgent(host) => {
                 self.end_agent(host);
-                self.fresh.retain(|(what, _)| !matches!(what, What::Revive { host: other, .. } if *other == host));
+                self.fresh.retain(|(what, _)| !matches!(what, Step::Revive { host: other, .. } if *other == host));
             }
             Fault::EtcdUpWithoutElection => self.store.quorum = true,
             Fault::Order(host, order) => self.order(host, order),
@@ -211,25 +211,25 @@ impl World {
         }
     }
 
-    /// Everything that lasts is repaired.
+    /// Repairs all persistent faults.
     pub fn repair(&mut self) {
         for host in 0..self.hosts.len() {
-            self.strike(&Fault::Thaw(host), 0);
-            self.strike(&Fault::Resume(host), 0);
-            self.strike(&Fault::PowerOn(host), 0);
+            self.inject(&Fault::Thaw(host), 0);
+            self.inject(&Fault::Resume(host), 0);
+            self.inject(&Fault::PowerOn(host), 0);
         }
         self.cuts.clear();
         self.store.refuses.clear();
         if !self.store.quorum {
-            self.strike(&Fault::EtcdUp, 0);
+            self.inject(&Fault::EtcdUp, 0);
         }
         self.arm();
     }
 
-    /// A thing that was asked for, with its time.
-    pub fn schedule(&mut self, what: What, due: std::time::Duration, dice: u32, fate: Fate) {
+    /// Schedules a step for the time `due`.
+    pub fn schedule(&mut self, what: Step, due: std::time::Duration, dice: u32, fate: Fate) {
         let held = what.begun_by().is_some_and(|h| {
-            self.hosts[h].agent.paused && matches!(what, What::Turn { .. } | What::Carry { .. } | What::Deliver { .. })
+            self.hosts[h].agent.paused && matches!(what, Step::Turn { .. } | Step::Carry { .. } | Step::Deliver { .. })
         });
         self.ops.push(Op { what, due, dice, fate, held });
     }

@@ -1,8 +1,8 @@
-//! A world in which anything may fail: database hosts with the shipped state machine, their servers, the streams between
-//! them, etcd, and clients.
+//! The simulated cluster: database hosts with the production state machine, their servers, replication streams, etcd
+//! and clients.
 //!
-//! It has no clock and no chance of its own. Everything that can happen next is an [`Op`]; who drives the world says
-//! which happens, and when: a seeded schedule in `simulation`, every order in `exhaustive`.
+//! It has no clock or randomness of its own. Every possible next step is an [`Op`], and the caller chooses which one
+//! runs and when: `simulation` uses a seeded schedule, and `exhaustive` tries every order.
 
 pub mod agent;
 pub mod check;
@@ -28,10 +28,10 @@ pub const fn ms(milliseconds: u64) -> Duration {
     Duration::from_millis(milliseconds)
 }
 
-/// So many commits get into the log while the first of them waits for an acknowledgement.
+/// How many commits enter the log while the first of them waits for an acknowledgement.
 const IN_LOG: usize = 2;
 
-/// What stays the same for a whole run.
+/// The fixed parameters of a simulation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Setup {
     pub hosts: usize,
@@ -49,20 +49,20 @@ pub fn index(name: &str) -> usize {
     usize::from(name.as_bytes()[0] - b'a')
 }
 
-/// Something that can happen.
+/// The kinds of simulation step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub enum What {
+pub enum Step {
     /// An agent's timer.
     Turn {
         host: usize,
         life: u32,
     },
-    /// An agent carries out what it was told to do.
+    /// An agent executes its pending actions.
     Carry {
         host: usize,
         life: u32,
     },
-    /// Something reaches an agent.
+    /// An event reaches an agent.
     Deliver {
         host: usize,
         life: u32,
@@ -110,7 +110,7 @@ pub enum What {
     Connect {
         host: usize,
     },
-    /// The next of a stream arrives.
+    /// The next transaction of a stream arrives.
     Flow {
         stream: u32,
     },
@@ -123,13 +123,13 @@ pub enum What {
         stream: u32,
         source: bool,
     },
-    /// A replica applies the next of what it received.
+    /// A replica applies the next transaction in its relay log.
     Apply {
         host: usize,
     },
     /// etcd may end the lease.
     Expire,
-    /// A client writes, wherever it is let in.
+    /// A client writes to any host that accepts writes.
     Client,
     /// An agent starts again.
     Revive {
@@ -138,7 +138,7 @@ pub enum What {
     },
 }
 
-impl What {
+impl Step {
     /// The agent that must run for this to begin.
     pub fn begun_by(&self) -> Option<usize> {
         match self {
@@ -156,28 +156,28 @@ impl What {
     }
 }
 
-/// How it goes with a request or a task.
+/// The injected outcome of a request or a task.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Fate {
     #[default]
     Fine,
     /// It never arrives.
     Lost,
-    /// It is carried out, and nobody hears of it.
+    /// It is executed, but the reply is lost.
     Unheard,
-    /// It is given up by who asked, and carried out afterwards.
+    /// The caller times out, and it is executed afterwards.
     Late,
 }
 
-/// One of the things that can happen next.
+/// A scheduled simulation step.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Op {
-    pub what: What,
+    pub what: Step,
     pub due: Duration,
-    /// Chance, for what is decided when it happens.
+    /// A random value for the choices made when the step runs.
     pub dice: u32,
     pub fate: Fate,
-    /// It waits in a stopped agent.
+    /// It is blocked until its paused agent resumes.
     pub held: bool,
 }
 
@@ -190,18 +190,18 @@ pub struct Host {
     pub process: Option<Process>,
     /// The number of the present process.
     pub processes: u32,
-    /// Clients are let in until then.
-    pub door: Option<Duration>,
+    /// The deadline of the open client port.
+    pub open_until: Option<Duration>,
     pub admitted: BTreeSet<String>,
-    /// The agent's file.
+    /// The lease that the agent has persisted.
     pub kept: Option<Lease>,
-    /// The agent's other file.
+    /// The failsafe promise that the agent has persisted.
     pub promised_until: Duration,
-    /// The last lease that was in that file.
+    /// The last lease that was persisted, even if it has been cleared.
     pub last_lease: Option<Lease>,
     /// Its agent is of a release without heartbeats and challenges.
     pub legacy: bool,
-    /// The last name of its server's life as a replica.
+    /// The latest instance ID of its server.
     instance: String,
     /// How often its data were replaced.
     pub rebuilds: u32,
@@ -216,18 +216,18 @@ pub struct World {
     pub hosts: Vec<Host>,
     pub store: Store,
     pub streams: Vec<Stream>,
-    /// Directions in which nothing passes; etcd is one past the last host.
+    /// Blocked links, as (from, to). etcd's index follows the last host's.
     pub cuts: BTreeSet<(usize, usize)>,
     pub ledger: Ledger,
-    /// Clients go on writing; without them only the agent's own write comes once a second.
+    /// Whether clients write. Otherwise, there is only the agent's own write, once a second.
     pub clients: bool,
-    /// Leases last as long as they should.
+    /// Whether leases last for their full TTL.
     pub clocks: bool,
     /// `None`: no relay log survives a restart. The invariants must hold even then.
     pub durability: Option<relay::Durability>,
     pub ops: Vec<Op>,
-    /// Asked for and not yet given a time: with the delay that it has at least.
-    pub fresh: Vec<(What, Duration)>,
+    /// Steps that are not scheduled yet, each with its minimum delay.
+    pub fresh: Vec<(Step, Duration)>,
     next_stream: u32,
     next_instance: u32,
 }
@@ -242,7 +242,7 @@ impl World {
                 disk: Disk { data: format!("{}0", name(host)), ..Disk::default() },
                 process: None,
                 processes: 0,
-                door: None,
+                open_until: None,
                 admitted: BTreeSet::new(),
                 kept: None,
                 promised_until: Duration::ZERO,
@@ -270,9 +270,9 @@ impl World {
             next_instance: 0,
         };
         for host in 0..setup.hosts {
-            world.ask(What::Turn { host, life: 0 });
+            world.enqueue(Step::Turn { host, life: 0 });
         }
-        world.ask(What::Client);
+        world.enqueue(Step::Client);
         world
     }
 
@@ -285,18 +285,18 @@ impl World {
         powered(from) && powered(to) && !self.cuts.contains(&(from, to))
     }
 
-    pub fn ask(&mut self, what: What) {
+    pub fn enqueue(&mut self, what: Step) {
         self.fresh.push((what, Duration::ZERO));
     }
 
-    fn ask_after(&mut self, what: What, delay: Duration) {
+    fn enqueue_after(&mut self, what: Step, delay: Duration) {
         self.fresh.push((what, delay));
     }
 
     /// Clients are let in and find a server that takes writes.
     pub fn open(&self, host: usize) -> bool {
         let h = &self.hosts[host];
-        h.powered && h.door.is_some_and(|until| self.now < until)
+        h.powered && h.open_until.is_some_and(|until| self.now < until)
     }
 
     pub fn takes_writes(&self, host: usize) -> bool {
@@ -304,20 +304,20 @@ impl World {
             && self.hosts[host].process.as_ref().is_some_and(|p| p.works() && p.writable && !p.stuck && !p.busy)
     }
 
-    /// Lets one thing happen, and whatever follows from it at once.
+    /// Runs one step and its immediate consequences.
     pub fn happen(&mut self, op: Op) {
         let Op { what, dice, fate, .. } = op;
         match what {
-            What::Turn { host, life } => self.turn(host, life),
-            What::Carry { host, life } => self.carry(host, life, dice),
-            What::Deliver { host, life, event } => self.deliver(host, life, *event),
-            What::Request { host, life, sent, request, answered } => {
+            Step::Turn { host, life } => self.turn(host, life),
+            Step::Carry { host, life } => self.carry(host, life, dice),
+            Step::Deliver { host, life, event } => self.deliver(host, life, *event),
+            Step::Request { host, life, sent, request, answered } => {
                 self.request(host, life, sent, request, answered, fate);
             }
-            What::Look { host, life, asked } => self.look(host, life, asked),
-            What::Serve { host, life, task } => self.serve(host, life, task, dice, fate),
-            What::Kill { host, life } => self.kill(host, life, dice),
-            What::Admit { host, life, hosts } => {
+            Step::Look { host, life, asked } => self.probe(host, life, asked),
+            Step::Serve { host, life, task } => self.serve(host, life, task, dice, fate),
+            Step::Kill { host, life } => self.kill(host, life, dice),
+            Step::Admit { host, life, hosts } => {
                 if self.hosts[host].powered && self.hosts[host].agent.life == life {
                     let all = self.setup.broken == Some(Breakage::AdmitsAll);
                     let admitted = if all { (0..self.setup.hosts).map(name).collect() } else { hosts.clone() };
@@ -325,8 +325,8 @@ impl World {
                     self.answer(host, life, Event::Admitted(hosts));
                 }
             }
-            What::AskPeers { host, life, sent } => self.ask_peers(host, life, sent),
-            What::Started { host, process } => {
+            Step::AskPeers { host, life, sent } => self.ask_peers(host, life, sent),
+            Step::Started { host, process } => {
                 let h = &mut self.hosts[host];
                 if h.processes == process
                     && let Some(p) = &mut h.process
@@ -339,29 +339,29 @@ impl World {
                     }
                 }
             }
-            What::Connect { host } => self.connect(host),
-            What::Flow { stream } => self.flow(stream),
-            What::Acknowledge { stream } => self.acknowledge(stream),
-            What::Notice { stream, source } => self.notice(stream, source),
-            What::Apply { host } => self.apply(host),
-            What::Expire => {
+            Step::Connect { host } => self.connect(host),
+            Step::Flow { stream } => self.flow(stream),
+            Step::Acknowledge { stream } => self.acknowledge(stream),
+            Step::Notice { stream, source } => self.notice(stream, source),
+            Step::Apply { host } => self.apply(host),
+            Step::Expire => {
                 if self.store.quorum && self.now >= self.store.expires {
                     self.store.revision += 1;
                     self.store.leader = None;
                 }
             }
-            What::Client => {
+            Step::Client => {
                 self.client(dice);
-                self.ask(What::Client);
+                self.enqueue(Step::Client);
             }
-            What::Revive { host, life } => self.revive(host, life),
+            Step::Revive { host, life } => self.revive(host, life),
         }
         self.send_answers();
         self.arm();
     }
 
     fn answer(&mut self, host: usize, life: u32, event: Event) {
-        self.ask(What::Deliver { host, life, event: Box::new(event) });
+        self.enqueue(Step::Deliver { host, life, event: Box::new(event) });
     }
 
     fn request(&mut self, host: usize, life: u32, sent: Duration, request: Request, answered: bool, fate: Fate) {
@@ -371,13 +371,16 @@ impl World {
         let late = matches!(fate, Fate::Late) && request != Request::Read;
         if late || !arrives || !returns {
             if answered && let Some(event) = Store::unknown(sent, &request) {
-                self.ask_after(What::Deliver { host, life, event: Box::new(event) }, ms(if late { 0 } else { 400 }));
+                self.enqueue_after(
+                    Step::Deliver { host, life, event: Box::new(event) },
+                    ms(if late { 0 } else { 400 }),
+                );
             } else if answered {
                 self.hosts[host].agent.reading = false;
             }
         }
         if late {
-            self.ask_after(What::Request { host, life, sent, request, answered: false }, ms(100));
+            self.enqueue_after(Step::Request { host, life, sent, request, answered: false }, ms(100));
             return;
         }
         if !arrives {
@@ -393,13 +396,16 @@ impl World {
         }
     }
 
-    fn look(&mut self, host: usize, life: u32, asked: Duration) {
+    fn probe(&mut self, host: usize, life: u32, asked: Duration) {
         let acknowledging = self.streams.iter().filter(|s| s.from == host && s.source_end && s.semi).count();
         let h = &self.hosts[host];
         let acknowledging = u32::try_from(acknowledging).unwrap_or(u32::MAX);
         let local = local(&h.disk, h.process.as_ref(), acknowledging, name);
         let patience = if local.server == failover::Server::Silent { ms(300) } else { ms(0) };
-        self.ask_after(What::Deliver { host, life, event: Box::new(Event::ServerFacts { local, asked }) }, patience);
+        self.enqueue_after(
+            Step::Deliver { host, life, event: Box::new(Event::ServerFacts { local, asked }) },
+            patience,
+        );
     }
 
     fn serve(&mut self, host: usize, life: u32, task: Task, dice: u32, fate: Fate) {
@@ -437,7 +443,7 @@ impl World {
                     h.process = Some(process);
                     h.agent.starting = Some(task);
                     let process = h.processes;
-                    self.ask(What::Started { host, process });
+                    self.enqueue(Step::Started { host, process });
                     return;
                 }
                 false
@@ -463,7 +469,7 @@ impl World {
                 let now = self.now;
                 let h = &mut self.hosts[host];
                 match &mut h.process {
-                    // Who asked waits for as long as the server lives.
+                    // The caller blocks until the server responds or exits.
                     Some(p) if !p.works() => {
                         h.agent.unanswered.push(task);
                         return;
@@ -491,7 +497,7 @@ impl World {
         self.answer(host, life, Event::Served { task, ended });
     }
 
-    /// What waited for a frozen server is carried out when it goes on.
+    /// Resumes a frozen server, and runs the tasks that waited for it.
     pub fn thaw(&mut self, host: usize) {
         if let Some(p) = &mut self.hosts[host].process {
             p.frozen = false;
@@ -533,7 +539,7 @@ impl World {
         self.streams.iter_mut().for_each(|stream| stream.source_end &= stream.from != host);
     }
 
-    /// Commits are answered: heard by clients if the door is open, or when it opens again.
+    /// Queues the replies to commits. Clients receive them once the client port is open.
     fn answered(&mut self, host: usize, writes: &[Write]) {
         if let Some(process) = &mut self.hosts[host].process {
             process.unsent.extend(writes);
@@ -578,7 +584,7 @@ impl World {
         }
     }
 
-    /// The operator speaks to an agent.
+    /// Sends an operator's order to an agent.
     pub fn order(&mut self, host: usize, order: Order) {
         let life = self.hosts[host].agent.life;
         self.answer(host, life, Event::Ordered(order));
@@ -606,17 +612,17 @@ pub fn settings(setup: Setup, host: usize) -> Settings {
     }
 }
 
-/// What an agent hands over is carried out, or set off.
+/// Executes or starts an agent's actions.
 impl World {
     pub(crate) fn perform(&mut self, host: usize, life: u32, action: Action) {
         let sent = self.now;
         let request = match action {
             Action::Open { until } | Action::Read { until } => {
-                self.hosts[host].door = Some(until);
+                self.hosts[host].open_until = Some(until);
                 return;
             }
             Action::Shut => {
-                self.hosts[host].door = None;
+                self.hosts[host].open_until = None;
                 return;
             }
             Action::Withdraw => return,
@@ -625,13 +631,13 @@ impl World {
                 (h.kept, h.last_lease) = (lease, lease.or(h.last_lease));
                 return;
             }
-            Action::Admit(hosts) => return self.ask(What::Admit { host, life, hosts }),
-            Action::Kill => return self.ask(What::Kill { host, life }),
+            Action::Admit(hosts) => return self.enqueue(Step::Admit { host, life, hosts }),
+            Action::Kill => return self.enqueue(Step::Kill { host, life }),
             Action::Serve(task) => {
                 self.hosts[host].agent.task = Some(task.clone());
-                return self.ask(What::Serve { host, life, task });
+                return self.enqueue(Step::Serve { host, life, task });
             }
-            Action::AskPeers => return self.ask(What::AskPeers { host, life, sent }),
+            Action::AskPeers => return self.enqueue(Step::AskPeers { host, life, sent }),
             Action::Claim { record } => Request::Claim { record },
             Action::Renew => match self.hosts[host].kept {
                 Some(lease) => Request::Renew { epoch: lease.epoch },
@@ -645,7 +651,7 @@ impl World {
             }
             Action::Tell { report, seen, record } => Request::Tell { report: Box::new(report), seen, record },
         };
-        self.ask(What::Request { host, life, sent, request, answered: true });
+        self.enqueue(Step::Request { host, life, sent, request, answered: true });
     }
 
     fn note_force(&mut self, _host: usize, amendment: &failover::Amendment) {

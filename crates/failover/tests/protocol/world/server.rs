@@ -1,17 +1,17 @@
-//! A MariaDB server as the protocol knows it: what is on its disk, what its process remembers, and what each task does.
+//! A model of a MariaDB server: its disk, its process state, and the effect of each task.
 //!
-//! The measured facts are all here: a waiting commit whose session is killed commits (2), one that waits when
-//! acknowledgement is switched off is answered (3), a start as replica cuts the prepared tail off, acknowledged or not
-//! (4), a stream that is begun again loses what was received and not applied (5), a broken applier still acknowledges (6),
-//! what was received by a stream that does not acknowledge is never acknowledged (7), and behind the commit that waits one
-//! more gets into the log (8), and a tail with a change of a table in it cannot be cut off: the server does not start as a
-//! replica (9). A commit that is not logged waits for no replica (10).
+//! It implements the measured behaviour. A waiting commit completes if its session is killed (2), and is answered if
+//! semi-synchronous mode is turned off (3). A start as a replica truncates the prepared tail, acknowledged or not (4).
+//! Restarting replication discards the unapplied relay log (5). A replica with a broken applier still acknowledges (6).
+//! Transactions received asynchronously are never acknowledged (7). One more commit enters the log behind a waiting one
+//! (8). A tail with a schema change cannot be truncated, so the server does not start as a replica (9). A commit that
+//! is not logged waits for no replica (10).
 
 use std::time::Duration;
 
 use failover::{BinaryLog, Gtid, LocalState, Position, Role, Server, Source, Task, Up};
 
-/// A transaction: its global identifier, and which write it truly is. Two may share the identifier.
+/// A transaction: its GTID, and a unique `id`. Two different transactions may share a GTID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Write {
     pub server: usize,
@@ -36,9 +36,9 @@ pub struct Disk {
     pub log: Vec<Write>,
     /// The index at which the binary log was last reset. Earlier writes are only in the tables.
     pub reset_at: Option<usize>,
-    /// So many of them are committed in the engine for sure; the rest are prepared.
+    /// How many entries of `log` are certainly committed in the engine. The rest are prepared.
     pub engine: usize,
-    /// A table was changed behind what is prepared.
+    /// The prepared tail is followed by a schema change.
     pub altered: bool,
     pub out_of_space: bool,
     pub copies_from: Option<usize>,
@@ -46,16 +46,16 @@ pub struct Disk {
     pub relay: Option<Vec<Write>>,
 }
 
-/// What one process remembers.
+/// The in-memory state of a server process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Process {
-    /// Still starting: it answers nobody.
+    /// Still starting, and unresponsive.
     pub starting: bool,
-    /// Stopped by a signal, or hanging: it answers nobody.
+    /// Unresponsive, because it is stopped by a signal or hangs.
     pub frozen: bool,
     /// Its disk takes no writes.
     pub stuck: bool,
-    /// A client's transaction keeps the applying thread waiting.
+    /// A client's transaction blocks the applier.
     pub locked: bool,
     /// Its table checksums differ from its source's.
     pub rows_differ: bool,
@@ -75,7 +75,7 @@ pub struct Process {
     pub copy: Option<Copying>,
     pub waiting: Vec<Write>,
     pub acknowledged: u64,
-    /// Answers that the shut door keeps back.
+    /// Replies that the closed client port holds back.
     pub unsent: Vec<Write>,
 }
 
@@ -131,7 +131,7 @@ pub fn position(log: &[Write]) -> Position {
 }
 
 impl Disk {
-    /// The log with what was received beyond it.
+    /// The binary log, followed by the relay log.
     pub fn received<'a>(&'a self, process: Option<&'a Process>) -> impl Iterator<Item = Write> + 'a {
         let relay = process.and_then(|p| p.copy.as_ref()).map_or(&[][..], |c| c.relay.as_slice());
         self.log.iter().chain(relay).copied()
@@ -143,7 +143,7 @@ impl Disk {
         relay.or(self.log.last()).copied()
     }
 
-    /// Where a replica that has everything up to `last` goes on in this log; `None`: this log does not have it (1236).
+    /// The index at which a replica resumes after `last`; `None` if this log lacks that transaction (error 1236).
     pub fn resume(&self, last: Option<Write>) -> Option<usize> {
         let Some(last) = last else { return self.reset_at.is_none().then_some(0) };
         let first = self.reset_at.unwrap_or(0);
@@ -161,7 +161,7 @@ impl Disk {
         (self.reset_at, self.engine) = (Some(place), place + 1);
     }
 
-    /// The process ends without a word. The engine may have forgotten its last commit, though it was answered.
+    /// The process crashes. The engine may lose its last commit, although that was acknowledged.
     pub fn end(&mut self, process: &Process, forgets: bool) {
         let unanswered = process.waiting.len();
         let committed = self.log.len() - unanswered;
@@ -183,7 +183,7 @@ impl Disk {
     }
 }
 
-/// How a look at the server ends.
+/// The result of a probe of the server.
 pub fn local(disk: &Disk, process: Option<&Process>, acknowledging: u32, name: impl Fn(usize) -> String) -> LocalState {
     let server = match process {
         None => Server::Stopped,
@@ -225,7 +225,7 @@ pub struct Outcome {
     pub answered: Vec<Write>,
 }
 
-/// Carries out a task on a server that works; starting and rebuilding are the world's.
+/// Runs a task on a responsive server. `World` handles starts and clones.
 pub fn carry_out(
     task: &Task,
     now: Duration,
@@ -263,7 +263,7 @@ pub fn carry_out(
         Task::SemiPrimary(on) => {
             process.fallbacks += u64::from(process.semi_primary && !on);
             process.semi_primary = *on;
-            // A server that hangs does not let go.
+            // A stuck server does not release its waiting commits.
             if !on && !process.stuck {
                 outcome.answered = std::mem::take(&mut process.waiting);
             }

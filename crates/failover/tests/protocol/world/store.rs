@@ -1,5 +1,5 @@
-//! etcd: one linearizable store with a lease. It may be out of reach or have no quorum; a lease ends only when its
-//! leader says so, and an election gives it its full life again.
+//! A model of etcd: one linearizable store with a lease. It may be unreachable or lack quorum. Only the etcd leader
+//! expires a lease, and an election resets the lease's TTL.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -21,7 +21,7 @@ pub struct Store {
     pub deposed: Option<(u64, Duration)>,
 }
 
-/// What is asked of it.
+/// A request to etcd.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Request {
     Read,
@@ -53,7 +53,7 @@ impl Store {
         }
     }
 
-    /// As after a start from one member's data: an older state without the database's keys.
+    /// Simulates recovery from one member's data: an older revision, without the database's keys.
     pub fn forget(&mut self) {
         (self.leader, self.record, self.deposed) = (None, None, None);
         self.reports.clear();
@@ -72,7 +72,7 @@ impl Store {
         revisions.iter().all(|(host, revision)| self.reports.get(host).map_or(0, |(_, at)| *at) == *revision)
     }
 
-    /// The request is carried out; how it is answered.
+    /// Executes the request, and returns its reply.
     pub fn carry_out(&mut self, now: Duration, ttl: Duration, host: &str, sent: Duration, request: &Request) -> Event {
         match request {
             Request::Read => Event::EtcdFacts {
@@ -146,7 +146,7 @@ impl Store {
         }
     }
 
-    /// How a request is answered that may or may not have been carried out; a read is not answered at all.
+    /// The event for a request whose outcome is unknown. A read produces none.
     pub fn unknown(sent: Duration, request: &Request) -> Option<Event> {
         Some(match request {
             Request::Read => return None,

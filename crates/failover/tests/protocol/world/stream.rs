@@ -1,21 +1,21 @@
-//! Replication between two servers: what is under way, and who knows of whom.
+//! A replication connection between two servers: the data in flight, and the state of each end.
 
-use super::{What, World, Write};
+use super::{Step, World, Write};
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Stream {
     pub id: u32,
     pub from: usize,
     pub to: usize,
-    /// The replica said that it acknowledges.
+    /// The replica connected in synchronous mode.
     pub semi: bool,
-    /// The next place in the source's log to be sent.
+    /// The index of the next entry to send from the source's log.
     pub next: usize,
     /// Sent and not received.
     pub flight: Vec<Write>,
     /// Acknowledgements under way.
     pub acks: Vec<u64>,
-    /// Whether the end at the source, and the one at the replica, still holds on.
+    /// Whether the connection is still open at the source, and at the replica.
     pub source_end: bool,
     pub replica_end: bool,
 }
@@ -25,7 +25,7 @@ impl World {
         self.streams.iter().position(|s| s.id == id)
     }
 
-    /// Whether packets of a stream pass, by the network and by the source's gate.
+    /// Whether a stream's packets pass the network and the source's firewall.
     fn carries(&self, from: usize, to: usize, forth: bool) -> bool {
         let admitted = self.hosts[from].admitted.contains(&super::name(to));
         admitted && if forth { self.passes(from, to) } else { self.passes(to, from) }
@@ -50,7 +50,7 @@ impl World {
         };
         copy.stream = Some(id);
         self.next_stream += 1;
-        // The source ends what it still has of this replica.
+        // The source closes its earlier connections from this replica.
         for stream in self.streams.iter_mut().filter(|s| s.to == to) {
             stream.source_end &= stream.from != from;
             stream.replica_end = false;
@@ -125,7 +125,7 @@ impl World {
         self.answered(from, &done);
     }
 
-    /// Which end can notice now that it is alone: by a packet that arrives, or by silence.
+    /// Whether this end can detect the disconnect now, from a packet or by a timeout.
     fn can_notice(&self, stream: &Stream, source: bool) -> bool {
         let (here, there) =
             if source { (stream.source_end, stream.replica_end) } else { (stream.replica_end, stream.source_end) };
@@ -162,7 +162,7 @@ impl World {
         let h = &mut self.hosts[host];
         let Some(copy) = h.process.as_mut().and_then(|p| p.copy.as_mut()) else { return };
         let write = copy.relay.remove(0);
-        // gtid_strict_mode: an identifier out of order stops the applying thread.
+        // gtid_strict_mode: an identifier out of order stops the applier.
         if write.sequence == h.disk.next_sequence() {
             h.disk.engine = h.disk.log.len();
             h.disk.log.push(write);
@@ -172,43 +172,43 @@ impl World {
         }
     }
 
-    /// Asks for everything that can happen by itself now and was not asked for yet.
+    /// Enqueues all spontaneous steps that are possible now and not yet queued.
     pub fn arm(&mut self) {
         self.end_streams();
         let mut wanted = Vec::new();
         for stream in &self.streams {
             let id = stream.id;
             if self.can_flow(stream) {
-                wanted.push(What::Flow { stream: id });
+                wanted.push(Step::Flow { stream: id });
             }
             if self.can_acknowledge(stream) {
-                wanted.push(What::Acknowledge { stream: id });
+                wanted.push(Step::Acknowledge { stream: id });
             }
             for source in [false, true] {
                 if self.can_notice(stream, source) {
-                    wanted.push(What::Notice { stream: id, source });
+                    wanted.push(Step::Notice { stream: id, source });
                 }
             }
         }
         for host in 0..self.hosts.len() {
             if self.wants_to_connect(host).is_some() {
-                wanted.push(What::Connect { host });
+                wanted.push(Step::Connect { host });
             }
             if self.can_apply(host) {
-                wanted.push(What::Apply { host });
+                wanted.push(Step::Apply { host });
             }
         }
         if self.store.leader.is_some() {
-            wanted.push(What::Expire);
+            wanted.push(Step::Expire);
         }
         for what in wanted {
             if !self.ops.iter().any(|op| op.what == what) && !self.fresh.iter().any(|(w, _)| *w == what) {
-                self.ask(what);
+                self.enqueue(what);
             }
         }
     }
 
-    /// An end that its server has let go of is gone.
+    /// Closes the replica ends that their servers no longer use, and removes closed streams.
     fn end_streams(&mut self) {
         for stream in &mut self.streams {
             let copy = self.hosts[stream.to].process.as_ref().and_then(|p| p.copy.as_ref());
