@@ -1,4 +1,4 @@
-//! The checker of plans: what must be true of every plan, whatever made it. A plan that fails is never carried out.
+//! Checks the invariants of a plan, whatever produced it. A plan that violates one is never executed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,7 +6,7 @@ use wire::{Probe, Resource};
 
 use crate::plan::{Plan, Stage, Step};
 
-/// Why a plan is not carried out: a defect of the planner, or a damaged file.
+/// A violated invariant, caused by a bug in the planner or by a damaged plan file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Flaw {
     #[error("two steps are called {0}")]
@@ -40,13 +40,13 @@ pub fn check(plan: &Plan) -> Vec<Flaw> {
             flaws.push(Flaw::Secret(step.id.clone()));
         }
     }
-    flaws.extend(together(plan, &by_id));
-    flaws.extend(initial_members(plan));
+    flaws.extend(concurrent_disruptions(plan, &by_id));
+    flaws.extend(duplicate_bootstraps(plan));
     flaws
 }
 
-/// Disturbing steps of one component must form a chain: each waits for the one before it.
-fn together(plan: &Plan, by_id: &BTreeMap<&str, &Step>) -> Vec<Flaw> {
+/// Disruptive steps of one component must form a chain: each waits for the previous one.
+fn concurrent_disruptions(plan: &Plan, by_id: &BTreeMap<&str, &Step>) -> Vec<Flaw> {
     let mut flaws = Vec::new();
     let mut latest: BTreeMap<&str, &Step> = BTreeMap::new();
     for later in plan.steps.iter().filter(|s| s.disturbs && s.stage == Stage::Run) {
@@ -72,8 +72,8 @@ fn waits_for(by_id: &BTreeMap<&str, &Step>, step: &Step, earlier: &str) -> bool 
     false
 }
 
-/// At most one member bootstraps a cluster by itself. (A bootstrap in which all members take part is one act.)
-fn initial_members(plan: &Plan) -> Vec<Flaw> {
+/// At most one member bootstraps a cluster alone. A joint bootstrap by all members counts as one.
+fn duplicate_bootstraps(plan: &Plan) -> Vec<Flaw> {
     let alone = |step: &&Step| {
         components::by_id(&step.component)
             .is_some_and(|c| step.resources.iter().any(|r| c.membership().is_bootstrap_flag(r)))

@@ -1,4 +1,4 @@
-//! What every reached host must look like, by component.
+//! The desired state of every reachable host, by component.
 
 use std::collections::BTreeMap;
 
@@ -7,20 +7,20 @@ use model::{Cluster, Host, HostName};
 use wire::engines::ImageSet;
 use wire::{FactQuery, Facts, Resource};
 
-/// A component's part of a host.
+/// One component's desired resources on one host.
 #[derive(Clone)]
 pub struct Part {
     pub component: &'static dyn Component,
     pub host: HostName,
     pub resources: Vec<Resource>,
-    /// State inside the engine, made through this host for the whole cluster.
+    /// Whether this is cluster-wide state inside the engine, applied through this host.
     pub once: bool,
 }
 
-/// Installs what hosts have from their distribution.
+/// Installs the distribution's packages.
 pub const PACKAGE_MANAGER: &str = "/usr/bin/apt-get";
 
-/// What must be known of a host before anything can be planned for it.
+/// The fact queries that a host must answer before its steps can be planned.
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let mut queries = vec![FactQuery::Exists(PACKAGE_MANAGER.into())];
     queries.extend(crate::preflight::of_image(cluster, host));
@@ -32,25 +32,25 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries
 }
 
-/// Where hosts have their engines from.
+/// The source from which hosts install their engines.
 #[derive(Clone, Copy, Debug, Default)]
 pub enum Supply<'a> {
-    /// The distribution's packages, in whatever version is there.
+    /// The distribution's packages, in any version.
     #[default]
     Packages,
-    /// The same in the newest version that is offered.
+    /// The distribution's packages, in the newest available version.
     Newest,
     Image(&'a ImageSet),
 }
 
 impl<'a> Supply<'a> {
-    /// By the images that the cluster remembers.
+    /// The engine images stored in the cluster state, or packages if there are none.
     pub fn of(images: Option<&'a ImageSet>) -> Self {
         images.map_or(Self::Packages, Self::Image)
     }
 }
 
-/// Every part of every reached host, in the order of the components, hosts in file order.
+/// The parts of all reachable hosts, in component order and then in the cluster file's host order.
 pub fn parts(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,

@@ -1,4 +1,4 @@
-//! The quorum guard: whether a disruptive step may happen now, decided from what the probes see now.
+//! The quorum guard: decides from the current probe results whether a disruptive step may run.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ pub(crate) const RELIES_ON_MAINTENANCE: &str = "guard-maintenance";
 /// The refusal while a restore writes into the server that the step would restart.
 const RESTORING: &str = "guard-restoring";
 
-/// Whether what the guard waits for has an end of its own, however long that takes.
+/// Whether the cause of a refusal ends by itself, however long that takes.
 pub fn will_end(refusal: &Note) -> bool {
     refusal.code == RESTORING
 }
@@ -32,11 +32,11 @@ pub fn no_restore(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), No
     refusal.map_or(Ok(()), Err)
 }
 
-/// Refuses a step that would take away a capability that works now: the component on this host would be down for a
-/// while, and everything that is already down stays down.
+/// Refuses a step that would take down a capability that works now. Assumes that the component is temporarily down on
+/// this host, and that everything already down stays down.
 ///
-/// Where the file provides no other host that could stand in even when all is well, waiting would change nothing: then
-/// the step is agreed to, and the interruption is the plan's.
+/// If no other host could take over even in a healthy cluster, waiting would not help. The step is then allowed, and
+/// the interruption is part of the plan.
 pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Result<(), Note> {
     let adjusted = crate::leases::reports_for_restart(seen, component, host);
     let seen = ClusterReports { reports: adjusted.as_ref().unwrap_or(seen.reports), ..seen };
@@ -53,8 +53,8 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
     for Requirement { subject, rule, .. } in required.iter().filter(|r| has_backend(seen, r, &required)) {
         let mut guarded = vec![rule.clone()];
         if keeps_data {
-            // A quorum is guarded by itself: what else the capability lacks at this moment, such as a balancer that is
-            // being reloaded, may be there in the next.
+            // Guard the quorum separately: other parts of the capability, such as a reloading balancer, may be down
+            // only briefly.
             guarded.extend(
                 parts(rule).into_iter().filter(|part| part.leaves().iter().any(|(c, _)| is_part(c, component))),
             );
@@ -65,10 +65,10 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
             let lacks = |h: &&HostName| rule.leaves().iter().any(|(c, l)| l == h && is_down(c, h));
             let others = seen.cluster.hosts.iter().map(|h| &h.name).filter(|name| *name != host);
             let down: Vec<&HostName> = others.filter(lacks).collect();
-            // Who is to stand in there may be waiting for this very step: a new replica, until the primary's agent knows of it.
-            let unnoticed =
+            // The substitute may be waiting for this step: a new replica waits until the primary's agent knows it.
+            let is_transparent =
                 components::by_id(component).is_some_and(|c| c.disruption().restarts_transparently(seen.cluster));
-            if unnoticed && !down.is_empty() && down.iter().all(|name| seen.up(component, name)) {
+            if is_transparent && !down.is_empty() && down.iter().all(|name| seen.up(component, name)) {
                 continue;
             }
             let down: Vec<&str> = down.into_iter().map(HostName::as_str).collect();
@@ -112,7 +112,7 @@ fn has_backend(seen: ClusterReports<'_>, requirement: &Requirement, all: &[Requi
     requirement.stateful || backends.peek().is_none() || backends.any(works)
 }
 
-/// The hosts whose probes [`guard`] and [`doubts`] go by when these components restart on a host.
+/// The hosts whose probe results [`guard`] and [`doubts`] need when these components restart on a host.
 pub fn hosts_to_probe(cluster: &Cluster, disturbed: &[&str], host: &HostName) -> BTreeSet<HostName> {
     witnesses(cluster, disturbed).into_iter().chain([host.clone()]).collect()
 }
@@ -128,13 +128,13 @@ pub fn witnesses(cluster: &Cluster, disturbed: &[&str]) -> BTreeSet<HostName> {
         }
     }
     let of_member = |probe: &Probe| at_stake(&probe.component) && data_unit(&probe.component).is_some();
-    let tells = |probe: &Probe| of_member(probe) || probe.kind.tells_of_others();
-    let telling = cluster.hosts.iter().filter(|h| probes(cluster, h).iter().any(tells));
-    components::memoized(cluster, || hosts.extend(telling.map(|h| h.name.clone())));
+    let is_relevant = |probe: &Probe| of_member(probe) || probe.kind.tells_of_others();
+    let relevant_hosts = cluster.hosts.iter().filter(|h| probes(cluster, h).iter().any(is_relevant));
+    components::memoized(cluster, || hosts.extend(relevant_hosts.map(|h| h.name.clone())));
     hosts
 }
 
-/// What is said while a refusal may still pass.
+/// The note to show while waiting for a refusal to clear.
 pub fn while_waiting(refusal: Note) -> Note {
     match (refusal.code == REFUSED, refusal.args.get("capability"), refusal.args.get("down")) {
         (true, Some(capability), Some(down)) => {
@@ -146,8 +146,8 @@ pub fn while_waiting(refusal: Note) -> Note {
     }
 }
 
-/// Whether one look is too little to restart this member: its quorum seems lost, so that [`guard`] has nothing to keep, but
-/// the member itself works or somebody was merely slow to answer.
+/// Returns a note if one probe round is not enough to allow this member's restart. Its quorum seems lost, so [`guard`]
+/// has nothing to protect, but the member itself works, its host did not report, or a probe timed out.
 pub fn doubts(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Option<Note> {
     data_unit(component)?;
     let now = |c: &str, h: &HostName| seen.up(c, h);
@@ -164,7 +164,7 @@ pub fn doubts(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Opt
     (lost && unsure).then(|| Note::new("guard-doubts").with("component", component).with("host", host))
 }
 
-/// Refuses a restart that relies on hosts in maintenance: their operator was told that they can be stopped at any moment.
+/// Refuses a restart that relies on hosts in maintenance, because the operator may stop those at any time.
 pub fn beside_maintenance(
     cluster: &Cluster,
     resting: &[HostName],
@@ -185,12 +185,12 @@ pub fn beside_maintenance(
     Err(describe(note, cluster, &subject, &relies).with("resting", resting.join(",")))
 }
 
-/// Refuses to do without these hosts where something works now, and would not without them.
+/// Refuses to stop these hosts if something that works now would go down.
 pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note> {
     crate::outage::check(seen, hosts, &[]).map_err(|refusal| refusal.note)
 }
 
-/// Refuses to shrink a cluster where something that works now would not with the hosts that are left.
+/// Refuses to shrink a cluster if something that works now would not work on the remaining hosts.
 pub fn shrinks(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
     // Removing any host rotates the CAs, which restarts the members.
     crate::pause::guard(seen, &|_, _| true)?;
@@ -210,7 +210,7 @@ pub fn shrinks(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
         .with("down", down))
 }
 
-/// What must all hold for a rule to hold.
+/// Flattens nested `Rule::All` into the rules that must all hold.
 fn parts(rule: &Rule) -> Vec<Rule> {
     match rule {
         Rule::All(parts) => parts.iter().flat_map(self::parts).collect(),
@@ -218,7 +218,7 @@ fn parts(rule: &Rule) -> Vec<Rule> {
     }
 }
 
-/// Whether a rule that holds would not without the component on this host, though with all hosts there it would.
+/// Whether stopping the component on this host breaks a rule that holds now, and that a healthy cluster would keep.
 fn would_lose(seen: ClusterReports<'_>, rule: &Rule, component: &str, host: &HostName) -> bool {
     let now = |c: &str, h: &HostName| seen.up(c, h);
     let stands_in = |c: &str, h: &HostName| h != host && seen.up(c, h) && !seen.is_poor_substitute(c, h, host);
@@ -226,6 +226,6 @@ fn would_lose(seen: ClusterReports<'_>, rule: &Rule, component: &str, host: &Hos
     let at_best = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let settled = rule.as_settled(&now);
     let holds = |up: &dyn Fn(&str, &HostName) -> bool| settled.holds(Losses::AtOnce, up);
-    // Copies that are behind each other still serve together, until one of them goes.
+    // Copies that each lack different writes still serve together, until one of them stops.
     holds(&|c, h| seen.runs(c, h)) && !holds(&then) && rule.holds(Losses::AtOnce, &at_best)
 }

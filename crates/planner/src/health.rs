@@ -1,4 +1,4 @@
-//! What works and what more may fail: the components' rules over what the probes saw.
+//! Cluster health and failure tolerance: evaluates the components' rules against the probe results.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,28 +13,28 @@ use wire::{AWAITED, BEHIND, COPY, HOLDS_UP, NOT_JOINED, Note, ProbeReport, code}
 use crate::outage::is_unconfirmed;
 use crate::reached::{Finding, findings};
 
-/// That a host in maintenance leaves something to others.
+/// The note code for a host in maintenance that yields a role to other hosts.
 pub(crate) const MAINTENANCE: &str = "maintenance-yields";
 
-/// How many further losses are looked for; more than this is "many".
+/// The highest failure tolerance that is calculated; anything above it counts as "many".
 pub(crate) const MARGIN_LIMIT: usize = 4;
 
-/// What was seen of a cluster at one moment.
+/// The results of one probe round.
 #[derive(Clone, Copy)]
 pub struct ClusterReports<'a> {
     pub cluster: &'a Cluster,
-    /// Reports of every reached host.
+    /// The reports of every reachable host.
     pub reports: &'a BTreeMap<HostName, Vec<ProbeReport>>,
-    /// Why the others were not reached.
+    /// The unreachable hosts, each with the reason.
     pub absent: &'a BTreeMap<HostName, Note>,
-    /// The cluster with the former addresses too, while virtual IPs move ([`crate::moving::between`]).
+    /// While virtual IPs change: the cluster with both the old and the new addresses ([`crate::moving::between`]).
     pub moving: Option<&'a Cluster>,
 }
 
 impl ClusterReports<'_> {
-    /// Whether a component works on a host, and could stand in for another one.
+    /// Whether a component works on a host and is current enough to take over from another member.
     pub fn up(&self, component: &str, host: &HostName) -> bool {
-        self.runs(component, host) && !self.behind(component, host)
+        self.runs(component, host) && !self.is_behind(component, host)
     }
 
     /// The hosts with a faulty link, and both ends of a faulty path. Their members may pass their probes, but a quorum that
@@ -89,8 +89,8 @@ impl ClusterReports<'_> {
             && number("size").zip(number("members")).is_some_and(|(size, all)| size + absent >= all)
     }
 
-    /// Whether others say that its copy of the data misses writes.
-    fn behind(&self, component: &str, host: &HostName) -> bool {
+    /// Whether other members report that this host's copy of the data lacks writes.
+    fn is_behind(&self, component: &str, host: &HostName) -> bool {
         let mut own = self.reports.get(host).into_iter().flatten();
         let mut named =
             self.reports.values().flatten().filter_map(|r| r.readings.get(BEHIND)).flat_map(|all| all.split(' '));
@@ -98,25 +98,25 @@ impl ClusterReports<'_> {
             && named.any(|name| name == host.as_str())
     }
 
-    /// Whether a component works on a host: it was reached, and every probe of the component there was well. Of what
-    /// nobody looks at, such as what another installer brought, no more can be said than that its host is there.
+    /// Whether a component works on a host: the host is reachable, and all of the component's probes there passed. A
+    /// component without probes, such as one from another installer, counts as working if its host is reachable.
     pub fn runs(&self, component: &str, host: &HostName) -> bool {
         self.reports.get(host).is_some_and(|reports| {
             let mut of_component = reports.iter().filter(|r| r.component == component).peekable();
             match of_component.peek() {
                 Some(_) => of_component.all(|r| r.ok && !(r.readings.contains_key(AWAITED) && self.installed(&r.name))),
-                None => !self.watched(component, host),
+                None => !self.has_probes(component, host),
             }
         })
     }
 
-    /// Whether another installer's server has been seen by this probe on any host: from then on, clients count on it.
+    /// Whether this probe has found another installer's server on any host. From then on, clients depend on it.
     pub(crate) fn installed(&self, probe: &str) -> bool {
         self.reports.values().flatten().any(|r| r.name == probe && !r.readings.contains_key(AWAITED))
     }
 
-    /// Whether something outside works: where it is looked at, any host that sees it work; of the rest nothing is known.
-    fn outside(&self, what: &str) -> bool {
+    /// Whether an external dependency works for at least one host that probes it. True if it is not probed.
+    fn external_works(&self, what: &str) -> bool {
         let mut watched = components::watched_outside(self.cluster).into_iter().filter(|(event, _)| event == what);
         watched.all(|(_, id)| {
             let hosts = components::by_id(id).map(|c| c.hosts(self.cluster)).unwrap_or_default();
@@ -125,7 +125,7 @@ impl ClusterReports<'_> {
     }
 
     /// Whether a component has probes on a host.
-    fn watched(&self, component: &str, host: &HostName) -> bool {
+    fn has_probes(&self, component: &str, host: &HostName) -> bool {
         let host = self.cluster.host(host);
         match (components::of_leaf(component), host) {
             (Some(of), Some(host)) => probed(of, component, self.cluster, host),
@@ -143,7 +143,7 @@ fn probed(component: &dyn Component, leaf: &str, cluster: &Cluster, host: &model
 #[serde(rename_all = "camelCase")]
 pub enum State {
     Healthy,
-    /// It works, with less margin than the file provides.
+    /// It works, but with less failure tolerance than the cluster file provides.
     Degraded,
     Lost,
 }
@@ -156,16 +156,16 @@ pub struct Health {
     pub capabilities: Vec<CapabilityHealth>,
     pub components: Vec<ComponentHealth>,
     pub hosts: Vec<HostHealth>,
-    /// What an installed platform says of itself, and what of it hangs on one host; for `status` alone.
+    /// The checks of an installed platform, including its single points of failure; for `status` alone.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub platform: Vec<Check>,
     /// The failure tolerance of the pods on Kubernetes; for `status` alone.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub placement: Option<Placement>,
-    /// What is worth a word and no fault of the cluster's.
+    /// Informational notes that are not faults of the cluster.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Note>,
-    /// What hosts still lack of the file that was applied last ([`crate::owed`]).
+    /// Changes of the last applied file that are still pending on hosts ([`crate::owed`]).
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub owed: Vec<Note>,
 }
@@ -178,9 +178,9 @@ pub struct CapabilityHealth {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub service: Option<String>,
     pub state: State,
-    /// Further host losses of the worst kind that it survives now; `None` when lost or external.
+    /// The additional host failures that it tolerates now, in the worst case; `None` when lost or external.
     pub margin: Option<usize>,
-    /// The margin when everything is up.
+    /// The failure tolerance when everything is up.
     pub full_margin: Option<usize>,
     pub notes: Vec<Note>,
     /// It runs outside the cluster, so its failure tolerance is unknown.
@@ -214,26 +214,26 @@ pub struct HostHealth {
     pub roles: Vec<model::Role>,
     pub reached: bool,
     pub state: State,
-    /// The choices that have fallen on it, such as `vip-platform` or `writer`.
+    /// Its active roles, such as `vip-platform` or `writer`.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub leads: BTreeSet<String>,
     pub notes: Vec<Note>,
 }
 
 impl HostHealth {
-    /// Whether all that it lacks is what it leaves to others, in maintenance or drained.
+    /// Whether the host is reachable, and its only notes are about roles yielded for maintenance or a drain.
     pub fn merely_rests(&self) -> bool {
         self.reached && self.notes.iter().all(|note| note.code == MAINTENANCE)
     }
 }
 
 impl Health {
-    /// The same with what was seen of the platform.
+    /// Adds the results of the platform's checks.
     #[must_use]
     pub fn with_platform(mut self, mut platform: Vec<Check>) -> Self {
         if platform.iter().any(|check| !check.notes.is_empty()) {
             self.state = self.state.max(State::Degraded);
-            // Its installer has begun, and more is judged than this says.
+            // The platform's installer has started, so this remark is out of date.
             self.remarks.retain(|note| note.code != code::PLATFORM_AWAITED);
         }
         for (capability, why) in platform.iter().filter_map(|check| check.outage.clone()) {
@@ -279,14 +279,14 @@ impl Health {
         }
     }
 
-    /// Whether a run that has ended need not wait any longer: all is well, but for what no step waits for, such as the last
-    /// backup, which stays as it is until somebody makes another.
+    /// Whether a finished run can stop waiting. Ignores faults that no step waits for, such as a failed backup, which
+    /// remains until the next backup.
     pub fn settled(&self, cluster: &Cluster) -> bool {
-        let stays = |c: &ComponentHealth| {
+        let is_not_awaited = |c: &ComponentHealth| {
             let Some(k) = components::of_leaf(&c.component) else { return false };
             k.hosts(cluster).iter().all(|h| k.monitoring().readiness_probes(cluster, h).is_empty())
         };
-        let rests = |c: &ComponentHealth| {
+        let works_or_yields = |c: &ComponentHealth| {
             let resting = c.notes.iter().filter(|(_, note)| note.code == MAINTENANCE).count();
             resting == c.notes.len() && c.healthy + resting >= c.total
         };
@@ -296,21 +296,21 @@ impl Health {
             |c: &CapabilityHealth| c.state == State::Healthy || ((resting || paused(c)) && c.state == State::Degraded);
         self.hosts.iter().all(|h| h.reached)
             && self.capabilities.iter().all(works)
-            && self.components.iter().all(|c| rests(c) || stays(c))
+            && self.components.iter().all(|c| works_or_yields(c) || is_not_awaited(c))
     }
 
-    /// The same while hosts are away: everything that is reached works, and what the others would bring is not waited for.
+    /// Like [`Self::settled`] while hosts are unreachable: no capability is lost, and all reachable members work.
     pub fn settled_without(&self, cluster: &Cluster, absent: &BTreeMap<HostName, Note>) -> bool {
-        let away = |c: &ComponentHealth| {
+        let absent_members = |c: &ComponentHealth| {
             let hosts = components::hosts_of(cluster, &c.component);
             hosts.iter().filter(|h| absent.contains_key(&h.name)).count()
         };
         !absent.is_empty()
             && self.capabilities.iter().all(|c| c.state != State::Lost)
-            && self.components.iter().all(|c| c.healthy + away(c) >= c.total)
+            && self.components.iter().all(|c| c.healthy + absent_members(c) >= c.total)
     }
 
-    /// What is not well yet, and on which host, for whoever waits.
+    /// The first remaining fault and its host, to show while waiting.
     pub fn unsettled(&self) -> Option<(&HostName, Note)> {
         let mut unwell: Vec<_> = self.components.iter().filter(|c| !c.notes.is_empty()).collect();
         unwell.sort_by_key(|c| c.healthy == c.total);
@@ -318,23 +318,23 @@ impl Health {
     }
 }
 
-/// Puts everything together.
+/// Calculates the cluster's health from the hosts' reports.
 pub fn health(seen: ClusterReports<'_>) -> Health {
     health_from(seen, &[])
 }
 
-/// The same, with what the operator's machine saw where clients come.
-pub fn health_from(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
-    components::memoized(seen.cluster, || assess(seen, here))
+/// Like [`health`], and also uses the endpoint probes of the operator's machine.
+pub fn health_from(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
+    components::memoized(seen.cluster, || assess(seen, from_operator))
 }
 
-fn assess(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
-    // Of what rests on no host of the cluster nothing was seen, unless somebody looks at it from here.
+fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
+    // Omit a capability that runs on no cluster host, unless its external dependency is probed.
     let watched = components::watched_outside(seen.cluster);
-    let seen_of = |rule: &Rule| {
+    let is_observed = |rule: &Rule| {
         !rule.leaves().is_empty() || rule.outside().iter().any(|what| watched.iter().any(|(w, _)| w == what))
     };
-    let rules = components::capabilities(seen.cluster).into_iter().filter(|(_, rule)| seen_of(rule));
+    let rules = components::capabilities(seen.cluster).into_iter().filter(|(_, rule)| is_observed(rule));
     let mut remarks = BTreeSet::new();
     let has_services = |capability| components::named_services(seen.cluster).any(|s| s.capability == capability);
     let scopes = if seen.cluster.services.is_empty() { vec![] } else { components::scopes(seen.cluster) };
@@ -344,13 +344,14 @@ fn assess(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
         let needs = |it: &model::Service| {
             foundation.contains(&it.capability) && components::needs_services(which, it.capability)
         };
-        let found = findings(seen, here, &foundation, &needs);
-        let mut whole = capability(seen, here, &mut remarks, (which, &rule), found);
-        let parts = scopes.iter().filter(|s| s.subject.capability == which && has_services(which) && seen_of(&s.rule));
-        whole.parts = parts.map(|scope| part(seen, here, scope)).collect();
+        let found = findings(seen, from_operator, &foundation, &needs);
+        let mut whole = capability(seen, from_operator, &mut remarks, (which, &rule), found);
+        let parts =
+            scopes.iter().filter(|s| s.subject.capability == which && has_services(which) && is_observed(&s.rule));
+        whole.parts = parts.map(|scope| part(seen, from_operator, scope)).collect();
         capabilities.push(whole);
     }
-    remarks.extend(seen.reports.values().flatten().flat_map(of_loads));
+    remarks.extend(seen.reports.values().flatten().flat_map(restore_remarks));
     let components = components::all()
         .iter()
         .flat_map(|component| component.parts(seen.cluster).into_iter().map(move |part| (*component, part)))
@@ -388,17 +389,17 @@ fn assess(seen: ClusterReports<'_>, here: &[ProbeReport]) -> Health {
     }
 }
 
-fn part(seen: ClusterReports<'_>, here: &[ProbeReport], scope: &Scope) -> CapabilityHealth {
+fn part(seen: ClusterReports<'_>, from_operator: &[ProbeReport], scope: &Scope) -> CapabilityHealth {
     let Scope { subject, cluster, foundation, rule } = scope;
     let relevant = |service: &model::Service| subject.service.is_some() || foundation.contains(&service.capability);
-    let found = findings(ClusterReports { cluster, ..seen }, here, foundation, &relevant);
-    let health = capability(seen, here, &mut BTreeSet::new(), (subject.capability, rule), found);
+    let found = findings(ClusterReports { cluster, ..seen }, from_operator, foundation, &relevant);
+    let health = capability(seen, from_operator, &mut BTreeSet::new(), (subject.capability, rule), found);
     CapabilityHealth { service: subject.service.clone(), ..health }
 }
 
 fn capability(
     seen: ClusterReports<'_>,
-    here: &[ProbeReport],
+    from_operator: &[ProbeReport],
     remarks: &mut BTreeSet<Note>,
     (capability, rule): (Capability, &Rule),
     found: Vec<Finding>,
@@ -415,9 +416,9 @@ fn capability(
     let now = survival::margin(&settled, &hosts, Losses::AtOnce, &up, MARGIN_LIMIT);
     let full = survival::margin(rule, &hosts, Losses::AtOnce, &|_, _| true, MARGIN_LIMIT);
     let mut notes = Vec::new();
-    let outside = |what: &str| seen.outside(what);
+    let outside = |what: &str| seen.external_works(what);
     let leaves = rule.leaves();
-    // Copies that each lack something else: while all of them run, every file has a current one.
+    // If the copies each lack different writes, every file still has a current copy while all of them run.
     let all_run = |component: &str| leaves.iter().all(|(c, h)| *c != component || seen.runs(c, h));
     let together = |c: &str, h: &HostName| seen.up(c, h) || (seen.runs(c, h) && all_run(c));
     let healing = !now.works && settled.holds_with(Losses::AtOnce, &together, &outside);
@@ -453,7 +454,7 @@ fn capability(
                 works = false;
                 notes.push(note);
             }
-            Finding::Wrong(note) => notes.push(note),
+            Finding::Degraded(note) => notes.push(note),
             Finding::Tolerates(hosts) => most = most.min(hosts),
             Finding::Remark(note) => {
                 remarks.insert(note);
@@ -461,8 +462,9 @@ fn capability(
         }
     }
     notes.retain(|note| works || note.code != wire::FAILSAFE);
-    if seen.reports.is_empty() && !here.iter().any(|r| r.ok && !r.readings.contains_key(wire::balancer::OPEN)) {
-        // Whatever runs there, nobody here can know; a cause would be made up.
+    if seen.reports.is_empty() && !from_operator.iter().any(|r| r.ok && !r.readings.contains_key(wire::balancer::OPEN))
+    {
+        // No host was reached, so any specific cause would be a guess.
         notes = vec![Note::new("no-host-reached")];
     }
     let margin = works.then_some(most);
@@ -477,9 +479,9 @@ fn capability(
     CapabilityHealth { capability, service: None, state, margin, full_margin, notes, external, parts: vec![] }
 }
 
-/// Restores that are under way or have failed, and what those left behind that were cut off: clients miss nothing, but it takes
-/// room.
-fn of_loads(report: &ProbeReport) -> Vec<Note> {
+/// Remarks about running or failed restores, and about the leftovers of interrupted ones. Leftovers do not affect
+/// clients, but use disk space.
+fn restore_remarks(report: &ProbeReport) -> Vec<Note> {
     let kinds = [
         (RESTORE_CUT_OFF, "restore-left-loading"),
         (components::RESTORE_ORPHANS, "restore-left-empty"),
@@ -487,9 +489,9 @@ fn of_loads(report: &ProbeReport) -> Vec<Note> {
         (RESTORE_UNDER_WAY, "restore-under-way"),
         (wire::database::import::UNFINISHED, "import-unfinished"),
     ];
-    let told = |(reading, code)| Some(Note::new(code).with("what", report.readings.get(reading)?));
+    let to_note = |(reading, code)| Some(Note::new(code).with("what", report.readings.get(reading)?));
     let failed = report.readings.get(RESTORE_FAILED).and_then(|text| serde_json::from_str(text).ok());
-    kinds.into_iter().filter_map(told).chain(failed).collect()
+    kinds.into_iter().filter_map(to_note).chain(failed).collect()
 }
 
 fn notes_of(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Vec<(HostName, Note)> {
@@ -536,14 +538,14 @@ fn host_health(seen: ClusterReports<'_>, host: &model::Host, of_components: Vec<
     }
 }
 
-/// What a host leads by the word of its agent, and the virtual IPs that it has.
+/// A host's active roles as its agent reports them, and the virtual IPs that it holds.
 pub fn leads(reports: &[ProbeReport]) -> BTreeSet<String> {
-    let told =
+    let reported =
         reports.iter().filter_map(|r| r.readings.get(wire::LEADS)).flat_map(|all| all.split(' ')).map(str::to_owned);
     let holds = |r: &ProbeReport| r.readings.get("holds").is_some_and(|holds| holds == "yes");
     let held =
         reports.iter().filter(|r| holds(r)).filter_map(|r| Some(format!("vip-{}", r.name.strip_prefix("holds-")?)));
-    told.chain(held).collect()
+    reported.chain(held).collect()
 }
 
 /// Every probe of a host, as its components define them.

@@ -1,4 +1,4 @@
-//! How hosts leave a cluster that runs: who joins before they go, and the moves by which each one goes.
+//! Host removal from a running cluster: which successors join first, and the actions that remove each host.
 
 use components::{Component, Losses};
 use model::{Cluster, Host, HostName, Role};
@@ -6,27 +6,27 @@ use wire::{Note, Resource};
 
 use crate::health::ClusterReports;
 
-/// The refusal of a file that does without hosts which are still there.
+/// The refusal of a file that omits hosts which are still in the cluster.
 pub const NOT_IN_FILE: &str = "preflight-host-left";
 
-/// A successor stands beside its host; also the refusal of a file that does without it.
+/// The note of an unfinished replacement; also the refusal of a file that omits the successor.
 pub const NOT_ENDED: &str = "replacement-not-ended";
 
-/// A host stays, for its successor is not there yet.
+/// The refusal to remove a host whose successor has not joined yet.
 pub const NOT_JOINED: &str = "node-not-joined";
 
-/// One thing that is done so that a host can go.
+/// One action of a host's removal.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Move {
-    /// Another member of this component's group lets it go.
+    /// Another member removes the host from this component's group.
     RemoveMember { component: &'static str, resources: Vec<Resource> },
-    /// If it is the primary of a replicated database, another host becomes that; and others confirm writes in its place.
+    /// Moves the host's role as primary or synchronous replica of a replicated database to another host.
     HandOver,
-    /// Everything that was made on it is stopped and removed.
+    /// Stops and removes everything that Quorate created on the host.
     Withdraw,
 }
 
-/// In their order. Each can be done again.
+/// The actions that remove a host, in order. Each is idempotent.
 pub fn moves(cluster: &Cluster, host: &HostName) -> Vec<Move> {
     let removals = components::all().iter().map(|c| (c.id(), c.membership().remove_member(cluster, host)));
     let removals = removals.filter(|(_, r)| !r.is_empty());
@@ -38,13 +38,13 @@ pub fn moves(cluster: &Cluster, host: &HostName) -> Vec<Move> {
     drains.chain([Move::HandOver]).chain(votes).chain([Move::Withdraw]).collect()
 }
 
-/// The hosts of a cluster that a file has neither by name nor by address.
+/// The hosts of `before` that `after` has neither by name nor by address.
 pub fn dropped<'c>(before: &'c Cluster, after: &Cluster) -> Vec<&'c Host> {
     let stays = |host: &&Host| after.hosts.iter().any(|h| h.name == host.name || h.address == host.address);
     before.hosts.iter().filter(|host| !stays(host)).collect()
 }
 
-/// The hosts of a file that the cluster has neither by name nor by address.
+/// The hosts of `after` that `before` has neither by name nor by address.
 pub fn added<'c>(before: &Cluster, after: &'c Cluster) -> Vec<&'c Host> {
     dropped(after, before)
 }
@@ -59,15 +59,15 @@ pub fn groups<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = 
     components::on(cluster, host).filter(|component| component.data_unit().is_some())
 }
 
-/// The groups of a host in which its successor does not stand beside it.
+/// The stateful groups of `former` that its successor is not a member of in the intermediate cluster `both`.
 pub fn lacking(both: &Cluster, former: &HostName) -> Vec<&'static dyn Component> {
     let joins =
         |c: &&dyn Component| both.successor(former).is_some_and(|new| c.hosts(both).iter().any(|h| h.name == new.name));
     both.host(former).into_iter().flat_map(|host| groups(both, host)).filter(|c| !joins(c)).collect()
 }
 
-/// Whether everything of the last file can work with what its hosts do while they stand beside those that leave. It cannot where
-/// the file names such a host for something that nobody else does.
+/// Whether every capability of `after` can work with only the members of the intermediate cluster `both`. It cannot if
+/// `after` names a successor for a role that no other host has.
 pub fn covers(both: &Cluster, after: &Cluster) -> bool {
     let rules = components::capabilities(both);
     components::capabilities(after).into_iter().all(|(capability, rule)| {
@@ -77,7 +77,7 @@ pub fn covers(both: &Cluster, after: &Cluster) -> bool {
     })
 }
 
-/// Refuses while a successor does not work in a group of the host that it is to replace.
+/// Refuses the removal while a successor is unreachable, or does not yet work in one of its stateful groups.
 pub fn joined(seen: ClusterReports<'_>, leaving: &[HostName]) -> Result<(), Note> {
     for (former, new) in leaving.iter().filter_map(|former| Some((former, seen.cluster.successor(former)?))) {
         if !seen.reports.contains_key(&new.name) || groups(seen.cluster, new).any(|c| !seen.up(c.id(), &new.name)) {
@@ -87,8 +87,8 @@ pub fn joined(seen: ClusterReports<'_>, leaving: &[HostName]) -> Result<(), Note
     Ok(())
 }
 
-/// The file between the `applied` one and the `next`: new hosts stand beside those whose place they take, so that no group
-/// has fewer members at any time. `None` where nobody has a successor, or a group has no room for one more.
+/// The intermediate file between `applied` and `next`. It lists each successor alongside the host that it replaces, so
+/// that no group shrinks. `None` if no host has a successor, or if a group cannot take another member.
 pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
     let (before, after) = (model::parse(applied).ok()?, model::parse(next).ok()?);
     let mut new = added(&before, &after);
@@ -97,7 +97,7 @@ pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
         let Some(at) = new.iter().position(|host| host.roles == former.roles) else { continue };
         let pair = (former.name.as_str(), new.remove(at).name.as_str());
         let text = both.as_ref().map_or(applied, |(text, _): &(String, _)| text);
-        // A replicated database has three hosts at most: there the successor gets its copy afterwards.
+        // A replicated database has at most three hosts, so the successor may have to join it afterwards.
         let beside = |without| {
             let text = model::edit::with_both(text, next, pair, without)?;
             let cluster = model::parse(&text).ok().filter(|cluster| grows(&before, cluster, &former.name))?;
@@ -108,7 +108,7 @@ pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
     both
 }
 
-/// Whether a run can bring this about, with every copy of data where it is and a successor for those of `former`.
+/// Whether a run can reach `both`: every copy of data stays on its host, and the groups of `former` get a successor.
 fn grows(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
     let keeps = |host: &Host| groups(before, host).all(|c| c.hosts(both).iter().any(|h| h.name == host.name));
     before.hosts.iter().all(keeps)
@@ -116,7 +116,7 @@ fn grows(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
         && lacking(both, former).iter().all(|component| component.descriptor().replacement_joins_later)
 }
 
-/// Replacements that were begun.
+/// A note for each unfinished replacement.
 pub fn not_ended(cluster: &Cluster) -> impl Iterator<Item = Note> {
     let note =
         |host: &Host| Some(Note::new(NOT_ENDED).with("host", host.replaces.as_ref()?).with("successor", &host.name));
@@ -130,7 +130,7 @@ mod tests {
     const GALERA: &str = include_str!("../../../examples/three-node.yaml");
     const REPLICATION: &str = include_str!("../../../examples/replication.yaml");
 
-    /// The groups that the successor joins only afterwards; `None`: it does not come first at all.
+    /// The groups that the successor joins only after the removal; `None` if it cannot join first at all.
     fn later(text: &str, former: &str) -> Option<Vec<&'static str>> {
         let next = model::edit::with_successor(text, former, "new", "10.88.0.77".parse().unwrap()).unwrap();
         let (_, both) = with_successors(text, &next)?;
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn a_successor_comes_first_where_the_groups_have_room() {
+    fn a_successor_joins_first_if_the_groups_can_grow() {
         assert_eq!(later(GALERA, "node1"), Some(vec![]));
         assert_eq!(later(REPLICATION, "node2"), Some(vec!["replication"]));
         let pair = REPLICATION.replacen(", database]", "]", 1);
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_successor_does_not_yet_do_what_the_file_names_the_former_host_for() {
+    fn a_successor_does_not_cover_a_role_that_names_only_the_former_host() {
         let covered = |text: &str| {
             let next = model::edit::with_successor(text, "node3", "new", "10.88.0.77".parse().unwrap()).unwrap();
             covers(&with_successors(text, &next).unwrap().1, &model::parse(&next).unwrap())
@@ -165,9 +165,9 @@ mod tests {
         let next =
             GALERA.replace("node1", "node4").replace("0.11", "0.14").replace("node2", "node5").replace("0.12", "0.15");
         let (_, both) = with_successors(GALERA, &next).unwrap();
-        let said: Vec<_> = not_ended(&both).map(|note| note.to_string()).collect();
+        let notes: Vec<_> = not_ended(&both).map(|note| note.to_string()).collect();
         let each = |old: u8, new: u8| format!("replacement-not-ended host=node{old} successor=node{new}");
-        assert_eq!(said, [each(1, 4), each(2, 5)]);
+        assert_eq!(notes, [each(1, 4), each(2, 5)]);
     }
 
     #[test]

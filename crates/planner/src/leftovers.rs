@@ -1,7 +1,7 @@
-//! What is on hosts and no file asks for any more: found in their manifests, taken back by steps of its own.
+//! Leftovers: resources in a host's manifest that are no longer desired, and the steps that remove them.
 //!
-//! Files go before anything is started beside them, units once the others run that take their place. What serves data
-//! is never among it: a file that no longer wants it is refused ([`crate::preflight`]).
+//! Files are removed before other units start, and units after their replacements run. A unit that serves data is never
+//! removed: a cluster file that drops it is refused ([`crate::preflight`]).
 
 use std::collections::BTreeMap;
 
@@ -12,9 +12,9 @@ use wire::{Facts, Resource};
 use crate::desired::Part;
 use crate::plan::{ChangeKind, PlannedChange, Stage, Step};
 
-/// Kinds of things that stay: data, what others may have come to use, and the openings of a firewall, without which nobody
-/// would get in.
-const STAYING: [&str; 10] = [
+/// Resource kinds that are never removed: data, anything that other software may now use, and firewall rules, whose
+/// removal would block access.
+const RETAINED_KINDS: [&str; 10] = [
     "containerImage:",
     "schema:",
     "account:",
@@ -26,12 +26,12 @@ const STAYING: [&str; 10] = [
     "openings:",
     "owner:",
 ];
-/// Where units are described: what lies there goes with them.
-const UNITS: &str = "/etc/systemd/system/";
-/// Seconds: stopping units.
-const LIMIT: u64 = 180;
+/// Files in this directory are removed together with the units.
+const UNIT_DIRECTORY: &str = "/etc/systemd/system/";
+/// Time to stop units.
+const STEP_LIMIT_S: u64 = 180;
 
-/// What the manifests hold that no part asks for, as resource keys in the order in which they were made.
+/// The keys of the manifests' resources that no part desires, in creation order.
 pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<String>> {
     let mut leftovers = BTreeMap::new();
     let mut by_host: BTreeMap<&HostName, Vec<&Part>> = BTreeMap::new();
@@ -41,7 +41,7 @@ pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
         let wanted: Vec<&Resource> = parts.iter().flat_map(|p| &p.resources).collect();
         let in_use = parts.iter().flat_map(|p| p.component.in_use(facts));
         let keys: Vec<String> = wanted.iter().map(|r| r.key()).chain(in_use).collect();
-        // A host that is to have packages again keeps what the image needs until it has them.
+        // A host that returns to packages keeps the image's resources until the packages are installed.
         let from_image = wanted.iter().any(|r| matches!(r, Resource::Package { image: Some(_), .. }));
         let certificates: Vec<String> = wanted
             .iter()
@@ -56,7 +56,7 @@ pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
             .filter(|k| !keys.contains(k))
             .filter(|k| !certificates.iter().any(|c| k.starts_with(c)))
             .filter(|k| from_image || !installed::is_of_image(k))
-            .filter(|k| !STAYING.iter().any(|p| k.starts_with(p)))
+            .filter(|k| !RETAINED_KINDS.iter().any(|p| k.starts_with(p)))
             .cloned()
             .collect();
         if !left.is_empty() {
@@ -66,18 +66,18 @@ pub fn leftovers(parts: &[Part], facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
     leftovers
 }
 
-/// The component whose data a left unit serves.
+/// The component whose data a leftover unit serves.
 pub fn serving_data(key: &str) -> Option<&'static dyn Component> {
     let unit = key.strip_prefix("unit:")?;
     components::all().iter().copied().find(|c| c.data_unit() == Some(unit))
 }
 
-/// The steps that take them back.
+/// The steps that remove the leftovers.
 pub fn steps(leftovers: &BTreeMap<HostName, Vec<String>>) -> Vec<Step> {
     let of_host = |(host, keys): (&HostName, &Vec<String>)| {
         let (late, early): (Vec<_>, Vec<_>) =
             keys.iter().filter(|k| serving_data(k).is_none()).cloned().partition(|k| goes_with_units(k));
-        // Nothing may run while its files go; otherwise what was made last goes first.
+        // Stop units before their files are removed. Otherwise, remove in reverse creation order.
         let (units, rest): (Vec<_>, Vec<_>) = late.into_iter().rev().partition(|k| k.starts_with("unit:"));
         let early: Vec<_> = early.into_iter().rev().collect();
         [(Stage::Configure, early), (Stage::Run, [units, rest].concat())].map(|(stage, keys)| step(host, stage, keys))
@@ -87,7 +87,7 @@ pub fn steps(leftovers: &BTreeMap<HostName, Vec<String>>) -> Vec<Step> {
 
 fn goes_with_units(key: &str) -> bool {
     let path = key.split_once(':').map_or("", |(_, name)| name);
-    key.starts_with("unit:") || key.starts_with("mountPoint:") || path.starts_with(UNITS)
+    key.starts_with("unit:") || key.starts_with("mountPoint:") || path.starts_with(UNIT_DIRECTORY)
 }
 
 fn step(host: &HostName, stage: Stage, keys: Vec<String>) -> Step {
@@ -105,6 +105,6 @@ fn step(host: &HostName, stage: Stage, keys: Vec<String>) -> Step {
         needs: vec![],
         awaits: vec![],
         blocked: None,
-        limit_s: LIMIT,
+        limit_s: STEP_LIMIT_S,
     }
 }

@@ -1,8 +1,8 @@
-//! Desired and observed in, plan out; and the checker of plans. No I/O.
+//! Builds a plan from the desired and the observed state, and checks it. No I/O.
 //!
-//! [`desired`] says what every host must look like, [`steps`] compares that with what was observed, [`check`] proves
-//! what must hold of every plan, [`select`] narrows it, [`guard`] says whether a disruptive step may happen now, and
-//! [`health`] puts the probes together for `status`.
+//! [`desired`] defines each host's desired state, [`steps`] compares it with the observed state, [`check`] verifies a
+//! plan's invariants, [`select`] filters its steps, [`guard`] decides whether a disruptive step may run now, and
+//! [`health`] evaluates the probe results for `status`.
 
 pub mod check;
 pub mod confirmation;

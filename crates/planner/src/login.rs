@@ -32,7 +32,7 @@ pub(crate) fn finding(seen: ClusterReports<'_>) -> Option<Finding> {
     };
     let fails =
         |host: &HostName| note_of(host).is_some_and(|it| [login::FAILED, login::DOWN].contains(&it.code.as_str()));
-    // Without any, the capability's rule reports the outage.
+    // If no host can log in, the capability's rule reports the outage.
     if !seen.reports.keys().any(|host| seen.runs(RELEASE, host)) {
         return None;
     }
@@ -42,7 +42,7 @@ pub(crate) fn finding(seen: ClusterReports<'_>) -> Option<Finding> {
     }
     // A probe that passes with a note has no recent successful login to show, or lacks a replica.
     let is_unsteady = |host: &HostName| fails(host) || (seen.runs(RELEASE, host) && note_of(host).is_some());
-    seen.reports.keys().any(is_unsteady).then(|| Finding::Wrong(Note::new("platform-logins-unsteady")))
+    seen.reports.keys().any(is_unsteady).then(|| Finding::Degraded(Note::new("platform-logins-unsteady")))
 }
 
 impl Health {

@@ -1,5 +1,5 @@
-//! The way from one virtual IP to another without a moment in which clients find nobody: the new address serves before any
-//! name points to it, and the old one goes when no name does any more.
+//! Changes a virtual IP without an outage: the new address serves before any name points to it, and the old one is
+//! released after no name points to it.
 
 use std::net::IpAddr;
 
@@ -9,7 +9,7 @@ use wire::{Probe, Progress};
 
 use crate::select::Selection;
 
-/// The file before the one of this generation, for as long as no host has been brought to that one whole.
+/// The previous cluster file, as long as no host has completed this generation.
 pub fn not_left<'p>(
     previous: Option<&str>,
     generation: u64,
@@ -18,29 +18,33 @@ pub fn not_left<'p>(
     model::parse(previous.filter(|_| hosts.all(|p| p.generation != Some(generation)))?).ok()
 }
 
-/// The cluster between the file that was applied last and this one: endpoints whose virtual IP changes answer at both
-/// addresses, and names still point to the old one. `None` where no address moves.
+/// The intermediate cluster between the last applied file and this one: endpoints whose virtual IP changes serve at
+/// both addresses, and names still point to the old one. `None` if no address needs this overlap.
 pub fn between(before: &Cluster, after: &Cluster) -> Option<Cluster> {
     let mut taken: Vec<u8> = after.vips().map(|(_, vip)| vip.vrid).collect();
     let mut former = Vec::new();
     for (endpoint, vip) in before.vips() {
         let Some(now) = after.endpoint(&endpoint.name) else { continue };
         let moves = matches!(&now.kind, EndpointKind::Vip(new) if new.address != vip.address);
-        // What the platform makes of a second address is not known.
+        // It is unknown how the platform would handle a second address.
         let ours = [endpoint, now].iter().all(|e| e.ports_by == Owner::Quorate);
-        // The pair has one name and one port: nobody would be served at the old address.
+        // The bootstrap pair has one name and one port, so the old address could not serve clients.
         let renamed = endpoint.pair && components::registry::service(before) != components::registry::service(after);
         let serves_both = ours && !renamed && now.through.is_none_or(Through::serves_several_addresses);
-        if !moves || !serves_both || wanted(after, vip.address) || !keeps_health_check((before, endpoint), (after, now))
+        if !moves
+            || !serves_both
+            || is_assigned(after, vip.address)
+            || !keeps_health_check((before, endpoint), (after, now))
         {
             continue;
         }
-        // Also those that are none of the new one's: with another set of peers keepalived starts over, and lets go first.
+        // Also keep hosts that are not candidates of the new address: if its peers change, keepalived starts over and
+        // first releases the address.
         let had_link = |host: &Host| components::link_to(before, &host.name, vip.address).is_some();
         let can_hold = |host: &Host| !had_link(host) || after.service_link(host, vip.address).is_some();
         let candidates: Vec<_> =
             vip.candidates.iter().filter(|c| after.host(c).is_some_and(can_hold)).cloned().collect();
-        // The same identifier, so that who holds the address goes on holding it; unless the new one has that.
+        // Keep the VRID so that the current holder keeps the address, unless a virtual IP of the new file uses it.
         let free = std::iter::once(vip.vrid).chain((1..=u8::MAX).rev()).find(|id| !taken.contains(id));
         let (Some(vrid), false) = (free, candidates.is_empty()) else { continue };
         taken.push(vrid);
@@ -68,12 +72,12 @@ fn keeps_health_check((before, was): (&Cluster, &Endpoint), (after, now): (&Clus
         && (!on_gateway || same_gateway)
 }
 
-/// Whether something else is to have the address.
-fn wanted(cluster: &Cluster, address: IpAddr) -> bool {
+/// Whether the cluster assigns the address to a virtual IP or to a host.
+fn is_assigned(cluster: &Cluster, address: IpAddr) -> bool {
     cluster.is_vip(address) || cluster.hosts.iter().flat_map(Host::own_addresses).any(|own| own == address)
 }
 
-/// What tells on a host whether clients are served at the former addresses.
+/// A host's probes of the old addresses.
 pub fn probes_of_former(between: &Cluster, host: &Host) -> Vec<Probe> {
     let of_former = |probe: &Probe| {
         let mut tags = between.endpoints.iter().filter(|e| e.former).map(Endpoint::tag);
@@ -82,17 +86,17 @@ pub fn probes_of_former(between: &Cluster, host: &Host) -> Vec<Probe> {
     crate::health::probes(between, host).into_iter().filter(of_former).collect()
 }
 
-/// What makes both addresses answer: nothing else is done before the names move.
+/// Selects the steps that make both addresses serve. Nothing else runs before the names change.
 pub fn first(between: &Cluster) -> Selection {
-    of(between, |addresses| addresses.serves)
+    select_by_role(between, |addresses| addresses.serves)
 }
 
-/// What makes names point to the new addresses, and balancers take nobody in at the former ones.
+/// Selects the steps that point names to the new addresses, and stop balancers from accepting clients at the old ones.
 pub fn last(between: &Cluster) -> Selection {
-    of(between, |addresses| addresses.redirects)
+    select_by_role(between, |addresses| addresses.redirects)
 }
 
-fn of(between: &Cluster, part: fn(&VipRoles) -> bool) -> Selection {
+fn select_by_role(between: &Cluster, part: fn(&VipRoles) -> bool) -> Selection {
     let only = components::all().iter().filter(|c| part(&c.disruption().vip_roles(between))).map(|c| c.id().to_owned());
     Selection { only: only.collect(), ..Selection::default() }
 }
@@ -107,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn both_addresses_answer_while_one_takes_the_others_place() {
+    fn both_addresses_serve_while_a_virtual_ip_changes() {
         let (before, after) = (cluster(&[]), cluster(&[("10.88.0.101", "10.88.0.111")]));
         assert_eq!(between(&before, &before), None);
         let between = between(&before, &after).unwrap();
@@ -122,13 +126,13 @@ mod tests {
     }
 
     #[test]
-    fn addresses_that_change_places_are_not_held_twice() {
+    fn swapped_addresses_get_no_overlap() {
         let swapped = cluster(&[("10.88.0.101", "x"), ("10.88.0.100", "10.88.0.101"), ("x", "10.88.0.100")]);
         assert_eq!(between(&cluster(&[]), &swapped), None);
     }
 
     #[test]
-    fn the_primary_of_a_replicated_database_holds_both_by_its_agent() {
+    fn the_agent_of_a_replicated_primary_holds_both_addresses() {
         let text = include_str!("../../../examples/replication.yaml");
         let before = model::parse(text).unwrap();
         let (_, vip) = before.vips().find(|(e, _)| e.name == model::DATABASE).unwrap();

@@ -1,4 +1,4 @@
-//! Which step waits for which.
+//! The dependencies between steps.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,9 +8,9 @@ use wire::{Note, Resource};
 
 use crate::plan::{ChangeKind, Stage, Step};
 
-/// Fills in what each step needs.
-pub(crate) fn tie(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, MembershipPlan>) {
-    connect(steps, memberships);
+/// Fills in each step's `needs`.
+pub(crate) fn add_dependencies(steps: &mut Vec<Step>, memberships: &BTreeMap<&str, MembershipPlan>) {
+    add_basic_dependencies(steps, memberships);
     start_new_servers_first(steps);
     follow_replacements(steps);
     follow_addresses(steps);
@@ -31,9 +31,9 @@ fn finish_with_final_steps(steps: &mut [Step]) {
     }
 }
 
-/// Ties the steps together: configuration before running, other components' work before this one's, one host after
-/// another where a change disturbs, initial members before joiners.
-fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
+/// Adds the basic dependencies: configure before run, prerequisite components first, disruptive steps one host at a
+/// time, and initial members before joiners.
+fn add_basic_dependencies(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
     let all: Vec<(String, String, HostName, Stage, bool)> =
         steps.iter().map(|s| (s.id.clone(), s.component.clone(), s.host.clone(), s.stage, s.disturbs)).collect();
     let (mut by_host, mut by_component) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::<_, Vec<_>>::new());
@@ -41,7 +41,7 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
         by_host.entry(&entry.2).or_default().push(entry);
         by_component.entry(entry.1.as_str()).or_default().push(entry);
     }
-    let turns = turns(steps, memberships);
+    let predecessors = rolling_predecessors(steps, memberships);
     let later: Vec<_> = components::all().iter().map(|c| c.id()).filter(|id| follows_leftovers(id)).collect();
     for step in steps {
         let (after, after_everywhere) =
@@ -53,8 +53,8 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
             Some(Start::With { after, .. }) => after.as_slice(),
             _ => &[],
         };
-        // Initial members wait for each other inside their engine: none begins before all are ready, or some would wait for one
-        // whose packages could not be installed, and a bootstrap would be left half done.
+        // Initial members wait for each other inside their engine, so none starts before all are configured. Otherwise,
+        // one failed package installation would leave the others waiting in a partial bootstrap.
         let bootstraps = |host: &HostName| matches!(start(host), Some(Start::With { after, .. }) if after.is_empty());
         let initial_member = bootstraps(&step.host);
         let when_ready = memberships.get(step.component.as_str()).and_then(|m| m.when_ready);
@@ -81,16 +81,16 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
             let same_host = *host == step.host;
             let wanted = match step.stage {
                 Stage::Configure => {
-                    // Certificates and accounts of a host come after its identity, and all of it after its firewall lets the
-                    // others in: whoever started before would wait for them in vain.
-                    // A certificate means nothing by a clock that is not set yet.
+                    // A host's certificates and accounts follow its identity. Everything follows its firewall, or a
+                    // member would wait for peers that cannot connect.
+                    // Certificates also wait for the clock, which determines their validity.
                     same_host
                         && match stage {
                             Stage::Configure => (first(other) || for_packages(other)) && !first(&step.component),
                             _ => first(other) && signs,
                         }
                 }
-                // What takes the place of a leftover unit runs first.
+                // The replacement of a leftover unit starts first.
                 Stage::Run if step.component == LEFTOVERS => {
                     (*stage == Stage::Run && other != LEFTOVERS && !later.contains(&other.as_str()))
                         || (same_host && other == LEFTOVERS && *stage == Stage::Configure)
@@ -101,7 +101,7 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
                     let configured =
                         component.is_some_and(|c| c.descriptor().order.after_configuring.contains(&other.as_str()));
                     (same_host && *other == step.component && *stage == Stage::Configure)
-                        // What one host cannot get, such as an image, disturbs no other one.
+                        // If one host cannot be configured (an image is missing, for example), disrupt no other.
                         || (*other == step.component && *stage == Stage::Configure && step.rolls_back() && step.disturbs)
                         || (same_host && earlier)
                         || when_ready.is_some_and(|first| *stage == Stage::Configure || first.contains(&other.as_str()))
@@ -117,7 +117,7 @@ fn connect(steps: &mut [Step], memberships: &BTreeMap<&str, MembershipPlan>) {
                 needs.push(id.clone());
             }
         }
-        needs.extend(turns.get(&step.id).cloned());
+        needs.extend(predecessors.get(&step.id).cloned());
         needs.sort_unstable();
         needs.dedup();
         step.needs = needs;
@@ -153,7 +153,7 @@ fn start_new_servers_first(steps: &mut [Step]) {
     }
 }
 
-/// Lets what is only reloaded wait for the versions that it leads to, unless those wait for it.
+/// Makes a component that only reloads wait for the new versions that it routes to, unless those wait for it.
 fn follow_replacements(steps: &mut [Step]) {
     for at in 0..steps.len() {
         let step = &steps[at];
@@ -174,7 +174,8 @@ fn follow_replacements(steps: &mut [Step]) {
     }
 }
 
-/// Lets a step that goes through an endpoint wait for the virtual IPs. Those wait for the leftovers, which then cannot wait for it.
+/// Makes a step that uses an endpoint wait for the virtual IPs. Those wait for the removal of leftovers, which
+/// therefore cannot wait for this step.
 fn follow_addresses(steps: &mut [Step]) {
     let uses = |step: &Step| step.resources.iter().any(Resource::uses_endpoint);
     let places = |step: &&Step| step.component == VIP && step.stage == Stage::Run;
@@ -231,7 +232,7 @@ fn followers(steps: &[Step]) -> Vec<Vec<usize>> {
     followers
 }
 
-/// These steps, and all that come after one of them.
+/// The IDs of the selected steps and of all steps that depend on them, directly or indirectly.
 fn with_followers(steps: &[Step], these: impl Fn(&Step) -> bool) -> BTreeSet<String> {
     let followers = followers(steps);
     let mut open: Vec<usize> = (0..steps.len()).filter(|at| these(&steps[*at])).collect();
@@ -244,8 +245,8 @@ fn with_followers(steps: &[Step], these: impl Fn(&Step) -> bool) -> BTreeSet<Str
     all
 }
 
-/// Keeps an outage short that lasts until the next pass: it begins when all else is done, and what would wait in
-/// it is left to that pass.
+/// Shortens an outage that lasts until the next pass: the suspending steps run last, and the steps that would wait
+/// during the outage are deferred to that pass.
 fn suspend_last(steps: &mut Vec<Step>) {
     let Some(component) = steps.iter().find(|step| step.suspends()).map(|step| step.component.clone()) else { return };
     let next_pass = with_followers(steps, |s| s.suspends() || (s.component == component && s.blocked.is_some()));
@@ -259,15 +260,15 @@ fn suspend_last(steps: &mut Vec<Step>) {
     }
 }
 
-/// Whether a component runs only when leftovers are gone, or after one that does.
+/// Whether a component must run after the removal of leftovers, directly or through another component.
 fn follows_leftovers(id: &str) -> bool {
     let mut before = components::after(id).into_iter().chain(components::after_everywhere(id));
     before.any(|other| other == LEFTOVERS || (other != id && follows_leftovers(other)))
 }
 
-/// Which disturbing step of the same component each one comes after: in the order of the hosts, but for the member whose
-/// disturbance costs most.
-fn turns(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> BTreeMap<String, String> {
+/// Maps each disruptive step to the previous one of its component. Steps follow the host order, except that the member
+/// whose disruption costs most goes last.
+fn rolling_predecessors(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> BTreeMap<String, String> {
     let mut rows: BTreeMap<&str, Vec<&Step>> = BTreeMap::new();
     for step in steps {
         let in_turn = components::by_id(&step.component).is_some_and(|c| c.descriptor().rollout == Rollout::OneByOne);
@@ -275,7 +276,7 @@ fn turns(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> BTreeM
             rows.entry(&step.component).or_default().push(step);
         }
     }
-    let mut turns = BTreeMap::new();
+    let mut predecessors = BTreeMap::new();
     for (component, mut row) in rows {
         let last = memberships.get(component).and_then(|m| m.last.as_ref());
         let comes_first = |step: &Step, membership: &MembershipPlan| {
@@ -286,19 +287,19 @@ fn turns(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> BTreeM
         let first = |step: &Step| memberships.get(component).is_some_and(|m| comes_first(step, m));
         // A server that one step starts may be the stand-in that the next restart needs.
         row.sort_by_key(|step| (!first(step), !starts_server(step), Some(&step.host) == last));
-        turns.extend(row.windows(2).map(|pair| (pair[1].id.clone(), pair[0].id.clone())));
+        predecessors.extend(row.windows(2).map(|pair| (pair[1].id.clone(), pair[0].id.clone())));
     }
-    turns
+    predecessors
 }
 
-/// The units of a step that [come first](Membership::first).
+/// The units that a step restarts and that [change first](MembershipPlan::first).
 pub(crate) fn restarted_first<'a>(step: &'a Step, membership: &'a MembershipPlan) -> impl Iterator<Item = &'a str> {
     let restarts =
         |unit: &&str| step.changes.iter().any(|c| c.kind == ChangeKind::Restart && c.key == format!("unit:{unit}"));
     membership.first.iter().filter(|(host, _)| *host == step.host).map(|(_, unit)| unit.as_str()).filter(restarts)
 }
 
-/// An order in which every step follows those that it needs; otherwise as it was.
+/// Sorts the steps topologically, and otherwise keeps their order.
 pub(crate) fn sorted(steps: Vec<Step>) -> Vec<Step> {
     let followers = followers(&steps);
     let mut unmet = vec![0_usize; steps.len()];
@@ -306,7 +307,7 @@ pub(crate) fn sorted(steps: Vec<Step>) -> Vec<Step> {
     let mut ready: BTreeSet<usize> = (0..steps.len()).filter(|at| unmet[*at] == 0).collect();
     let mut open: BTreeMap<usize, Step> = steps.into_iter().enumerate().collect();
     let mut done = Vec::with_capacity(open.len());
-    // A cycle cannot arise from the rules above; if one did, the checker of plans refuses the plan.
+    // The rules above cannot create a cycle. If they did, `check` would reject the plan.
     while let Some(at) = ready.pop_first().or_else(|| open.keys().next().copied()) {
         done.extend(open.remove(&at));
         for follower in &followers[at] {

@@ -86,13 +86,13 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
     };
     let is_lost = |rule: &Rule| {
         let settled = seen.effective(rule);
-        // Copies that are behind each other still serve together, until one of them goes.
+        // Copies that each lack different writes still serve together, until one of them stops.
         let leaves = rule.leaves();
         let touched = |component: &str| leaves.iter().any(|(c, h)| *c == component && stopped.contains(h));
         let then = |c: &str, h: &HostName| {
             !stopped.contains(h)
                 && !is_in_doubt(c, h)
-                && has_a_way(seen, c, h)
+                && can_take_over(seen, c, h)
                 && if touched(c) { seen.up(c, h) } else { seen.runs(c, h) }
         };
         settled.holds(Losses::AtOnce, &|c, h| seen.runs(c, h)) && !settled.holds(Losses::AtOnce, &then)
@@ -134,7 +134,7 @@ pub(crate) fn is_unconfirmed(seen: ClusterReports<'_>, component: &str, host: &H
 }
 
 /// An asynchronous replica cannot take over while the synchronous one does not work.
-fn has_a_way(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
+fn can_take_over(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
     let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
     let mut ways = reports.filter_map(|r| r.readings.get(BY_WAY_OF));
     ways.all(|hosts| hosts.split(',').any(|other| seen.up(component, &other.into())))

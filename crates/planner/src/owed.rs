@@ -1,5 +1,5 @@
-//! What hosts still lack of the file that was applied last, by their own notes: they were away, or the run did not come to
-//! its end.
+//! Changes of the last applied file that are still pending, according to the hosts' progress records: a host was
+//! unreachable, or the run was interrupted.
 
 use std::collections::BTreeMap;
 
@@ -10,21 +10,21 @@ use wire::{Begun, Note, Progress};
 
 use crate::health::{CapabilityHealth, Health, State};
 
-/// So many steps are named; of the rest the number says enough.
-const NAMED: usize = 4;
+/// The number of pending steps that a note lists; the rest are only counted.
+const LISTED_STEPS_LIMIT: usize = 4;
 pub const UNDER_WAY: &str = "run-under-way";
 
-/// What is to be said of it; `applied` is the generation that the keepers of the state and of the run lock have.
-pub fn owed(applied: u64, keepers: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Vec<Note> {
+/// The notes about pending changes. `applied` is the generation on the hosts that store the state and the run lock.
+pub fn owed(applied: u64, state_hosts: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Vec<Note> {
     let run = hosts.values().filter_map(|p| p.begun.as_ref()).max_by_key(|b| b.at_ms);
-    let mut notes: Vec<Note> = run.into_iter().filter_map(|run| of_run(run, keepers, hosts)).collect();
-    // It tells the hosts that it has no step for at its end.
+    let mut notes: Vec<Note> = run.into_iter().filter_map(|run| unfinished_run(run, state_hosts, hosts)).collect();
+    // A run in progress sends the new generation to hosts without steps only at its end.
     if run.is_some_and(|run| run.generation >= applied) && notes.iter().any(|note| note.code == UNDER_WAY) {
         return notes;
     }
-    // Earlier versions noted nothing: then nobody lacks anything that could be told.
+    // Earlier versions recorded no progress, so without any record no host is known to be behind.
     let noted = hosts.values().any(|p| p.generation.is_some() || p.begun.is_some());
-    // A host that the latest run has begun with is told of by what that run owes.
+    // A host on which the latest run has started is reported through that run's pending steps.
     let older = |p: &Progress| {
         p.generation.is_none_or(|g| g < applied) && p.begun.as_ref().is_none_or(|begun| begun.generation < applied)
     };
@@ -47,34 +47,34 @@ pub fn instead_of_apply(moves: &[HostMove], hosts: &BTreeMap<HostName, Progress>
     reached.any(|p| p.generation.is_some() || p.begun.is_some()).then_some("quorate node readdress")
 }
 
-/// What the latest run left undone.
-fn of_run(run: &Begun, keepers: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Option<Note> {
+/// The note for the latest run, if it is in progress or has left steps unfinished.
+fn unfinished_run(run: &Begun, state_hosts: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Option<Note> {
     // A host that lost its helper keeps the lock of a dead run for a while.
     let has_lock = |host: &&HostName| {
         let begun = hosts.get(*host).and_then(|p| p.begun.as_ref());
         begun.is_some_and(|b| b.run == run.run && b.under_way)
     };
-    if keepers.iter().filter(has_lock).count() * 2 > keepers.len() {
+    if state_hosts.iter().filter(has_lock).count() * 2 > state_hosts.len() {
         return Some(Note::new(UNDER_WAY).with("holder", &run.holder).with("at_ms", run.at_ms));
     }
     let of_host = |p: &Progress| p.begun.as_ref().filter(|b| b.run == run.run).map(|b| b.steps.clone());
     let steps: Vec<String> = hosts.values().filter_map(of_host).flatten().collect();
-    let more = steps.len().saturating_sub(NAMED);
+    let more = steps.len().saturating_sub(LISTED_STEPS_LIMIT);
     (!steps.is_empty()).then(|| {
         Note::new("run-not-ended")
             .with("holder", &run.holder)
             .with("at_ms", run.at_ms)
             .with("steps", steps.len())
-            .with("named", steps.iter().take(NAMED).cloned().collect::<Vec<_>>().join(", "))
+            .with("named", steps.iter().take(LISTED_STEPS_LIMIT).cloned().collect::<Vec<_>>().join(", "))
             .with("more", more)
     })
 }
 
 impl Health {
-    /// Takes in what hosts still lack: a cluster that is not as its file says is not healthy, whatever works.
+    /// Adds the pending changes. A cluster that differs from its file is degraded even if everything works.
     #[must_use]
     pub fn owing(mut self, owed: Vec<Note>) -> Self {
-        // A run that is under way sees to it itself.
+        // A run in progress will apply them.
         let lacks = owed.iter().any(|n| n.code != UNDER_WAY);
         if lacks {
             self.state = self.state.max(State::Degraded);
@@ -95,7 +95,8 @@ impl Health {
         }
     }
 
-    /// While a change has not ended, clients may be served as the file before it says: `before` is the health by that file.
+    /// During an unfinished change, a lost capability may still serve with the previous file's configuration. `before`
+    /// is the health according to that file.
     #[must_use]
     pub fn or_as_before(mut self, before: &Self) -> Self {
         serve_as_before(&mut self.capabilities, &before.capabilities);
@@ -144,7 +145,7 @@ mod tests {
         Some(Begun { run: run.into(), holder: "root@desk".into(), generation, at_ms: 7, steps, under_way: false })
     }
 
-    fn said(hosts: &[(&str, Option<u64>, Option<Begun>)]) -> Vec<String> {
+    fn owed_lines(hosts: &[(&str, Option<u64>, Option<Begun>)]) -> Vec<String> {
         let progress = |generation: &Option<u64>, begun: &Option<Begun>| Progress {
             generation: *generation,
             begun: begun.clone(),
@@ -154,38 +155,46 @@ mod tests {
             let argument = |name: &str| n.args.get(name).cloned().unwrap_or_default();
             format!("{} {}{}", n.code, argument("hosts"), argument("named"))
         };
-        let keepers = ["a", "b", "c"].map(HostName::from);
-        owed(3, &keepers, &hosts.collect()).into_iter().map(shown).collect()
+        let state_hosts = ["a", "b", "c"].map(HostName::from);
+        owed(3, &state_hosts, &hosts.collect()).into_iter().map(shown).collect()
     }
 
     #[test]
-    fn a_host_that_was_away_is_behind() {
-        assert_eq!(said(&[("a", Some(2), None), ("b", Some(3), None), ("c", Some(3), None)]), ["host-older a"]);
-        assert_eq!(said(&[("a", None, None), ("b", Some(3), None)]), ["host-older a"], "it was never brought anywhere");
-        assert_eq!(said(&[("a", Some(3), None), ("b", Some(3), None)]), Vec::<String>::new());
-        assert_eq!(said(&[("a", None, None), ("b", None, None)]), Vec::<String>::new(), "made by an earlier version");
+    fn a_host_that_missed_a_run_is_behind() {
+        assert_eq!(owed_lines(&[("a", Some(2), None), ("b", Some(3), None), ("c", Some(3), None)]), ["host-older a"]);
+        assert_eq!(
+            owed_lines(&[("a", None, None), ("b", Some(3), None)]),
+            ["host-older a"],
+            "it was never brought anywhere"
+        );
+        assert_eq!(owed_lines(&[("a", Some(3), None), ("b", Some(3), None)]), Vec::<String>::new());
+        assert_eq!(
+            owed_lines(&[("a", None, None), ("b", None, None)]),
+            Vec::<String>::new(),
+            "made by an earlier version"
+        );
     }
 
     #[test]
-    fn a_run_that_was_cut_off_owes_its_steps() {
+    fn an_interrupted_run_reports_its_pending_steps() {
         let cut_off =
             [("a", Some(2), begun("r", 3, &["vip/a/run"])), ("b", Some(2), begun("r", 3, &[])), ("c", Some(2), None)];
-        assert_eq!(said(&cut_off), ["run-not-ended vip/a/run", "host-older c"]);
+        assert_eq!(owed_lines(&cut_off), ["run-not-ended vip/a/run", "host-older c"]);
         let locked = |steps: &[&str]| begun("r", 3, steps).map(|b| Begun { under_way: true, ..b });
         let at_work = [("a", Some(2), locked(&["x"])), ("b", Some(2), locked(&[])), ("untouched", Some(2), None)];
-        assert_eq!(said(&at_work), ["run-under-way "]);
+        assert_eq!(owed_lines(&at_work), ["run-under-way "]);
         let dead = [("a", Some(2), locked(&["x"])), ("b", Some(2), begun("r", 3, &["y"]))];
-        assert_eq!(said(&dead), ["run-not-ended x, y"], "one host has not noticed yet");
-        // All was done, and only that could not be noted any more.
-        assert_eq!(said(&[("a", Some(2), begun("r", 3, &[]))]), Vec::<String>::new());
+        assert_eq!(owed_lines(&dead), ["run-not-ended x, y"], "one host has not noticed yet");
+        // All steps finished, but the run could not record its completion.
+        assert_eq!(owed_lines(&[("a", Some(2), begun("r", 3, &[]))]), Vec::<String>::new());
     }
 
     #[test]
-    fn what_an_older_run_left_counts_for_nothing_beside_a_newer_one() {
+    fn only_the_latest_run_reports_pending_steps() {
         let mut newer = begun("s", 3, &["vip/b/run"]);
         newer.as_mut().unwrap().at_ms = 8;
         assert_eq!(
-            said(&[("a", Some(1), begun("r", 2, &["vip/a/run"])), ("b", Some(2), newer)]),
+            owed_lines(&[("a", Some(1), begun("r", 2, &["vip/a/run"])), ("b", Some(2), newer)]),
             ["run-not-ended vip/b/run", "host-older a"]
         );
     }

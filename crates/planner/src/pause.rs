@@ -46,7 +46,9 @@ impl<'a> Paused<'a> {
             !seen.runs(self.component, &writer) || reports.iter().any(|it| it.readings.contains_key(UNAVAILABLE))
         });
         let down = is_down.then(|| Finding::Lost(Note::new("pause-writer-down").with("host", &writer)));
-        down.into_iter().chain([Finding::Wrong(Note::new(NOTE).with("host", &writer)), Finding::Tolerates(0)]).collect()
+        down.into_iter()
+            .chain([Finding::Degraded(Note::new(NOTE).with("host", &writer)), Finding::Tolerates(0)])
+            .collect()
     }
 }
 

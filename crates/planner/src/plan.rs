@@ -1,5 +1,5 @@
-//! The plan: what will be done, on which host, in which order, and why. Immutable data; carrying it out makes no
-//! choices of its own.
+//! The plan: what will be done, on which host, in which order, and why. It is immutable, and its execution makes no
+//! further decisions.
 
 use std::collections::BTreeMap;
 
@@ -7,26 +7,26 @@ use model::{Cluster, HostName};
 use serde::{Deserialize, Serialize};
 use wire::{Change, Note, Probe, Resource};
 
-/// What to do to bring a cluster to its file.
+/// The steps that make a cluster match its file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Plan {
     pub cluster: String,
-    /// In an order in which every step comes after those that it needs.
+    /// Topologically sorted: every step follows the steps that it needs.
     pub steps: Vec<Step>,
-    /// Hosts that were not reached, and why: nothing is planned for them.
+    /// The unreachable hosts, each with the reason. They have no steps.
     pub absent: BTreeMap<HostName, Note>,
-    /// What is on hosts although the file no longer asks for it; steps take it back.
+    /// Resources on hosts that are no longer desired; steps remove them.
     pub leftovers: BTreeMap<HostName, Vec<String>>,
-    /// What an application has made different from the file, and may: it stays so.
+    /// Differences from the file that an application is allowed to make. They are not reverted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub differs: Vec<PlannedChange>,
-    /// What to know before it is carried out.
+    /// Notes for the operator to read before the plan runs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub remarks: Vec<Note>,
 }
 
-/// One thing to do on one host, as a whole: it either needs doing again or it does not.
+/// A unit of work on one host. It is either complete or must be repeated.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Step {
@@ -37,29 +37,29 @@ pub struct Step {
     pub component: String,
     pub host: HostName,
     pub stage: Stage,
-    /// What is sent to the host: only what differs, in order.
+    /// The resources sent to the host: only those that differ, in order.
     pub resources: Vec<Resource>,
     /// What changes, for the operator.
     pub changes: Vec<PlannedChange>,
-    /// Identifiers of the steps that must be done before.
+    /// The IDs of the steps that must finish first.
     pub needs: Vec<String>,
-    /// Functions that must be seen performed before the step counts as done.
+    /// The probes that must pass before the step is complete.
     pub awaits: Vec<Probe>,
-    /// Whether the component stops serving on this host for a while: then the quorum guard is asked.
+    /// Whether the component briefly stops serving on this host. The quorum guard must allow such a step.
     pub disturbs: bool,
-    /// Why the step cannot be carried out now.
+    /// Why the step cannot run now.
     pub blocked: Option<Note>,
-    /// Seconds.
+    /// The timeout in seconds.
     pub limit_s: u64,
 }
 
-/// What a step is about.
+/// The kind of work that a step does.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Stage {
-    /// Packages, files, certificates: nothing that runs is touched.
+    /// Packages, files and certificates. Running processes are not affected.
     Configure,
-    /// Units are started, or made to take up a change.
+    /// Starts, reloads or restarts units.
     Run,
     /// State inside an engine, once for the cluster.
     Once,
@@ -75,7 +75,7 @@ impl Stage {
     }
 }
 
-/// One difference between what is and what must be.
+/// One difference between the actual and the desired state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PlannedChange {
@@ -83,7 +83,7 @@ pub struct PlannedChange {
     pub key: String,
     pub kind: ChangeKind,
     pub changes: Vec<Change>,
-    /// Quorate left it as it is wanted now: somebody else has changed it since.
+    /// The resource was changed outside Quorate after Quorate applied the current desired state.
     pub drift: bool,
 }
 
@@ -96,9 +96,9 @@ pub enum ChangeKind {
     Stop,
     Restart,
     Reload,
-    /// Only whether it starts at boot.
+    /// Changes only whether the unit starts at boot.
     Enable,
-    /// Taken back: no file asks for it any more.
+    /// The resource is no longer desired.
     Remove,
 }
 
@@ -108,7 +108,7 @@ impl Step {
         self.resources.iter().any(|resource| matches!(resource, Resource::Certificate(_)))
     }
 
-    /// The components that are down on its host while it disturbs: its own first.
+    /// The components that the step disrupts on its host, starting with its own.
     pub fn disturbed(&self, cluster: &Cluster) -> Vec<&str> {
         let own = components::by_id(&self.component);
         let along = self.resources.iter().filter_map(|act| own?.disruption().also_disrupts(cluster, &self.host, act));
@@ -134,44 +134,43 @@ impl Step {
         self.disturbed(cluster).into_iter().flat_map(narrow).collect()
     }
 
-    /// Whether the host goes back to what it had if the step fails.
+    /// Whether the host is rolled back if the step fails.
     pub fn rolls_back(&self) -> bool {
         self.stage == Stage::Run && components::by_id(&self.component).is_some_and(|c| c.descriptor().rolls_back)
     }
 
-    /// Whether it only clears the way, so that what follows can be decided by another look.
+    /// Whether the step only prepares further work, which the next pass plans after observing the hosts again.
     pub fn clears_the_way(&self) -> bool {
-        // The files of the former version can go only now.
+        // The previous version's files can be removed only after this step.
         if self.rolls_back() && self.disturbs {
             return true;
         }
         if self.is_half() {
             return true;
         }
-        // What a group tells of other components is known only when it works.
+        // A group reports facts about other components only once it works.
         self.stage == Stage::Run
             && !self.resources.is_empty()
             && (self.resources.iter().all(Resource::is_act) || self.resources.iter().any(Resource::changes_members))
     }
 
-    /// Whether a run must not end with it: only the next pass can do the other half.
+    /// Whether the step is only half of a change, so the run needs another pass.
     pub fn is_half(&self) -> bool {
         self.suspends() || self.resources.iter().any(Resource::is_taken_up_later)
     }
 
-    /// Whether clients go without something from this step until the next pass.
+    /// Whether the step causes an outage that lasts until the next pass.
     pub fn suspends(&self) -> bool {
         self.resources.iter().any(Resource::suspends)
     }
 }
 
 impl Plan {
-    /// Whether the hosts are already as the file says.
+    /// Whether the hosts already match the file.
     pub fn is_empty(&self) -> bool {
         self.steps.is_empty()
     }
 
-    /// The step of that identifier.
     pub fn step(&self, id: &str) -> Option<&Step> {
         self.steps.iter().find(|s| s.id == id)
     }

@@ -1,6 +1,5 @@
-//! What is wrong with the hosts before anything is changed on them: all findings at once, so that an operator repairs
-//! them in one round. `check --hosts` shows them all; the `apply` that would bootstrap
-//! a new cluster goes no further than an error.
+//! Checks the hosts before any change, and reports all findings at once so that the operator can fix them together.
+//! `check --hosts` shows them all; an `apply` that would bootstrap a new cluster stops if there is an error.
 
 mod alone;
 mod backup;
@@ -46,13 +45,13 @@ use crate::select::Selection;
 #[serde(rename_all = "camelCase")]
 pub struct Finding {
     pub severity: Severity,
-    /// `None` for what concerns several hosts: the note names them.
+    /// `None` if the finding concerns several hosts; the note then lists them.
     pub host: Option<HostName>,
-    /// Codes begin with `preflight-`, but for why a host was not reached, which is passed on as it came.
+    /// Codes begin with `preflight-`, except that a connection error is passed on unchanged.
     pub note: Note,
 }
 
-/// Everything that is known, and what was found so far.
+/// The inputs of the checks, and the findings so far.
 struct Check<'a> {
     cluster: &'a Cluster,
     facts: &'a BTreeMap<HostName, Facts>,
@@ -60,7 +59,7 @@ struct Check<'a> {
 }
 
 impl<'a> Check<'a> {
-    /// The hosts that answered, in the order of the file.
+    /// The reachable hosts, in the order of the file.
     fn hosts(&self) -> impl Iterator<Item = (&'a Host, &'a Facts)> + use<'a> {
         let facts = self.facts;
         self.cluster.hosts.iter().filter_map(move |h| facts.get(&h.name).map(|f| (h, f)))
@@ -75,22 +74,22 @@ impl<'a> Check<'a> {
         self.findings.push(Finding { severity, host: Some(host.name.clone()), note });
     }
 
-    /// What several hosts see alike, said once.
+    /// Adds a cluster-wide finding, unless the same note was already added.
     fn once(&mut self, severity: Severity, note: Note) {
         if !self.findings.iter().any(|f| f.note == note) {
-            self.over_all(severity, note);
+            self.on_cluster(severity, note);
         }
     }
 
-    fn over_all(&mut self, severity: Severity, note: Note) {
+    fn on_cluster(&mut self, severity: Severity, note: Note) {
         self.findings.push(Finding { severity, host: None, note });
     }
 }
 
-/// All findings, the gravest first, then those on several hosts, then in the order of the file.
+/// All findings, sorted by severity, then with cluster-wide ones first, then in the file's host order.
 ///
-/// `facts` holds the hosts that answered, with the answers to [`queries`]; `unreachable` says why the others did not;
-/// `operator_clock` is by how many milliseconds each host's clock is ahead of the operator's.
+/// `facts` has the reachable hosts' answers to [`queries`]. `unreachable` has the connection errors of the other hosts.
+/// `operator_clock` is the number of milliseconds by which each host's clock is ahead of the operator's.
 pub fn preflight(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
@@ -130,10 +129,10 @@ pub(crate) fn disagreements(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>
 fn of_components(check: &mut Check<'_>) {
     let cluster = check.cluster;
     for note in disagreements(cluster, check.facts) {
-        check.over_all(Severity::Warning, note);
+        check.on_cluster(Severity::Warning, note);
     }
     for (severity, note) in components::all().iter().flat_map(|c| c.preflight().file_findings(cluster)) {
-        check.over_all(severity, note);
+        check.on_cluster(severity, note);
     }
     for (host, facts) in check.hosts() {
         let at = components::At { cluster, host, facts };
@@ -147,14 +146,14 @@ fn of_components(check: &mut Check<'_>) {
     }
 }
 
-/// Hosts of the cluster as it was applied last at whose address the file has nobody.
+/// The hosts of the last applied file whose address no host of this file has.
 pub fn left(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Host> {
     let stays = |host: &Host| cluster.hosts.iter().any(|h| h.address == host.address);
     let hosts = applied(facts.values()).map(|applied| applied.hosts).unwrap_or_default();
     hosts.into_iter().filter(|host| !stays(host)).collect()
 }
 
-/// Hosts that a cluster which runs is to take in, and on which nothing was made yet.
+/// The hosts that are to join a running cluster, and on which nothing has been deployed yet.
 pub fn newcomers(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<HostName> {
     let Some(applied) = applied(facts.values()) else { return vec![] };
     let known = |host: &Host| applied.hosts.iter().any(|h| h.name == host.name || h.address == host.address);
@@ -162,7 +161,7 @@ pub fn newcomers(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Ho
     cluster.hosts.iter().filter(|h| !known(h)).filter(bare).map(|h| h.name.clone()).collect()
 }
 
-/// Why no run can bring the selected part of this file about: nothing of it is begun then.
+/// The reasons why the selected part of this file cannot be applied. If there are any, no step runs.
 pub fn refusals(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
@@ -174,28 +173,27 @@ pub fn refusals(
     check.findings
 }
 
-/// What the hosts must be asked before [`taken`] can be answered; nothing where the file wants no virtual IP and no port that
-/// they do not have yet.
+/// The fact queries that [`taken`] needs. Empty if the file adds no virtual IP and no port.
 pub fn of_new(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> BTreeMap<HostName, Vec<FactQuery>> {
-    let told = told(facts);
-    let Some(applied) = told.first() else { return BTreeMap::new() };
-    let addresses = !vips::new_ones(cluster, &told).is_empty();
+    let recent_clusters = recent_clusters(facts);
+    let Some(applied) = recent_clusters.first() else { return BTreeMap::new() };
+    let addresses = !vips::new_addresses(cluster, &recent_clusters).is_empty();
     let of = |host: &Host| {
         let mut queries = vips::queries(cluster, host);
         queries.retain(|query| addresses && matches!(query, FactQuery::Answers(_)));
         queries
-            .extend((!ports::new_ones(cluster, host, applied).is_empty()).then(|| ports::query(cluster, host).into()));
+            .extend((!ports::new_ports(cluster, host, applied).is_empty()).then(|| ports::query(cluster, host).into()));
         (!queries.is_empty()).then(|| (host.name.clone(), queries))
     };
     components::memoized(cluster, || cluster.hosts.iter().filter_map(of).collect())
 }
 
-/// What the hosts were last told to be, and before that.
-fn told(facts: &BTreeMap<HostName, Facts>) -> Vec<Cluster> {
+/// The clusters of the last applied file and of the one before it, newest first.
+fn recent_clusters(facts: &BTreeMap<HostName, Facts>) -> Vec<Cluster> {
     applied(facts.values()).into_iter().chain(whole::before(facts.values())).collect()
 }
 
-/// Wanted virtual IPs and ports that somebody else has.
+/// Errors for desired virtual IPs and ports that are already in use.
 pub fn taken(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     vips::addresses(&mut check);
@@ -207,11 +205,11 @@ pub fn taken(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Findin
 /// A wrong account or password of an external database.
 const EXTERNAL_DENIED: &str = "preflight-external-denied";
 
-/// Why an external database cannot be used as the file says: what a run is refused for before it changes anything.
+/// Why an external database cannot be used as configured. A run is then refused before it changes anything.
 ///
-/// Where the cluster stands already and the file is the one it stands by, only a wrong password counts, which would
-/// otherwise go to the hosts: a server that is down or was changed by its keeper shows in the status, and is no reason to
-/// keep a cluster from being repaired.
+/// If the cluster is already deployed with this file (`stands`), only a wrong password counts, because the run would
+/// copy it to the hosts. A server that is down, or that its administrator changed, shows in `status` and must not block
+/// a repair of the cluster.
 pub fn external_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, stands: bool) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     external::check(&mut check);
@@ -219,8 +217,9 @@ pub fn external_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, s
     check.findings
 }
 
-/// What preflight must look at on this host: its firewall and the disks of engines that are there; the first candidate of a virtual IP asks for its address, one host per
-/// network listens for VRRP, and those who need an external database look at it.
+/// Preflight's fact queries for this host, including its firewall and the disks of existing engines. The first
+/// candidate of a virtual IP probes that address, one host per network listens for VRRP, and the hosts that need an
+/// external database probe it.
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let mut queries = vips::queries(cluster, host);
     queries.extend(components::external_query(cluster, host));

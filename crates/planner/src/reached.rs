@@ -1,4 +1,4 @@
-//! Who gets an answer where clients come: what a host says of itself does not count.
+//! Whether clients can reach the endpoints, judged by probes from other machines rather than by a host's own status.
 
 mod balancer;
 
@@ -11,24 +11,24 @@ use wire::{HOSTS_ONLY, Note, ProbeReport, code};
 use crate::health::ClusterReports;
 use crate::outage::is_unconfirmed;
 
-/// What follows for whoever needs the endpoint.
+/// The effect on a capability that needs the endpoint.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Finding {
-    /// Nobody gets an answer.
+    /// No client gets a reply.
     Lost(Note),
-    /// Some do not, or it is to be looked at.
-    Wrong(Note),
-    /// So many further hosts may fail at most until nobody gets one.
+    /// Some clients get no reply, or something needs attention.
+    Degraded(Note),
+    /// At most this many additional hosts may fail before no client gets a reply.
     Tolerates(usize),
-    /// Only the operator's machine does not: it may be in another network.
+    /// Not a fault: for example, only the operator's machine gets no reply, and it may be on another network.
     Remark(Note),
 }
 
-/// The endpoints in front of these capabilities, and the relevant services; `here` is what the operator's machine saw, as far as it
-/// tried.
+/// Findings for the endpoints of these capabilities and for the relevant services. `from_operator` has the probe
+/// results of the operator's machine, if any.
 pub(crate) fn findings(
     seen: ClusterReports<'_>,
-    here: &[ProbeReport],
+    from_operator: &[ProbeReport],
     foundation: &BTreeSet<Capability>,
     relevant: &dyn Fn(&Service) -> bool,
 ) -> Vec<Finding> {
@@ -39,9 +39,11 @@ pub(crate) fn findings(
     let awaited = |e: &Endpoint| !e.ports.iter().any(|port| expected(e, *port));
     all.retain(|p| expected(p.endpoint, p.address.port));
     endpoints.retain(|e| foundation.contains(&behind(e)) && !(e.address_by == Owner::Platform && awaited(e)));
-    let found = endpoints.into_iter().flat_map(|e| moving(seen, here, e, of_endpoint(seen, here, e, &all)));
+    let found = endpoints
+        .into_iter()
+        .flat_map(|e| with_former_address(seen, from_operator, e, of_endpoint(seen, from_operator, e, &all)));
     let services = seen.cluster.services.iter().filter(|service| relevant(service));
-    let found = found.chain(services.flat_map(|s| [of_service(seen, s), of_once(seen, s)]).flatten());
+    let found = found.chain(services.flat_map(|s| [of_service(seen, s), of_singleton(seen, s)]).flatten());
     let found = found.chain(foundation.contains(&Capability::Storage).then(|| of_mounts(seen)).flatten());
     let found = found.chain(foundation.contains(&Capability::Artifacts).then(|| of_sources(seen)).flatten());
     let found = found.chain(foundation.contains(&Capability::Platform).then(|| crate::login::finding(seen)).flatten());
@@ -49,22 +51,22 @@ pub(crate) fn findings(
     found.chain(remarks.map(|e| Finding::Remark(Note::new(code::PLATFORM_AWAITED).with("endpoint", &e.name)))).collect()
 }
 
-/// The shared storage is lost where no host can write it, whatever its bricks say.
+/// Shared storage is lost if no host can write to it, even if its bricks are healthy.
 fn of_mounts(seen: ClusterReports<'_>) -> Option<Finding> {
     let mounts = components::hosts_of(seen.cluster, MOUNT);
     let none = !mounts.is_empty() && !mounts.iter().any(|host| seen.runs(MOUNT, &host.name));
     none.then(|| Finding::Lost(Note::new("mounts-all-fail")))
 }
 
-/// The bootstrap pair is lost where its name leads no host to it. Who waits for a dead resolver may still get there.
+/// The bootstrap pair is lost if no host reaches it by name. A probe that hangs on a dead resolver may still succeed.
 fn of_sources(seen: ClusterReports<'_>) -> Option<Finding> {
     let mut tried = seen.reports.values().flatten().filter(|r| r.component == components::registry::SOURCES).peekable();
     let fails = |r: &ProbeReport| !r.ok && r.note.as_ref().is_some_and(|note| note.code != code::PROBE_HANGS);
     (tried.peek().is_some() && tried.all(fails)).then(|| Finding::Lost(Note::new("bootstrap-nowhere")))
 }
 
-/// Standbys serve nobody, and take over from a host that is lost only through the fences.
-fn of_once(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
+/// A singleton is lost without an active instance. A standby can take over from a lost host only if fencing works.
+fn of_singleton(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
     if !service.runs_once() {
         return None;
     }
@@ -78,7 +80,7 @@ fn of_once(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
         .then_some(Finding::Tolerates(0))
 }
 
-/// A service whose servers work is lost where the gateways that clients come to reach none of them.
+/// A service with working servers is lost if the gateways that clients use reach none of them.
 fn of_service(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
     let cut_off = |(route, lacking): (&model::Route, Vec<&HostName>)| {
         let endpoint = seen.cluster.endpoint(&route.endpoint)?;
@@ -97,19 +99,24 @@ fn of_service(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
     let routes: Vec<_> = routes_cut_off(service, seen.reports).into_iter().map(cut_off).collect();
     let gateways = routes.iter().flatten().next()?.join(", ");
     let note = Note::new("service-cut-off").with("service", &service.name).with("hosts", gateways);
-    Some(if routes.iter().all(Option::is_some) { Finding::Lost(note) } else { Finding::Wrong(note) })
+    Some(if routes.iter().all(Option::is_some) { Finding::Lost(note) } else { Finding::Degraded(note) })
 }
 
 /// While an address moves, clients are served at the former one until the new one answers.
-fn moving(seen: ClusterReports<'_>, here: &[ProbeReport], endpoint: &Endpoint, found: Vec<Finding>) -> Vec<Finding> {
+fn with_former_address(
+    seen: ClusterReports<'_>,
+    from_operator: &[ProbeReport],
+    endpoint: &Endpoint,
+    found: Vec<Finding>,
+) -> Vec<Finding> {
     let lost = |found: &[Finding]| found.iter().any(|f| matches!(f, Finding::Lost(_)));
     let Some(between) = seen.moving.filter(|_| lost(&found)) else { return found };
     let all = published(between);
     let former = |p: &&Published<'_>| p.endpoint.former && p.endpoint.name == endpoint.name;
     match all.iter().find(former) {
-        Some(place) if !lost(&of_endpoint(seen, here, place.endpoint, &all)) => {
+        Some(place) if !lost(&of_endpoint(seen, from_operator, place.endpoint, &all)) => {
             let note = Note::new("endpoint-at-former").with("endpoint", &endpoint.name);
-            vec![Finding::Wrong(note.with("address", &place.address.host))]
+            vec![Finding::Degraded(note.with("address", &place.address.host))]
         }
         _ => found,
     }
@@ -117,81 +124,91 @@ fn moving(seen: ClusterReports<'_>, here: &[ProbeReport], endpoint: &Endpoint, f
 
 fn of_endpoint(
     seen: ClusterReports<'_>,
-    here: &[ProbeReport],
+    from_operator: &[ProbeReport],
     endpoint: &Endpoint,
     all: &[Published<'_>],
 ) -> Vec<Finding> {
     let holders = holders(seen, endpoint);
     let note = |code: &str| Note::new(code).with("endpoint", &endpoint.name);
     if matches!(endpoint.kind, EndpointKind::External { .. }) {
-        return balancer::findings(seen, here, endpoint, all);
+        return balancer::findings(seen, from_operator, endpoint, all);
     }
     if holders.is_empty() {
-        // Of one host's own address it is said elsewhere that the host is away.
+        // If the endpoint is one host's own address, that host is already reported as unreachable.
         let EndpointKind::Vip(vip) = &endpoint.kind else { return vec![] };
-        let unasked: Vec<_> =
+        let unreachable_candidates: Vec<_> =
             vip.candidates.iter().filter(|c| !seen.reports.contains_key(c)).map(HostName::as_str).collect();
         let answers = |place: &Published<'_>| {
-            let told = seen.reports.values().map(Vec::as_slice).chain([here]);
-            told.flatten().any(|report| report.name == place.probe.name && report.ok)
+            let all_reports = seen.reports.values().map(Vec::as_slice).chain([from_operator]);
+            all_reports.flatten().any(|report| report.name == place.probe.name && report.ok)
         };
         let mut ports = all.iter().filter(|p| p.endpoint.tag() == endpoint.tag()).peekable();
-        // Clients are served by a host that the operator cannot ask.
-        if !unasked.is_empty() && ports.peek().is_some() && ports.all(answers) {
-            return vec![Finding::Wrong(note("vip-holder-unasked").with("hosts", unasked.join(", ")))];
+        // The holder is a host that the operator cannot reach.
+        if !unreachable_candidates.is_empty() && ports.peek().is_some() && ports.all(answers) {
+            return vec![Finding::Degraded(
+                note("vip-holder-unasked").with("hosts", unreachable_candidates.join(", ")),
+            )];
         }
         return vec![Finding::Lost(note("vip-no-holder"))];
     }
     let mut findings = Vec::new();
     if holders.len() > 1 {
-        findings.push(Finding::Wrong(note("vip-several-holders").with("hosts", holders.join(", "))));
+        findings.push(Finding::Degraded(note("vip-several-holders").with("hosts", holders.join(", "))));
     }
-    // Ports with the same fate are said once.
-    let mut ports: BTreeMap<Fate, Vec<String>> = BTreeMap::new();
+    // Ports in the same state are reported together.
+    let mut ports: BTreeMap<PortState, Vec<String>> = BTreeMap::new();
     for place in all.iter().filter(|p| p.endpoint.tag() == endpoint.tag()) {
-        let fate = match fate(seen, here, place, &holders) {
-            Fate::NotFromHere => hosts_only(seen, place, &holders).map_or(Fate::NotFromHere, Fate::HostsOnly),
-            Fate::Unreached(by) => explained(seen, place, &holders, &by).map_or(Fate::Unreached(by), Fate::LostBecause),
-            Fate::Missed(by) => explained(seen, place, &holders, &by).map_or(Fate::Missed(by), Fate::MissedBecause),
-            Fate::Shut if may_be_cut_off(seen, place, &holders) => Fate::LostBecause((LINK_IN_DOUBT, String::new())),
-            fate => fate,
+        let state = match port_state(seen, from_operator, place, &holders) {
+            PortState::NotFromOperator => {
+                hosts_only(seen, place, &holders).map_or(PortState::NotFromOperator, PortState::HostsOnly)
+            }
+            PortState::Unreached(by) => {
+                explained(seen, place, &holders, &by).map_or(PortState::Unreached(by), PortState::LostBecause)
+            }
+            PortState::Missed(by) => {
+                explained(seen, place, &holders, &by).map_or(PortState::Missed(by), PortState::MissedBecause)
+            }
+            PortState::Blocked if may_be_cut_off(seen, place, &holders) => {
+                PortState::LostBecause((LINK_IN_DOUBT, String::new()))
+            }
+            state => state,
         };
-        ports.entry(fate).or_default().push(place.address.port.to_string());
+        ports.entry(state).or_default().push(place.address.port.to_string());
     }
-    findings.extend(of_standbys(seen, here, endpoint, all, &holders));
+    findings.extend(of_standbys(seen, from_operator, endpoint, all, &holders));
     let holder = holders.join(", ");
-    findings.extend(ports.into_iter().filter_map(|(fate, ports)| {
+    findings.extend(ports.into_iter().filter_map(|(state, ports)| {
         let at = |code: &str| note(code).with("holder", &holder).with("ports", ports.join(", "));
-        Some(match fate {
-            Fate::Well => return None,
-            Fate::Silent => Finding::Lost(note("endpoint-silent").with("holder", &holder)),
-            Fate::Shut => Finding::Lost(at("endpoint-shut")),
-            Fate::Unreached(by) => Finding::Lost(at("endpoint-unreached").with("hosts", by.join(", "))),
-            Fate::Missed(by) => Finding::Wrong(at("endpoint-missed").with("hosts", by.join(", "))),
-            Fate::LostBecause((code, by)) => Finding::Lost(at(code).with("hosts", by)),
-            Fate::MissedBecause((code, by)) => Finding::Wrong(at(code).with("hosts", by)),
-            Fate::HostsOnly(lines) => Finding::Lost(at("endpoint-hosts-only").with("lines", lines)),
-            Fate::NotFromHere => Finding::Remark(at("endpoint-not-from-here")),
+        Some(match state {
+            PortState::Reachable => return None,
+            PortState::Unresponsive => Finding::Lost(note("endpoint-silent").with("holder", &holder)),
+            PortState::Blocked => Finding::Lost(at("endpoint-shut")),
+            PortState::Unreached(by) => Finding::Lost(at("endpoint-unreached").with("hosts", by.join(", "))),
+            PortState::Missed(by) => Finding::Degraded(at("endpoint-missed").with("hosts", by.join(", "))),
+            PortState::LostBecause((code, by)) => Finding::Lost(at(code).with("hosts", by)),
+            PortState::MissedBecause((code, by)) => Finding::Degraded(at(code).with("hosts", by)),
+            PortState::HostsOnly(lines) => Finding::Lost(at("endpoint-hosts-only").with("lines", lines)),
+            PortState::NotFromOperator => Finding::Remark(at("endpoint-not-from-here")),
         })
     }));
     findings
 }
 
-/// Hosts that may get a virtual IP, and would let no client in there. Nobody can try that before they have it.
+/// Reports standby candidates whose firewall would block clients. No probe can test this before they hold the address.
 fn of_standbys(
     seen: ClusterReports<'_>,
-    here: &[ProbeReport],
+    from_operator: &[ProbeReport],
     endpoint: &Endpoint,
     all: &[Published<'_>],
     holders: &[String],
 ) -> Vec<Finding> {
     let EndpointKind::Vip(vip) = &endpoint.kind else { return vec![] };
     let places = || all.iter().filter(|p| p.endpoint.tag() == endpoint.tag());
-    // Whoever gets in past such rules is on one of the hosts, and so may the clients be.
+    // If the operator's machine passes such rules, it is one of the hosts, and the clients may be too.
     let within = |place: &Published<'_>| {
-        hosts_only(seen, place, holders).is_some() && here.iter().any(|r| r.name == place.probe.name && r.ok)
+        hosts_only(seen, place, holders).is_some() && from_operator.iter().any(|r| r.name == place.probe.name && r.ok)
     };
-    if here.is_empty() || places().any(within) {
+    if from_operator.is_empty() || places().any(within) {
         return vec![];
     }
     let standbys: Vec<_> = vip
@@ -204,7 +221,7 @@ fn of_standbys(
     let shut = |host: &String| {
         let lines: Vec<_> = places().filter_map(|place| hosts_only(seen, place, std::slice::from_ref(host))).collect();
         let note = Note::new("endpoint-standby-hosts-only").with("endpoint", &endpoint.name).with("holder", host);
-        (!lines.is_empty()).then(|| Finding::Wrong(note.with("lines", lines.join("\n"))))
+        (!lines.is_empty()).then(|| Finding::Degraded(note.with("lines", lines.join("\n"))))
     };
     let mut findings: Vec<_> = standbys.iter().filter_map(shut).collect();
     if !findings.is_empty() {
@@ -213,7 +230,8 @@ fn of_standbys(
     findings
 }
 
-/// The lines that would let clients in, where the holders' filters let in the hosts alone and these are no clients.
+/// The firewall lines that would admit clients, if the holders admit only cluster hosts and those do not use the
+/// endpoint.
 fn hosts_only(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String]) -> Option<String> {
     if components::used_by_hosts(seen.cluster, place.endpoint) {
         return None;
@@ -224,7 +242,7 @@ fn hosts_only(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String
     holders.iter().map(lines).collect::<Option<Vec<_>>>()?.first().map(|lines| (*lines).clone())
 }
 
-/// Who has the endpoint's address now.
+/// The hosts that hold the endpoint's address now.
 pub(crate) fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
     let name = format!("holds-{}", endpoint.tag());
     let holds = |reports: &[ProbeReport]| {
@@ -265,28 +283,33 @@ fn explained(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String]
     Some((code, failed.join(", ")))
 }
 
-/// How one port fares.
+/// The reachability of one port of an endpoint.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Fate {
-    Well,
-    /// Not even its holder gets an answer.
-    Silent,
-    /// Nobody else could try it now, and the agents of the other hosts get through to none of its holders.
-    Shut,
-    /// Its holder gets one, and nobody else: not these hosts.
+enum PortState {
+    Reachable,
+    /// Not even the holder gets a reply.
+    Unresponsive,
+    /// No other host could probe it in this round, and the other hosts' agents reach none of its holders.
+    Blocked,
+    /// Only the holder gets a reply. Lists the hosts that get none.
     Unreached(Vec<String>),
-    /// These hosts get none.
+    /// These hosts get no reply, but other clients do.
     Missed(Vec<String>),
     /// Like `Unreached`, for a known cause other than a firewall.
     LostBecause(Cause),
     /// Like `Missed`, for such a cause.
     MissedBecause(Cause),
-    /// The hosts get one, and the holder's filter lets nobody else in; what opens it.
+    /// The hosts get a reply, but the holder's firewall blocks all other clients. Has the lines that would open it.
     HostsOnly(String),
-    NotFromHere,
+    NotFromOperator,
 }
 
-fn fate(seen: ClusterReports<'_>, here: &[ProbeReport], place: &Published<'_>, holders: &[String]) -> Fate {
+fn port_state(
+    seen: ClusterReports<'_>,
+    from_operator: &[ProbeReport],
+    place: &Published<'_>,
+    holders: &[String],
+) -> PortState {
     let probe = place.probe.name.as_str();
     // A host whose service link is down reaches no holder, which is reported as the fault of that link.
     let is_cut_off = |host: &HostName| {
@@ -302,25 +325,25 @@ fn fate(seen: ClusterReports<'_>, here: &[ProbeReport], place: &Published<'_>, h
     let (own, others): (Vec<_>, Vec<_>) = tried.partition(|(host, _)| holders.contains(host));
     let (answered_to, missed): (Vec<_>, Vec<_>) = others.into_iter().partition(|(_, ok)| *ok);
     let missed: Vec<String> = missed.into_iter().map(|(host, _)| host).collect();
-    let told_shut = |host: &String| {
+    let reports_blocked = |host: &String| {
         let mut reports = seen.reports.get(&HostName::from(host.as_str())).into_iter().flatten();
         reports.any(|r| r.readings.get("shut").is_some_and(|all| all.split(' ').any(|name| name == probe)))
     };
-    let shut = holders.iter().all(told_shut);
-    let (itself, here) = (own.iter().any(|(_, ok)| *ok), answered(here));
+    let shut = holders.iter().all(reports_blocked);
+    let (itself, from_operator) = (own.iter().any(|(_, ok)| *ok), answered(from_operator));
     match (missed.is_empty(), answered_to.is_empty()) {
-        (true, true) if !itself && here != Some(true) => Fate::Silent,
-        // Hosts that do not hear each other may all hold the address.
-        (true, true) if shut && here != Some(true) => Fate::Shut,
-        (false, true) if here != Some(true) => {
+        (true, true) if !itself && from_operator != Some(true) => PortState::Unresponsive,
+        // Hosts that cannot reach each other may all hold the address.
+        (true, true) if shut && from_operator != Some(true) => PortState::Blocked,
+        (false, true) if from_operator != Some(true) => {
             if itself {
-                Fate::Unreached(missed)
+                PortState::Unreached(missed)
             } else {
-                Fate::Silent
+                PortState::Unresponsive
             }
         }
-        (false, _) => Fate::Missed(missed),
-        (true, _) if here == Some(false) => Fate::NotFromHere,
-        (true, _) => Fate::Well,
+        (false, _) => PortState::Missed(missed),
+        (true, _) if from_operator == Some(false) => PortState::NotFromOperator,
+        (true, _) => PortState::Reachable,
     }
 }

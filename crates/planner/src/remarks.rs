@@ -1,4 +1,4 @@
-//! What the operator should know of a change before it is made, beside the steps: what cannot be taken back, and what stays.
+//! Remarks that accompany a plan's steps, such as irreversible effects and data that stays behind.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -11,7 +11,7 @@ use crate::moving::{between, not_left};
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
 
-/// From the file that was applied last to this one.
+/// The remarks for the change from the last applied file to this one.
 pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     let mut remarks = Vec::new();
     let added: Vec<_> = added(before, after).into_iter().map(|h| h.name.as_str()).collect();
@@ -52,7 +52,9 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         remarks.push(note.with("service", &was.name));
     }
     for was in before.services.iter().filter(|service| service.runs_once()) {
-        remarks.extend(after.services.iter().filter(|now| now.name == was.name).flat_map(|now| of_once(was, now)));
+        remarks.extend(
+            after.services.iter().filter(|now| now.name == was.name).flat_map(|now| singleton_remarks(was, now)),
+        );
     }
     for was in &before.services {
         remarks
@@ -60,17 +62,17 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
     }
     remarks.extend(components::registry::changes(before, after));
     remarks.extend(components::registry::name_servers_change(before, after));
-    let closed = closed(before, after);
+    let closed = closed_ports(before, after);
     if !closed.is_empty() {
         remarks.push(Note::new("plan-ports-close").with("ports", closed.join(", ")));
     }
-    let schemas = gone(before, after, |d| d.schemas.iter().map(|s| s.name.as_str()).collect());
-    let new = gone(after, before, |d| d.schemas.iter().map(|s| s.name.as_str()).collect());
+    let schemas = removed_names(before, after, |d| d.schemas.iter().map(|s| s.name.as_str()).collect());
+    let new = removed_names(after, before, |d| d.schemas.iter().map(|s| s.name.as_str()).collect());
     if !schemas.is_empty() && !new.is_empty() {
         let names = Note::new("plan-schemas-empty").with("new", new.join(", "));
         remarks.push(names.with("old", schemas.join(", ")));
     }
-    let mut accounts = gone(before, after, |d| d.logins().into_iter().map(|(user, _)| user).collect());
+    let mut accounts = removed_names(before, after, |d| d.logins().into_iter().map(|(user, _)| user).collect());
     accounts.extend(
         components::installers_login(before)
             .filter(|_| components::installers_login(after).is_none() && !after.database_members().is_empty()),
@@ -110,7 +112,7 @@ fn safeguards_removed(before: &Cluster, after: &Cluster) -> Vec<Note> {
     notes
 }
 
-/// Backups are made on another host from now on, and those that exist stay behind.
+/// A remark if the backup host changes: existing backups stay on the old host.
 pub fn backups_move(before: &Cluster, after: &Cluster) -> Option<Note> {
     let ((from, path), (to, _)) =
         backups_in(before).zip(backups_in(after)).filter(|((from, _), (to, _))| from != to)?;
@@ -120,7 +122,7 @@ pub fn backups_move(before: &Cluster, after: &Cluster) -> Option<Note> {
     Some(moved.with("path", path.display()).with("stays", stays))
 }
 
-/// Addresses of the file before the last one, whose move has not ended: clients may know no other yet.
+/// Remarks for addresses of the file before the last one whose change is unfinished. Clients may still use them.
 pub fn still_served(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Note> {
     let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
     let progress = facts.values().map(|f| &f.progress);
@@ -129,7 +131,7 @@ pub fn still_served(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec
     remarks(&former, cluster).into_iter().filter(|note| note.code == ADDRESS_MOVES).collect()
 }
 
-/// Hosts of the cluster that get data which they had not: the file alone cannot take those away again.
+/// Existing hosts that get a new stateful role. Editing the file alone cannot remove that role again.
 fn new_members<'a>(before: &Cluster, after: &'a Cluster) -> Vec<&'a str> {
     let units = |cluster, host| components::on(cluster, host).filter_map(|c| c.data_unit()).collect::<BTreeSet<_>>();
     let gains =
@@ -137,8 +139,8 @@ fn new_members<'a>(before: &Cluster, after: &'a Cluster) -> Vec<&'a str> {
     after.hosts.iter().filter(gains).map(|host| host.name.as_str()).collect()
 }
 
-/// What becomes of a service that has run once.
-fn of_once(was: &model::Service, now: &model::Service) -> Vec<Note> {
+/// Remarks about changes to a singleton service.
+fn singleton_remarks(was: &model::Service, now: &model::Service) -> Vec<Note> {
     let note = |code| Note::new(code).with("service", &was.name);
     if !now.runs_once() {
         return vec![note("plan-once-ends")];
@@ -158,16 +160,20 @@ fn backups_in(cluster: &Cluster) -> Option<(&HostName, &Path)> {
     }
 }
 
-/// Published ports at which clients will find nobody any more.
-fn closed(before: &Cluster, after: &Cluster) -> Vec<String> {
+/// The published ports that will close.
+fn closed_ports(before: &Cluster, after: &Cluster) -> Vec<String> {
     let stays = |name: &str, port: &u16| after.endpoint(name).is_some_and(|e| e.ports.contains(port));
     let ports =
         before.endpoints.iter().filter(|e| !e.pair).flat_map(|e| e.ports.iter().map(move |port| (&e.name, port)));
     ports.filter(|(name, port)| !stays(name, port)).map(|(name, port)| format!("{name}:{port}")).collect()
 }
 
-/// What the file no longer names of a database that it still keeps.
-fn gone<'c>(before: &'c Cluster, after: &'c Cluster, names: fn(&'c model::Database) -> Vec<&'c str>) -> Vec<&'c str> {
+/// The schemas or accounts, as selected by `names`, that the file drops from a database that it keeps.
+fn removed_names<'c>(
+    before: &'c Cluster,
+    after: &'c Cluster,
+    names: fn(&'c model::Database) -> Vec<&'c str>,
+) -> Vec<&'c str> {
     let (Some(was), Some(is)) = (&before.database, &after.database) else { return vec![] };
     let kept = names(is);
     let mut gone = names(was);
@@ -206,7 +212,7 @@ fn unpublished(was: &model::Service, now: &model::Service) -> Option<Note> {
 mod tests {
     use super::*;
 
-    fn said(from: &str, to: &str) -> Vec<String> {
+    fn announced(from: &str, to: &str) -> Vec<String> {
         let text = model::preset(model::Preset::ThreeNode);
         assert!(text.contains(from), "{text}");
         let (before, after) = (model::parse(text).unwrap(), model::parse(&text.replacen(from, to, 1)).unwrap());
@@ -214,15 +220,15 @@ mod tests {
     }
 
     #[test]
-    fn a_host_that_comes_cannot_leave_yet() {
+    fn an_added_host_is_announced() {
         let host = "  hosts:\n";
         let more = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [gateway] }\n";
-        assert_eq!(said(host, more), ["plan-hosts-added hosts=node4"]);
-        assert_eq!(said(host, host), Vec::<String>::new());
+        assert_eq!(announced(host, more), ["plan-hosts-added hosts=node4"]);
+        assert_eq!(announced(host, host), Vec::<String>::new());
     }
 
     #[test]
-    fn a_role_with_data_is_for_good() {
+    fn a_new_stateful_role_makes_a_host_a_new_member() {
         let with = |roles: &str| {
             let host = |n: u8| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [{roles}] }}\n");
             let host = format!("  hosts:\n{}{}", host(4), host(5));
@@ -233,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_platform_gets_and_what_it_leaves_behind_is_named() {
+    fn platform_address_and_account_changes_are_announced() {
         let text = include_str!("../../../examples/cloudpods-3.yaml");
         let changed = |from, to| model::parse(&text.replace(from, to)).unwrap();
         let codes = |before, after| remarks(&before, &after).into_iter().map(|note| note.code).collect::<Vec<_>>();
@@ -245,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn routes_that_end_are_named() {
+    fn removed_routes_are_announced() {
         let with = |route: &str| {
             let service =
                 format!("  services: [{{ name: api, role: control, publish: [{{ port: 8080, {route} }}] }}]\n");
@@ -262,45 +268,45 @@ mod tests {
     }
 
     #[test]
-    fn ports_that_close_are_named() {
+    fn closed_ports_are_announced() {
         assert_eq!(
-            said("vip: 10.88.0.101 }", "vip: 10.88.0.101, ports: [13306] }"),
+            announced("vip: 10.88.0.101 }", "vip: 10.88.0.101, ports: [13306] }"),
             ["plan-ports-close ports=database:3306"]
         );
     }
 
     #[test]
-    fn an_address_that_goes_is_named() {
+    fn an_address_change_is_announced() {
         let moves = "plan-address-moves endpoint=database from=10.88.0.101 overlap=yes to=10.88.0.111";
-        assert_eq!(said("10.88.0.101", "10.88.0.111"), [moves]);
+        assert_eq!(announced("10.88.0.101", "10.88.0.111"), [moves]);
     }
 
     #[test]
-    fn what_a_service_that_runs_once_leaves_is_named() {
+    fn singleton_changes_are_announced() {
         let text = model::preset(model::Preset::ThreeNode).replace("roles: [control", "roles: [storage, control")
             + "  storage: { glusterfs: {} }\n  services: [{ name: a, hosts: [node1, node2], vip: 10.88.0.105, run: { unit: a, once: true } }]\n";
-        let said = |from: &str, to: &str| {
-            let said = remarks(&model::parse(&text).unwrap(), &model::parse(&text.replace(from, to)).unwrap());
-            said.iter().map(ToString::to_string).collect::<Vec<_>>()
+        let announced = |from: &str, to: &str| {
+            let announced = remarks(&model::parse(&text).unwrap(), &model::parse(&text.replace(from, to)).unwrap());
+            announced.iter().map(ToString::to_string).collect::<Vec<_>>()
         };
-        assert_eq!(said("0.105", "0.115"), ["plan-once-address service=a vip=10.88.0.105"]);
-        assert_eq!(said("[node1, node2]", "[node2]"), ["plan-once-leaves hosts=node1 service=a"]);
+        assert_eq!(announced("0.105", "0.115"), ["plan-once-address service=a vip=10.88.0.105"]);
+        assert_eq!(announced("[node1, node2]", "[node2]"), ["plan-once-leaves hosts=node1 service=a"]);
         assert_eq!(
-            said("vip: 10.88.0.105, run: { unit: a, once: true", "run: { unit: a"),
+            announced("vip: 10.88.0.105, run: { unit: a, once: true", "run: { unit: a"),
             ["plan-once-ends service=a"]
         );
     }
 
     #[test]
-    fn what_a_schema_leaves_behind_is_named() {
-        let said = said("- { name: platform } ", "- { name: other } ");
-        assert_eq!(said.len(), 2);
-        assert_eq!(said[0], "plan-schemas-empty new=other old=platform");
-        assert!(said[1].contains("DROP USER 'platform'@'%'; DROP DATABASE `platform`;"), "{said:?}");
+    fn the_remaining_data_of_a_removed_schema_is_announced() {
+        let announced = announced("- { name: platform } ", "- { name: other } ");
+        assert_eq!(announced.len(), 2);
+        assert_eq!(announced[0], "plan-schemas-empty new=other old=platform");
+        assert!(announced[1].contains("DROP USER 'platform'@'%'; DROP DATABASE `platform`;"), "{announced:?}");
     }
 
     #[test]
-    fn backups_that_move_to_another_host_are_named() {
+    fn a_new_backup_host_is_announced() {
         let text = model::preset(model::Preset::ThreeNode).replacen(
             "  database:\n",
             "  database:\n    backup: { to: { directory: { path: /mnt/backup } } }\n",
@@ -309,17 +315,17 @@ mod tests {
         let last = |text: &str| backups_in(&model::parse(text).unwrap()).map(|(host, _)| host.to_string());
         assert_eq!(last(&text).as_deref(), Some("node3"));
         let pinned = text.replacen("path: /mnt", "host: node1, path: /mnt", 1);
-        let said: Vec<_> = remarks(&model::parse(&text).unwrap(), &model::parse(&pinned).unwrap())
+        let announced: Vec<_> = remarks(&model::parse(&text).unwrap(), &model::parse(&pinned).unwrap())
             .iter()
             .map(ToString::to_string)
             .collect();
-        assert_eq!(said, ["plan-backups-elsewhere from=node3 path=/mnt/backup stays=yes to=node1"]);
+        assert_eq!(announced, ["plan-backups-elsewhere from=node3 path=/mnt/backup stays=yes to=node1"]);
     }
 
     #[test]
     fn an_address_change_without_overlap_is_announced() {
         let replaced = "plan-address-moves endpoint=platform from=10.88.0.100 overlap=no to=10.88.0.110";
-        assert_eq!(said("10.88.0.100", "10.88.0.110, ports: [8080]")[0], replaced);
+        assert_eq!(announced("10.88.0.100", "10.88.0.110, ports: [8080]")[0], replaced);
     }
 
     #[test]

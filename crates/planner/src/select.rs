@@ -1,5 +1,5 @@
-//! Carrying out a part of a plan: `--only etcd`, `--only node2`, `--only etcd/node2`, `--only etcd/node2/run`, `-j 1,2`,
-//! `-j 3+`, `--except etcd/node2`.
+//! Selects a part of a plan: `--only etcd`, `--only node2`, `--only etcd/node2`, `--only etcd/node2/run`, `-j 1,2`, `-j
+//! 3+`, `--except etcd/node2`.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::plan::{Plan, Stage, Step};
 pub struct Selection {
     /// Components, hosts, components on hosts, or step identifiers; empty means all.
     pub only: Vec<String>,
-    /// The same, left out.
+    /// Steps to exclude, in the same format as `only`.
     pub except: Vec<String>,
     /// Inclusive ranges of component numbers; empty means all.
     pub numbers: Vec<(usize, usize)>,
@@ -24,7 +24,7 @@ pub struct Selection {
 #[error("`{0}` is not a selection of steps: write numbers as 3, ranges as 2-4 or 3+, several with commas")]
 pub struct SelectionError(pub String);
 
-/// Reads what `-j` was given, such as `1,2`, `3` or `3+`.
+/// Parses the argument of `-j`, such as `1,2`, `3` or `3+`.
 pub fn parse_numbers(text: &str) -> Result<Vec<(usize, usize)>, SelectionError> {
     let error = || SelectionError(text.to_owned());
     text.split(',')
@@ -45,8 +45,8 @@ pub fn parse_numbers(text: &str) -> Result<Vec<(usize, usize)>, SelectionError> 
         .collect()
 }
 
-/// The plan with the wanted steps alone. What a wanted step needs and is not wanted is taken as done; what that one
-/// needs in its turn still comes before, so that hosts which take turns do so without the one between them.
+/// Keeps only the selected steps. An excluded dependency counts as done, but its own dependencies are inherited, so a
+/// rolling change stays sequential when a host in the middle is excluded.
 pub fn select(mut plan: Plan, selection: &Selection) -> Plan {
     let mut inherited: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let joint = |step: &Step| step.resources.iter().any(Resource::is_joint);
@@ -71,7 +71,7 @@ pub fn select(mut plan: Plan, selection: &Selection) -> Plan {
         inherited.insert(step.id.clone(), needs);
         false
     });
-    // What is to be known of a step goes with it.
+    // Drop the remarks about excluded steps.
     let steps = &plan.steps;
     plan.remarks.retain(|note| note.args.get("step").is_none_or(|id| steps.iter().any(|s| s.id == *id)));
     plan

@@ -1,4 +1,4 @@
-//! Desired and observed in, steps out.
+//! Derives a plan's steps from the desired and the observed state.
 
 use std::collections::BTreeMap;
 
@@ -12,11 +12,11 @@ use crate::preflight::{self, applied};
 use crate::remarks::{remarks, still_served};
 use crate::{leftovers, order};
 
-/// Seconds: installing packages over a slow line.
+/// Time to install packages over a slow connection.
 const CONFIGURE_LIMIT: u64 = 1200;
-/// Seconds: starting a unit and seeing it work, where its component says nothing else.
+/// Time for a unit to start and pass its probes, unless its component sets another limit.
 const RUN_LIMIT: u64 = 180;
-/// Seconds: statements inside a running engine.
+/// Time to run statements in a running engine.
 const ONCE_LIMIT: u64 = 60;
 
 /// Everything that was observed.
@@ -26,12 +26,12 @@ pub struct Comparisons<'a> {
     /// Per reached host, one entry per resource of [`crate::desired::per_host`].
     pub observed: &'a BTreeMap<HostName, Vec<Comparison>>,
     pub absent: &'a BTreeMap<HostName, Note>,
-    /// The database member whose data shall count after a full outage, by the operator's word.
+    /// The database member whose data the operator chose as authoritative after a full outage.
     pub recover_with: Option<&'a HostName>,
     pub supply: Supply<'a>,
 }
 
-/// Plans what brings the reached hosts to the file.
+/// Plans the steps that make the reachable hosts match the file.
 pub fn plan(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     components::memoized(cluster, || plan_steps(cluster, seen))
 }
@@ -57,15 +57,15 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     }
     let leftovers = leftovers::leftovers(&parts, seen.facts);
     steps.extend(leftovers::steps(&leftovers));
-    // The guard would let all but the last one stop.
+    // Suspending steps must run on all their hosts, and the guard would refuse the last one.
     steps.iter_mut().filter(|step| step.suspends()).for_each(|step| step.disturbs = false);
-    order::tie(&mut steps, &memberships);
+    order::add_dependencies(&mut steps, &memberships);
     let mut remarks = applied(seen.facts.values()).map(|before| remarks(&before, cluster)).unwrap_or_default();
     let served: Vec<_> = still_served(cluster, seen.facts).into_iter().filter(|note| !remarks.contains(note)).collect();
     remarks.extend(served);
     remarks.extend(memberships.values().flat_map(|m| m.remarks.clone()));
     remarks.extend(connections_end(&steps, &memberships));
-    remarks.extend(steps.iter().flat_map(|step| once_restarts(step, &memberships)));
+    remarks.extend(steps.iter().flat_map(|step| singleton_restarts(step, &memberships)));
     remarks.extend(parts.iter().filter_map(|part| connections_cut(part, &steps)));
     remarks.extend(preflight::disagreements(cluster, seen.facts));
     remarks.extend(preflight::no_backups(cluster, seen.facts));
@@ -117,8 +117,8 @@ fn rolls(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan, resour
         return of(resource).is_some_and(|difference| resource.rolls(difference));
     }
     let touches = resource.touches();
-    // Settings with which a server does not start must not wait on the other hosts for their next reboot. One that is down
-    // gets them at once: they may be its cure.
+    // Settings that prevent a start must not be left on the other hosts until their next reboot. A server that is down
+    // gets them immediately, because they may repair it.
     let runs = |unit: &Resource| match of(unit) {
         Some(Difference::None | Difference::Left(_)) => true,
         Some(Difference::Differs(changes)) => changes.iter().all(|change| change.aspect != "active"),
@@ -168,7 +168,7 @@ fn collect<'r>(step: &mut Step, resources: impl Iterator<Item = &'r Resource>, h
     }
 }
 
-/// What happens to units: started, stopped, or made to take up what `configure` changes.
+/// The step that starts or stops units, or restarts or reloads them for the changes of `configure`.
 fn run(
     cluster: &Cluster,
     part: &Part,
@@ -179,7 +179,8 @@ fn run(
     let start = membership.starts.get(&part.host);
     let mut step = step(part, Stage::Run, RUN_LIMIT);
     let mut comes_up = false;
-    // Newer programs and settings come just before the restart that takes them up: the next host has them once this one works with them.
+    // New binaries and settings are installed just before their restart, so the next host gets them only after this one
+    // works with them.
     let mut newer = self::step(part, Stage::Run, RUN_LIMIT);
     let rolls = |r: &&Resource| rolls(part, seen, membership, r);
     collect(&mut newer, part.resources.iter().filter(rolls), &part.host, seen);
@@ -214,7 +215,7 @@ fn run(
     if step.resources.is_empty() && then.is_empty() {
         return None;
     }
-    // A restart too: where the distribution's package has started the engine with its own configuration, that restart
+    // This includes a restart: if the distribution's package started the engine with its own configuration, the restart
     // is the member's first start in its group.
     if comes_up {
         match start {
@@ -222,7 +223,7 @@ fn run(
             Some(Start::With { flags, .. }) => {
                 let units = std::mem::take(&mut step.resources);
                 step.resources = flags.iter().cloned().chain(units).collect();
-                // It serves in no group yet, and initial members that wait for each other must not be put in a row.
+                // It is not in a group yet, and initial members wait for each other, so they must not be serialised.
                 step.disturbs = false;
             }
             Some(Start::Clear(acts)) => {
@@ -249,12 +250,12 @@ fn run(
     Some(step)
 }
 
-/// An act of membership, which is compared with nothing.
+/// The change for a one-time membership action, which has no state to compare.
 fn of_act(act: &Resource, kind: ChangeKind) -> PlannedChange {
     PlannedChange { key: act.key(), kind, changes: vec![], drift: false }
 }
 
-/// The most that these steps' changes ask of a unit.
+/// The strongest effect (reload or restart) that these steps' changes have on a unit.
 fn touched<'s>(unit: &str, steps: impl Iterator<Item = &'s Step>) -> Option<UnitEffect> {
     steps
         .flat_map(|step| step.resources.iter().zip(&step.changes))
@@ -264,7 +265,7 @@ fn touched<'s>(unit: &str, steps: impl Iterator<Item = &'s Step>) -> Option<Unit
         .max()
 }
 
-/// What happens to a unit that is to be `active` or not, if anything.
+/// The change that a unit needs, if any. `active` is its desired state.
 fn of_unit(
     unit: &Resource,
     active: bool,
@@ -279,7 +280,7 @@ fn of_unit(
         Some((Difference::Unknown(_), drift)) => (Some(ChangeKind::Change), vec![], drift),
         Some((Difference::None | Difference::Left(_), _)) | None => (None, vec![], false),
     };
-    // One that is started anyway takes up its files by that.
+    // A unit that starts anyway reads its new files then.
     let runs = active && matches!(kind, None | Some(ChangeKind::Enable | ChangeKind::Reload));
     let kind = match touched.filter(|_| runs) {
         Some(UnitEffect::Restart) => ChangeKind::Restart,
@@ -302,14 +303,14 @@ fn unit_change(changes: &[wire::Change]) -> ChangeKind {
     }
 }
 
-/// Where a service that runs once is restarted.
-fn once_restarts(step: &Step, memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
+/// Remarks for the singleton services that a step restarts.
+fn singleton_restarts(step: &Step, memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
     let units = memberships.get(step.component.as_str()).into_iter().flat_map(|m| order::restarted_first(step, m));
     let note = |service| Note::new("plan-once-restarts").with("service", service).with("host", &step.host);
     units.filter_map(wire::singleton::of_keeper).map(note).collect()
 }
 
-/// Where clients are connected to a member that restarts.
+/// Remarks for restarts of the member that clients are connected to.
 fn connections_end(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
     let serves = |step: &&Step| {
         let last = memberships.get(step.component.as_str()).and_then(|m| m.last.as_ref());
@@ -319,7 +320,7 @@ fn connections_end(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>)
     steps.iter().filter(serves).map(note).collect()
 }
 
-/// Where clients are connected through something that takes up another configuration.
+/// A remark if a component that drops client connections on a reload or restart gets one.
 fn connections_cut(part: &Part, steps: &[Step]) -> Option<Note> {
     if !part.component.descriptor().drops_connections {
         return None;
@@ -331,7 +332,7 @@ fn connections_cut(part: &Part, steps: &[Step]) -> Option<Note> {
     Some(Note::new("plan-connections-cut").with("host", &step.host).with("step", &step.id))
 }
 
-/// What applications have made different, as they may.
+/// The differences that applications are allowed to make.
 fn differs(seen: Comparisons<'_>) -> Vec<PlannedChange> {
     let left = |observed: &Comparison| match &observed.difference {
         Difference::Left(changes) => {

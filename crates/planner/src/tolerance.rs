@@ -1,5 +1,5 @@
-//! What a change costs while it is made: the failure tolerance before, during and after, for each capability that has less of
-//! it meanwhile. The runner disturbs one component on one host at a time, so the worst step tells.
+//! The failure tolerance before, during and after a change, for each capability whose tolerance drops meanwhile. The
+//! runner disrupts one component on one host at a time, so the worst step determines it.
 
 use std::collections::BTreeSet;
 
@@ -12,12 +12,13 @@ use crate::plan::{ChangeKind, Plan, Step};
 
 type Up<'a> = &'a dyn Fn(&str, &HostName) -> bool;
 
-/// For the steps of a plan that leads from one cluster to the other.
+/// The temporary losses of tolerance during a plan that changes `before` into `after`.
 pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
     let does = |step: &Step, kind| step.changes.iter().any(|change| change.kind == kind);
     let starting: Vec<_> = plan.steps.iter().filter(|step| does(step, ChangeKind::Start)).collect();
     let reached = |_: &str, host: &HostName| !plan.absent.contains_key(host);
-    let now = |c: &str, host: &HostName| reached(c, host) && !starting.iter().any(|step| is_of(before, step, c, host));
+    let now =
+        |c: &str, host: &HostName| reached(c, host) && !starting.iter().any(|step| affects(before, step, c, host));
     let noticed = |step: &Step| {
         components::by_id(&step.component).is_some_and(|c| !c.disruption().restarts_transparently(before))
     };
@@ -28,16 +29,17 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
         // A restart leaves a group no time to settle without its member.
         let rule = whole.as_settled(&now);
         let leaves = rule.leaves();
-        let steps = restarting.iter().filter(|step| leaves.iter().any(|(c, host)| is_of(before, step, c, host)));
+        let steps = restarting.iter().filter(|step| leaves.iter().any(|(c, host)| affects(before, step, c, host)));
         let steps: Vec<&Step> = steps.copied().collect();
         let Some(was) = steps.first().and_then(|_| margin(before, &rule, &now, MARGIN_LIMIT)) else { continue };
-        // So many hosts stand in for each other that one of them is not missed.
+        // With this much redundancy, one host makes no difference.
         if was == MARGIN_LIMIT {
             continue;
         }
-        let during = |step: &Step| margin(before, &rule, &|c, host| now(c, host) && !is_of(before, step, c, host), was);
-        // What stops only because others are down, the guard does not let stop.
-        let stand_ins = |step: &Step| whole.holds(Losses::AtOnce, &|c, host| !is_of(before, step, c, host));
+        let during =
+            |step: &Step| margin(before, &rule, &|c, host| now(c, host) && !affects(before, step, c, host), was);
+        // Ignore an outage that occurs only because other members are down: the guard refuses that step.
+        let stand_ins = |step: &Step| whole.holds(Losses::AtOnce, &|c, host| !affects(before, step, c, host));
         let lowers = |(step, margin): &(&Step, Option<usize>)| margin.map_or_else(|| !stand_ins(step), |m| m < was);
         let lower: Vec<_> = steps.into_iter().map(|step| (step, during(step))).filter(lowers).collect();
         let Some(least) = lower.iter().map(|(_, margin)| *margin).min() else { continue };
@@ -48,14 +50,14 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
             None => Note::new("plan-tolerance-stops"),
         };
         let note = note.with("hosts", hosts.into_iter().collect::<Vec<_>>().join(", "));
-        notes.push(between(note, &subject, was, after, &reached));
+        notes.push(with_tolerances(note, &subject, was, after, &reached));
     }
     notes
 }
 
-/// What tolerates fewer failures from this change on, with all hosts well.
+/// The permanent losses of tolerance that this change causes in a healthy cluster.
 pub fn lost_for_good(before: &Cluster, after: &Cluster) -> Vec<Note> {
-    // Hosts that stood beside their successors were never meant to count.
+    // The additional hosts of a replacement were never meant to count.
     if before.hosts.iter().any(|host| host.replaces.as_ref().is_some_and(|former| after.host(former).is_none())) {
         return vec![];
     }
@@ -69,7 +71,8 @@ pub fn lost_for_good(before: &Cluster, after: &Cluster) -> Vec<Note> {
     subjects(before).into_iter().filter_map(lower).collect()
 }
 
-/// For hosts that leave before their successors do all that they did. `both`: the cluster in which successors have joined first.
+/// The temporary losses of tolerance if hosts leave before their successors have all their roles. `both` is the
+/// intermediate cluster in which the successors join first.
 pub fn of_replacement(
     before: &Cluster,
     both: Option<&Cluster>,
@@ -90,15 +93,15 @@ pub fn of_replacement(
         let was = margin(before, &rule, &now, MARGIN_LIMIT)?;
         let during = margin(before, &rule, &|c, host| now(c, host) && stays(c, host), was).filter(|m| *m < was)?;
         let note = Note::new("plan-tolerance-replaced").with("host", &names).with("during", during);
-        Some(between(note, &subject, was, after, &now))
+        Some(with_tolerances(note, &subject, was, after, &now))
     };
     subjects(before).into_iter().filter_map(lower).collect()
 }
 
-/// Whether a step is about this component on this host; another engine over the same data is the same server.
-fn is_of(cluster: &Cluster, step: &Step, component: &str, host: &HostName) -> bool {
+/// Whether a step affects this component on this host. Another engine on the same data counts as the same server.
+fn affects(cluster: &Cluster, step: &Step, component: &str, host: &HostName) -> bool {
     let unit = |id: &str| components::by_id(id).and_then(|c| c.data_unit());
-    // One step has all services of a host, and restarts some.
+    // One step covers all services of a host, but restarts only some.
     let restarts =
         |unit: String| step.changes.iter().any(|c| c.key == format!("unit:{unit}") && c.kind != ChangeKind::Reload);
     step.host == *host
@@ -107,14 +110,14 @@ fn is_of(cluster: &Cluster, step: &Step, component: &str, host: &HostName) -> bo
             || unit(component).is_some_and(|u| Some(u) == unit(&step.component)))
 }
 
-/// At most `limit`; `None` where it does not work.
+/// The failure tolerance, capped at `limit`; `None` if the rule does not hold.
 fn margin(cluster: &Cluster, rule: &Rule, up: Up<'_>, limit: usize) -> Option<usize> {
     let hosts: Vec<HostName> = cluster.hosts.iter().map(|h| h.name.clone()).collect();
     let found = survival::margin(rule, &hosts, Losses::AtOnce, up, limit);
     found.works.then(|| found.survives.unwrap_or(limit))
 }
 
-fn between(note: Note, subject: &Subject, was: usize, after: &Cluster, up: Up<'_>) -> Note {
+fn with_tolerances(note: Note, subject: &Subject, was: usize, after: &Cluster, up: Up<'_>) -> Note {
     let rule = subjects(after).into_iter().find(|(c, _)| c == subject);
     let then = rule.and_then(|(_, rule)| margin(after, &rule.as_settled(up), up, MARGIN_LIMIT));
     let then = then.map_or_else(|| "-".to_owned(), |margin| margin.to_string());

@@ -1,4 +1,4 @@
-//! What `status` makes of the probes of an existing load balancer, and of the gateways behind it (R517-2).
+//! How `status` evaluates the probes of an existing load balancer, and of the gateways behind it (R517-2).
 
 use crate::common;
 
@@ -8,7 +8,8 @@ use planner::health::{ClusterReports, health};
 use wire::Note;
 use wire::balancer::{ANSWERED, OPEN, UNRESOLVED};
 
-/// `through`: who answers, or why nobody does. `shut`: the gateways that only reach themselves.
+/// `through`: the gateways that reply through the balancer, or the error. `shut`: the gateways that only reach
+/// themselves.
 fn judged(through: Result<&str, &str>, shut: &[&str]) -> String {
     let text = model::preset(model::Preset::ThreeNode)
         .replace("vip: 10.88.0.100, names: [platform.example.com]", "external: { address: lb.invalid }");

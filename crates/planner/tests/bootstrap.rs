@@ -10,7 +10,7 @@ fn fresh(text: &str) -> World {
 }
 
 #[test]
-fn a_host_knows_the_pair_before_it_installs_anything() {
+fn package_sources_are_configured_before_any_installation() {
     let plan = fresh(EXAMPLE).plan();
     let needs = |step: &str, other: &str| plan.step(step).unwrap().needs.contains(&other.to_owned());
     assert!(needs("etcd/node3/configure", "sources/node3/configure"));
@@ -34,21 +34,24 @@ fn the_pair_shares_no_port() {
 }
 
 #[test]
-fn what_clients_of_the_pair_lose_is_announced() {
-    let said = |text: &str| {
+fn changes_that_affect_clients_of_the_pair_are_announced() {
+    let remark_code = |text: &str| {
         let [before, after] = [EXAMPLE, text].map(|text| model::parse(text).unwrap());
         components::registry::changes(&before, &after).map(|note| note.code).unwrap_or_default()
     };
-    assert_eq!(said(&EXAMPLE.replace("0.102", "0.103")), "");
-    assert_eq!(said(&EXAMPLE.replace("[bootstrap.example", "[store.example")), "plan-bootstrap-renamed");
-    assert_eq!(said(&EXAMPLE.replace("12, roles: [control, bootstrap", "12, roles: [control")), "plan-bootstrap-alone");
-    assert_eq!(said(EXAMPLE.split("  endpoints:").next().unwrap()), "plan-bootstrap-ends");
+    assert_eq!(remark_code(&EXAMPLE.replace("0.102", "0.103")), "");
+    assert_eq!(remark_code(&EXAMPLE.replace("[bootstrap.example", "[store.example")), "plan-bootstrap-renamed");
+    assert_eq!(
+        remark_code(&EXAMPLE.replace("12, roles: [control, bootstrap", "12, roles: [control")),
+        "plan-bootstrap-alone"
+    );
+    assert_eq!(remark_code(EXAMPLE.split("  endpoints:").next().unwrap()), "plan-bootstrap-ends");
     let later = EXAMPLE.replace("11, roles: [control, bootstrap", "11, roles: [control");
-    assert_eq!(said(&later.replace("13, roles: [", "13, roles: [bootstrap, ")), "plan-bootstrap-primary");
+    assert_eq!(remark_code(&later.replace("13, roles: [", "13, roles: [bootstrap, ")), "plan-bootstrap-primary");
 }
 
 #[test]
-fn a_pair_that_answers_for_its_name_needs_nobody_outside() {
+fn a_pair_with_its_own_dns_has_no_external_dependency() {
     let by_hand = EXAMPLE.replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: b.example.com }");
     let [own, by_hand] =
         [by_hand.replace("    mirrors:", "    dns: {}\n    mirrors:"), by_hand].map(|it| model::parse(&it).unwrap());

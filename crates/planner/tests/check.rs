@@ -1,4 +1,4 @@
-//! Every flaw is found in a plan that was sound before.
+//! Each test damages a valid plan, and expects `check` to find the flaw.
 
 use crate::common::{World, edited, owes, stopped, was_at};
 use model::Preset;
@@ -12,7 +12,7 @@ fn index(plan: &Plan, id: &str) -> usize {
     plan.steps.iter().position(|s| s.id == id).unwrap()
 }
 
-/// Two restarts that take turns.
+/// A rolling restart of two members.
 fn rolling() -> Plan {
     World::settled(Preset::ThreeNode)
         .with("node1", "unit:etcd.service", owes("restart"))
@@ -29,7 +29,7 @@ fn sound_plans_have_no_flaw() {
 }
 
 #[test]
-fn a_step_twice() {
+fn a_duplicate_step_is_a_flaw() {
     let mut plan = rolling();
     let again = plan.steps[0].clone();
     plan.steps.push(again);
@@ -37,7 +37,7 @@ fn a_step_twice() {
 }
 
 #[test]
-fn a_step_before_what_it_needs() {
+fn a_step_before_its_dependency_is_a_flaw() {
     let mut plan = World::settled(Preset::ThreeNode).with("node1", "file:/etc/quorate/etcd/etcd.env", edited()).plan();
     plan.steps.reverse();
     let (step, needs) = ("etcd/node1/run".to_owned(), "etcd/node1/configure".to_owned());
@@ -55,7 +55,7 @@ fn two_restarts_at_once() {
 fn two_bootstraps() {
     let mut world = World::settled(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
-        world = world.with(host, "unit:mariadb.service", stopped()).looking(host, &FactQuery::Galera, was_at(7));
+        world = world.with(host, "unit:mariadb.service", stopped()).with_fact(host, &FactQuery::Galera, was_at(7));
     }
     let mut plan = world.plan();
     let leading = &plan.steps[index(&plan, "galera/node1/run")].resources;
@@ -89,7 +89,7 @@ fn secrets() {
     assert!(!format!("{flaws:?}").contains("password"));
 }
 
-/// Whatever can be given a secret on its way to a host is seen with it, in each example that has one.
+/// A secret is detected in the other resources and probes that can carry one to a host.
 #[test]
 fn secrets_of_every_kind() {
     let secret = || Some(Secret::new("hunter2".to_owned()));

@@ -31,7 +31,7 @@ fn bare(cluster: &Cluster) -> Hosts {
     cluster.hosts.iter().map(|host| (host.name.clone(), facts.clone())).collect()
 }
 
-/// `difference`: of every resource.
+/// Every resource has this `difference`.
 fn plan(cluster: &Cluster, facts: &Hosts, difference: &Difference) -> Plan {
     let compared =
         |resource: &Resource| Comparison { key: resource.key(), difference: difference.clone(), drift: false };
@@ -48,7 +48,7 @@ fn plan(cluster: &Cluster, facts: &Hosts, difference: &Difference) -> Plan {
     planner::steps::plan(cluster, seen)
 }
 
-/// Carries Kubernetes' acts out, up to a step.
+/// Simulates the plan's Kubernetes actions, up to but excluding the step `until`.
 fn carry_out(hosts: &mut Hosts, plan: &Plan, until: &str) {
     for step in plan.steps.iter().take_while(|step| step.id != until) {
         let has = has(hosts, step.host.as_str());
@@ -94,7 +94,7 @@ fn refusal(version: &str, facts: &Hosts) -> Option<String> {
 }
 
 #[test]
-fn no_master_is_the_first_and_the_initial_member_needs_no_address() {
+fn the_first_control_plane_node_bootstraps_without_the_virtual_ip() {
     let cluster = cluster("1.29.4");
     let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
     for master in ["kubernetes/node1/run", "kubernetes/node2/run"] {
@@ -122,7 +122,7 @@ fn nodes_that_kubernetes_does_not_know_join_through_the_virtual_ip() {
         steps.sort();
         steps
     };
-    // Addresses wait for leftovers, and those for nearly everything.
+    // Virtual IPs wait for the removal of leftovers, which waits for nearly everything else.
     let mut hosts = bare(&cluster);
     hosts.get_mut(&"node4".into()).unwrap().owned.push("unit:quorate-service-old.service".to_owned());
     let bootstrapping = plan(&cluster, &hosts, &Difference::Missing);
@@ -146,14 +146,14 @@ fn nodes_that_kubernetes_does_not_know_join_through_the_virtual_ip() {
     has(&mut hosts, "node1").cluster.as_mut().unwrap().kubelets.insert("v1.29.4".into(), ["node4".into()].into());
     assert_eq!(joining(&plan(&cluster, &hosts, &Difference::Missing)), ["kubelet/node5/run"]);
 
-    // No API server answers, as after a restore: what brings them back must not wait for one.
+    // No API server replies, as after a restore. The steps that restart them must not wait for one.
     has(&mut hosts, "node1").cluster = None;
     (has(&mut hosts, "node2").kubelet_runs, has(&mut hosts, "node2").whole) = (false, false);
     assert_eq!(joining(&plan(&cluster, &hosts, &Difference::Missing)), [""; 0]);
 }
 
 #[test]
-fn new_masters_come_one_at_a_time_whichever_are_there_and_workers_side_by_side() {
+fn control_plane_nodes_join_one_at_a_time_and_workers_in_parallel() {
     let cluster = cluster("1.29.4");
     let mut hosts = bare(&cluster);
     let bootstrapping = plan(&cluster, &hosts, &Difference::Missing);
@@ -164,7 +164,7 @@ fn new_masters_come_one_at_a_time_whichever_are_there_and_workers_side_by_side()
     assert!(awaited(&bootstrapping, "node1") && !awaited(&bootstrapping, "node2"));
     assert_eq!(bootstrapping.step("kube-addons/node3/run").unwrap().resources, [Resource::Kubernetes(Work::Joined)]);
 
-    // Cut off before the second was seen to be ready.
+    // The run was interrupted before the second node was ready.
     let mut begun = hosts.clone();
     carry_out(&mut begun, &bootstrapping, "kubernetes/node3/run");
     let next = plan(&cluster, &begun, &Difference::None);
@@ -177,7 +177,7 @@ fn new_masters_come_one_at_a_time_whichever_are_there_and_workers_side_by_side()
 }
 
 #[test]
-fn the_grpc_proxy_follows_the_balancer_and_a_worker_with_its_key_costs_all_authorities() {
+fn the_grpc_proxy_follows_the_balancer_and_removing_its_worker_rotates_all_cas() {
     let example = include_str!("../../../examples/rainbond-5.17-kubernetes.yaml")
         .replace("\n  endpoints:", "\n    - { name: extra, address: 10.88.0.19, roles: [compute] }\n  endpoints:");
     let with = |value| model::parse(&example.replace("1.27.16", &format!("1.27.16, etcdProxy: {value}"))).unwrap();
@@ -274,8 +274,8 @@ fn the_step_that_downloads_a_release_first_installs_the_trusted_cas() {
 #[test]
 fn an_upstream_etcd_lifts_the_limit_of_the_package() {
     let mut hosts = running("1.30.3");
-    let asked = FactQuery::printed(vec!["etcd".into(), "--version".into()]).key();
-    hosts.get_mut(&"node2".into()).unwrap().answers.insert(asked, Fact::Printed(Ok("etcd Version: 3.4.23\n".into())));
+    let query = FactQuery::printed(vec!["etcd".into(), "--version".into()]).key();
+    hosts.get_mut(&"node2".into()).unwrap().answers.insert(query, Fact::Printed(Ok("etcd Version: 3.4.23\n".into())));
     assert_eq!(refusal(&format!("1.31.4, {UPSTREAM}"), &hosts), None);
     assert_eq!(refusal("1.31.4, upstream: { etcd: 3.5.10 }", &hosts).as_deref(), Some("kubernetes-etcd-old"));
 }
@@ -360,7 +360,7 @@ fn a_running_kubelet_gets_new_settings_only_with_its_own_restart() {
 }
 
 #[test]
-fn containerd_is_told_of_mirrors() {
+fn containerd_is_configured_with_the_mirrors() {
     let mirrors = "{ docker.io: 'https://hub.example.com/', Quay.io: 'http://10.88.0.9:5000/v2/quay' }";
     let cluster = cluster(&format!("1.29.4, registryMirrors: {mirrors}"));
     let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
@@ -380,7 +380,7 @@ fn containerd_is_told_of_mirrors() {
 }
 
 #[test]
-fn an_upgrade_goes_on_from_any_step_and_no_kubelet_passes_an_api_server() {
+fn an_upgrade_resumes_from_any_step_and_upgrades_api_servers_before_kubelets() {
     let whole = plan(&cluster("1.30.3"), &running("1.29.4"), &Difference::None);
     let disturbing: Vec<_> = whole.steps.iter().filter(|step| step.disturbs).map(|step| step.id.as_str()).collect();
     let restarts =
@@ -402,7 +402,7 @@ fn an_upgrade_goes_on_from_any_step_and_no_kubelet_passes_an_api_server() {
 }
 
 #[test]
-fn a_masters_new_kubelet_counts_as_a_restart_of_its_api_server() {
+fn a_kubelet_upgrade_on_the_control_plane_counts_as_an_api_server_restart() {
     let (mut hosts, after) = (running("1.29.4"), cluster("1.30.3"));
     let whole = plan(&after, &hosts, &Difference::None);
     carry_out(&mut hosts, &whole, "kubelet/node1/run");
@@ -413,11 +413,11 @@ fn a_masters_new_kubelet_counts_as_a_restart_of_its_api_server() {
         [vec!["kubelet", "kubernetes"], vec!["kubelet"]]
     );
 
-    // With three masters the quorum of etcd is the first to go, with or without one API server.
+    // With three control plane nodes, etcd's quorum limits the tolerance, with or without one API server.
     let lines = EXAMPLE.lines().filter(|line| !["name: node2,", "name: node3,"].iter().any(|it| line.contains(it)));
     let alone = model::parse(&lines.collect::<Vec<_>>().join("\n")).unwrap();
-    let said = planner::tolerance::of_plan(&alone, &alone, &rest);
-    let control = said.iter().find(|note| note.args["capability"] == "control").unwrap();
+    let notes = planner::tolerance::of_plan(&alone, &alone, &rest);
+    let control = notes.iter().find(|note| note.args["capability"] == "control").unwrap();
     assert_eq!([&control.code, &control.args["hosts"]], ["plan-tolerance-stops", "node1"]);
 }
 
@@ -436,7 +436,7 @@ fn a_node_that_was_left_drained_comes_first_and_a_patch_release_drains_none() {
 }
 
 #[test]
-fn the_skew_policy_is_proved_before_the_first_step() {
+fn the_skew_policy_is_checked_before_the_first_step() {
     let mut hosts = running("1.29.4");
     let refusals =
         |hosts: &Hosts| ["1.28.9", "1.29.1", "1.30.3", "1.31.0"].map(|to| refusal(to, hosts).unwrap_or_default());
@@ -448,7 +448,8 @@ fn the_skew_policy_is_proved_before_the_first_step() {
     hosts.remove(&"node2".into());
     assert_eq!(refusals(&hosts), ["back", "", "absent", "jump"]);
 
-    // The last master was lost before its turn: the others may go back, and the kubelets must not go on.
+    // The last control plane node was lost before its upgrade: the others may roll back, and the kubelets must not be
+    // upgraded.
     let mut hosts = running("1.29.4");
     let upgrade = plan(&cluster("1.30.3"), &hosts, &Difference::None);
     carry_out(&mut hosts, &upgrade, "kubernetes/node3/run");
@@ -460,13 +461,13 @@ fn the_skew_policy_is_proved_before_the_first_step() {
 #[test]
 fn etcd_must_be_new_enough_before_anything_else() {
     let mut hosts = running("1.30.3");
-    let asked = FactQuery::printed(vec!["etcd".into(), "--version".into()]).key();
+    let query = FactQuery::printed(vec!["etcd".into(), "--version".into()]).key();
     for (etcd, refused) in [("3.4.23", Some("kubernetes-etcd-old")), ("3.5.16", None)] {
         hosts
             .get_mut(&"node2".into())
             .unwrap()
             .answers
-            .insert(asked.clone(), Fact::Printed(Ok(format!("etcd Version: {etcd}\nGit SHA: 1\n"))));
+            .insert(query.clone(), Fact::Printed(Ok(format!("etcd Version: {etcd}\nGit SHA: 1\n"))));
         assert_eq!((refusal("1.31.4", &hosts).as_deref(), refusal("1.30.3", &hosts)), (refused, None));
     }
 }
@@ -477,8 +478,8 @@ fn containerd_and_the_kubelet_must_have_a_protocol_in_common() {
         let (cluster, mut facts) = (cluster(version), Facts::default());
         let printed =
             has.map(|has| Fact::Printed(Ok(format!("containerd github.com/containerd/containerd {has} 0f\n"))));
-        let asked = FactQuery::printed(vec!["containerd".into(), "--version".into()]);
-        facts.answers.extend(printed.map(|fact| (asked.key(), fact)));
+        let query = FactQuery::printed(vec!["containerd".into(), "--version".into()]);
+        facts.answers.extend(printed.map(|fact| (query.key(), fact)));
         let offered = Fact::Packages([("containerd".to_owned(), offered.to_owned())].into());
         facts.answers.insert(FactQuery::Offered(vec!["containerd".into()]).key(), offered);
         let at = At { cluster: &cluster, host: &cluster.hosts[4], facts: &facts };
@@ -497,7 +498,7 @@ fn containerd_and_the_kubelet_must_have_a_protocol_in_common() {
 }
 
 #[test]
-fn what_pods_and_certificates_have_cannot_change() {
+fn changes_to_immutable_kubernetes_settings_are_refused() {
     let before = cluster("1.29.4");
     let refusal = |from: &str, to: &str| {
         let after = model::parse(&EXAMPLE.replace("names:", "ports: [6443], names:").replace(from, to)).unwrap();
@@ -545,7 +546,7 @@ fn coredns_gets_servers_that_a_pod_can_reach() {
 }
 
 #[test]
-fn snapshots_are_taken_by_masters_or_said_to_lack() {
+fn control_plane_nodes_take_snapshots_or_preflight_reports_their_absence() {
     const DIRECTORY: &str = "backup: { to: { directory: { path: /mnt/b } } }";
     const STORE: &str = "backup: { to: { s3: { endpoint: 'https://s3.example.com', bucket: abc, accessKeyFrom: { env: A }, secretKeyFrom: { env: B } } } }";
     let of_database = |role: &str, backup: &str| {
@@ -631,7 +632,7 @@ fn no_node_loses_the_mount_under_its_volumes() {
     assert_eq!([refused("storageClass: a", "a"), refused("", "b")], [None, None]);
 }
 
-/// As Debian 12 gives it, for these clusters.
+/// An engine image for these clusters, with Debian 12's versions.
 fn image(clusters: &[Cluster]) -> ImageSet {
     let packaged = |name| Packaged {
         version: if name == "containerd" { "1.6.20~ds1" } else { "3.4.23" }.into(),
@@ -654,7 +655,7 @@ fn the_runtime_is_installed_unless_the_image_has_it() {
 }
 
 #[test]
-fn an_image_is_refused_that_would_take_from_a_node_what_it_needs() {
+fn an_image_that_lacks_what_a_node_needs_is_refused() {
     let (plain, own) = (image(&[]), image(&[cluster("1.29.4")]));
     let refused = |version, image: &ImageSet, facts: Facts| {
         planner::preflight::lacking(&cluster(version), &[("node1".into(), facts)].into(), image)

@@ -1,4 +1,4 @@
-//! Laws that hold of every plan, whatever was observed.
+//! Properties of every plan, for any observed state.
 
 use std::collections::BTreeSet;
 
@@ -13,13 +13,13 @@ fn presets() -> impl Strategy<Value = Preset> {
     prop_oneof![Just(Preset::Single), Just(Preset::ThreeNode), Just(Preset::FiveNode)]
 }
 
-/// A cluster, fresh or settled, of which some pieces are otherwise and some hosts are away.
+/// A fresh or fully deployed cluster, with random differences and unreachable hosts.
 fn worlds() -> impl Strategy<Value = World> {
     let pieces = prop::collection::vec((any::<Index>(), any::<Index>(), 0..6_u8), 0..12);
     (presets(), any::<bool>(), pieces, prop::collection::vec(any::<Index>(), 0..2)).prop_map(
-        |(preset, fresh, pieces, away)| {
+        |(preset, fresh, pieces, unreachable)| {
             let mut world = if fresh { World::fresh(preset) } else { World::settled(preset) };
-            for index in away {
+            for index in unreachable {
                 let host = index.get(&world.cluster.hosts).name.clone();
                 world = world.without(host.as_str());
             }
@@ -53,13 +53,13 @@ fn difference(key: &str, kind: u8) -> Difference {
     }
 }
 
-/// What differs, as host and key.
+/// The host and key of each resource that differs.
 fn differing(world: &World) -> BTreeSet<(String, String)> {
     let all = world.observed.iter().flat_map(|(host, list)| list.iter().map(move |o| (host, o)));
     all.filter(|(_, o)| o.difference.is_change()).map(|(host, o)| (host.to_string(), o.key.clone())).collect()
 }
 
-/// What is planned, as host and key; without acts, which are no state.
+/// The host and key of each planned resource, without one-time actions, which have no state.
 fn planned(plan: &Plan, units: bool) -> BTreeSet<(String, String)> {
     let all = plan.steps.iter().flat_map(|s| s.resources.iter().map(move |r| (s, r)));
     all.filter(|(_, r)| !r.is_act() && r.is_unit() == units).map(|(s, r)| (s.host.to_string(), r.key())).collect()
@@ -81,7 +81,7 @@ fn applied(mut world: World, plan: &Plan) -> World {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 96, failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// `World::plan` also holds every plan against its checker.
+    /// `World::plan` also checks every plan's invariants.
     #[test]
     fn a_plan_applied_to_its_own_result_is_empty(world in worlds()) {
         let plan = world.plan();
@@ -94,7 +94,7 @@ proptest! {
         let differing = differing(&world);
         let (mut units, rest): (BTreeSet<_>, BTreeSet<_>) = differing.into_iter().partition(|(_, k)| k.starts_with("unit:"));
         prop_assert_eq!(planned(&plan, false), rest.clone());
-        // Beside the units that differ, those that must take up a change of something that does.
+        // Also expect the units that must restart or reload because another resource changes.
         for part in desired::parts(&world.cluster, &world.facts, None, desired::Supply::Packages) {
             let host = part.host.to_string();
             let changed = part.resources.iter().filter(|r| rest.contains(&(host.clone(), r.key())));
@@ -104,7 +104,7 @@ proptest! {
     }
 
     #[test]
-    fn every_step_says_what_it_changes(world in worlds()) {
+    fn every_step_lists_its_changes(world in worlds()) {
         for step in world.plan().steps {
             let keys: Vec<_> = step.changes.iter().map(|c| c.key.clone()).collect();
             let sent = step.resources.iter().filter(|r| !r.is_act());

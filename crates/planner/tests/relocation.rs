@@ -146,7 +146,7 @@ fn a_moved_host_must_be_the_same_machine_at_its_new_address() {
         (world.clone(), None),
         (world.clone().without("node1"), None),
         (world.clone().without("node3"), Some("relocation-unreachable")),
-        (world.clone().looking("node3", &identity, Fact::File(Some(other))), Some("relocation-other-machine")),
+        (world.clone().with_fact("node3", &identity, Fact::File(Some(other))), Some("relocation-other-machine")),
         (with_addresses(&[("10.88.0.13", 24)]), Some("relocation-no-address")),
         (with_addresses(&[("10.88.0.13", 24), ("10.88.0.23", 24)]), Some("relocation-former-address")),
         (with_addresses(&[("10.88.0.13", 32), ("10.88.0.23", 24)]), None),

@@ -1,4 +1,4 @@
-//! A replicated database: bootstrapped once, restarted through its agents, never beside data of somebody else.
+//! A replicated database is bootstrapped once, restarted through its agents, and never started alongside foreign data.
 
 use crate::common::{World, follower, line, owes, stopped};
 use planner::Plan;
@@ -13,8 +13,8 @@ fn world(settled: bool) -> World {
     World::of(model::parse(include_str!("../../../examples/replication.yaml")).unwrap(), settled)
 }
 
-fn looking(world: World, host: &str, facts: ReplicaFacts) -> World {
-    world.looking(host, &FactQuery::Replication, Fact::Replication(Box::new(facts)))
+fn with_replica(world: World, host: &str, facts: ReplicaFacts) -> World {
+    world.with_fact(host, &FactQuery::Replication, Fact::Replication(Box::new(facts)))
 }
 
 fn run<'p>(plan: &'p Plan, component: &str, host: &str) -> &'p planner::Step {
@@ -32,12 +32,12 @@ fn blocked(plan: &Plan) -> Vec<String> {
 }
 
 #[test]
-fn one_host_bootstraps_when_all_were_looked_at() {
+fn one_host_bootstraps_if_all_are_reachable() {
     let plan = world(false).plan();
     assert_eq!(initial_members(&plan), ["node1"]);
     assert_eq!(blocked(&plan), [""; 0]);
     let needs = &run(&plan, "replication", "node2").needs;
-    // The server is there before its agent begins, and the agent before the bootstrap.
+    // The server is configured before its agent starts, and the agent starts before the bootstrap.
     assert!(needs.contains(&"agent/node2/run".to_owned()) && needs.contains(&"replication/node1/run".to_owned()));
     assert!(run(&plan, "agent", "node2").needs.contains(&"replication/node2/configure".to_owned()));
     let once = plan.step("replication/node1/once").unwrap();
@@ -56,9 +56,9 @@ fn one_host_bootstraps_when_all_were_looked_at() {
 }
 
 #[test]
-fn data_of_somebody_else_are_left_alone() {
+fn foreign_data_blocks_the_bootstrap() {
     let foreign = ReplicaFacts { foreign_schemas: vec!["shop".to_owned()], ..ReplicaFacts::default() };
-    let plan = looking(world(false), "node2", foreign.clone()).plan();
+    let plan = with_replica(world(false), "node2", foreign.clone()).plan();
     assert_eq!(initial_members(&plan), [""; 0], "nothing is founded beside them");
     assert_eq!(
         blocked(&plan),
@@ -72,20 +72,20 @@ fn data_of_somebody_else_are_left_alone() {
 }
 
 #[test]
-fn data_of_a_cluster_that_was_taken_back_get_this_ones_passwords() {
+fn data_of_a_destroyed_cluster_gets_the_new_passwords() {
     let there = ReplicaFacts { data: true, ..ReplicaFacts::default() };
-    let plan = HOSTS.into_iter().fold(world(false), |world, host| looking(world, host, there.clone())).plan();
+    let plan = HOSTS.into_iter().fold(world(false), |world, host| with_replica(world, host, there.clone())).plan();
     assert_eq!((initial_members(&plan), blocked(&plan)), (vec![], vec![]));
     assert!(plan.step("replication/node1/once").is_some());
 }
 
 #[test]
-fn data_that_etcd_does_not_know_of_are_not_guessed_about() {
+fn data_without_a_record_in_etcd_blocks_the_start() {
     let agent = Status { coordinated: true, ..Status::default() };
     let orphan = ReplicaFacts { data: true, agent: Some(agent), ..ReplicaFacts::default() };
     let mut world = world(true);
     for host in HOSTS {
-        world = looking(world, host, orphan.clone()).with(host, UNIT, stopped());
+        world = with_replica(world, host, orphan.clone()).with(host, UNIT, stopped());
     }
     let plan = world.plan();
     assert_eq!(initial_members(&plan), [""; 0]);
@@ -93,9 +93,9 @@ fn data_that_etcd_does_not_know_of_are_not_guessed_about() {
     assert!(blocked(&plan)[0].contains("replication-no-record hosts=node1, node2, node3"));
 }
 
-/// The operator has lost etcd's record. One server is down, as one is that has lost its lead: it may have the longest log.
+/// etcd's record is lost. One server is down, as a demoted primary would be, and it may have the longest log.
 #[test]
-fn no_log_is_left_out_when_the_longest_is_sought() {
+fn recovery_compares_the_logs_of_all_members() {
     let up = |position: &str| {
         let server = Server { up: true, position: position.into(), ..Server::default() };
         let agent = Status { coordinated: true, server, ..Status::default() };
@@ -103,21 +103,21 @@ fn no_log_is_left_out_when_the_longest_is_sought() {
     };
     let down = |log| ReplicaFacts { log, agent: Some(Status { coordinated: true, ..Status::default() }), ..up("") };
     let recovers = |lost_its_lead| {
-        let mut world = looking(world(true), "node1", up("0-7-230"));
-        world = looking(world, "node2", lost_its_lead).with("node2", UNIT, stopped());
-        world = looking(world, "node3", up("0-7-228"));
+        let mut world = with_replica(world(true), "node1", up("0-7-230"));
+        world = with_replica(world, "node2", lost_its_lead).with("node2", UNIT, stopped());
+        world = with_replica(world, "node3", up("0-7-228"));
         world.recover_with = Some("node1".into());
         world.plan()
     };
     assert_eq!(initial_members(&recovers(down(Some(276)))), ["node2"]);
     assert_eq!(initial_members(&recovers(down(Some(12)))), ["node1"]);
-    // Before etcd works nobody starts: agents may remember a record that is gone.
+    // No server starts before etcd works, because agents may remember a record that no longer exists.
     let mut world = world(true).with("node2", UNIT, stopped());
     world.recover_with = Some("node1".into());
     for host in HOSTS {
         let mut facts = follower(world.cluster.host(&host.into()).unwrap(), "node1");
         facts.agent.as_mut().unwrap().coordinated = false;
-        world = looking(world, host, facts);
+        world = with_replica(world, host, facts);
     }
     assert!(blocked(&world.plan())[0].contains("replication-after-etcd"), "{:?}", blocked(&world.plan()));
     let unread = recovers(down(None));
@@ -129,15 +129,17 @@ fn no_log_is_left_out_when_the_longest_is_sought() {
 fn a_known_database_is_never_bootstrapped_again() {
     assert_eq!(world(true).plan().steps, []);
     // A host that lost its data, or a new one: its agent copies them.
-    let plan = looking(world(true), "node3", ReplicaFacts::default()).with("node3", UNIT, stopped()).plan();
+    let plan = with_replica(world(true), "node3", ReplicaFacts::default()).with("node3", UNIT, stopped()).plan();
     assert_eq!(initial_members(&plan), [""; 0]);
     assert_eq!(
         plan.steps.iter().map(line).collect::<Vec<_>>(),
         ["replication/node3/run: Start unit:mariadb.service (drift)"]
     );
-    // Also while another database host is away.
-    let plan =
-        looking(world(true), "node3", ReplicaFacts::default()).without("node2").with("node3", UNIT, stopped()).plan();
+    // Also while another database host is unreachable.
+    let plan = with_replica(world(true), "node3", ReplicaFacts::default())
+        .without("node2")
+        .with("node3", UNIT, stopped())
+        .plan();
     assert_eq!(blocked(&plan), [""; 0]);
 }
 
@@ -147,7 +149,7 @@ fn the_primary_is_restarted_last() {
         let mut world = world(true);
         for host in HOSTS {
             let member = follower(world.cluster.host(&host.into()).unwrap(), primary);
-            world = looking(world, host, member).with(host, UNIT, owes("restart"));
+            world = with_replica(world, host, member).with(host, UNIT, owes("restart"));
         }
         let plan = world.plan();
         let restarts: Vec<_> = plan.steps.iter().filter(|s| s.component == "replication").collect();

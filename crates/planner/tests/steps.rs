@@ -1,4 +1,4 @@
-//! Facts in, plan out.
+//! The plans for given facts and differences.
 
 use crate::common;
 
@@ -22,7 +22,7 @@ fn needs<'p>(plan: &'p Plan, id: &str) -> Vec<&'p str> {
 }
 
 #[test]
-fn nothing_is_planned_where_all_is_as_it_must_be() {
+fn a_cluster_in_the_desired_state_has_an_empty_plan() {
     for preset in [Preset::Single, Preset::ThreeNode, Preset::FiveNode] {
         let plan = World::settled(preset).plan();
         assert_eq!(plan.steps, [], "{preset:?}");
@@ -38,7 +38,7 @@ fn a_fresh_cluster_does_everything_everywhere() {
         steps.map(|s| s.component.as_str()).collect()
     };
     for host in ["node1", "node2", "node3"] {
-        // Identity first: whatever else is configured may want a certificate.
+        // Identity comes first, because any other component may need a certificate.
         let all = ["identity", "names", "kernel", "etcd", "galera", "agent", "balancer", "gateway", "vip"];
         assert_eq!(of(host, Stage::Configure), all, "{host}");
         assert_eq!(of(host, Stage::Run), all[3..], "{host}");
@@ -53,7 +53,7 @@ fn the_order_of_a_fresh_cluster() {
     let plan = World::fresh(Preset::ThreeNode).plan();
     assert_eq!(needs(&plan, "identity/node2/configure"), [""; 0]);
     assert_eq!(needs(&plan, "etcd/node2/configure"), ["identity/node2/configure"]);
-    // Initial members of etcd wait for each other inside etcd: the plan must not put them in a row, but all must be ready.
+    // Initial members wait for each other inside etcd, so they must start in parallel, after all are configured.
     assert_eq!(
         needs(&plan, "etcd/node2/run"),
         [
@@ -65,7 +65,7 @@ fn the_order_of_a_fresh_cluster() {
         ]
     );
     assert_eq!(needs(&plan, "gateway/node2/run"), ["gateway/node2/configure", "kernel/node2/configure"]);
-    // A virtual IP comes last, when what stands behind it runs.
+    // A virtual IP comes last, when its backends run.
     assert_eq!(
         needs(&plan, "vip/node2/run"),
         [
@@ -87,7 +87,7 @@ fn the_order_of_a_fresh_cluster() {
     }
 }
 
-/// All members of both groups begin together, when all are ready: none may wait for another's start.
+/// All members of both groups start together once all are configured: none may wait for another's start.
 #[test]
 fn every_member_bootstraps() {
     let plan = World::fresh(Preset::FiveNode).plan();
@@ -107,7 +107,7 @@ fn every_member_bootstraps() {
 }
 
 #[test]
-fn what_differs_is_repaired_and_nothing_else() {
+fn only_differences_are_repaired() {
     let settled = || World::settled(Preset::ThreeNode);
     let cases: &[(&str, World, &[&str])] = &[
         (
@@ -244,7 +244,7 @@ fn what_differs_is_repaired_and_nothing_else() {
 }
 
 #[test]
-fn a_restart_is_a_disturbance_and_a_start_is_none() {
+fn a_restart_is_disruptive_and_a_start_is_not() {
     let disturbs = |difference| {
         let plan = World::settled(Preset::ThreeNode).with("node2", "unit:etcd.service", difference).plan();
         plan.steps[0].disturbs
@@ -260,7 +260,7 @@ fn the_member_that_clients_are_connected_to_restarts_last() {
     let mut world = World::settled(Preset::ThreeNode);
     let position = GaleraPosition { writer: Some("node1".to_owned()), ..primary() };
     for host in ["node1", "node2", "node3"] {
-        world = world.looking(host, &FactQuery::Galera, Fact::Galera(position.clone()));
+        world = world.with_fact(host, &FactQuery::Galera, Fact::Galera(position.clone()));
         world = world.with(host, "unit:mariadb.service", owes("restart"));
     }
     let plan = world.plan();
@@ -273,7 +273,7 @@ fn the_member_that_clients_are_connected_to_restarts_last() {
 }
 
 #[test]
-fn connections_that_end_with_a_balancer_and_a_missing_place_for_backups_are_announced() {
+fn dropped_connections_and_a_missing_backup_directory_are_announced() {
     let plan = World::settled(Preset::ThreeNode).with("node2", "unit:haproxy.service", owes("reload")).plan();
     let note = wire::Note::new("plan-connections-cut").with("host", "node2").with("step", "balancer/node2/run");
     assert_eq!(plan.remarks, [note]);
@@ -284,7 +284,7 @@ fn connections_that_end_with_a_balancer_and_a_missing_place_for_backups_are_anno
     let found = |exists| {
         let directory = FactQuery::Directory("/mnt/backup".into());
         let answer = Fact::Directory(wire::DirectoryFacts { exists, own_disk: true });
-        World::of(cluster.clone(), true).looking("node2", &directory, answer).plan().remarks
+        World::of(cluster.clone(), true).with_fact("node2", &directory, answer).plan().remarks
     };
     let note = wire::Note::new("plan-backup-missing").with("host", "node2").with("path", "/mnt/backup");
     assert_eq!((found(true), found(false)), (vec![], vec![note]));
@@ -307,7 +307,7 @@ fn only_steps_that_wait_for_an_unreachable_host_refuse_a_multi_step_command() {
 }
 
 #[test]
-fn a_step_is_done_when_the_component_is_seen_to_work() {
+fn a_step_awaits_the_probes_of_its_component() {
     let plan = World::settled(Preset::ThreeNode).with("node2", "unit:etcd.service", stopped()).plan();
     let awaited: Vec<_> = plan.steps[0].awaits.iter().map(|p| (p.component.as_str(), p.name.as_str())).collect();
     assert_eq!(awaited, [("etcd", "member"), ("etcd", "disk")]);
@@ -318,7 +318,7 @@ fn nothing_is_planned_for_a_host_that_was_not_reached() {
     let plan = World::fresh(Preset::ThreeNode).without("node3").plan();
     assert!(plan.steps.iter().all(|s| s.host.as_str() != "node3"));
     assert_eq!(plan.absent.keys().map(|h| h.as_str()).collect::<Vec<_>>(), ["node3"]);
-    // Everything else is done meanwhile; only who needs all members to begin waits for the third.
+    // All other steps run; only the bootstraps, which need all members, wait for the third host.
     let blocked: Vec<_> =
         plan.steps.iter().filter_map(|s| s.blocked.as_ref().map(|b| (s.id.as_str(), &*b.code))).collect();
     assert_eq!(
@@ -345,7 +345,7 @@ fn a_stopped_member_of_a_known_group_just_starts() {
     let world = World::settled(Preset::ThreeNode)
         .with("node2", "unit:etcd.service", stopped())
         .with("node3", "unit:mariadb.service", stopped())
-        .looking("node3", &FactQuery::Galera, Fact::Galera(GaleraPosition::default()));
+        .with_fact("node3", &FactQuery::Galera, Fact::Galera(GaleraPosition::default()));
     assert_eq!(
         world.lines(),
         ["etcd/node2/run: Start unit:etcd.service (drift)", "galera/node3/run: Start unit:mariadb.service (drift)"]
@@ -353,10 +353,10 @@ fn a_stopped_member_of_a_known_group_just_starts() {
 }
 
 #[test]
-fn after_a_power_cut_the_member_with_the_last_word_leads() {
+fn after_a_power_cut_the_most_advanced_member_bootstraps() {
     let mut world = World::settled(Preset::ThreeNode);
     for (host, seqno) in [("node1", 7), ("node2", 9), ("node3", 9)] {
-        world = world.with(host, "unit:mariadb.service", stopped()).looking(host, &FactQuery::Galera, was_at(seqno));
+        world = world.with(host, "unit:mariadb.service", stopped()).with_fact(host, &FactQuery::Galera, was_at(seqno));
     }
     let start = "Start unit:mariadb.service (drift)";
     assert_eq!(
@@ -371,7 +371,7 @@ fn after_a_power_cut_the_member_with_the_last_word_leads() {
     assert_eq!(blocked.len(), 2, "the one that was not reached may know more");
 }
 
-/// An arbitrator that is connected while its members found their group would hold them up.
+/// An arbitrator that is connected while the members bootstrap their group would block them.
 #[test]
 fn an_arbitrator_comes_after_its_members() {
     let cluster = model::parse(include_str!("../../../examples/galera-arbitrator.yaml")).unwrap();
@@ -383,11 +383,11 @@ fn an_arbitrator_comes_after_its_members() {
 }
 
 #[test]
-fn nobody_leads_beside_an_empty_disk_but_by_the_operators_word() {
+fn with_an_empty_member_the_operator_must_choose_the_bootstrap_host() {
     let mut world = World::settled(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
         let seen = if host == "node2" { Fact::Galera(GaleraPosition::default()) } else { was_at(7) };
-        world = world.with(host, "unit:mariadb.service", stopped()).looking(host, &FactQuery::Galera, seen);
+        world = world.with(host, "unit:mariadb.service", stopped()).with_fact(host, &FactQuery::Galera, seen);
         world.facts.get_mut(&host.into()).unwrap().came_up.push("mariadb.service".to_owned());
     }
     let blocked = |world: &World| -> Vec<_> {
@@ -397,9 +397,9 @@ fn nobody_leads_beside_an_empty_disk_but_by_the_operators_word() {
     world.recover_with = Some("node2".into());
     assert_eq!(blocked(&world), vec!["galera-recover-with-unfit host=node2"; 3]);
     world.recover_with = Some("node3".into());
-    // Galera had given its data up for another member's, which were not all there yet.
+    // Galera had discarded this member's data for a state transfer that did not complete.
     let given_up = GaleraPosition { given_up: true, formed: true, ..GaleraPosition::default() };
-    let half = world.clone().looking("node3", &FactQuery::Galera, Fact::Galera(given_up));
+    let half = world.clone().with_fact("node3", &FactQuery::Galera, Fact::Galera(given_up));
     assert_eq!(blocked(&half), vec!["galera-recover-with-unfit host=node3"; 3]);
     let world = world.without("node1");
     let start = "Start unit:mariadb.service (drift)";
@@ -414,14 +414,14 @@ fn nobody_leads_beside_an_empty_disk_but_by_the_operators_word() {
 
 /// Debian starts an engine when its package is installed: then the restart is the first start in the group.
 #[test]
-fn engines_that_the_distribution_has_started_found_too() {
+fn engines_that_the_distribution_has_started_bootstrap_too() {
     let mut world = World::fresh(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
         for unit in ["unit:etcd.service", "unit:mariadb.service"] {
             world = world.with(host, unit, Difference::None);
         }
         let standalone = GaleraPosition { running: true, unit_active: true, initialised: true, ..Default::default() };
-        world = world.looking(host, &FactQuery::Galera, Fact::Galera(standalone));
+        world = world.with_fact(host, &FactQuery::Galera, Fact::Galera(standalone));
     }
     let plan = world.plan();
     for host in ["node1", "node2", "node3"] {
@@ -441,7 +441,7 @@ fn engines_that_the_distribution_has_started_found_too() {
 }
 
 #[test]
-fn what_the_file_no_longer_asks_for_is_taken_back() {
+fn leftovers_are_removed() {
     let mut world = World::settled(Preset::FiveNode);
     let wanted: Vec<_> = world.observed[&"node4".into()].iter().map(|o| o.key.clone()).collect();
     let owned = &mut world.facts.get_mut(&"node4".into()).unwrap().owned;
@@ -491,7 +491,7 @@ fn notifiers_are_configured_before_a_service_is_removed() {
 }
 
 #[test]
-fn a_selection_keeps_the_turns() {
+fn a_selection_keeps_the_rolling_order() {
     let mut world = World::settled(Preset::ThreeNode);
     for host in ["node1", "node2", "node3"] {
         world = world.with(host, ETCD_ENV, edited());
@@ -514,7 +514,7 @@ fn a_selection_keeps_the_turns() {
 }
 
 #[test]
-fn nothing_is_signed_for_a_host_before_its_clock_agrees() {
+fn certificates_are_issued_after_the_clock_is_set() {
     let mut cluster = common::cluster(Preset::ThreeNode);
     cluster.time = Some(model::Time { servers: vec![] });
     cluster.firewall = model::Firewall::Managed;
@@ -530,7 +530,7 @@ fn nothing_is_signed_for_a_host_before_its_clock_agrees() {
         ["firewall/node2/configure", "time/node1/configure", "time/node2/configure", "time/node3/configure"]
     );
 
-    // A source is set by nobody.
+    // No other host corrects the clock of a time source.
     let ahead = [("node1".into(), -86_400_000), ("node2".into(), 0)].into();
     let refused = planner::preflight::unsignable(&cluster, &plan, &ahead);
     assert_eq!(
@@ -548,7 +548,7 @@ fn no_time_service_is_removed_for_chrony() {
     let query =
         time.queries(&cluster, &cluster.hosts[1]).into_iter().find(|q| matches!(q, FactQuery::Packages(_))).unwrap();
     let installed = Fact::Packages([("systemd-timesyncd".to_owned(), "252".to_owned())].into());
-    let world = World::of(cluster, false).looking("node2", &query, installed);
+    let world = World::of(cluster, false).with_fact("node2", &query, installed);
     let refused = planner::preflight::refusals(&world.cluster, &world.facts, None, &Selection::default());
     assert_eq!(refused.iter().map(|found| found.note.code.as_str()).collect::<Vec<_>>(), ["time-rival"]);
 }

@@ -1,4 +1,4 @@
-//! A plan says what it costs while it is carried out.
+//! A plan reports the failure tolerance during its execution.
 
 use crate::common::{World, cluster, owes, stopped};
 use model::{HostName, Preset};
@@ -11,7 +11,7 @@ fn restarted(world: World, unit: &str, hosts: &[&str]) -> World {
     hosts.iter().fold(world, |world, host| world.with(host, unit, owes("restart")))
 }
 
-fn said(world: &World) -> Vec<String> {
+fn notes(world: &World) -> Vec<String> {
     of_plan(&world.cluster, &world.cluster, &world.plan()).iter().map(ToString::to_string).collect()
 }
 
@@ -19,51 +19,51 @@ fn said(world: &World) -> Vec<String> {
 fn a_rolling_restart_leaves_no_tolerance_for_a_while() {
     let three = || World::settled(Preset::ThreeNode);
     assert_eq!(
-        said(&restarted(three(), MARIADB, &["node1", "node2", "node3"])),
+        notes(&restarted(three(), MARIADB, &["node1", "node2", "node3"])),
         ["plan-tolerance after=1 before=1 capability=database during=0 hosts=node1, node2, node3"]
     );
     assert_eq!(
-        said(&restarted(three(), ETCD, &["node2"])),
+        notes(&restarted(three(), ETCD, &["node2"])),
         ["plan-tolerance after=1 before=1 capability=coordination during=0 hosts=node2"]
     );
-    assert_eq!(said(&three().with("node1", "unit:nginx.service", owes("reload"))), [""; 0]);
-    assert_eq!(said(&three().with("node1", MARIADB, stopped())), [""; 0], "a start costs nothing");
+    assert_eq!(notes(&three().with("node1", "unit:nginx.service", owes("reload"))), [""; 0]);
+    assert_eq!(notes(&three().with("node1", MARIADB, stopped())), [""; 0], "a start costs nothing");
 }
 
 #[test]
-fn so_does_that_of_a_replicated_database() {
+fn restarting_a_replicated_database_leaves_no_tolerance_for_a_while() {
     let cluster = model::parse(include_str!("../../../examples/replication.yaml")).unwrap();
-    let said = said(&restarted(World::of(cluster, true), MARIADB, &["node1"]));
-    assert_eq!(said[0], "plan-tolerance after=1 before=1 capability=database during=0 hosts=node1");
+    let notes = notes(&restarted(World::of(cluster, true), MARIADB, &["node1"]));
+    assert_eq!(notes[0], "plan-tolerance after=1 before=1 capability=database during=0 hosts=node1");
 }
 
 #[test]
-fn what_the_guard_would_refuse_is_not_announced() {
+fn an_outage_that_the_guard_would_refuse_is_not_announced() {
     let world = restarted(World::settled(Preset::ThreeNode).without("node3"), ETCD, &["node1"]);
-    assert_eq!(said(&world), [""; 0]);
+    assert_eq!(notes(&world), [""; 0]);
 }
 
 #[test]
 fn a_single_server_is_down_during_its_restart() {
     let world = restarted(World::settled(Preset::Single), MARIADB, &["node1"]);
-    assert_eq!(said(&world), ["plan-tolerance-stops after=0 before=0 capability=database hosts=node1"]);
+    assert_eq!(notes(&world), ["plan-tolerance-stops after=0 before=0 capability=database hosts=node1"]);
 }
 
 #[test]
-fn a_host_leaves_before_its_successor_comes() {
+fn tolerance_drops_if_a_host_leaves_before_its_successor_joins() {
     let (before, leaving) = (cluster(Preset::ThreeNode), HostName::from("node3"));
     let after = model::parse(&model::preset(Preset::ThreeNode).replace("node3", "node4")).unwrap();
-    let said = |absent: &[&HostName]| of_replacement(&before, None, &after, std::slice::from_ref(&leaving), absent);
-    let database = said(&[]).into_iter().find(|note| note.args["capability"] == "database").unwrap();
+    let notes = |absent: &[&HostName]| of_replacement(&before, None, &after, std::slice::from_ref(&leaving), absent);
+    let database = notes(&[]).into_iter().find(|note| note.args["capability"] == "database").unwrap();
     assert_eq!(
         database.to_string(),
         "plan-tolerance-replaced after=1 before=1 capability=database during=0 host=node3"
     );
-    assert_eq!(said(&[&leaving]), [], "one that is lost has cost it already");
+    assert_eq!(notes(&[&leaving]), [], "one that is lost has cost it already");
 }
 
 #[test]
-fn a_successor_that_comes_first_costs_nothing() {
+fn tolerance_is_kept_if_the_successor_joins_first() {
     let text = model::preset(Preset::ThreeNode);
     let next = model::edit::with_successor(text, "node3", "node4", "10.88.0.14".parse().unwrap()).unwrap();
     let (_, both) = planner::leave::with_successors(text, &next).unwrap();
@@ -72,13 +72,13 @@ fn a_successor_that_comes_first_costs_nothing() {
 }
 
 #[test]
-fn a_tolerance_that_stays_lower_is_named() {
+fn a_permanent_loss_of_tolerance_is_announced() {
     let text = model::preset(model::Preset::ThreeNode);
     let one_gateway = text.replacen("[control, gateway, database]", "[control, database]", 2);
     let [three, one] = [text, &one_gateway].map(|text| model::parse(text).unwrap());
-    let said = |before, after| {
+    let notes = |before, after| {
         planner::tolerance::lost_for_good(before, after).iter().map(ToString::to_string).collect::<Vec<_>>()
     };
-    assert!(said(&three, &one).contains(&"plan-tolerance-falls after=0 before=2 capability=ingress".to_owned()));
-    assert_eq!([said(&one, &three), said(&three, &three)], [[""; 0]; 2]);
+    assert!(notes(&three, &one).contains(&"plan-tolerance-falls after=0 before=2 capability=ingress".to_owned()));
+    assert_eq!([notes(&one, &three), notes(&three, &three)], [[""; 0]; 2]);
 }

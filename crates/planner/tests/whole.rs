@@ -1,4 +1,4 @@
-//! Files that no run can bring about: refused before anything is begun, and what is possible is not.
+//! A file that cannot be applied completely is refused before any step runs; other files are accepted.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -41,7 +41,7 @@ fn state(file: &str) -> ClusterState {
     }
 }
 
-/// The hosts as the first file has made them, looked at for the second one.
+/// Hosts that were deployed with the file `before`, as observed for the file `now`.
 fn after(before: &str, now: &str) -> World {
     let (was, is): (Cluster, Cluster) = (model::parse(before).unwrap(), model::parse(now).unwrap());
     let made = World::of(was.clone(), true);
@@ -81,7 +81,7 @@ fn the_file_that_was_applied_is_never_refused() {
 }
 
 #[test]
-fn a_host_that_left_is_named() {
+fn a_file_that_omits_a_deployed_host_is_refused() {
     let four = THREE
         .replace("  endpoints:\n", "    - { name: worker1, address: 10.88.0.21, roles: [gateway] }\n  endpoints:\n");
     assert_ne!(four, THREE);
@@ -92,27 +92,28 @@ fn a_host_that_left_is_named() {
     recovers.recover_with = Some("node1".into());
     assert_eq!(all(&recovers), [""; 0], "the others are lost for good, by the operator's word");
     assert_eq!(all(&after(THREE, &four)), [""; 0], "a host that keeps no data may come");
-    // What was never brought up has nothing to leave.
+    // A host may be dropped from a cluster that never started.
     let mut world = after(&four, THREE);
     world.facts.values_mut().for_each(|f| f.came_up.clear());
     assert_eq!(all(&world), [""; 0]);
 }
 
 #[test]
-fn another_engine_over_the_data_of_the_one_before() {
+fn switching_engines_over_existing_data_is_refused() {
     let replicated = THREE.replace("galera: {}", "replication: {}");
     let mut world = after(THREE, &replicated);
     let held = ReplicaFacts { foreign_schemas: vec!["platform".into(), "quorate".into()], ..ReplicaFacts::default() };
     for host in ["node1", "node2", "node3"] {
-        world = world.looking(host, &FactQuery::Replication, Fact::Replication(Box::new(held.clone())));
+        world = world.with_fact(host, &FactQuery::Replication, Fact::Replication(Box::new(held.clone())));
     }
     assert_eq!(all(&world), ["preflight-engine-exchanged now=replication was=galera"]);
-    // An earlier version kept that file, and did half of it: back to the file that the data are of.
+    // An earlier version stored that file and applied half of it. Returning to the file that matches the data is
+    // allowed.
     assert_eq!(all(&after(&replicated, THREE)), [""; 0]);
     let single = THREE.replace("galera: {}", "single: {}").replace("control, gateway, database]", "control, gateway]");
     let single = single.replacen("control, gateway]", "control, gateway, database]", 1);
     let member = World::settled(Preset::ThreeNode).facts[&"node1".into()].answers[&FactQuery::Galera.key()].clone();
-    let world = after(THREE, &single).looking("node1", &FactQuery::Galera, member);
+    let world = after(THREE, &single).with_fact("node1", &FactQuery::Galera, member);
     assert_eq!(all(&world), ["preflight-engine-exchanged now=mariadb was=galera"]);
 }
 
@@ -130,18 +131,18 @@ fn a_single_server_becomes_the_first_of_a_group() {
         foreign_schemas: vec!["platform".to_owned()],
         ..GaleraPosition::default()
     };
-    let mut world = after(single, &three).looking("node1", &FactQuery::Galera, Fact::Galera(held));
+    let mut world = after(single, &three).with_fact("node1", &FactQuery::Galera, Fact::Galera(held));
     for host in ["node2", "node3"] {
-        world = world.looking(host, &FactQuery::Galera, Fact::Galera(GaleraPosition::default()));
+        world = world.with_fact(host, &FactQuery::Galera, Fact::Galera(GaleraPosition::default()));
     }
     assert_eq!(all(&world), [""; 0]);
-    // A server that somebody else has started holds data of his.
+    // A server that Quorate did not start holds foreign data.
     world.facts.values_mut().for_each(|f| f.came_up.clear());
     assert_eq!(all(&world), ["preflight-engine-exchanged now=galera was=mariadb"]);
 }
 
 #[test]
-fn a_role_whose_data_would_stay_behind() {
+fn removing_a_role_with_data_is_refused() {
     let less = |host: &str, roles: &str, now: &str| {
         let text = FIVE.replace(&format!("{host}, roles: [{roles}]"), &format!("{host}, roles: [{now}]"));
         assert_ne!(text, FIVE);
@@ -162,28 +163,28 @@ fn a_role_whose_data_would_stay_behind() {
 }
 
 #[test]
-fn data_of_somebody_else_are_refused_once_on_their_host() {
+fn foreign_data_is_refused_once_on_its_host() {
     let shop = || vec!["shop".to_owned()];
     let galera = GaleraPosition { foreign_schemas: shop(), ..GaleraPosition::default() };
-    let world = World::fresh(Preset::ThreeNode).looking("node2", &FactQuery::Galera, Fact::Galera(galera.clone()));
+    let world = World::fresh(Preset::ThreeNode).with_fact("node2", &FactQuery::Galera, Fact::Galera(galera.clone()));
     assert_eq!(all(&world), ["node2 preflight-foreign-data schemas=shop"]);
-    // A group that runs would copy its own data over them.
-    let world = World::settled(Preset::ThreeNode).looking("node2", &FactQuery::Galera, Fact::Galera(galera));
+    // A running group would overwrite the data with its own.
+    let world = World::settled(Preset::ThreeNode).with_fact("node2", &FactQuery::Galera, Fact::Galera(galera));
     assert_eq!(all(&world), ["node2 preflight-foreign-data schemas=shop"]);
     let except = Selection { except: vec!["galera/node2".to_owned()], ..Selection::default() };
     assert_eq!(refused(&world, &except), [""; 0]);
 }
 
 #[test]
-fn what_is_in_the_way_of_a_new_server_is_refused() {
+fn a_conflicting_server_is_refused_only_for_a_new_member() {
     let query = FactQuery::OtherServer { from_image: false };
     let other = || Fact::Obstacle(Some(wire::Note::new("preflight-server-shares-files").with("pid", 7)));
-    let world = World::fresh(Preset::ThreeNode).looking("node2", &query, other());
+    let world = World::fresh(Preset::ThreeNode).with_fact("node2", &query, other());
     assert_eq!(all(&world), ["node2 preflight-server-shares-files pid=7"]);
     let except = Selection { except: vec!["galera/node2".to_owned()], ..Selection::default() };
     assert_eq!(refused(&world, &except), [""; 0]);
     for file in [THREE, REPLICATION] {
-        assert_eq!(all(&after(file, file).looking("node2", &query, other())), [""; 0], "a member can be repaired");
+        assert_eq!(all(&after(file, file).with_fact("node2", &query, other())), [""; 0], "a member can be repaired");
     }
 }
 
@@ -264,7 +265,7 @@ fn with_recorded_files(mut world: World, release: &str) -> World {
 }
 
 #[test]
-fn settings_by_which_the_data_were_written_stay() {
+fn settings_that_define_the_data_format_cannot_change() {
     let with = |setting: &str| THREE.replace("    schemas:", &format!("    settings: {{ {setting} }}\n    schemas:"));
     let (small, other) = (with("max_allowed_packet: 64M"), with("lower-case-table-names: 1, max_allowed_packet: 1G"));
     assert_eq!(all(&after(THREE, &small)), [""; 0]);
@@ -273,7 +274,7 @@ fn settings_by_which_the_data_were_written_stay() {
 }
 
 #[test]
-fn settings_are_written_on_a_host_when_its_turn_has_come() {
+fn settings_are_written_with_the_restart_of_each_host() {
     const FILE: &str = "file:/etc/mysql/mariadb.conf.d/95-quorate-settings.cnf";
     for (text, id) in [(THREE.to_owned(), "galera"), (THREE.replace("galera: {}", "replication: {}"), "replication")] {
         let text = text.replace("    schemas:", "    settings: { tmpdir: /data }\n    schemas:");
@@ -292,7 +293,7 @@ fn remarked(world: &World, code: &str) -> Vec<String> {
 }
 
 #[test]
-fn every_address_that_goes_is_named_after_a_move_that_did_not_end() {
+fn all_old_addresses_are_announced_after_an_unfinished_change() {
     let at = |address: &str| THREE.replace("10.88.0.100", address);
     let mut world = after(&at("10.88.0.102"), &at("10.88.0.103"));
     world.facts.values_mut().filter_map(|f| f.state.as_mut()).for_each(|s| s.previous = Some(THREE.to_owned()));
@@ -309,7 +310,7 @@ fn two_endpoints_do_not_swap_their_addresses_at_once() {
 }
 
 #[test]
-fn a_file_that_undoes_a_removal_says_so() {
+fn undoing_a_removal_is_announced() {
     let mut world = after(THREE, THREE);
     world.facts.values_mut().filter_map(|f| f.state.as_mut()).for_each(|s| s.leaving = vec!["node3".to_owned()]);
     assert_eq!(remarked(&world, "plan-removal-undone"), ["plan-removal-undone hosts=node3"]);

@@ -1,18 +1,18 @@
-//! What can be told of each host by itself.
+//! Checks that need only one host's facts.
 
 use model::{Cluster, Host};
 use wire::{Facts, Note};
 
 use super::{Check, Severity};
 
-/// Free disk and memory of hosts that keep data, in MiB: below the first it will fail, below the second it is tight.
-/// etcd's store alone may grow to 4 GiB, and a Galera member that joins holds its data twice for a while.
+/// Free disk space and memory of hosts that store data, in MiB: an error below the first value, a warning below the
+/// second. etcd's store alone may grow to 4 GiB, and a joining Galera member temporarily holds its data twice.
 const DISK_MIB: (u64, u64) = (2 * 1024, 10 * 1024);
 const MEMORY_MIB: (u64, u64) = (512, 2 * 1024);
 
-/// The systems that tests deploy on. Whether another one can work is told by the versions of its packages.
-const RUN: [(&str, &str); 2] = [("debian", "12"), ("debian", "13")];
-const RUN_WITH_IMAGE: (&str, &str) = ("debian", "11");
+/// The systems that tests deploy on. For other systems, the package versions decide whether they can work.
+const TESTED_SYSTEMS: [(&str, &str); 2] = [("debian", "12"), ("debian", "13")];
+const TESTED_WITH_IMAGE: (&str, &str) = ("debian", "11");
 
 pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts() {
@@ -44,12 +44,12 @@ pub(super) fn check(check: &mut Check<'_>) {
     }
 }
 
-/// The servers reserve their pool at the start, and are killed once it is filled.
+/// A server reserves its buffer pool at startup, and is killed when an oversized pool fills up.
 fn buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     let pool = components::on(check.cluster, host).find_map(|c| c.preflight().buffer_pool_mib(check.cluster));
     let Some(pool) = pool else { return };
     let severity = match u64::from(pool) {
-        // The host is too small for any pool, which was said.
+        // The host is too small for any pool, which is already reported.
         _ if facts.memory_mib < MEMORY_MIB.0 => return,
         pool if pool >= facts.memory_mib => Severity::Error,
         // Connections, the rest of the server and the host itself need the remaining fifth.
@@ -60,7 +60,7 @@ fn buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     check.on(severity, host, note);
 }
 
-/// Whom the host belongs to, and whether it is the host that the file means.
+/// Checks that the host belongs to no other cluster, and has the name and address given in the file.
 fn membership(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     if let Some(other) = facts.cluster.as_ref().filter(|c| **c != check.cluster.name) {
         check.on(Severity::Error, host, Note::new("preflight-other-cluster").with("cluster", other));
@@ -96,8 +96,8 @@ fn system(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     }
     let image = matches!(check.cluster.engines, Some(model::Engines::Image { .. }));
     let system = (facts.os.as_str(), facts.os_version.as_str());
-    if !(RUN.contains(&system) || (image && system == RUN_WITH_IMAGE)) {
-        // The engines of an image are those that were tested; only what is around them is another.
+    if !(TESTED_SYSTEMS.contains(&system) || (image && system == TESTED_WITH_IMAGE)) {
+        // An image has the tested engines; only the surrounding system is untested.
         let code = if image { "preflight-os-around" } else { "preflight-os-untested" };
         let note = Note::new(code).with("os", &facts.os).with("version", &facts.os_version);
         check.on(Severity::Warning, host, note);

@@ -1,4 +1,4 @@
-//! Whether the directory that backups go to outlives what they are of.
+//! Checks that the backup directory would outlive the data that it protects.
 
 use std::collections::BTreeMap;
 
@@ -8,14 +8,14 @@ use wire::{Facts, Note, query};
 
 use super::{Check, Severity};
 
-/// What systemd clears away by age (tmpfiles.d(5)).
-const CLEARED: &str = "/var/tmp";
+/// systemd deletes old files in this directory (tmpfiles.d(5)).
+const AUTO_CLEANED_DIRECTORY: &str = "/var/tmp";
 
 pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts() {
         let Some(path) = backups_in(check.cluster, host) else { continue };
         let warn = |code: &str| Note::new(code).with("path", path.display());
-        if path.starts_with(CLEARED) {
+        if path.starts_with(AUTO_CLEANED_DIRECTORY) {
             check.on(Severity::Warning, host, warn("preflight-backup-cleared"));
         }
         match facts.get(&query::directory(path)) {
@@ -30,7 +30,7 @@ pub(super) fn check(check: &mut Check<'_>) {
     }
 }
 
-/// Hosts that answered and lack the directory of the backups.
+/// A note for the first reachable host that lacks the backup directory.
 pub fn no_backups(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Option<Note> {
     cluster.hosts.iter().find_map(|host| {
         let path = backups_in(cluster, host)?;

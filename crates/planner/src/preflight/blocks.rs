@@ -1,11 +1,11 @@
-//! Blocks in files that others write too: one that has lost its end cannot be told from the lines behind it.
+//! Managed blocks in shared files. Without its end marker, a block cannot be distinguished from the lines after it.
 
 use wire::{Change, Note, Resource};
 
 use super::{Finding, Severity};
 use crate::{Plan, Step};
 
-/// The blocks that a plan would have to change, and cannot.
+/// Errors for the blocks that a plan must change but that have no end marker.
 pub fn unended(plan: &Plan) -> Vec<Finding> {
     plan.steps.iter().flat_map(|step| step.resources.iter().filter_map(|resource| finding(step, resource))).collect()
 }

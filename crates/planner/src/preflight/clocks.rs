@@ -1,4 +1,4 @@
-//! Clocks: those of the hosts must agree with each other, and with that of the machine that dates the certificates.
+//! The hosts' clocks must agree with each other, and with the operator's machine, which issues the certificates.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,25 +8,25 @@ use wire::Note;
 use super::{Check, Finding, Severity};
 use crate::plan::{Plan, Stage, Step};
 
-/// How far two hosts' clocks may be apart, in ms: etcd warns from one second on, and what happened first on which
-/// host can no longer be told.
+/// The allowed skew between two hosts, in ms. etcd warns from one second, and events on different hosts can no longer
+/// be ordered.
 const SKEW_WARNING: i64 = 500;
 const SKEW_ERROR: i64 = 2_000;
 /// How far a host may be behind the operator, in ms. A certificate is valid from five minutes before it is issued.
 const BEHIND_OPERATOR: i64 = 4 * 60_000;
-/// How far ahead: for that host, certificates end so much sooner.
+/// How far a host may be ahead of the operator, in ms. Certificates expire that much earlier on the host.
 const AHEAD_OF_OPERATOR: i64 = 7 * 86_400_000;
-/// How far the sources of time may be apart for chrony to bring them together.
+/// The largest skew between time sources that chrony can correct, in ms.
 const SOURCES_APART: i64 = 900_000;
 
 /// `ahead`: by how many milliseconds each host's clock is ahead of the operator's.
 pub(super) fn check(check: &mut Check<'_>, ahead: &BTreeMap<HostName, i64>) {
     let cluster = check.cluster;
     let clocks = check.hosts().filter_map(|(h, _)| ahead.get(&h.name).map(|ms| (h, *ms)));
-    let (set, trusted): (Vec<_>, Vec<_>) = clocks.partition(|(host, _)| follows(cluster, host));
+    let (set, trusted): (Vec<_>, Vec<_>) = clocks.partition(|(host, _)| is_time_client(cluster, host));
     let mut sorted: Vec<i64> = trusted.iter().map(|(_, ms)| *ms).collect();
     sorted.sort_unstable();
-    // Measured from the middle one: with one clock wrong among many, that one is named and not all others.
+    // Compare with the median, so that one wrong clock is reported instead of all the others.
     let Some(&middle) = sorted.get(sorted.len() / 2) else { return };
     let apart = sorted.last().map_or(0, |last| last - sorted[0]);
     let off = |clocks: &[(&Host, i64)]| {
@@ -35,27 +35,27 @@ pub(super) fn check(check: &mut Check<'_>, ahead: &BTreeMap<HostName, i64>) {
     };
     let found = |code: &str| Note::new(code).with("apart", apart).with("clocks", off(&trusted));
     if cluster.time.is_none() && apart > SKEW_WARNING {
-        check.over_all(
+        check.on_cluster(
             if apart > SKEW_ERROR { Severity::Error } else { Severity::Warning },
             found("preflight-clocks-apart"),
         );
     } else if apart > SOURCES_APART {
-        check.over_all(Severity::Error, found("preflight-sources-apart"));
+        check.on_cluster(Severity::Error, found("preflight-sources-apart"));
     } else if let clocks = off(&[&trusted[..], &set].concat())
         && cluster.time.is_some()
         && !clocks.is_empty()
     {
-        check.over_all(Severity::Info, Note::new("preflight-clocks-set").with("clocks", clocks));
+        check.on_cluster(Severity::Info, Note::new("preflight-clocks-set").with("clocks", clocks));
     }
-    check.findings.extend(trusted.into_iter().filter_map(|(host, ms)| wrong(&host.name, ms)));
+    check.findings.extend(trusted.into_iter().filter_map(|(host, ms)| offset_error(&host.name, ms)));
 }
 
-/// Whether a host's clock is set by others.
-fn follows(cluster: &Cluster, host: &Host) -> bool {
+/// Whether Quorate synchronises this host's clock from other hosts.
+fn is_time_client(cluster: &Cluster, host: &Host) -> bool {
     cluster.time.is_some() && cluster.time_sources().iter().all(|source| source.name != host.name)
 }
 
-fn wrong(host: &HostName, ahead: i64) -> Option<Finding> {
+fn offset_error(host: &HostName, ahead: i64) -> Option<Finding> {
     let note = if ahead < -BEHIND_OPERATOR {
         Note::new("preflight-clock-behind").with("seconds", -ahead / 1000)
     } else if ahead > AHEAD_OF_OPERATOR {
@@ -66,22 +66,23 @@ fn wrong(host: &HostName, ahead: i64) -> Option<Finding> {
     Some(Finding { severity: Severity::Error, host: Some(host.clone()), note })
 }
 
-/// The hosts that would not take what this plan has signed for them.
+/// Errors for the hosts whose clocks would reject the certificates that this plan issues.
 pub fn unsignable(cluster: &Cluster, plan: &Plan, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
     let sets_clock = |step: &&Step| step.component == components::TIME && step.stage == Stage::Run;
     let set: BTreeSet<_> = plan.steps.iter().filter(sets_clock).map(|step| &step.host).collect();
     let signed: BTreeSet<_> = plan.steps.iter().filter(|step| step.signs()).map(|step| &step.host).collect();
     let of = |host: &Host| {
-        let judged = signed.contains(&host.name) && !(set.contains(&host.name) && follows(cluster, host));
-        wrong(&host.name, *ahead.get(&host.name).filter(|_| judged)?)
+        let judged = signed.contains(&host.name) && !(set.contains(&host.name) && is_time_client(cluster, host));
+        offset_error(&host.name, *ahead.get(&host.name).filter(|_| judged)?)
     };
     cluster.hosts.iter().filter_map(of).collect()
 }
 
-/// Where it is the operator's clock that is wrong, for most hosts say so. By that clock authorities would be renewed.
+/// The clock errors if most hosts have one, which means that the operator's clock is wrong. CA renewal would use that
+/// clock.
 pub fn outvoted(cluster: &Cluster, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
-    let trusted = cluster.hosts.iter().filter(|host| !follows(cluster, host));
+    let trusted = cluster.hosts.iter().filter(|host| !is_time_client(cluster, host));
     let ahead: Vec<_> = trusted.filter_map(|host| ahead.get_key_value(&host.name)).collect();
-    let found: Vec<_> = ahead.iter().filter_map(|(host, ms)| wrong(host, **ms)).collect();
+    let found: Vec<_> = ahead.iter().filter_map(|(host, ms)| offset_error(host, **ms)).collect();
     if found.len() * 2 > ahead.len() { found } else { vec![] }
 }

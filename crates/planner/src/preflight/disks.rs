@@ -1,4 +1,4 @@
-//! Disks that engines fill already: those of a cluster that runs, or of a server that was there before.
+//! Checks the disks that engines already use, in a running cluster or for an existing server.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use wire::{Disk, Note, ProbeKind};
 
 use super::{Check, Severity};
 
-/// The directories that the host's components are watched for.
+/// Queries the directories whose disk usage the host's components probe.
 pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<Query<Option<Disk>>> {
     let probes = crate::health::probes(cluster, host);
     let directories: BTreeSet<_> = probes

@@ -1,7 +1,6 @@
-//! A database that somebody else keeps: whether the hosts that need it can use it as it is.
+//! Checks that the hosts can use an external database.
 //!
-//! Every one of these hosts looks by itself: which account may come from where, and how far away the server is, differ
-//! from host to host.
+//! Each host that needs it probes it separately, because account permissions and latency differ between hosts.
 
 use components::{At, external_facts};
 use model::{Cluster, DatabaseMode, DatabaseTls, Host, PlatformKind, Schema};
@@ -10,9 +9,9 @@ use wire::{ExternalFacts, ExternalTrouble, Grant, Note, SchemaFacts};
 use super::{Check, Severity};
 use components::external_version::{Family, Server, Support, verdict};
 
-/// Microseconds for a statement that does nothing. One page of a console, or one change by a controller, is tens of
-/// statements one after another: a hundred of them take half a second at the first bound and two seconds at the second.
-/// Hosts of one local network are below a millisecond apart, sites of one city at about two.
+/// The round trip of a trivial statement in microseconds: a warning above the first value, an error above the second. A
+/// console page or a controller's change runs tens of statements in sequence, and a hundred take 0.5 s and 2 s at these
+/// limits. A LAN's round trip is below 1 ms, and that between sites in one city about 2 ms.
 const ROUND_TRIP_US: (u64, u64) = (5_000, 20_000);
 
 /// The privileges that an application needs to run its schema migrations.
@@ -24,7 +23,7 @@ pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts() {
         match external_facts(At { cluster, host, facts }) {
             Some(Ok(seen)) => server(check, host, seen),
-            Some(Err(trouble)) => check.on(Severity::Error, host, described(cluster, trouble)),
+            Some(Err(trouble)) => check.on(Severity::Error, host, connection_note(cluster, trouble)),
             None => {}
         }
     }
@@ -37,13 +36,13 @@ fn address_and_user(cluster: &Cluster) -> (String, &str) {
     }
 }
 
-/// A note about the database, which names it.
+/// A note with the database's address and user.
 fn about(cluster: &Cluster, code: &str) -> Note {
     let (address, user) = address_and_user(cluster);
     Note::new(code).with("database", address).with("user", user)
 }
 
-fn described(cluster: &Cluster, trouble: &ExternalTrouble) -> Note {
+fn connection_note(cluster: &Cluster, trouble: &ExternalTrouble) -> Note {
     let (code, error) = match trouble {
         ExternalTrouble::Unreachable(error) => ("preflight-external-unreachable", error),
         ExternalTrouble::Denied(error) => (super::EXTERNAL_DENIED, error),
@@ -120,18 +119,18 @@ fn schema(check: &mut Check<'_>, seen: &ExternalFacts, wanted: &Schema) {
         note.with("collate", wanted.collation.as_ref().map(|c| format!(" COLLATE {c}")).unwrap_or_default())
     };
     match seen.schemas.get(&wanted.name) {
-        None if !may(seen, &wanted.name, "CREATE") => {
+        None if !has_privilege(seen, &wanted.name, "CREATE") => {
             check.once(Severity::Error, note("preflight-external-schema-missing"));
             return;
         }
         None => check.once(Severity::Info, note("preflight-external-schema-created")),
         Some(found) => {
-            if !fits(found, wanted) {
+            if !charset_matches(found, wanted) {
                 let note = note("preflight-external-charset");
                 let note = note.with("found", &found.charset).with("collation", &found.collation);
                 check.once(Severity::Error, note);
             }
-            if !["CREATE", "INSERT"].iter().all(|p| may(seen, &wanted.name, p)) {
+            if !["CREATE", "INSERT"].iter().all(|p| has_privilege(seen, &wanted.name, p)) {
                 check.once(Severity::Error, note("preflight-external-schema-denied"));
                 return;
             }
@@ -161,15 +160,15 @@ fn migration_privileges(check: &mut Check<'_>, seen: &ExternalFacts, schema: &st
 }
 
 /// Whether a schema has the character set that the file wants, and the collation where it wants one.
-fn fits(found: &SchemaFacts, wanted: &Schema) -> bool {
-    // Servers call Unicode's first plane by two names.
+fn charset_matches(found: &SchemaFacts, wanted: &Schema) -> bool {
+    // `utf8` and `utf8mb3` are two names for the same character set.
     let one_name = |text: &str| text.strip_prefix("utf8mb3").map_or_else(|| text.to_owned(), |r| format!("utf8{r}"));
     one_name(&found.charset) == wanted.charset.word()
         && wanted.collation.as_ref().is_none_or(|c| one_name(c) == one_name(&found.collation))
 }
 
-/// Whether the account may do this everywhere in a schema. Roles may let it, and are not looked into.
-fn may(seen: &ExternalFacts, schema: &str, privilege: &str) -> bool {
+/// Whether the account has this privilege on the whole schema. Roles are not inspected, and are assumed to grant it.
+fn has_privilege(seen: &ExternalFacts, schema: &str, privilege: &str) -> bool {
     seen.roles || includes(&seen.grants, schema, privilege)
 }
 
@@ -185,8 +184,8 @@ fn includes(grants: &[Grant], schema: &str, privilege: &str) -> bool {
     grants.iter().any(|g| allows(g) && covers(g))
 }
 
-/// SQL's LIKE: `%` stands for any text; `_` is compared as itself, for the grants come without the backslashes that
-/// would tell it from the one that stands for any character.
+/// SQL's `LIKE`: `%` matches any text. `_` matches only itself, because the grants arrive without the backslashes that
+/// distinguish a literal `_` from the wildcard.
 fn like(pattern: &str, text: &str) -> bool {
     match pattern.split_once('%') {
         None => pattern == text,

@@ -39,7 +39,7 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
     whole::check_without_groups(&mut check, &Selection::default());
     let view = ClusterFacts { cluster, facts, recover_with: None };
     for (host, former) in renamed(cluster, leaving) {
-        // Its processes, ports and mounts go with the removal. Only its data can be in the way.
+        // The removal frees its processes, ports and mounts. Only its data can conflict.
         check.findings.retain(|finding| finding.host.as_ref() != Some(&host.name));
         for component in crate::leave::groups(cluster, host).filter(|c| c.descriptor().refusals_are_per_host) {
             // The component's own advice is for stale data, and these are still in use.

@@ -1,4 +1,4 @@
-//! What keeps an image of the engines from running on a host, whatever its distribution is called.
+//! Checks whether a host can run an engine image, regardless of its distribution.
 
 use std::path::Path;
 
@@ -7,7 +7,7 @@ use wire::engines::ENGINES;
 use wire::query::{self, Output, Query};
 use wire::{FactQuery, Facts, Note};
 
-/// The oldest systemd that runs a unit in an image as it is written here.
+/// The oldest systemd that supports Quorate's units for an engine image.
 const SYSTEMD: u32 = 239;
 const FAPOLICYD_RULES: &str = "/etc/fapolicyd/rules.d/25-quorate.rules";
 const FAPOLICYD: &str = "fapolicyd.service";
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn the_mount_counts_that_the_image_would_lie_on() {
+    fn noexec_is_checked_on_the_mount_of_the_image() {
         let refused = |table: &str| noexec(table).map(|note| note.to_string());
         let table = "a / ext4 rw 0 0\nb /op ext4 noexec 0 0\nc /opt xfs rw,noexec 0 0\n";
         assert_eq!(refused(table).unwrap(), "preflight-noexec mount=/opt");

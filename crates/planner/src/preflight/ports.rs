@@ -1,4 +1,4 @@
-//! Ports: taken by others, or shut by a firewall.
+//! Checks for ports that another process uses or a firewall blocks.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr};
@@ -12,7 +12,7 @@ use wire::{Facts, Note, Refusal};
 use super::{Check, Severity};
 
 pub(super) fn check(check: &mut Check<'_>) {
-    // What the cluster runs today goes when the file no longer asks for it.
+    // The cluster's current processes are no conflict: they are removed if the file no longer needs them.
     let before = super::applied(check.facts.values());
     for (host, facts) in check.hosts() {
         let mut ports = needed(check.cluster, host);
@@ -28,21 +28,21 @@ pub(super) fn check(check: &mut Check<'_>) {
     }
 }
 
-/// The ports that a host of the cluster is to listen on from now on.
-pub(super) fn new_ones(cluster: &Cluster, host: &Host, before: &Cluster) -> BTreeMap<u16, BTreeSet<&'static str>> {
+/// The ports that an existing host needs now, and did not need in `before`.
+pub(super) fn new_ports(cluster: &Cluster, host: &Host, before: &Cluster) -> BTreeMap<u16, BTreeSet<&'static str>> {
     let Some(had) = before.host(&host.name).map(|was| needed(before, was)) else { return BTreeMap::new() };
     needed(cluster, host).into_iter().filter(|(port, _)| !had.contains_key(port)).collect()
 }
 
-/// Strangers at those.
+/// Reports other processes that listen on the newly needed ports.
 pub(super) fn newly_taken(check: &mut Check<'_>) {
     let Some(before) = super::applied(check.facts.values()) else { return };
     for (host, facts) in check.hosts() {
-        taken(check, host, facts, &new_ones(check.cluster, host, &before));
+        taken(check, host, facts, &new_ports(check.cluster, host, &before));
     }
 }
 
-/// The ports that the host's components listen on → the processes that may be found there.
+/// Maps each port of the host's components to the processes that are expected on it.
 fn needed(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'static str>> {
     let mut ports: BTreeMap<u16, BTreeSet<&'static str>> = BTreeMap::new();
     for component in components::on(cluster, host) {
@@ -55,15 +55,15 @@ fn needed(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'static str
     ports
 }
 
-/// Listeners in the way of a component: an error if the process is a stranger, worth knowing if it is an engine that
-/// Quorate did not set up and will.
+/// Reports listeners on a component's ports: an error for an unrelated process, and information for an engine that
+/// Quorate will take over.
 fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16, BTreeSet<&'static str>>) {
-    let mut strangers: BTreeSet<(u16, &str)> = BTreeSet::new();
+    let mut conflicts: BTreeSet<(u16, &str)> = BTreeSet::new();
     let mut engines: BTreeMap<&str, BTreeSet<u16>> = BTreeMap::new();
     for listening in facts.listening.iter().filter(|l| in_the_way(check.cluster, host, l)) {
         let Some(expected) = ports.get(&listening.port) else { continue };
         let process = listening.process.as_str();
-        // Nobody knows what a service's processes are called.
+        // The process names of a service are unknown, so match its unit.
         let named = || {
             components::service_runs(check.cluster, host, &listening.unit)
                 || wire::service::of_unit(&listening.unit)
@@ -75,11 +75,11 @@ fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16
         if expected.contains(process) {
             engines.entry(process).or_default().insert(listening.port);
         } else if facts.root && !(process.is_empty() && check.is_ours(facts)) {
-            // Without root no process has a name, and that is a finding of its own.
-            strangers.insert((listening.port, process));
+            // Without root, process names are unavailable. Missing root is reported separately.
+            conflicts.insert((listening.port, process));
         }
     }
-    for (port, process) in strangers {
+    for (port, process) in conflicts {
         let process = if process.is_empty() { "?" } else { process };
         check.on(Severity::Error, host, Note::new("preflight-port-taken").with("port", port).with("process", process));
     }
@@ -91,7 +91,7 @@ fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16
     }
 }
 
-/// Whether a listener keeps a component from its port: one on an address that no component binds does not.
+/// Whether a listener blocks a component's port. It does not if no component binds its address.
 fn in_the_way(cluster: &Cluster, host: &Host, listening: &Listening) -> bool {
     let address = listening.address;
     let bound = |address: IpAddr| host.own_addresses().any(|own| own == address) || cluster.is_vip(address);
@@ -100,7 +100,7 @@ fn in_the_way(cluster: &Cluster, host: &Host, listening: &Listening) -> bool {
     address.is_unspecified() || loopback || bound(address)
 }
 
-/// What the host's firewall refuses of what the host must let in.
+/// Queries which required traffic the host's firewall blocks.
 pub(super) fn query(cluster: &Cluster, host: &Host) -> Query<Option<Refusal>> {
     query::firewall(components::openings(cluster, host))
 }
@@ -116,12 +116,12 @@ fn firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
         check.on(Severity::Info, host, finding);
         return;
     }
-    // Without each other's word no group comes about; without clients there is nobody to see that it has.
-    let asked = check.cluster.firewall == model::Firewall::Managed;
-    let step_would_fail = asked && refusal.refused.iter().any(|opening| !opening.optional);
+    // Blocked traffic between hosts prevents groups from forming. If only clients are blocked, they still form.
+    let is_managed = check.cluster.firewall == model::Firewall::Managed;
+    let step_would_fail = is_managed && refusal.refused.iter().any(|opening| !opening.optional);
     let severity = if refusal.parts_hosts() || step_would_fail { Severity::Error } else { Severity::Warning };
     let finding = match refusal.plugin_traffic() {
-        _ if asked => note("preflight-firewall-unmanaged"),
+        _ if is_managed => note("preflight-firewall-unmanaged"),
         Some(traffic) => note("preflight-firewall-plugin").with("traffic", traffic),
         None => note("preflight-firewall"),
     };

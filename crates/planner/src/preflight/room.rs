@@ -1,4 +1,4 @@
-//! Room for an image of the engines, on the hosts that lack it.
+//! Checks the disk space for an engine image on the hosts that do not have it yet.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -10,7 +10,7 @@ use wire::{Architecture, Disk, FactQuery, Facts};
 
 use super::{Finding, Severity};
 
-/// An image that is to be brought to the hosts.
+/// An engine image that will be copied to the hosts.
 #[derive(Clone, Copy)]
 pub struct Room<'a> {
     pub digest: &'a str,
@@ -21,12 +21,13 @@ pub struct Room<'a> {
 impl Room<'_> {
     /// What every host must answer for [`Self::findings`].
     pub fn queries(self) -> impl Iterator<Item = FactQuery> {
-        disks().map(Into::into).chain([self.held().into()])
+        disks().map(Into::into).chain([self.image_exists().into()])
     }
 
     pub fn findings(self, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
-        let lacking =
-            facts.iter().filter(|(_, f)| f.architecture == self.architecture && f.get(&self.held()) != Some(&true));
+        let lacking = facts
+            .iter()
+            .filter(|(_, f)| f.architecture == self.architecture && f.get(&self.image_exists()) != Some(&true));
         let finding = |(host, facts): (&HostName, &Facts)| {
             let free = disks().find_map(|query| facts.get(&query)?.as_ref()).map(|disk| disk.free);
             Some(Finding { severity: Severity::Error, host: Some(host.clone()), note: no_room(self.bytes, free?)? })
@@ -34,12 +35,12 @@ impl Room<'_> {
         lacking.filter_map(finding).collect()
     }
 
-    fn held(self) -> Query<bool> {
+    fn image_exists(self) -> Query<bool> {
         query::exists(directory(self.digest).join(DESCRIPTION))
     }
 }
 
-/// Of a directory that is not there yet, the nearest that is tells the disk.
+/// If the directory does not exist yet, its nearest existing ancestor determines the disk.
 fn disks() -> impl Iterator<Item = Query<Option<Disk>>> {
     Path::new(ENGINES).ancestors().map(query::disk)
 }
@@ -51,13 +52,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_disk_counts_that_the_image_would_lie_on() {
+    fn free_space_is_checked_on_the_disk_of_the_image() {
         let room = Room { digest: "0123", bytes: 60 << 20, architecture: Architecture::X86_64 };
         let disk = |path: &str, mib: u64| {
             (FactQuery::Disk(path.into()).key(), Fact::Disk(Some(Disk { free: mib << 20, ..Disk::default() })))
         };
         let found = |opt: u64, held: bool| {
-            let held = (FactQuery::from(room.held()).key(), Fact::Exists(held));
+            let held = (FactQuery::from(room.image_exists()).key(), Fact::Exists(held));
             let answers = [disk("/", 9000), disk("/opt", opt), held].into();
             let facts = [(HostName::from("a"), Facts { answers, ..Facts::default() })].into();
             room.findings(&facts).iter().map(|f| f.note.to_string()).collect::<String>()

@@ -1,4 +1,4 @@
-//! What can be told only of the hosts together: that each is another machine.
+//! Checks that compare hosts: each must be a distinct machine.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -8,14 +8,14 @@ use wire::{Facts, Note};
 
 use super::{Check, Severity};
 
-/// Two entries of the file that lead to one machine, and machines that share what must be unique.
+/// Reports hosts of the file that are the same machine, and machines that share a value that must be unique.
 pub(super) fn identities(check: &mut Check<'_>) {
     let machines =
         groups(check, |f| vec![(&f.machine_id, &f.boot_id)], |(machine, boot)| !machine.is_empty() && !boot.is_empty());
-    // All else is the same on one machine; saying so again would hide what is wrong.
+    // All other values of one machine are equal too, and reporting them would hide the cause.
     let explained: BTreeSet<&HostName> = machines.values().flatten().copied().collect();
     for hosts in machines.values() {
-        check.over_all(Severity::Error, Note::new("preflight-same-machine").with("hosts", names(hosts)));
+        check.on_cluster(Severity::Error, Note::new("preflight-same-machine").with("hosts", names(hosts)));
     }
 
     let alike = [
@@ -26,7 +26,7 @@ pub(super) fn identities(check: &mut Check<'_>) {
     for (code, groups) in alike {
         for (value, hosts) in groups {
             if !hosts.iter().all(|h| explained.contains(h)) {
-                check.over_all(Severity::Error, Note::new(code).with("value", value).with("hosts", names(&hosts)));
+                check.on_cluster(Severity::Error, Note::new(code).with("value", value).with("hosts", names(&hosts)));
             }
         }
     }
@@ -49,8 +49,8 @@ fn groups<'a, T: Ord>(
     groups
 }
 
-/// A host's addresses in the cluster's networks. Elsewhere, as on a container bridge, many hosts rightly have the same;
-/// a virtual IP may be seen twice while it moves.
+/// A host's addresses in the cluster's networks. Duplicates are normal elsewhere, as on a container bridge, and for a
+/// virtual IP during a failover.
 fn addresses(check: &Check<'_>, facts: &Facts) -> Vec<String> {
     let ours = |a: &IpAddr| check.cluster.networks.iter().any(|n| n.cidr.contains(a)) && !check.cluster.is_vip(*a);
     facts

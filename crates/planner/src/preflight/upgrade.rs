@@ -1,4 +1,4 @@
-//! Engines of another version over the data of the present one: which steps the engines themselves allow.
+//! Checks that a change of an engine's version follows an upgrade path that the engine supports.
 
 use std::collections::BTreeSet;
 
@@ -13,7 +13,7 @@ use crate::plan::Plan;
 /// The version of a package, by its name.
 pub type Versions<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// Why the cluster's data cannot go from these versions to those; or what the operator should know before they do.
+/// Checks an upgrade from the versions `was` to `now`. Returns warnings for the operator, or the refusal.
 pub fn judged(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result<Vec<Note>, Note> {
     let with_data = components::all().iter().filter(|c| c.data_unit().is_some() && !c.hosts(cluster).is_empty());
     let (mut newer, mut notes) = (BTreeSet::new(), Vec::new());
@@ -40,14 +40,14 @@ pub fn judged(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result
     Ok(notes)
 }
 
-/// What must be known of data that are on a host already.
+/// Queries the files in which engines record the version of a host's existing data.
 pub fn noted(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let here = components::on(cluster, host);
     let files: BTreeSet<_> = here.filter_map(|c| c.descriptor().engine).flat_map(|engine| engine.noted).collect();
     files.into_iter().map(|file| FactQuery::File(file.into())).collect()
 }
 
-/// Why engines of these versions cannot open the data that a host has, whosever they were.
+/// A refusal if the host's data, from any installation, was written by a newer engine than `version` returns.
 pub fn outdated(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Option<Note> {
     components::all().iter().filter_map(|c| c.descriptor().engine).find_map(|engine| {
         let noted = engine.noted.iter().filter_map(|file| {
@@ -61,7 +61,7 @@ pub fn outdated(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Opti
     })
 }
 
-/// The same for the newer packages that a plan brings; a refusal comes with the first host that it is about.
+/// Applies [`judged`] to a plan's package upgrades. A refusal includes the first affected host.
 pub fn of_plan(cluster: &Cluster, plan: &Plan) -> Result<BTreeSet<Note>, (HostName, Note)> {
     let mut notes = BTreeSet::new();
     for step in &plan.steps {
@@ -75,8 +75,8 @@ pub fn of_plan(cluster: &Cluster, plan: &Plan) -> Result<BTreeSet<Note>, (HostNa
     Ok(notes)
 }
 
-/// Why an image is not taken: it is signed by another key than the cluster file or the present image names. `wanted`: the
-/// key of the cluster file.
+/// Refuses an image that is not signed by the trusted key: `wanted` from the cluster file, or else the signer of the
+/// current image.
 pub fn distrusted(before: Option<&Image>, wanted: Option<&str>, new: &Image) -> Option<Note> {
     let signer = new.signer.as_deref();
     let (code, wanted) = match (wanted, before.and_then(|before| before.signer.as_deref())) {
@@ -93,16 +93,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn data_go_to_newer_engines_and_etcds_one_minor_at_a_time() {
+    fn downgrades_are_refused_and_etcd_upgrades_one_minor_version_at_a_time() {
         let judge = |mode: &str, was: [&str; 2], now: [&str; 2]| {
             let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("galera: {}", mode)).unwrap();
             let of = |versions: [&str; 2], name: &str| Some(versions[usize::from(name == "mariadb-server")].to_owned());
-            let said = |note: Note| {
+            let summary = |note: Note| {
                 format!("{} {}", note.code, note.args.get("package").or(note.args.get("engines")).unwrap())
             };
             judged(&cluster, &|name| of(was, name), &|name| of(now, name))
-                .map(|notes| notes.into_iter().map(said).collect::<Vec<_>>())
-                .map_err(said)
+                .map(|notes| notes.into_iter().map(summary).collect::<Vec<_>>())
+                .map_err(summary)
         };
         let replicated = |was, now| judge("replication: {}", was, now);
         let (old, new) = (["3.4.23-4+b4", "1:10.11.19"], ["3.5.16-4", "1:11.8.3"]);
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn an_image_comes_from_whom_the_cluster_trusts() {
+    fn an_image_must_be_signed_by_the_trusted_key() {
         let by = |key: Option<&str>| Image { signer: key.map(str::to_owned), ..Image::default() };
         let judge =
             |before: Option<&Image>, wanted, new| distrusted(before, wanted, &by(new)).map(|note| note.to_string());

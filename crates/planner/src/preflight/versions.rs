@@ -1,5 +1,4 @@
-//! The engines that a host would install, by their versions: whatever the distribution is called, they must be able to do
-//! what is asked of them.
+//! Checks that the engine versions that a host would install are supported, regardless of its distribution.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +18,7 @@ fn engines(cluster: &Cluster, host: &Host) -> Vec<Engine> {
     here.filter(|c| c.deployable(cluster, host) == Deployable::Now).filter_map(|c| c.descriptor().engine).collect()
 }
 
-/// The question what a host's package source would install.
+/// Queries the versions that a host's package source would install.
 pub fn queries(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
     query(cluster, host).map(Into::into)
 }
@@ -29,7 +28,7 @@ fn query(cluster: &Cluster, host: &Host) -> Option<Query<Versions>> {
     (!packages.is_empty()).then(|| query::offered(packages))
 }
 
-/// What must be known of a host that gets its engines from an image.
+/// The fact queries for a host that gets its engines from an image.
 pub fn of_image(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     if !matches!(cluster.engines, Some(Engines::Image { .. })) {
         return vec![];
@@ -39,8 +38,8 @@ pub fn of_image(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries
 }
 
-/// A host for which an image will not do: it lacks a package that should be in every image, or one that the host has from
-/// the image before, or a component refuses it.
+/// The first host that cannot use its image, with the reason. The image lacks a package that every image should have,
+/// or one that the host has from the previous image, or a component refuses it.
 pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &ImageSet) -> Option<(HostName, Note)> {
     let whole = installed::packages_for(&[]).iter().all(|package| images.images().all(|image| image.has(package.name)));
     cluster.hosts.iter().find_map(|host| {
@@ -53,7 +52,7 @@ pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &Im
             }
             _ => None,
         };
-        // To render all that a host needs takes time.
+        // Rendering all of a host's resources is slow, so skip it where possible.
         let may_lack =
             !whole || at.facts.owned.iter().filter_map(|key| installed::declared_by(key)).any(|name| !image.has(name));
         let note = components::on(cluster, host).find_map(|component| {
@@ -64,10 +63,10 @@ pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &Im
     })
 }
 
-/// What a run with this image would be refused for, as far as that shows without a plan.
+/// The refusals of a run with these images, as far as they can be found without a plan.
 pub fn unsupplied(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &ImageSet) -> Vec<Finding> {
     let of_host = |host: &Host| {
-        let at = At { cluster, host, facts: facts.get(&host.name).filter(|facts| installs_nothing(facts))? };
+        let at = At { cluster, host, facts: facts.get(&host.name).filter(|facts| lacks_package_manager(facts))? };
         let image = images.nearest(at.facts.architecture);
         let mut wanted = components::on(cluster, host).flat_map(|c| installed::desired(c, at, image));
         wanted.find_map(|resource| match resource {
@@ -97,7 +96,7 @@ pub(super) fn check(check: &mut Check<'_>) {
         }
     }
     if !image {
-        behind(check);
+        outdated_joiners(check);
     }
     for (host, facts) in check.hosts().filter(|_| !image) {
         let Some(offered) = offered(check.cluster, host, facts) else { continue };
@@ -123,7 +122,7 @@ pub(super) fn check(check: &mut Check<'_>) {
         for note in known_bugs(check.cluster, host, offered) {
             check.on(Severity::Warning, host, note);
         }
-        if installs_nothing(facts) {
+        if lacks_package_manager(facts) {
             check.on(Severity::Warning, host, Note::new("preflight-installs-nothing"));
         } else if !missing.is_empty() {
             let note = Note::new("preflight-packages-unknown").with("packages", missing.join(", "));
@@ -142,8 +141,9 @@ fn known_bugs(cluster: &Cluster, host: &Host, offered: &Versions) -> Vec<Note> {
     components::on(cluster, host).filter_map(warning).collect()
 }
 
-/// Hosts that are to join members of a newer engine: etcd refuses them, and a database does not read a newer one's data.
-fn behind(check: &mut Check<'_>) {
+/// Reports joining hosts whose engine is older than the members'. etcd rejects them, and a database cannot read a newer
+/// version's data.
+fn outdated_joiners(check: &mut Check<'_>) {
     for component in components::all().iter().filter(|c| c.data_unit().is_some()) {
         let (Some(engine), hosts) = (component.descriptor().engine, component.hosts(check.cluster)) else { continue };
         let here = |host: &Host| hosts.iter().any(|h| h.name == host.name);
@@ -164,22 +164,23 @@ fn behind(check: &mut Check<'_>) {
 }
 
 /// Whether a host has no package manager that Quorate knows.
-fn installs_nothing(facts: &Facts) -> bool {
+fn lacks_package_manager(facts: &Facts) -> bool {
     facts.get(&query::exists(PACKAGE_MANAGER)) == Some(&false)
 }
 
-/// The hosts that cannot have what the plan brings them: packages without a package manager, or an image that does not run
-/// there.
+/// Errors for the hosts that cannot install what the plan needs: they have no package manager, or cannot run the image.
 pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
     let mut refused = BTreeMap::new();
     for step in &plan.steps {
         let Some(facts) = facts.get(&step.host) else { continue };
         let note = step.resources.iter().find_map(|resource| match resource {
             Resource::Package { image: Some(_), .. } => image::obstacles(facts).next(),
-            Resource::Package { name, .. } if installs_nothing(facts) => Some(match installed::in_every_image(name) {
-                true => Note::new("preflight-installs-nothing"),
-                false => not_in_image(name),
-            }),
+            Resource::Package { name, .. } if lacks_package_manager(facts) => {
+                Some(match installed::in_every_image(name) {
+                    true => Note::new("preflight-installs-nothing"),
+                    false => not_in_image(name),
+                })
+            }
             _ => None,
         });
         refused.extend(note.map(|note| (step.host.clone(), note)));
@@ -187,7 +188,7 @@ pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Find
     refused.into_iter().map(error).collect()
 }
 
-/// The answer to it.
+/// A host's answer to [`queries`]: the available version of each package.
 pub fn offered<'f>(cluster: &Cluster, host: &Host, facts: &'f Facts) -> Option<&'f BTreeMap<String, String>> {
     facts.get(&query(cluster, host)?)
 }
@@ -198,7 +199,7 @@ pub(super) fn numbers(version: &str) -> Option<(u32, u32)> {
     Some((numbers.next()?, numbers.next()?))
 }
 
-/// The number after those.
+/// The patch number of a package's version, or 0.
 pub(super) fn patch(version: &str) -> u32 {
     version_numbers(version).nth(2).unwrap_or(0)
 }
@@ -208,7 +209,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn packages_tell_their_engines_version() {
+    fn major_and_minor_are_parsed_from_package_versions() {
         let versions = ["1:10.11.19-0+deb12u1", "3.4.23-4+b4", "3.3.25+dfsg-7ubuntu0.22.04.2", "3", "git"];
         assert_eq!(versions.map(numbers), [Some((10, 11)), Some((3, 4)), Some((3, 3)), None, None]);
     }

@@ -1,4 +1,4 @@
-//! Virtual IPs before there are any: the addresses must be idle, and their VRRP identifiers unused on the segment.
+//! Checks new virtual IPs: the addresses must be free, and their VRIDs unused on the network segment.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -15,7 +15,7 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
         cluster.vips().filter(|(_, v)| first(v)).map(|(_, v)| FactQuery::Answers(v.address)).collect();
     let of_services = cluster.service_vips().filter(|(service, _)| service.hosts().first() == Some(&host.name));
     queries.extend(of_services.map(|(_, vip)| FactQuery::Answers(vip)));
-    // Of the virtual IPs of a network, the first one's first candidate listens for all.
+    // One host listens on each network: the first candidate of its first virtual IP.
     let mut heard = BTreeSet::new();
     let listened = cluster.vips().filter(|(_, v)| heard.insert(v.network.as_str()) && first(v));
     queries.extend(listened.map(|(_, vip)| FactQuery::from(vrids_query(cluster, host, vip))));
@@ -27,27 +27,27 @@ fn vrids_query(cluster: &Cluster, host: &Host, vip: &Vip) -> Query<Vec<u8>> {
     cluster.service_link(host, vip.address).map_or_else(query::vrids, |link| query::vrids_at(link.address))
 }
 
-/// Whether a host that may hold the address is already part of this cluster: then whoever answers may be ours.
+/// Whether a candidate already belongs to this cluster, so that a reply may come from the cluster itself.
 fn may_be_ours(check: &Check<'_>, candidates: &[HostName]) -> bool {
     candidates.iter().filter_map(|c| check.facts.get(c)).any(|f| check.is_ours(f))
 }
 
-/// An address that moves, of an endpoint or of a service.
-pub(super) struct Moving<'c> {
+/// A virtual IP of an endpoint or of a service.
+pub(super) struct VirtualIp<'c> {
     name: &'c str,
     address: IpAddr,
     candidates: &'c [HostName],
     by: Owner,
 }
 
-fn moving(cluster: &Cluster) -> impl Iterator<Item = Moving<'_>> {
-    let of_endpoints = cluster.vips().map(|(e, v)| Moving {
+fn virtual_ips(cluster: &Cluster) -> impl Iterator<Item = VirtualIp<'_>> {
+    let of_endpoints = cluster.vips().map(|(e, v)| VirtualIp {
         name: &e.name,
         address: v.address,
         candidates: &v.candidates,
         by: e.address_by,
     });
-    let of_services = cluster.service_vips().map(|(s, address)| Moving {
+    let of_services = cluster.service_vips().map(|(s, address)| VirtualIp {
         name: &s.name,
         address,
         candidates: s.hosts(),
@@ -56,33 +56,33 @@ fn moving(cluster: &Cluster) -> impl Iterator<Item = Moving<'_>> {
     of_endpoints.chain(of_services)
 }
 
-/// Addresses that the hosts were not told to have, by the last file or the one before it, which some may still go by: who
-/// answers there is somebody else.
-pub(super) fn new_ones<'c>(cluster: &'c Cluster, told: &[Cluster]) -> Vec<Moving<'c>> {
-    let had = |vip: &Moving<'_>| {
-        let last = told.iter().flat_map(moving).find(|before| before.address == vip.address);
-        // One that was the platform's must have been given up by it.
+/// The virtual IPs that are in neither the last applied file nor the one before it, which some hosts may still use. A
+/// reply from such an address comes from outside the cluster.
+pub(super) fn new_addresses<'c>(cluster: &'c Cluster, recent_clusters: &[Cluster]) -> Vec<VirtualIp<'c>> {
+    let had = |vip: &VirtualIp<'_>| {
+        let last = recent_clusters.iter().flat_map(virtual_ips).find(|before| before.address == vip.address);
+        // An address that Quorate takes over from the platform counts as new: the platform must have released it.
         last.is_some_and(|was| was.by == Owner::Quorate || vip.by == Owner::Platform)
     };
-    moving(cluster).filter(|vip| !had(vip)).collect()
+    virtual_ips(cluster).filter(|vip| !had(vip)).collect()
 }
 
-/// Virtual IPs that somebody has already (CP-7).
+/// Reports virtual IPs that are already in use (CP-7).
 pub(super) fn addresses(check: &mut Check<'_>) {
-    let told = super::told(check.facts);
-    for vip in new_ones(check.cluster, &told) {
-        if told.is_empty() && may_be_ours(check, vip.candidates) {
+    let recent_clusters = super::recent_clusters(check.facts);
+    for vip in new_addresses(check.cluster, &recent_clusters) {
+        if recent_clusters.is_empty() && may_be_ours(check, vip.candidates) {
             continue;
         }
         let query = query::answers(vip.address);
         let note = |code: &str| Note::new(code).with("vip", vip.address).with("endpoint", vip.name);
-        // A host does not answer itself, so its own interfaces are looked at too.
+        // A host does not reply to its own probe, so also check its interfaces.
         let carried = check.hosts().find_map(|(host, facts)| {
             let carries = |i: &&wire::Interface| i.addresses.iter().any(|(a, _)| *a == vip.address);
             facts.interfaces.iter().find(carries).map(|i| (host, &i.name))
         });
         if let Some((host, interface)) = carried {
-            // The platform may be there before Quorate is.
+            // The platform may have been installed before Quorate.
             if vip.by == Owner::Quorate {
                 check.on(Severity::Error, host, note("preflight-vip-on-host").with("interface", interface));
             }
@@ -95,7 +95,7 @@ pub(super) fn addresses(check: &mut Check<'_>) {
     }
 }
 
-/// VRRP identifiers that others use on the segment: two groups with one identifier believe each other's elections.
+/// Reports VRIDs that are already used on the segment. Two groups with one VRID accept each other's elections.
 pub(super) fn vrids(check: &mut Check<'_>) {
     let mut taken: BTreeSet<u8> = check.cluster.vips().map(|(_, v)| v.vrid).collect();
     for (host, facts) in check.hosts() {
@@ -118,7 +118,7 @@ pub(super) fn vrids(check: &mut Check<'_>) {
             taken.extend(free);
             let note = Note::new("preflight-vrid-taken").with("vrid", vip.vrid).with("endpoint", &endpoint.name);
             let note = note.with("network", &vip.network).with("free", free.map_or("—".to_owned(), |v| v.to_string()));
-            check.over_all(Severity::Error, note);
+            check.on_cluster(Severity::Error, note);
         }
     }
 }

@@ -1,5 +1,5 @@
-//! What no run of this file can bring about. Done in part, it would leave a cluster that is neither what it was nor what
-//! the file says, so it is refused before anything is begun.
+//! Refuses a file that cannot be applied completely, before any step runs. A partial run would leave a cluster that
+//! matches neither the old file nor the new one.
 
 use std::collections::BTreeSet;
 
@@ -10,12 +10,12 @@ use wire::{Fact, Facts, Note, code};
 use super::{Check, Finding, Severity};
 use crate::{desired, leave, leftovers, select::Selection};
 
-/// The cluster as the hosts were last told to be, by the newest file that any of them keeps.
+/// The last applied cluster: the newest file that any host stores.
 pub fn applied<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
     model::parse(&newest(facts)?.file).ok()
 }
 
-/// The same before that file.
+/// The cluster that was applied before [`applied`].
 pub fn before<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
     model::parse(newest(facts)?.previous.as_ref()?).ok()
 }
@@ -29,45 +29,45 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     // A recovery may give the names of lost hosts to other machines.
     let state = newest(check.facts.values()).filter(|state| recover_with.is_none() || !state.moves.is_empty());
     if let Some(note) = state.and_then(|state| super::moved::needs_relocation(check, state, applied.as_ref())) {
-        return check.over_all(Severity::Error, note);
+        return check.on_cluster(Severity::Error, note);
     }
-    if let Some(note) = unchangeable(check, applied.as_ref()) {
-        // The hosts were asked as the new file has it, so what else they seem to say is not true.
-        return check.over_all(Severity::Error, note);
+    if let Some(note) = refused_change(check, applied.as_ref()) {
+        // The hosts were queried according to the new file, so further findings would be misleading.
+        return check.on_cluster(Severity::Error, note);
     }
     let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with };
-    let exchanged = engines(check, view, applied.as_ref());
+    let exchanged = engine_switches(check, view, applied.as_ref());
     let mut strangers = hosts_that_left(check, applied.as_ref());
-    // Nobody has asked the hosts that left, so their groups seem to have no room for new ones.
-    let asked_in_part = applied.as_ref().filter(|_| !strangers.is_empty() && recover_with.is_none());
+    // The omitted hosts were not queried, so their groups seem unable to take new members.
+    let partly_queried = applied.as_ref().filter(|_| !strangers.is_empty() && recover_with.is_none());
     let is_new = |applied: &Cluster, host: &HostName| applied.host(host).is_none_or(|host| host.replaces.is_some());
     disagreements(check, view, selection);
     for component in components::all() {
         let membership = component.membership().plan(view);
-        // A host that only lost a role is told of by the data that it serves.
+        // A host that only lost a role is reported by `unwanted_data`.
         let left = |name: &String| check.cluster.host(&HostName::from(name.as_str())).is_none();
         strangers.extend(membership.strangers.into_iter().filter(left));
         for (host, start) in membership.starts {
             let Start::Refused(note) = start else { continue };
-            // Whose data are in the way is said by the exchange of the engines.
+            // The finding about the engine switch already explains the conflicting data.
             let explained = exchanged.contains(component.id())
                 || (is_foreign(&note) && !exchanged.is_empty())
                 || (component.data_unit().is_some()
                     && !is_foreign(&note)
-                    && asked_in_part.is_some_and(|applied| is_new(applied, &host)));
+                    && partly_queried.is_some_and(|applied| is_new(applied, &host)));
             if selection.covers(component.id(), &host) && !explained {
-                member(check, &host, note);
+                refuse_member(check, &host, note);
             }
         }
     }
-    // Who recovers with one host says that the others are lost for good: new machines may have any names.
+    // Recovering from one host declares the others permanently lost, so new machines may have any names.
     if !strangers.is_empty() && recover_with.is_none() {
         let successors = applied.iter().flat_map(leave::not_ended);
         let begun: Vec<_> =
             successors.filter(|note| note.args.get("successor").is_some_and(|new| strangers.remove(new))).collect();
         let hosts: Vec<_> = strangers.into_iter().collect();
         let others = (!hosts.is_empty()).then(|| Note::new(leave::NOT_IN_FILE).with("hosts", hosts.join(", ")));
-        begun.into_iter().chain(others).for_each(|note| check.over_all(Severity::Error, note));
+        begun.into_iter().chain(others).for_each(|note| check.on_cluster(Severity::Error, note));
     }
     newcomers(check, applied.as_ref());
     unwanted_data(check, &exchanged, recover_with, applied.as_ref());
@@ -79,7 +79,7 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
 pub(super) fn check_without_groups(check: &mut Check<'_>, selection: &Selection) {
     let applied = applied(check.facts.values());
     let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with: None };
-    let exchanged = engines(check, view, applied.as_ref());
+    let exchanged = engine_switches(check, view, applied.as_ref());
     newcomers(check, applied.as_ref());
     unwanted_data(check, &exchanged, None, applied.as_ref());
     settings(check, selection);
@@ -92,13 +92,13 @@ fn disagreements(check: &mut Check<'_>, view: ClusterFacts<'_>, selection: &Sele
     for component in components::all() {
         for (host, note) in component.agreement(view).refusals {
             if selection.covers(component.id(), &host) {
-                member(check, &host, note);
+                refuse_member(check, &host, note);
             }
         }
     }
 }
 
-/// What keeps components from hosts that they are new to. Where one serves its data already, it has found a way.
+/// Reports obstacles to a component on a host where it is new. A host that already serves its data is skipped.
 fn obstacles(check: &mut Check<'_>, selection: &Selection) {
     for component in components::all() {
         for host in component.hosts(check.cluster).into_iter().filter(|h| selection.covers(component.id(), &h.name)) {
@@ -122,7 +122,7 @@ fn settings(check: &mut Check<'_>, selection: &Selection) {
         let chosen = components::on(cluster, host).filter(|component| selection.covers(component.id(), &host.name));
         for query in chosen.flat_map(|component| component.queries(cluster, host)) {
             let Some(Fact::ServerSettings(Some(note))) = facts.answers.get(&query.key()) else { continue };
-            // What the server makes of a setting is the same everywhere; directories and room are each host's own.
+            // A server rejects a setting on all hosts alike, but directories and disk space differ between hosts.
             if note.code == code::SETTINGS_REFUSED {
                 check.once(Severity::Error, note.clone());
             } else {
@@ -136,11 +136,11 @@ fn is_foreign(note: &Note) -> bool {
     note.code.ends_with(code::FOREIGN_DATA_SUFFIX)
 }
 
-/// What components refuse on these hosts, whoever else is in their groups. Some know it only from preflight's facts.
+/// The refusals on these hosts that do not depend on other group members. Some of them need preflight's facts.
 pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Selection) -> Vec<Finding> {
     let mut check = Check { cluster: view.cluster, facts: view.facts, findings: Vec::new() };
-    // What else they seem to say of such a file is not true.
-    if unchangeable(&check, applied(view.facts.values()).as_ref()).is_some() {
+    // With a refused change in the file, further findings would be misleading.
+    if refused_change(&check, applied(view.facts.values()).as_ref()).is_some() {
         return vec![];
     }
     for component in components::all().iter().filter(|component| component.descriptor().refusals_are_per_host) {
@@ -148,7 +148,7 @@ pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Select
             if let Start::Refused(note) = start
                 && selection.covers(component.id(), &host)
             {
-                member(&mut check, &host, note);
+                refuse_member(&mut check, &host, note);
             }
         }
     }
@@ -157,12 +157,12 @@ pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Select
     check.findings
 }
 
-fn unchangeable(check: &Check<'_>, applied: Option<&Cluster>) -> Option<Note> {
+fn refused_change(check: &Check<'_>, applied: Option<&Cluster>) -> Option<Note> {
     components::all().iter().find_map(|c| c.preflight().change_refusal(applied?, check.cluster))
 }
 
-/// A member that cannot come. What several components or hosts say alike is said once, of the host that it is about.
-fn member(check: &mut Check<'_>, host: &HostName, note: Note) {
+/// Reports a member that cannot start. Identical refusals are reported once, on the host that they concern.
+fn refuse_member(check: &mut Check<'_>, host: &HostName, note: Note) {
     let about = note.args.get("hosts").filter(|_| is_foreign(&note));
     let (host, note) = match about {
         Some(other) => {
@@ -171,14 +171,14 @@ fn member(check: &mut Check<'_>, host: &HostName, note: Note) {
         }
         None => (host.clone(), note),
     };
-    let said = check.findings.iter().any(|f| f.host.as_ref() == Some(&host) && f.note == note);
-    if let (Some(host), false) = (check.cluster.host(&host), said) {
+    let is_reported = check.findings.iter().any(|f| f.host.as_ref() == Some(&host) && f.note == note);
+    if let (Some(host), false) = (check.cluster.host(&host), is_reported) {
         check.on(Severity::Error, host, note);
     }
 }
 
-/// Hosts of the cluster that stand in the file neither by name nor by address. They would go on running, and nobody would
-/// speak to them: such a keepalived takes the virtual IPs.
+/// The cluster's hosts that the file has neither by name nor by address. They would keep running unmanaged, and their
+/// keepalived would take the virtual IPs.
 fn hosts_that_left(check: &Check<'_>, applied: Option<&Cluster>) -> BTreeSet<String> {
     if check.facts.values().all(|f| f.came_up.is_empty()) {
         return BTreeSet::new();
@@ -188,8 +188,8 @@ fn hosts_that_left(check: &Check<'_>, applied: Option<&Cluster>) -> BTreeSet<Str
     dropped.map(|host| host.name.to_string()).filter(|name| !taken_out.contains(name)).collect()
 }
 
-/// Hosts that a cluster which runs is to take in, and that nobody reached: a slip in an address would make the others wait for
-/// somebody who never comes.
+/// Reports new hosts of a running cluster that are unreachable. After a typo in an address, the other members would
+/// wait for a host that never joins.
 fn newcomers(check: &mut Check<'_>, applied: Option<&Cluster>) {
     let Some(applied) = applied else { return };
     let (cluster, facts) = (check.cluster, check.facts);
@@ -199,9 +199,9 @@ fn newcomers(check: &mut Check<'_>, applied: Option<&Cluster>) {
     }
 }
 
-/// Another engine over the data of the one before, such as replication in the place of Galera: the components on either
-/// side of it. Whose data they are the new engine can tell: a file that was never carried out may stand between.
-fn engines(check: &mut Check<'_>, view: ClusterFacts<'_>, applied: Option<&Cluster>) -> BTreeSet<&'static str> {
+/// Reports a switch of engines over existing data, such as from Galera to replication, and returns both components. The
+/// new engine decides whose data it is, because the last stored file may never have been executed.
+fn engine_switches(check: &mut Check<'_>, view: ClusterFacts<'_>, applied: Option<&Cluster>) -> BTreeSet<&'static str> {
     let with_data = || components::all().iter().copied().filter(|c| c.data_unit().is_some());
     let refuses = |c: &dyn Component| c.membership().plan(view).starts.values().any(|s| matches!(s, Start::Refused(_)));
     let mut exchanged = BTreeSet::new();
@@ -210,14 +210,14 @@ fn engines(check: &mut Check<'_>, view: ClusterFacts<'_>, applied: Option<&Clust
         let now = with_data().filter(takes_its_place).find(|c| !c.hosts(check.cluster).is_empty());
         if let Some(now) = now.filter(|c| refuses(*c)) {
             let note = Note::new("preflight-engine-exchanged").with("was", was.id()).with("now", now.id());
-            check.over_all(Severity::Error, note);
+            check.on_cluster(Severity::Error, note);
             exchanged.extend([was.id(), now.id()]);
         }
     }
     exchanged
 }
 
-/// Data that a host serves, where the file no longer wants it to.
+/// Reports data that a host serves although the file no longer assigns it to that host.
 fn unwanted_data(
     check: &mut Check<'_>,
     exchanged: &BTreeSet<&str>,
@@ -229,7 +229,7 @@ fn unwanted_data(
         let engines = keys.iter().filter_map(|k| leftovers::serving_data(k)).filter(|c| !exchanged.contains(c.id()));
         for engine in engines.collect::<Vec<_>>() {
             if let Some(host) = check.cluster.host(&host) {
-                // One that was given up as lost, and came back.
+                // A host that was removed as lost, and has returned.
                 let left = applied.is_some_and(|a| a.host(&host.name).is_none());
                 let note = if left {
                     Note::new("preflight-data-of-former").with("host", &host.name).with("address", host.address)

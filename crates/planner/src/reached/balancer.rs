@@ -1,4 +1,4 @@
-//! Whether somebody else's load balancer serves every port, and can use every host behind it (R517-2).
+//! Whether an external load balancer serves every port, and can use every backend host (R517-2).
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -15,37 +15,37 @@ use crate::health::ClusterReports;
 struct Reports<'a>(Vec<(Option<&'a HostName>, &'a ProbeReport)>);
 
 impl<'a> Reports<'a> {
-    fn of(seen: ClusterReports<'a>, here: &'a [ProbeReport], probe: &str) -> Self {
+    fn of(seen: ClusterReports<'a>, from_operator: &'a [ProbeReport], probe: &str) -> Self {
         let there = seen.reports.iter().flat_map(|(host, reports)| reports.iter().map(move |r| (Some(host), r)));
-        Self(here.iter().map(|r| (None, r)).chain(there).filter(|(_, report)| report.name == probe).collect())
+        Self(from_operator.iter().map(|r| (None, r)).chain(there).filter(|(_, report)| report.name == probe).collect())
     }
 
-    /// The words of a reading, as far as those who are `asked` have them.
-    fn words(&self, reading: &str, asked: impl Fn(Option<&HostName>) -> bool) -> BTreeSet<&'a str> {
-        let readings = self.0.iter().filter(|(host, _)| asked(*host)).filter_map(|(_, r)| r.readings.get(reading));
+    /// The space-separated values of a reading, from the reporters that `include` selects.
+    fn words(&self, reading: &str, include: impl Fn(Option<&HostName>) -> bool) -> BTreeSet<&'a str> {
+        let readings = self.0.iter().filter(|(host, _)| include(*host)).filter_map(|(_, r)| r.readings.get(reading));
         readings.flat_map(|words| words.split(' ')).collect()
     }
 }
 
 pub(super) fn findings(
     seen: ClusterReports<'_>,
-    here: &[ProbeReport],
+    from_operator: &[ProbeReport],
     endpoint: &Endpoint,
     all: &[Published<'_>],
 ) -> Vec<Finding> {
     let note = |code: &str| Note::new(code).with("endpoint", &endpoint.name);
     let hosts = external_balancer::hosts(seen.cluster, endpoint);
     let doors = external_balancer::doors(seen.cluster, endpoint).map(|probe| probe.name);
-    let doors = Reports::of(seen, here, &doors.unwrap_or_default());
+    let doors = Reports::of(seen, from_operator, &doors.unwrap_or_default());
     let mut found = BTreeSet::new();
     for Published { address, probe, .. } in all.iter().filter(|place| place.endpoint.name == endpoint.name) {
-        let through = Reports::of(seen, here, &probe.name);
+        let through = Reports::of(seen, from_operator, &probe.name);
         let reports = through.0.iter().map(|(_, report)| report);
         let tried: Vec<_> = reports.filter(|r| r.note.as_ref().is_none_or(|note| note.code != UNRESOLVED)).collect();
         if tried.is_empty() && !through.0.is_empty() {
             // Its clients may have another resolver.
             found.insert(Finding::Remark(note("endpoint-external-unresolved").with("name", &address.host)));
-        // Some balancers do not serve their own backends, so one who gets an answer is enough.
+        // Some balancers do not serve their own backends, so one successful probe is enough.
         } else if !tried.iter().any(|report| report.ok) {
             found.insert(Finding::Lost(note("endpoint-external-silent").with("address", address)));
         }
@@ -60,10 +60,10 @@ pub(super) fn findings(
             let door = SocketAddr::new(host.address, address.port).to_string();
             doors.words(OPEN, |by| (by == Some(&host.name)) == to_itself).contains(door.as_str())
         };
-        // Of a host that does not listen, its own probes tell.
+        // A host that does not listen is reported by its own probes.
         let listening: Vec<_> = hosts.iter().copied().filter(|host| open(host, true)).collect();
         let answered = through.words(ANSWERED, |_| true);
-        // Filters that admit the balancer alone are no fault, and are the same on all of them.
+        // A firewall that admits only the balancer is not a fault, and is then the same on all backends.
         let admitted = listening.iter().any(|host| open(host, false));
         let unheard = listening.iter().copied().filter(|host| !answered.contains(host.name.as_str()));
         let (shut, unused): (Vec<_>, Vec<_>) = unheard.partition(|host| admitted && !open(host, false));
@@ -72,7 +72,7 @@ pub(super) fn findings(
             note(code).with("hosts", names.join(", ")).with("port", address.port)
         };
         if !shut.is_empty() {
-            found.insert(Finding::Wrong(about("endpoint-external-shut", &shut)));
+            found.insert(Finding::Degraded(about("endpoint-external-shut", &shut)));
             found.insert(Finding::Tolerates(listening.len() - shut.len() - 1));
         }
         if !unused.is_empty() && !answered.is_empty() {

@@ -1,4 +1,4 @@
-//! A cluster as observed, built up in a few words: fresh or settled hosts, and then what is otherwise on them.
+//! Builds an observed cluster: start with fresh or fully deployed hosts, and add differences.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -19,7 +19,7 @@ pub fn cluster(preset: Preset) -> Cluster {
     model::parse(model::preset(preset)).unwrap()
 }
 
-/// What was observed of a cluster.
+/// The observed state of a cluster.
 #[derive(Clone)]
 pub struct World {
     pub cluster: Cluster,
@@ -30,7 +30,7 @@ pub struct World {
     pub recover_with: Option<HostName>,
 }
 
-/// What differs, for a law that was broken.
+/// Lists the differences, for the output of a failed property test.
 impl fmt::Debug for World {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "{} without {:?}", self.cluster.name, self.absent.keys().collect::<Vec<_>>())?;
@@ -44,17 +44,17 @@ impl fmt::Debug for World {
 }
 
 impl World {
-    /// Hosts that were just installed, without any package of ours.
+    /// Newly installed hosts without any of Quorate's packages.
     pub fn fresh(preset: Preset) -> Self {
         Self::of(cluster(preset), false)
     }
 
-    /// Hosts on which everything is as it must be.
+    /// Hosts that match the desired state.
     pub fn settled(preset: Preset) -> Self {
         Self::of(cluster(preset), true)
     }
 
-    /// Hosts of this cluster, just installed or as they must be.
+    /// The hosts of this cluster, in the desired state if `settled`, and otherwise fresh.
     pub fn of(cluster: Cluster, settled: bool) -> Self {
         let facts: BTreeMap<_, _> =
             cluster.hosts.iter().map(|h| (h.name.clone(), facts(&cluster, h, settled))).collect();
@@ -62,13 +62,13 @@ impl World {
         Self { cluster, facts, observed, absent: BTreeMap::new(), settled, recover_with: None }
     }
 
-    /// A host that was not reached.
+    /// Makes a host unreachable.
     pub fn without(mut self, host: &str) -> Self {
         let host = HostName::from(host);
         self.facts.remove(&host);
         self.observed.remove(&host);
         self.absent.insert(host, Note::new("ssh-timeout"));
-        // Another host may be asked now about what exists once per cluster, or none.
+        // Cluster-wide resources may now be compared on another host, or on none.
         for (host, mut now) in observed(&self.cluster, &self.facts, self.settled) {
             let list = self.observed.entry(host).or_default();
             for observed in &mut now {
@@ -81,15 +81,15 @@ impl World {
         self
     }
 
-    /// One thing that is otherwise.
+    /// Sets the difference of one resource.
     pub fn with(mut self, host: &str, key: &str, difference: Difference) -> Self {
         let list = self.observed.get_mut(&HostName::from(host)).unwrap();
         list.iter_mut().find(|o| o.key == key).unwrap_or_else(|| panic!("{host} has no {key}")).difference = difference;
         self
     }
 
-    /// An answer to a look.
-    pub fn looking(mut self, host: &str, query: &FactQuery, fact: Fact) -> Self {
+    /// Sets a host's answer to a fact query.
+    pub fn with_fact(mut self, host: &str, query: &FactQuery, fact: Fact) -> Self {
         self.facts.get_mut(&HostName::from(host)).unwrap().answers.insert(query.key(), fact);
         self
     }
@@ -135,7 +135,7 @@ pub fn line(step: &planner::Step) -> String {
     line
 }
 
-/// How everything that is wanted compares.
+/// The comparisons of all desired resources.
 fn observed(
     cluster: &Cluster,
     facts: &BTreeMap<HostName, Facts>,
@@ -143,7 +143,7 @@ fn observed(
 ) -> BTreeMap<HostName, Vec<Comparison>> {
     let observe = |resource: &Resource| Comparison {
         key: resource.key(),
-        difference: if settled { Difference::None } else { unmade(resource) },
+        difference: if settled { Difference::None } else { fresh_difference(resource) },
         drift: settled,
     };
     let wanted = desired::per_host(&desired::parts(cluster, facts, None, desired::Supply::Packages));
@@ -192,7 +192,7 @@ fn facts(cluster: &Cluster, host: &Host, settled: bool) -> Facts {
     }
 }
 
-/// A member of a group that works.
+/// A member of a working Galera cluster.
 pub fn primary() -> GaleraPosition {
     GaleraPosition {
         running: true,
@@ -207,7 +207,7 @@ pub fn primary() -> GaleraPosition {
     }
 }
 
-/// A member of a replicated database whose primary this is.
+/// A member of a replicated database with the given primary.
 pub fn follower(host: &Host, primary: &str) -> ReplicaFacts {
     let state = if host.name.as_str() == primary { MemberState::Primary } else { MemberState::Following };
     let agent = Status {
@@ -232,8 +232,8 @@ pub fn was_at(seqno: i64) -> Fact {
     Fact::Galera(GaleraPosition { seqno: Some(seqno), cluster_size: 0, ..stopped })
 }
 
-/// How a resource compares on a host that has nothing of it.
-fn unmade(resource: &Resource) -> Difference {
+/// The difference of a resource on a fresh host.
+fn fresh_difference(resource: &Resource) -> Difference {
     match resource {
         Resource::Unit { enabled: false, active: false, .. } => Difference::None,
         Resource::Sysctl { .. } => changed("value", "0", "1"),
@@ -249,7 +249,7 @@ pub fn changed(aspect: &str, before: &str, after: &str) -> Difference {
     Difference::Differs(vec![Change { aspect: aspect.to_owned(), before: before.to_owned(), after: after.to_owned() }])
 }
 
-/// A file that somebody edited.
+/// A file that was edited by hand.
 pub fn edited() -> Difference {
     changed("content", "by hand\n", "as it must be\n")
 }
@@ -259,12 +259,12 @@ pub fn owes(effect: &str) -> Difference {
     changed("owes", effect, "")
 }
 
-/// A unit that somebody stopped.
+/// A unit that was stopped by hand.
 pub fn stopped() -> Difference {
     changed("active", "inactive", "active")
 }
 
-/// What the probes say on every host when all is well; the first candidate holds each virtual IP.
+/// The probe reports of a healthy cluster. The first candidate holds each virtual IP.
 pub fn well(cluster: &Cluster) -> BTreeMap<HostName, Vec<ProbeReport>> {
     let holder = |address: &std::net::IpAddr, host: &Host| {
         cluster.vips().any(|(_, vip)| vip.address == *address && vip.candidates.first() == Some(&host.name))

@@ -2,9 +2,9 @@
 
 use super::*;
 
-/// A run waits at its end for what comes right by itself: a backup that failed does not, and is told all the same.
+/// At its end, a run waits only for faults that clear by themselves. A failed backup does not, but is still reported.
 #[test]
-fn a_failed_backup_is_told_and_not_waited_for() {
+fn a_failed_backup_is_reported_but_not_waited_for() {
     let text = include_str!("../../../../examples/replication.yaml").replace(
         "    schemas:",
         "    backup: { to: { directory: { path: /mnt/backup } }, keep: { daily: 1, weekly: 0 } }\n    schemas:",
@@ -22,9 +22,10 @@ fn a_failed_backup_is_told_and_not_waited_for() {
     assert_eq!(state(plan().noted("replication", "node2", "replication-behind")), (State::Degraded, false));
 }
 
-/// What a load of a backup left when it was cut off is told once, whoever sees it, and the cluster is healthy all the same.
+/// The leftovers of an interrupted restore are reported once, however many hosts see them, and the cluster stays
+/// healthy.
 #[test]
-fn a_load_that_was_cut_off_is_a_remark() {
+fn an_interrupted_restore_is_a_remark() {
     let mut probed = Probed::well(Preset::ThreeNode);
     for report in probed.reports.values_mut().flatten().filter(|r| r.component == "galera") {
         report.readings.insert(wire::backup::RESTORE_CUT_OFF.to_owned(), "shop".to_owned());

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn where_no_host_is_reached_no_cause_is_made_up() {
+fn no_cause_is_guessed_if_all_hosts_are_unreachable() {
     let seen = Probed::well(Preset::ThreeNode).without("node1").without("node2").without("node3");
     for capability in health(seen.seen()).capabilities {
         assert_eq!((capability.state, capability.notes), (State::Lost, vec![Note::new("no-host-reached")]));
@@ -160,10 +160,10 @@ fn hosts_and_components() {
     assert!(health.components.iter().all(|c| c.component != "kernel"), "nothing to probe");
 }
 
-/// Of what another installer brought, nobody looks: it counts as up while its host is there, and what it rests on is
-/// seen through the components that are watched.
+/// Components from another installer have no probes, and count as up while their host is reachable. Their dependencies
+/// are covered by the components that are probed.
 #[test]
-fn what_nobody_watches_is_up_while_its_host_is() {
+fn a_component_without_probes_is_up_while_its_host_is_reachable() {
     let plan = || {
         let cluster = model::parse(include_str!("../../../../examples/cloudpods-4.yaml")).unwrap();
         let reports = well(&cluster);
@@ -177,7 +177,7 @@ fn what_nobody_watches_is_up_while_its_host_is() {
     assert_eq!(plan().health().state, State::Healthy);
     assert_eq!(state(plan(), "control"), (State::Healthy, Some(0)));
     assert_eq!(state(plan(), "workloads"), (State::Healthy, Some(2)));
-    // No margin was there to lose: the database host alone ends it either way.
+    // There was no tolerance to lose: the database host is already a single point of failure.
     assert_eq!(state(plan().without("node2"), "control"), (State::Healthy, Some(0)));
     assert_eq!(state(plan().without("node2"), "workloads"), (State::Degraded, Some(1)));
     assert_eq!(state(plan().failing("mariadb", "node4"), "control"), (State::Lost, None));
@@ -188,11 +188,11 @@ fn what_nobody_watches_is_up_while_its_host_is() {
     let reports = well(&outside);
     let health = Probed { cluster: outside, reports, absent: BTreeMap::new() }.health();
     let seen: Vec<_> = health.capabilities.iter().map(|c| c.capability.id()).collect();
-    // Storage and artifacts are outside too, and nothing was seen of them.
+    // Storage and artifacts are external too, but are not probed.
     assert_eq!(seen, ["control", "coordination", "database", "ingress", "workloads"]);
 }
 
-/// An external database is looked at by every host that needs it: it serves while one of them can use it.
+/// Every host that needs an external database probes it. It is available while one of them can use it.
 #[test]
 fn an_external_database_is_what_its_users_see() {
     let plan = || {
@@ -215,9 +215,9 @@ fn an_external_database_is_what_its_users_see() {
     assert_eq!(states(all), (Lost, Lost, Healthy, vec![note]));
 }
 
-/// One host became three, and the run that was to bring the others in was cut off: etcd works as before.
+/// The run that grows one host to three was interrupted: etcd works as before.
 #[test]
-fn members_that_have_not_joined_yet_take_nothing_away() {
+fn members_that_have_not_joined_do_not_count_against_the_quorum() {
     let mut probed = Probed::well(Preset::ThreeNode);
     for (host, reports) in &mut probed.reports {
         let member = reports.iter_mut().find(|r| r.component == "etcd" && r.name == "member").unwrap();

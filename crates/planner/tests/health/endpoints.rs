@@ -2,9 +2,9 @@
 
 use super::*;
 
-/// What the operator's machine sees counts as a client's word, but a "no" alone may be the fault of where it stands.
+/// The operator's machine counts as a client, but if only its probe fails, its own network may be the cause.
 #[test]
-fn the_operators_machine_is_one_client_more() {
+fn the_operators_machine_counts_as_a_client() {
     let line = |probed: Probed, here: bool| {
         let probes = components::published(&probed.cluster).into_iter().map(|p| p.probe);
         let report = |p: wire::Probe| ProbeReport {
@@ -33,9 +33,9 @@ fn the_operators_machine_is_one_client_more() {
     assert_eq!(line(Probed::well(Preset::Single), false), words(State::Healthy, "", alone));
 }
 
-/// The hosts get their answers, the operator's machine gets none, and the rules on node1 say that nobody else would.
+/// The hosts get replies, the operator's machine gets none, and node1's firewall rules would block all other clients.
 #[test]
-fn a_filter_that_lets_in_the_hosts_alone_loses_what_is_not_for_them() {
+fn a_firewall_that_admits_only_hosts_breaks_endpoints_for_external_clients() {
     let judged = |text: &str, filtering: &str| {
         let cluster = model::parse(text).unwrap();
         let mut probed = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
@@ -78,9 +78,9 @@ fn a_service_is_lost_where_the_gateway_of_its_clients_reaches_no_server() {
     assert_eq!(judged(&["node2", "node3"]), (State::Degraded, (State::Healthy, String::new()), State::Healthy));
 }
 
-/// A run was cut off between the two addresses of the database: clients are served at the former one.
+/// A run was interrupted while the database's address changed: clients are served at the old address.
 #[test]
-fn an_address_on_its_way_is_lost_only_when_the_former_one_is() {
+fn a_changing_address_is_lost_only_if_the_old_one_fails_too() {
     let before = cluster(Preset::ThreeNode);
     let text = model::preset(Preset::ThreeNode).replace("10.88.0.101", "10.88.0.111");
     let after = model::parse(&text).unwrap();
@@ -105,9 +105,9 @@ fn an_address_on_its_way_is_lost_only_when_the_former_one_is() {
     assert_eq!(database(false, &mut reports), (State::Lost, "vip-no-holder endpoint=database".to_owned()));
 }
 
-/// Behind filters that also keep keepalived's words out, every host holds the address and reaches itself.
+/// If firewalls also block VRRP, every host holds the address and reaches itself.
 #[test]
-fn an_address_that_all_hold_is_tried_by_nobody_else() {
+fn an_address_that_all_hosts_hold_is_lost_if_agents_report_it_blocked() {
     let mut probed = Probed::well(Preset::ThreeNode).held("database", &["node1", "node2", "node3"]);
     let several = "vip-several-holders endpoint=database hosts=node1, node2, node3";
     assert!(probed.line().contains(&format!("database Degraded 1/1 {several}")), "{}", probed.line());
@@ -119,9 +119,9 @@ fn an_address_that_all_hold_is_tried_by_nobody_else() {
     assert!(probed.line().contains(&format!("database Lost -/1 {several} {shut}")), "{}", probed.line());
 }
 
-/// A candidate that nobody reaches is no stand-in for the one that serves, though all that runs there works.
+/// An unreachable candidate cannot take over from the holder, even if everything on it works.
 #[test]
-fn a_candidate_behind_a_filter_does_not_count() {
+fn a_candidate_behind_a_firewall_does_not_count() {
     let mut probed = Probed::well(Preset::ThreeNode);
     for host in ["node2", "node3"] {
         let reports = probed.reports.get_mut(&HostName::from(host)).unwrap();

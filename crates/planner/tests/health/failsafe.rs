@@ -28,7 +28,7 @@ fn no_member_may_stop_because_the_primary_needs_every_confirmation() {
 }
 
 #[test]
-fn a_database_that_is_down_is_not_said_to_serve() {
+fn a_database_that_is_down_is_not_reported_as_failsafe() {
     let probed =
         ["node1", "node2", "node3"].iter().fold(without_etcd(true), |it, host| it.failing("replication", host));
     let (state, notes) = state_of(&probed.health(), "database");

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn no_quorum_is_left_to_an_impaired_host() {
+fn a_quorum_must_not_depend_on_an_impaired_host() {
     let probed = Probed::well(Preset::ThreeNode).noted("agent", "node2", wire::network::IMPAIRED);
     assert_eq!(state_of(&probed.health(), "coordination").0, State::Degraded);
     for (host, is_refused) in [("node1", true), ("node2", false)] {

@@ -30,7 +30,8 @@ fn of(file: &str) -> Probed {
     Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }
 }
 
-/// node1 has the virtual IP. The login's result on each host: `.` works, `u` is unsteady, `r` has a starting replica, `f` failed, `d` is down, `n` is not installed, `s` is stale.
+/// node1 has the virtual IP. The login's result on each host: `.` works, `u` is unsteady, `r` has a starting replica,
+/// `f` failed, `d` is down, `n` is not installed, `s` is stale.
 fn logins(results: &str) -> Probed {
     let host = |probed: Probed, (result, host): (char, &str)| {
         let code = match result {

@@ -1,4 +1,4 @@
-//! What the probes saw in, what works and what more may fail out; and what the guard makes of it.
+//! Health, failure tolerance and the guard's decisions, derived from probe results.
 
 mod backups;
 mod capabilities;
@@ -26,7 +26,7 @@ use wire::{Note, ProbeReport};
 
 type Reports = BTreeMap<HostName, Vec<ProbeReport>>;
 
-/// A cluster as the probes saw it.
+/// A cluster and its probe results.
 struct Probed {
     cluster: Cluster,
     reports: Reports,
@@ -56,7 +56,7 @@ impl Probed {
         self
     }
 
-    /// Who holds an endpoint's address.
+    /// Sets the holders of an endpoint's address.
     fn held(mut self, endpoint: &str, holders: &[&str]) -> Self {
         for (host, reports) in &mut self.reports {
             for report in reports.iter_mut().filter(|r| r.name == format!("holds-{endpoint}")) {
@@ -67,7 +67,7 @@ impl Probed {
         self
     }
 
-    /// Through an endpoint's address nobody gets an answer, but for the hosts named.
+    /// Fails the probes of an endpoint's address on all hosts except those in `but`.
     fn silent(mut self, endpoint: &str, but: &[&str]) -> Self {
         for (host, reports) in &mut self.reports {
             for report in reports.iter_mut().filter(|r| r.name.starts_with(&format!("reach-{endpoint}-"))) {
@@ -91,7 +91,7 @@ impl Probed {
         health(self.seen())
     }
 
-    /// The whole in one line, then the capabilities with their margins, of how many, and notes.
+    /// One line: the cluster's state, then each capability with its state, current/full tolerance and notes.
     fn line(&self) -> String {
         let health = self.health();
         let capability = |c: &planner::health::CapabilityHealth| {

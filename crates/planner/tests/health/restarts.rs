@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn the_guard_takes_away_nothing_that_works() {
+fn the_guard_protects_every_working_capability() {
     let three = || Probed::well(Preset::ThreeNode);
     let two_balancers = || three().failing("balancer", "node2").failing("balancer", "node3");
     let cases: &[(&str, Probed, (&str, &str), &str)] = &[
@@ -56,7 +56,7 @@ fn the_guard_takes_away_nothing_that_works() {
             "guard-refused capability=database component=vip down=node2, node3 host=node1",
         ),
         ("keepalived elsewhere", two_balancers(), ("vip", "node2"), "go on"),
-        // Nothing can stand in for the only host, so there is nothing to wait for.
+        // No host can take over from the only one, so there is nothing to wait for.
         ("the only host", Probed::well(Preset::Single), ("etcd", "node1"), "go on"),
         ("the only host", Probed::well(Preset::Single), ("mariadb", "node1"), "go on"),
         ("the only host", Probed::well(Preset::Single), ("vip", "node1"), "go on"),
@@ -68,7 +68,7 @@ fn the_guard_takes_away_nothing_that_works() {
 }
 
 #[test]
-fn the_guard_decides_by_the_hosts_that_it_probes_as_by_all() {
+fn probing_only_the_relevant_hosts_gives_the_same_decision() {
     let examples = [
         model::preset(Preset::FiveNode),
         model::preset(Preset::Kubernetes),
@@ -82,16 +82,22 @@ fn the_guard_decides_by_the_hosts_that_it_probes_as_by_all() {
             let Some(host) = component.hosts(&cluster).first().map(|host| &host.name) else { continue };
             let asked = hosts_to_probe(&cluster, &[component.id()], host);
             spared += cluster.hosts.len() - asked.len();
-            for away in &cluster.hosts {
+            for absent_host in &cluster.hosts {
                 let judged = |heard: &dyn Fn(&HostName) -> bool| {
                     let mut reports = all_well.clone();
-                    reports.retain(|name, _| *name != away.name && heard(name));
+                    reports.retain(|name, _| *name != absent_host.name && heard(name));
                     let seen =
                         ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
                     (guard(seen, component.id(), host), doubts(seen, component.id(), host))
                 };
                 let by_all = judged(&|_| true);
-                assert_eq!(judged(&|name| asked.contains(name)), by_all, "{} without {}", component.id(), away.name);
+                assert_eq!(
+                    judged(&|name| asked.contains(name)),
+                    by_all,
+                    "{} without {}",
+                    component.id(),
+                    absent_host.name
+                );
                 refused += usize::from(by_all.0.is_err());
             }
         }
@@ -99,7 +105,7 @@ fn the_guard_decides_by_the_hosts_that_it_probes_as_by_all() {
     assert!(spared > 0 && refused > 0, "{spared} {refused}");
 }
 
-/// A new replica gets the data only once the primary's agent has been told of it.
+/// A new replica gets the data only after the primary's agent knows of it.
 #[test]
 fn a_primarys_agent_does_not_wait_for_replicas_that_wait_for_it() {
     let replicated = || {
@@ -109,14 +115,14 @@ fn a_primarys_agent_does_not_wait_for_replicas_that_wait_for_it() {
     };
     let alone = || replicated().failing("replication", "node2").failing("replication", "node3");
     assert_eq!(alone().guard("agent", "node1"), "go on");
-    // One after another, all the same.
+    // The agents still restart one at a time.
     let refused = "guard-refused capability=database component=agent down=node2, node3 host=node1";
     assert_eq!(alone().failing("agent", "node2").guard("agent", "node1"), refused);
 }
 
-/// A restart would end the restore that writes into the server; of other servers nothing is asked.
+/// A restart would abort the restore into this server. Other servers are not affected.
 #[test]
-fn nothing_restarts_under_a_restore() {
+fn a_server_does_not_restart_during_a_restore() {
     let mut probed = Probed::well(Preset::ThreeNode);
     let reports = probed.reports.get_mut(&HostName::from("node2")).unwrap();
     let galera = reports.iter_mut().find(|r| r.component == "galera").unwrap();
@@ -148,7 +154,7 @@ fn one_missed_probe_does_not_prove_a_quorum_lost() {
         let doubted = |probed: &Probed| doubts(probed.seen(), component, &"node1".into()).is_some();
         assert!(!doubted(&Probed::well(Preset::ThreeNode)) && !doubted(&two()));
         assert!(doubted(&two().failing(component, "node2")) && doubted(&two().without("node2")));
-        // Members that are stopped say so at once.
+        // The probes of stopped members fail immediately.
         let mut down = two().failing(component, "node1").failing(component, "node2");
         assert!(!doubted(&down));
         down.reports.values_mut().flatten().for_each(|report| report.took_ms = 1000);

@@ -17,13 +17,14 @@ fn storage_that_no_host_can_write_is_lost_however_many_mount_it() {
 }
 
 #[test]
-fn a_brick_that_lacks_writes_stands_in_for_nobody() {
-    // Who says of whom that it is behind.
-    let probed = |told: &[(&str, &str)]| {
+fn a_stale_brick_cannot_substitute_for_another() {
+    // Each pair is a reporting host and the bricks that it reports as behind.
+    let probed = |claims: &[(&str, &str)]| {
         let cluster = model::parse(include_str!("../../../../examples/rainbond-5.1-split.yaml")).unwrap();
         let mut reports = well(&cluster);
         for (host, reports) in &mut reports {
-            let behind = told.iter().find(|(teller, _)| *teller == host.as_str()).map_or("", |(_, behind)| behind);
+            let behind =
+                claims.iter().find(|(reporter, _)| *reporter == host.as_str()).map_or("", |(_, behind)| behind);
             let readings = [(wire::COPY, "yes"), (wire::BEHIND, behind), ("unhealed", "3")]
                 .map(|(k, v)| (k.to_owned(), v.to_owned()));
             reports.iter_mut().filter(|r| r.name == "brick").for_each(|r| r.readings.extend(readings.clone()));

@@ -1,4 +1,4 @@
-//! Plans carried out on simulated hosts, step by step as `runner` does it, and cut off where a test says.
+//! Executes plans on simulated hosts, step by step like `runner`, and injects faults where a test specifies.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,18 +15,18 @@ use crate::moves::etcd::{Refused, UNIT, World};
 use crate::moves::guard::Guard;
 
 const RECOVERY: &str = "unit:quorate-galera-recover.service";
-/// Moments in which every server that can join has joined.
-const A_WHILE: usize = 12;
-/// Runs until a cluster must be as its file says.
+/// Enough ticks for every server that can join to do so.
+const SETTLE_TICKS: usize = 12;
+/// The number of runs within which a cluster must match its file.
 const ROUNDS: usize = 12;
 
-/// What happens in the middle of a run.
+/// A fault injected during a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Strike {
     Nothing,
-    /// The host in this place loses its power before the resource with this number.
+    /// The host with this index loses power before the resource with this number.
     Host(usize, usize),
-    /// The operator's program is killed there.
+    /// The CLI is killed before the resource with this number.
     Operator(usize),
 }
 
@@ -34,26 +34,26 @@ pub enum Strike {
 pub struct Site {
     pub world: World,
     pub database: Database,
-    /// The components in whose steps strikes come; empty: all.
+    /// The components in whose steps faults are injected; empty means all.
     pub struck_in: &'static [&'static str],
-    /// The file that was applied last, and the hosts that were taken out since.
+    /// The last applied file, and the hosts that were removed since.
     pub applied: Option<(String, Vec<String>)>,
-    /// The version of every package that the hosts' source has; above 0, runs are upgrades.
+    /// The version of every package in the hosts' package source. Above 0, runs are upgrades.
     pub offered: usize,
     pub guard: Guard,
-    /// Addresses move without the time in which both are served: to see that the tests would notice.
+    /// Changes addresses without the overlap in which both serve, to verify that the tests would notice.
     pub at_once: bool,
-    /// How often a name led to an address that nobody has.
-    pub astray: usize,
-    /// The cluster with both addresses, until a run has ended their move.
+    /// How often a name resolved to an unassigned address.
+    pub dangling_names: usize,
+    /// The cluster with both addresses, until a run completes the change.
     former: Option<Cluster>,
     /// Hosts that have lost their power at some time.
     struck: Vec<HostName>,
-    /// Of the present run.
+    /// The current run's count of points at which a fault can be injected.
     moment: usize,
     strike: Option<Strike>,
     pub log: Vec<String>,
-    /// How many moments the longest run has had.
+    /// The highest `moment` of any run.
     pub longest: usize,
 }
 
@@ -62,8 +62,8 @@ impl Site {
         Self { struck_in: components, ..Self::default() }
     }
 
-    /// Applies a file again and again until nothing is left to do; the first runs are struck.
-    pub fn bring(&mut self, text: &str, strikes: &[Strike]) {
+    /// Applies a file repeatedly until the plan is empty. The first runs each get one of the `strikes`.
+    pub fn converge(&mut self, text: &str, strikes: &[Strike]) {
         let cluster = model::parse(text).unwrap();
         for host in &cluster.hosts {
             self.world.machines.entry(host.name.clone()).or_default();
@@ -84,7 +84,7 @@ impl Site {
                 self.strike = strikes.get(round).copied();
                 self.run(&cluster, plan);
             }
-            // Whoever was lost in the run before is there again in the next but one.
+            // A host that lost power returns after every second run.
             if round % 2 == 1 {
                 self.power_on();
             }
@@ -93,7 +93,7 @@ impl Site {
         panic!("not as the file says after {ROUNDS} runs:\n{}\n{:#?}", self.log.join("\n"), self.database);
     }
 
-    /// What brings the hosts of a cluster towards this one, and why the cluster's file is refused.
+    /// The plan that takes the hosts of `cluster` to `towards`, and the refusals of the file of `cluster`.
     pub fn plan(&mut self, cluster: &Cluster, towards: &Cluster) -> (Plan, Vec<String>) {
         let reached = cluster.hosts.iter().filter(|h| !self.world.machines[&h.name].off);
         let facts: BTreeMap<_, _> =
@@ -114,39 +114,40 @@ impl Site {
         (plan, refused.iter().map(|f| f.note.to_string()).collect())
     }
 
-    /// Addresses that move are served at both places first, then the names follow. `None`: it ended early.
+    /// A changing virtual IP first serves at both addresses, and then the names follow. `None` if the run ended early.
     fn run(&mut self, cluster: &Cluster, mut plan: Plan) -> Option<()> {
         if let Some(between) = self.former.clone().filter(|_| !self.at_once) {
             let to_both = select(self.plan(cluster, &between).0, &first(&between));
-            self.carry_out(cluster, &to_both)?.then_some(())?;
+            self.execute(cluster, &to_both)?.then_some(())?;
             let names = select(self.plan(cluster, cluster).0, &last(&between));
-            self.carry_out(cluster, &names)?;
+            self.execute(cluster, &names)?;
             plan = self.plan(cluster, cluster).0;
         }
-        self.carry_out(cluster, &plan)?.then_some(())?;
+        self.execute(cluster, &plan)?.then_some(())?;
         self.former = None;
         Some(())
     }
 
-    /// Counts the moments in which a host has the database's name at an address that nobody is told to hold.
-    fn look_for_the_database(&mut self) {
+    /// Counts the moments at which a host resolves the database's name to an address that no host is configured to
+    /// hold.
+    fn count_dangling_names(&mut self) {
         let Some(between) = &self.former else { return };
         let has = |machine: &crate::moves::etcd::Machine, keys: &[&str], address: &str| {
             machine.made.iter().any(|(key, made)| keys.iter().any(|k| key.contains(k)) && made.contains(address))
         };
         let there = || self.world.machines.iter().filter(|(host, _)| !self.struck.contains(host)).map(|(_, m)| m);
-        let astray = |address: String| {
+        let is_dangling = |address: String| {
             there().any(|machine| has(machine, &["/etc/hosts"], &address))
                 && !self.world.machines.values().any(|m| has(m, &["keepalived.conf", "agent.json"], &address))
         };
-        self.astray += usize::from(between.vips().map(|(_, vip)| vip.address.to_string()).any(astray));
+        self.dangling_names += usize::from(between.vips().map(|(_, vip)| vip.address.to_string()).any(is_dangling));
     }
 
     fn power_on(&mut self) {
         let off: Vec<_> = self.world.machines.iter().filter(|(_, m)| m.off).map(|(h, _)| h.clone()).collect();
         for host in off {
             self.world.machines.get_mut(&host).unwrap().off = false;
-            // Without data, or as one that was removed, it does not start.
+            // A member that has no data, or was removed, does not start.
             let _ = self.world.start(&host, "", "");
             // Debian enables the server with its package.
             if self.world.machines[&host].made.contains_key("package:mariadb-server") {
@@ -164,17 +165,17 @@ impl Site {
         (0..moments).for_each(|_| self.database.tick(coordinated));
     }
 
-    /// Minutes pass between two runs, in which the hosts do what they do by themselves.
+    /// Simulates the minutes between two runs, in which the hosts recover by themselves.
     fn wait(&mut self, cluster: &Cluster) {
         let members: Vec<_> = cluster.database_members().iter().map(|h| h.name.to_string()).collect();
         let watching = self.world.machines.iter().filter(|(_, m)| !m.off && m.made.contains_key(RECOVERY));
         let watching: Vec<_> = watching.map(|(host, _)| host.clone()).filter(|_| self.coordinated()).collect();
         for _ in 0..members.len() + 2 {
-            self.tick(A_WHILE);
+            self.tick(SETTLE_TICKS);
             self.database.servers.values_mut().for_each(|server| server.lasting = true);
             self.database.recover(&watching, &members);
         }
-        self.tick(A_WHILE);
+        self.tick(SETTLE_TICKS);
     }
 
     /// A new machine under an old name.
@@ -185,20 +186,20 @@ impl Site {
         self.world.machines.insert(host, crate::moves::etcd::Machine::default());
     }
 
-    /// Takes hosts out; where that is cut off, the same command is given again when everybody is back.
+    /// Removes hosts. If that is interrupted, repeats the command after all hosts are back.
     pub fn remove(&mut self, text: &str, leaving: &[&str], strike: Strike) {
         let cluster = model::parse(text).unwrap();
         (self.moment, self.strike) = (0, Some(strike));
-        if self.take_out(&cluster, leaving).is_none() {
+        if self.remove_hosts(&cluster, leaving).is_none() {
             self.strike = None;
             self.power_on();
             self.wait(&cluster);
-            assert!(self.take_out(&cluster, leaving).is_some(), "it cannot be ended:\n{}", self.log.join("\n"));
+            assert!(self.remove_hosts(&cluster, leaving).is_some(), "it cannot be ended:\n{}", self.log.join("\n"));
         }
         self.applied.iter_mut().for_each(|(_, left)| left.extend(leaving.iter().map(|name| (*name).to_owned())));
     }
 
-    /// A host that nobody will ever see again.
+    /// Loses a host permanently.
     pub fn lose(&mut self, text: &str, host: &str) {
         let host = HostName::from(host);
         self.database.stop(&host, false);
@@ -207,17 +208,17 @@ impl Site {
         self.wait(&model::parse(text).unwrap());
     }
 
-    /// `None`: it was cut off.
-    fn take_out(&mut self, cluster: &Cluster, leaving: &[&str]) -> Option<()> {
+    /// `None` if the removal was interrupted.
+    fn remove_hosts(&mut self, cluster: &Cluster, leaving: &[&str]) -> Option<()> {
         for host in leaving.iter().map(|name| HostName::from(*name)) {
             for step in moves(cluster, &host) {
-                self.moment_passes(cluster, &format!("{step:?} of {host}"))?;
+                self.inject_fault(cluster, &format!("{step:?} of {host}"))?;
                 match step {
                     Move::RemoveMember { resources, .. } => {
                         resources.iter().try_for_each(|resource| self.effect(cluster, &host, resource)).ok()?;
                     }
                     Move::HandOver if self.database.record.as_ref() == Some(&host) => {
-                        let mut members = self.database.those(State::Member).into_iter();
+                        let mut members = self.database.hosts_in(State::Member).into_iter();
                         self.database.record = Some(members.find(|other| !leaving.contains(&other.as_str()))?);
                     }
                     Move::HandOver => {}
@@ -228,15 +229,15 @@ impl Site {
                         self.world.machines.remove(&host);
                     }
                 }
-                self.world.sound();
+                self.world.assert_invariants();
                 self.tick(1);
             }
         }
         Some(())
     }
 
-    /// The strike comes if this is its moment. `None`: the operator's program is gone.
-    fn moment_passes(&mut self, cluster: &Cluster, before: &str) -> Option<()> {
+    /// Injects the fault if this is its moment. `None` if the CLI was killed.
+    fn inject_fault(&mut self, cluster: &Cluster, before: &str) -> Option<()> {
         self.moment += 1;
         self.longest = self.longest.max(self.moment);
         match self.strike {
@@ -256,8 +257,8 @@ impl Site {
         Some(())
     }
 
-    /// Whether every step was done. `None`: the operator's program is gone.
-    fn carry_out(&mut self, cluster: &Cluster, plan: &Plan) -> Option<bool> {
+    /// Whether every step completed. `None` if the CLI was killed.
+    fn execute(&mut self, cluster: &Cluster, plan: &Plan) -> Option<bool> {
         let (mut open, mut awaited): (Vec<&Step>, Vec<&Step>) = (plan.steps.iter().collect(), vec![]);
         let (mut done, mut failed) = (BTreeSet::new(), BTreeSet::new());
         loop {
@@ -266,7 +267,8 @@ impl Site {
                 if step.blocked.is_some() || step.needs.iter().any(|n| failed.contains(n)) {
                     failed.insert(step.id.clone());
                 } else if !step.needs.iter().all(|n| done.contains(n))
-                    || (step.disturbs && (awaited.iter().any(|other| other.disturbs) || !self.agrees(cluster, step)))
+                    || (step.disturbs
+                        && (awaited.iter().any(|other| other.disturbs) || !self.guard_allows(cluster, step)))
                 {
                     open.push(step);
                 } else {
@@ -279,7 +281,7 @@ impl Site {
                     }
                 }
             }
-            self.tick(A_WHILE);
+            self.tick(SETTLE_TICKS);
             let unit =
                 |step: &Step| components::by_id(&step.component)?.data_unit().filter(|_| !step.awaits.is_empty());
             let works = |step: &&Step| match unit(step) {
@@ -299,11 +301,11 @@ impl Site {
         }
     }
 
-    /// `None`: the operator's program is gone.
+    /// `None` if the CLI was killed.
     fn act(&mut self, cluster: &Cluster, step: &Step) -> Option<Refused> {
         for resource in &step.resources {
             if self.struck_in.is_empty() || self.struck_in.contains(&step.component.as_str()) {
-                self.moment_passes(cluster, &format!("{} of {}", resource.key(), step.id))?;
+                self.inject_fault(cluster, &format!("{} of {}", resource.key(), step.id))?;
             }
             if self.world.machines[&step.host].off {
                 return Some(Err("the host is away".to_owned()));
@@ -311,16 +313,16 @@ impl Site {
             if let Err(why) = self.effect(cluster, &step.host, resource) {
                 return Some(Err(format!("{}: {why}", resource.key())));
             }
-            self.world.sound();
-            self.look_for_the_database();
+            self.world.assert_invariants();
+            self.count_dangling_names();
             self.tick(1);
         }
         Some(Ok(()))
     }
 
-    /// How many writes each server has that serves with the others.
+    /// The number of writes on each serving server.
     pub fn copies(&self) -> Vec<Option<usize>> {
-        let serving = [self.database.those(State::Alone), self.database.those(State::Member)].concat();
+        let serving = [self.database.hosts_in(State::Alone), self.database.hosts_in(State::Member)].concat();
         serving.iter().map(|host| self.database.servers[host].writes).collect()
     }
 }

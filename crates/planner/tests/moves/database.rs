@@ -1,11 +1,11 @@
-//! Database servers under a client that writes whenever one lets it. Whoever acknowledges a write must have all before it: that
-//! finds a second database as well as one that began with the wrong data.
+//! Simulated database servers with a client that writes whenever it can. A server that acknowledges a write must have
+//! all earlier ones. This detects both a second database and one that started from the wrong data.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::HostName;
 
-/// What a host's option files make of its server.
+/// The mode that a host's option files configure.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Mode {
     #[default]
@@ -24,7 +24,7 @@ pub enum State {
     Alone,
     /// Started, and without a group or a primary yet.
     Waiting,
-    /// It has given up its data, and receives another server's.
+    /// It has discarded its data, and receives a copy from another server.
     Joining,
     Member,
     /// Its group has lost its quorum.
@@ -35,17 +35,17 @@ pub enum State {
 pub struct Server {
     pub mode: Mode,
     pub state: State,
-    /// It has the application's schema, with so many writes.
+    /// The number of writes, if it has the application's schema.
     pub writes: Option<usize>,
     /// Its data are those of a group or of a replicated database.
     pub formed: bool,
     pub given_up: bool,
     /// The members of its last primary component, as it has saved them.
     pub view: Option<BTreeSet<HostName>>,
-    /// Its next start is told to begin a cluster.
+    /// Its next start bootstraps a cluster.
     pub flag: bool,
     pub owes_restart: bool,
-    /// Its agent has another configuration than the one that it runs with.
+    /// Its agent's configuration has changed since the agent started.
     pub agent_owes_restart: bool,
     /// It has waited for longer than a group needs to form.
     pub lasting: bool,
@@ -76,7 +76,7 @@ impl Database {
         self.servers.entry(host.clone()).or_default()
     }
 
-    pub fn those(&self, state: State) -> Vec<HostName> {
+    pub fn hosts_in(&self, state: State) -> Vec<HostName> {
         self.servers.iter().filter(|(_, server)| server.state == state).map(|(host, _)| host.clone()).collect()
     }
 
@@ -96,20 +96,20 @@ impl Database {
         }
     }
 
-    /// `orderly`: it says goodbye to its group.
+    /// `orderly`: it leaves its group gracefully.
     pub fn stop(&mut self, host: &HostName, orderly: bool) {
         let server = self.server(host);
-        // The flag of a replicated database is its agent's, and outlasts the server.
+        // The flag of a replicated database belongs to the agent, and outlasts the server.
         server.flag &= server.mode == Mode::Replicated && orderly;
         server.state = State::Stopped;
         self.leave(host, orderly);
     }
 
-    /// The application's schema is made through this server.
+    /// Creates the application's schema through this server.
     pub fn make_schema(&mut self, host: &HostName) -> Result<(), String> {
         let hosts = match self.server(host).state {
             State::Alone => vec![host.clone()],
-            State::Member => self.those(State::Member),
+            State::Member => self.hosts_in(State::Member),
             _ => return Err("the server does not answer".to_owned()),
         };
         for host in hosts {
@@ -118,10 +118,10 @@ impl Database {
         Ok(())
     }
 
-    /// A moment passes. `coordinated`: etcd has its quorum.
+    /// Advances the simulation. `coordinated`: etcd has its quorum.
     pub fn tick(&mut self, coordinated: bool) {
-        let donor = self.those(State::Member).first().map(|host| self.servers[host].writes);
-        if let Some((joiner, writes)) = self.those(State::Joining).first().zip(donor) {
+        let donor = self.hosts_in(State::Member).first().map(|host| self.servers[host].writes);
+        if let Some((joiner, writes)) = self.hosts_in(State::Joining).first().zip(donor) {
             let server = self.server(joiner);
             (server.state, server.writes, server.formed, server.given_up) = (State::Member, writes, true, false);
         }
@@ -136,12 +136,12 @@ impl Database {
     }
 
     fn write(&mut self) {
-        let serving = [self.those(State::Alone), self.those(State::Member)].concat();
+        let serving = [self.hosts_in(State::Alone), self.hosts_in(State::Member)].concat();
         let with_schema: Vec<_> = serving.into_iter().filter(|host| self.servers[host].writes.is_some()).collect();
         let alone = with_schema.iter().any(|host| self.servers[host].state == State::Alone);
         assert!(!alone || with_schema.len() == 1, "there are two databases: {self:#?}");
         let acknowledged = self.acknowledged;
-        for host in self.those(State::Member).iter().chain(&with_schema) {
+        for host in self.hosts_in(State::Member).iter().chain(&with_schema) {
             let writes = self.servers[host].writes.unwrap_or_default();
             assert_eq!(writes, acknowledged, "{host} serves without acknowledged writes: {self:#?}");
         }

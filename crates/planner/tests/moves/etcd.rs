@@ -1,5 +1,4 @@
-//! etcd as it treats its members, by its own rules: what it refuses is refused here, and what would lose a log that was
-//! acknowledged is found.
+//! Simulates etcd's membership rules: refuses what etcd refuses, and detects the loss of an acknowledged log.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,14 +11,14 @@ pub const UNIT: &str = "etcd.service";
 #[derive(Clone, Debug)]
 pub struct Peer {
     pub id: u64,
-    /// Of one that was let in, empty until it has started once.
+    /// Empty for an added member until its first start.
     pub name: String,
     pub started: bool,
     pub url: String,
     pub learner: bool,
 }
 
-/// What a machine has on its disk: whose log, and under which number.
+/// The cluster and the member ID of the log on a machine's disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Data {
     pub cluster: usize,
@@ -30,14 +29,14 @@ pub struct Data {
 pub struct Machine {
     pub off: bool,
     pub running: bool,
-    /// It runs with an older program or configuration than the host has.
+    /// It runs an older binary or configuration than the host has.
     pub owes_restart: bool,
     pub data: Option<Data>,
-    /// What the next start is told beside its configuration.
+    /// One-time options for the next start.
     pub flag: Option<String>,
     /// The units that were seen to work.
     pub came_up: BTreeSet<&'static str>,
-    /// What was made on it, by its key.
+    /// The resources created on it, by key.
     pub made: BTreeMap<String, String>,
 }
 
@@ -46,12 +45,12 @@ pub struct World {
     pub machines: BTreeMap<HostName, Machine>,
     /// Each with the list of members that it was bootstrapped with.
     pub clusters: Vec<(String, Vec<Peer>)>,
-    /// Those that have taken a write: there may be one.
+    /// The clusters that have accepted a write. There must be at most one.
     pub formed: BTreeSet<usize>,
     next: u64,
 }
 
-/// As an error of etcd, or of systemd.
+/// The error is that of etcd or systemd.
 pub type Refused = Result<(), String>;
 
 impl World {
@@ -65,7 +64,7 @@ impl World {
         voters.iter().filter(|p| self.alive(cluster, p)).count() * 2 > voters.len()
     }
 
-    /// The cluster that a running member speaks for.
+    /// The cluster of a running member, if it has a quorum.
     pub fn answers(&self, host: &HostName) -> Option<usize> {
         let machine = self.machines.get(host).filter(|m| !m.off && m.running)?;
         machine.data.map(|data| data.cluster).filter(|cluster| self.quorum(*cluster))
@@ -88,7 +87,7 @@ impl World {
                 data
             }
             (None, None) => return Err("it has no data, and nobody has let it in".to_owned()),
-            (None, Some(flag)) if flag.contains("CLUSTER_STATE=new") => self.found(host, url, members),
+            (None, Some(flag)) if flag.contains("CLUSTER_STATE=new") => self.bootstrap(host, url, members),
             (None, Some(_)) => {
                 let there = |(number, (_, peers)): (usize, &(String, Vec<Peer>))| {
                     let peer = peers.iter().find(|p| p.url == url && p.name.is_empty())?;
@@ -106,8 +105,8 @@ impl World {
         Ok(())
     }
 
-    /// A static bootstrap: all who start with the same list are of one cluster, and have the numbers that follow from it.
-    fn found(&mut self, host: &HostName, url: &str, members: &str) -> Data {
+    /// A static bootstrap: members that start with the same list form one cluster, and the list determines their IDs.
+    fn bootstrap(&mut self, host: &HostName, url: &str, members: &str) -> Data {
         let known = self.clusters.iter().position(|(list, _)| list == members);
         let cluster = known.unwrap_or_else(|| {
             let mut peers = Vec::new();
@@ -132,7 +131,7 @@ impl World {
         Data { cluster, id: peer.id }
     }
 
-    /// What members are asked to change, through any of these.
+    /// Applies a membership change through any of the hosts in `through`.
     pub fn change(&mut self, member: &HostName, through: &[HostName], change: &EtcdChange) -> Refused {
         let cluster = through.iter().find_map(|host| self.answers(host)).ok_or("no quorum answers")?;
         match change {
@@ -195,8 +194,8 @@ impl World {
         Ok(())
     }
 
-    /// There is one cluster, and most of its votes have their logs on some disk.
-    pub fn sound(&self) {
+    /// There is at most one cluster, and the logs of a majority of its voters exist on some disk.
+    pub fn assert_invariants(&self) {
         assert!(self.formed.len() <= 1, "there are {} clusters", self.formed.len());
         for cluster in &self.formed {
             let voters: Vec<_> = self.clusters[*cluster].1.iter().filter(|p| !p.learner).collect();

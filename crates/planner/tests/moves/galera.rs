@@ -1,4 +1,4 @@
-//! Galera as it forms, grows and loses its primary component, and the hosts' own recovery beside the operator's runs.
+//! Simulates how Galera forms, grows and loses its primary component, and the hosts' automatic recovery.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -31,7 +31,7 @@ impl Database {
         }
     }
 
-    /// Tells a pristine server whom it is to wait for.
+    /// Gives an empty server the initial members to wait for.
     pub fn seed(&mut self, host: &HostName, members: &[String]) -> Result<(), String> {
         let server = self.server(host);
         if server.formed || server.writes.is_some() {
@@ -75,9 +75,10 @@ impl Database {
         }
     }
 
-    /// One more joins the group; without one, it comes back when all of a saved view are there with that view.
+    /// One more server joins the primary component. If there is none, it forms again when all members of a saved view
+    /// are present with that view.
     pub fn gather(&mut self) {
-        let mut seeking = [self.those(State::Waiting), self.those(State::Outside)].concat();
+        let mut seeking = [self.hosts_in(State::Waiting), self.hosts_in(State::Outside)].concat();
         seeking.retain(|host| self.servers[host].mode == Mode::Galera);
         if !self.group.is_empty() {
             if let Some(host) = seeking.first() {
@@ -103,7 +104,7 @@ impl Database {
         self.install(view);
     }
 
-    /// One look of the daemon on each of these hosts, which decides as the real one does.
+    /// Runs one round of the recovery daemon on each of these hosts, with the real decision logic.
     pub fn recover(&mut self, watching: &[HostName], members: &[String]) {
         for host in watching {
             let reports: BTreeMap<_, _> = watching.iter().map(|host| (host.to_string(), self.report(host))).collect();
@@ -137,7 +138,7 @@ impl Database {
             State::Member => galera::State::Primary,
             State::Alone | State::Outside => galera::State::Outside,
         };
-        // The daemon takes whatever answers for a member, and asks no running server for its position.
+        // The daemon treats any server that replies as a member, and does not query a running server's position.
         let (formed, seqno) = (formed || server.runs(), seqno.filter(|_| !server.runs()));
         Report { state, lasting: server.lasting, position: Position { uuid, seqno, formed, given_up, known: true } }
     }

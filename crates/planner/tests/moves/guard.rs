@@ -1,4 +1,4 @@
-//! The real guard over what probes would see of the simulated hosts, and what restarts cost.
+//! Runs the real guard on the simulated hosts' probe results, and counts the outages that restarts cause.
 
 use std::collections::BTreeMap;
 
@@ -15,13 +15,13 @@ use crate::moves::etcd::UNIT;
 
 #[derive(Clone, Default)]
 pub struct Guard {
-    /// It agrees to everything: to see that the tests would notice.
+    /// Allows every step, to verify that the tests would notice.
     pub off: bool,
-    /// A host was lost since it has looked, which nobody can foresee.
+    /// A host was lost after the guard's probe round, which the guard cannot foresee.
     pub outdated: bool,
-    /// How often a restart took etcd's quorum or the last database server away.
+    /// How often a restart broke etcd's quorum or stopped the last database server.
     pub outages: usize,
-    /// By component and host: it works once these are made.
+    /// The units that must exist for each component to work on each host.
     units: BTreeMap<(&'static str, HostName), Vec<String>>,
 }
 
@@ -35,7 +35,7 @@ impl Guard {
 }
 
 impl Site {
-    pub fn agrees(&mut self, cluster: &Cluster, step: &Step) -> bool {
+    pub fn guard_allows(&mut self, cluster: &Cluster, step: &Step) -> bool {
         self.guard.outdated = false;
         let disturbed = step.disturbed(cluster);
         let mut reports = BTreeMap::new();
@@ -52,7 +52,7 @@ impl Site {
 
     fn probe(&self, host: &HostName, Probe { component, name, .. }: Probe) -> ProbeReport {
         let made = |key: &String| self.world.machines[host].made.contains_key(key);
-        // Some probes are of no component, and count in no rule.
+        // Some probes belong to no component, and count in no rule.
         let ok = components::of_leaf(&component).is_none_or(|of| match of.data_unit() {
             Some(UNIT) => self.world.answers(host).is_some(),
             Some(_) => self.database.serves(host),
@@ -62,7 +62,7 @@ impl Site {
     }
 
     pub fn restarts(&mut self, stop: impl FnOnce(&mut Self)) {
-        let works = |site: &Self| [site.coordinated(), !site.database.those(State::Member).is_empty()];
+        let works = |site: &Self| [site.coordinated(), !site.database.hosts_in(State::Member).is_empty()];
         let before = works(self);
         stop(self);
         let lost = before.into_iter().zip(works(self)).any(|(before, now)| before && !now);

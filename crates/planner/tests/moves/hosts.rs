@@ -1,4 +1,4 @@
-//! What a simulated host answers when it is looked at, and what a resource does to it.
+//! A simulated host's facts and comparisons, and the effects of resources on it.
 
 use components::{AGENT_CONFIGURATION, AGENT_UNIT, server};
 use model::{Cluster, Host, HostName};
@@ -45,7 +45,7 @@ impl Site {
             answers: desired::queries(cluster, host).iter().map(|q| (q.key(), answer(q))).collect(),
             came_up: machine.came_up.iter().map(|unit| (*unit).to_owned()).collect(),
             owned: machine.made.keys().cloned().collect(),
-            state: state.map(|(text, left)| kept(text, left)),
+            state: state.map(|(text, left)| cluster_state(text, left)),
             ..Facts::default()
         }
     }
@@ -127,7 +127,7 @@ impl Site {
         Ok(())
     }
 
-    /// The host notes it before the change, so that no kill makes it forget.
+    /// The host records pending restarts before the change, so that they survive a kill.
     fn owe_restarts(&mut self, host: &HostName, resource: &Resource) {
         let Some(machine) = self.world.machines.get_mut(host) else { return };
         let before = machine.made.get(&resource.key()).cloned();
@@ -199,7 +199,7 @@ fn member(peer: &crate::moves::etcd::Peer) -> EtcdMember {
     }
 }
 
-fn kept(file: &str, left: &[String]) -> ClusterState {
+fn cluster_state(file: &str, left: &[String]) -> ClusterState {
     let secrets = ClusterSecrets {
         root_certificate: String::new(),
         intermediate_certificate: String::new(),

@@ -1,4 +1,4 @@
-//! A thousand hosts. Work that grows with a higher power of the hosts would not end within the test runner's limit.
+//! A thousand hosts. Work that grows with a higher power of the host count would exceed the test runner's timeout.
 
 use std::fmt::Write;
 
@@ -46,7 +46,7 @@ fn each_host_adds_the_same_number_of_steps_and_dependencies() {
 #[test]
 fn a_thousand_hosts_are_deployed() {
     let mut site = Site::default();
-    site.bring(&with_compute(1000), &[]);
+    site.converge(&with_compute(1000), &[]);
     assert_eq!(voters(&site), names(&CONTROL));
     let has_agent = |machine: &&crate::moves::etcd::Machine| machine.made.contains_key("unit:quorate-agent.service");
     assert_eq!(site.world.machines.values().filter(has_agent).count(), 1000);

@@ -1,6 +1,6 @@
-//! Whole changes of a cluster's members without any host: bootstrapping, growing, shrinking, new disks, successors, other addresses,
-//! upgrades. At any moment a host may lose its power or the operator's program be killed; the next runs end what was begun, and all the time there is one etcd,
-//! and one database with every acknowledged write.
+//! Simulates complete cluster changes: bootstrap, scaling, disk and host replacement, address changes and upgrades. At
+//! any moment, a host may lose power or the CLI may be killed. Later runs must finish the change, and at all times
+//! there must be one etcd cluster, and one database with every acknowledged write.
 
 mod carry;
 mod database;
@@ -14,7 +14,7 @@ mod replicated;
 use carry::{Site, Strike};
 use proptest::prelude::*;
 
-/// What the hosts run beside etcd.
+/// The database that the hosts run alongside etcd.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
     EtcdAlone,
@@ -22,7 +22,7 @@ enum Kind {
     Replication,
 }
 
-/// The hosts with a database: one that is replicated has three at most.
+/// The database hosts. A replicated database has at most three.
 fn with_data(kind: Kind, hosts: &[u8]) -> Vec<u8> {
     match kind {
         Kind::EtcdAlone => vec![],
@@ -53,7 +53,7 @@ fn file(kind: Kind, hosts: &[u8]) -> String {
     )
 }
 
-/// Who votes, by name.
+/// The names of etcd's voting members.
 fn voters(site: &Site) -> Vec<String> {
     let cluster = *site.world.formed.first().unwrap();
     assert!(site.world.quorum(cluster), "it works");
@@ -68,11 +68,11 @@ fn names(hosts: &[u8]) -> Vec<String> {
     hosts.iter().map(|n| format!("n{n}")).collect()
 }
 
-/// A life: 1 → 3 → 5 → 3 hosts, of which one was there at the bootstrap, and then one of them gets new disks.
+/// A cluster's life cycle: 1 → 3 → 5 → 3 hosts, and then one host gets new disks.
 const STAGES: [&[u8]; 5] = [&[1], &[1, 2, 3], &[1, 2, 3, 4, 5], &[3, 4, 5], &[3, 4, 5]];
 
 const LEAVING: [&str; 2] = ["n1", "n2"];
-/// By which each of them leaves.
+/// The number of actions in the removal of one host.
 const MOVES: usize = 3;
 
 fn next(mut site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
@@ -81,25 +81,25 @@ fn next(mut site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
         4 => site.wipe("n4"),
         _ => {}
     }
-    bring(site, kind, stage, strikes)
+    converge(site, kind, stage, strikes)
 }
 
-fn bring(site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
-    bring_to(site, kind, (&file(kind, STAGES[stage]), STAGES[stage]), strikes)
+fn converge(site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
+    converge_to(site, kind, (&file(kind, STAGES[stage]), STAGES[stage]), strikes)
 }
 
-fn bring_to(mut site: Site, kind: Kind, (text, hosts): (&str, &[u8]), strikes: &[Strike]) -> Site {
+fn converge_to(mut site: Site, kind: Kind, (text, hosts): (&str, &[u8]), strikes: &[Strike]) -> Site {
     site.log = vec![format!("{kind:?}, {hosts:?}, {strikes:?}")];
     site.longest = 0;
-    site.bring(text, strikes);
+    site.converge(text, strikes);
     assert_eq!(voters(&site), names(hosts), "{}", site.log.join("\n"));
     let all = vec![Some(site.database.acknowledged); with_data(kind, hosts).len()];
     assert_eq!(site.copies(), all, "{}", site.log.join("\n"));
     site
 }
 
-/// Every moment of a run, each host of it, and the operator. A proof tries each moment, any other run one in `few`,
-/// starting at the seed.
+/// A power loss of each host and a kill of the CLI, at the moments of a run. With `QUORATE_PROOF` at every moment, and
+/// otherwise at one in `few`, starting at the seed.
 fn strikes(moments: usize, hosts: usize, few: usize) -> impl Iterator<Item = Strike> {
     let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<usize>().ok());
     let step = if std::env::var_os("QUORATE_PROOF").is_some() { 1 } else { few };
@@ -108,7 +108,7 @@ fn strikes(moments: usize, hosts: usize, few: usize) -> impl Iterator<Item = Str
     (first..=moments).step_by(step).flat_map(at)
 }
 
-/// Strikes the first run at each of these stages.
+/// Injects faults into the first run of each of these stages.
 fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, few: usize) {
     for stage in stages {
         let whole = next(site.clone(), kind, stage, &[]);
@@ -120,32 +120,32 @@ fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, few: usize) 
 }
 
 #[test]
-fn any_one_loss_at_any_moment_is_repaired_by_the_next_runs() {
+fn later_runs_repair_any_single_fault() {
     walk(Site::default(), Kind::EtcdAlone, 0..STAGES.len(), 5);
 }
 
 #[test]
-fn a_single_server_becomes_galera_and_keeps_its_writes_through_any_one_loss() {
+fn conversion_to_galera_keeps_all_writes_despite_any_single_fault() {
     walk(Site::struck_in(&["mariadb", "galera"]), Kind::Galera, 0..STAGES.len(), 5);
 }
 
 #[test]
-fn galera_is_bootstrapped_once_through_any_one_loss() {
+fn galera_is_bootstrapped_once_despite_any_single_fault() {
     walk(Site::struck_in(&["galera"]), Kind::Galera, 1..2, 5);
 }
 
 #[test]
-fn a_single_server_is_replicated_and_keeps_its_writes_through_any_one_loss() {
+fn conversion_to_replication_keeps_all_writes_despite_any_single_fault() {
     walk(Site::struck_in(&["mariadb", "replication"]), Kind::Replication, 0..STAGES.len(), 5);
 }
 
 #[test]
-fn a_replicated_database_is_bootstrapped_once_through_any_one_loss() {
+fn a_replicated_database_is_bootstrapped_once_despite_any_single_fault() {
     walk(Site::struck_in(&["replication"]), Kind::Replication, 1..2, 5);
 }
 
 #[test]
-fn a_removal_is_ended_after_any_one_loss_at_any_moment() {
+fn a_removal_completes_despite_any_single_fault() {
     for kind in [Kind::EtcdAlone, Kind::Galera, Kind::Replication] {
         let grown = (0..3).fold(Site::default(), |site, stage| next(site, kind, stage, &[]));
         for moment in 1..=MOVES * LEAVING.len() {
@@ -154,7 +154,7 @@ fn a_removal_is_ended_after_any_one_loss_at_any_moment() {
                 let mut site = grown.clone();
                 site.log = vec![format!("{kind:?}, {strike:?}")];
                 site.remove(&file(kind, STAGES[2]), &LEAVING, strike);
-                bring(site, kind, 3, &[]);
+                converge(site, kind, 3, &[]);
             }
         }
     }
@@ -164,7 +164,7 @@ fn three(kind: Kind, struck_in: &'static [&'static str]) -> Site {
     (0..2).fold(Site::struck_in(struck_in), |site, stage| next(site, kind, stage, &[]))
 }
 
-/// n4 has the place of n1, which has bootstrapped everything.
+/// n4 replaces n1, which bootstrapped everything.
 const SUCCEEDED: &[u8] = &[2, 3, 4];
 const WITH_DATA: &[&str] = &["etcd", "galera", "replication"];
 
@@ -176,11 +176,11 @@ fn strikes_of_removal(hosts: usize) -> impl Iterator<Item = Strike> {
 }
 
 #[test]
-fn a_successor_joins_before_its_host_leaves_through_any_one_loss() {
+fn a_successor_joins_before_its_host_leaves_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let (site, after) = (three(kind, WITH_DATA), file(kind, SUCCEEDED));
         let (both, _) = planner::leave::with_successors(&file(kind, STAGES[1]), &after).unwrap();
-        let join = |strikes: &[Strike]| bring_to(site.clone(), kind, (&both, &[1, 2, 3, 4]), strikes);
+        let join = |strikes: &[Strike]| converge_to(site.clone(), kind, (&both, &[1, 2, 3, 4]), strikes);
         let joined = join(&[]);
         for strike in strikes(joined.longest, 4, 5) {
             join(&[strike]);
@@ -188,20 +188,20 @@ fn a_successor_joins_before_its_host_leaves_through_any_one_loss() {
         for strike in strikes_of_removal(4) {
             let mut site = joined.clone();
             site.remove(&both, &["n1"], strike);
-            bring_to(site, kind, (&after, SUCCEEDED), &[]);
+            converge_to(site, kind, (&after, SUCCEEDED), &[]);
         }
     }
 }
 
 #[test]
-fn a_lost_host_is_replaced_through_any_other_loss() {
+fn a_lost_host_is_replaced_despite_any_additional_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let (mut site, before, after) = (three(kind, WITH_DATA), file(kind, STAGES[1]), file(kind, SUCCEEDED));
         site.lose(&before, "n1");
         let replace = |removal: Strike, join: &[Strike]| {
             let mut site = site.clone();
             site.remove(&before, &["n1"], removal);
-            bring_to(site, kind, (&after, SUCCEEDED), join)
+            converge_to(site, kind, (&after, SUCCEEDED), join)
         };
         for strike in strikes_of_removal(STAGES[1].len()) {
             replace(strike, &[]);
@@ -213,35 +213,35 @@ fn a_lost_host_is_replaced_through_any_other_loss() {
 }
 
 #[test]
-fn no_name_leads_to_nobody_while_an_address_moves_through_any_one_loss() {
+fn names_never_resolve_to_an_unassigned_address_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let (site, moved) = (three(kind, &[]), file(kind, STAGES[1]).replace("10.0.0.101", "10.0.0.111"));
-        let moves = |site: &Site, strikes: &[Strike]| bring_to(site.clone(), kind, (&moved, STAGES[1]), strikes);
+        let moves = |site: &Site, strikes: &[Strike]| converge_to(site.clone(), kind, (&moved, STAGES[1]), strikes);
         for strike in strikes(moves(&site, &[]).longest, STAGES[1].len(), 5) {
             let site = moves(&site, &[strike]);
-            assert_eq!(site.astray, 0, "{}", site.log.join("\n"));
+            assert_eq!(site.dangling_names, 0, "{}", site.log.join("\n"));
         }
         let mut hasty = site;
         hasty.at_once = true;
-        assert_ne!(moves(&hasty, &[]).astray, 0, "{kind:?}: without the time between one would");
+        assert_ne!(moves(&hasty, &[]).dangling_names, 0, "{kind:?}: without the time between one would");
     }
 }
 
 /// Three hosts whose package source has newer engines.
 fn before_an_upgrade(kind: Kind) -> Site {
     let mut site = three(kind, &[]);
-    // Those of the single host.
+    // Reset the outages that were counted while the cluster had a single host.
     (site.offered, site.guard.outages) = (1, 0);
     site
 }
 
 #[test]
-fn an_upgrade_ends_after_any_one_loss_and_no_restart_takes_a_quorum_away() {
+fn an_upgrade_completes_and_keeps_quorum_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let site = before_an_upgrade(kind);
-        let moments = bring(site.clone(), kind, 1, &[]).longest;
+        let moments = converge(site.clone(), kind, 1, &[]).longest;
         for strike in strikes(moments, STAGES[1].len(), 2) {
-            let upgraded = bring(site.clone(), kind, 1, &[strike]);
+            let upgraded = converge(site.clone(), kind, 1, &[strike]);
             let log = upgraded.log.join("\n");
             assert_eq!(upgraded.guard.outages, 0, "{log}");
             for (host, machine) in &upgraded.world.machines {
@@ -255,10 +255,10 @@ fn an_upgrade_ends_after_any_one_loss_and_no_restart_takes_a_quorum_away() {
 }
 
 #[test]
-fn without_the_guard_one_would() {
+fn an_upgrade_without_the_guard_loses_quorum() {
     let mut site = before_an_upgrade(Kind::EtcdAlone);
     site.guard.off = true;
-    let lost = |host| bring(site.clone(), Kind::EtcdAlone, 1, &[Strike::Host(host, 1)]).guard.outages;
+    let lost = |host| converge(site.clone(), Kind::EtcdAlone, 1, &[Strike::Host(host, 1)]).guard.outages;
     assert_ne!((0..STAGES[1].len()).map(lost).sum::<usize>(), 0);
 }
 
@@ -274,7 +274,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn so_are_several(strikes in prop::collection::vec(prop::array::uniform2(strike()), 5)) {
+    fn later_runs_repair_several_faults(strikes in prop::collection::vec(prop::array::uniform2(strike()), 5)) {
         strikes.iter().enumerate().fold(Site::default(), |site, (stage, strikes)| next(site, Kind::EtcdAlone, stage, strikes));
     }
 }

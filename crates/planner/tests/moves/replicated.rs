@@ -1,5 +1,5 @@
-//! What a plan can see and bring about of a replicated database: who bootstraps it, on which data, and who copies. How the agents
-//! keep it is simulated in `crates/failover`.
+//! The aspects of a replicated database that a plan observes and controls: which host bootstraps it, from which data,
+//! and which hosts copy it. The agents' failover protocol is simulated in `crates/failover`.
 
 use model::HostName;
 use wire::database::replication::{MemberState, RecordSummary, Status};
@@ -34,7 +34,7 @@ impl Database {
     pub fn replicate(&mut self, coordinated: bool) {
         let of = |state| {
             let replicated = |host: &HostName| self.servers[host].mode == Mode::Replicated;
-            self.those(state).into_iter().filter(replicated).collect::<Vec<_>>()
+            self.hosts_in(state).into_iter().filter(replicated).collect::<Vec<_>>()
         };
         let (members, waiting) = (of(State::Member), of(State::Waiting));
         if !coordinated {
@@ -44,7 +44,7 @@ impl Database {
             if self.record.as_ref().is_none_or(|primary| !members.contains(primary)) {
                 self.record = Some(heir.clone());
             }
-            // An agent leaves data alone that are not the replicated database's.
+            // An agent does not touch data that does not belong to the replicated database.
             let ours = |host: &&HostName| self.servers[*host].formed || self.servers[*host].writes.is_none();
             if let Some(host) = waiting.iter().find(ours) {
                 self.begin_copy(host);

@@ -18,7 +18,7 @@ fn a_rotational_disk_for_images_is_a_warning_on_build_hosts() {
         let mut cluster = cluster();
         cluster.hosts[0].roles.retain(|role| *role != Role::Build);
         cluster.hosts[0].roles.extend(builds.then_some(Role::Build));
-        let mut facts = sound(&cluster);
+        let mut facts = healthy_facts(&cluster);
         for &(path, rotational) in disks {
             let disk = wire::Disk { mount: path.into(), rotational, ..wire::Disk::default() };
             at(&mut facts, "node1").answers.insert(format!("disk:{path}"), Fact::Disk(Some(disk)));

@@ -1,11 +1,11 @@
-//! Clocks that are apart, and those that Quorate keeps.
+//! Clock skew, with and without time synchronisation by Quorate.
 
 use super::*;
 
 #[test]
 fn clocks() {
     let cluster = cluster();
-    let facts = sound(&cluster);
+    let facts = healthy_facts(&cluster);
     let found = |clocks: [i64; 3]| {
         let clocks = cluster.hosts.iter().map(|h| h.name.clone()).zip(clocks).collect();
         preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect::<Vec<_>>()
@@ -14,7 +14,7 @@ fn clocks() {
     assert_eq!(found([0, 500, 250]), none);
     assert_eq!(found([0, 0, 501]), ["Warning - preflight-clocks-apart apart=501 clocks=node3 +501 ms"]);
     assert_eq!(found([-3000, 10, 0]), ["Error - preflight-clocks-apart apart=3010 clocks=node1 -3000 ms"]);
-    // Only the operator's clock is off: a little does no harm, and ahead of it certificates are valid all the same.
+    // Only the operator's clock is off. A small offset is harmless, and certificates are valid on hosts that are ahead.
     assert_eq!(found([90_000, 90_000, 90_000]), none);
     assert_eq!(found([3_600_000, 3_600_000, 3_600_000]), none);
     assert_eq!(found([-300_000, -300_000, -300_000]).len(), 3);
@@ -25,11 +25,11 @@ fn clocks() {
 const YEAR_MS: i64 = 365 * 86_400_000;
 
 #[test]
-fn clocks_that_quorate_keeps_are_set_but_for_their_sources() {
+fn managed_clocks_are_corrected_except_for_the_time_sources() {
     let mut cluster = cluster();
     cluster.time = Some(model::Time { servers: vec![] });
     cluster.hosts[2].roles.remove(&model::Role::Control);
-    let facts = sound(&cluster);
+    let facts = healthy_facts(&cluster);
     let ahead = |clocks: [i64; 3]| cluster.hosts.iter().map(|h| h.name.clone()).zip(clocks).collect();
     let found = |clocks| {
         let found = preflight(&cluster, &facts, &BTreeMap::new(), &ahead(clocks));

@@ -1,4 +1,4 @@
-//! Facts in, findings out: a sound set of hosts has none, and each thing that can be wrong is found by its name.
+//! Preflight reports nothing for healthy hosts, and a specific code for each problem.
 
 mod build_disks;
 mod clocks;
@@ -15,8 +15,8 @@ fn cluster() -> Cluster {
     model::parse(model::preset(Preset::ThreeNode)).unwrap()
 }
 
-/// Fresh hosts on which nothing is wrong, with idle addresses and a quiet segment.
-fn sound(cluster: &Cluster) -> BTreeMap<HostName, Facts> {
+/// Fresh hosts without problems, with free virtual IPs and no VRRP traffic.
+fn healthy_facts(cluster: &Cluster) -> BTreeMap<HostName, Facts> {
     let facts = cluster.hosts.iter().enumerate().map(|(n, host)| {
         let queries = queries(cluster, host).into_iter().map(|query| {
             let seen = match query {
@@ -55,7 +55,7 @@ fn sound(cluster: &Cluster) -> BTreeMap<HostName, Facts> {
     facts.collect()
 }
 
-/// The versions of the engines there.
+/// The engine versions of Debian 12.
 fn debian_12(package: &str) -> String {
     let versions = [
         ("etcd-server", "3.4.23-4+b4"),
@@ -66,7 +66,7 @@ fn debian_12(package: &str) -> String {
     versions.iter().find(|(name, _)| *name == package).unwrap().1.to_owned()
 }
 
-/// The host has, or would install, another version of a package; `None`: it knows none.
+/// Sets the version of a package that the host has or would install; `None` if it is unavailable.
 fn offer(facts: &mut Facts, package: &str, version: Option<&str>) {
     let offered = facts.answers.iter_mut().find(|(key, _)| key.starts_with("offered:")).unwrap().1;
     let Fact::Packages(packages) = offered else { panic!("no packages: {offered:?}") };
@@ -74,7 +74,7 @@ fn offer(facts: &mut Facts, package: &str, version: Option<&str>) {
     packages.extend(version.map(|v| (package.to_owned(), v.to_owned())));
 }
 
-/// A MySQL as Rainbond 5.17 wants it.
+/// A MySQL server that meets the requirements of Rainbond 5.17.
 fn external() -> ExternalFacts {
     let schema = || SchemaFacts { charset: "utf8mb4".to_owned(), collation: "utf8mb4_0900_ai_ci".to_owned() };
     ExternalFacts {
@@ -101,19 +101,19 @@ fn line(finding: &Finding) -> String {
     format!("{:?} {host} {}", finding.severity, finding.note)
 }
 
-type Facted = BTreeMap<HostName, Facts>;
+type FactsByHost = BTreeMap<HostName, Facts>;
 
-/// What is found when one thing is wrong with the hosts, one line each.
-fn found(wrong: &dyn Fn(&mut Facted)) -> Vec<String> {
+/// The findings, one per line, after `wrong` has changed the facts of healthy hosts.
+fn found(wrong: &dyn Fn(&mut FactsByHost)) -> Vec<String> {
     let cluster = cluster();
-    let mut facts = sound(&cluster);
+    let mut facts = healthy_facts(&cluster);
     wrong(&mut facts);
     let clocks = facts.keys().map(|h| (h.clone(), 0)).collect();
     preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect()
 }
 
-/// The host's firewall refuses these ports to the others.
-fn refuse(facts: &mut Facted, host: &str, ports: &[u16], from: &[&str]) {
+/// Makes the host's firewall block these ports for the addresses in `from`.
+fn refuse(facts: &mut FactsByHost, host: &str, ports: &[u16], from: &[&str]) {
     let from = from.iter().map(|a| a.parse().unwrap()).collect();
     let refused = vec![wire::Opening::required(wire::Traffic::Tcp(ports.iter().copied().collect()), from)];
     let lines = vec!["open it".to_owned()];
@@ -121,7 +121,7 @@ fn refuse(facts: &mut Facted, host: &str, ports: &[u16], from: &[&str]) {
     at(facts, host).answers.insert("firewall".to_owned(), Fact::Firewall(Some(refusal)));
 }
 
-fn at<'f>(facts: &'f mut Facted, host: &str) -> &'f mut Facts {
+fn at<'f>(facts: &'f mut FactsByHost, host: &str) -> &'f mut Facts {
     facts.get_mut(&HostName::from(host)).unwrap()
 }
 
@@ -132,7 +132,7 @@ fn sound_hosts_have_no_findings() {
 
 #[test]
 fn each_thing_that_can_be_wrong() {
-    type Case = (&'static str, fn(&mut Facted), &'static [&'static str]);
+    type Case = (&'static str, fn(&mut FactsByHost), &'static [&'static str]);
     let cases: &[Case] = &[
         ("no root", |f| at(f, "node2").root = false, &["Error node2 preflight-not-root user=root"]),
         ("another init", |f| at(f, "node2").systemd = false, &["Error node2 preflight-no-systemd"]),
@@ -399,7 +399,7 @@ fn a_mariadb_release_with_a_known_bug_is_warned_of() {
         (replication, "1:10.11.9-0+deb12u1", None),
     ] {
         let cluster = model::parse(file).unwrap();
-        let mut facts = sound(&cluster);
+        let mut facts = healthy_facts(&cluster);
         facts.values_mut().for_each(|host| offer(host, "mariadb-server", Some(version)));
         let clocks = facts.keys().map(|host| (host.clone(), 0)).collect();
         let mut codes =
@@ -412,7 +412,7 @@ fn a_mariadb_release_with_a_known_bug_is_warned_of() {
 fn a_firewall_that_quorate_may_open_is_no_obstacle() {
     let mut cluster = cluster();
     cluster.firewall = model::Firewall::Managed;
-    let mut facts = sound(&cluster);
+    let mut facts = healthy_facts(&cluster);
     refuse(&mut facts, "node1", &[2379], &["10.88.0.12"]);
     let clocks = facts.keys().map(|h| (h.clone(), 0)).collect();
     let found = || preflight(&cluster, &facts, &BTreeMap::new(), &clocks).iter().map(line).collect::<Vec<_>>();
@@ -431,8 +431,8 @@ fn a_firewall_that_quorate_may_open_is_no_obstacle() {
 }
 
 #[test]
-fn what_a_running_cluster_does_is_no_finding() {
-    let running = |facts: &mut Facted| {
+fn a_running_cluster_does_not_conflict_with_itself() {
+    let running = |facts: &mut FactsByHost| {
         for host in ["node1", "node2", "node3"] {
             at(facts, host).cluster = Some("demo".to_owned());
             at(facts, host).listening = vec![
@@ -454,7 +454,7 @@ fn what_a_running_cluster_does_is_no_finding() {
 
 #[test]
 fn an_answer_may_come_from_any_candidate_that_is_ours() {
-    let replaced = |facts: &mut Facted| {
+    let replaced = |facts: &mut FactsByHost| {
         at(facts, "node3").cluster = Some("demo".to_owned());
         let mac = Some("52:54:00:00:00:02".to_owned());
         at(facts, "node1").answers.insert("answers:10.88.0.100".to_owned(), Fact::Answers(mac));
@@ -463,9 +463,9 @@ fn an_answer_may_come_from_any_candidate_that_is_ours() {
 }
 
 #[test]
-fn everything_at_once_the_gravest_first() {
+fn all_findings_are_reported_in_order_of_severity() {
     let cluster = cluster();
-    let mut facts = sound(&cluster);
+    let mut facts = healthy_facts(&cluster);
     facts.remove(&HostName::from("node2"));
     at(&mut facts, "node1").selinux = "enforcing".to_owned();
     at(&mut facts, "node3").root = false;
@@ -477,7 +477,7 @@ fn everything_at_once_the_gravest_first() {
 }
 
 #[test]
-fn one_host_asks_and_one_listens() {
+fn one_host_probes_each_virtual_ip_and_one_listens_for_vrrp() {
     let cluster = cluster();
     let each = || ["firewall", "disk:/var/lib/etcd/quorate", "disk:/var/lib/mysql"].map(str::to_owned).to_vec();
     let network = |query: &FactQuery| matches!(query, FactQuery::Answers(_) | FactQuery::Vrids);
@@ -501,7 +501,7 @@ fn one_host_asks_and_one_listens() {
 #[test]
 fn only_hosts_that_keep_data_need_much() {
     let five = model::parse(model::preset(Preset::FiveNode)).unwrap();
-    let mut facts = sound(&five);
+    let mut facts = healthy_facts(&five);
     for facts in facts.values_mut() {
         facts.memory_mib = 256;
         facts.disk_free_mib = 100;
@@ -516,9 +516,9 @@ fn only_hosts_that_keep_data_need_much() {
 }
 
 #[test]
-fn data_in_the_way_of_a_replicated_database_are_found() {
+fn foreign_data_and_port_conflicts_block_a_replicated_database() {
     let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
-    let mut facts = sound(&cluster);
+    let mut facts = healthy_facts(&cluster);
     let clocks: BTreeMap<_, _> = facts.keys().map(|h| (h.clone(), 0)).collect();
     assert_eq!(preflight(&cluster, &facts, &BTreeMap::new(), &clocks), []);
     let shop = wire::facts::ReplicaFacts { foreign_schemas: vec!["shop".to_owned()], ..Default::default() };
@@ -540,7 +540,7 @@ fn backups_that_would_be_lost_with_their_host_are_warned_of() {
     let found = |path: &str, exists: bool, own_disk: bool| -> Vec<String> {
         let example = include_str!("../../../../examples/three-node.yaml");
         let cluster = model::parse(&example.replacen("    galera: {}", &backup(path), 1)).unwrap();
-        let mut facts = sound(&cluster);
+        let mut facts = healthy_facts(&cluster);
         let clocks = facts.keys().map(|h| (h.clone(), 0)).collect();
         at(&mut facts, "node3")
             .answers
@@ -559,7 +559,7 @@ fn a_buffer_pool_must_fit_into_the_hosts_memory() {
         let text =
             model::preset(Preset::ThreeNode).replace("galera: {}", &format!("galera: {{ bufferPoolMib: {pool} }}"));
         let cluster = model::parse(&text).unwrap();
-        let findings = preflight(&cluster, &sound(&cluster), &BTreeMap::new(), &BTreeMap::new());
+        let findings = preflight(&cluster, &healthy_facts(&cluster), &BTreeMap::new(), &BTreeMap::new());
         let pools = findings.into_iter().filter(|f| f.note.code == "preflight-buffer-pool");
         pools.map(|f| (f.severity, f.host.unwrap().to_string())).collect::<Vec<_>>()
     };
@@ -570,9 +570,9 @@ fn a_buffer_pool_must_fit_into_the_hosts_memory() {
 }
 
 #[test]
-fn tables_that_galera_does_not_copy_are_named_once() {
+fn tables_that_galera_does_not_replicate_are_reported_once() {
     let cluster = cluster();
-    let mut facts = sound(&cluster);
+    let mut facts = healthy_facts(&cluster);
     for (name, host) in &mut facts {
         let listed = host.answers.iter_mut().find(|(key, _)| key.starts_with("printed:mariadb"));
         let printed =
@@ -580,8 +580,8 @@ fn tables_that_galera_does_not_copy_are_named_once() {
         *listed.unwrap().1 = Fact::Printed(printed);
     }
     let findings = preflight(&cluster, &facts, &BTreeMap::new(), &BTreeMap::new());
-    let said: Vec<_> = findings.iter().map(|f| (f.host.is_none(), f.note.to_string())).collect();
-    assert_eq!(said, [(true, "preflight-tables-not-copied tables=shop.a, shop.b".to_owned())]);
+    let notes: Vec<_> = findings.iter().map(|f| (f.host.is_none(), f.note.to_string())).collect();
+    assert_eq!(notes, [(true, "preflight-tables-not-copied tables=shop.a, shop.b".to_owned())]);
 }
 
 const SELINUX: &str = "Warning node1 preflight-selinux";

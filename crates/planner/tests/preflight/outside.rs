@@ -1,13 +1,13 @@
-//! A database that somebody else keeps, as the hosts see it.
+//! Preflight checks of an external database.
 
 use super::*;
 
 type Answered = Result<Box<ExternalFacts>, ExternalTrouble>;
 
-/// What is found of an external database when every control host, or only the first, sees something wrong with it.
+/// The findings, and the refusals for a deployed cluster, after `wrong` has changed what these hosts observe.
 fn outside(hosts: &[&str], wrong: impl Fn(&mut Answered)) -> (Vec<String>, Vec<String>) {
     let cluster = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
-    let mut facts = sound(&cluster);
+    let mut facts = healthy_facts(&cluster);
     for host in hosts {
         let query = components::external_query(&cluster, cluster.host(&HostName::from(*host)).unwrap()).unwrap();
         let Some(Fact::External(seen)) = at(&mut facts, host).answers.get_mut(&query.key()) else { panic!("no look") };
@@ -22,7 +22,7 @@ const WITHOUT_REFERENCES: &str = "SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER,
 const ALL: [&str; 3] = ["node1", "node2", "node3"];
 
 #[test]
-fn an_external_database_as_it_should_be() {
+fn a_valid_external_database_has_no_findings() {
     assert_eq!(outside(&[], |_| ()), (vec![], vec![]));
     let pattern = |seen: &mut Answered| {
         let seen = seen.as_mut().unwrap();
