@@ -1,7 +1,8 @@
-//! Asking this host's agent, for keepalived: once a second, so nothing but one short connection.
+//! The client that keepalived runs to query this host's agent. It runs every second, so it only opens a short
+//! connection.
 //!
-//! When no agent answers, the verdict's own probes are run instead: an agent that is being restarted, or is dead on
-//! all hosts, must not by itself take the virtual IPs away.
+//! If no agent replies, it runs the verdict's probes itself. An agent that is restarting, or is down on all hosts, must
+//! not by itself cause the loss of the virtual IPs.
 
 use std::io::{self, Write};
 use std::net::{Ipv4Addr, SocketAddr};
@@ -15,13 +16,14 @@ use wire::{AGENT_PORT, CONFIG_DIR, Note};
 use crate::board::Verdict;
 use crate::{checks, client};
 
-/// How long a "no" that is no news waits to become a "yes": keepalived asks again a second after it last did.
-const PATIENCE: Duration = Duration::from_millis(700);
-const PAUSE: Duration = Duration::from_millis(50);
-/// For an agent that is being restarted.
-const RESTART: Duration = Duration::from_millis(600);
+/// How long a check that was already failing waits for a pass. keepalived starts the next check a second after this
+/// one.
+const RECOVERY_WAIT_LIMIT: Duration = Duration::from_millis(700);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// How long to wait for an agent that is restarting.
+const RESTART_WAIT_LIMIT: Duration = Duration::from_millis(600);
 
-/// Prints the verdict as JSON; success means "yes".
+/// Prints the verdict as JSON, and exits with success if it passes.
 pub fn ask(verdict: &str) -> ExitCode {
     let agent = SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT));
     let (yes, words) = decide(agent, &Path::new(CONFIG_DIR).join(crate::CONFIG), verdict);
@@ -34,21 +36,24 @@ fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
     let path = format!("/verdict/{verdict}");
     let begun = Instant::now();
     let mut answer = client::get(agent, &path);
-    // One that is restarted is back in a moment, and knows whether others reach this host; the probes do not.
-    while answer.as_ref().is_err_and(|e| e.kind() == io::ErrorKind::ConnectionRefused) && begun.elapsed() < RESTART {
-        std::thread::sleep(RESTART / 6);
+    // A restarting agent returns quickly. Unlike the probes, it knows whether other hosts can reach this one.
+    while answer.as_ref().is_err_and(|e| e.kind() == io::ErrorKind::ConnectionRefused)
+        && begun.elapsed() < RESTART_WAIT_LIMIT
+    {
+        std::thread::sleep(RESTART_WAIT_LIMIT / 6);
         answer = client::get(agent, &path);
     }
-    // Who is told "no" again waits for a "yes" instead, so an address is taken as soon as there is one to serve.
-    while answer.as_ref().is_ok_and(|(status, body)| *status == 503 && is_still_no(body)) && begun.elapsed() < PATIENCE
+    // If the check was already failing, wait for a pass, so that the address is taken as soon as the service is ready.
+    while answer.as_ref().is_ok_and(|(status, body)| *status == 503 && is_still_failing(body))
+        && begun.elapsed() < RECOVERY_WAIT_LIMIT
     {
-        std::thread::sleep(PAUSE);
+        std::thread::sleep(POLL_INTERVAL);
         answer = client::get(agent, &path);
     }
     match answer {
         Ok((200, body)) => (true, body),
         Ok((503, body)) => (false, body),
-        // Another status is not an agent's.
+        // Any other status is not an agent's verdict.
         Ok(_) | Err(_) => {
             let verdict = probe(config, verdict);
             let words = serde_json::to_string(&verdict).unwrap_or_default();
@@ -57,18 +62,18 @@ fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
     }
 }
 
-fn is_still_no(body: &str) -> bool {
+fn is_still_failing(body: &str) -> bool {
     serde_json::from_str::<serde_json::Value>(body).is_ok_and(|verdict| verdict["still"] == true)
 }
 
-/// The verdict without an agent. The database's cannot be had so: who writes is agreed on between agents.
+/// Computes the verdict without an agent. That is impossible for the database, because the agents elect the writer.
 fn probe(config: &Path, name: &str) -> Verdict {
     let no = |note| Verdict::no(name, note);
     let config = match crate::config::load::<Config>(config) {
         Ok(config) => config,
         Err(error) => return no(Note::new("agent-configuration").with("error", error)),
     };
-    // Of a virtual IP, what works here is known without the agent; whether others reach it is not, and is taken for granted.
+    // For a virtual IP, local health can be probed without the agent. Reachability cannot, so it is assumed.
     let choice = config.reach.as_ref().and_then(|r| r.choices.iter().find(|c| c.name == name));
     let Some(probes) = config.verdicts.get(choice.map_or(name, |c| &c.verdict)) else {
         return no(Note::new("agent-silent-here"));
@@ -104,7 +109,7 @@ mod tests {
         ))
     }
 
-    /// A file that goes away with its test.
+    /// A file that is deleted at the end of its test.
     mod tempfile {
         use std::path::PathBuf;
 
@@ -124,68 +129,68 @@ mod tests {
         }
     }
 
-    const WELL: &str = "HTTP/1.1 200 OK\r\ncontent-length: 4\r\nconnection: close\r\n\r\ndemo";
-    const ILL: &str = "HTTP/1.1 503 Service Unavailable\r\ncontent-length: 2\r\nconnection: close\r\n\r\n{}";
+    const HEALTHY: &str = "HTTP/1.1 200 OK\r\ncontent-length: 4\r\nconnection: close\r\n\r\ndemo";
+    const UNHEALTHY: &str = "HTTP/1.1 503 Service Unavailable\r\ncontent-length: 2\r\nconnection: close\r\n\r\n{}";
 
     #[test]
-    fn the_agents_word_counts_when_it_answers() {
-        let config = config(agent(WELL));
-        assert!(decide(agent(WELL), &config.0, "gateway").0);
-        assert!(!decide(agent(ILL), &config.0, "gateway").0);
+    fn the_agents_verdict_overrides_the_probes() {
+        let config = config(agent(HEALTHY));
+        assert!(decide(agent(HEALTHY), &config.0, "gateway").0);
+        assert!(!decide(agent(UNHEALTHY), &config.0, "gateway").0);
     }
 
     #[test]
     fn without_an_agent_the_probes_are_run() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let (well, ill) = (config(agent(WELL)), agent(ILL));
-        assert!(decide(closed, &well.0, "gateway").0);
-        let mute = TcpListener::bind("127.0.0.1:0").unwrap();
+        let (healthy, unhealthy) = (config(agent(HEALTHY)), agent(UNHEALTHY));
+        assert!(decide(closed, &healthy.0, "gateway").0);
+        let unresponsive = TcpListener::bind("127.0.0.1:0").unwrap();
         let since = Instant::now();
-        assert!(decide(mute.local_addr().unwrap(), &well.0, "gateway").0);
+        assert!(decide(unresponsive.local_addr().unwrap(), &healthy.0, "gateway").0);
         assert!(since.elapsed() < Duration::from_millis(900));
-        drop(well);
-        assert!(!decide(closed, &config(ill).0, "gateway").0);
+        drop(healthy);
+        assert!(!decide(closed, &config(unhealthy).0, "gateway").0);
         assert!(!decide(closed, Path::new("/nonexistent/agent.json"), "gateway").0);
     }
 
     #[test]
-    fn a_no_that_is_no_news_waits_for_a_yes() {
+    fn a_repeated_failure_waits_for_a_pass() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         let still = r#"{"verdict":"gateway","ok":false,"still":true}"#;
         let no = format!("HTTP/1.1 503 Service Unavailable\r\ncontent-length: {}\r\n\r\n{still}", still.len());
         std::thread::spawn(move || {
-            for answer in [no.as_str(), &no, WELL] {
+            for answer in [no.as_str(), &no, HEALTHY] {
                 let (mut stream, _) = listener.accept().unwrap();
                 let _ = stream.read(&mut [0; 1024]);
                 stream.write_all(answer.as_bytes()).unwrap();
             }
         });
         assert!(decide(address, Path::new("/nonexistent"), "gateway").0);
-        // A host that leaves its address to others does so at once.
+        // A newly failing check returns at once, so that the address is released without delay.
         let since = Instant::now();
-        assert!(!decide(agent(ILL), Path::new("/nonexistent"), "gateway").0);
-        assert!(since.elapsed() < PATIENCE);
+        assert!(!decide(agent(UNHEALTHY), Path::new("/nonexistent"), "gateway").0);
+        assert!(since.elapsed() < RECOVERY_WAIT_LIMIT);
     }
 
     #[test]
     fn an_agent_that_is_started_again_is_waited_for() {
         let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let back = std::thread::spawn(move || {
-            std::thread::sleep(RESTART / 3);
+            std::thread::sleep(RESTART_WAIT_LIMIT / 3);
             let (mut stream, _) = TcpListener::bind(address).unwrap().accept().unwrap();
             let _ = stream.read(&mut [0; 1024]);
-            stream.write_all(ILL.as_bytes()).unwrap();
+            stream.write_all(UNHEALTHY.as_bytes()).unwrap();
         });
-        assert!(!decide(address, &config(agent(WELL)).0, "gateway").0);
+        assert!(!decide(address, &config(agent(HEALTHY)).0, "gateway").0);
         back.join().unwrap();
     }
 
     #[test]
-    fn without_an_agent_a_virtual_ip_goes_by_what_works_here() {
+    fn without_an_agent_a_virtual_ip_depends_on_local_probes() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let choice = r#""reach":{"choices":[{"name":"vip-platform","verdict":"gateway","candidates":[]}]},"host""#;
-        for (answer, yes) in [(WELL, true), (ILL, false)] {
+        for (answer, yes) in [(HEALTHY, true), (UNHEALTHY, false)] {
             let config = config(agent(answer));
             let text = std::fs::read_to_string(&config.0).unwrap().replacen(r#""host""#, choice, 1);
             std::fs::write(&config.0, text).unwrap();

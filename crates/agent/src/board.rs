@@ -1,4 +1,4 @@
-//! The board: what the background threads last saw, for the server to answer from.
+//! The board: the shared cache of the background threads' latest results, from which the HTTP server replies.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{PoisonError, RwLock};
@@ -10,42 +10,42 @@ use wire::maintenance::Maintenance;
 use wire::reach::ReachReport;
 use wire::{Note, ProbeReport};
 
-use crate::choice::{Judged, Opinion, isolation_note};
+use crate::choice::{Candidacy, ChoiceState, isolation_note};
 use crate::clock;
 use crate::election::Grant;
-use crate::grants::Told;
+use crate::grants::GrantReply;
 use crate::history::WriteReports;
 use crate::links::Links;
 use crate::network::Network;
 
 /// The name of the database's verdict.
 pub const DATABASE: &str = "database";
-/// The "no" of a writer whose beat is not acknowledged yet.
+/// The note code of a writer whose heartbeat is not acknowledged yet.
 pub const UNCONFIRMED: &str = "agent-unconfirmed";
 
-/// An answer older than this is a "no": whoever should have renewed it hangs.
-const STALE: Duration = Duration::from_secs(2);
+/// An older result fails the check, because the thread that should refresh it is hung.
+const MAX_RESULT_AGE: Duration = Duration::from_secs(2);
 
-/// What this host reached longer ago than this is not told any more.
-const TOLD: Duration = Duration::from_secs(3);
+/// An older reachability report is no longer served.
+const MAX_REACH_REPORT_AGE: Duration = Duration::from_secs(3);
 
-/// For the first verdict after the agent's start: HAProxy gives up after two checks of a second each.
-const FIRST: Duration = Duration::from_secs(2);
+/// How long a check may wait for the first verdict after a start. HAProxy gives up after two checks of a second each.
+const FIRST_VERDICT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// What a background thread found out.
+/// The result of a background thread's probe round.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Answer {
     pub ok: bool,
-    /// Why not, or what is noteworthy.
+    /// The cause of a failure, or a warning.
     pub note: Option<Note>,
-    /// When a "yes" ends, whatever is seen later, as [`clock::now`] tells it; `None` when only its age ends it.
+    /// When a passing result expires, on the clock of [`clock::now`]; `None` if it only expires by becoming stale.
     pub until: Option<Duration>,
     pub reports: Vec<ProbeReport>,
-    /// Numbers for the metrics, by the metric's name.
+    /// Gauge values by metric name.
     pub gauges: BTreeMap<&'static str, u64>,
 }
 
-/// A verdict as it is answered over HTTP.
+/// The HTTP response to a health check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Verdict {
@@ -53,9 +53,9 @@ pub struct Verdict {
     pub ok: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub note: Option<Note>,
-    /// How old the look is, in milliseconds.
+    /// The age of the probe result, in milliseconds.
     pub age_ms: u64,
-    /// A "no" after which nobody was told "yes".
+    /// The check fails, and the previous response, if any, failed too.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub still: bool,
 }
@@ -66,11 +66,11 @@ impl Verdict {
     }
 }
 
-/// How a replica follows the present primary.
+/// A replica's lag behind the current primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Following {
     pub lag: Duration,
-    /// When that was seen.
+    /// When the lag was measured.
     pub at: Duration,
 }
 
@@ -87,22 +87,22 @@ pub struct GaleraState {
     pub read_only: bool,
 }
 
-/// All answers of this host.
+/// The latest results of all probes on this host.
 pub struct Board {
     started: Duration,
     host: String,
     cluster: String,
     metrics: Vec<Metric>,
-    /// Verdicts that are looked for beside the database's.
-    asked: Vec<String>,
+    /// The names of the configured verdicts, other than the database's.
+    verdict_names: Vec<String>,
     entries: RwLock<BTreeMap<&'static str, Entry>>,
     following: RwLock<Option<Following>>,
     granted: RwLock<Option<Grant>>,
-    told: RwLock<Option<(ReachReport, Duration)>>,
-    judged: RwLock<BTreeMap<String, Judged>>,
+    reach_report: RwLock<Option<(ReachReport, Duration)>>,
+    judged: RwLock<BTreeMap<String, ChoiceState>>,
     maintained: RwLock<Maintenance>,
-    /// Verdicts that were last answered with "yes".
-    affirmed: RwLock<BTreeSet<String>>,
+    /// The verdicts whose last response passed.
+    last_passed: RwLock<BTreeSet<String>>,
     galera: RwLock<GaleraState>,
     pub(crate) links: Links,
     pub(crate) writes: WriteReports,
@@ -110,21 +110,21 @@ pub struct Board {
 }
 
 impl Board {
-    /// An empty board: every verdict is unknown until its thread has looked once.
+    /// An empty board. Each verdict is unknown until its thread has completed a probe round.
     pub fn new(host: &str) -> Self {
         Self {
             started: clock::now(),
             host: host.to_owned(),
             cluster: String::new(),
             metrics: vec![],
-            asked: vec![],
+            verdict_names: vec![],
             entries: RwLock::default(),
             following: RwLock::default(),
             granted: RwLock::default(),
-            told: RwLock::default(),
+            reach_report: RwLock::default(),
             judged: RwLock::default(),
             maintained: RwLock::default(),
-            affirmed: RwLock::default(),
+            last_passed: RwLock::default(),
             galera: RwLock::default(),
             links: Links::default(),
             writes: WriteReports::default(),
@@ -132,34 +132,34 @@ impl Board {
         }
     }
 
-    /// The same in a cluster of that name.
+    /// Sets the cluster's name.
     #[must_use]
     pub fn of_cluster(self, cluster: &str) -> Self {
         Self { cluster: cluster.to_owned(), ..self }
     }
 
-    /// The same with numbers that components have among their readings.
+    /// Sets the metrics that components derive from their probes' readings.
     #[must_use]
     pub fn showing(self, metrics: &[Metric]) -> Self {
         Self { metrics: metrics.to_vec(), ..self }
     }
 
-    /// The same with verdicts of these names, which are seen soon.
+    /// Sets the names of the verdicts that probe threads will publish.
     #[must_use]
     pub fn asked(self, names: impl Iterator<Item = String>) -> Self {
-        Self { asked: names.collect(), ..self }
+        Self { verdict_names: names.collect(), ..self }
     }
 
-    /// Whether there will be such a verdict, once somebody has looked.
+    /// Whether this verdict is configured, even if it has no result yet.
     pub fn will_answer(&self, verdict: &str) -> bool {
-        verdict == DATABASE || self.asked.iter().any(|name| name == verdict)
+        verdict == DATABASE || self.verdict_names.iter().any(|name| name == verdict)
     }
 
     pub fn metrics(&self) -> &[Metric] {
         &self.metrics
     }
 
-    /// The cluster's name; empty where the agent was not told.
+    /// The cluster's name; empty if it is not configured.
     pub fn cluster(&self) -> &str {
         &self.cluster
     }
@@ -169,7 +169,7 @@ impl Board {
         &self.host
     }
 
-    /// Puts up what was seen now; a change is logged.
+    /// Publishes a result with the current time, and logs a change of status.
     pub fn publish(&self, name: &'static str, answer: Answer) {
         self.publish_at(name, answer, clock::now());
     }
@@ -194,13 +194,13 @@ impl Board {
         entries.get(name).map(|entry| entry.verdict(name, now))
     }
 
-    /// Whether the agent has just started, and has not looked yet or waits for its first beat as the writer.
+    /// Whether the agent has just started, and has no result yet or awaits its first heartbeat as the writer.
     pub fn still_finds_out(&self, name: &str) -> bool {
         let unconfirmed = |verdict: Verdict| verdict.note.is_some_and(|note| note.code == UNCONFIRMED);
-        clock::now() < self.started + FIRST && self.verdict(name).is_none_or(unconfirmed)
+        clock::now() < self.started + FIRST_VERDICT_TIMEOUT && self.verdict(name).is_none_or(unconfirmed)
     }
 
-    /// What somebody is told who asks for a verdict or a choice; `None` when there is none of this name.
+    /// The response to a health check of a verdict or a choice; `None` if the name is unknown.
     pub fn answer(&self, name: &str) -> Option<Verdict> {
         if let Some(choice) = name.strip_prefix(wire::reach::INCUMBENT) {
             let ok = self.is_incumbent(choice);
@@ -208,44 +208,48 @@ impl Board {
         }
         let starting = || self.will_answer(name).then(|| Verdict::no(name, Note::new("agent-starting")));
         let mut verdict = self.chosen(name).or_else(|| self.verdict(name)).or_else(starting)?;
-        let mut affirmed = self.affirmed.write().unwrap_or_else(PoisonError::into_inner);
-        let before = if verdict.ok { !affirmed.insert(name.to_owned()) } else { affirmed.remove(name) };
+        let mut last_passed = self.last_passed.write().unwrap_or_else(PoisonError::into_inner);
+        let before = if verdict.ok { !last_passed.insert(name.to_owned()) } else { last_passed.remove(name) };
         verdict.still = !verdict.ok && !before;
         Some(verdict)
     }
 
-    /// Puts up how this host follows the primary of a replicated database, if it does.
+    /// Publishes this host's replication lag; `None` if it does not follow the primary.
     pub fn follow(&self, following: Option<Following>) {
         *self.following.write().unwrap_or_else(PoisonError::into_inner) = following;
     }
 
-    /// How far this host is behind the present primary; `None` when it does not follow it, or that is not known any more.
+    /// This host's lag behind the current primary; `None` if it does not follow the primary, or the measurement is
+    /// stale.
     pub fn lag(&self) -> Option<Duration> {
         let following = *self.following.read().unwrap_or_else(PoisonError::into_inner);
-        let following = following.filter(|f| clock::now().saturating_sub(f.at) <= STALE)?;
+        let following = following.filter(|f| clock::now().saturating_sub(f.at) <= MAX_RESULT_AGE)?;
         Some(following.lag)
     }
 
-    /// Puts up what this host grants the one that writes.
+    /// Publishes this host's grant to the writer.
     pub fn grant(&self, grant: Option<Grant>) {
         *self.granted.write().unwrap_or_else(PoisonError::into_inner) = grant;
     }
 
-    /// What is left of it.
-    pub fn granted(&self) -> Option<Told> {
+    /// The remaining time of this host's grant.
+    pub fn granted(&self) -> Option<GrantReply> {
         let granted = self.granted.read().unwrap_or_else(PoisonError::into_inner);
-        granted.as_ref().map(|grant| Told::of(grant, clock::now()))
+        granted.as_ref().map(|grant| GrantReply::of(grant, clock::now()))
     }
 
-    /// Puts up what this host reaches of the others.
-    pub fn tell(&self, told: ReachReport) {
-        *self.told.write().unwrap_or_else(PoisonError::into_inner) = Some((told, clock::now()));
+    /// Publishes this host's reachability report.
+    pub fn tell(&self, report: ReachReport) {
+        *self.reach_report.write().unwrap_or_else(PoisonError::into_inner) = Some((report, clock::now()));
     }
 
-    /// What this host reaches, for other agents; nothing that is old.
+    /// This host's reachability report for the other agents; `None` if it is stale.
     pub fn told(&self) -> Option<ReachReport> {
-        let told = self.told.read().unwrap_or_else(PoisonError::into_inner);
-        told.as_ref().filter(|(_, at)| clock::now().saturating_sub(*at) <= TOLD).map(|(told, _)| told.clone())
+        let report = self.reach_report.read().unwrap_or_else(PoisonError::into_inner);
+        report
+            .as_ref()
+            .filter(|(_, at)| clock::now().saturating_sub(*at) <= MAX_REACH_REPORT_AGE)
+            .map(|(report, _)| report.clone())
     }
 
     /// Adopts a list of the hosts in maintenance if it is newer. It is stored and passed on, so its source must be trusted.
@@ -279,28 +283,28 @@ impl Board {
         judged.get(choice).is_some_and(|judged| judged.incumbent) && self.network.is_with_majority()
     }
 
-    /// Puts up for which choices this host stands.
-    pub fn judge(&self, judged: BTreeMap<String, Judged>) {
+    /// Publishes the state of each choice for which this host is a candidate.
+    pub fn judge(&self, judged: BTreeMap<String, ChoiceState>) {
         *self.judged.write().unwrap_or_else(PoisonError::into_inner) = judged;
     }
 
-    /// Why this host leaves a choice to another one, and to which, if it does.
+    /// If this host yields a choice, a note that says why and to which host.
     pub fn yields(&self, choice: &str) -> Option<Note> {
         let judged = self.judged.read().unwrap_or_else(PoisonError::into_inner);
         let judged = judged.get(choice)?;
-        match &judged.opinion {
-            Opinion::Yields(host) => {
+        match &judged.candidacy {
+            Candidacy::Yields(host) => {
                 Some(wire::reach::yields(choice, host, judged.maintenance, judged.handicap.as_ref()))
             }
-            Opinion::Isolated => Some(isolation_note(choice)),
-            Opinion::Unknown | Opinion::Stands => {
+            Candidacy::Isolated => Some(isolation_note(choice)),
+            Candidacy::Unknown | Candidacy::Eligible => {
                 judged.successor.as_ref().map(|host| Note::new("galera-writer-hands-over").with("host", host))
             }
         }
     }
 
-    /// Whether this host may be the one that a choice falls on: what would answer works, and others reach it, as far as
-    /// anybody knows. `None` when there is no such choice here.
+    /// Whether this host may be chosen: its service is healthy and, as far as is known, reachable from other hosts.
+    /// `None` if this host has no such choice.
     pub fn chosen(&self, choice: &str) -> Option<Verdict> {
         let judged = self.judged.read().unwrap_or_else(PoisonError::into_inner).get(choice)?.clone();
         let named = |verdict: Verdict| Verdict { verdict: choice.to_owned(), ..verdict };
@@ -316,27 +320,27 @@ impl Board {
             let never = || Note::new("agent-not-here").with("verdict", &judged.verdict);
             return Some(no(if later { Note::new("agent-starting") } else { never() }));
         };
-        Some(match judged.opinion {
+        Some(match judged.candidacy {
             _ if !verdict.ok => verdict,
-            Opinion::Yields(host) => {
+            Candidacy::Yields(host) => {
                 no(wire::reach::yields(choice, &host, judged.maintenance, judged.handicap.as_ref()))
             }
-            Opinion::Isolated => no(isolation_note(choice)),
-            Opinion::Unknown if !judged.address.is_some_and(host_system::probes::holds) => {
+            Candidacy::Isolated => no(isolation_note(choice)),
+            Candidacy::Unknown if !judged.address.is_some_and(host_system::probes::holds) => {
                 no(Note::new("agent-starting"))
             }
-            Opinion::Unknown | Opinion::Stands => verdict,
+            Candidacy::Unknown | Candidacy::Eligible => verdict,
         })
     }
 
-    /// What was last seen under a name, if that is no older than `age`.
+    /// The latest probe reports under a name, if they are no older than `age`.
     pub fn reports(&self, name: &str, age: Duration) -> Vec<ProbeReport> {
         let entries = self.entries.read().unwrap_or_else(PoisonError::into_inner);
         let recent = entries.get(name).filter(|e| clock::now().saturating_sub(e.at) <= age);
         recent.map(|e| e.answer.reports.clone()).unwrap_or_default()
     }
 
-    /// Every answer with its verdict now, by name.
+    /// Every result with its current verdict, by name.
     pub fn all(&self) -> Vec<(&'static str, Verdict, Answer)> {
         let now = clock::now();
         let entries = self.entries.read().unwrap_or_else(PoisonError::into_inner);
@@ -348,8 +352,8 @@ impl Entry {
     fn verdict(&self, name: &str, now: Duration) -> Verdict {
         let age = now.saturating_sub(self.at);
         let age_ms = u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
-        let over = self.answer.ok && self.answer.until.is_some_and(|until| now >= until);
-        let (ok, note) = if age > STALE || over {
+        let expired = self.answer.ok && self.answer.until.is_some_and(|until| now >= until);
+        let (ok, note) = if age > MAX_RESULT_AGE || expired {
             (false, Some(Note::new("agent-stale").with("age", age_ms)))
         } else {
             (self.answer.ok, self.answer.note.clone())
@@ -359,7 +363,7 @@ impl Entry {
 }
 
 fn code(answer: &Answer) -> Option<String> {
-    // Errors in words may differ from look to look; who writes is worth a line.
+    // Error texts can vary between rounds and are not compared, but a change of writer should be logged.
     answer.note.as_ref().map(|n| format!("{} {}", n.code, n.args.get("host").map_or("", String::as_str)))
 }
 
@@ -368,7 +372,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_old_answer_is_a_no() {
+    fn a_stale_result_fails_the_check() {
         let board = Board::new("node1");
         board.publish_at("gateway", Answer { ok: true, ..Answer::default() }, Duration::from_secs(10));
         let at = |ms| board.verdict_at("gateway", Duration::from_millis(ms)).unwrap();
@@ -381,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_no_after_a_yes_is_news() {
+    fn still_marks_every_failure_except_the_first_after_a_pass() {
         let board = Board::new("node1").asked(["gateway".to_owned()].into_iter());
         let still = || board.answer("gateway").unwrap().still;
         assert!(still(), "before the first look");
@@ -394,14 +398,14 @@ mod tests {
     }
 
     #[test]
-    fn a_host_stands_for_a_choice_while_it_works_and_is_reached() {
+    fn a_host_is_eligible_while_it_is_healthy_and_reachable() {
         let board = Board::new("node1").asked(["gateway".to_owned()].into_iter());
         assert_eq!(board.chosen("vip-platform"), None);
-        let chosen = |opinion, address: &str| {
-            let judged = Judged {
+        let chosen = |candidacy, address: &str| {
+            let judged = ChoiceState {
                 verdict: "gateway".into(),
                 address: address.parse().ok(),
-                opinion,
+                candidacy,
                 outdated: None,
                 maintenance: false,
                 handicap: None,
@@ -413,20 +417,20 @@ mod tests {
             (verdict.ok, verdict.note.map(|n| n.code).unwrap_or_default())
         };
         let starting = || (false, "agent-starting".to_owned());
-        assert_eq!(chosen(Opinion::Stands, ""), starting());
+        assert_eq!(chosen(Candidacy::Eligible, ""), starting());
         board.publish("gateway", Answer { ok: true, ..Answer::default() });
-        assert_eq!(chosen(Opinion::Stands, ""), (true, String::new()));
-        assert_eq!(chosen(Opinion::Yields("node2".into()), ""), (false, "reach-yields".to_owned()));
+        assert_eq!(chosen(Candidacy::Eligible, ""), (true, String::new()));
+        assert_eq!(chosen(Candidacy::Yields("node2".into()), ""), (false, "reach-yields".to_owned()));
         assert_eq!(board.yields("vip-platform").unwrap().args["host"], "node2");
-        assert_eq!(chosen(Opinion::Isolated, "192.0.2.1"), (false, "reach-isolated".to_owned()));
-        // Not known yet: who holds the address keeps it.
-        assert_eq!(chosen(Opinion::Unknown, "192.0.2.1"), starting());
-        assert_eq!(chosen(Opinion::Unknown, "127.0.0.1"), (true, String::new()));
+        assert_eq!(chosen(Candidacy::Isolated, "192.0.2.1"), (false, "reach-isolated".to_owned()));
+        // While the candidacy is unknown, the holder keeps the address.
+        assert_eq!(chosen(Candidacy::Unknown, "192.0.2.1"), starting());
+        assert_eq!(chosen(Candidacy::Unknown, "127.0.0.1"), (true, String::new()));
         let (verdict, address) = ("gateway".to_owned(), "127.0.0.1".parse().ok());
-        let judged = Judged {
+        let judged = ChoiceState {
             verdict,
             address,
-            opinion: Opinion::Stands,
+            candidacy: Candidacy::Eligible,
             outdated: Some(4),
             maintenance: false,
             handicap: None,
@@ -437,11 +441,11 @@ mod tests {
         let verdict = board.chosen("vip-platform").unwrap();
         assert!(!verdict.ok && verdict.note.unwrap().code == "reach-outdated", "even if it holds the address");
         board.publish("gateway", Answer { note: Some(Note::new("http-silent")), ..Answer::default() });
-        assert_eq!(chosen(Opinion::Stands, ""), (false, "http-silent".to_owned()));
+        assert_eq!(chosen(Candidacy::Eligible, ""), (false, "http-silent".to_owned()));
     }
 
     #[test]
-    fn a_yes_ends_with_its_lease() {
+    fn a_passing_verdict_expires_with_its_lease() {
         let board = Board::new("node1");
         let until = Some(Duration::from_millis(10_700));
         board.publish_at("database", Answer { ok: true, until, ..Answer::default() }, Duration::from_secs(10));

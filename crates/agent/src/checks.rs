@@ -1,4 +1,4 @@
-//! Verdicts that are a list of probes: the gateway, the balancer.
+//! Verdicts that are derived from a list of probes, such as those of the gateway and the load balancer.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -10,36 +10,38 @@ use wire::{Note, Probe, ProbeReport};
 use crate::board::{Answer, Board};
 use crate::{Error, worker};
 
-/// Between two looks.
+/// The intervals between probe rounds, after a passing and after a failing one.
 #[derive(Clone, Copy)]
-pub struct Pace {
-    yes: Duration,
-    no: Duration,
+pub struct ProbeIntervals {
+    passing: Duration,
+    failing: Duration,
 }
 
-/// For a verdict that somebody acts on at once, and for whose "yes" somebody may be waiting.
-pub const VERDICT: Pace = Pace { yes: Duration::from_millis(500), no: Duration::from_millis(200) };
+/// For a verdict that is acted on at once, and whose recovery a client may be waiting for.
+pub const VERDICT: ProbeIntervals =
+    ProbeIntervals { passing: Duration::from_millis(500), failing: Duration::from_millis(200) };
 /// For a metric.
-pub const METRIC: Pace = Pace { yes: Duration::from_millis(1500), no: Duration::from_millis(1500) };
+pub const METRIC: ProbeIntervals =
+    ProbeIntervals { passing: Duration::from_millis(1500), failing: Duration::from_millis(1500) };
 /// For a verdict without probes, which only has to stay fresh. Most hosts of a large cluster have no others.
-const IDLE: Pace = Pace { yes: Duration::from_secs(1), no: Duration::from_secs(1) };
+const IDLE: ProbeIntervals = ProbeIntervals { passing: Duration::from_secs(1), failing: Duration::from_secs(1) };
 
-/// Starts looking; where there is nothing to look at, the verdict is a lasting "no".
-pub fn start(name: &'static str, probes: &[Probe], pace: Pace, board: &Arc<Board>) -> Result<(), Error> {
-    let pace = if probes.is_empty() { IDLE } else { pace };
+/// Starts the probe thread. Without probes, the verdict always fails.
+pub fn start(name: &'static str, probes: &[Probe], intervals: ProbeIntervals, board: &Arc<Board>) -> Result<(), Error> {
+    let intervals = if probes.is_empty() { IDLE } else { intervals };
     let (mut rounds, board) = (Rounds::new(PROBER, probes), Arc::clone(board));
     worker::start(name, move || {
         loop {
             let begun = Instant::now();
             let answer = judge(name, rounds.run());
-            let next = begun + if answer.ok { pace.yes } else { pace.no };
+            let next = begun + if answer.ok { intervals.passing } else { intervals.failing };
             board.publish(name, answer);
             std::thread::sleep(next.saturating_duration_since(Instant::now()));
         }
     })
 }
 
-/// All probes must be well; the first that is not says why.
+/// Passes only if all probes pass. The first failed probe supplies the note.
 pub fn judge(name: &str, reports: Vec<ProbeReport>) -> Answer {
     let (ok, note) = match reports.iter().find(|r| !r.ok) {
         _ if reports.is_empty() => (false, Some(Note::new("agent-not-here").with("verdict", name))),
@@ -65,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn all_probes_must_be_well() {
+    fn all_probes_must_pass() {
         let judge = |reports: &[ProbeReport]| {
             let answer = judge("gateway", reports.to_vec());
             (answer.ok, answer.note.map(|n| n.code).unwrap_or_default())

@@ -4,35 +4,35 @@ use std::net::IpAddr;
 
 use wire::Note;
 
-/// What this host makes of it.
+/// Whether this host is a candidate for a choice.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Opinion {
-    /// Since the agent's start nobody has told anything. Who has the address keeps it; who has it not waits a moment, for a
-    /// host behind a filter does not hear that another one has it.
+pub enum Candidacy {
+    /// No peer has reported since the agent started. The holder keeps the address. Other hosts wait briefly, because a
+    /// firewall may be blocking the holder's advertisements.
     Unknown,
     /// Since its start, the agent has received no report, but another host serves the address. That host cannot be
     /// heard either, so keepalived would claim the address too. A replaced host that boots again is in this state.
     Isolated,
-    /// It answers if it is chosen.
-    Stands,
-    /// It leaves that to this host.
+    /// This host may be chosen.
+    Eligible,
+    /// This host yields to the named host.
     Yields(String),
 }
 
-/// Explains [`Opinion::Isolated`].
+/// Explains [`Candidacy::Isolated`].
 pub fn isolation_note(choice: &str) -> Note {
     Note::new("reach-isolated").with("choice", choice)
 }
 
-/// What of a choice the board answers by.
+/// The state of a choice, from which the board derives its verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Judged {
+pub struct ChoiceState {
     pub verdict: String,
     pub address: Option<IpAddr>,
-    pub opinion: Opinion,
-    /// The generation of a newer file that gives the address to others, or to nobody.
+    pub candidacy: Candidacy,
+    /// The generation of a newer cluster file that no longer assigns the address to this host.
     pub outdated: Option<u64>,
-    /// It is left to others because somebody works on this host.
+    /// This host is in maintenance, which explains why it yields.
     pub maintenance: bool,
     pub handicap: Option<wire::reach::Handicap>,
     /// It is the established holder of the address.

@@ -8,14 +8,15 @@ use host_system::signed::{self, Challenge};
 use net::http::Get;
 use serde::de::DeserializeOwned;
 
-/// For the agent's answer; with the probes' own limit it stays below the two seconds that keepalived waits.
-const LIMIT: Duration = Duration::from_millis(500);
+/// Together with the probes' own timeout, this stays below keepalived's timeout of two seconds.
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
 /// A verdict is a few hundred bytes.
-const LONGEST: usize = 64 * 1024;
+const MAX_BODY_BYTES: usize = 64 * 1024;
 
 /// An agent's status code and body.
 pub fn get(address: SocketAddr, path: &str) -> io::Result<(u16, String)> {
-    let response = Get { address, host: "localhost", path, timeout: LIMIT, max_body: LONGEST }.send()?;
+    let response =
+        Get { address, host: "localhost", path, timeout: REQUEST_TIMEOUT, max_body: MAX_BODY_BYTES }.send()?;
     if response.truncated { Err(io::ErrorKind::InvalidData.into()) } else { Ok((response.status, response.body)) }
 }
 

@@ -1,8 +1,8 @@
-//! The local database's verdict, several times a second over connections that stay open.
+//! Computes the local database's verdict several times a second, over persistent connections.
 //!
-//! One thread looks and decides; in a group another one carries out the writes that the [`election`](crate::election)
-//! wants. A write that waits for the group, as all do while it settles on a new view, so never keeps the first from
-//! seeing that the quorum is lost; and a server that hangs costs the first its short limit and the verdict its "yes".
+//! One thread probes and decides. With Galera, another thread executes the writes of the [`election`](crate::election).
+//! Writes block during a view change, and must not keep the first thread from detecting a loss of quorum. A hung server
+//! blocks the first thread only for its short timeout, and fails the verdict.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -20,18 +20,17 @@ use crate::board::{Answer, Board, DATABASE, GaleraState, UNCONFIRMED};
 use crate::election::{
     Action, BEAT, Decision, Election, Fitness, Group, LATE, LEASE, MemberState, Outcome, Reason, Row,
 };
-use crate::grants::Others;
+use crate::grants::GrantClient;
 use crate::{Error, checks, clock, reach, replication, split_brain, worker};
 
-const EACH: Duration = Duration::from_millis(150);
-/// For an answer of the server to a look.
-const LOOK: Duration = Duration::from_millis(500);
-/// Timeouts are ignored for this long after the last answer, because one "no" closes all client sessions.
-const STALL: Duration = Duration::from_millis(1500);
+const PROBE_INTERVAL: Duration = Duration::from_millis(150);
+const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
+/// Timeouts are ignored for this long after the last reply, because one failed check closes all client sessions.
+const STALL_TOLERANCE: Duration = Duration::from_millis(1500);
 /// For the acknowledgement of a write. Shorter than the lease.
-const WRITE: Duration = Duration::from_secs(2);
-/// For a member to keep up. Galera gives up after half a minute; a session that is left before that would stay.
-const KEEP_UP: Duration = Duration::from_secs(35);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(2);
+/// Longer than Galera's own timeout of 30 s. A session that is abandoned earlier would stay open on the server.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(35);
 /// How long Galera may need to remove a failed member from its view. No heartbeat commits meanwhile.
 const VIEW_CHANGE_MS: u64 = 10_000;
 /// How the client library reports that nothing listens on the socket.
@@ -39,7 +38,7 @@ const NO_SOCKET: &str = "Could not connect";
 /// How long a lost inconsistency vote is exported. The member may be repaired between two scrapes.
 const EVICTION_REPORTED: Duration = Duration::from_secs(300);
 
-/// Starts looking at the host's database, if it has one.
+/// Starts monitoring the host's database, if it has one.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     if config.replication.is_some() {
         return replication::start(config, board);
@@ -48,60 +47,60 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         return checks::start(DATABASE, &[], checks::VERDICT, board);
     };
     match probe.kind {
-        ProbeKind::Galera { members } if !config.writers.is_empty() => group(probe, members, config, board),
+        ProbeKind::Galera { members } if !config.writers.is_empty() => start_galera(probe, members, config, board),
         ProbeKind::Galera { members } => {
-            alone(probe, board, move |session| Status::read(session).map(|status| status.judge(members)))
+            start_standalone(probe, board, move |session| Status::read(session).map(|status| status.judge(members)))
         }
-        ProbeKind::Mariadb => alone(probe, board, host_database::mariadb::writable_by),
+        ProbeKind::Mariadb => start_standalone(probe, board, host_database::mariadb::writable_by),
         _ => checks::start(DATABASE, &config.database, checks::VERDICT, board),
     }
 }
 
-/// A database that need not agree with others.
-fn alone(
+/// Monitors a database that needs no writer election.
+fn start_standalone(
     probe: Probe,
     board: &Arc<Board>,
-    look: impl Fn(&mut Session) -> Result<ProbeResult, Trouble> + Send + 'static,
+    check: impl Fn(&mut Session) -> Result<ProbeResult, Trouble> + Send + 'static,
 ) -> Result<(), Error> {
     let board = Arc::clone(board);
     worker::start(DATABASE, move || {
-        let mut line = Line::new(LOOK);
+        let mut connection = LazySession::new(PROBE_TIMEOUT);
         loop {
             let since = Instant::now();
-            let seen = line.with(&look).unwrap_or_else(|trouble| ProbeResult::bad(trouble.note()));
+            let seen = connection.with(&check).unwrap_or_else(|trouble| ProbeResult::bad(trouble.note()));
             board.publish(DATABASE, checks::judge(DATABASE, vec![seen.into_report(&probe, since.elapsed())]));
-            std::thread::sleep(EACH.saturating_sub(since.elapsed()));
+            std::thread::sleep(PROBE_INTERVAL.saturating_sub(since.elapsed()));
         }
     })
 }
 
-/// A member of a group that agrees on one writer.
-fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
-    let (wish, wishes) = mpsc::channel();
-    let (end, ends) = mpsc::channel();
+/// Monitors a Galera member, and takes part in the writer election.
+fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
+    let (request_tx, request_rx) = mpsc::channel();
+    let (result_tx, result_rx) = mpsc::channel();
     let me = config.host.clone();
     let heartbeats = Arc::clone(board);
-    worker::start("writer", move || write(&me, &wishes, &end, &heartbeats))?;
-    let (keep_up, kept_up) = keeper()?;
-    let mut others = Others::start(config)?;
+    worker::start("writer", move || execute_writes(&me, &request_rx, &result_tx, &heartbeats))?;
+    let (keep_up, kept_up) = start_catch_up_checker()?;
+    let mut grants = GrantClient::start(config)?;
     let (config, board) = (Arc::clone(config), Arc::clone(board));
     worker::start(DATABASE, move || {
         let order = config.writers.iter().map(|w| w.name.clone()).collect();
         let mut election = Election::new(config.host.clone(), order);
-        let mut line = Line::new(LOOK);
-        let mut changes = Changes::default();
+        let mut connection = LazySession::new(PROBE_TIMEOUT);
+        let mut changes = WriterChanges::default();
         let mut canary = Canary { last: None, at: clock::now() };
-        // The start of the server's unit in which its socket last existed.
+        // The last systemd invocation of the server in which its socket existed.
         let mut last_listening = None;
         let mut read_only = false;
         let mut evicted_until = Duration::ZERO;
         let mut activity = Activity::default();
         loop {
             let since = Instant::now();
-            // Taken before the look: what it shows is at least this new.
+            // Taken before the probe, so the result is at least this recent.
             let now = clock::now();
-            let reading = line.with(look);
-            if activity.excuses(&reading, clock::now()) {
+            let reading = connection.with(read_member);
+            if activity.tolerates(&reading, clock::now()) {
                 continue;
             }
             let mut member = member(now, &reading, &config.writers);
@@ -111,18 +110,18 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             if member.fitness != Fitness::Unfit && doubtful {
                 member.fitness = Fitness::Doubtful;
             }
-            member.granted = others.granted();
+            member.granted = grants.granted();
             if let Ok(done) = kept_up.try_recv() {
                 election.kept_up(done);
             }
-            // Balancers on other hosts would not find their way here, or somebody works on this one.
+            // The host yields if load balancers on other hosts cannot reach it, or if it is in maintenance.
             let is_paused = host_system::pause::current().is_some();
             let yields = board.yields(reach::WRITER).filter(|_| !is_paused);
             member.leaves = yields.is_some();
             let decision = election.look(&member);
             match decision.action {
                 Some(Action::Claim { .. }) if is_paused => election.done(Outcome::Refused),
-                Some(action) => drop(wish.send(action)),
+                Some(action) => drop(request_tx.send(action)),
                 None => {}
             }
             if decision.keep_up {
@@ -132,18 +131,18 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
                 // The member that Galera is about to remove grants nothing. Clients must stay connected all the same.
                 let may_be_changing = !member.backlog && canary.age(now) < VIEW_CHANGE_MS;
                 let minority = reading.as_ref().map_or(0, |(status, _)| status.size.saturating_sub(1) / 2);
-                others.ask(epoch, &member.view, if may_be_changing { minority } else { 0 }, now);
+                grants.request_grants(epoch, &member.view, if may_be_changing { minority } else { 0 }, now);
             }
             board.grant(decision.grant.clone());
-            changes.see(member.row.as_ref());
+            changes.observe(member.row.as_ref());
             // A slow heartbeat can commit after its session has timed out.
-            let has_beaten = canary.see(now, member.row.as_ref());
+            let has_beaten = canary.observe(now, member.row.as_ref());
             // A lock on the heartbeat's own table does not stop clients.
             if (has_beaten || (client_committed && now >= canary.at + LATE)) && decision.yes() {
                 board.heartbeat_committed();
             }
             if let Some(row) = member.row.as_ref().filter(|_| now >= canary.at + LATE) {
-                others.ask_writer(row, now);
+                grants.ask_writer(row, now);
             }
             let invocation = host_system::systemd::invocation(UNIT);
             if !matches!(&reading, Err(Trouble::Silent(error)) if error.starts_with(NO_SOCKET)) {
@@ -170,23 +169,23 @@ fn group(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<Board>)
             answer.note = yields.or(answer.note);
             answer.reports = vec![seen.into_report(&probe, since.elapsed())];
             board.publish_at(DATABASE, answer, now);
-            read_only = reading.is_ok() && line.with(Session::writable) == Ok(false);
+            read_only = reading.is_ok() && connection.with(Session::writable) == Ok(false);
             board.set_galera(GaleraState { doubtful, read_only });
-            // The end of a write is looked at at once: it may be what the verdict waits for.
-            if let Ok(outcome) = ends.recv_timeout(EACH.saturating_sub(since.elapsed())) {
+            // A completed write starts the next round at once, because the verdict may depend on it.
+            if let Ok(outcome) = result_rx.recv_timeout(PROBE_INTERVAL.saturating_sub(since.elapsed())) {
                 election.done(outcome);
             }
         }
     })
 }
 
-/// What one look at a member brings: its status, and the agreement or why it cannot be read.
+/// The result of one probe: the member's status, and the election row or the error from reading it.
 type Reading = Result<(Status, Result<Option<Writer>, Trouble>), Trouble>;
 
-fn look(session: &mut Session) -> Reading {
+fn read_member(session: &mut Session) -> Reading {
     let status = Status::read(session)?;
     match writer::read(session) {
-        // A connection that broke is of no use for the next look.
+        // Propagated so that the broken connection is dropped before the next probe.
         Err(Trouble::Silent(why)) => Err(Trouble::Silent(why)),
         row => Ok((status, row)),
     }
@@ -207,7 +206,7 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
         };
     };
     let fitness = match status.membership {
-        // Its row needs no new page: the beat of a writer goes on where nothing else can be written.
+        // The heartbeat needs no new page, so it still commits on a full disk when client writes fail.
         _ if status.full => Fitness::Unfit,
         Membership::Synced if status.ready && status.primary => Fitness::Synced,
         Membership::Donor if status.ready && status.primary => Fitness::Donor,
@@ -249,7 +248,7 @@ fn view(incoming: &str, writers: &[Candidate]) -> Group {
 
 fn answer(decision: &Decision, seen: &ProbeResult, reading: &Reading) -> Answer {
     let note = match &decision.reason {
-        // A writer in a small group is worth a word, and still the writer; an unfit member says itself why.
+        // A writer in a degraded cluster passes with a warning. For an unfit member, the probe's note has the cause.
         Reason::Writer | Reason::Unfit | Reason::Leaves => seen.note.clone(),
         Reason::NoRow => Some(match reading {
             Ok((_, Err(trouble))) => trouble.note(),
@@ -295,8 +294,9 @@ struct Activity {
 
 impl Activity {
     /// Whether this is a timeout so soon after an answer that the last verdict can stand. Its lease still bounds it.
-    fn excuses(&self, reading: &Reading, now: Duration) -> bool {
-        reading.as_ref().is_err_and(Trouble::is_timeout) && self.last.as_ref().is_some_and(|(_, at)| now < *at + STALL)
+    fn tolerates(&self, reading: &Reading, now: Duration) -> bool {
+        reading.as_ref().is_err_and(Trouble::is_timeout)
+            && self.last.as_ref().is_some_and(|(_, at)| now < *at + STALL_TOLERANCE)
     }
 
     /// Whether a local transaction has committed since the last status.
@@ -317,13 +317,13 @@ impl Activity {
 
 /// Counts the changes of the writer.
 #[derive(Default)]
-struct Changes {
+struct WriterChanges {
     last: Option<String>,
     count: u64,
 }
 
-impl Changes {
-    fn see(&mut self, row: Option<&Row>) {
+impl WriterChanges {
+    fn observe(&mut self, row: Option<&Row>) {
         let Some(row) = row.filter(|r| !r.host.is_empty()) else { return };
         if self.last.as_ref().is_some_and(|last| *last != row.host) {
             self.count += 1;
@@ -332,8 +332,7 @@ impl Changes {
     }
 }
 
-/// When this member last got something new from the writer: its beat, a row that it changes each second, read back
-/// here.
+/// Tracks when this member last observed a new heartbeat from the writer, which sends one every second.
 struct Canary {
     last: Option<(u64, u64)>,
     at: Duration,
@@ -341,7 +340,7 @@ struct Canary {
 
 impl Canary {
     /// Returns whether a heartbeat has committed since the previous row.
-    fn see(&mut self, now: Duration, row: Option<&Row>) -> bool {
+    fn observe(&mut self, now: Duration, row: Option<&Row>) -> bool {
         let Some(beat) = row.map(|row| (row.epoch, row.beat)).filter(|beat| self.last != Some(*beat)) else {
             return false;
         };
@@ -349,17 +348,17 @@ impl Canary {
         self.last.replace(beat).is_some()
     }
 
-    /// In milliseconds; grows from the agent's start where nothing was ever read.
+    /// In milliseconds. Counts from the agent's start if no row has been read.
     fn age(&self, now: Duration) -> u64 {
         u64::try_from(now.saturating_sub(self.at).as_millis()).unwrap_or(u64::MAX)
     }
 }
 
-/// Carries out the election's writes, one after the other.
-fn write(me: &str, wishes: &mpsc::Receiver<Action>, ends: &mpsc::Sender<Outcome>, board: &Board) {
-    let (mut line, mut last_commit) = (Line::new(WRITE), None::<Instant>);
-    for action in wishes {
-        let written = line.with(|session| {
+/// Executes the election's writes sequentially.
+fn execute_writes(me: &str, request_rx: &mpsc::Receiver<Action>, result_tx: &mpsc::Sender<Outcome>, board: &Board) {
+    let (mut connection, mut last_commit) = (LazySession::new(WRITE_TIMEOUT), None::<Instant>);
+    for action in request_rx {
+        let written = connection.with(|session| {
             // A former writer that is bootstrapped by hand still finds its own name in the row.
             let is_new = last_commit.is_none_or(|at| at.elapsed() > LEASE);
             if is_new && split_brain::rival(session).is_some() {
@@ -384,40 +383,40 @@ fn write(me: &str, wishes: &mpsc::Receiver<Action>, ends: &mpsc::Sender<Outcome>
             board.heartbeat_committed();
             last_commit = Some(Instant::now());
         }
-        if ends.send(outcome).is_err() {
+        if result_tx.send(outcome).is_err() {
             return;
         }
     }
 }
 
-/// Finds out whether this member keeps up, without keeping anybody waiting.
-fn keeper() -> Result<(mpsc::Sender<()>, mpsc::Receiver<bool>), Error> {
-    let (wish, wishes) = mpsc::channel();
-    let (end, ends) = mpsc::channel();
+/// Starts the thread for catch-up checks, so that they do not block the probe loop.
+fn start_catch_up_checker() -> Result<(mpsc::Sender<()>, mpsc::Receiver<bool>), Error> {
+    let (request_tx, request_rx) = mpsc::channel();
+    let (result_tx, result_rx) = mpsc::channel();
     worker::start("keeper", move || {
-        let mut line = Line::new(KEEP_UP);
-        for () in wishes {
-            if end.send(line.with(writer::keep_up).is_ok()).is_err() {
+        let mut connection = LazySession::new(CATCH_UP_TIMEOUT);
+        for () in request_rx {
+            if result_tx.send(connection.with(writer::keep_up).is_ok()).is_err() {
                 return;
             }
         }
     })?;
-    Ok((wish, ends))
+    Ok((request_tx, result_rx))
 }
 
-/// A connection to the local server that is opened when it is needed and dropped when the server falls silent.
-pub(crate) struct Line {
-    limit: Duration,
+/// A connection to the local server that is opened on demand, and dropped when the server is unresponsive.
+pub(crate) struct LazySession {
+    timeout: Duration,
     session: Option<Session>,
 }
 
-impl Line {
-    pub(crate) fn new(limit: Duration) -> Self {
-        Self { limit, session: None }
+impl LazySession {
+    pub(crate) fn new(timeout: Duration) -> Self {
+        Self { timeout, session: None }
     }
 
     pub(crate) fn with<T>(&mut self, work: impl FnOnce(&mut Session) -> Result<T, Trouble>) -> Result<T, Trouble> {
-        let done = work(Session::kept(&mut self.session, self.limit)?);
+        let done = work(Session::kept(&mut self.session, self.timeout)?);
         if matches!(done, Err(Trouble::Silent(_))) {
             self.session = None;
         }
@@ -446,7 +445,7 @@ mod tests {
         assert_eq!(view("10.0.0.2:3306,10.0.0.1:3306"), ("ba".into(), 0));
         assert_eq!(view("10.0.0.1:3306,[fd00::3]:3306"), ("ac".into(), 0));
         assert_eq!(view("10.0.0.1"), ("a".into(), 0));
-        // An arbitrator; a member that nobody knows; one that has not said where it is.
+        // An arbitrator, an unknown member, and a member that has not announced its address.
         assert_eq!(view(",10.0.0.1:3306"), ("a".into(), 0));
         assert_eq!(view("10.0.0.1:3306,10.0.0.9:3306"), ("a".into(), 1));
         assert_eq!(view("10.0.0.1:3306,AUTO"), ("a".into(), 1));
@@ -454,7 +453,7 @@ mod tests {
     }
 
     #[test]
-    fn a_silent_server_is_unfit_and_the_note_says_why() {
+    fn an_unresponsive_server_is_unfit_with_a_note() {
         let reading: Reading = Err(Trouble::Silent("refused".into()));
         let member = member(Duration::ZERO, &reading, &writers());
         assert_eq!(member.fitness, Fitness::Unfit);
@@ -466,11 +465,11 @@ mod tests {
     }
 
     #[test]
-    fn the_canary_grows_old_while_nothing_new_arrives() {
+    fn the_canary_ages_without_new_heartbeats() {
         let mut canary = Canary { last: None, at: Duration::from_secs(10) };
         let row = |beat| Row { host: "a".into(), epoch: 1, beat };
         let mut age = |ms, row: Option<&Row>| {
-            canary.see(Duration::from_millis(ms), row);
+            canary.observe(Duration::from_millis(ms), row);
             canary.age(Duration::from_millis(ms))
         };
         assert_eq!(age(12_000, None), 2_000);
@@ -483,17 +482,17 @@ mod tests {
     #[test]
     fn a_changed_row_proves_a_commit_without_its_acknowledgement() {
         let mut canary = Canary { last: None, at: Duration::ZERO };
-        let see = |beat| canary.see(Duration::ZERO, Some(&Row { host: "a".into(), epoch: 1, beat }));
-        assert_eq!([7, 7, 8].map(see), [false, false, true]);
+        let observe = |beat| canary.observe(Duration::ZERO, Some(&Row { host: "a".into(), epoch: 1, beat }));
+        assert_eq!([7, 7, 8].map(observe), [false, false, true]);
     }
 
     #[test]
     fn changes_of_the_writer_are_counted() {
-        let mut changes = Changes::default();
+        let mut changes = WriterChanges::default();
         for host in ["", "a", "a", "b", "", "b", "a"] {
-            changes.see(Some(&Row { host: host.into(), epoch: 0, beat: 0 }));
+            changes.observe(Some(&Row { host: host.into(), epoch: 0, beat: 0 }));
         }
-        changes.see(None);
+        changes.observe(None);
         assert_eq!(changes.count, 2);
     }
 }

@@ -1,4 +1,4 @@
-//! The election: single decisions as data, and laws over simulated clusters that are cut, frozen and restarted.
+//! Tests of single decisions, and property tests on simulated clusters with partitions, freezes and restarts.
 
 use proptest::prelude::*;
 
@@ -58,14 +58,14 @@ fn the_first_present_host_claims_a_vacant_row_at_once_and_the_others_wait() {
 }
 
 #[test]
-fn a_claim_says_yes_only_after_it_was_acknowledged_and_read_back() {
+fn a_claim_counts_only_after_it_is_acknowledged_and_read_back() {
     let mut a = election("a");
     assert!(!a.look(&member(0, "abc", "", 4, 9)).yes());
-    // The row already names it, the acknowledgement is still under way.
+    // The row already names this host, but the acknowledgement has not arrived.
     assert_eq!(a.look(&member(10, "abc", "a", 5, 10)).reason, Reason::Unconfirmed);
     a.done(Outcome::Done);
     assert!(a.look(&member(20, "abc", "a", 5, 10)).yes());
-    // Acknowledged, and the row names somebody who was faster still.
+    // The claim was acknowledged, but another host has claimed since.
     assert_eq!(a.look(&member(30, "abc", "b", 6, 11)).reason, Reason::Other("b".into()));
     assert_eq!(a.look(&member(40, "abc", "a", 7, 12)).reason, Reason::Unconfirmed);
 }
@@ -77,7 +77,7 @@ fn a_lost_claim_is_not_a_win() {
         assert!(a.look(&member(0, "abc", "", 0, 0)).action.is_some());
         a.done(outcome);
         assert!(!a.look(&member(200, "abc", "b", 1, 1)).yes());
-        // A claim whose answer was lost may have been done: then a beat of its epoch proves it.
+        // A claim whose reply was lost may have committed. A heartbeat in its epoch then confirms it.
         let decision = a.look(&member(400, "abc", "a", 1, 1));
         assert_eq!((decision.yes(), decision.action), (false, Some(Action::Beat { epoch: 1 })));
         a.done(Outcome::Done);
@@ -86,7 +86,7 @@ fn a_lost_claim_is_not_a_win() {
 }
 
 #[test]
-fn the_writer_beats_each_second_and_one_write_is_under_way_at_most() {
+fn the_writer_sends_a_heartbeat_every_second_with_at_most_one_in_flight() {
     let mut a = winner("a", 1, 0);
     assert_eq!(a.look(&member(200, "abc", "a", 1, 1)).action, None);
     assert_eq!(a.look(&member(1000, "abc", "a", 1, 1)).action, Some(Action::Beat { epoch: 1 }));
@@ -108,7 +108,7 @@ fn the_lease_counts_from_when_the_acknowledged_beat_was_sent() {
 }
 
 #[test]
-fn a_writer_that_is_unfit_says_no_at_once_and_must_prove_itself_again() {
+fn an_unfit_writer_loses_its_lease_until_the_next_heartbeat() {
     let mut a = winner("a", 1, 0);
     assert!(a.look(&member(200, "abc", "a", 1, 1)).yes());
     let mut cut = member(400, "a", "a", 1, 1);
@@ -119,7 +119,7 @@ fn a_writer_that_is_unfit_says_no_at_once_and_must_prove_itself_again() {
 }
 
 #[test]
-fn a_row_that_cannot_be_read_is_a_no() {
+fn an_unreadable_row_fails_the_check() {
     let mut a = winner("a", 1, 0);
     let mut blind = member(200, "abc", "a", 1, 1);
     blind.row = None;
@@ -130,7 +130,7 @@ fn a_row_that_cannot_be_read_is_a_no() {
 fn a_host_that_returns_does_not_take_over() {
     let mut a = election("a");
     for now in (0..20_000).step_by(200) {
-        // b writes and beats each second.
+        // b is the writer, and sends a heartbeat every second.
         let decision = a.look(&member(now, "abc", "b", 7, now / 1000));
         assert_eq!((decision.reason, decision.action), (Reason::Other("b".into()), None));
     }
@@ -141,12 +141,12 @@ fn a_writer_that_left_the_view_is_replaced_at_once() {
     let mut b = election("b");
     assert_eq!(b.look(&member(0, "abc", "a", 1, 5)).action, None);
     assert_eq!(b.look(&member(200, "bc", "a", 1, 5)).action, Some(Action::Claim { seen: 1, beat: 5 }));
-    // One that is no longer configured counts as gone.
+    // A writer that is no longer configured counts as gone.
     assert_eq!(election("a").look(&member(0, "abc", "old", 3, 5)).action, Some(Action::Claim { seen: 3, beat: 5 }));
 }
 
 #[test]
-fn a_view_that_makes_no_sense_takes_nobodys_word_away() {
+fn an_untrusted_view_does_not_depose_the_writer() {
     let mut b = election("b");
     let mut odd = member(0, "bc", "a", 1, 5);
     odd.view.strangers = 1;
@@ -161,7 +161,7 @@ fn a_silent_writer_in_the_view_is_replaced_after_its_lease() {
     assert_eq!(claims_at(&mut b, 0, 0), Some(4000));
 }
 
-/// When this host would replace a writer that beats no more, if its own member takes in nothing until `held_up`.
+/// When this host replaces a writer that sends no heartbeats, if its own member applies nothing until `held_up`.
 fn claims_at(b: &mut Election, from: u64, held_up: u64) -> Option<u64> {
     let mut asked = false;
     (from..from + 60_000).step_by(200).find(|now| {
@@ -176,8 +176,8 @@ fn claims_at(b: &mut Election, from: u64, held_up: u64) -> Option<u64> {
 }
 
 #[test]
-fn a_member_that_is_held_up_replaces_nobody() {
-    // Nor does it before the writer had as long again for the same change.
+fn a_stalled_member_does_not_claim() {
+    // After its stall, it waits as long again, because the writer may still be applying the same change.
     let claim = claims_at(&mut election("b"), 0, 20_000).unwrap();
     assert!((43_400..=44_400).contains(&claim), "{claim}");
 }
@@ -190,7 +190,7 @@ fn a_writer_is_granted_time_while_no_claim_can_replace_it() {
     assert_eq!(until(&b.look(&member(0, "abc", "a", 1, 5))), None);
     assert_eq!(until(&b.look(&member(200, "abc", "a", 1, 6))), Some(4200));
     assert_eq!(until(&b.look(&member(1000, "abc", "a", 1, 6))), Some(4200));
-    // One that has left the group is replaced at once, and what was claimed may still be done.
+    // A writer that has left the view is replaced at once, and that claim may still commit later.
     let claim = b.look(&member(1200, "bc", "a", 1, 6));
     assert_eq!((claim.action, until(&claim)), (Some(Action::Claim { seen: 1, beat: 6 }), None));
     assert_eq!(until(&b.look(&member(1400, "abc", "a", 1, 6))), None);
@@ -207,7 +207,7 @@ fn a_member_grants_again_after_its_server_has_stalled() {
 }
 
 #[test]
-fn with_a_grant_a_writer_goes_on_without_an_acknowledged_beat() {
+fn a_grant_extends_the_lease_without_a_heartbeat() {
     let mut a = winner("a", 1, 0);
     let look = |a: &mut Election, now, epoch, until| {
         let granted = Some(Grant { host: "a".into(), epoch, until: ms(until) });
@@ -218,7 +218,7 @@ fn with_a_grant_a_writer_goes_on_without_an_acknowledged_beat() {
     assert_eq!(look(&mut a, 2400, 1, 4000).until, Some(ms(4000)));
     assert!(look(&mut a, 3999, 1, 4000).yes());
     assert!(!look(&mut a, 4000, 1, 4000).yes());
-    // Too late: who grants now may not have heard of another writer yet.
+    // Too late: the members that grant now may not know of a newer writer yet.
     assert!(!look(&mut a, 4200, 1, 9000).yes());
     a.done(Outcome::Done);
     let mut a = winner("a", 1, 0);
@@ -239,7 +239,7 @@ fn flow_control_keeps_the_writer_without_beats_or_grants() {
 }
 
 #[test]
-fn an_observer_that_was_away_proves_nothing() {
+fn a_gap_between_rounds_restarts_the_heartbeat_timeout() {
     let mut b = election("b");
     assert!(b.look(&member(0, "abc", "a", 1, 5)).action.is_none());
     // Frozen for ten seconds: the old row is still what this member shows.
@@ -275,21 +275,21 @@ fn a_member_whose_rows_may_differ_claims_after_all_others() {
 enum Event {
     /// Cut off from the others.
     Cut(usize),
-    /// Together again.
+    /// The partition ends.
     Heal(usize),
-    /// The agent stands still; its last answer grows old.
+    /// The agent hangs, and its last verdict becomes stale.
     Freeze(usize),
     Thaw(usize),
     /// The agent restarts, remembering nothing.
     Restart(usize),
-    /// Its member takes in nothing and acknowledges nothing for seconds: a slow disk.
+    /// Its member applies and acknowledges nothing for seconds, as with a slow disk.
     HoldUp(usize),
-    /// It is to leave writing to others, or need not any more.
+    /// The host must yield the writer role, until `Stay`.
     Leave(usize),
     Stay(usize),
     /// A member falls behind, and the group waits for it.
     Pause,
-    /// A large table is changed: all members are held up, this one for so much longer than the others.
+    /// DDL on a large table stalls all members, and this one for the given additional time.
     Alter(usize, u64),
     /// Its member sends a large write set, which only that member's other writes wait for.
     Send(usize),
@@ -301,41 +301,41 @@ struct Host {
     reachable: bool,
     frozen: bool,
     leaves: bool,
-    /// When its member notices that it is cut off or back; the group's timers.
+    /// When Galera's timers let its member notice a partition, or the end of one.
     settles: u64,
     primary: bool,
     /// How much of the log its member has applied.
     applied: usize,
-    /// Until when its last answer is a "yes".
+    /// Until when its last verdict passes.
     yes_until: u64,
     won: Vec<u64>,
     in_flight: Option<(Action, u64)>,
-    /// How its write in flight will end, once the group has put it in its order.
+    /// The outcome of its write in flight, once Galera has ordered it.
     ordered: Option<Outcome>,
     held_up: u64,
     sends_until: u64,
-    /// The length of the log that its member was asked to take in.
+    /// The log length that its catch-up check waits for.
     keeps_up: Option<usize>,
     grant: Option<Grant>,
     granted: Option<Grant>,
 }
 
 const STEP: u64 = 50;
-const LOOK: u64 = 200;
+const ROUND: u64 = 200;
 const SETTLE: u64 = 1500;
 /// The group's log is applied elsewhere this much later.
 const LAG: u64 = 100;
 const STALE: u64 = 2000;
-/// How long a large table is changed.
-const ALTERS: u64 = 15_000;
-/// By how much members may differ in that.
-const LONGER: [u64; 4] = [0, 1000, 5000, 12_000];
+/// The duration of DDL on a large table.
+const ALTER_DURATION: u64 = 15_000;
+/// How much longer one member may need for that DDL.
+const ALTER_DELAYS: [u64; 4] = [0, 1000, 5000, 12_000];
 
 struct Simulation {
     hosts: Vec<Host>,
     log: Vec<(Row, u64)>,
     now: u64,
-    /// Until then the group waits for a member that is too far behind: everybody reads what was written, and nobody writes.
+    /// The end of the flow control pause, during which members can read but not write.
     paused: u64,
 }
 
@@ -362,14 +362,14 @@ impl Simulation {
         Self { hosts: hosts().iter().map(host).collect(), log: vec![(Row::default(), 0)], now: 0, paused: 0 }
     }
 
-    /// One in which nothing has happened for so many steps.
+    /// A simulation that has run for `quiet` steps without events.
     fn after(quiet: u64) -> Self {
         let mut simulation = Self::new();
         (0..quiet).for_each(|_| simulation.step());
         simulation
     }
 
-    fn happen(&mut self, event: Event) {
+    fn inject(&mut self, event: Event) {
         let now = self.now;
         match event {
             Event::Cut(h) if self.hosts.iter().filter(|h| h.reachable).count() == 3 => {
@@ -392,10 +392,13 @@ impl Simulation {
                 (self.hosts[h].grant, self.hosts[h].granted, self.hosts[h].keeps_up) = (None, None, None);
             }
             Event::HoldUp(h) => self.hosts[h].held_up = self.hosts[h].held_up.max(now + 6000),
-            Event::Send(h) => self.hosts[h].sends_until = now + ALTERS,
-            Event::Pause => self.paused = now + ALTERS,
+            Event::Send(h) => self.hosts[h].sends_until = now + ALTER_DURATION,
+            Event::Pause => self.paused = now + ALTER_DURATION,
             Event::Alter(last, longer) => {
-                self.hosts.iter_mut().filter(|h| h.primary).for_each(|h| h.held_up = h.held_up.max(now + ALTERS));
+                self.hosts
+                    .iter_mut()
+                    .filter(|h| h.primary)
+                    .for_each(|h| h.held_up = h.held_up.max(now + ALTER_DURATION));
                 self.hosts[last].held_up += longer;
             }
             _ => {}
@@ -421,14 +424,14 @@ impl Simulation {
                 let visible = self.log.iter().take_while(|(_, at)| at + LAG <= self.now).count();
                 self.hosts[h].applied = self.hosts[h].applied.max(visible);
             }
-            self.carry_out(h, settled);
-            if self.hosts[h].frozen || !(self.now + h as u64 * STEP).is_multiple_of(LOOK) {
+            self.execute_write(h, settled);
+            if self.hosts[h].frozen || !(self.now + h as u64 * STEP).is_multiple_of(ROUND) {
                 continue;
             }
             self.keep_up(h);
-            // Only to somebody who could.
-            let heir = |o: &Host| o.primary && o.reachable && !o.frozen && !o.leaves;
-            let leaves = self.hosts[h].leaves && self.hosts.iter().any(heir);
+            // A host yields only if another one can take the role.
+            let can_take_over = |o: &Host| o.primary && o.reachable && !o.frozen && !o.leaves;
+            let leaves = self.hosts[h].leaves && self.hosts.iter().any(can_take_over);
             let member = MemberState {
                 leaves,
                 now: ms(self.now),
@@ -460,7 +463,7 @@ impl Simulation {
         }
     }
 
-    /// Whether the member has taken in what it was asked to.
+    /// Completes the member's catch-up check, if it has caught up or lost quorum.
     fn keep_up(&mut self, h: usize) {
         let host = &mut self.hosts[h];
         let done = host.applied >= host.keeps_up.unwrap_or(usize::MAX) && self.now >= host.held_up;
@@ -470,7 +473,7 @@ impl Simulation {
         }
     }
 
-    /// What all others in the view grant this host; a host that is cut off or stands still answers nothing.
+    /// Requests grants from the other members of the view. A partitioned or frozen host does not reply.
     fn ask(&mut self, h: usize, epoch: u64) {
         let others = self.view(h).into_iter().filter_map(|name| hosts().iter().position(|n| *n == name));
         let answer = |o: usize| {
@@ -492,8 +495,8 @@ impl Simulation {
         }
     }
 
-    /// The group certifies writes in one order; while it settles on a view, writes wait.
-    fn carry_out(&mut self, h: usize, settled: bool) {
+    /// Galera certifies writes in a total order. Writes wait during a view change.
+    fn execute_write(&mut self, h: usize, settled: bool) {
         let Some((action, sent)) = self.hosts[h].in_flight else { return };
         let outcome = if let Some(outcome) = self.hosts[h].ordered {
             outcome
@@ -503,7 +506,7 @@ impl Simulation {
             }
             Outcome::Unknown
         } else if !self.hosts[h].primary || self.hosts[h].applied < self.log.len() {
-            // No quorum, or somebody's write came first.
+            // No quorum, or another write came first.
             Outcome::Refused
         } else {
             let Some((row, _)) = self.log.last().cloned() else { return };
@@ -535,7 +538,7 @@ impl Simulation {
             }
             outcome
         } else {
-            // It has its place in the group's order, and is acknowledged when the member goes on.
+            // The write is ordered, and is acknowledged when the member resumes.
             self.hosts[h].ordered = Some(outcome);
             if self.now < sent + STALE {
                 return;
@@ -546,12 +549,12 @@ impl Simulation {
         self.hosts[h].election.done(outcome);
     }
 
-    /// The hosts whose agent answers "yes" now; an agent that stands still answers nothing.
+    /// The hosts whose health check passes now. A frozen agent does not reply.
     fn yes(&self) -> Vec<usize> {
         (0..3).filter(|h| !self.hosts[*h].frozen && self.now < self.hosts[*h].yes_until).collect()
     }
 
-    /// Whether the host's member acknowledges writes: it has the quorum, and its group is not settling on a view.
+    /// Whether the host's member acknowledges writes: it has quorum, and no view change is in progress.
     fn acknowledges(&self, h: usize) -> bool {
         self.hosts[h].primary && self.now >= self.hosts[h].settles.max(self.hosts[h].held_up).max(self.paused)
     }
@@ -564,7 +567,7 @@ fn event() -> impl Strategy<Value = Event> {
         2 => Event::Freeze(h),
         3 => Event::Thaw(h),
         4 => Event::HoldUp(h),
-        5 => Event::Alter(h, LONGER[usize::from(longer)]),
+        5 => Event::Alter(h, ALTER_DELAYS[usize::from(longer)]),
         6 => Event::Leave(h),
         7 => Event::Stay(h),
         8 => Event::Pause,
@@ -576,8 +579,8 @@ fn event() -> impl Strategy<Value = Event> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
-    /// Whatever happens: an epoch has one winner, no two hosts both say yes and acknowledge writes, and once all is
-    /// well again there is exactly one writer, which stays.
+    /// Under any faults, an epoch has one winner, and at most one host both passes its check and acknowledges writes.
+    /// After the faults end, there is exactly one stable writer.
     #[test]
     fn there_is_one_writer(events in prop::collection::vec((event(), 0..80u64), 0..25)) {
         let mut simulation = Simulation::new();
@@ -587,7 +590,7 @@ proptest! {
             Ok(())
         };
         for (event, pause) in events {
-            simulation.happen(event);
+            simulation.inject(event);
             for _ in 0..pause {
                 simulation.step();
                 check(&simulation)?;
@@ -600,9 +603,9 @@ proptest! {
         prop_assert_eq!(won.len(), all, "an epoch was won twice");
 
         for h in 0..3 {
-            simulation.happen(Event::Heal(h));
-            simulation.happen(Event::Thaw(h));
-            simulation.happen(Event::Stay(h));
+            simulation.inject(Event::Heal(h));
+            simulation.inject(Event::Thaw(h));
+            simulation.inject(Event::Stay(h));
         }
         let held_up = simulation.hosts.iter().map(|h| h.held_up.max(h.sends_until).max(simulation.paused)).max().unwrap();
         let held_up = held_up.saturating_sub(simulation.now);
@@ -618,25 +621,25 @@ proptest! {
         }
     }
 
-    /// While a large table is changed nobody can write, so nobody takes over, and nobody is cut off.
+    /// No member can write during DDL on a large table, so there is no failover and clients stay connected.
     #[test]
-    fn a_long_change_of_a_table_cuts_nobody_off(last in 0..3usize, longer in 0..4usize, quiet in 60..160u64) {
+    fn long_ddl_keeps_the_writer(last in 0..3usize, longer in 0..4usize, quiet in 60..160u64) {
         let mut simulation = Simulation::after(quiet);
         let writer = simulation.yes();
         prop_assert_eq!(writer.len(), 1);
-        simulation.happen(Event::Alter(last, LONGER[longer]));
+        simulation.inject(Event::Alter(last, ALTER_DELAYS[longer]));
         for _ in 0..(45_000 / STEP) {
             simulation.step();
             prop_assert_eq!(simulation.yes(), writer.clone(), "at {} ms", simulation.now);
         }
     }
 
-    /// While the group waits for a member that is behind, no other one could write either.
+    /// During flow control, no other member could write either.
     #[test]
     fn a_group_that_is_paused_keeps_its_writer(quiet in 60..160u64) {
         let mut simulation = Simulation::after(quiet);
         let writer = simulation.yes();
-        simulation.happen(Event::Pause);
+        simulation.inject(Event::Pause);
         for _ in 0..(25_000 / STEP) {
             simulation.step();
             prop_assert_eq!(simulation.yes(), writer.clone(), "at {} ms", simulation.now);
@@ -647,22 +650,22 @@ proptest! {
     fn a_writer_keeps_its_role_during_a_large_commit_unless_it_then_hangs(quiet in 60..160u64) {
         let mut simulation = Simulation::after(quiet);
         let writer = simulation.yes();
-        simulation.happen(Event::Send(writer[0]));
-        for _ in 0..(ALTERS / STEP - 1) {
+        simulation.inject(Event::Send(writer[0]));
+        for _ in 0..(ALTER_DURATION / STEP - 1) {
             simulation.step();
             prop_assert_eq!(simulation.yes(), writer.clone(), "at {} ms", simulation.now);
         }
-        simulation.happen(Event::Freeze(writer[0]));
+        simulation.inject(Event::Freeze(writer[0]));
         (0..7000 / STEP).for_each(|_| simulation.step());
         prop_assert!(simulation.yes().len() == 1 && simulation.yes() != writer);
     }
 
-    /// Who leaves says so first, and another one writes as soon as nobody is sent there any more.
+    /// A yielding writer first fails its check. Another host takes over once no clients are routed to the old one.
     #[test]
-    fn a_writer_that_leaves_is_missed_for_two_seconds(quiet in 60..160u64) {
+    fn a_switchover_takes_about_two_seconds(quiet in 60..160u64) {
         let mut simulation = Simulation::after(quiet);
         let writer = simulation.yes();
-        simulation.happen(Event::Leave(writer[0]));
+        simulation.inject(Event::Leave(writer[0]));
         let mut gap = 0;
         for _ in 0..(6000 / STEP) {
             simulation.step();
@@ -670,7 +673,7 @@ proptest! {
         }
         prop_assert!(simulation.yes().len() == 1 && simulation.yes() != writer);
         prop_assert!((1500..=2500).contains(&gap), "no writer for {gap} ms");
-        simulation.happen(Event::Stay(writer[0]));
+        simulation.inject(Event::Stay(writer[0]));
         let next = simulation.yes();
         for _ in 0..(6000 / STEP) {
             simulation.step();
@@ -678,13 +681,14 @@ proptest! {
         }
     }
 
-    /// A cut-off writer stops within the lease and a poll, and the others have a new one soon after the group's timers.
+    /// A partitioned writer stops within the lease plus one poll. The others elect a new one soon after the view
+    /// change.
     #[test]
-    fn a_cut_is_one_short_interruption(victim in 0..3usize, quiet in 60..160u64) {
+    fn a_partition_causes_one_short_interruption(victim in 0..3usize, quiet in 60..160u64) {
         let mut simulation = Simulation::after(quiet);
         let writer = simulation.yes();
         prop_assert_eq!(writer.len(), 1);
-        simulation.happen(Event::Cut(victim));
+        simulation.inject(Event::Cut(victim));
         let mut gap = 0;
         for _ in 0..(6000 / STEP) {
             simulation.step();

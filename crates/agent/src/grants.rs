@@ -1,5 +1,5 @@
-//! What the members of a group grant the host that writes, while its beats are not acknowledged: asking for it here,
-//! answering from the board.
+//! Requests lease extensions (grants) from the other Galera members while the writer's heartbeats are not acknowledged.
+//! Incoming requests are served from the board.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -15,122 +15,121 @@ use crate::{Error, client, worker};
 
 pub const ROUTE: &str = "/grant";
 
-/// Between two questions to the others.
-const ASK: Duration = Duration::from_millis(300);
+const REQUEST_INTERVAL: Duration = Duration::from_millis(300);
 /// For each answer beyond those that are needed. The lease would end during a full timeout.
-const GRACE: Duration = Duration::from_millis(100);
+const EXTRA_REPLY_TIMEOUT: Duration = Duration::from_millis(100);
 
-/// A grant as one agent tells it another, at `/grant`: clocks differ, durations do not.
+/// The reply at `/grant`. It carries a duration instead of a time, because the hosts' clocks differ.
 #[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Told {
+pub struct GrantReply {
     pub host: String,
     pub epoch: u64,
     pub for_ms: u64,
 }
 
-impl Told {
-    /// What is left of a grant, less the time that balancers need to notice its end.
+impl GrantReply {
+    /// The remaining time of a grant, minus the time that load balancers need to notice its end.
     pub fn of(grant: &Grant, now: Duration) -> Self {
         let left = grant.until.saturating_sub(now + NOTICE);
         Self { host: grant.host.clone(), epoch: grant.epoch, for_ms: u64::try_from(left.as_millis()).unwrap_or(0) }
     }
 }
 
-/// The agents of the group's other members, and what they granted last.
-pub struct Others {
+/// Requests grants from the other members' agents, and caches the last one.
+pub struct GrantClient {
     me: String,
     agents: BTreeMap<String, SocketAddr>,
-    wish: mpsc::Sender<Question>,
-    ends: mpsc::Receiver<Option<Grant>>,
-    asked: Option<Duration>,
+    request_tx: mpsc::Sender<GrantRequest>,
+    result_rx: mpsc::Receiver<Option<Grant>>,
+    last_request: Option<Duration>,
     granted: Option<Grant>,
 }
 
-impl Others {
+impl GrantClient {
     pub fn start(config: &Config) -> Result<Self, Error> {
-        let (wish, ends) = asker()?;
+        let (request_tx, result_rx) = start_requester()?;
         let agent = |w: &Writer| (w.name.clone(), SocketAddr::new(w.address, config.listen.port()));
         let agents = config.writers.iter().filter(|w| w.name != config.host).map(agent).collect();
-        Ok(Self { me: config.host.clone(), agents, wish, ends, asked: None, granted: None })
+        Ok(Self { me: config.host.clone(), agents, request_tx, result_rx, last_request: None, granted: None })
     }
 
-    /// Asks those in the view, unless there is somebody in it that nobody knows. `excused` of them need not grant.
-    pub fn ask(&mut self, epoch: u64, view: &Group, excused: usize, now: Duration) {
+    /// Requests grants from the members of the view, unless it has an unknown member. `excused` of them need not grant.
+    pub fn request_grants(&mut self, epoch: u64, view: &Group, excused: usize, now: Duration) {
         if view.strangers == 0 {
             let agents: Vec<_> = view.hosts.iter().filter_map(|h| self.agents.get(h)).copied().collect();
             let needed = agents.len().saturating_sub(excused);
-            self.send(Question { writer: self.me.clone(), epoch, needed, agents }, now);
+            self.send(GrantRequest { writer: self.me.clone(), epoch, needed, agents }, now);
         }
     }
 
     /// Asks the writer whether it is busy, unless it is this host.
     pub fn ask_writer(&mut self, row: &Row, now: Duration) {
         if let Some(&agent) = self.agents.get(&row.host) {
-            self.send(Question { writer: row.host.clone(), epoch: row.epoch, needed: 1, agents: vec![agent] }, now);
+            self.send(GrantRequest { writer: row.host.clone(), epoch: row.epoch, needed: 1, agents: vec![agent] }, now);
         }
     }
 
-    fn send(&mut self, question: Question, now: Duration) {
-        if self.asked.is_none_or(|last| now.saturating_sub(last) >= ASK) {
-            self.asked = Some(now);
-            let _ = self.wish.send(question);
+    fn send(&mut self, request: GrantRequest, now: Duration) {
+        if self.last_request.is_none_or(|last| now.saturating_sub(last) >= REQUEST_INTERVAL) {
+            self.last_request = Some(now);
+            let _ = self.request_tx.send(request);
         }
     }
 
-    /// What was granted last; who refuses now has not taken back what he said before.
+    /// The last grant received. A later refusal does not revoke it.
     pub fn granted(&mut self) -> Option<Grant> {
-        self.granted = self.ends.try_iter().flatten().last().or(self.granted.take());
+        self.granted = self.result_rx.try_iter().flatten().last().or(self.granted.take());
         self.granted.clone()
     }
 }
 
-/// The agents that are to grant a writer its epoch.
-struct Question {
+/// A request to `agents` for a grant to the writer of an epoch.
+struct GrantRequest {
     writer: String,
     epoch: u64,
     needed: usize,
     agents: Vec<SocketAddr>,
 }
 
-/// Asks all agents of a question at a time, and ends with what they grant, if enough of them do.
-fn asker() -> Result<(mpsc::Sender<Question>, mpsc::Receiver<Option<Grant>>), Error> {
-    let (wish, wishes) = mpsc::channel::<Question>();
-    let (end, ends) = mpsc::channel();
+/// Starts the thread that sends each request to its agents in parallel, and returns a grant if enough of them give one.
+fn start_requester() -> Result<(mpsc::Sender<GrantRequest>, mpsc::Receiver<Option<Grant>>), Error> {
+    let (request_tx, request_rx) = mpsc::channel::<GrantRequest>();
+    let (result_tx, result_rx) = mpsc::channel();
     worker::start("grants", move || {
-        for question in &wishes {
-            // Questions pile up while an agent is unreachable.
-            let Question { writer, epoch, needed, agents } = wishes.try_iter().last().unwrap_or(question);
+        for request in &request_rx {
+            // Requests pile up while an agent is unreachable.
+            let GrantRequest { writer, epoch, needed, agents } = request_rx.try_iter().last().unwrap_or(request);
             let sent = clock::now();
-            let granted = common(&writer, epoch, &told(&agents, needed), needed);
-            if end.send(granted.map(|time| Grant { host: writer, epoch, until: sent + time })).is_err() {
+            let granted = shortest_grant(&writer, epoch, &fetch_all(&agents, needed), needed);
+            if result_tx.send(granted.map(|time| Grant { host: writer, epoch, until: sent + time })).is_err() {
                 return;
             }
         }
     })?;
-    Ok((wish, ends))
+    Ok((request_tx, result_rx))
 }
 
 /// A grant extends the writer's lease, so only a signed one counts.
-fn fetch(agent: SocketAddr) -> Option<Told> {
+fn fetch(agent: SocketAddr) -> Option<GrantReply> {
     client::get_signed(agent, ROUTE)
 }
 
-fn told(agents: &[SocketAddr], needed: usize) -> Vec<Told> {
+fn fetch_all(agents: &[SocketAddr], needed: usize) -> Vec<GrantReply> {
     let (sender, answers) = mpsc::channel();
     for (&agent, sender) in agents.iter().zip(std::iter::repeat(sender)) {
-        std::thread::spawn(move || fetch(agent).map(|told| sender.send(told)));
+        std::thread::spawn(move || fetch(agent).map(|reply| sender.send(reply)));
     }
-    let mut told: Vec<_> = answers.iter().take(needed).collect();
-    told.extend(std::iter::from_fn(|| answers.recv_timeout(GRACE).ok()));
-    told
+    let mut replies: Vec<_> = answers.iter().take(needed).collect();
+    replies.extend(std::iter::from_fn(|| answers.recv_timeout(EXTRA_REPLY_TIMEOUT).ok()));
+    replies
 }
 
-/// The shortest of so many grants, if all are for this writer in this epoch. Where there is nobody else, nobody can replace
-/// it: who joins now watches it for longer than this.
-fn common(me: &str, epoch: u64, told: &[Told], of: usize) -> Option<Duration> {
-    let all = told.len() >= of && told.iter().all(|t| t.host == me && t.epoch == epoch);
-    let shortest = told.iter().map(|t| Duration::from_millis(t.for_ms)).min();
+/// The shortest grant, if there are at least `needed` and all are for this writer and epoch. A writer without peers
+/// gets a full lease, because a member that joins now waits longer than that before it claims.
+fn shortest_grant(me: &str, epoch: u64, replies: &[GrantReply], needed: usize) -> Option<Duration> {
+    let all = replies.len() >= needed && replies.iter().all(|t| t.host == me && t.epoch == epoch);
+    let shortest = replies.iter().map(|t| Duration::from_millis(t.for_ms)).min();
     all.then(|| shortest.unwrap_or(LEASE))
 }
 
@@ -141,8 +140,8 @@ mod tests {
 
     use super::*;
 
-    fn told(host: &str, epoch: u64, for_ms: u64) -> Told {
-        Told { host: host.into(), epoch, for_ms }
+    fn reply(host: &str, epoch: u64, for_ms: u64) -> GrantReply {
+        GrantReply { host: host.into(), epoch, for_ms }
     }
 
     #[test]
@@ -152,31 +151,31 @@ mod tests {
         std::thread::spawn(move || {
             let (mut stream, _) = listener.accept().unwrap();
             assert!(BufReader::new(&stream).lines().any(|line| line.unwrap().is_empty()));
-            write!(stream, "HTTP/1.1 200 OK\r\n\r\n{}", serde_json::to_string(&told("a", 3, 2000)).unwrap()).unwrap();
+            write!(stream, "HTTP/1.1 200 OK\r\n\r\n{}", serde_json::to_string(&reply("a", 3, 2000)).unwrap()).unwrap();
         });
-        assert!(super::told(&[address], 1).is_empty());
+        assert!(fetch_all(&[address], 1).is_empty());
     }
 
     #[test]
     fn a_member_that_was_excused_still_counts_if_it_answers() {
-        assert_eq!(common("a", 3, &[told("a", 3, 2000), told("a", 3, 0)], 1), Some(Duration::ZERO));
-        assert_eq!(common("a", 3, &[told("a", 3, 2000), told("b", 4, 900)], 1), None);
+        assert_eq!(shortest_grant("a", 3, &[reply("a", 3, 2000), reply("a", 3, 0)], 1), Some(Duration::ZERO));
+        assert_eq!(shortest_grant("a", 3, &[reply("a", 3, 2000), reply("b", 4, 900)], 1), None);
     }
 
     #[test]
-    fn all_must_grant_the_same_and_the_shortest_counts() {
-        let common = |told: &[Told], of| common("a", 3, told, of).map(|t| t.as_millis());
-        assert_eq!(common(&[told("a", 3, 2000), told("a", 3, 900)], 2), Some(900));
-        assert_eq!(common(&[told("a", 3, 2000)], 2), None);
-        assert_eq!(common(&[told("a", 3, 2000), told("a", 4, 900)], 2), None);
-        assert_eq!(common(&[told("a", 3, 2000), told("b", 3, 900)], 2), None);
-        assert_eq!(common(&[], 0), Some(2500));
+    fn the_shortest_grant_counts_if_all_name_the_same_writer_and_epoch() {
+        let shortest_grant = |replies: &[GrantReply], of| shortest_grant("a", 3, replies, of).map(|t| t.as_millis());
+        assert_eq!(shortest_grant(&[reply("a", 3, 2000), reply("a", 3, 900)], 2), Some(900));
+        assert_eq!(shortest_grant(&[reply("a", 3, 2000)], 2), None);
+        assert_eq!(shortest_grant(&[reply("a", 3, 2000), reply("a", 4, 900)], 2), None);
+        assert_eq!(shortest_grant(&[reply("a", 3, 2000), reply("b", 3, 900)], 2), None);
+        assert_eq!(shortest_grant(&[], 0), Some(2500));
     }
 
     #[test]
-    fn a_grant_is_told_less_what_balancers_need() {
+    fn a_reply_subtracts_the_time_that_load_balancers_need() {
         let grant = Grant { host: "a".into(), epoch: 1, until: Duration::from_secs(14) };
-        assert_eq!(Told::of(&grant, Duration::from_secs(11)), told("a", 1, 1500));
-        assert_eq!(Told::of(&grant, Duration::from_secs(13)), told("a", 1, 0));
+        assert_eq!(GrantReply::of(&grant, Duration::from_secs(11)), reply("a", 1, 1500));
+        assert_eq!(GrantReply::of(&grant, Duration::from_secs(13)), reply("a", 1, 0));
     }
 }

@@ -1,9 +1,9 @@
-//! The daemon on each host: it answers what only the host itself can say — may this host's database be written, is
-//! its gateway serving — for HAProxy and keepalived, within microseconds and failing safe.
+//! The daemon on each host. It answers the health checks of HAProxy and keepalived, such as whether this host's
+//! database is the writer or its gateway is serving. It replies within microseconds and fails safe.
 //!
-//! Background threads look (`database`, `checks`) and put what they saw on the [`board`]; the [`server`] only reads
-//! the board, and an answer that has grown old is a "no". [`election`] decides, without I/O, which database may be
-//! written. [`ask`] is the other end, for keepalived's scripts. `history` records what happens, and failover does not depend on it.
+//! Background threads (`database`, `checks`) run the probes and publish the results on the [`board`]. The [`server`]
+//! only reads the board, and a stale result fails the check. [`election`] elects the Galera writer, without I/O.
+//! [`ask`] is the client for keepalived's scripts. `history` records events, and failover does not depend on it.
 
 mod ask;
 mod board;
@@ -41,7 +41,7 @@ pub use components::agent_config::Config;
 use host_system::clock;
 pub use routes::router;
 
-/// Where a host's agent finds its configuration.
+/// The name of the agent's configuration file.
 pub const CONFIG: &str = "agent.json";
 
 /// Why the agent cannot run.
@@ -55,10 +55,10 @@ pub enum Error {
     Start { what: &'static str, source: std::io::Error },
 }
 
-/// Runs the daemon until it is told to stop (SIGTERM or SIGINT). Blocks.
+/// Runs the daemon, and blocks until SIGTERM or SIGINT.
 pub fn run(config_path: &Path) -> Result<(), Error> {
     let config = Arc::new(config::load::<Config>(config_path)?);
-    let kept = port::kept(config.listen);
+    let inherited = port::inherited(config.listen);
     let board = Board::new(&config.host).of_cluster(&config.cluster).showing(&config.metrics);
     let board = Arc::new(board.asked(config.verdicts.keys().cloned()));
     if let Some(reserve) = config.reserve.clone() {
@@ -68,7 +68,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     maintenance::start(&board)?;
     database::start(&config, &board)?;
     for (name, probes) in &config.verdicts {
-        // As long as the process: the thread that looks never ends.
+        // The name is leaked because the probe thread runs until the process exits.
         checks::start(name.clone().leak(), probes, checks::VERDICT, &board)?;
     }
     checks::start("others", &config.others, checks::METRIC, &board)?;
@@ -77,17 +77,21 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     reach::start(&config, &board)?;
     witness::start(&config)?;
     let history = history::start(&config, &board, repairs);
-    // Its answers come from memory: one thread is enough, and nothing that could hang runs on it.
+    // The server replies from memory, so one thread is enough. Nothing that could hang runs on it.
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .map_err(|source| Error::Start { what: "its server", source })?;
     for link in config.links.iter().filter(|link| link.network.is_some()) {
         let address = (link.address, config.listen.port()).into();
-        runtime.spawn(server::serve_peers(address, link.allowed.clone(), routes::of_links(Arc::clone(&board))));
+        runtime.spawn(server::serve_peers(
+            address,
+            link.allowed.clone(),
+            routes::service_network_router(Arc::clone(&board)),
+        ));
     }
-    let served = runtime.block_on(server::serve(config.listen, kept, router(board), history));
-    // What still hangs in a call must not keep the process.
+    let served = runtime.block_on(server::serve(config.listen, inherited, router(board), history));
+    // A blocked task must not keep the process from exiting.
     runtime.shutdown_background();
     served.map_err(|source| Error::Start { what: "its signal handlers", source })
 }

@@ -11,13 +11,13 @@ use wire::{AWAITED, ProbeReport};
 
 use crate::board::{Answer, Board};
 
-/// What was seen longer ago than this, in milliseconds, says nothing any more: several times what the slowest look takes.
+/// The age at which a result is stale, in milliseconds. It is several times the duration of the slowest probe round.
 pub const STALE_MS: u64 = 10_000;
 
-/// Maintenance that nobody ended holds no alert for longer.
-const LONGEST_MS: i64 = 24 * 3600 * 1000;
+/// Forgotten maintenance suppresses alerts for at most this long.
+const MAINTENANCE_LIMIT_MS: i64 = 24 * 3600 * 1000;
 
-/// Everything on the board.
+/// Renders all metrics.
 pub fn render(board: &Board) -> String {
     let all = board.all();
     let fresh: Vec<&Answer> =
@@ -36,8 +36,8 @@ pub fn render(board: &Board) -> String {
         sample(&mut text, "quorate_verdict_age_milliseconds", &[("name", name)], verdict.age_ms);
     }
     let awaited = all.iter().flat_map(|(_, _, answer)| &answer.reports).filter(|r| r.readings.contains_key(AWAITED));
-    for (place, report) in awaited.enumerate() {
-        if place == 0 {
+    for (index, report) in awaited.enumerate() {
+        if index == 0 {
             head(
                 &mut text,
                 "quorate_probe_awaited",
@@ -52,24 +52,24 @@ pub fn render(board: &Board) -> String {
     {
         head(&mut text, metric, help, "gauge");
         for (_, verdict, answer) in &all {
-            // Who cannot resolve a name has not tried it.
+            // A probe that could not resolve its name has not tested the endpoint.
             let tried =
                 |r: &&wire::ProbeReport| r.note.as_ref().is_none_or(|note| note.code != wire::balancer::UNRESOLVED);
             for report in answer.reports.iter().filter(tried) {
-                // What nobody renews is not known to work: silence must not look like health.
+                // A stale result must not look healthy.
                 let works = report.ok && verdict.age_ms <= STALE_MS;
                 let value = if metric == "quorate_probe_ok" { u64::from(works) } else { report.took_ms };
                 sample(&mut text, metric, &[("component", &report.component), ("name", &report.name)], value);
             }
         }
-        // Whoever reads this has seen the agent answer.
+        // A successful scrape proves that the agent responds.
         if metric == "quorate_probe_ok" {
             sample(&mut text, metric, &[("component", "agent"), ("name", "answers")], 1);
         }
     }
-    let waiting = |m: &Maintained| m.quiet && host_system::clock::now_ms() - m.since_ms < LONGEST_MS;
-    for (place, host) in board.maintained().hosts.into_iter().filter(waiting).map(|m| m.host).enumerate() {
-        if place == 0 {
+    let waiting = |m: &Maintained| m.quiet && host_system::clock::now_ms() - m.since_ms < MAINTENANCE_LIMIT_MS;
+    for (index, host) in board.maintained().hosts.into_iter().filter(waiting).map(|m| m.host).enumerate() {
+        if index == 0 {
             head(&mut text, "quorate_maintenance", "Hosts in maintenance, each reported for at most one day.", "gauge");
         }
         sample(&mut text, "quorate_maintenance", &[("host", &host)], 1);
@@ -82,13 +82,13 @@ pub fn render(board: &Board) -> String {
     conditions(&mut text, &reports);
     groups(&mut text, &reports);
     virtual_ips(&mut text, &reports);
-    read(&mut text, &reports, board.metrics());
-    of_cluster(&text, board.cluster())
+    readings(&mut text, &reports, board.metrics());
+    add_cluster_label(&text, board.cluster())
 }
 
-/// Every sample with the cluster's name as a last label: two clusters in one Prometheus must not answer for each other.
-/// Done to the whole text, so that no metric can lack it.
-fn of_cluster(text: &str, cluster: &str) -> String {
+/// Appends the cluster's name as a label to every sample, so that clusters in one Prometheus are not confused. It is
+/// applied to the whole text, so that no metric can lack it.
+fn add_cluster_label(text: &str, cluster: &str) -> String {
     let mut labelled = String::with_capacity(text.len() * 2);
     for line in text.lines() {
         // Values are numbers: the last brace ends the labels.
@@ -102,8 +102,8 @@ fn of_cluster(text: &str, cluster: &str) -> String {
     labelled
 }
 
-/// Metric, help, and the reading that it is, of whatever component has such a probe.
-const OF_ALL: [(&str, &str, &str); 7] = [
+/// The metric name, help text and reading of the metrics that any component's probes can supply.
+const COMMON_METRICS: [(&str, &str, &str); 7] = [
     (pause::METRIC, "Whether automatic database failover is paused.", pause::PAUSED),
     ("quorate_disk_size_bytes", "Size of the filesystem on which a component keeps its data.", "diskSize"),
     ("quorate_disk_free_bytes", "Free space on the filesystem that holds a component's data.", "diskFree"),
@@ -113,11 +113,11 @@ const OF_ALL: [(&str, &str, &str); 7] = [
     ("quorate_database_connections_limit", "Connection limit of the local database.", "connectionsLimit"),
 ];
 
-/// What probes have read: what the engines have left on this host, and what components want to have shown.
-fn read(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
-    let of_all = OF_ALL.iter().map(|(metric, help, reading)| (None, *metric, *help, *reading));
+/// Exports the probes' readings: the common metrics, and those that components declare.
+fn readings(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
+    let common = COMMON_METRICS.iter().map(|(metric, help, reading)| (None, *metric, *help, *reading));
     let own = own.iter().map(|m| (Some(&m.component), m.name.as_str(), m.help.as_str(), m.reading.as_str()));
-    for (component, metric, help, reading) in of_all.chain(own) {
+    for (component, metric, help, reading) in common.chain(own) {
         let read = |r: &&ProbeReport| {
             component.is_none_or(|c| *c == r.component).then_some(())?;
             Some((r.component.clone(), r.readings.get(reading)?.parse::<u64>().ok()?))
@@ -127,8 +127,8 @@ fn read(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
         for (component, value) in reports.iter().filter_map(read) {
             lowest.entry(component).and_modify(|known| *known = value.min(*known)).or_insert(value);
         }
-        for (place, (component, value)) in lowest.into_iter().enumerate() {
-            if place == 0 {
+        for (index, (component, value)) in lowest.into_iter().enumerate() {
+            if index == 0 {
                 head(text, metric, help, "gauge");
             }
             sample(text, metric, &[("component", &component)], value);
@@ -154,7 +154,7 @@ fn conditions(text: &mut String, reports: &[&ProbeReport]) {
     }
 }
 
-/// To which group a member belongs: a label, so that two of them in one cluster can be counted.
+/// Exports the Galera cluster's UUID as a label, so that a query can detect two UUIDs in one cluster.
 fn groups(text: &mut String, reports: &[&ProbeReport]) {
     let uuid = |report: &ProbeReport| report.readings.get("uuid").cloned();
     if let Some(uuid) = reports.iter().copied().find_map(uuid) {
@@ -198,7 +198,7 @@ mod tests {
     use crate::clock;
 
     #[test]
-    fn the_board_is_written_as_prometheus_reads_it() {
+    fn the_board_is_rendered_in_prometheus_format() {
         let board = Board::new("node1");
         let report = ProbeReport {
             component: "galera".into(),
@@ -219,7 +219,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_engines_have_left_is_exported() {
+    fn disk_and_connection_capacity_is_exported() {
         let board = Board::new("node1");
         let report = |component: &str, readings: &[(&str, &str)]| ProbeReport {
             component: component.into(),
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn a_component_s_own_readings_are_metrics_of_its_own() {
+    fn a_declared_metric_uses_only_its_components_readings() {
         let metric = Metric {
             component: "cache".into(),
             name: "quorate_cache_entries".into(),
@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn what_nobody_renews_does_not_look_well() {
+    fn stale_results_are_not_exported_as_healthy() {
         let board = Board::new("node1");
         let report = ProbeReport {
             component: "galera".into(),

@@ -1,7 +1,7 @@
 //! The agent's port stays open while the agent is restarted: systemd keeps the socket in its file descriptor store.
 //!
-//! HAProxy ends a server's sessions after two refused checks, which takes 0.2 s. For an answer it waits ten times as long.
-//! When the unit is stopped, systemd closes the socket.
+//! HAProxy closes a server's sessions after two refused checks, which takes 0.2 s. It waits ten times as long for a
+//! reply. When the unit is stopped, systemd closes the socket.
 
 use std::net::{SocketAddr, TcpListener};
 use std::os::fd::AsFd;
@@ -11,9 +11,9 @@ use sd_notify::NotifyState;
 
 const NAME: &str = "port";
 
-/// The socket of the agent before this one, if it has this address. To be called before any thread or program is started:
-/// it changes the environment, and programs would inherit the socket.
-pub fn kept(address: SocketAddr) -> Option<TcpListener> {
+/// The previous agent's socket, if it is bound to this address. Call this before starting any thread or child process:
+/// it changes the environment, and child processes would inherit the socket.
+pub fn inherited(address: SocketAddr) -> Option<TcpListener> {
     let listener = ListenFd::from_env().take_tcp_listener(0).ok()??;
     if listener.local_addr().is_ok_and(|own| own == address) && listener.set_nonblocking(true).is_ok() {
         return Some(listener);
@@ -22,8 +22,8 @@ pub fn kept(address: SocketAddr) -> Option<TcpListener> {
     None
 }
 
-/// Leaves the socket to the next agent.
-pub fn keep(listener: &impl AsFd) {
+/// Stores the socket in systemd for the next agent process.
+pub fn store(listener: &impl AsFd) {
     if let Err(error) =
         sd_notify::notify_with_fds(&[NotifyState::FdStore, NotifyState::FdName(NAME)], &[listener.as_fd()])
     {

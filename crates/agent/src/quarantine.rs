@@ -15,7 +15,7 @@ use host_system::{disk, network_quality, pause, systemd};
 use wire::network::Impairment;
 use wire::{AGENT_PORT, Note};
 
-use crate::database::Line;
+use crate::database::LazySession;
 use crate::election::BEAT;
 use crate::{Error, client, clock, worker};
 
@@ -36,7 +36,7 @@ pub fn start(host: String) -> Result<(), Error> {
     let mut monitor = Monitor {
         host,
         last_commit: (None, Duration::ZERO),
-        line: Line::new(SQL_TIMEOUT),
+        connection: LazySession::new(SQL_TIMEOUT),
         invocation: systemd::invocation(UNIT),
         quarantine: Quarantine::default(),
         applied: QuarantineReport::last().is_none_or(|report| !report.isolated).then_some(false),
@@ -60,7 +60,7 @@ struct Monitor {
     host: String,
     /// The server's position, and when it last changed.
     last_commit: (Option<u64>, Duration),
-    line: Line,
+    connection: LazySession,
     /// Identifies the server process.
     invocation: Option<PathBuf>,
     quarantine: Quarantine,
@@ -94,7 +94,7 @@ impl Monitor {
             // Published first, so that a restarted daemon does not leave the server isolated.
             self.applied = None;
             self.publish(condition)?;
-            self.line.with(|session| galera::set_isolated(session, isolated))?;
+            self.connection.with(|session| galera::set_isolated(session, isolated))?;
             self.applied = Some(isolated);
         }
         self.record();
@@ -106,10 +106,10 @@ impl Monitor {
         // that is merely busy answers it.
         let due = clock::now() + INTERVAL;
         thread::sleep(INTERVAL);
-        let ping = self.line.with(|session| Ok(session.connection().ping()?));
+        let ping = self.connection.with(|session| Ok(session.connection().ping()?));
         let delay = if ping.is_ok() { clock::now().saturating_sub(due) } else { Duration::ZERO };
         let link = self.impairment().map(Impairment::note);
-        let (status, now) = (self.line.with(Status::read).ok(), clock::now());
+        let (status, now) = (self.connection.with(Status::read).ok(), clock::now());
         self.view = status.as_ref().map(Status::view).unwrap_or_default();
         let committed = status.as_ref().and_then(|status| status.number("wsrep_last_committed"));
         if committed.is_none() || committed != self.last_commit.0 {
@@ -117,7 +117,8 @@ impl Monitor {
         }
         let idle = now.saturating_sub(self.last_commit.1);
         let may_block = self.quarantine.is_isolated() || status.as_ref().is_some_and(Status::pauses_others);
-        let is_locked = idle >= MAX_LOCK_WAIT && may_block && self.line.with(galera::is_applier_locked) == Ok(true);
+        let is_locked =
+            idle >= MAX_LOCK_WAIT && may_block && self.connection.with(galera::is_applier_locked) == Ok(true);
         // The binary log retries a write only once a minute, so the applier stays blocked after space is freed.
         let has_backlog = status.as_ref().and_then(|status| status.number("wsrep_local_recv_queue")) > Some(0);
         self.waits_for_space =
@@ -163,7 +164,7 @@ impl Monitor {
     }
 
     fn is_standby(&mut self) -> bool {
-        matches!(self.line.with(galera::writer::read), Ok(Some(writer)) if writer.host != self.host)
+        matches!(self.connection.with(galera::writer::read), Ok(Some(writer)) if writer.host != self.host)
     }
 
     fn publish(&self, condition: Condition) -> Result<(), host_system::Error> {

@@ -1,8 +1,8 @@
-//! The recovery of Galera after a full outage, without an operator: a daemon of its own beside the agent on each member,
-//! since it must stop and start the server and read its files, which the agent may not.
+//! Recovers Galera automatically after a full outage. It is a separate daemon on each member, because it must stop and
+//! start the server and read its files, which the agent is not allowed to do.
 //!
-//! It reports its member to etcd, reads what the others report, and does what [`failover::galera::decide`] says; where
-//! that is nothing, it says why, and `status` shows it. The member's other tasks that need root run here too.
+//! It reports its member to etcd, reads the other reports, and executes the decision of [`failover::galera::decide`].
+//! If it cannot act, it publishes the reason for `status`. The member's other tasks that need root run here too.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -23,40 +23,39 @@ use wire::facts::GaleraPosition;
 use wire::{AGENT_PORT, Note};
 
 use crate::config::load;
-use crate::replication::events::{self, Leads};
+use crate::replication::events::{self, WriterEpoch};
 use crate::replication::verifier::Verifier;
 use crate::{Error, clock, quarantine, split_brain, worker};
 
-/// Between two looks.
-const EACH: Duration = Duration::from_secs(2);
-/// For all questions to etcd of one look.
-const ASK: Duration = Duration::from_secs(3);
-/// How long a report stands without being renewed, in seconds: several looks, and a recovery run between two of them
-/// may end it, which only delays.
-const REPORT_LASTS: u64 = 15;
-/// How long the one that was told to lead keeps others from it, in seconds: longer than its start takes.
-const LOCK_LASTS: u64 = 120;
-/// For the server's answer.
-const LIMIT: Duration = Duration::from_secs(1);
+const ROUND_INTERVAL: Duration = Duration::from_secs(2);
+/// For all etcd requests of one round together.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
+/// The lease of a report, in seconds. It covers several rounds. It may expire during a recovery action, which only
+/// causes a delay.
+const REPORT_TTL: u64 = 15;
+/// The lease of the bootstrap lock, in seconds. It is longer than the bootstrapping member needs to start.
+const LOCK_TTL: u64 = 120;
+/// For a reply from the local server, or a connection to a peer.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 /// Between two checks that the member replicates its writes.
-const BYPASS_CHECK: Duration = Duration::from_millis(200);
+const BYPASS_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 /// For a scan of all table definitions.
-const SCAN: Duration = Duration::from_secs(300);
+const SCAN_TIMEOUT: Duration = Duration::from_secs(300);
 /// The pause after such a scan is this multiple of its duration.
 const SCAN_PAUSE_FACTOR: u32 = 100;
 const REPORTS: &str = "quorate/galera/member/";
 const LOCK: &str = "quorate/galera/lead";
 
-/// Why a look had no result.
+/// Why a round failed.
 #[derive(Debug, thiserror::Error)]
-enum Failed {
+enum RoundError {
     #[error("etcd: {0}")]
     Etcd(#[from] Trouble),
     #[error("{0}")]
     Host(#[from] host_system::Error),
 }
 
-/// Runs for ever.
+/// Runs the daemon, and returns only if it cannot start.
 pub fn run(config_path: &Path) -> Result<(), Error> {
     let config = load(config_path)?;
     let mut recovery = Recovery {
@@ -64,14 +63,14 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
         client: None,
         lease: None,
         lock: None,
-        told: None,
+        published: None,
         since: Since::default(),
         stopped: None,
         shutdown: Shutdown::default(),
-        word: None,
+        last_note: None,
     };
-    let writes = Leads::default();
-    events::start(Arc::clone(&writes), host_database::replication::hand_over)?;
+    let writer_epoch = WriterEpoch::default();
+    events::start(Arc::clone(&writer_epoch), host_database::replication::hand_over)?;
     // Here and not in the agent, which has no access to application data.
     Verifier::start(|| Some(galera::verify(&|| false)))?;
     quarantine::start(recovery.config.host.clone())?;
@@ -81,10 +80,10 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     worker::start("hazards", scan_for_hazards)?;
     let (me, mut session) = (recovery.config.host.clone(), None);
     loop {
-        let next = Instant::now() + EACH;
-        recovery.look();
-        // A member runs only the events that it made itself, so the writer makes them its own.
-        *writes.lock().unwrap_or_else(PoisonError::into_inner) = writer_here(&mut session, &me);
+        let next = Instant::now() + ROUND_INTERVAL;
+        recovery.run_round();
+        // A member runs only the scheduled events that it created, so the writer takes ownership of them.
+        *writer_epoch.lock().unwrap_or_else(PoisonError::into_inner) = local_writer_epoch(&mut session, &me);
         std::thread::sleep(next.saturating_duration_since(Instant::now()));
     }
 }
@@ -94,8 +93,8 @@ fn upkeep(host: &str) {
     let (mut kept, mut last_row, mut was_blocked) = (None, None, false);
     let (mut last_epoch, mut was_missing, mut split) = (None, false, SplitDetector::default());
     loop {
-        std::thread::sleep(EACH / 2);
-        let Ok(session) = Session::kept(&mut kept, ASK) else { continue };
+        std::thread::sleep(ROUND_INTERVAL / 2);
+        let Ok(session) = Session::kept(&mut kept, REQUEST_TIMEOUT) else { continue };
         let (row, is_paused) = (galera::writer::read(session), pause::current().is_some());
         // A dump that is being loaded drops the table only for a moment.
         let is_missing = galera::writer::is_missing(&row);
@@ -140,18 +139,18 @@ fn repair_log_files(session: &mut Session) -> Result<(), host_system::Error> {
 fn watch_for_bypass() {
     let (mut kept, mut guard) = (None, galera::failed_log::LogGuard::default());
     loop {
-        std::thread::sleep(BYPASS_CHECK);
+        std::thread::sleep(BYPASS_CHECK_INTERVAL);
         if let Err(error) = guard.write_marker() {
             tracing::warn!(%error, "cannot record that this member may have unreplicated writes");
         }
-        let Ok(session) = Session::kept(&mut kept, ASK) else { continue };
+        let Ok(session) = Session::kept(&mut kept, REQUEST_TIMEOUT) else { continue };
         let checked = guard.check(session).map_err(Into::into).and(galera::note_switched_off(session));
         let Err(error) = checked else { continue };
         if session.connection().ping().is_err() {
             kept = None;
         } else {
             tracing::warn!(%error, "cannot check that this member replicates its writes, or fence it");
-            std::thread::sleep(EACH);
+            std::thread::sleep(ROUND_INTERVAL);
         }
     }
 }
@@ -160,20 +159,20 @@ fn scan_for_hazards() {
     let mut has_log_failed = false;
     loop {
         let started = Instant::now();
-        match Session::open(SCAN).map(|mut session| safeguards::publish_hazard(&mut session)) {
+        match Session::open(SCAN_TIMEOUT).map(|mut session| safeguards::publish_hazard(&mut session)) {
             Ok(Ok(has_failed)) => has_log_failed = has_failed,
             Ok(Err(error)) => tracing::warn!(%error, "cannot check the binary log and the tables' engines"),
             Err(_) => {}
         }
         // The advice to restart the server must not outlast that restart.
-        let pause = (started.elapsed() * SCAN_PAUSE_FACTOR).clamp(5 * EACH, SCAN);
-        std::thread::sleep(if has_log_failed { EACH / 4 } else { pause });
+        let pause = (started.elapsed() * SCAN_PAUSE_FACTOR).clamp(5 * ROUND_INTERVAL, SCAN_TIMEOUT);
+        std::thread::sleep(if has_log_failed { ROUND_INTERVAL / 4 } else { pause });
     }
 }
 
 /// The epoch in which this host is the writer.
-fn writer_here(session: &mut Option<Session>, me: &str) -> Option<u64> {
-    let row = Session::kept(session, LIMIT).and_then(galera::writer::read);
+fn local_writer_epoch(session: &mut Option<Session>, me: &str) -> Option<u64> {
+    let row = Session::kept(session, PROBE_TIMEOUT).and_then(galera::writer::read);
     if row.is_err() {
         *session = None;
     }
@@ -183,46 +182,46 @@ fn writer_here(session: &mut Option<Session>, me: &str) -> Option<u64> {
 struct Recovery {
     config: Config,
     client: Option<Client>,
-    /// That of our report.
+    /// The lease of this member's report.
     lease: Option<u64>,
-    /// That of the lock, when we have taken it.
+    /// The lease of the bootstrap lock, if this member holds it.
     lock: Option<u64>,
-    /// The report as etcd has it.
-    told: Option<Report>,
+    /// The report that is stored in etcd.
+    published: Option<Report>,
     since: Since,
-    /// Where the member stood when it was stopped, and when that was: found out once.
+    /// When the member was stopped, and its position then. The position is determined once per stop.
     stopped: Option<(String, GaleraPosition)>,
     shutdown: Shutdown,
-    /// For the log: what was said last.
-    word: Option<Note>,
+    /// The last published note, so that only changes are logged.
+    last_note: Option<Note>,
 }
 
 impl Recovery {
-    fn look(&mut self) {
+    fn run_round(&mut self) {
         let doing = galera::doing();
         let forced = self.force_stuck_stop(&doing);
         let own = self.report(doing);
-        let word = match forced.and_then(|()| self.step(&own)) {
-            Ok(word) => word,
-            Err(Failed::Etcd(trouble)) => {
-                // A connection that broke, or certificates that were renewed meanwhile.
+        let note = match forced.and_then(|()| self.step(&own)) {
+            Ok(note) => note,
+            Err(RoundError::Etcd(trouble)) => {
+                // Reconnect: the connection may be broken, or the certificates may have been renewed.
                 self.client = None;
-                self.told = None;
+                self.published = None;
                 let trouble = Note::new("galera-recovery-no-etcd").with("error", trouble);
                 (own.state != State::Primary && own.lasting).then_some(trouble)
             }
-            Err(Failed::Host(error)) => Some(Note::new("galera-recovery-failed").with("error", error)),
+            Err(RoundError::Host(error)) => Some(Note::new("galera-recovery-failed").with("error", error)),
         };
-        if word != self.word {
-            tracing::info!(word = word.as_ref().map(ToString::to_string), state = ?own.state, "recovery state changed");
+        if note != self.last_note {
+            tracing::info!(word = note.as_ref().map(ToString::to_string), state = ?own.state, "recovery state changed");
         }
-        if let Err(error) = galera::say(word.as_ref()) {
+        if let Err(error) = galera::say(note.as_ref()) {
             tracing::warn!(%error, "cannot publish this member's recovery state");
         }
-        self.word = word;
+        self.last_note = note;
     }
 
-    fn force_stuck_stop(&mut self, doing: &Doing) -> Result<(), Failed> {
+    fn force_stuck_stop(&mut self, doing: &Doing) -> Result<(), RoundError> {
         let leaving = if let Doing::Leaves(written) = doing { Some(*written) } else { None };
         if self.shutdown.is_stuck(leaving, pause::current().is_some(), clock::now()) {
             notice_repair(Some("galera"), Note::new("history-galera-stop-forced"));
@@ -231,7 +230,7 @@ impl Recovery {
         Ok(())
     }
 
-    /// What the member says of itself now.
+    /// Builds this member's current report.
     fn report(&mut self, doing: Doing) -> Report {
         // A quarantined member is not stuck.
         if QuarantineReport::current().is_some_and(|report| report.note.is_some()) {
@@ -254,15 +253,15 @@ impl Recovery {
                 (State::Stopped, self.stopped.as_ref().map(|(_, p)| p.clone()).unwrap_or_default())
             }
         };
-        Report { state, lasting: self.since.lasts(state, catching_up, clock::now()), position: positioned(&position) }
+        Report { state, lasting: self.since.lasts(state, catching_up, clock::now()), position: to_position(&position) }
     }
 
-    /// Reports, reads, decides and acts; what the operator should know.
-    fn step(&mut self, own: &Report) -> Result<Option<Note>, Failed> {
-        let deadline = Instant::now() + ASK;
-        self.tell(own, deadline)?;
+    /// Publishes the report, reads the others, decides and acts. Returns a note for the operator.
+    fn step(&mut self, own: &Report) -> Result<Option<Note>, RoundError> {
+        let deadline = Instant::now() + REQUEST_TIMEOUT;
+        self.publish_report(own, deadline)?;
         if own.state == State::Primary {
-            // The group is there; the next outage need not wait for the lock of this one to end.
+            // The cluster has recovered. Release the lock, so that the next recovery need not wait for its expiry.
             if let Some(lock) = self.lock.take() {
                 self.client()?.revoke(lock, deadline)?;
             }
@@ -285,7 +284,7 @@ impl Recovery {
             }
             // etcd may have taken seconds, in which the member found its group or was stopped by hand.
             if self.report(galera::doing()).state != own.state {
-                return Ok(self.word.clone());
+                return Ok(self.last_note.clone());
             }
             tracing::info!(?act, ?reports, "recovering");
         }
@@ -302,13 +301,13 @@ impl Recovery {
                 galera::rejoin()?;
             }
             Act::Lead => {
-                if self.lock(&entries, Instant::now() + ASK)? {
+                if self.lock(&entries, Instant::now() + REQUEST_TIMEOUT)? {
                     galera::lead(&self.config.flag, &self.config.lead)?;
                     notice_repair(Some("galera"), Note::new("history-galera-recovered"));
                 }
             }
         }
-        // Whatever comes of it, it starts over.
+        // Restart the timer, regardless of the action's outcome.
         self.since = Since::default();
         if matches!(act, Act::Join | Act::Rejoin) {
             return Ok(Some(Note::new("galera-rejoins")));
@@ -326,29 +325,30 @@ impl Recovery {
         })
     }
 
-    /// Keeps our report in etcd. It is written only when it changes: who is about to lead compares revisions.
-    fn tell(&mut self, own: &Report, deadline: Instant) -> Result<(), Trouble> {
-        let (lease, told) = (self.lease, self.told.as_ref() == Some(own));
+    /// Keeps this member's report in etcd. It is written only when it changes, because the member that bootstraps
+    /// compares the reports' revisions.
+    fn publish_report(&mut self, own: &Report, deadline: Instant) -> Result<(), Trouble> {
+        let (lease, is_unchanged) = (self.lease, self.published.as_ref() == Some(own));
         let client = self.client()?;
         let lease = match lease {
             Some(lease) if client.keep(lease, deadline)? => lease,
-            _ => client.grant(REPORT_LASTS, deadline)?,
+            _ => client.grant(REPORT_TTL, deadline)?,
         };
-        if !told || self.lease != Some(lease) {
+        if !is_unchanged || self.lease != Some(lease) {
             let key = format!("{REPORTS}{}", self.config.host);
             let value = serde_json::to_vec(own).unwrap_or_default();
             let change = Change::Put { key, value, lease: Some(lease) };
             self.client()?.txn(&Txn { compares: vec![], changes: vec![change] }, deadline)?;
         }
-        (self.lease, self.told) = (Some(lease), Some(own.clone()));
+        (self.lease, self.published) = (Some(lease), Some(own.clone()));
         Ok(())
     }
 
-    /// Takes the lock, if nobody has it and every report is still the one that was read.
+    /// Takes the bootstrap lock, if it is free and no report has changed since it was read.
     fn lock(&mut self, entries: &[Entry], deadline: Instant) -> Result<bool, Trouble> {
         let host = self.config.host.clone();
         let client = self.client()?;
-        let lease = client.grant(LOCK_LASTS, deadline)?;
+        let lease = client.grant(LOCK_TTL, deadline)?;
         let mut compares = vec![Compare::Created { key: LOCK.to_owned(), revision: 0 }];
         compares.extend(entries.iter().map(|e| Compare::Modified { key: e.key.clone(), revision: e.mod_revision }));
         let change = Change::Put { key: LOCK.to_owned(), value: host.into_bytes(), lease: Some(lease) };
@@ -361,18 +361,19 @@ impl Recovery {
 /// Whether a member's host is up, with or without its agent.
 fn is_reachable(host: &str) -> bool {
     host_database::agent::galera_members().iter().filter(|member| member.name == host).any(|member| {
-        let connection = TcpStream::connect_timeout(&SocketAddr::new(member.address, AGENT_PORT), LIMIT);
+        let connection = TcpStream::connect_timeout(&SocketAddr::new(member.address, AGENT_PORT), PROBE_TIMEOUT);
         connection.err().is_none_or(|error| error.kind() == ErrorKind::ConnectionRefused)
     })
 }
 
-fn positioned(position: &GaleraPosition) -> Position {
+fn to_position(position: &GaleraPosition) -> Position {
     Position {
         uuid: position.uuid.clone(),
         seqno: position.seqno,
         formed: position.formed,
         given_up: position.given_up,
-        // A new member that dies during its first copy takes the quorum along, and has nothing that anybody must wait for.
+        // A new member that fails during its first state transfer can break quorum, but has no data that recovery must
+        // wait for.
         known: position.formed || mariadb::has_come_up(),
     }
 }

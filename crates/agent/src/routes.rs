@@ -1,4 +1,4 @@
-//! What the agent answers over HTTP: all of it from the board, nothing is looked up while somebody waits.
+//! The agent's HTTP routes. They reply from the board, and run no probes during a request.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -41,7 +41,7 @@ pub fn router(board: Arc<Board>) -> Router {
 }
 
 /// The only route on service networks.
-pub(crate) fn of_links(board: Arc<Board>) -> Router {
+pub(crate) fn service_network_router(board: Arc<Board>) -> Router {
     Router::new().route(wire::link::ROUTE, get(links)).with_state(board)
 }
 
@@ -58,9 +58,9 @@ async fn healthz(State(board): State<Arc<Board>>) -> Response {
     Json(json!({ "version": env!("CARGO_PKG_VERSION"), "host": board.host() })).into_response()
 }
 
-/// 200 for "yes", 503 for "no", with the reason; 503 too before the first look, 404 for an unknown verdict.
+/// 200 if the verdict passes. 503 with the reason if it fails or has no result yet. 404 for an unknown verdict.
 async fn verdict(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
-    // Two quick "no" would make HAProxy end the sessions of a writer whose agent was merely restarted. It waits for an answer.
+    // Hold the request after an agent restart: two quick failures would make HAProxy close the writer's sessions.
     while name == DATABASE && board.still_finds_out(&name) {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
@@ -71,34 +71,34 @@ async fn verdict(State(board): State<Arc<Board>>, Path(name): Path<String>) -> R
     }
 }
 
-/// 200 where a database may be written.
+/// 200 if this host's database is the primary or the writer.
 async fn primary(board: State<Arc<Board>>) -> Response {
     verdict(board, Path("database".to_owned())).await
 }
 
-/// How far a replica may be behind that is still read from, unless the question says otherwise.
+/// The default for `max_lag`.
 const MAX_LAG: Duration = Duration::from_secs(10);
 
 #[derive(Deserialize)]
-struct Bound {
+struct ReplicaQuery {
     /// Seconds.
     max_lag: Option<u32>,
 }
 
-/// 200 where a replica follows the present primary within the bound.
-async fn replica(State(board): State<Arc<Board>>, Query(bound): Query<Bound>) -> Response {
-    let most = bound.max_lag.map_or(MAX_LAG, |s| Duration::from_secs(s.into()));
+/// 200 if this host is a replica that follows the current primary within `max_lag`.
+async fn replica(State(board): State<Arc<Board>>, Query(query): Query<ReplicaQuery>) -> Response {
+    let max_lag = query.max_lag.map_or(MAX_LAG, |s| Duration::from_secs(s.into()));
     let lag = board.lag();
-    let ok = lag.is_some_and(|lag| lag <= most);
+    let ok = lag.is_some_and(|lag| lag <= max_lag);
     let status = if ok { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE };
     let answer = json!({ "ok": ok, "lagMs": lag.map(|l| u64::try_from(l.as_millis()).unwrap_or(u64::MAX)) });
     (status, Json(answer)).into_response()
 }
 
-/// What this host reaches of the others; 503 where nobody looks, or not now.
+/// This host's reachability report; 503 if it has none, or only a stale one.
 async fn reach(State(board): State<Arc<Board>>) -> Response {
     match board.told() {
-        Some(told) => Json(told).into_response(),
+        Some(report) => Json(report).into_response(),
         None => StatusCode::SERVICE_UNAVAILABLE.into_response(),
     }
 }
@@ -138,7 +138,7 @@ async fn bootstrap(Query(query): Query<ReportQuery>) -> Response {
     report(witness::ROUTE, query, || Some(witness::local())).await
 }
 
-/// For how long this host leaves the one that writes alone; 503 where it grants nobody anything.
+/// For how long this host will not replace the writer; 503 if it gives no grant.
 async fn grant(State(board): State<Arc<Board>>, Query(query): Query<ReportQuery>) -> Response {
     report(crate::grants::ROUTE, query, move || board.granted()).await
 }

@@ -1,8 +1,8 @@
-//! The agent's small HTTP server: many short questions, none of which may hold it up.
+//! The agent's HTTP server. It handles many short requests, none of which may block it.
 //!
-//! One request for each connection, a bounded number of connections for each address, and a bounded time for each: a
-//! client that reads or writes slowly costs itself only. The loopback address has its own bound, so that nobody
-//! outside can keep keepalived's script from its answer.
+//! Each connection serves one request within a timeout, and each listening address has a connection limit, so a slow
+//! client delays only itself. The loopback address has its own limit, so remote clients cannot starve keepalived's
+//! script.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -24,20 +24,18 @@ pub type Handoff = tokio::sync::mpsc::Sender<std::net::TcpStream>;
 
 /// The first byte of a TLS connection, which no HTTP request begins with.
 const TLS_HANDSHAKE: u8 = 0x16;
-const CONNECTIONS: u32 = 512;
-/// For a request's head to arrive.
-const HEAD: Duration = Duration::from_secs(1);
-/// For the whole connection.
-const WHOLE: Duration = Duration::from_secs(3);
-/// Between attempts to bind an address that is not there yet.
-const AGAIN: Duration = Duration::from_millis(200);
-/// For answers under way when the agent is told to stop.
-const LAST_WORDS: Duration = Duration::from_millis(500);
+const MAX_CONNECTIONS: u32 = 512;
+const HEADER_TIMEOUT: Duration = Duration::from_secs(1);
+const CONNECTION_TIMEOUT: Duration = Duration::from_secs(3);
+/// The address may not be assigned to this host yet.
+const BIND_RETRY_INTERVAL: Duration = Duration::from_millis(200);
+/// How long requests in progress may take after a stop signal.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Serves on `listen` and on the loopback address until SIGTERM or SIGINT. `kept` listens on the first already.
+/// Serves on `listen` and on the loopback address until SIGTERM or SIGINT. `inherited` is already bound to `listen`.
 pub async fn serve(
     listen: SocketAddr,
-    mut kept: Option<std::net::TcpListener>,
+    mut inherited: Option<std::net::TcpListener>,
     router: Router,
     tls: Handoff,
 ) -> io::Result<()> {
@@ -47,22 +45,22 @@ pub async fn serve(
     if !(listen.ip().is_loopback() || listen.ip().is_unspecified()) {
         addresses.push(SocketAddr::from((Ipv4Addr::LOCALHOST, listen.port())));
     }
-    let doors: Vec<_> = addresses
+    let acceptors: Vec<_> = addresses
         .into_iter()
         .map(|address| {
-            let places = Arc::new(Semaphore::new(CONNECTIONS as usize));
-            let kept = kept.take().and_then(|kept| TcpListener::from_std(kept).ok());
+            let permits = Arc::new(Semaphore::new(MAX_CONNECTIONS as usize));
+            let inherited = inherited.take().and_then(|inherited| TcpListener::from_std(inherited).ok());
             let listener = async move {
-                if let Some(kept) = kept {
-                    return kept;
+                if let Some(inherited) = inherited {
+                    return inherited;
                 }
                 let listener = bind(address).await;
                 if address == listen {
-                    crate::port::keep(&listener);
+                    crate::port::store(&listener);
                 }
                 listener
             };
-            (tokio::spawn(door(listener, router.clone(), tls.clone(), Arc::clone(&places), None)), places)
+            (tokio::spawn(accept_loop(listener, router.clone(), tls.clone(), Arc::clone(&permits), None)), permits)
         })
         .collect();
     tokio::select! {
@@ -70,12 +68,12 @@ pub async fn serve(
         _ = interrupt.recv() => {}
     }
     tracing::info!("received a stop signal");
-    for (door, _) in &doors {
-        door.abort();
+    for (task, _) in &acceptors {
+        task.abort();
     }
-    let _ = timeout(LAST_WORDS, async {
-        for (_, places) in &doors {
-            let _ = places.acquire_many(CONNECTIONS).await;
+    let _ = timeout(SHUTDOWN_TIMEOUT, async {
+        for (_, permits) in &acceptors {
+            let _ = permits.acquire_many(MAX_CONNECTIONS).await;
         }
     })
     .await;
@@ -86,38 +84,38 @@ pub async fn serve(
 pub async fn serve_peers(address: SocketAddr, allowed: BTreeSet<IpAddr>, router: Router) {
     // Without a receiver, TLS connections are closed.
     let (tls, _) = tokio::sync::mpsc::channel(1);
-    door(bind(address), router, tls, Arc::new(Semaphore::new(CONNECTIONS as usize)), Some(allowed)).await;
+    accept_loop(bind(address), router, tls, Arc::new(Semaphore::new(MAX_CONNECTIONS as usize)), Some(allowed)).await;
 }
 
-/// Accepts on one address, for ever.
-async fn door(
+/// Accepts connections on one address until the task is aborted.
+async fn accept_loop(
     listener: impl Future<Output = TcpListener>,
     router: Router,
     tls: Handoff,
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     allowed: Option<BTreeSet<IpAddr>>,
 ) {
     let listener = listener.await;
     loop {
-        // The place comes first: without one, clients wait in the kernel's queue.
-        let Ok(place) = Arc::clone(&places).acquire_owned().await else { return };
+        // Acquire the permit first, so that excess clients wait in the kernel's queue.
+        let Ok(permit) = Arc::clone(&permits).acquire_owned().await else { return };
         match listener.accept().await {
             Ok((_, peer)) if allowed.as_ref().is_some_and(|allowed| !allowed.contains(&peer.ip())) => {}
             Ok((stream, _)) => {
                 let (router, tls) = (router.clone(), tls.clone());
                 tokio::spawn(async move {
-                    let _ = timeout(WHOLE, answer(stream, router, tls)).await;
-                    drop(place);
+                    let _ = timeout(CONNECTION_TIMEOUT, serve_connection(stream, router, tls)).await;
+                    drop(permit);
                 });
             }
-            // Such as too many open files: it passes, or it does not; no hurry either way.
+            // For example, too many open files. Retrying sooner would not help.
             Err(_) => sleep(Duration::from_millis(10)).await,
         }
     }
 }
 
 async fn bind(address: SocketAddr) -> TcpListener {
-    let mut told = false;
+    let mut has_warned = false;
     loop {
         match TcpListener::bind(address).await {
             Ok(listener) => {
@@ -125,20 +123,20 @@ async fn bind(address: SocketAddr) -> TcpListener {
                 return listener;
             }
             Err(error) => {
-                if !told {
+                if !has_warned {
                     tracing::warn!(%address, %error, "cannot listen yet");
-                    told = true;
+                    has_warned = true;
                 }
-                sleep(AGAIN).await;
+                sleep(BIND_RETRY_INTERVAL).await;
             }
         }
     }
 }
 
-async fn answer(stream: TcpStream, router: Router, tls: Handoff) -> Result<(), hyper::Error> {
+async fn serve_connection(stream: TcpStream, router: Router, tls: Handoff) -> Result<(), hyper::Error> {
     let _ = stream.set_nodelay(true);
     let mut first = [0];
-    if !matches!(timeout(HEAD, stream.peek(&mut first)).await, Ok(Ok(1))) {
+    if !matches!(timeout(HEADER_TIMEOUT, stream.peek(&mut first)).await, Ok(Ok(1))) {
         return Ok(());
     }
     if first == [TLS_HANDSHAKE] {
@@ -148,7 +146,7 @@ async fn answer(stream: TcpStream, router: Router, tls: Handoff) -> Result<(), h
     }
     http1::Builder::new()
         .timer(TokioTimer::new())
-        .header_read_timeout(HEAD)
+        .header_read_timeout(HEADER_TIMEOUT)
         .keep_alive(false)
         .max_buf_size(16 * 1024)
         .serve_connection(TokioIo::new(stream), TowerToHyperService::new(router))

@@ -1,4 +1,4 @@
-//! The server, asked over real sockets.
+//! Tests of the HTTP server over real sockets.
 
 use std::io::{Read, Write};
 use std::net::TcpStream as Client;
@@ -9,14 +9,14 @@ use crate::board::{Answer, Board};
 use crate::router;
 
 /// A server on a free loopback port with this board; it lives as long as the runtime that is returned.
-fn server(board: &Arc<Board>, places: usize) -> (tokio::runtime::Runtime, SocketAddr) {
+fn server(board: &Arc<Board>, max_connections: usize) -> (tokio::runtime::Runtime, SocketAddr) {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-    runtime.spawn(door(
+    runtime.spawn(accept_loop(
         bind(free),
         router(Arc::clone(board)),
         tokio::sync::mpsc::channel(1).0,
-        Arc::new(Semaphore::new(places)),
+        Arc::new(Semaphore::new(max_connections)),
         None,
     ));
     let deadline = Instant::now() + Duration::from_secs(5);
@@ -26,7 +26,7 @@ fn server(board: &Arc<Board>, places: usize) -> (tokio::runtime::Runtime, Socket
     (runtime, free)
 }
 
-fn ask(address: SocketAddr, request: &str) -> String {
+fn send(address: SocketAddr, request: &str) -> String {
     let mut client = Client::connect(address).unwrap();
     client.set_read_timeout(Some(Duration::from_secs(5))).unwrap();
     client.write_all(request.as_bytes()).unwrap();
@@ -36,7 +36,7 @@ fn ask(address: SocketAddr, request: &str) -> String {
 }
 
 fn get(address: SocketAddr, path: &str) -> String {
-    ask(address, &format!("GET {path} HTTP/1.0\r\n\r\n"))
+    send(address, &format!("GET {path} HTTP/1.0\r\n\r\n"))
 }
 
 #[test]
@@ -61,15 +61,15 @@ fn verdicts_are_answered_from_the_board() {
 }
 
 #[test]
-fn a_restarted_agent_does_not_say_no_before_it_knows() {
+fn a_restarted_agent_holds_the_check_until_it_has_a_result() {
     let board = Arc::new(Board::new("node1"));
     let (_runtime, address) = server(&board, 8);
-    let asked = std::thread::spawn(move || get(address, "/verdict/database"));
+    let pending = std::thread::spawn(move || get(address, "/verdict/database"));
     for note in [Some(wire::Note::new("agent-unconfirmed")), None] {
         std::thread::sleep(Duration::from_millis(40));
         board.publish("database", Answer { ok: note.is_none(), note, ..Answer::default() });
     }
-    assert!(asked.join().unwrap().starts_with("HTTP/1.0 200"));
+    assert!(pending.join().unwrap().starts_with("HTTP/1.0 200"));
 }
 
 fn clock_before(age: Duration) -> Duration {
@@ -84,25 +84,25 @@ fn health_and_metrics_are_answered_and_nothing_else() {
     assert!(get(address, "/metrics").contains("quorate_agent_info{host=\"node1\""));
     assert!(get(address, "/").starts_with("HTTP/1.0 404"));
     assert!(get(address, "/verdict/etcd").starts_with("HTTP/1.0 404"));
-    assert!(ask(address, "POST /verdict/database HTTP/1.0\r\n\r\n").starts_with("HTTP/1.0 405"));
-    assert!(ask(address, "nonsense\r\n\r\n").starts_with("HTTP/1.1 400"));
+    assert!(send(address, "POST /verdict/database HTTP/1.0\r\n\r\n").starts_with("HTTP/1.0 405"));
+    assert!(send(address, "nonsense\r\n\r\n").starts_with("HTTP/1.1 400"));
 }
 
 #[test]
-fn slow_clients_lose_their_places() {
+fn slow_clients_are_disconnected() {
     let (_runtime, address) = server(&Arc::new(Board::new("node1")), 4);
     let mut slow: Vec<_> = (0..4).map(|_| Client::connect(address).unwrap()).collect();
     for client in &mut slow {
         client.write_all(b"GET /heal").unwrap();
     }
-    // All places are taken; the question waits for the first slow one to be thrown out.
+    // All permits are taken, so the request waits until the first slow client times out.
     let since = Instant::now();
     assert!(get(address, "/healthz").contains("200"));
     assert!(since.elapsed() < Duration::from_millis(2500), "{:?}", since.elapsed());
 }
 
 #[test]
-fn an_address_that_is_not_there_yet_is_waited_for() {
+fn bind_retries_until_the_address_is_available() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let taken = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let address = taken.local_addr().unwrap();

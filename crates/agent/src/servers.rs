@@ -1,7 +1,8 @@
-//! What a gateway is told of a server on this host, as HAProxy's `agent-check` reads it.
+//! Reports the state of this host's servers to the gateways, in the format of HAProxy's `agent-check`.
 //!
-//! That check takes the words that it knows out of the first line of any answer, so they stand in the status line and need
-//! no port of their own. Without any, and without an answer, the server stays as it is: an agent that is down costs nothing.
+//! That check extracts known keywords from the first line of any reply, so they are sent in the HTTP status line and
+//! need no separate port. Without a keyword or a reply, the server's state is unchanged, so a stopped agent has no
+//! effect.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,14 +15,14 @@ use wire::{AWAITED, ProbeReport};
 
 use crate::board::Board;
 
-/// Longer than a round in which another server hangs.
-const RECENT: Duration = Duration::from_secs(4);
+/// Longer than a probe round in which another server hangs.
+const MAX_REPORT_AGE: Duration = Duration::from_secs(4);
 
 pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     answer(&board, &name, |report| match report {
         report if report.readings.contains_key(DRAINS) => "drain",
-        // A gateway that takes a server for down also ends the requests that are about to try another one. So it hears of one
-        // that has ended before its own third check fails, and sends nothing there by then.
+        // Marking a server down also closes the requests that are about to retry on another one. So a server that has
+        // exited is drained before the gateway's third check fails.
         report if is_expected(report) && host_service::has_ended(&name) => "drain",
         // It remains a last resort, so it serves if no other instance does.
         report if serves(report) && board.maintained().has(board.host()) => "up drain",
@@ -30,12 +31,13 @@ pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) ->
     })
 }
 
-/// Whether it is better than none. The last server is slow because it has all the load, and must not be taken out for that.
+/// Whether the server is usable as a last resort. The last server is slow because it has all the load, and must not be
+/// removed for that.
 pub async fn last_resort(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     answer(&board, &name, |report| if serves(report) || report.readings.contains_key(SLOW) { "ready" } else { "drain" })
 }
 
-/// Of the new version at its spare port. In maintenance, a gateway does not even try the port.
+/// The state of the new version on its spare port. With `maint`, a gateway does not even probe that port.
 pub async fn beside(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     answer(&board, &name, |report| match report.readings.get(BESIDE).map(String::as_str) {
         Some("ready") => "ready",
@@ -53,7 +55,7 @@ fn is_expected(report: &ProbeReport) -> bool {
 }
 
 fn answer(board: &Board, name: &str, words: impl Fn(&ProbeReport) -> &'static str) -> Response {
-    let (reports, leaf) = (board.reports(components::SERVICE, RECENT), components::service_leaf(name));
+    let (reports, leaf) = (board.reports(components::SERVICE, MAX_REPORT_AGE), components::service_leaf(name));
     let words = reports.iter().find(|report| report.component == leaf).map_or("unknown", words);
     let mut response = format!("{words}\n").into_response();
     response.extensions_mut().insert(ReasonPhrase::from_static(words.as_bytes()));

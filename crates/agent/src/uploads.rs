@@ -1,5 +1,5 @@
-//! HTTP for the keeper of a bootstrap host, which takes uploads from nginx at a socket. What they mean is
-//! [`host_registry::uploads`]' to say.
+//! The HTTP server of the bootstrap synchronisation daemon. It receives uploads from nginx on a Unix socket, and passes
+//! them to [`host_registry::uploads`].
 
 use std::fs::{self, Permissions};
 use std::io::{self, Read};
@@ -14,14 +14,14 @@ use axum::response::{IntoResponse, Response};
 use tokio::runtime::Handle;
 use wire::registry::{RUNTIME, UPLOAD_SOCKET};
 
-/// A request's body as it comes, for a thread that may wait.
-struct Waiting {
+/// Streams a request's body to a thread that may block.
+struct BlockingBody {
     body: Body,
     rest: Bytes,
     runtime: Handle,
 }
 
-impl Read for Waiting {
+impl Read for BlockingBody {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         while self.rest.is_empty() {
             let next = std::future::poll_fn(|context| Pin::new(&mut self.body).poll_frame(context));
@@ -36,7 +36,7 @@ impl Read for Waiting {
 
 async fn answer(request: Request) -> Response {
     let (head, body) = request.into_parts();
-    let mut body = Waiting { body, rest: Bytes::new(), runtime: Handle::current() };
+    let mut body = BlockingBody { body, rest: Bytes::new(), runtime: Handle::current() };
     let work = move || host_registry::uploads::answer(Request::from_parts(head, &mut body as &mut dyn Read));
     match tokio::task::spawn_blocking(work).await {
         Ok(answer) => answer.map(Body::from),
@@ -46,14 +46,13 @@ async fn answer(request: Request) -> Response {
 
 /// Serves until the process ends.
 ///
-/// # Errors
-/// When there can be no socket.
+/// If the socket cannot be created.
 pub fn serve() -> io::Result<()> {
     let path = Path::new(RUNTIME).join(UPLOAD_SOCKET);
     let _ = fs::remove_file(&path);
     tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
         let listener = tokio::net::UnixListener::bind(&path)?;
-        // For nginx's workers. Nobody gets further without the password than over the network.
+        // nginx's workers need access. Without the password, the socket allows nothing that the network does not.
         fs::set_permissions(&path, Permissions::from_mode(0o666))?;
         axum::serve(listener, axum::Router::new().fallback(answer)).await
     })

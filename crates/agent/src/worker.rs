@@ -1,14 +1,14 @@
-//! Threads that look at the host for as long as the agent lives.
+//! Background threads that run for the lifetime of the agent.
 
 use std::thread;
 
 use crate::Error;
 
-/// Starts a thread whose end by a panic ends the process: systemd starts it again, while a thread that is missing
-/// would leave an agent that says "no" for ever.
+/// Starts a thread that aborts the process if it panics, so that systemd restarts the agent. An agent without the
+/// thread would fail its health checks indefinitely.
 pub fn start(name: &'static str, work: impl FnOnce() + Send + 'static) -> Result<(), Error> {
-    struct Alarm;
-    impl Drop for Alarm {
+    struct AbortOnPanic;
+    impl Drop for AbortOnPanic {
         fn drop(&mut self) {
             if thread::panicking() {
                 std::process::abort();
@@ -18,7 +18,7 @@ pub fn start(name: &'static str, work: impl FnOnce() + Send + 'static) -> Result
     thread::Builder::new()
         .name(name.to_owned())
         .spawn(move || {
-            let _alarm = Alarm;
+            let _guard = AbortOnPanic;
             work();
         })
         .map(drop)

@@ -1,4 +1,4 @@
-//! What the component `agent` writes is what the agent reads: nothing is missing there, and nothing is left over.
+//! The configuration that the `agent` component renders matches what the agent parses, with no missing or extra fields.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
@@ -18,7 +18,7 @@ fn written(cluster: &Cluster, host: &Host) -> String {
 }
 
 #[test]
-fn what_is_written_is_what_is_read() {
+fn the_rendered_configuration_round_trips() {
     let replicated = include_str!("../../../examples/replication-balanced.yaml");
     for text in [model::preset(Preset::Single), model::preset(Preset::FiveNode), replicated] {
         let cluster = model::parse(text).unwrap();

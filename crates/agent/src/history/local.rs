@@ -13,8 +13,8 @@ const WARM_UP_MS: i64 = 3000;
 /// For one round of probes.
 const SHORT_WARM_UP_MS: i64 = 500;
 
-/// Meanwhile, recorders use the previous agent's last snapshot. If that one saw no commits and this one does, the snapshot
-/// prolongs an outage that has ended.
+/// During the warm-up, recorders use the previous agent's last snapshot. If commits have resumed since, that snapshot
+/// prolongs an outage that has ended, so the warm-up is shorter.
 pub fn is_warming_up(running_ms: i64, has_resumed_commits: bool) -> bool {
     running_ms < if has_resumed_commits { SHORT_WARM_UP_MS } else { WARM_UP_MS }
 }

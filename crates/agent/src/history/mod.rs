@@ -49,7 +49,7 @@ const MAX_WAITING: usize = 1000;
 /// The repairs of the other threads, with their uptimes.
 type Repairs = std::sync::mpsc::Receiver<(Duration, Event)>;
 
-/// What outlasts a restart. If it is lost, the current state is taken as known.
+/// The state that survives a restart. If it is lost, the current state is taken as already recorded.
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 struct Memory {

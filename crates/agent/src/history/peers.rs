@@ -15,12 +15,12 @@ use super::protocol::{Request, Status, call, handshake};
 use super::shared::{Connection, Shared, uptime_ms};
 use crate::board::Board;
 
-const LIMIT: Duration = Duration::from_secs(1);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
 const HANDSHAKE_LIMIT: Duration = Duration::from_secs(3);
 /// The clock in a slower reply is too imprecise to count.
 const MAX_ROUND_TRIP_MS: i64 = 200;
 /// Endpoints are probed only for this long after a change, or while they fail: each connection fills a server's log.
-const ATTENTION_MS: i64 = 10_000;
+const PROBE_WINDOW_MS: i64 = 10_000;
 /// While waiting for the end of an outage.
 const PROBE_INTERVAL: Duration = Duration::from_millis(400);
 const SLOW_PROBE_INTERVAL: Duration = Duration::from_secs(1);
@@ -47,7 +47,7 @@ impl Poller {
     async fn attempt(&mut self, kept: &mut Option<TlsStream<TcpStream>>) -> Connection {
         let begun_ms = uptime_ms();
         if let Some(mut stream) = kept.take() {
-            match timeout(LIMIT, self.exchange(&mut stream)).await {
+            match timeout(REQUEST_TIMEOUT, self.exchange(&mut stream)).await {
                 Ok(Ok(connection)) => {
                     *kept = Some(stream);
                     return connection;
@@ -56,7 +56,7 @@ impl Poller {
                 Err(_) => return Connection::Unreachable,
             }
         }
-        let stream = match timeout(LIMIT, TcpStream::connect(self.address)).await {
+        let stream = match timeout(REQUEST_TIMEOUT, TcpStream::connect(self.address)).await {
             Ok(Ok(stream)) => stream,
             Ok(Err(error)) if error.kind() == ErrorKind::ConnectionRefused => return Connection::NoAgent,
             _ => return Connection::Unreachable,
@@ -128,7 +128,7 @@ pub async fn probe_endpoint(shared: Shared, probe: Probe) {
         let (failing, recent) = {
             let state = shared.lock();
             let failing = state.as_client.get(&probe.name).is_none_or(|report| !report.ok);
-            (failing, uptime_ms() - state.changed_ms <= ATTENTION_MS)
+            (failing, uptime_ms() - state.changed_ms <= PROBE_WINDOW_MS)
         };
         let pause = sleep(if failing && recent { PROBE_INTERVAL } else { SLOW_PROBE_INTERVAL });
         if failing || recent {

@@ -27,9 +27,9 @@ pub struct State {
     /// Whether the clock has ever been compared with others. Until then nothing is recorded.
     pub clock_checked: bool,
     pub is_recorder: bool,
-    /// Of a recorder's configuration.
+    /// The revision of the configuration, on a recorder.
     pub applied: Option<Revision>,
-    /// With its fingerprint; `None` while the agent is starting.
+    /// This host's snapshot with its fingerprint; `None` while the agent is starting.
     pub own: Option<(u64, Arc<Snapshot>)>,
     pub peers: BTreeMap<String, Peer>,
     /// The latest results of the client probes, by name.

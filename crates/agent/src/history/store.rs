@@ -66,7 +66,7 @@ impl Store {
         ids
     }
 
-    /// Some of the lines of an hour that are not among `known`; none only if there are none.
+    /// A batch of the lines of an hour that are not in `known`. It is empty only if no such line exists.
     pub fn lines_except(&self, hour: i64, known: &HashSet<u64>) -> String {
         let mut text = String::new();
         self.scan(hour.div_euclid(24), |line| {
@@ -213,7 +213,7 @@ impl StoreHandle {
         !self.thread.is_finished()
     }
 
-    /// Of the whole store, a second ago at most.
+    /// The digest of the whole store, at most a second old.
     pub fn digest(&self) -> Digest {
         *self.digest.lock().unwrap_or_else(PoisonError::into_inner)
     }

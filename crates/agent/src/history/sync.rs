@@ -16,7 +16,7 @@ use super::store::StoreHandle;
 
 const INTERVAL: Duration = Duration::from_secs(1);
 /// A longer transfer continues in the next round, after the other hosts have had their turn.
-const LIMIT: Duration = Duration::from_secs(5);
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Our digest and a peer's at a time when we had all its lines. They stay different if it has fewer.
 type Compared = (Digest, Digest);
@@ -36,7 +36,7 @@ pub async fn run(shared: Shared, store: StoreHandle, peers: Vec<(String, SocketA
                 let mut stream = handshake(TcpStream::connect(address).await?, *address).await?;
                 pull(&mut stream, &store, days).await
             };
-            *whole = matches!(timeout(LIMIT, transfer).await, Ok(Ok(()))).then_some(compared);
+            *whole = matches!(timeout(TRANSFER_TIMEOUT, transfer).await, Ok(Ok(()))).then_some(compared);
         }
         sleep(INTERVAL).await;
     }

@@ -8,12 +8,12 @@ use std::time::Duration;
 use wire::link::{LinkFailure, LinkState};
 
 /// How long evidence must last before the verdict changes. A lost carrier counts at once.
-const CONFIRM: Duration = Duration::from_secs(2);
+const CONFIRMATION_DELAY: Duration = Duration::from_secs(2);
 /// A switch port with spanning tree has a carrier for 30 s before it forwards. A host that rejoined earlier would miss the
 /// holder's advertisements, and become a second holder.
 const FORWARDING_DELAY: Duration = Duration::from_secs(45);
-/// How long a doubt must last before it is reported.
-const DOUBT: Duration = Duration::from_secs(5);
+/// How long a link must be unconfirmed before that is reported.
+const UNCONFIRMED_REPORT_DELAY: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Evidence {
@@ -57,15 +57,17 @@ impl Tracker {
         self.evidence = Some((evidence, since));
         let lasted = now.saturating_sub(since);
         self.failure = match evidence {
-            Evidence::Down(failure) if failure == LinkFailure::NoCarrier || lasted >= CONFIRM => Some(failure),
-            Evidence::Up if lasted >= CONFIRM => None,
+            Evidence::Down(failure) if failure == LinkFailure::NoCarrier || lasted >= CONFIRMATION_DELAY => {
+                Some(failure)
+            }
+            Evidence::Up if lasted >= CONFIRMATION_DELAY => None,
             Evidence::Unconfirmed => self.failure.filter(|_| lasted < FORWARDING_DELAY).map(|_| LinkFailure::NoTraffic),
             Evidence::Down(_) | Evidence::Up => self.failure,
         };
         LinkState {
             failure: self.failure,
             isolated: self.failure.is_some() && evidence != Evidence::Up && peer_is_up,
-            unconfirmed: evidence == Evidence::Unconfirmed && lasted >= DOUBT,
+            unconfirmed: evidence == Evidence::Unconfirmed && lasted >= UNCONFIRMED_REPORT_DELAY,
             ..observed
         }
     }

@@ -24,13 +24,13 @@ use self::path::{Path, ROUND};
 use crate::board::{Answer, Board};
 use crate::{Error, worker};
 
-const EXCHANGE: Duration = Duration::from_secs(1);
+const EXCHANGE_INTERVAL: Duration = Duration::from_secs(1);
 /// A peer's older measurements are no evidence.
 const MEASUREMENT_AGE: Duration = Duration::from_secs(3);
 /// How long a peer counts as able to take over. Most requests of an impaired host may fail.
 const FITNESS_AGE: Duration = Duration::from_secs(12);
 /// Longer than two holders of a virtual IP need to notice each other after a partition.
-const RECONNECTED: Duration = Duration::from_secs(2);
+const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 
 /// The measurements, for the agent's other threads.
 #[derive(Default)]
@@ -84,7 +84,7 @@ impl Network {
 
     /// Whether this host reaches a majority of the measured hosts, and has not just returned from a partition.
     pub(crate) fn is_with_majority(&self) -> bool {
-        self.lock().majority_since.is_some_and(|since| clock::now() >= since + RECONNECTED)
+        self.lock().majority_since.is_some_and(|since| clock::now() >= since + RECONNECT_DELAY)
     }
 
     /// The endpoint order for this agent's etcd clients, in which impaired peers come last.
@@ -101,7 +101,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     // One thread per peer, so that a faulty path does not delay the others.
     for (peer, agent) in config.network_peers.clone() {
         let board = Arc::clone(board);
-        worker::start("network-peer", move || repeat(EXCHANGE, || exchange(&peer, agent, &board.network)))?;
+        worker::start("network-peer", move || repeat(EXCHANGE_INTERVAL, || exchange(&peer, agent, &board.network)))?;
     }
     let (config, board, mut marks) = (Arc::clone(config), Arc::clone(board), Marks::default());
     worker::start("network", move || {

@@ -1,27 +1,29 @@
-//! A virtual IP at which nobody reaches its holder, although that is reached at its own address. Pure.
+//! Detects a holder that is reachable at its own address, but not at its virtual IP. No I/O.
 
 use std::net::{IpAddr, SocketAddr};
 
 use wire::reach::{Candidate, Choice, ReachReport};
 
-use super::judge::{Evidence, let_in};
+use super::judge::{Evidence, is_port_reachable};
 
-/// Whether others get through to a port at this host's own address, and nobody to that port at the virtual one, which it has.
-pub fn address_shut(choice: &Choice, address: IpAddr, me: &str, told: &[ReachReport]) -> bool {
-    let shut = |door: &SocketAddr| {
-        let place = SocketAddr::new(address, door.port());
-        let tried =
-            |others: bool| told.iter().filter(move |t| (t.host != me) == others).map(move |t| t.tried.get(&place));
-        // Another's server may listen at the host's address alone, as it would on the next host.
+/// Whether peers reach a port at this host's own address, but none reaches that port at the virtual IP that it holds.
+pub fn is_vip_blocked(choice: &Choice, address: IpAddr, me: &str, reports: &[ReachReport]) -> bool {
+    let is_blocked = |door: &SocketAddr| {
+        let vip_port = SocketAddr::new(address, door.port());
+        let tried = |others: bool| {
+            reports.iter().filter(move |t| (t.host != me) == others).map(move |t| t.tried.get(&vip_port))
+        };
+        // An externally installed server may listen only on the host's address, and would do the same on the next host.
         let listens = !choice.by_ports || tried(false).any(|open| open == Some(&true));
-        Some(listens && let_in(*door, me, told)? && tried(true).all(|open| open == Some(&false)))
+        Some(listens && is_port_reachable(*door, me, reports)? && tried(true).all(|open| open == Some(&false)))
     };
     let doors = choice.candidates.iter().filter(|c| c.host == me).flat_map(|c| &c.doors);
-    doors.filter_map(shut).any(|shut| shut)
+    doors.filter_map(is_blocked).any(|is_blocked| is_blocked)
 }
 
-/// Who takes the address of a host that is barred.
-pub fn instead(choice: &Choice, me: &str, told: &[ReachReport]) -> Option<Evidence> {
-    let able = |c: &&Candidate| c.host != me && told.iter().any(|t| t.host == c.host && t.fit.contains(&choice.name));
-    choice.candidates.iter().find(able).map(|c| Evidence::Outdone(c.host.clone()))
+/// The candidate that takes the address while this host backs off.
+pub fn find_successor(choice: &Choice, me: &str, reports: &[ReachReport]) -> Option<Evidence> {
+    let able =
+        |c: &&Candidate| c.host != me && reports.iter().any(|t| t.host == c.host && t.fit.contains(&choice.name));
+    choice.candidates.iter().find(able).map(|c| Evidence::YieldTo(c.host.clone()))
 }

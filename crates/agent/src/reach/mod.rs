@@ -1,8 +1,8 @@
-//! What this host reaches of the others, and whether they reach it.
+//! Probes which hosts this host can reach, and learns whether they can reach it.
 //!
-//! Once a second the agent tries the published ports of every candidate, at the candidate's own address, and what stands
-//! behind the virtual addresses. It tells that to whoever asks, and asks the others itself, over connections that it opens:
-//! their answers come back through a packet filter that lets nothing else in. [`judge`] decides what follows.
+//! Once a second, the agent probes the published ports at each candidate's own address and at the virtual IPs. It
+//! serves the results, and fetches the other agents' results over outbound connections, which work even if a firewall
+//! blocks inbound ones. [`judge`] evaluates them.
 
 mod bar;
 mod handover;
@@ -21,130 +21,139 @@ use wire::reach::{Choice, Handicap, ReachReport};
 use wire::watchdog::{STALLING, Stalling};
 
 use handover::Handover;
-use judge::{Evidence, Resolve, judge};
+use judge::{CandidacyTracker, Evidence, judge};
 
 use crate::board::{Answer, Board, DATABASE};
-use crate::choice::{Judged, Opinion, isolation_note};
+use crate::choice::{Candidacy, ChoiceState, isolation_note};
 use crate::{Error, client, worker};
 
-/// The choice of the database host that may be written.
+/// The name of the choice that selects the writer or primary.
 pub const WRITER: &str = "writer";
 
-const EACH: Duration = Duration::from_secs(1);
-/// After the agent's start, until it is known of every choice whether others reach this host: nobody answers before.
-const AT_FIRST: Duration = Duration::from_millis(250);
-/// For all that is tried in a round, at the same time.
-const KNOCK: Duration = Duration::from_millis(500);
-/// Of what runs beside, a look comes every one and a half seconds.
-const RECENT: Duration = Duration::from_secs(5);
+const ROUND_INTERVAL: Duration = Duration::from_secs(1);
+/// The interval while the candidacy of any choice is unknown, because this host cannot serve that choice until then.
+const STARTUP_ROUND_INTERVAL: Duration = Duration::from_millis(250);
+/// For all probes of a round, which run in parallel.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(500);
+/// The slowest of the local probes that are consulted run every 1.5 s.
+const MAX_REPORT_AGE: Duration = Duration::from_secs(5);
 
-/// Starts trying and telling, if this host takes part.
+/// Starts probing and reporting, if this host takes part.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     let Some(reach) = config.reach.clone() else { return Ok(()) };
-    let mut work = Work {
+    let mut monitor = Monitor {
         me: config.host.clone(),
-        mine: reach.choices_of(&config.host).into_iter().map(|c| (Resolve::new(&c), c)).collect(),
+        mine: reach.choices_of(&config.host).into_iter().map(|c| (CandidacyTracker::new(&c), c)).collect(),
         outdated: None,
-        of_primary: config.replication.as_ref().and_then(|r| Some(r.vip.as_ref()?.address)),
+        primary_vip: config.replication.as_ref().and_then(|r| Some(r.vip.as_ref()?.address)),
         doors: reach.doors(),
         reach,
         board: Arc::clone(board),
         maintenance: Maintenance::default(),
-        rested: false,
+        was_withdrawn: false,
         handicaps: BTreeMap::new(),
         handover: Handover::default(),
     };
-    // Before anybody can ask.
-    board.judge(work.judged());
+    // Published before the server accepts requests.
+    board.judge(monitor.judged());
     worker::start("reach", move || {
         loop {
             let begun = Instant::now();
-            work.round();
-            let each = if work.mine.iter().any(|(r, _)| r.opinion == Opinion::Unknown) { AT_FIRST } else { EACH };
+            monitor.round();
+            let each = if monitor.mine.iter().any(|(r, _)| r.candidacy == Candidacy::Unknown) {
+                STARTUP_ROUND_INTERVAL
+            } else {
+                ROUND_INTERVAL
+            };
             std::thread::sleep(each.saturating_sub(begun.elapsed()));
         }
     })
 }
 
 /// A published port, as it is seen from this host.
-struct Found {
+struct PortStatus {
     name: String,
     /// This host has the address.
     held: bool,
     open: bool,
 }
 
-struct Work {
+struct Monitor {
     me: String,
-    mine: Vec<(Resolve, Choice)>,
-    /// The choices whose address is not this host's any more; `None` before anybody could tell.
+    mine: Vec<(CandidacyTracker, Choice)>,
+    /// The choices whose address is no longer assigned to this host; `None` before the first round.
     outdated: Option<BTreeMap<String, u64>>,
     /// The virtual IP that a replicated database's primary holds itself.
-    of_primary: Option<IpAddr>,
+    primary_vip: Option<IpAddr>,
     doors: BTreeSet<SocketAddr>,
     reach: Reach,
     board: Arc<Board>,
     /// The list by which all candidates decide in this round. Reports are not authenticated, so it stays off the board.
     maintenance: Maintenance,
-    /// This host was in maintenance or impaired when it last looked.
-    rested: bool,
+    /// This host was in maintenance or impaired in the previous round.
+    was_withdrawn: bool,
     /// By choice, in the current round.
     handicaps: BTreeMap<String, Handicap>,
     handover: Handover,
 }
 
-impl Work {
+impl Monitor {
     fn round(&mut self) {
         self.handicaps = self.find_handicaps();
-        let mut tried = net::knock(&self.doors, KNOCK);
+        let mut tried = net::knock(&self.doors, PROBE_TIMEOUT);
         tried.retain(|door, open| *open || !self.board.links.is_cut_off_from(door.ip()));
-        let own = self.tell(tried);
-        // Of a single candidate's address, too, others may know that it has moved.
+        let own = self.build_report(tried);
+        // Even a sole candidate needs the reports, because other hosts may know that its address has moved.
         let contested = self.mine.iter().any(|(_, choice)| choice.candidates.len() > 1 || choice.address.is_some());
-        let mut told = if contested { self.ask(&own) } else { vec![] };
-        told.push(own.clone());
+        let mut reports = if contested { self.fetch_reports(&own) } else { vec![] };
+        reports.push(own.clone());
         let now = clock::now();
-        let outdated = |choice: &Choice| judge::outdated(choice, &self.me, own.generation, &told);
+        let outdated = |choice: &Choice| judge::outdated(choice, &self.me, own.generation, &reports);
         self.outdated = Some(self.mine.iter().filter_map(|(_, c)| Some((c.name.clone(), outdated(c)?))).collect());
-        // An earlier list is what this host has missed while it was away.
-        let known = Maintenance::latest(told.iter().map(|t| t.maintenance.clone()));
-        let resting: BTreeSet<String> = known.hosts.iter().map(|m| m.host.clone()).collect();
+        // The newest list wins, because this host may have missed changes while it was offline.
+        let known = Maintenance::latest(reports.iter().map(|t| t.maintenance.clone()));
+        let in_maintenance: BTreeSet<String> = known.hosts.iter().map(|m| m.host.clone()).collect();
         self.maintenance = known;
-        let rests = resting.contains(&self.me);
-        let withdraws = rests || self.board.network.is_impaired();
-        let returns = std::mem::replace(&mut self.rested, withdraws) && !withdraws;
-        let successors = self.connected_successors(&told);
-        for (resolve, choice) in &mut self.mine {
+        let is_in_maintenance = in_maintenance.contains(&self.me);
+        let withdraws = is_in_maintenance || self.board.network.is_impaired();
+        let returns = std::mem::replace(&mut self.was_withdrawn, withdraws) && !withdraws;
+        let successors = self.connected_successors(&reports);
+        for (tracker, choice) in &mut self.mine {
             if returns {
-                resolve.stand();
+                tracker.stop_yielding();
             }
-            resolve.track_incumbency(&choice.name, &self.me, &told);
+            tracker.track_incumbency(&choice.name, &self.me, &reports);
             // It may hold the address only because its service link is down.
-            resolve.incumbent &= choice.address.is_some_and(|address| !self.board.links.is_cut_off_from(address));
+            tracker.incumbent &= choice.address.is_some_and(|address| !self.board.links.is_cut_off_from(address));
             if let Some(healthy) = self.board.network.successors(&choice.name).into_iter().next() {
-                resolve.yield_to(healthy);
+                tracker.yield_to(healthy);
                 continue;
             }
             let is_stalling = matches!(self.handicaps.get(&choice.name), Some(Handicap::Stalling(_)));
-            let mut fit = told.iter().filter(|it| it.host != self.me && it.fit.contains(&choice.name));
-            if resolve.avoid_stalls(fit.next().filter(|_| is_stalling).map(|it| it.host.clone())) {
+            let mut fit = reports.iter().filter(|it| it.host != self.me && it.fit.contains(&choice.name));
+            if tracker.avoid_stalls(fit.next().filter(|_| is_stalling).map(|it| it.host.clone())) {
                 continue;
             }
-            let held = choice.address.or(self.of_primary).filter(|address| host_system::probes::holds(*address));
-            let shut = held.is_some_and(|address| bar::address_shut(choice, address, &self.me, &told));
-            let barred = resolve.bar.take(shut, now).then(|| bar::instead(choice, &self.me, &told)).flatten();
-            let connected = successors.first().filter(|_| choice.name == WRITER).cloned().map(Evidence::Outdone);
-            resolve.take(connected.or(barred).unwrap_or_else(|| judge(choice, &self.me, &told, &resting)), now);
+            let held = choice.address.or(self.primary_vip).filter(|address| host_system::probes::holds(*address));
+            let shut = held.is_some_and(|address| bar::is_vip_blocked(choice, address, &self.me, &reports));
+            let barred =
+                tracker.backoff.observe(shut, now).then(|| bar::find_successor(choice, &self.me, &reports)).flatten();
+            let connected = successors.first().filter(|_| choice.name == WRITER).cloned().map(Evidence::YieldTo);
+            tracker.observe(
+                connected.or(barred).unwrap_or_else(|| judge(choice, &self.me, &reports, &in_maintenance)),
+                now,
+            );
         }
         self.board.links.set_successors(successors);
-        self.handover.update(self.intact_successor(&own, &told), now);
+        self.handover.update(self.intact_successor(&own, &reports), now);
         self.board.judge(self.judged());
-        let places = self.places(&own, &told);
-        let shut = places.iter().filter(|p| p.held && !p.open).map(|p| p.name.clone()).collect();
-        // What it leaves to others and why must be of one moment: a host that has just left maintenance would seem to be cut off.
+        let port_statuses = self.port_statuses(&own, &reports);
+        let shut = port_statuses.iter().filter(|p| p.held && !p.open).map(|p| p.name.clone()).collect();
+        // `yields` and `maintenance` must come from the same round. Otherwise a host that has just left maintenance
+        // would appear unreachable.
         let (yields, maintenance) = (self.yields().collect(), self.maintenance.clone());
         self.board.tell(ReachReport { shut, yields, maintenance, handicaps: self.handicaps.clone(), ..own });
-        self.board.publish("reach", self.answer(&places));
+        self.board.publish("reach", self.answer(&port_statuses));
     }
 
     fn find_handicaps(&self) -> BTreeMap<String, Handicap> {
@@ -162,7 +171,7 @@ impl Work {
 
     /// If this host has lost the link for the primary's virtual IP, the members that could hold it.
     fn connected_successors(&self, reports: &[ReachReport]) -> Vec<String> {
-        let is_lost = self.of_primary.is_some_and(|address| self.board.links.failure_for(address).is_some());
+        let is_lost = self.primary_vip.is_some_and(|address| self.board.links.failure_for(address).is_some());
         let fit = reports.iter().filter(|report| is_lost && report.host != self.me && report.fit.contains(WRITER));
         fit.map(|report| report.host.clone()).collect()
     }
@@ -174,14 +183,14 @@ impl Work {
             return None;
         }
         match judge(choice, &self.me, reports, &BTreeSet::from([self.me.clone()])) {
-            Evidence::Outdone(host) => Some(host),
+            Evidence::YieldTo(host) => Some(host),
             Evidence::Nothing | Evidence::ServedElsewhere | Evidence::Reached => None,
         }
     }
 
-    /// What clients find at the published ports, as far as it can be told from here. Through its own address a host reaches
-    /// itself, whatever keeps others out: there the others' word counts.
-    fn places(&self, own: &ReachReport, told: &[ReachReport]) -> Vec<Found> {
+    /// Whether clients can reach the published ports. A host always reaches an address that it holds, even if a
+    /// firewall blocks others, so the peers' reports decide for those.
+    fn port_statuses(&self, own: &ReachReport, reports: &[ReachReport]) -> Vec<PortStatus> {
         let door = |place: &Place| {
             let choice = self.mine.iter().map(|(_, c)| c).find(|c| c.address == Some(place.address.ip()))?;
             let mine = choice.candidates.iter().find(|c| c.host == self.me)?;
@@ -190,16 +199,16 @@ impl Work {
         let found = |place: &Place| {
             let held = host_system::probes::holds(place.address.ip());
             let open = if held {
-                judge::let_in(door(place)?, &self.me, told)?
+                judge::is_port_reachable(door(place)?, &self.me, reports)?
             } else {
                 own.tried.get(&place.address) == Some(&true)
             };
-            Some(Found { name: place.name.clone(), held, open })
+            Some(PortStatus { name: place.name.clone(), held, open })
         };
         self.reach.published.iter().filter_map(found).collect()
     }
 
-    fn tell(&self, tried: BTreeMap<SocketAddr, bool>) -> ReachReport {
+    fn build_report(&self, tried: BTreeMap<SocketAddr, bool>) -> ReachReport {
         let yields: BTreeMap<String, String> = self.yields().collect();
         let outdated = self.outdated.clone().unwrap_or_default();
         let left = |c: &Choice| yields.contains_key(&c.name) || outdated.contains_key(&c.name);
@@ -226,7 +235,7 @@ impl Work {
         }
     }
 
-    /// The choices that have fallen on this host.
+    /// The choices that this host currently holds.
     fn leads(&self) -> BTreeSet<String> {
         let writes = || self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok);
         let leads = |choice: &&Choice| choice.address.map_or_else(writes, host_system::probes::holds);
@@ -234,56 +243,56 @@ impl Work {
     }
 
     fn yields(&self) -> impl Iterator<Item = (String, String)> {
-        self.mine.iter().filter_map(|(resolve, choice)| match &resolve.opinion {
-            Opinion::Yields(host) => Some((choice.name.clone(), host.clone())),
-            Opinion::Unknown | Opinion::Isolated | Opinion::Stands => None,
+        self.mine.iter().filter_map(|(tracker, choice)| match &tracker.candidacy {
+            Candidacy::Yields(host) => Some((choice.name.clone(), host.clone())),
+            Candidacy::Unknown | Candidacy::Isolated | Candidacy::Eligible => None,
         })
     }
 
-    /// Whether this host could answer: what would answer works, and the address can come here.
+    /// Whether this host could serve a choice: its service is healthy, and it can take the address.
     fn fit(&self, choice: &Choice) -> bool {
-        let well = |name: &str, of: &dyn Fn(&ProbeReport) -> bool| {
-            let reports = self.board.reports(name, RECENT);
+        let is_healthy = |name: &str, of: &dyn Fn(&ProbeReport) -> bool| {
+            let reports = self.board.reports(name, MAX_REPORT_AGE);
             let mut mine = reports.iter().filter(|r| of(r)).peekable();
             mine.peek().is_some() && mine.all(|r| r.ok)
         };
         // A drained member with the right rows is a better writer than one whose rows may differ.
         let galera = self.board.galera();
         let is_excluded = choice.name == WRITER && (galera.doubtful || galera.read_only);
-        well(&choice.verdict, &|_| true)
+        is_healthy(&choice.verdict, &|_| true)
             && !is_excluded
             && !matches!(self.handicaps.get(&choice.name), Some(Handicap::Stalling(_)))
-            && choice.address.or(self.of_primary).is_none_or(|address| self.board.links.failure_for(address).is_none())
-            && (choice.address.is_none() || well("others", &|r| r.component == "vip" && r.name == "keepalived"))
+            && choice.address.or(self.primary_vip).is_none_or(|address| self.board.links.failure_for(address).is_none())
+            && (choice.address.is_none() || is_healthy("others", &|r| r.component == "vip" && r.name == "keepalived"))
     }
 
-    /// What the others tell. Whose agent could not be reached a moment ago is not waited for.
-    fn ask(&self, own: &ReachReport) -> Vec<ReachReport> {
-        let there = |w: &&Witness| w.host != self.me && own.tried.get(&w.agent) == Some(&true);
-        let told = |witness: &Witness| match client::get(witness.agent, "/reach") {
+    /// Fetches the other agents' reports. Agents that were unreachable in this round's probes are skipped.
+    fn fetch_reports(&self, own: &ReachReport) -> Vec<ReachReport> {
+        let is_reachable = |w: &&Witness| w.host != self.me && own.tried.get(&w.agent) == Some(&true);
+        let fetch = |witness: &Witness| match client::get(witness.agent, "/reach") {
             Ok((200, body)) => serde_json::from_str(&body).ok(),
             _ => None,
         };
-        self.reach.witnesses.iter().filter(there).filter_map(told).collect()
+        self.reach.witnesses.iter().filter(is_reachable).filter_map(fetch).collect()
     }
 
-    fn judged(&self) -> BTreeMap<String, Judged> {
-        let judged = |(resolve, choice): &(Resolve, Choice)| {
+    fn judged(&self) -> BTreeMap<String, ChoiceState> {
+        let judged = |(tracker, choice): &(CandidacyTracker, Choice)| {
             let outdated = self.outdated.as_ref().and_then(|o| o.get(&choice.name).copied());
-            let opinion = match &self.outdated {
-                None if choice.address.is_some() => Opinion::Unknown,
-                _ => resolve.opinion.clone(),
+            let candidacy = match &self.outdated {
+                None if choice.address.is_some() => Candidacy::Unknown,
+                _ => tracker.candidacy.clone(),
             };
             (
                 choice.name.clone(),
-                Judged {
+                ChoiceState {
                     verdict: choice.verdict.clone(),
                     address: choice.address,
-                    opinion,
+                    candidacy,
                     outdated,
                     maintenance: self.maintenance.has(&self.me),
                     handicap: self.handicaps.get(&choice.name).cloned(),
-                    incumbent: resolve.incumbent,
+                    incumbent: tracker.incumbent,
                     successor: self.handover.successor(clock::now()).filter(|_| choice.name == WRITER),
                 },
             )
@@ -291,8 +300,8 @@ impl Work {
         self.mine.iter().map(judged).collect()
     }
 
-    /// For the metrics: what clients would find from here, and the addresses that this host leaves to others.
-    fn answer(&self, places: &[Found]) -> Answer {
+    /// The result for the metrics: the state of the published ports, and the addresses that this host yields.
+    fn answer(&self, port_statuses: &[PortStatus]) -> Answer {
         let report = |component: &str, name: &str, ok| ProbeReport {
             component: component.to_owned(),
             name: name.to_owned(),
@@ -301,12 +310,12 @@ impl Work {
             readings: BTreeMap::new(),
             took_ms: 0,
         };
-        let mut reports: Vec<_> = places.iter().map(|p| report("endpoint", &p.name, p.open)).collect();
+        let mut reports: Vec<_> = port_statuses.iter().map(|p| report("endpoint", &p.name, p.open)).collect();
         let addressed = self.mine.iter().filter(|(_, choice)| choice.address.is_some());
-        reports.extend(addressed.map(|(resolve, choice)| {
+        reports.extend(addressed.map(|(tracker, choice)| {
             let outdated = self.outdated.as_ref().is_some_and(|o| o.contains_key(&choice.name));
-            let stands = !outdated && !matches!(resolve.opinion, Opinion::Yields(_) | Opinion::Isolated);
-            report("vip", &format!("reached-{}", choice.name), stands)
+            let is_eligible = !outdated && !matches!(tracker.candidacy, Candidacy::Yields(_) | Candidacy::Isolated);
+            report("vip", &format!("reached-{}", choice.name), is_eligible)
         }));
         let newer = self.outdated.iter().flatten().next();
         let note = newer.map(|(choice, generation)| wire::reach::outdated(choice, *generation)).or_else(|| {
@@ -314,7 +323,7 @@ impl Work {
                 wire::reach::yields(&c, &other, self.maintenance.has(&self.me), self.handicaps.get(&c))
             })
         });
-        let isolated = self.mine.iter().find(|(resolve, _)| resolve.opinion == Opinion::Isolated);
+        let isolated = self.mine.iter().find(|(tracker, _)| tracker.candidacy == Candidacy::Isolated);
         let note = note.or_else(|| isolated.map(|(_, choice)| isolation_note(&choice.name)));
         Answer { ok: note.is_none(), note, reports, ..Answer::default() }
     }

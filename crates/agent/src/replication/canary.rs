@@ -1,5 +1,5 @@
-//! The agent's own write, once a second while this host is the open primary: a server that answers questions and does
-//! not get a write done, as with a disk that hangs, is told apart so.
+//! The agent's heartbeat write, once a second while this host is the writable primary. It detects a server that answers
+//! queries but cannot commit, as with a hung disk.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -10,22 +10,22 @@ use host_system::{clock, disk};
 use crate::board::Board;
 use crate::{Error, worker};
 
-const EACH: Duration = Duration::from_secs(1);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 /// The shortest pause, which is also how soon a new primary begins.
-const RETRY: Duration = Duration::from_millis(100);
-/// A write that takes longer is not done.
-const LATE: Duration = Duration::from_millis(1500);
+const MIN_PAUSE: Duration = Duration::from_millis(100);
+/// A slower write counts as failed.
+const WRITE_TIME_LIMIT: Duration = Duration::from_millis(1500);
 /// A lock wait times out after a second. A heartbeat that takes this long waits for something else.
-const LOCK_WAIT: Duration = Duration::from_secs(3);
-/// How often it is seen to that what the agents keep in the database is there: hosts are added.
-const PROVIDE: Duration = Duration::from_secs(60);
+const LOCK_WAIT_LIMIT: Duration = Duration::from_secs(3);
+/// How often the agents' tables and accounts are reconciled, because hosts can be added.
+const PROVISION_INTERVAL: Duration = Duration::from_secs(60);
 
-/// How the agent's writes go.
+/// The state of the heartbeat writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Canary {
-    /// Since when writes are tried, or when the last one committed.
+    /// When heartbeats were enabled, or when the last one committed.
     active: Option<Duration>,
-    /// When the write under way began.
+    /// When the write in progress began.
     began: Option<Duration>,
     last: Option<Beat>,
 }
@@ -46,7 +46,7 @@ impl Canary {
     pub fn judge(&self, now: Duration) -> Option<bool> {
         self.active?;
         match self.last {
-            _ if self.takes(now) > LATE => Some(false),
+            _ if self.write_duration(now) > WRITE_TIME_LIMIT => Some(false),
             Some(Beat::Committed) => Some(true),
             Some(Beat::Locked | Beat::Failed) => Some(false),
             Some(Beat::Rejected(_)) | None => None,
@@ -54,7 +54,7 @@ impl Canary {
     }
 
     pub fn waits_for_lock(&self, now: Duration) -> bool {
-        self.last == Some(Beat::Locked) && self.takes(now) < LOCK_WAIT
+        self.last == Some(Beat::Locked) && self.write_duration(now) < LOCK_WAIT_LIMIT
     }
 
     /// The server's error, if it rejects heartbeats.
@@ -62,23 +62,23 @@ impl Canary {
         if let Some(Beat::Rejected(error)) = &self.last { Some(error) } else { None }
     }
 
-    fn takes(&self, now: Duration) -> Duration {
+    fn write_duration(&self, now: Duration) -> Duration {
         now.saturating_sub(self.began.unwrap_or(now))
     }
 }
 
-/// Starts writing, whenever it is active.
+/// Starts the thread that writes heartbeats while the canary is active.
 pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Result<(), Error> {
     worker::start("canary", move || {
         let (mut session, mut provided) = (None, None::<Instant>);
         loop {
-            std::thread::sleep(RETRY);
+            std::thread::sleep(MIN_PAUSE);
             let since = Instant::now();
             if lock(&canary).active.is_none() {
                 (session, provided) = (None, None);
                 continue;
             }
-            if provided.is_none_or(|at| at.elapsed() > PROVIDE) {
+            if provided.is_none_or(|at| at.elapsed() > PROVISION_INTERVAL) {
                 provided = Some(since);
                 if let Err(trouble) = provide(&site) {
                     tracing::warn!(%trouble, "cannot create the agent's database tables and accounts");
@@ -88,7 +88,7 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
             }
             lock(&canary).began = Some(clock::now());
             let outcome = beat(&site, &mut session);
-            // Its row needs no new page: on a full disk it is written when nothing else is.
+            // The heartbeat needs no new page, so it still commits on a full disk when client writes fail.
             let outcome =
                 if disk::room(&site.data_dir).is_some_and(|disk| disk.full()) { Beat::Failed } else { outcome };
             let mut state = lock(&canary);
@@ -98,7 +98,7 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
             }
             (state.began, state.last) = (None, state.active.and(Some(outcome)));
             drop(state);
-            std::thread::sleep(EACH.saturating_sub(since.elapsed() + RETRY));
+            std::thread::sleep(HEARTBEAT_INTERVAL.saturating_sub(since.elapsed() + MIN_PAUSE));
         }
     })
 }
@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_write_that_does_not_come_back_counts_as_not_done() {
+    fn a_hung_write_counts_as_failed() {
         let mut canary = Canary::default();
         let at = Duration::from_millis;
         assert_eq!(canary.judge(at(0)), None);
@@ -124,7 +124,7 @@ mod tests {
         assert_eq!((canary.judge(at(2500)), canary.judge(at(2501))), (Some(true), Some(false)));
         canary.began = None;
         assert_eq!(canary.judge(at(9999)), Some(true));
-        // What was seen in an earlier lead says nothing of this one.
+        // Results from an earlier term as primary are discarded.
         canary.set(false, at(9999));
         canary.set(true, at(9999));
         assert_eq!(canary.judge(at(9999)), None);

@@ -1,4 +1,5 @@
-//! Keeps etcd's leader off the host of the primary: [`failover::coordination`] says when, this asks and does it.
+//! Keeps the etcd leader off the primary's host. [`failover::coordination`] decides; this module queries etcd and
+//! transfers the leadership.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
@@ -13,37 +14,37 @@ use host_system::clock;
 use crate::board::Board;
 use crate::{Error, worker};
 
-/// Between two questions to the own member.
-const EACH: Duration = Duration::from_secs(2);
-/// After the lead was handed on, or could not be: it does not go to and fro.
-const REST: Duration = Duration::from_secs(10);
-/// For an answer of one member.
-const ASK: Duration = Duration::from_millis(500);
-/// For the lead to be handed on: etcd itself gives up after several seconds.
-const HAND_ON: Duration = Duration::from_secs(6);
+/// How often the local etcd member is queried.
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
+/// The pause after a transfer or a failed attempt, so that the leadership does not flap.
+const TRANSFER_COOLDOWN: Duration = Duration::from_secs(10);
+/// For one member's reply.
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
+/// etcd itself gives up on a transfer after several seconds.
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(6);
 
-/// Since when this host has been a primary with a synchronous host beside it.
-pub type Settled = Arc<Mutex<Option<Duration>>>;
+/// Since when this host has been a primary with a synchronous replica.
+pub type SettledSince = Arc<Mutex<Option<Duration>>>;
 
-/// Starts looking, where this host has a member of etcd.
-pub fn start(access: Access, site: &Site, settled: Settled, board: Arc<Board>) -> Result<(), Error> {
+/// Starts monitoring, if this host has an etcd member.
+pub fn start(access: Access, site: &Site, settled: SettledSince, board: Arc<Board>) -> Result<(), Error> {
     let own = site.addresses.get(&site.me).copied();
-    let Some(place) = access.endpoints.iter().position(|e| Some(e.ip()) == own) else { return Ok(()) };
+    let Some(own_index) = access.endpoints.iter().position(|e| Some(e.ip()) == own) else { return Ok(()) };
     let databases: Vec<IpAddr> = site.addresses.values().copied().collect();
     worker::start("etcd-lead", move || {
-        let mut member = Members { access, place, databases, own: None };
+        let mut member = Members { access, own_index, databases, own: None };
         loop {
-            std::thread::sleep(EACH);
+            std::thread::sleep(POLL_INTERVAL);
             let since = *settled.lock().unwrap_or_else(PoisonError::into_inner);
             let Some(since) = since else { continue };
             let mut avoided = board.impaired_hosts();
             avoided.extend(board.maintained().hosts.into_iter().map(|maintained| maintained.host));
-            match member.look(clock::now().saturating_sub(since), &avoided) {
+            match member.transfer_if_needed(clock::now().saturating_sub(since), &avoided) {
                 Ok(false) => {}
-                Ok(true) => std::thread::sleep(REST),
+                Ok(true) => std::thread::sleep(TRANSFER_COOLDOWN),
                 Err(trouble) => {
                     tracing::warn!(%trouble, "cannot transfer etcd leadership");
-                    std::thread::sleep(REST);
+                    std::thread::sleep(TRANSFER_COOLDOWN);
                 }
             }
         }
@@ -52,44 +53,44 @@ pub fn start(access: Access, site: &Site, settled: Settled, board: Arc<Board>) -
 
 struct Members {
     access: Access,
-    /// The own one's among the endpoints.
-    place: usize,
+    /// The index of the local member among the endpoints.
+    own_index: usize,
     databases: Vec<IpAddr>,
     own: Option<Client>,
 }
 
 impl Members {
-    /// Hands the lead on, if that is to be done; whether it did.
-    fn look(&mut self, primary_for: Duration, avoided: &BTreeSet<String>) -> Result<bool, Trouble> {
-        let Some(endpoint) = self.access.endpoints.get(self.place).copied() else { return Ok(false) };
+    /// Transfers the etcd leadership if necessary, and returns whether it did.
+    fn transfer_if_needed(&mut self, primary_for: Duration, avoided: &BTreeSet<String>) -> Result<bool, Trouble> {
+        let Some(endpoint) = self.access.endpoints.get(self.own_index).copied() else { return Ok(false) };
         let client = match self.own.take() {
             Some(client) => client,
             None => self.client(endpoint)?,
         };
-        // One that does not answer does not lead for long.
-        let Ok(own) = self.ask(&client, endpoint) else { return Ok(false) };
-        let others = if own.leader == own.id { self.others(&resting(&client, avoided)?) } else { vec![] };
+        // An unresponsive member soon loses the leadership anyway.
+        let Ok(own) = self.query(&client, endpoint) else { return Ok(false) };
+        let others = if own.leader == own.id { self.others(&avoided_members(&client, avoided)?) } else { vec![] };
         let Some(to) = successor(Some(primary_for), &own, &others) else {
             self.own = Some(client);
             return Ok(false);
         };
-        client.hand_on(to, Instant::now() + HAND_ON)?;
+        client.hand_on(to, Instant::now() + TRANSFER_TIMEOUT)?;
         tracing::info!(to, "transferred etcd leadership away from the database primary's host");
         Ok(true)
     }
 
-    fn others(&self, resting: &[String]) -> Vec<Option<Coordinator>> {
-        let elsewhere = self.access.endpoints.iter().enumerate().filter(|(place, _)| *place != self.place);
-        let others = elsewhere.map(|(_, e)| self.client(*e).and_then(|client| self.ask(&client, *e)).ok());
-        others.map(|other| other.map(|other| Coordinator { rests: resting.contains(&other.id), ..other })).collect()
+    fn others(&self, avoided_ids: &[String]) -> Vec<Option<Coordinator>> {
+        let elsewhere = self.access.endpoints.iter().enumerate().filter(|(index, _)| *index != self.own_index);
+        let others = elsewhere.map(|(_, e)| self.client(*e).and_then(|client| self.query(&client, *e)).ok());
+        others.map(|other| other.map(|other| Coordinator { rests: avoided_ids.contains(&other.id), ..other })).collect()
     }
 
     fn client(&self, endpoint: SocketAddr) -> Result<Client, Trouble> {
         Client::new(&Access { endpoints: vec![endpoint], ..self.access.clone() })
     }
 
-    fn ask(&self, client: &Client, endpoint: SocketAddr) -> Result<Coordinator, Trouble> {
-        let status = client.status(Instant::now() + ASK)?;
+    fn query(&self, client: &Client, endpoint: SocketAddr) -> Result<Coordinator, Trouble> {
+        let status = client.status(Instant::now() + REQUEST_TIMEOUT)?;
         Ok(Coordinator {
             id: status.member().to_owned(),
             leader: status.leader.clone(),
@@ -101,10 +102,10 @@ impl Members {
 }
 
 /// The members on hosts that are drained, in maintenance or impaired.
-fn resting(client: &Client, avoided: &BTreeSet<String>) -> Result<Vec<String>, Trouble> {
+fn avoided_members(client: &Client, avoided: &BTreeSet<String>) -> Result<Vec<String>, Trouble> {
     if avoided.is_empty() {
         return Ok(vec![]);
     }
-    let members = client.members(Instant::now() + ASK)?;
+    let members = client.members(Instant::now() + REQUEST_TIMEOUT)?;
     Ok(members.into_iter().filter(|member| avoided.contains(&member.name)).map(|member| member.id).collect())
 }

@@ -1,5 +1,5 @@
-//! The door of the primary: its gate and its virtual IP, in the order in which the protocol asks, with nothing slow
-//! beside them.
+//! Controls the primary's client port: its nftables gate and its virtual IP. Commands run in the protocol's order, on a
+//! thread that does no slow work.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -13,9 +13,9 @@ use host_system::vip::{Vip, announce};
 
 use super::Inbox;
 
-/// When, after the address was taken, it is announced again: a switch may have been busy, and a host that was cut off
-/// may have announced it last.
-const AGAIN: [Duration; 5] = [
+/// The times after acquiring the address at which it is announced again. A switch may have been busy, or a partitioned
+/// host may have announced it last.
+const ANNOUNCEMENT_SCHEDULE: [Duration; 5] = [
     Duration::from_millis(200),
     Duration::from_millis(500),
     Duration::from_secs(1),
@@ -24,23 +24,21 @@ const AGAIN: [Duration; 5] = [
 ];
 /// Interval of later announcements. While keepalived hands the address over to the agents, another host may announce it
 /// long after the primary has taken it.
-const REFRESH: Duration = Duration::from_secs(2);
-/// Before what failed is tried again.
-const RETRY: Duration = Duration::from_millis(200);
+const REFRESH_INTERVAL: Duration = Duration::from_secs(2);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
-/// What is asked of the door.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ask {
+pub enum Command {
     Open(Duration),
-    /// Without the virtual IP.
+    /// Like `Open`, but without the virtual IP.
     Read(Duration),
     Shut,
     Withdraw,
     Admit(BTreeSet<String>),
 }
 
-/// The door of this host.
-pub struct Door {
+/// This host's client port.
+pub struct ClientPort {
     pub gate: Gate,
     /// The endpoint's address, and while it moves the former one.
     pub vips: Vec<Vip>,
@@ -58,57 +56,57 @@ struct State {
     announced: Duration,
     /// The interface that each address was last put on.
     interfaces: BTreeMap<IpAddr, String>,
-    /// Who is to be admitted and is not yet.
-    owed: Option<BTreeSet<String>>,
-    /// Who was admitted last.
+    /// The replicas that still have to be admitted through the gate.
+    pending_admission: Option<BTreeSet<String>>,
+    /// The replicas that were last admitted.
     admitted: Option<BTreeSet<String>>,
-    /// Whether it could not be shut.
-    ajar: bool,
+    /// Closing the gate has failed, and must be retried.
+    close_failed: bool,
 }
 
-impl Door {
-    /// Works until the driver is gone.
-    pub fn run(&self, asks: &Receiver<Ask>) {
+impl ClientPort {
+    /// Executes commands until the driver drops its sender.
+    pub fn run(&self, commands: &Receiver<Command>) {
         let mut state = State::default();
         loop {
             let next = state.next(clock::now());
-            match asks.recv_timeout(next) {
-                Ok(ask) => self.carry_out(ask, &mut state),
+            match commands.recv_timeout(next) {
+                Ok(command) => self.execute(command, &mut state),
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return,
             }
-            if state.ajar {
+            if state.close_failed {
                 self.shut(&mut state);
             }
-            if let Some(hosts) = state.owed.take() {
+            if let Some(hosts) = state.pending_admission.take() {
                 self.admit(hosts, &mut state);
             }
             self.announce(&mut state);
         }
     }
 
-    fn carry_out(&self, ask: Ask, state: &mut State) {
-        match ask {
-            Ask::Open(until) => self.open(until, state),
-            Ask::Read(until) => {
-                self.let_in(|gate| gate.lend(until), state);
+    fn execute(&self, command: Command, state: &mut State) {
+        match command {
+            Command::Open(until) => self.open(until, state),
+            Command::Read(until) => {
+                self.open_gate(|gate| gate.lend(until), state);
             }
-            Ask::Shut => self.shut(state),
-            Ask::Withdraw => {
+            Command::Shut => self.shut(state),
+            Command::Withdraw => {
                 state.held = None;
                 for error in self.vips.iter().filter_map(|vip| withdraw(vip, &self.gate).err()) {
                     tracing::warn!(%error, "cannot release the virtual IP; it will expire");
                 }
             }
-            Ask::Admit(hosts) => state.owed = Some(hosts),
+            Command::Admit(hosts) => state.pending_admission = Some(hosts),
         }
     }
 
-    /// Whether clients are in now.
-    fn let_in(&self, how: impl Fn(&Gate) -> Result<bool, host_system::Error>, state: &mut State) -> bool {
-        state.ajar = false;
+    /// Opens the gate with `how`, and returns whether clients have access now.
+    fn open_gate(&self, how: impl Fn(&Gate) -> Result<bool, host_system::Error>, state: &mut State) -> bool {
+        state.close_failed = false;
         let done = how(&self.gate).or_else(|error| {
-            self.build_again(&error, state)?;
+            self.rebuild_rules(&error, state)?;
             how(&self.gate)
         });
         match done {
@@ -126,7 +124,7 @@ impl Door {
     }
 
     fn open(&self, until: Duration, state: &mut State) {
-        if !self.let_in(|gate| gate.open(until), state) {
+        if !self.open_gate(|gate| gate.open(until), state) {
             return;
         }
         for vip in self.placed_vips() {
@@ -149,20 +147,20 @@ impl Door {
         }
     }
 
-    /// Somebody may have loaded other rules into the packet filter, and thrown everything away before. Whoever could copy the
-    /// log can do so again, and everybody else is shut out.
-    fn build_again(&self, error: &host_system::Error, state: &mut State) -> Result<(), host_system::Error> {
+    /// Another program may have flushed the nftables ruleset to load its own. The replicas that were admitted are
+    /// admitted again, and all other hosts are blocked.
+    fn rebuild_rules(&self, error: &host_system::Error, state: &mut State) -> Result<(), host_system::Error> {
         tracing::warn!(%error, "rebuilding the database's nftables rules");
         self.gate.prepare()?;
-        state.owed = state.owed.take().or_else(|| state.admitted.clone());
+        state.pending_admission = state.pending_admission.take().or_else(|| state.admitted.clone());
         Ok(())
     }
 
     fn shut(&self, state: &mut State) {
-        state.ajar = false;
+        state.close_failed = false;
         if let Err(error) = self.gate.shut() {
             tracing::error!(%error, "cannot block client access to the database; access will expire with the lease");
-            state.ajar = true;
+            state.close_failed = true;
         }
     }
 
@@ -175,8 +173,8 @@ impl Door {
             }
             Err(error) => {
                 tracing::error!(%error, "cannot allow replicas through the database's nftables rules");
-                state.owed = Some(hosts);
-                if let Err(error) = self.build_again(&error, state) {
+                state.pending_admission = Some(hosts);
+                if let Err(error) = self.rebuild_rules(&error, state) {
                     tracing::error!(%error, "cannot create the database's nftables rules");
                 }
             }
@@ -185,7 +183,7 @@ impl Door {
 
     fn announce(&self, state: &mut State) {
         let Some((since, times)) = &mut state.held else { return };
-        let due = times.checked_sub(1).map_or(Some(Duration::ZERO), |t| AGAIN.get(t).copied());
+        let due = times.checked_sub(1).map_or(Some(Duration::ZERO), |t| ANNOUNCEMENT_SCHEDULE.get(t).copied());
         if due.is_some_and(|due| clock::now().saturating_sub(*since) >= due) {
             *times += 1;
             self.send_announcement(state);
@@ -202,15 +200,17 @@ impl Door {
 
 impl State {
     fn needs_refresh(&self, now: Duration) -> bool {
-        self.held.is_some_and(|(_, times)| times > AGAIN.len()) && now >= self.announced + REFRESH
+        self.held.is_some_and(|(_, times)| times > ANNOUNCEMENT_SCHEDULE.len())
+            && now >= self.announced + REFRESH_INTERVAL
     }
 
-    /// How long there is nothing to do.
+    /// The time until the next retry or announcement.
     fn next(&self, now: Duration) -> Duration {
-        if self.owed.is_some() || self.ajar {
-            return RETRY;
+        if self.pending_admission.is_some() || self.close_failed {
+            return RETRY_INTERVAL;
         }
-        let announcement = self.held.and_then(|(since, times)| Some(since + *AGAIN.get(times.checked_sub(1)?)?));
+        let announcement =
+            self.held.and_then(|(since, times)| Some(since + *ANNOUNCEMENT_SCHEDULE.get(times.checked_sub(1)?)?));
         announcement.map_or(Duration::from_secs(60), |at| at.saturating_sub(now))
     }
 }
@@ -226,15 +226,15 @@ mod tests {
         assert_eq!(next(1, 10_050), 150);
         assert_eq!(next(5, 12_500), 1500);
         assert_eq!(next(6, 15_000), 60_000);
-        assert_eq!(State { ajar: true, ..state(6) }.next(Duration::ZERO), RETRY);
+        assert_eq!(State { close_failed: true, ..state(6) }.next(Duration::ZERO), RETRY_INTERVAL);
     }
 
     #[test]
     fn only_a_held_address_is_announced_again() {
         let announced = Duration::from_secs(14);
         let state = State { held: Some((Duration::from_secs(10), 6)), announced, ..State::default() };
-        assert!(!state.needs_refresh(announced + REFRESH / 2));
-        assert!(state.needs_refresh(announced + REFRESH));
-        assert!(!State { held: None, ..state }.needs_refresh(announced + REFRESH));
+        assert!(!state.needs_refresh(announced + REFRESH_INTERVAL / 2));
+        assert!(state.needs_refresh(announced + REFRESH_INTERVAL));
+        assert!(!State { held: None, ..state }.needs_refresh(announced + REFRESH_INTERVAL));
     }
 }

@@ -13,30 +13,30 @@ use wire::Note;
 use wire::database::replication::{AWAITS_RELIEF, Ask, LEADS, MAY_TAKE_OVER, Told};
 
 use super::canary::{self, Canary};
-use super::coordination::{self, Settled};
-use super::events::{self, Leads};
-use super::lanes::{Saying, StoreWork, manual_start_lane, renewal_lane, report_lane, store_lane, task_lane};
-use super::lease::{self, Held};
+use super::coordination::{self, SettledSince};
+use super::events::{self, WriterEpoch};
+use super::lanes::{ReportUpdate, StoreWork, manual_start_lane, renewal_lane, report_lane, store_lane, task_lane};
+use super::lease::{self, HeldLease};
 use super::notices::{self, Notices};
-use super::show::{self, Aside};
+use super::show::{self, Observations};
 use super::store::Store;
 use super::verifier::Verifier;
 use super::watch::{self, Pace};
-use super::{Inbox, Input, Replication, door, failsafe, give, socket};
+use super::{Inbox, Input, Replication, door, failsafe, socket, start_copy_server};
 use crate::board::Board;
 use crate::{Error, reach, worker};
 
-/// Between two steps at most.
-const TICK: Duration = Duration::from_millis(100);
-/// Between two signs of life to systemd, which waits for three seconds.
-const ALIVE: Duration = Duration::from_millis(500);
-/// Between two answers on the board when nothing changes.
-const PUBLISH: Duration = Duration::from_millis(200);
+/// The longest time between two steps of the protocol.
+const TICK_INTERVAL: Duration = Duration::from_millis(100);
+/// systemd's watchdog expires after three seconds.
+const WATCHDOG_INTERVAL: Duration = Duration::from_millis(500);
+/// How often the verdict is published while nothing changes.
+const PUBLISH_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Between two attempts to hand the lead to a host that others reach.
-const HAND_OVER: Duration = Duration::from_secs(10);
+/// The minimum time between two automatic switchover attempts.
+const SWITCHOVER_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
-/// What a driver is made of.
+/// The dependencies of a [`Driver`].
 pub struct Parts<'p> {
     pub config: &'p Replication,
     pub site: Site,
@@ -45,87 +45,88 @@ pub struct Parts<'p> {
     pub board: &'p Arc<Board>,
 }
 
-/// The driver of one host.
+/// Runs this host's protocol state machine, and dispatches its actions to the lanes.
 pub struct Driver {
     node: Node,
     me: String,
     unit: String,
-    held: Option<Held>,
-    aside: Aside,
+    held: Option<HeldLease>,
+    observations: Observations,
     board: Arc<Board>,
     inbox: Inbox,
     canary: Arc<Mutex<Canary>>,
-    door: Sender<door::Ask>,
+    door: Sender<door::Command>,
     store: Sender<StoreWork>,
-    renewals: Sender<Held>,
-    reports: Sender<Saying>,
+    renewals: Sender<HeldLease>,
+    reports: Sender<ReportUpdate>,
     tasks: Sender<Task>,
     peers: Sender<()>,
     manual_start: SyncSender<Role>,
     gate: Gate,
     notices: Notices,
     impaired: BTreeSet<String>,
-    view_pace: Pace,
-    look_pace: Pace,
-    alive: Duration,
+    etcd_pace: Pace,
+    probe_pace: Pace,
+    last_watchdog_ping: Duration,
     published: Duration,
-    handed: Duration,
-    /// Hosts that somebody works on.
-    resting: BTreeSet<String>,
+    last_switchover: Duration,
+    /// The hosts in maintenance.
+    in_maintenance: BTreeSet<String>,
     node_state: NodeState,
-    settled: Settled,
-    leads: Leads,
+    settled: SettledSince,
+    writer_epoch: WriterEpoch,
     verifier: Arc<Verifier>,
 }
 
 impl Driver {
     /// Starts all lanes.
-    pub fn start(parts: Parts<'_>, node: Node, held: Option<Held>) -> Result<Self, Error> {
+    pub fn start(parts: Parts<'_>, node: Node, held: Option<HeldLease>) -> Result<Self, Error> {
         let Parts { config, site, gate, inbox, board } = parts;
         let canary = Arc::new(Mutex::new(Canary::default()));
-        let (view_pace, view_bell) = Pace::new(node.read_again());
-        let (look_pace, look_bell) = Pace::new(node.look_again());
-        let (door, asks) = channel();
-        let lane = door::Door {
+        let (etcd_pace, etcd_wakeups) = Pace::new(node.read_again());
+        let (probe_pace, probe_wakeups) = Pace::new(node.look_again());
+        let (door, commands) = channel();
+        let lane = door::ClientPort {
             gate,
             vips: super::vips(config),
             service_addresses: config.service_addresses.clone(),
             site: site.clone(),
             inbox: inbox.clone(),
         };
-        worker::start("door", move || lane.run(&asks))?;
-        // A lost member of etcd is found out by whoever reads, and not again by a claim that everybody waits for.
+        worker::start("door", move || lane.run(&commands))?;
+        // The etcd clients share their endpoint order, so a claim does not wait for a member that a read has already
+        // found unreachable.
         let answering = board.network.etcd_endpoints();
-        let store = store_lane(config, &answering, &inbox, &view_pace)?;
+        let store = store_lane(config, &answering, &inbox, &etcd_pace)?;
         let renewals = renewal_lane(config, &answering, &inbox)?;
         let reports = report_lane(config, &answering, &inbox)?;
         let peers = failsafe::start(site.clone(), inbox.clone())?;
         let tasks = super::tasks(config, site.clone(), gate);
         let inspector = Inspector::new(site.clone(), tasks.settings);
-        let tasks = task_lane(tasks, &inbox, &look_pace)?;
-        watch::store(Store::new(config.etcd.clone(), &answering), inbox.clone(), view_pace.clone(), view_bell)?;
-        watch::server(site.clone(), inspector, Arc::clone(&canary), inbox.clone(), look_pace.clone(), look_bell)?;
-        watch::process(&site, look_pace.clone())?;
+        let tasks = task_lane(tasks, &inbox, &probe_pace)?;
+        watch::store(Store::new(config.etcd.clone(), &answering), inbox.clone(), etcd_pace.clone(), etcd_wakeups)?;
+        watch::server(site.clone(), inspector, Arc::clone(&canary), inbox.clone(), probe_pace.clone(), probe_wakeups)?;
+        watch::process(&site, probe_pace.clone())?;
         if config.vip.is_none() {
             watch::orphans()?;
         }
         canary::start(site.clone(), Arc::clone(&canary), Arc::clone(board))?;
-        let settled = Settled::default();
+        let settled = SettledSince::default();
         coordination::start(config.etcd.clone(), &site, Arc::clone(&settled), Arc::clone(board))?;
-        let leads = Leads::default();
-        events::start(Arc::clone(&leads), host_database::replication::rest)?;
+        let writer_epoch = WriterEpoch::default();
+        events::start(Arc::clone(&writer_epoch), host_database::replication::rest)?;
         let data = site.data_dir.clone();
         let verifier = Verifier::start(move || host_database::replication::verify(&data))?;
         socket::start(inbox.clone())?;
         let (me, unit) = (site.me.clone(), site.unit.clone());
-        give(config, site)?;
+        start_copy_server(config, site)?;
         let node_state = node.state();
         Ok(Self {
             node,
             me,
             unit,
             held,
-            aside: Aside::default(),
+            observations: Observations::default(),
             board: Arc::clone(board),
             inbox,
             canary,
@@ -139,45 +140,45 @@ impl Driver {
             gate,
             notices: Notices::default(),
             impaired: BTreeSet::new(),
-            view_pace,
-            look_pace,
-            alive: Duration::ZERO,
+            etcd_pace,
+            probe_pace,
+            last_watchdog_ping: Duration::ZERO,
             published: Duration::ZERO,
-            handed: Duration::ZERO,
-            resting: BTreeSet::new(),
+            last_switchover: Duration::ZERO,
+            in_maintenance: BTreeSet::new(),
             node_state,
             settled,
-            leads,
+            writer_epoch,
             verifier,
         })
     }
 
-    /// Runs the protocol, for ever.
+    /// Runs the protocol until the process exits.
     pub fn run(&mut self, inputs: &Receiver<Input>) {
         host_system::systemd::disable_core_dumps();
         let _ = sd_notify::notify(&[NotifyState::Ready]);
         loop {
-            match inputs.recv_timeout(TICK) {
-                Ok(input) => self.take(input),
+            match inputs.recv_timeout(TICK_INTERVAL) {
+                Ok(input) => self.handle_input(input),
                 Err(RecvTimeoutError::Timeout) => self.step(Event::Tick),
                 Err(RecvTimeoutError::Disconnected) => return,
             }
-            self.show();
+            self.after_step();
         }
     }
 
-    fn take(&mut self, input: Input) {
+    fn handle_input(&mut self, input: Input) {
         match input {
             Input::Event(event) => {
                 if let Event::EtcdFacts { asked, .. } = &event {
-                    self.aside.viewed = Some(*asked);
+                    self.observations.last_etcd_read = Some(*asked);
                 }
                 self.step(event);
             }
             Input::Claimed { event, lease } => {
                 if let Event::Claimed { stored: failover::Stored::Done(epoch), sent } = &event {
-                    // What the protocol makes of it comes as an action that keeps it.
-                    self.held = Some(Held {
+                    // The lease's terms are placeholders until the protocol sends them with `Action::Keep`.
+                    self.held = Some(HeldLease {
                         lease: failover::Lease { epoch: *epoch, until: *sent, opened: false, pinned: false },
                         id: lease,
                     });
@@ -189,10 +190,10 @@ impl Driver {
                     held.id = lease;
                 }
             }
-            Input::Served { event, error } => {
+            Input::TaskEnded { event, error } => {
                 if let Event::Served { task, ended } = &event {
                     self.notices.task_ended(task, *ended);
-                    self.aside.served(task, *ended, error);
+                    self.observations.record_task(task, *ended, error);
                 }
                 self.step(event);
             }
@@ -203,46 +204,46 @@ impl Driver {
                 if let Some(why) = &blocked {
                     self.board.writes_blocked_by(why.clone());
                 }
-                self.aside.blocked = blocked;
+                self.observations.blocked = blocked;
                 let asked = if let Event::ServerFacts { asked, .. } = &event { Some(*asked) } else { None };
                 self.step(event);
                 if let Some(Server::Up(up)) = self.node.local().map(|local| &local.server) {
-                    self.aside.applied(&up.written, halted);
+                    self.observations.record_applied(&up.written, halted);
                 }
-                if let (Some(asked), Some(copying)) = (asked, show::copying(&self.node, lag)) {
-                    self.aside.compare(asked, show::compared(&self.node));
-                    self.aside.looked(asked, copying, lag);
+                if let (Some(asked), Some(replication_state)) = (asked, show::replication_state(&self.node, lag)) {
+                    self.observations.record_positions(asked, show::positions(&self.node));
+                    self.observations.record_probe(asked, replication_state, lag);
                 }
             }
             Input::Confirm(answer) => drop(answer.try_send(failsafe::promise(&mut self.node))),
-            Input::Asked { ask, answer } => {
-                let told = self.answer(ask);
-                // Whoever asked may have gone.
-                let _ = answer.try_send(told);
+            Input::Request { request, reply } => {
+                let response = self.handle_request(request);
+                // The client may have timed out.
+                let _ = reply.try_send(response);
             }
         }
     }
 
     fn step(&mut self, event: Event) {
         for action in self.node.step(clock::now(), event) {
-            self.carry_out(action);
+            self.execute(action);
         }
         self.notices.observe(&self.node);
     }
 
-    fn carry_out(&mut self, action: Action) {
+    fn execute(&mut self, action: Action) {
         tracing::debug!(?action, "executing an action");
-        // A lane whose thread is gone has ended the process.
+        // Send errors are ignored, because a lane that panics aborts the process.
         match action {
-            Action::Open { until } => drop(self.door.send(door::Ask::Open(until))),
-            Action::Read { until } => drop(self.door.send(door::Ask::Read(until))),
+            Action::Open { until } => drop(self.door.send(door::Command::Open(until))),
+            Action::Read { until } => drop(self.door.send(door::Command::Read(until))),
             Action::Shut => {
                 self.set_canary(false);
-                self.set_lead(None);
-                drop(self.door.send(door::Ask::Shut));
+                self.set_writer_epoch(None);
+                drop(self.door.send(door::Command::Shut));
             }
-            Action::Withdraw => drop(self.door.send(door::Ask::Withdraw)),
-            Action::Admit(hosts) => drop(self.door.send(door::Ask::Admit(hosts))),
+            Action::Withdraw => drop(self.door.send(door::Command::Withdraw)),
+            Action::Admit(hosts) => drop(self.door.send(door::Command::Admit(hosts))),
             Action::Kill => self.kill(),
             Action::Serve(task) => {
                 tracing::info!(?task, "running a task on the database server");
@@ -264,21 +265,21 @@ impl Driver {
                 tracing::info!(record = ?amendment.record, "updating the replication state in etcd");
                 drop(self.store.send(StoreWork::Amend(amendment)));
             }
-            Action::Tell { report, seen, record } => drop(self.reports.send(Saying { report, seen, record })),
+            Action::Tell { report, seen, record } => drop(self.reports.send(ReportUpdate { report, seen, record })),
             Action::Keep(Some(lease)) => {
-                self.held = self.held.map(|held| Held { lease, ..held });
-                lease::keep(self.held);
+                self.held = self.held.map(|held| HeldLease { lease, ..held });
+                lease::save(self.held);
             }
-            // The number is kept in mind for the release that may follow.
-            Action::Keep(None) => lease::keep(None),
+            // The lease ID stays in memory for a release that may follow.
+            Action::Keep(None) => lease::save(None),
         }
     }
 
-    /// On a thread of its own, so that no task that hangs is waited for.
+    /// Kills the server on a separate thread, so that a hung task cannot delay it.
     fn kill(&self) {
         let why = if let NodeState::Fencing { why } = self.node.state() { why } else { "server-silent" };
         let gate = self.gate;
-        let (unit, inbox, bell) = (self.unit.clone(), self.inbox.clone(), self.look_pace.clone());
+        let (unit, inbox, pace) = (self.unit.clone(), self.inbox.clone(), self.probe_pace.clone());
         let killing = worker::start("kill", move || {
             if host_system::processes::runs(&unit) {
                 tracing::warn!(why, "killing the database server");
@@ -290,11 +291,11 @@ impl Driver {
             if host_database::replication::opened() && why != "log-failed" {
                 host_system::processes::kill(&unit);
             } else {
-                // The only copy of its data, whose tables may not all survive a crash.
+                // Stop it cleanly: it has the only copy of its data, and some tables may not survive a crash.
                 host_system::processes::stop(&unit);
             }
             inbox.event(Event::Killed);
-            bell.now();
+            pace.wake();
         });
         if let Err(error) = killing {
             tracing::error!(%error, "cannot start a thread to kill the database server");
@@ -303,18 +304,18 @@ impl Driver {
         }
     }
 
-    fn answer(&mut self, ask: Ask) -> Told {
+    fn handle_request(&mut self, request: Ask) -> Told {
         let leads = !matches!(self.node.state(), NodeState::Starting | NodeState::Following { .. });
-        let order = match ask {
+        let order = match request {
             Ask::Status {} => {
-                let status = show::status(&self.node, &self.me, &self.aside, clock::now());
+                let status = show::status(&self.node, &self.me, &self.observations, clock::now());
                 return Told::Status(Box::new(self.verifier.add_to(status)));
             }
             Ask::Verify {} => {
                 self.verifier.request();
                 return Told::Accepted;
             }
-            Ask::Pause {} | Ask::Resume {} if !self.aside.reads_etcd(clock::now()) => {
+            Ask::Pause {} | Ask::Resume {} if !self.observations.reads_etcd(clock::now()) => {
                 return Told::Refused(Note::new("replication-no-etcd"));
             }
             Ask::Pause {} if matches!(self.node.state(), NodeState::Primary { .. }) => Order::Pause(true),
@@ -328,7 +329,7 @@ impl Driver {
             Ask::Force {} | Ask::Rebuild {} if leads => {
                 return Told::Refused(Note::new(LEADS).with("host", &self.me));
             }
-            Ask::Rest {} => return self.rest(),
+            Ask::Rest {} => return self.prepare_to_stop(),
             Ask::Force {} => Order::Force,
             Ask::Rebuild {} => Order::Rebuild,
         };
@@ -337,7 +338,7 @@ impl Driver {
         Told::Accepted
     }
 
-    fn rest(&mut self) -> Told {
+    fn prepare_to_stop(&mut self) -> Told {
         self.step(Event::Ordered(Order::Rest));
         let why = match self.node.needed(clock::now()) {
             None => return Told::Accepted,
@@ -369,11 +370,11 @@ impl Driver {
         canary::lock(&self.canary).set(active, clock::now());
     }
 
-    fn set_lead(&self, epoch: Option<u64>) {
-        *self.leads.lock().unwrap_or_else(PoisonError::into_inner) = epoch;
+    fn set_writer_epoch(&self, epoch: Option<u64>) {
+        *self.writer_epoch.lock().unwrap_or_else(PoisonError::into_inner) = epoch;
     }
 
-    fn settle(&self, since: Option<Duration>) {
+    fn set_settled_since(&self, since: Option<Duration>) {
         let mut settled = self.settled.lock().unwrap_or_else(PoisonError::into_inner);
         *settled = since.map(|now| settled.unwrap_or(now));
     }
@@ -387,8 +388,9 @@ impl Driver {
         connected.iter().find(is_synchronous).or(connected.first()).cloned()
     }
 
-    /// Lets others know, and sets the pace of the looks.
-    fn show(&mut self) {
+    /// Publishes the state, passes the board's changes to the protocol, sets the polling intervals and notifies the
+    /// watchdog.
+    fn after_step(&mut self) {
         let now = clock::now();
         let node_state = self.node.state();
         let same = std::mem::discriminant(&node_state) == std::mem::discriminant(&self.node_state);
@@ -399,25 +401,27 @@ impl Driver {
         let changed = node_state != self.node_state;
         let settled = matches!(node_state, NodeState::Primary { asynchronous: false, .. });
         self.node_state = node_state;
-        if changed || now.saturating_sub(self.published) >= PUBLISH {
+        if changed || now.saturating_sub(self.published) >= PUBLISH_INTERVAL {
             self.published = now;
-            self.board.publish("database", show::answer(&self.node, &self.me, &self.aside, now));
-            if self.aside.blocked.is_none() && show::awaits_replica(&self.node, now) {
+            self.board.publish("database", show::answer(&self.node, &self.me, &self.observations, now));
+            if self.observations.blocked.is_none() && show::awaits_replica(&self.node, now) {
                 self.board.writes_blocked_by(Note::new(wire::code::REPLICATION_AWAITING_REPLICA));
             }
-            self.board.follow(show::following(&self.node, &self.aside));
+            self.board.follow(show::following(&self.node, &self.observations));
             self.set_canary(primary);
-            self.set_lead(self.node.view().and_then(EtcdFacts::known).filter(|_| primary).map(|record| record.epoch));
-            self.settle(settled.then_some(now));
+            self.set_writer_epoch(
+                self.node.view().and_then(EtcdFacts::known).filter(|_| primary).map(|record| record.epoch),
+            );
+            self.set_settled_since(settled.then_some(now));
             let stopped = self.node.local().is_some_and(|local| local.server == Server::Stopped);
             if stopped && self.node.is_paused() && matches!(self.node_state, NodeState::Following { .. }) {
                 let _ = self.manual_start.try_send(if self.is_last_primary() { Role::Primary } else { Role::Replica });
             }
         }
-        let resting: BTreeSet<String> = self.board.maintained().hosts.into_iter().map(|m| m.host).collect();
-        if resting != self.resting {
-            self.resting.clone_from(&resting);
-            self.step(Event::Resting(resting));
+        let in_maintenance: BTreeSet<String> = self.board.maintained().hosts.into_iter().map(|m| m.host).collect();
+        if in_maintenance != self.in_maintenance {
+            self.in_maintenance.clone_from(&in_maintenance);
+            self.step(Event::Resting(in_maintenance));
         }
         let impaired = self.board.impaired_hosts();
         if impaired != self.impaired {
@@ -426,18 +430,18 @@ impl Driver {
         }
         if primary
             && !self.node.is_paused()
-            && now.saturating_sub(self.handed) >= HAND_OVER
+            && now.saturating_sub(self.last_switchover) >= SWITCHOVER_RETRY_INTERVAL
             && let Some(why) = self.reason_to_hand_over(now)
         {
-            self.handed = now;
+            self.last_switchover = now;
             tracing::warn!("{why}; starting a switchover");
             self.step(Event::Ordered(Order::Switchover { to: self.connected_successor() }));
         }
-        self.view_pace.set(self.node.read_again());
-        self.look_pace.set(self.node.look_again());
-        self.look_pace.doubt(self.node.in_vain(now));
-        if now.saturating_sub(self.alive) >= ALIVE {
-            self.alive = now;
+        self.etcd_pace.set(self.node.read_again());
+        self.probe_pace.set(self.node.look_again());
+        self.probe_pace.set_commit_wait(self.node.in_vain(now));
+        if now.saturating_sub(self.last_watchdog_ping) >= WATCHDOG_INTERVAL {
+            self.last_watchdog_ping = now;
             let _ = sd_notify::notify(&[NotifyState::Watchdog]);
         }
     }

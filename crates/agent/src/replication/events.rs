@@ -1,4 +1,5 @@
-//! Scheduled events: as the last primary had them where this host is the open primary, and off everywhere else.
+//! Reconciles scheduled events. A writable primary restores them as the previous primary had them, and all other hosts
+//! turn them off.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -8,24 +9,24 @@ use host_database::replication::{Scheduled, lead};
 
 use crate::{Error, worker};
 
-/// What is changed so shortly before the primary is lost may be unknown to the next one.
-const EACH: Duration = Duration::from_secs(1);
-/// For the server's answer; after it the session is given up.
-const LIMIT: Duration = Duration::from_secs(5);
+/// A change within this time before the primary fails may be unknown to its successor.
+const INTERVAL: Duration = Duration::from_secs(1);
+/// After this timeout, the session is dropped.
+const SQL_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The epoch in which this host is the open primary.
-pub type Leads = Arc<Mutex<Option<u64>>>;
+/// The epoch in which this host is the writable primary or the Galera writer.
+pub type WriterEpoch = Arc<Mutex<Option<u64>>>;
 
-/// `aside`: what is done where this host does not lead.
-pub fn start(leads: Leads, aside: fn(&mut Session) -> Result<(), Trouble>) -> Result<(), Error> {
+/// `on_standby` runs instead of the reconciliation while this host has no such epoch.
+pub fn start(writer_epoch: WriterEpoch, on_standby: fn(&mut Session) -> Result<(), Trouble>) -> Result<(), Error> {
     worker::start("events", move || {
         let (mut session, mut known): (Option<Session>, _) = (None, Scheduled::default());
         loop {
             let since = Instant::now();
-            let epoch = *leads.lock().unwrap_or_else(PoisonError::into_inner);
-            let done = Session::kept(&mut session, LIMIT).and_then(|session| match epoch {
+            let epoch = *writer_epoch.lock().unwrap_or_else(PoisonError::into_inner);
+            let done = Session::kept(&mut session, SQL_TIMEOUT).and_then(|session| match epoch {
                 Some(epoch) => lead(session, epoch, &mut known),
-                None => aside(session),
+                None => on_standby(session),
             });
             if let Err(trouble) = done {
                 session = None;
@@ -33,7 +34,7 @@ pub fn start(leads: Leads, aside: fn(&mut Session) -> Result<(), Trouble>) -> Re
                     tracing::warn!(%trouble, "cannot reconcile scheduled events");
                 }
             }
-            std::thread::sleep(EACH.saturating_sub(since.elapsed()).max(EACH / 5));
+            std::thread::sleep(INTERVAL.saturating_sub(since.elapsed()).max(INTERVAL / 5));
         }
     })
 }

@@ -18,7 +18,7 @@ use crate::{Error, client, worker};
 pub const ROUTE: &str = "/failsafe";
 /// The end of this host's promise, on the clock of this boot.
 const PROMISE_FILE: &str = "/run/quorate/database-promise.json";
-const ANSWER: Duration = Duration::from_millis(400);
+const REPLY_TIMEOUT: Duration = Duration::from_millis(400);
 
 static DRIVER: OnceLock<Inbox> = OnceLock::new();
 
@@ -26,7 +26,7 @@ static DRIVER: OnceLock<Inbox> = OnceLock::new();
 pub fn confirm() -> Option<Duration> {
     let (answer, answered) = sync_channel(1);
     DRIVER.get()?.put(Input::Confirm(answer));
-    answered.recv_timeout(ANSWER).ok()?
+    answered.recv_timeout(REPLY_TIMEOUT).ok()?
 }
 
 /// The promise of an earlier agent process.

@@ -12,18 +12,18 @@ use host_system::clock;
 use wire::Note;
 use wire::database::replication::ROLE_FILE;
 
-use super::lease::Held;
+use super::lease::HeldLease;
 use super::store::Store;
 use super::watch::Pace;
 use super::{Inbox, Input, Replication};
 use crate::{Error, worker};
 
 /// Between two attempts to apply the durability setting.
-const RECONFIGURE: Duration = Duration::from_secs(2);
+const RECONFIGURE_INTERVAL: Duration = Duration::from_secs(2);
 /// The protocol repeats some tasks as soon as they have failed.
-const AFTER_FAILURE: Duration = Duration::from_millis(100);
+const FAILURE_DELAY: Duration = Duration::from_millis(100);
 
-/// Work for the store.
+/// A change to the leader key or the record in etcd.
 pub enum StoreWork {
     Claim { record: u64 },
     Amend(Amendment),
@@ -31,8 +31,8 @@ pub enum StoreWork {
     Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
 }
 
-/// A report to be put.
-pub struct Saying {
+/// A report to write, with the revisions that the write requires.
+pub struct ReportUpdate {
     pub report: Report,
     pub seen: u64,
     pub record: Option<u64>,
@@ -42,16 +42,16 @@ pub fn store_lane(
     config: &Replication,
     answering: &Answering,
     inbox: &Inbox,
-    view: &Pace,
+    etcd_pace: &Pace,
 ) -> Result<Sender<StoreWork>, Error> {
     let (sender, work) = channel();
-    let (mut store, inbox, view) = (Store::new(config.etcd.clone(), answering), inbox.clone(), view.clone());
+    let (mut store, inbox, etcd_pace) = (Store::new(config.etcd.clone(), answering), inbox.clone(), etcd_pace.clone());
     let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
     worker::start("store", move || {
         while let Ok(work) = work.recv() {
             match work {
                 StoreWork::Claim { record } => {
-                    // Before anything is sent: the lease lives from its own beginning.
+                    // Taken before the request is sent, so that the local deadline cannot outlast the lease in etcd.
                     let sent = clock::now();
                     let claim = store.claim(&me, record, ttl);
                     let event = Event::Claimed { stored: claim.stored, sent };
@@ -70,20 +70,20 @@ pub fn store_lane(
                     inbox.event(Event::Released);
                 }
             }
-            view.now();
+            etcd_pace.wake();
         }
     })?;
     Ok(sender)
 }
 
-pub fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<Held>, Error> {
-    let (sender, leases) = channel::<Held>();
+pub fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<HeldLease>, Error> {
+    let (sender, leases) = channel::<HeldLease>();
     let (mut store, inbox) = (Store::new(config.etcd.clone(), answering), inbox.clone());
-    // Of the time until the fence, one renewal may take no more than leaves room for the next.
+    // One renewal must leave enough time for another before the fence deadline.
     let limit = config.settings.timing.fence / 2;
     let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
     worker::start("lease", move || {
-        while let Ok(Held { lease: failover::Lease { epoch, .. }, id }) = leases.recv() {
+        while let Ok(HeldLease { lease: failover::Lease { epoch, .. }, id }) = leases.recv() {
             let sent = clock::now();
             match store.renew(id, limit) {
                 Ok(Duration::ZERO) => inbox.event(Event::NotRenewed { gone: true }),
@@ -106,22 +106,22 @@ pub fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) 
     Ok(sender)
 }
 
-pub fn report_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<Saying>, Error> {
-    let (sender, reports) = channel::<Saying>();
+pub fn report_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<ReportUpdate>, Error> {
+    let (sender, reports) = channel::<ReportUpdate>();
     let (mut store, inbox, me) =
         (Store::new(config.etcd.clone(), answering), inbox.clone(), config.settings.me.clone());
     worker::start("reports", move || {
-        while let Ok(Saying { report, seen, record }) = reports.recv() {
-            let stored = store.tell(&me, &report, seen, record);
+        while let Ok(ReportUpdate { report, seen, record }) = reports.recv() {
+            let stored = store.put_report(&me, &report, seen, record);
             inbox.event(Event::Told(stored));
         }
     })?;
     Ok(sender)
 }
 
-pub fn task_lane(work: Tasks, inbox: &Inbox, look: &Pace) -> Result<Sender<Task>, Error> {
+pub fn task_lane(work: Tasks, inbox: &Inbox, probe_pace: &Pace) -> Result<Sender<Task>, Error> {
     let (sender, tasks) = channel::<Task>();
-    let (inbox, look) = (inbox.clone(), look.clone());
+    let (inbox, probe_pace) = (inbox.clone(), probe_pace.clone());
     worker::start("server", move || {
         // On this lane, so that it cannot interleave with a task that changes the replica's role.
         let mut configured = false;
@@ -131,14 +131,14 @@ pub fn task_lane(work: Tasks, inbox: &Inbox, look: &Pace) -> Result<Sender<Task>
                     .apply_durability()
                     .inspect_err(|error| tracing::warn!(%error, "cannot apply the durability setting yet"))
                     .is_ok();
-            let task = match tasks.recv_timeout(RECONFIGURE) {
+            let task = match tasks.recv_timeout(RECONFIGURE_INTERVAL) {
                 Ok(task) => task,
                 Err(RecvTimeoutError::Timeout) => continue,
                 Err(RecvTimeoutError::Disconnected) => return,
             };
             let (ended, error) = run_task(&task, |task| work.run(task));
-            inbox.put(Input::Served { event: Event::Served { task, ended }, error });
-            look.now();
+            inbox.put(Input::TaskEnded { event: Event::Served { task, ended }, error });
+            probe_pace.wake();
         }
     })?;
     Ok(sender)
@@ -153,7 +153,7 @@ fn run_task(task: &Task, run: impl FnOnce(&Task) -> Result<(), host_system::Erro
         return (Ended::Done, None);
     };
     tracing::warn!(?task, %error, took_ms, "database task failed");
-    std::thread::sleep(AFTER_FAILURE);
+    std::thread::sleep(FAILURE_DELAY);
     let is_recovery = matches!(error, host_system::Error::RecoveryFailed(_));
     (if is_recovery { Ended::RecoveryFailed } else { Ended::Failed }, Some(error.note()))
 }
@@ -179,7 +179,7 @@ mod tests {
     fn a_task_that_fails_at_once_cannot_be_repeated_at_once() {
         let (task, since) = (Task::SemiPrimary(true), clock::now());
         let (ended, error) = run_task(&task, |_| Err(host_system::Error::Sql("access denied".into())));
-        assert!(clock::now() >= since + AFTER_FAILURE);
+        assert!(clock::now() >= since + FAILURE_DELAY);
         assert!(ended == Ended::Failed && error.is_some());
         assert_eq!(run_task(&task, |_| Ok(())), (Ended::Done, None));
     }

@@ -1,5 +1,4 @@
-//! The lease that this host holds, kept for the agent's next process: one that is restarted within its lease goes on
-//! without its clients noticing.
+//! Saves this host's lease for the next agent process, so that a restart within the lease does not affect clients.
 
 use std::path::Path;
 use std::{fs, io};
@@ -8,23 +7,23 @@ use failover::Lease;
 use host_system::json_file::read;
 use serde::{Deserialize, Serialize};
 
-/// Not kept beyond a boot, by whose clock it ends.
+/// In `/run`, because the expiry is a time on the clock of this boot.
 const FILE: &str = "/run/quorate/database-lease.json";
 
-/// A lease with etcd's number for it.
+/// A lease with its etcd lease ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Held {
+pub struct HeldLease {
     pub lease: Lease,
     pub id: u64,
 }
 
-/// What an earlier process kept.
-pub fn kept() -> Option<Held> {
+/// Loads the lease that the previous process saved.
+pub fn load() -> Option<HeldLease> {
     read(FILE)
 }
 
-/// Keeps the lease, or forgets it.
-pub fn keep(held: Option<Held>) {
+/// Saves the lease, or deletes the file for `None`.
+pub fn save(held: Option<HeldLease>) {
     let path = Path::new(FILE);
     let done = match held {
         Some(held) => write(path, &held),
@@ -32,12 +31,12 @@ pub fn keep(held: Option<Held>) {
     };
     if let Err(error) = done {
         tracing::warn!(%error, file = FILE, "cannot update the lease file");
-        // An older one would say less than is so.
+        // An outdated file would understate the lease, for example by omitting that the server was made writable.
         let _ = fs::remove_file(path);
     }
 }
 
-fn write(path: &Path, held: &Held) -> io::Result<()> {
+fn write(path: &Path, held: &HeldLease) -> io::Result<()> {
     if let Some(directory) = path.parent() {
         fs::create_dir_all(directory)?;
     }
@@ -52,9 +51,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_lease_is_kept_for_root_alone() {
+    fn the_lease_file_round_trips_and_is_private() {
         let path = std::env::temp_dir().join(format!("quorate-lease-{}", std::process::id()));
-        let held = Held {
+        let held = HeldLease {
             lease: Lease { epoch: 7, until: Duration::from_millis(1500), opened: true, pinned: false },
             id: u64::MAX,
         };
@@ -62,7 +61,7 @@ mod tests {
         assert_eq!(read(&path), Some(held));
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         fs::write(&path, "{").unwrap();
-        assert_eq!(read::<Held>(&path), None);
+        assert_eq!(read::<HeldLease>(&path), None);
         fs::remove_file(&path).unwrap();
     }
 }

@@ -1,9 +1,10 @@
-//! The replicated database: the driver that carries out on this host what the failover protocol decides.
+//! Primary-replica replication: the driver that executes the failover protocol's decisions on this host.
 //!
-//! One thread runs the protocol: events come in over its [`Inbox`], actions go out to lanes that do one thing at a time
-//! each: the store, the lease, reports, the door, the server. A kill waits for no lane. `watch` looks at etcd and at
-//! the server, `canary` writes, `events` looks after scheduled events, `coordination` keeps etcd's leader
-//! elsewhere, `socket` takes orders and questions, `show` puts what is known into words.
+//! One thread runs the protocol. It receives events through its [`Inbox`], and sends actions to lanes: worker threads
+//! that each execute one action at a time, for etcd, the lease, reports, the client port and the server. A kill waits
+//! for no lane. `watch` polls etcd and the server, `canary` writes heartbeats, `events` manages scheduled events,
+//! `coordination` keeps the etcd leader off the primary's host, `socket` accepts local requests, and `show` derives the
+//! verdict, metrics and status.
 
 mod canary;
 mod coordination;
@@ -40,13 +41,13 @@ use host_database::replication::{Gate, Settings, Site, Tasks};
 use host_etcd::Access;
 use host_system::tls::Trust;
 
-/// Before what has to be there at the start is tried again.
-const AGAIN: Duration = Duration::from_secs(1);
+/// The delay before a failed setup step or `accept` is retried.
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// What reaches the protocol's thread.
+/// A message to the protocol's thread.
 enum Input {
     Event(Event),
-    /// A claim ended; the lease that it has if it succeeded.
+    /// A claim has completed. `lease` is its etcd lease ID if it succeeded.
     Claimed {
         event: Event,
         lease: u64,
@@ -56,12 +57,12 @@ enum Input {
         epoch: u64,
         lease: u64,
     },
-    /// Work on the server ended; why, where it failed.
-    Served {
+    /// A task on the server has ended, with the error if it failed.
+    TaskEnded {
         event: Event,
         error: Option<Note>,
     },
-    /// A look, with how far the server is behind its source, and why it does not apply.
+    /// The result of a server probe, with the replication lag and the reason why the applier has stopped.
     ServerFacts {
         event: Event,
         lag: Option<Duration>,
@@ -73,13 +74,13 @@ enum Input {
     },
     /// A primary asks for a failsafe confirmation.
     Confirm(SyncSender<Option<Duration>>),
-    Asked {
-        ask: Ask,
-        answer: SyncSender<Told>,
+    Request {
+        request: Ask,
+        reply: SyncSender<Told>,
     },
 }
 
-/// The protocol's ear.
+/// Sends inputs to the protocol's thread.
 #[derive(Clone)]
 struct Inbox(Sender<Input>);
 
@@ -89,12 +90,12 @@ impl Inbox {
     }
 
     fn put(&self, input: Input) {
-        // Whoever would hear it is gone only when the process ends.
+        // The receiver is dropped only when the process exits.
         let _ = self.0.send(input);
     }
 }
 
-/// Starts this host's part, if it has one.
+/// Starts the failover driver, if replication is configured on this host.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     let Some(replication) = config.replication.clone() else { return Ok(()) };
     let board = Arc::clone(board);
@@ -106,20 +107,21 @@ fn run(config: &Replication, board: &Arc<Board>) {
     let inbox = Inbox(sender);
     let site = site(config);
     let gate = Gate { port: config.port, replication_port: config.replication_port };
-    // Nothing is decided before the gate stands.
+    // The protocol must not start before the gate's nftables rules exist.
     while let Err(error) = gate.prepare() {
         tracing::error!(%error, "cannot set up the database's nftables rules");
-        std::thread::sleep(AGAIN);
+        std::thread::sleep(RETRY_INTERVAL);
     }
     if let Err(error) = host_database::replication::end_move(&vips(config), &gate) {
         tracing::warn!(%error, "cannot release the previous virtual IP; it will expire");
     }
-    let kept = lease::kept();
-    let node = Node::new(config.settings.clone(), kept.map(|held| held.lease)).with_promise(failsafe::stored_promise());
+    let saved = lease::load();
+    let node =
+        Node::new(config.settings.clone(), saved.map(|held| held.lease)).with_promise(failsafe::stored_promise());
     let parts = driver::Parts { config, site, gate, inbox, board };
-    match driver::Driver::start(parts, node, kept) {
+    match driver::Driver::start(parts, node, saved) {
         Ok(mut driver) => driver.run(&inputs),
-        // Without its threads the agent is of no use; systemd starts it again.
+        // The agent cannot work without its threads. systemd restarts it.
         Err(error) => {
             tracing::error!(%error, "cannot start the replication controller");
             std::process::abort();
@@ -145,7 +147,7 @@ fn trust(config: &Replication) -> Trust {
 
 fn tasks(config: &Replication, site: Site, gate: Gate) -> Tasks {
     let certificates = PathBuf::from(components::server::CERTIFICATES);
-    // Where the configuration names none, the first one is as good: nobody else is told it.
+    // If no server ID is configured, 1 will do, because no other host is assigned it.
     let server_id = config.server_ids.get(&config.settings.me).copied().unwrap_or(1);
     let sync_relay_log = config.durability == model::Durability::ReplicaDisk;
     let settings = Settings { server_id, sync_relay_log };
@@ -157,8 +159,8 @@ fn vips(config: &Replication) -> Vec<host_system::vip::Vip> {
     config.vip.iter().chain(&config.former_vips).cloned().map(vip).collect()
 }
 
-/// Gives copies of the data to the other database hosts, for ever.
-fn give(config: &Replication, site: Site) -> Result<(), Error> {
+/// Starts the thread that serves data copies to the other database hosts.
+fn start_copy_server(config: &Replication, site: Site) -> Result<(), Error> {
     let trust = trust(config);
     let Some(own) = config.addresses.get(&site.me).copied() else { return Ok(()) };
     let port = config.copy_port;
@@ -168,22 +170,22 @@ fn give(config: &Replication, site: Site) -> Result<(), Error> {
                 Ok(listener) => break listener,
                 Err(error) => {
                     tracing::warn!(%error, port, "cannot listen for data copy requests yet");
-                    std::thread::sleep(AGAIN);
+                    std::thread::sleep(RETRY_INTERVAL);
                 }
             }
         };
         for stream in listener.incoming() {
             let Ok(stream) = stream else {
-                std::thread::sleep(AGAIN);
+                std::thread::sleep(RETRY_INTERVAL);
                 continue;
             };
             let (trust, site) = (trust.clone(), site.clone());
-            let giving = std::thread::Builder::new().name("copy".to_owned()).spawn(move || {
+            let spawned = std::thread::Builder::new().name("copy".to_owned()).spawn(move || {
                 if let Err(error) = host_database::replication::give(stream, &trust, &site) {
                     tracing::warn!(%error, "cannot send a data copy");
                 }
             });
-            if let Err(error) = giving {
+            if let Err(error) = spawned {
                 tracing::warn!(%error, "cannot send a data copy");
             }
         }

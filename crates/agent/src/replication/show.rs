@@ -1,4 +1,4 @@
-//! What the protocol knows, for others: the verdict, the metrics, the status.
+//! Derives the verdict, the metrics and the status from the protocol's state.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,173 +9,175 @@ use wire::{Note, ProbeReport};
 
 use crate::board::{Answer, Following};
 
-/// A view that is older says nothing of now.
-const VIEW: Duration = Duration::from_secs(3);
-/// For so long a server must have followed before its lag counts. One that has just connected has not heard yet what it
-/// misses and takes itself for caught up; one that cannot apply is started again each second, only to fail again.
-const STEADY: Duration = Duration::from_secs(2);
+/// After this long without a read, etcd counts as unreachable.
+const MAX_VIEW_AGE: Duration = Duration::from_secs(3);
+/// How long a server must replicate before its lag counts. Just after connecting, it does not know what it is missing
+/// and reports no lag. A failing applier is restarted every second, only to fail again.
+const MIN_STEADY_DURATION: Duration = Duration::from_secs(2);
 
-/// For so long a server that goes on applying may be without its source and be taken for one that has followed all the
-/// time: it reconnects when it is to acknowledge, or no more to.
-const PAUSE: Duration = Duration::from_secs(1);
+/// How long a server that is still applying may be disconnected and still count as replicating continuously. It
+/// reconnects whenever it becomes, or stops being, synchronous.
+const MAX_RECONNECT_GAP: Duration = Duration::from_secs(1);
 
-/// A server that has tried for so long to connect to the primary is cut off from it. MariaDB goes on trying for a day, and
-/// knows of no lag meanwhile.
-const CUT_OFF: Duration = Duration::from_secs(5);
+/// A server that has tried to connect to the primary for this long is cut off from it. MariaDB keeps retrying for a
+/// day, and reports no lag meanwhile.
+const CUT_OFF_THRESHOLD: Duration = Duration::from_secs(5);
 
-/// A primary whose log does not go back far enough says so only after the connection is made.
-const ACCEPTED: Duration = Duration::from_millis(500);
+/// How long a connection must last to count as accepted. A primary that lacks the required logs rejects the replica
+/// only after it has connected.
+const ACCEPTANCE_DELAY: Duration = Duration::from_millis(500);
 /// A failed synchronous replica is replaced sooner than this, unless etcd rejects the change.
-const STALLED: Duration = Duration::from_secs(5);
+const STALLED_THRESHOLD: Duration = Duration::from_secs(5);
 /// The history counts the database as down once no commit has been acknowledged for this long.
-const BLOCKED: Duration = Duration::from_secs(1);
+const BLOCKED_THRESHOLD: Duration = Duration::from_secs(1);
 
-/// What is known besides what the protocol keeps.
+/// The driver's observations that the protocol does not track.
 #[derive(Clone, Debug, Default)]
-pub struct Aside {
+pub struct Observations {
     /// When etcd was read last.
-    pub viewed: Option<Duration>,
+    pub last_etcd_read: Option<Duration>,
     /// Why the primary's heartbeats do not commit.
     pub blocked: Option<Note>,
-    /// How far the server is behind its source, by its own word.
+    /// The lag that the server itself reports.
     lag: Option<Duration>,
-    /// When that was seen.
+    /// When the lag was read.
     seen: Duration,
-    course: Option<Course>,
+    streak: Option<Streak>,
     /// Since when the server has had no connection to the primary that it should follow.
     unconnected: Option<Duration>,
-    /// How far the primary's log went when it was first heard of, which this server has not received yet.
+    /// A position of the primary that this server has not received yet, and when it was first reported.
     awaited: Option<(Position, Duration)>,
-    /// What was last tried to get the server to work, and why that failed.
-    failed: Option<(Tried, Note)>,
+    /// The last failed attempt to start or clone the server, and its error.
+    failed: Option<(Attempt, Note)>,
     /// Where the server stopped applying, and why.
     halted: Option<(Position, Note)>,
     joining: Joining,
 }
 
-/// How far a server has come in following a primary for the first time. One that was away for long may need a copy instead.
+/// The progress of a server's first connection to a primary. After a long absence, it may need a clone instead.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum Joining {
     #[default]
     Untried,
-    Asked,
+    Requested,
     Accepted,
 }
 
-/// What gets a server to work.
+/// An attempt to bring the server into service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Tried {
+enum Attempt {
     Start,
     /// A start as a replica, whose crash recovery failed.
     Recovery,
     Copy,
 }
 
-/// What every look has shown for a while.
+/// A period of continuous replication from one source.
 #[derive(Clone, Debug)]
-struct Course {
+struct Streak {
     source: String,
     since: Duration,
-    /// Since when nothing is received.
+    /// Since when the server has received nothing.
     paused: Option<Duration>,
 }
 
-/// What one look shows of a server that should follow the present primary.
+/// The replication state, in one probe, of a server that should follow the current primary.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Copying<'a> {
+pub enum ReplicationState<'a> {
     From(&'a str),
-    /// It applies, and receives nothing at this moment.
+    /// The applier runs, but the server is not receiving.
     Paused(&'a str),
     No,
 }
 
-impl Aside {
+impl Observations {
     pub fn reads_etcd(&self, now: Duration) -> bool {
-        self.viewed.is_some_and(|at| now.saturating_sub(at) <= VIEW)
+        self.last_etcd_read.is_some_and(|at| now.saturating_sub(at) <= MAX_VIEW_AGE)
     }
 
-    /// What a look at this moment showed, and how far the server was behind.
-    pub fn looked(&mut self, at: Duration, copying: Copying<'_>, lag: Option<Duration>) {
+    /// Records a probe's replication state and lag.
+    pub fn record_probe(&mut self, at: Duration, replication_state: ReplicationState<'_>, lag: Option<Duration>) {
         self.seen = at;
         self.lag = lag;
-        self.unconnected = matches!(copying, Copying::Paused(_)).then(|| self.unconnected.unwrap_or(at));
-        let (Copying::From(source) | Copying::Paused(source)) = copying else {
-            self.course = None;
+        self.unconnected =
+            matches!(replication_state, ReplicationState::Paused(_)).then(|| self.unconnected.unwrap_or(at));
+        let (ReplicationState::From(source) | ReplicationState::Paused(source)) = replication_state else {
+            self.streak = None;
             return;
         };
-        let course = self.course.take().filter(|course| course.source == source);
-        let course = course.filter(|course| course.paused.is_none_or(|since| at.saturating_sub(since) <= PAUSE));
-        self.course = match copying {
-            Copying::From(_) => {
-                let since = course.map_or(at, |course| course.since);
-                if at.saturating_sub(since) >= ACCEPTED {
+        let streak = self.streak.take().filter(|streak| streak.source == source);
+        let streak =
+            streak.filter(|streak| streak.paused.is_none_or(|since| at.saturating_sub(since) <= MAX_RECONNECT_GAP));
+        self.streak = match replication_state {
+            ReplicationState::From(_) => {
+                let since = streak.map_or(at, |streak| streak.since);
+                if at.saturating_sub(since) >= ACCEPTANCE_DELAY {
                     self.joining = Joining::Accepted;
                 }
-                Some(Course { source: source.to_owned(), since, paused: None })
+                Some(Streak { source: source.to_owned(), since, paused: None })
             }
-            _ => course.map(|course| Course { paused: course.paused.or(Some(at)), ..course }),
+            _ => streak.map(|streak| Streak { paused: streak.paused.or(Some(at)), ..streak }),
         };
     }
 
-    /// The primary's log goes so far, by its own word, and this server has received so much of it; `None`: it does not
-    /// follow.
-    pub fn compare(&mut self, now: Duration, positions: Option<(&Position, Position)>) {
-        self.awaited = positions.and_then(|(told, received)| {
+    /// Records the primary's reported position and this server's received position; `None` if it does not follow.
+    pub fn record_positions(&mut self, now: Duration, positions: Option<(&Position, Position)>) {
+        self.awaited = positions.and_then(|(reported, received)| {
             let awaited = self.awaited.take().filter(|(position, _)| !received.covers(position));
-            awaited.or_else(|| (!received.covers(told)).then(|| (told.clone(), now)))
+            awaited.or_else(|| (!received.covers(reported)).then(|| (reported.clone(), now)))
         });
     }
 
-    /// The server has applied so much, and may say why no more. That holds until it gets further: it is started again each
-    /// second, and seems well until it fails again.
-    pub fn applied(&mut self, written: &Position, halted: Option<Note>) {
+    /// Records the applied position, and the applier's error if it has stopped. The error is kept until the position
+    /// advances, because the applier is restarted every second and looks healthy until it fails again.
+    pub fn record_applied(&mut self, written: &Position, halted: Option<Note>) {
         let before = self.halted.take().filter(|(at, _)| at == written);
         self.halted = halted.map(|why| (written.clone(), why)).or(before);
     }
 
-    /// Work on the server ended so.
-    pub fn served(&mut self, task: &Task, ended: Ended, error: Option<Note>) {
+    /// Records the outcome of a task on the server.
+    pub fn record_task(&mut self, task: &Task, ended: Ended, error: Option<Note>) {
         if matches!(task, Task::Follow(_)) && self.joining == Joining::Untried {
-            self.joining = Joining::Asked;
+            self.joining = Joining::Requested;
         }
-        let tried = match (task, ended) {
-            (Task::Start(_), Ended::RecoveryFailed) => Tried::Recovery,
-            (Task::Start(_), _) => Tried::Start,
-            (Task::Rebuild(_), _) => Tried::Copy,
+        let attempt = match (task, ended) {
+            (Task::Start(_), Ended::RecoveryFailed) => Attempt::Recovery,
+            (Task::Start(_), _) => Attempt::Start,
+            (Task::Rebuild(_), _) => Attempt::Copy,
             _ => return,
         };
-        self.failed = error.map(|error| (tried, error));
+        self.failed = error.map(|error| (attempt, error));
     }
 
-    /// How far the server is behind the primary, where that is known. By its own word it is not at all once it has applied
-    /// what it received: one that can receive nothing more, as with a full disk, would never know.
+    /// The lag behind the primary, if known. The server's own figure is zero once it has applied all that it received,
+    /// even if it can receive nothing more, as with a full disk.
     fn behind(&self) -> Option<Duration> {
         let awaited = self.awaited.as_ref().map_or(Duration::ZERO, |(_, since)| self.seen.saturating_sub(*since));
         self.lag.map(|lag| lag.max(awaited))
     }
 
     fn cut_off(&self) -> bool {
-        self.unconnected.is_some_and(|since| self.seen.saturating_sub(since) > CUT_OFF)
+        self.unconnected.is_some_and(|since| self.seen.saturating_sub(since) > CUT_OFF_THRESHOLD)
     }
 
     fn may_be_refused(&self) -> bool {
-        self.joining == Joining::Asked && self.awaited.is_some()
+        self.joining == Joining::Requested && self.awaited.is_some()
     }
 
     /// Why a server whose threads run does not follow.
-    fn hindrance(&self, node: &Node) -> Option<Note> {
+    fn replication_error(&self, node: &Node) -> Option<Note> {
         let halted = self.halted.as_ref().map(|(_, why)| why.clone());
         let unreached = source(node).filter(|_| self.cut_off());
         halted.or_else(|| unreached.map(|source| Note::new("replication-not-receiving").with("leader", &source.host)))
     }
 
     fn steady(&self) -> bool {
-        self.course.as_ref().is_some_and(|course| self.seen.saturating_sub(course.since) >= STEADY)
+        self.streak.as_ref().is_some_and(|streak| self.seen.saturating_sub(streak.since) >= MIN_STEADY_DURATION)
     }
 }
 
-/// The verdict `database`: whether this host is the open primary.
-pub fn answer(node: &Node, me: &str, aside: &Aside, now: Duration) -> Answer {
+/// The verdict `database`: whether this host is the writable primary.
+pub fn answer(node: &Node, me: &str, observations: &Observations, now: Duration) -> Answer {
     let state = node.state();
     let leader = node.view().and_then(|v| v.leader.as_ref()).map(|l| l.host.as_str());
     let (ok, until, note) = match &state {
@@ -184,7 +186,7 @@ pub fn answer(node: &Node, me: &str, aside: &Aside, now: Duration) -> Answer {
         }
         _ => (false, None, Some(why_not(node, leader, me))),
     };
-    let follows = follows(node) && aside.hindrance(node).is_none();
+    let follows = follows(node) && observations.replication_error(node).is_none();
     let blocked = awaits_replica(node, now).then(|| (history::COMMITS_BLOCKED.to_owned(), "yes".to_owned()));
     let report = ProbeReport {
         component: "replication".to_owned(),
@@ -194,12 +196,12 @@ pub fn answer(node: &Node, me: &str, aside: &Aside, now: Duration) -> Answer {
         readings: BTreeMap::from_iter(blocked),
         took_ms: 0,
     };
-    Answer { ok, note, until, reports: vec![report], gauges: gauges(node, me, aside) }
+    Answer { ok, note, until, reports: vec![report], gauges: gauges(node, me, observations) }
 }
 
 /// Whether commits have waited for an acknowledgement for so long that the history counts the database as down.
 pub fn awaits_replica(node: &Node, now: Duration) -> bool {
-    node.in_vain(now) >= BLOCKED
+    node.in_vain(now) >= BLOCKED_THRESHOLD
 }
 
 fn why_not(node: &Node, leader: Option<&str>, me: &str) -> Note {
@@ -215,53 +217,56 @@ pub fn follows(node: &Node) -> bool {
     source(node).is_some_and(|s| s.io)
 }
 
-/// What the last look showed, and how far the server was behind by its own word; `None`: nothing, the server was silent.
-pub fn copying(node: &Node, lag: Option<Duration>) -> Option<Copying<'_>> {
+/// The replication state in the last probe, given the server's reported lag; `None` if the server was unresponsive.
+pub fn replication_state(node: &Node, lag: Option<Duration>) -> Option<ReplicationState<'_>> {
     if node.local().is_some_and(|local| local.server == Server::Silent) {
         return None;
     }
     Some(match source(node) {
-        Some(source) if source.io && lag.is_some() => Copying::From(&source.host),
-        Some(source) => Copying::Paused(&source.host),
-        None => Copying::No,
+        Some(source) if source.io && lag.is_some() => ReplicationState::From(&source.host),
+        Some(source) => ReplicationState::Paused(&source.host),
+        None => ReplicationState::No,
     })
 }
 
-/// The server's source, if it is the present primary and what comes from it is applied.
+/// The server's source, if that is the current primary and its transactions are being applied.
 fn source(node: &Node) -> Option<&Source> {
     let (view, Server::Up(up)) = (node.view()?, &node.local()?.server) else { return None };
     let owner = owner(view);
     up.source.as_ref().filter(|s| owner == Some(s.host.as_str()) && s.sql && !s.diverged && !s.rows_differ)
 }
 
-/// Who leads and owns the record, if it has a log to follow.
+/// The lease holder, if the record is of its epoch and its log is not broken.
 fn owner(view: &EtcdFacts) -> Option<&str> {
     let (leader, record) = (view.leader.as_ref()?, view.known()?);
     (leader.epoch == record.epoch && record.log_broken_at.is_none()).then_some(leader.host.as_str())
 }
 
-/// How far the primary's log goes, by its own word, where this host follows it, and how much of it is here.
-pub fn compared(node: &Node) -> Option<(&Position, Position)> {
+/// The primary's reported position and this host's received position, if this host follows the primary.
+pub fn positions(node: &Node) -> Option<(&Position, Position)> {
     let (view, Server::Up(up)) = (node.view()?, &node.local()?.server) else { return None };
     let source = up.source.as_ref().filter(|_| follows(node))?;
     Some((&view.report(&source.host)?.applied, source.received.clone().or_further(&up.written)))
 }
 
-/// How far this host is behind the present primary; `None` when it does not follow it, or has not for long enough to know.
-/// A server that is silent for a moment was so far behind when it last answered.
-pub fn following(node: &Node, aside: &Aside) -> Option<Following> {
-    let (course, owner) = (aside.course.as_ref()?, owner(node.view()?)?);
-    let lag = aside.behind().filter(|_| aside.steady() && course.source == owner)?;
-    Some(Following { lag, at: aside.seen })
+/// This host's lag behind the current primary; `None` if it does not follow it, or not yet for long enough. A briefly
+/// unresponsive server keeps its last lag.
+pub fn following(node: &Node, observations: &Observations) -> Option<Following> {
+    let (streak, owner) = (observations.streak.as_ref()?, owner(node.view()?)?);
+    let lag = observations.behind().filter(|_| observations.steady() && streak.source == owner)?;
+    Some(Following { lag, at: observations.seen })
 }
 
-fn gauges(node: &Node, me: &str, aside: &Aside) -> BTreeMap<&'static str, u64> {
+fn gauges(node: &Node, me: &str, observations: &Observations) -> BTreeMap<&'static str, u64> {
     let mut gauges = BTreeMap::new();
     let primary = matches!(node.state(), NodeState::Primary { .. });
     gauges.insert("quorate_replication_primary", u64::from(primary));
-    gauges.insert("quorate_replication_following", u64::from(follows(node) && aside.hindrance(node).is_none()));
-    gauges.insert("quorate_replication_writes_blocked", u64::from(aside.blocked.is_some()));
-    let diverged = aside
+    gauges.insert(
+        "quorate_replication_following",
+        u64::from(follows(node) && observations.replication_error(node).is_none()),
+    );
+    gauges.insert("quorate_replication_writes_blocked", u64::from(observations.blocked.is_some()));
+    let diverged = observations
         .halted
         .as_ref()
         .is_some_and(|(_, why)| [wire_db::ROWS_DIFFER, wire_db::ERRANT, wire_db::SKIPPED].contains(&why.code.as_str()));
@@ -272,14 +277,14 @@ fn gauges(node: &Node, me: &str, aside: &Aside) -> BTreeMap<&'static str, u64> {
             gauges.insert("quorate_replication_synchronous", record.sync.len() as u64);
         }
     }
-    if let Some(lag) = aside.behind() {
+    if let Some(lag) = observations.behind() {
         gauges.insert("quorate_replication_lag_milliseconds", u64::try_from(lag.as_millis()).unwrap_or(u64::MAX));
     }
     gauges
 }
 
 /// The status, as the helper and `quorate db` ask for it.
-pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::Status {
+pub fn status(node: &Node, me: &str, observations: &Observations, now: Duration) -> wire_db::Status {
     let (state, why, asynchronous) = match node.state() {
         NodeState::Starting => (wire_db::MemberState::Starting, None, false),
         NodeState::Following { waits } => (wire_db::MemberState::Following, waits.map(str::to_owned), false),
@@ -294,9 +299,9 @@ pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::S
         state,
         why,
         asynchronous,
-        coordinated: aside.reads_etcd(now),
+        coordinated: observations.reads_etcd(now),
         failsafe: node.is_confirmed_by_peers(now),
-        blocked: aside.blocked.clone(),
+        blocked: observations.blocked.clone(),
         pausable: true,
         pinned: node.is_pinned(),
         lease_overdue: node.lease_overdue(now),
@@ -308,15 +313,15 @@ pub fn status(node: &Node, me: &str, aside: &Aside, now: Duration) -> wire_db::S
             primary: r.primary.host.clone(),
             sync: r.sync.iter().map(|m| m.host.clone()).collect(),
         }),
-        server: server(node, aside),
-        trouble: trouble(node, me, aside),
-        writes_stalled: node.in_vain(now) >= STALLED,
+        server: server(node, observations),
+        trouble: trouble(node, me, observations),
+        writes_stalled: node.in_vain(now) >= STALLED_THRESHOLD,
         ..wire_db::Status::default()
     }
 }
 
-/// Why the server does not work, if it was tried to get it to.
-fn trouble(node: &Node, me: &str, aside: &Aside) -> Option<Note> {
+/// Why the server is not in service, such as a failed start or clone.
+fn trouble(node: &Node, me: &str, observations: &Observations) -> Option<Note> {
     if let Some(ahead) = node.rolled_back_behind().filter(|_| matches!(node.state(), NodeState::Following { .. }))
         && node.view().is_some_and(|view| view.leader.is_none())
     {
@@ -329,7 +334,7 @@ fn trouble(node: &Node, me: &str, aside: &Aside) -> Option<Note> {
         _ => {}
     }
     if let Some(record) = node.view().and_then(EtcdFacts::known).filter(|record| record.log_broken_at.is_some())
-        && (record.primary.host != me || aside.failed.is_none())
+        && (record.primary.host != me || observations.failed.is_none())
     {
         return Some(Note::new("replication-log-broken").with("host", &record.primary.host));
     }
@@ -338,29 +343,29 @@ fn trouble(node: &Node, me: &str, aside: &Aside) -> Option<Note> {
     }
     // An operator's order for a clone expires. The reason for it must then be visible again.
     let retries_copy = matches!(node.state(), NodeState::Following { waits: Some("rebuild") });
-    // A start that failed is what the copy repairs. The other failures speak of the copy themselves.
-    let explains_copy = retries_copy && matches!(aside.failed, Some((Tried::Copy | Tried::Recovery, _)));
+    // A failed start is what the clone repairs. The notes of the other failures already mention the clone.
+    let explains_copy = retries_copy && matches!(observations.failed, Some((Attempt::Copy | Attempt::Recovery, _)));
     if let Some(source) = node.copies_from().filter(|_| !explains_copy) {
         return Some(Note::new(wire::COPYING).with("leader", source));
     }
-    let Some((tried, error)) = &aside.failed else { return aside.hindrance(node) };
+    let Some((attempt, error)) = &observations.failed else { return observations.replication_error(node) };
     let up = matches!(node.local().map(|s| &s.server), Some(Server::Up(_)));
-    if follows(node) || (up && !(*tried == Tried::Copy && retries_copy)) {
-        return aside.hindrance(node);
+    if follows(node) || (up && !(*attempt == Attempt::Copy && retries_copy)) {
+        return observations.replication_error(node);
     }
     let leader = node.view().and_then(|v| v.leader.as_ref()).map(|l| l.host.as_str()).filter(|host| *host != me);
-    let code = match (tried, leader) {
-        (Tried::Recovery, Some(_)) => "replication-copies-anew",
-        (Tried::Copy, _) => "replication-copy-fails",
+    let code = match (attempt, leader) {
+        (Attempt::Recovery, Some(_)) => "replication-copies-anew",
+        (Attempt::Copy, _) => "replication-copy-fails",
         (_, Some(_)) => "replication-start-fails",
         (_, None) => "replication-start-fails-alone",
     };
-    // What the server itself said, without what says that it did not start.
-    let said = error.args.get("error").cloned().unwrap_or_else(|| error.to_string());
-    Some(Note::new(code).with("host", me).with("leader", leader.unwrap_or("-")).with("error", said))
+    // The server's own error, without the wrapper that says that it did not start.
+    let server_error = error.args.get("error").cloned().unwrap_or_else(|| error.to_string());
+    Some(Note::new(code).with("host", me).with("leader", leader.unwrap_or("-")).with("error", server_error))
 }
 
-fn server(node: &Node, aside: &Aside) -> wire_db::Server {
+fn server(node: &Node, observations: &Observations) -> wire_db::Server {
     let Some(Server::Up(up)) = node.local().map(|s| &s.server) else { return wire_db::Server::default() };
     let source = up.source.as_ref();
     wire_db::Server {
@@ -368,11 +373,11 @@ fn server(node: &Node, aside: &Aside) -> wire_db::Server {
         instance: up.instance.clone(),
         writable: up.writable,
         source: source.map(|s| s.host.clone()),
-        io: source.is_some_and(|s| s.io) && !aside.cut_off() && !aside.may_be_refused(),
-        sql: source.is_some_and(|s| s.sql) && aside.halted.is_none(),
+        io: source.is_some_and(|s| s.io) && !observations.cut_off() && !observations.may_be_refused(),
+        sql: source.is_some_and(|s| s.sql) && observations.halted.is_none(),
         position: up.written.to_string(),
         received: source.map(|s| s.received.to_string()).unwrap_or_default(),
-        lag_ms: aside.behind().and_then(|lag| u64::try_from(lag.as_millis()).ok()),
+        lag_ms: observations.behind().and_then(|lag| u64::try_from(lag.as_millis()).ok()),
         out_of_space: up.out_of_space,
     }
 }
@@ -381,88 +386,97 @@ fn server(node: &Node, aside: &Aside) -> wire_db::Server {
 mod tests {
     use super::*;
 
-    fn steady_at(aside: &mut Aside, ms: u64, copying: Copying<'_>) -> bool {
-        aside.looked(Duration::from_millis(ms), copying, None);
-        aside.steady()
+    fn steady_at(observations: &mut Observations, ms: u64, replication_state: ReplicationState<'_>) -> bool {
+        observations.record_probe(Duration::from_millis(ms), replication_state, None);
+        observations.steady()
     }
 
     #[test]
-    fn who_begins_to_follow_is_not_near_before_that_has_lasted() {
-        let mut aside = Aside::default();
-        let mut look = |ms, copying| steady_at(&mut aside, ms, copying);
-        let a = Copying::From("a");
-        assert!(!look(0, a) && !look(1800, a));
-        assert!(look(2000, a));
-        // Every second it is started again, and fails again.
-        let again: Vec<bool> = (11..30).map(|i| look(i * 200, if i % 5 == 0 { Copying::No } else { a })).collect();
+    fn lag_counts_only_after_steady_replication() {
+        let mut observations = Observations::default();
+        let mut probe = |ms, replication_state| steady_at(&mut observations, ms, replication_state);
+        let a = ReplicationState::From("a");
+        assert!(!probe(0, a) && !probe(1800, a));
+        assert!(probe(2000, a));
+        // The applier is restarted every second, and fails again.
+        let again: Vec<bool> =
+            (11..30).map(|i| probe(i * 200, if i % 5 == 0 { ReplicationState::No } else { a })).collect();
         assert!(again[..4].iter().all(|steady| *steady));
         assert!(!again[4..].iter().any(|steady| *steady), "{again:?}");
     }
 
     #[test]
-    fn who_connects_again_at_once_has_followed_all_the_time() {
-        let mut aside = Aside::default();
-        let mut look = |ms, copying| steady_at(&mut aside, ms, copying);
-        assert!(!look(0, Copying::Paused("a")) && !look(100, Copying::From("a")));
-        assert!(look(2100, Copying::From("a")));
-        assert!(look(2300, Copying::Paused("a")) && look(3200, Copying::Paused("a")) && look(3300, Copying::From("a")));
-        // Not where that takes long, and not where it is another one's.
-        assert!(look(3500, Copying::Paused("a")) && !look(4600, Copying::From("a")));
-        assert!(look(6600, Copying::From("a")) && !look(6700, Copying::From("b")));
+    fn a_quick_reconnect_keeps_replication_steady() {
+        let mut observations = Observations::default();
+        let mut probe = |ms, replication_state| steady_at(&mut observations, ms, replication_state);
+        assert!(!probe(0, ReplicationState::Paused("a")) && !probe(100, ReplicationState::From("a")));
+        assert!(probe(2100, ReplicationState::From("a")));
+        assert!(
+            probe(2300, ReplicationState::Paused("a"))
+                && probe(3200, ReplicationState::Paused("a"))
+                && probe(3300, ReplicationState::From("a"))
+        );
+        // A long disconnection or a different source ends the period.
+        assert!(probe(3500, ReplicationState::Paused("a")) && !probe(4600, ReplicationState::From("a")));
+        assert!(probe(6600, ReplicationState::From("a")) && !probe(6700, ReplicationState::From("b")));
     }
 
     #[test]
-    fn who_joins_from_behind_receives_only_when_the_primary_has_not_refused_it() {
-        let mut aside = Aside { awaited: Some((Position::default(), Duration::ZERO)), ..Aside::default() };
+    fn a_lagging_replica_may_be_refused_until_its_connection_has_lasted() {
+        let mut observations =
+            Observations { awaited: Some((Position::default(), Duration::ZERO)), ..Observations::default() };
         let mut follow = |ms| {
-            aside.served(&Task::Follow("a".to_owned()), Ended::Done, None);
-            aside.looked(Duration::from_millis(ms), Copying::From("a"), None);
-            aside.may_be_refused()
+            observations.record_task(&Task::Follow("a".to_owned()), Ended::Done, None);
+            observations.record_probe(Duration::from_millis(ms), ReplicationState::From("a"), None);
+            observations.may_be_refused()
         };
         assert_eq!([0, 200, 500, 9000].map(&mut follow), [true, true, false, false]);
     }
 
     #[test]
-    fn who_tries_to_connect_for_long_is_cut_off() {
-        let mut aside = Aside::default();
-        let mut look = |seconds, copying| {
-            aside.looked(Duration::from_secs(seconds), copying, None);
-            aside.cut_off()
+    fn a_replica_that_cannot_connect_is_cut_off() {
+        let mut observations = Observations::default();
+        let mut probe = |seconds, replication_state| {
+            observations.record_probe(Duration::from_secs(seconds), replication_state, None);
+            observations.cut_off()
         };
-        let (connected, trying) = (Copying::From("a"), Copying::Paused("a"));
+        let (connected, trying) = (ReplicationState::From("a"), ReplicationState::Paused("a"));
         assert_eq!(
-            [look(0, connected), look(1, trying), look(6, trying), look(7, trying)],
+            [probe(0, connected), probe(1, trying), probe(6, trying), probe(7, trying)],
             [false, false, false, true]
         );
-        assert_eq!([look(8, connected), look(9, trying), look(20, Copying::No), look(21, trying)], [false; 4]);
+        assert_eq!(
+            [probe(8, connected), probe(9, trying), probe(20, ReplicationState::No), probe(21, trying)],
+            [false; 4]
+        );
     }
 
     #[test]
-    fn who_cannot_apply_is_not_well_before_it_gets_further() {
-        let mut aside = Aside::default();
-        let mut look = |written, fails: bool| {
-            aside.applied(&Position::at(1, written), fails.then(|| Note::new("replication-apply-fails")));
-            aside.halted.is_some()
+    fn an_applier_error_persists_until_the_position_advances() {
+        let mut observations = Observations::default();
+        let mut probe = |written, fails: bool| {
+            observations.record_applied(&Position::at(1, written), fails.then(|| Note::new("replication-apply-fails")));
+            observations.halted.is_some()
         };
-        assert_eq!([look(7, false), look(7, true), look(7, false), look(8, false)], [false, true, true, false]);
+        assert_eq!([probe(7, false), probe(7, true), probe(7, false), probe(8, false)], [false, true, true, false]);
     }
 
     #[test]
-    fn who_receives_nothing_more_falls_behind() {
+    fn lag_grows_while_nothing_is_received() {
         let position = |text: &str| text.parse::<Position>().unwrap();
-        let mut aside = Aside::default();
-        let mut look = |ms, told, received| {
+        let mut observations = Observations::default();
+        let mut probe = |ms, reported, received| {
             let now = Duration::from_millis(ms);
-            aside.compare(now, Some((&position(told), position(received))));
-            aside.looked(now, Copying::From("a"), Some(Duration::ZERO));
-            aside.behind().unwrap().as_millis()
+            observations.record_positions(now, Some((&position(reported), position(received))));
+            observations.record_probe(now, ReplicationState::From("a"), Some(Duration::ZERO));
+            observations.behind().unwrap().as_millis()
         };
-        assert_eq!(look(0, "0-1-10", "0-1-10"), 0);
-        assert_eq!(look(200, "0-1-12", "0-1-11"), 0);
-        // It receives, if always a little late.
-        assert_eq!(look(400, "0-1-14", "0-1-13"), 0);
-        assert_eq!(look(600, "0-1-16", "0-1-13"), 200);
-        assert_eq!(look(9400, "0-1-90", "0-1-13"), 9000);
-        assert_eq!(look(9600, "0-1-92", "0-1-92"), 0);
+        assert_eq!(probe(0, "0-1-10", "0-1-10"), 0);
+        assert_eq!(probe(200, "0-1-12", "0-1-11"), 0);
+        // The server keeps receiving, although slightly late.
+        assert_eq!(probe(400, "0-1-14", "0-1-13"), 0);
+        assert_eq!(probe(600, "0-1-16", "0-1-13"), 200);
+        assert_eq!(probe(9400, "0-1-90", "0-1-13"), 9000);
+        assert_eq!(probe(9600, "0-1-92", "0-1-92"), 0);
     }
 }

@@ -1,4 +1,4 @@
-//! The agent's own socket on the host, for root: questions and orders, one JSON line there, one back.
+//! The agent's Unix socket, for root only. Each connection carries one JSON line as the request, and one as the reply.
 
 use std::fs;
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -14,12 +14,12 @@ use wire::database::replication::{AGENT_SOCKET, Ask, Told};
 use super::{Inbox, Input};
 use crate::{Error, worker};
 
-/// For a line to come, and to go.
-const LIMIT: Duration = Duration::from_secs(1);
-/// For the protocol's answer.
-const ANSWER: Duration = Duration::from_millis(700);
-/// A question is some dozens of bytes.
-const LONGEST: u64 = 4096;
+/// For reading the request, and for writing the reply.
+const IO_TIMEOUT: Duration = Duration::from_secs(1);
+/// For the reply of the protocol's thread.
+const REPLY_TIMEOUT: Duration = Duration::from_millis(700);
+/// A request is a few dozen bytes.
+const MAX_REQUEST_BYTES: u64 = 4096;
 
 /// Starts listening.
 pub fn start(inbox: Inbox) -> Result<(), Error> {
@@ -27,9 +27,9 @@ pub fn start(inbox: Inbox) -> Result<(), Error> {
     worker::start("socket", move || {
         for stream in listener.incoming() {
             match stream {
-                // One after another: whoever asks is root, and gets its answer from memory.
+                // Requests are handled sequentially: only root can connect, and replies come from memory.
                 Ok(stream) => {
-                    if let Err(error) = answer(stream, &inbox) {
+                    if let Err(error) = handle_request(stream, &inbox) {
                         tracing::debug!(%error, "cannot answer a request on the agent's socket");
                     }
                 }
@@ -43,29 +43,29 @@ fn listen(path: &Path) -> io::Result<UnixListener> {
     if let Some(directory) = path.parent() {
         fs::create_dir_all(directory)?;
     }
-    // Bound under another name, so that nobody ever finds it open to all.
-    let aside = path.with_extension("new");
-    let _ = fs::remove_file(&aside);
-    let listener = UnixListener::bind(&aside)?;
-    fs::set_permissions(&aside, fs::Permissions::from_mode(0o600))?;
-    fs::rename(&aside, path)?;
+    // Bound under a temporary name, so that the final path never has open permissions.
+    let temporary = path.with_extension("new");
+    let _ = fs::remove_file(&temporary);
+    let listener = UnixListener::bind(&temporary)?;
+    fs::set_permissions(&temporary, fs::Permissions::from_mode(0o600))?;
+    fs::rename(&temporary, path)?;
     Ok(listener)
 }
 
-fn answer(stream: UnixStream, inbox: &Inbox) -> io::Result<()> {
-    stream.set_read_timeout(Some(LIMIT))?;
-    stream.set_write_timeout(Some(LIMIT))?;
+fn handle_request(stream: UnixStream, inbox: &Inbox) -> io::Result<()> {
+    stream.set_read_timeout(Some(IO_TIMEOUT))?;
+    stream.set_write_timeout(Some(IO_TIMEOUT))?;
     let mut line = String::new();
-    BufReader::new((&stream).take(LONGEST)).read_line(&mut line)?;
-    let told = match serde_json::from_str::<Ask>(&line) {
-        Ok(ask) => {
-            let (answer, told) = sync_channel(1);
-            inbox.put(Input::Asked { ask, answer });
-            told.recv_timeout(ANSWER).unwrap_or_else(|_| Told::Refused(Note::new("agent-starting")))
+    BufReader::new((&stream).take(MAX_REQUEST_BYTES)).read_line(&mut line)?;
+    let response = match serde_json::from_str::<Ask>(&line) {
+        Ok(request) => {
+            let (reply, replies) = sync_channel(1);
+            inbox.put(Input::Request { request, reply });
+            replies.recv_timeout(REPLY_TIMEOUT).unwrap_or_else(|_| Told::Refused(Note::new("agent-starting")))
         }
         Err(error) => Told::Refused(Note::new("agent-question").with("error", error)),
     };
-    let mut bytes = serde_json::to_vec(&told)?;
+    let mut bytes = serde_json::to_vec(&response)?;
     bytes.push(b'\n');
     (&stream).write_all(&bytes)
 }
@@ -77,20 +77,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_is_answered_by_a_line() {
+    fn a_request_line_gets_one_reply_line() {
         let path = std::env::temp_dir().join(format!("quorate-socket-{}", std::process::id()));
         let listener = listen(&path).unwrap();
         assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
         let (sender, inputs) = channel();
         std::thread::spawn(move || {
-            while let Ok(Input::Asked { ask, answer }) = inputs.recv() {
-                assert_eq!(ask, Ask::Switchover { to: None });
-                answer.send(Told::Accepted).unwrap();
+            while let Ok(Input::Request { request, reply }) = inputs.recv() {
+                assert_eq!(request, Ask::Switchover { to: None });
+                reply.send(Told::Accepted).unwrap();
             }
         });
         std::thread::spawn(move || {
             for stream in listener.incoming() {
-                answer(stream.unwrap(), &Inbox(sender.clone())).unwrap();
+                handle_request(stream.unwrap(), &Inbox(sender.clone())).unwrap();
             }
         });
         let ask = |line: &str| {

@@ -1,4 +1,4 @@
-//! What the protocol keeps in etcd: the leader's key, which goes with its lease, the record, and a report of each host.
+//! The protocol's state in etcd: the leader key, which expires with its lease, the record, and one report per host.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -12,17 +12,17 @@ const LEADER: &str = "quorate/database/leader";
 const RECORD: &str = wire::database::replication::RECORD_KEY;
 const HOSTS: &str = wire::database::replication::REPORT_KEYS;
 
-/// For a change: longer than an election of etcd's own leader usually takes.
-const CHANGE: Duration = Duration::from_millis(1500);
+/// Longer than an etcd leader election usually takes.
+const WRITE_TIMEOUT: Duration = Duration::from_millis(1500);
 /// For a report while etcd commits quickly. A write that was forwarded to a lost etcd leader is never answered, and must
 /// not delay the heartbeat or challenge that follows the election.
-const QUICK_REPORT: Duration = Duration::from_millis(500);
-/// For a read of everything, over all endpoints.
-const READ: Duration = Duration::from_secs(1);
+const MIN_REPORT_TIMEOUT: Duration = Duration::from_millis(500);
+/// For a read of the whole state, including the attempts on all endpoints.
+const READ_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The leader key's value.
 #[derive(Serialize, Deserialize)]
-struct Named {
+struct LeaderValue {
     host: String,
 }
 
@@ -31,22 +31,22 @@ pub struct Store {
     access: Access,
     answering: Answering,
     client: Option<Client>,
-    /// Which etcd answered last: one that was restored is another.
+    /// The ID of the etcd cluster that last replied. A restored etcd has a different one.
     cluster: String,
     /// How long the last report took.
     report_latency: Duration,
 }
 
-/// A claim that succeeded, or did not.
+/// The outcome of a claim on the leader key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Claim {
     pub stored: Stored,
-    /// The lease that the leader's key hangs on.
+    /// The lease that the leader key is attached to.
     pub lease: u64,
 }
 
 impl Store {
-    /// Nothing is opened yet.
+    /// Does not connect yet.
     pub fn new(access: Access, answering: &Answering) -> Self {
         Self {
             access,
@@ -64,19 +64,20 @@ impl Store {
         }
     }
 
-    /// Which etcd the last view is of.
+    /// The ID of the etcd cluster that supplied the last view.
     pub fn cluster(&self) -> &str {
         &self.cluster
     }
 
-    /// Everything, as of one revision.
+    /// Reads the whole state at one revision.
     pub fn view(&mut self) -> Result<EtcdFacts, Trouble> {
-        let range = self.client()?.range(PREFIX, Instant::now() + READ)?;
+        let range = self.client()?.range(PREFIX, Instant::now() + READ_TIMEOUT)?;
         self.cluster.clone_from(&range.cluster);
         parse(&range).map_err(|key| Trouble::Silent(format!("cannot parse the value of etcd key {key}")))
     }
 
-    /// Takes the lead, if nobody has it and the record is as it was seen. The lease lives from before this returns.
+    /// Creates the leader key, if none exists and the record is still at revision `seen`. The lease's TTL starts before
+    /// this returns.
     pub fn claim(&mut self, host: &str, seen: u64, ttl: Duration) -> Claim {
         let compares = vec![
             Compare::Created { key: LEADER.to_owned(), revision: 0 },
@@ -84,8 +85,8 @@ impl Store {
         ];
         let claim = self.put_leader(host, ttl, compares);
         if claim.stored == Stored::Unknown {
-            // Without its lease, a claim that is still under way cannot succeed.
-            self.end(claim.lease);
+            // Revoke the lease, so that a claim that is still in flight cannot succeed.
+            self.revoke(claim.lease);
         }
         claim
     }
@@ -97,7 +98,7 @@ impl Store {
     }
 
     fn put_leader(&mut self, host: &str, ttl: Duration, compares: Vec<Compare>) -> Claim {
-        let deadline = Instant::now() + CHANGE;
+        let deadline = Instant::now() + WRITE_TIMEOUT;
         let seconds = ttl.as_secs() + u64::from(ttl.subsec_nanos() > 0);
         let lease = match self.client().and_then(|client| client.grant(seconds, deadline)) {
             Ok(lease) => lease,
@@ -106,24 +107,24 @@ impl Store {
                 return Claim { stored: Stored::Refused, lease: 0 };
             }
         };
-        let value = json(&Named { host: host.to_owned() });
+        let value = json(&LeaderValue { host: host.to_owned() });
         let txn = Txn { compares, changes: vec![Change::Put { key: LEADER.to_owned(), value, lease: Some(lease) }] };
         let stored = self.change(&txn, deadline);
         if stored == Stored::Refused {
-            self.end(lease);
+            self.revoke(lease);
         }
         Claim { stored, lease }
     }
 
     /// Changes the record.
     pub fn amend(&mut self, amendment: &Amendment) -> Stored {
-        let txn = amended(amendment);
-        self.change(&txn, Instant::now() + CHANGE)
+        let txn = amendment_txn(amendment);
+        self.change(&txn, Instant::now() + WRITE_TIMEOUT)
     }
 
-    /// Puts a host's report if the last one is still at the revision `seen`; with `record`, only if the record is at this
-    /// one.
-    pub fn tell(&mut self, host: &str, report: &Report, seen: u64, record: Option<u64>) -> Stored {
+    /// Writes a host's report if the previous one is still at revision `seen`. With `record`, the record must also be
+    /// at that revision.
+    pub fn put_report(&mut self, host: &str, report: &Report, seen: u64, record: Option<u64>) -> Stored {
         let key = format!("{HOSTS}{host}");
         let mut compares = vec![Compare::Modified { key: key.clone(), revision: seen }];
         compares.extend(record.map(|revision| Compare::Modified { key: RECORD.to_owned(), revision }));
@@ -134,29 +135,28 @@ impl Store {
         stored
     }
 
-    /// Gives the lead of an epoch up, whether or not its lease is known.
+    /// Deletes the leader key of an epoch, and revokes its lease if the ID is known.
     pub fn release(&mut self, epoch: u64, lease: Option<u64>) {
-        self.change(&leader_deletion(epoch, &BTreeMap::new()), Instant::now() + CHANGE);
+        self.change(&leader_deletion(epoch, &BTreeMap::new()), Instant::now() + WRITE_TIMEOUT);
         if let Some(lease) = lease {
-            self.end(lease);
+            self.revoke(lease);
         }
     }
 
     /// Deletes another host's leader key, unless one of these reports has changed.
     pub fn depose(&mut self, epoch: u64, unchanged: &BTreeMap<String, u64>) {
-        if let Stored::Done(_) = self.change(&leader_deletion(epoch, unchanged), Instant::now() + CHANGE) {
+        if let Stored::Done(_) = self.change(&leader_deletion(epoch, unchanged), Instant::now() + WRITE_TIMEOUT) {
             tracing::warn!(epoch, "deposed the primary, which sent no heartbeat for the duration of its lease");
         }
     }
 
-    /// Prolongs a lease, and returns its TTL; zero when there is no such lease any more.
+    /// Renews a lease, and returns its TTL; zero if the lease no longer exists.
     pub fn renew(&mut self, lease: u64, limit: Duration) -> Result<Duration, Trouble> {
         self.client()?.keep_alive(lease, Instant::now() + limit)
     }
 
-    fn end(&mut self, lease: u64) {
-        // Otherwise it ends by itself.
-        if let Err(trouble) = self.client().and_then(|c| c.revoke(lease, Instant::now() + CHANGE)) {
+    fn revoke(&mut self, lease: u64) {
+        if let Err(trouble) = self.client().and_then(|c| c.revoke(lease, Instant::now() + WRITE_TIMEOUT)) {
             tracing::debug!(%trouble, "cannot revoke the lease; it will expire");
         }
     }
@@ -174,7 +174,7 @@ impl Store {
 }
 
 fn report_timeout(previous_latency: Duration) -> Duration {
-    (4 * previous_latency).clamp(QUICK_REPORT, CHANGE)
+    (4 * previous_latency).clamp(MIN_REPORT_TIMEOUT, WRITE_TIMEOUT)
 }
 
 fn reports_unchanged(revisions: &BTreeMap<String, u64>) -> impl Iterator<Item = Compare> {
@@ -187,7 +187,7 @@ fn leader_deletion(epoch: u64, unchanged: &BTreeMap<String, u64>) -> Txn {
     Txn { compares, changes: vec![Change::Delete { key: LEADER.to_owned() }] }
 }
 
-fn amended(Amendment { record, seen, epoch, unchanged }: &Amendment) -> Txn {
+fn amendment_txn(Amendment { record, seen, epoch, unchanged }: &Amendment) -> Txn {
     let mut compares = vec![
         Compare::Modified { key: RECORD.to_owned(), revision: *seen },
         Compare::Created { key: LEADER.to_owned(), revision: epoch.unwrap_or(0) },
@@ -197,17 +197,17 @@ fn amended(Amendment { record, seen, epoch, unchanged }: &Amendment) -> Txn {
 }
 
 fn json(value: &impl Serialize) -> Vec<u8> {
-    // Structures of this program's own always have a form.
+    // Serializing these types cannot fail.
     serde_json::to_vec(value).unwrap_or_default()
 }
 
-/// The view; the error names the key that is not understood. A record that cannot be read must not pass for none.
+/// Parses the view. The error names the invalid key. An unreadable record must not be mistaken for a missing one.
 fn parse(range: &Range) -> Result<EtcdFacts, String> {
     let mut view = EtcdFacts { revision: range.revision, ..EtcdFacts::default() };
     for entry in &range.entries {
         let damaged = |_| entry.key.clone();
         if entry.key == LEADER {
-            let Named { host } = serde_json::from_slice(&entry.value).map_err(damaged)?;
+            let LeaderValue { host } = serde_json::from_slice(&entry.value).map_err(damaged)?;
             view.leader = Some(Leader { host, epoch: entry.create_revision });
         } else if entry.key == RECORD {
             view.record = Some((serde_json::from_slice(&entry.value).map_err(damaged)?, entry.mod_revision));
@@ -245,11 +245,11 @@ mod tests {
     }
 
     #[test]
-    fn what_was_put_is_read_again() {
+    fn stored_values_round_trip() {
         let report = Report { instance: "i".into(), ..Report::default() };
         let entries = vec![
             entry("quorate/database/hosts/b", json(&report)),
-            entry("quorate/database/leader", json(&Named { host: "a".into() })),
+            entry("quorate/database/leader", json(&LeaderValue { host: "a".into() })),
             entry("quorate/database/record", json(&record())),
             entry("quorate/database/later", b"?".to_vec()),
         ];
@@ -261,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_that_is_not_understood_is_not_taken_for_none() {
+    fn an_invalid_record_is_an_error() {
         let entries = vec![entry("quorate/database/record", b"{}".to_vec())];
         assert_eq!(parse(&Range { revision: 1, entries, ..Range::default() }).unwrap_err(), "quorate/database/record");
     }
@@ -284,9 +284,9 @@ mod tests {
     }
 
     #[test]
-    fn an_amendment_depends_on_all_it_rests_on() {
+    fn an_amendment_compares_the_record_the_epoch_and_the_reports() {
         let unchanged = [("b".to_owned(), 0), ("c".to_owned(), 5)].into();
-        let txn = amended(&Amendment { record: record(), seen: 9, epoch: Some(7), unchanged });
+        let txn = amendment_txn(&Amendment { record: record(), seen: 9, epoch: Some(7), unchanged });
         let modified = |key: &str, revision| Compare::Modified { key: format!("quorate/database/{key}"), revision };
         assert_eq!(
             txn.compares,
@@ -297,7 +297,7 @@ mod tests {
                 modified("hosts/c", 5),
             ]
         );
-        let forced = amended(&Amendment { record: record(), seen: 9, epoch: None, unchanged: [].into() });
+        let forced = amendment_txn(&Amendment { record: record(), seen: 9, epoch: None, unchanged: [].into() });
         assert_eq!(forced.compares[1], Compare::Created { key: LEADER.into(), revision: 0 });
     }
 }

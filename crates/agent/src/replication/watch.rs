@@ -1,4 +1,4 @@
-//! Looking: at etcd and at the server, each on a thread of its own, as often as the protocol wants.
+//! Polls etcd and the server, each on its own thread, at the intervals that the protocol sets.
 
 use std::path::Path;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -20,58 +20,60 @@ use super::store::Store;
 use super::{Inbox, Input};
 use crate::{Error, worker};
 
-/// Between two looks for connections of replicas that are gone: sooner than a host boots.
-const SWEEP: Duration = Duration::from_secs(3);
-/// An order to bootstrap that is older was for another time.
-const FOUND: Duration = Duration::from_secs(300);
-/// Commits that have waited in vain for so long make the next look reconnect, and again after as long.
-const DOUBT: Duration = Duration::from_secs(1);
+/// The interval between checks for connections of dead replicas. It is shorter than a host's reboot.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(3);
+/// An older bootstrap flag is left over from an earlier run.
+const MAX_BOOTSTRAP_FLAG_AGE: Duration = Duration::from_secs(300);
+/// Each time that commits have waited this much longer without an acknowledgement, the next probe uses a new
+/// connection.
+const RECONNECT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Shorter waits, as for the lock at the end of a backup, are not reported.
-const BLOCKED: Duration = Duration::from_secs(3);
+const BLOCKED_THRESHOLD: Duration = Duration::from_secs(3);
 
-/// How often something is looked at, and a bell for a look at once.
+/// A polling interval that other threads can change or cut short.
 #[derive(Clone)]
 pub struct Pace {
-    every: Arc<AtomicU64>,
-    doubts: Arc<AtomicU64>,
-    bell: SyncSender<()>,
+    interval: Arc<AtomicU64>,
+    reconnects: Arc<AtomicU64>,
+    waker: SyncSender<()>,
 }
 
 impl Pace {
-    /// A pace and the bell's other end.
-    pub fn new(every: Duration) -> (Self, Receiver<()>) {
-        let (bell, rung) = sync_channel(1);
-        (Self { every: Arc::new(AtomicU64::new(millis(every))), doubts: Arc::default(), bell }, rung)
+    /// Also returns the receiver of the wakeups, for the polling thread.
+    pub fn new(interval: Duration) -> (Self, Receiver<()>) {
+        let (waker, wakeups) = sync_channel(1);
+        (Self { interval: Arc::new(AtomicU64::new(millis(interval))), reconnects: Arc::default(), waker }, wakeups)
     }
 
-    /// Changes the pace; a quicker one counts at once.
-    pub fn set(&self, every: Duration) {
-        let before = self.every.swap(millis(every), Ordering::Relaxed);
-        if before > millis(every) {
-            self.now();
+    /// Sets the interval. A shorter one takes effect at once.
+    pub fn set(&self, interval: Duration) {
+        let before = self.interval.swap(millis(interval), Ordering::Relaxed);
+        if before > millis(interval) {
+            self.wake();
         }
     }
 
-    /// Looks at once.
-    pub fn now(&self) {
-        let _ = self.bell.try_send(());
+    /// Triggers a poll now.
+    pub fn wake(&self) {
+        let _ = self.waker.try_send(());
     }
 
-    /// Commits have waited in vain for so long.
-    pub fn doubt(&self, in_vain: Duration) {
-        self.doubts.store(millis(in_vain) / millis(DOUBT), Ordering::Relaxed);
+    /// Records how long commits have waited without an acknowledgement.
+    pub fn set_commit_wait(&self, waited: Duration) {
+        self.reconnects.store(millis(waited) / millis(RECONNECT_INTERVAL), Ordering::Relaxed);
     }
 
-    /// Whether there is doubt again. `resolved`: how often there was when this was asked before.
-    fn doubted(&self, resolved: &mut u64) -> bool {
-        let doubts = self.doubts.load(Ordering::Relaxed);
-        doubts > std::mem::replace(resolved, doubts)
+    /// Whether the next probe must reconnect. `handled` is the number of elapsed reconnect intervals at the previous
+    /// call.
+    fn should_reconnect(&self, handled: &mut u64) -> bool {
+        let reconnects = self.reconnects.load(Ordering::Relaxed);
+        reconnects > std::mem::replace(handled, reconnects)
     }
 
-    fn wait(&self, rung: &Receiver<()>, since: Duration) {
-        let every = Duration::from_millis(self.every.load(Ordering::Relaxed));
-        let _ = rung.recv_timeout((since + every).saturating_sub(clock::now()));
+    fn wait(&self, wakeups: &Receiver<()>, since: Duration) {
+        let interval = Duration::from_millis(self.interval.load(Ordering::Relaxed));
+        let _ = wakeups.recv_timeout((since + interval).saturating_sub(clock::now()));
     }
 }
 
@@ -80,39 +82,38 @@ fn millis(time: Duration) -> u64 {
 }
 
 /// Reads etcd.
-pub fn store(mut store: Store, inbox: Inbox, pace: Pace, rung: Receiver<()>) -> Result<(), Error> {
+pub fn store(mut store: Store, inbox: Inbox, pace: Pace, wakeups: Receiver<()>) -> Result<(), Error> {
     worker::start("store-view", move || {
-        let (mut well, mut found, mut last) = (true, None, None);
+        let (mut is_reachable, mut flag_seen, mut last) = (true, None, None);
         loop {
             let asked = clock::now();
             match store.view() {
                 Ok(view) => {
-                    if !well {
+                    if !is_reachable {
                         tracing::info!("etcd is reachable again");
                     }
-                    well = true;
+                    is_reachable = true;
                     let seen = (store.cluster().to_owned(), view.revision);
                     restart_if_restored(last.as_ref(), &seen);
                     last = Some(seen);
                     let exists = view.record.is_some();
                     inbox.event(Event::EtcdFacts { view, asked });
-                    bootstrapping(exists, &mut found, &inbox);
+                    check_bootstrap_flag(exists, &mut flag_seen, &inbox);
                 }
                 Err(trouble) => {
-                    if well {
+                    if is_reachable {
                         tracing::warn!(%trouble, "etcd cannot be read");
                     }
-                    well = false;
+                    is_reachable = false;
                 }
             }
-            pace.wait(&rung, asked);
+            pace.wait(&wakeups, asked);
         }
     })
 }
 
-/// etcd answers in order, so one that has less than before was brought back to an earlier state, as was one that is another
-/// cluster now (`quorate snapshot restore`). All that this process knows of it belongs to a history that is gone: systemd starts
-/// the agent again, without any.
+/// Reads are linearizable, so a lower revision means that etcd was rolled back. So does a new cluster ID (`quorate
+/// snapshot restore`). This process's state is then invalid, so it exits, and systemd starts a fresh agent.
 fn restart_if_restored(last: Option<&(String, u64)>, seen: &(String, u64)) {
     if last.is_some_and(|last| last.0 != seen.0 || seen.1 < last.1) {
         tracing::warn!(?last, ?seen, "etcd was rolled back to an earlier state; restarting the agent");
@@ -120,14 +121,14 @@ fn restart_if_restored(last: Option<&(String, u64)>, seen: &(String, u64)) {
     }
 }
 
-/// Hears of the plan's order to bootstrap, once, and forgets it when there is a database.
-fn bootstrapping(exists: bool, heard: &mut Option<SystemTime>, inbox: &Inbox) {
+/// Passes the plan's bootstrap flag to the protocol once, and deletes the flag when the record exists.
+fn check_bootstrap_flag(exists: bool, flag_seen: &mut Option<SystemTime>, inbox: &Inbox) {
     let flag = Path::new(FOUND_FLAG);
     let Ok(written) = std::fs::metadata(flag).and_then(|m| m.modified()) else { return };
     if exists {
         let _ = std::fs::remove_file(flag);
-    } else if *heard != Some(written) && written.elapsed().unwrap_or_default() < FOUND {
-        *heard = Some(written);
+    } else if *flag_seen != Some(written) && written.elapsed().unwrap_or_default() < MAX_BOOTSTRAP_FLAG_AGE {
+        *flag_seen = Some(written);
         inbox.event(Event::Ordered(Order::Found));
     }
 }
@@ -137,34 +138,35 @@ pub fn orphans() -> Result<(), Error> {
     worker::start("orphans", || {
         let mut kept = None;
         loop {
-            std::thread::sleep(DOUBT);
-            if Session::kept(&mut kept, SWEEP).and_then(|session| orphans::close(session, COMPONENT)).is_err() {
+            std::thread::sleep(RECONNECT_INTERVAL);
+            if Session::kept(&mut kept, SWEEP_INTERVAL).and_then(|session| orphans::close(session, COMPONENT)).is_err()
+            {
                 kept = None;
             }
         }
     })
 }
 
-/// Has the server looked at as soon as its processes end or come.
+/// Triggers a probe as soon as the server's processes start or exit.
 pub fn process(site: &Site, pace: Pace) -> Result<(), Error> {
     let unit = site.unit.clone();
-    worker::start("server-end", move || observe(&unit, || pace.now()))
+    worker::start("server-end", move || observe(&unit, || pace.wake()))
 }
 
-/// Looks at the server.
+/// Starts the threads that probe the server and close the connections of dead replicas.
 pub fn server(
     site: Site,
     mut inspector: Inspector,
     canary: Arc<Mutex<Canary>>,
     inbox: Inbox,
     pace: Pace,
-    rung: Receiver<()>,
+    wakeups: Receiver<()>,
 ) -> Result<(), Error> {
     let port = site.replication_port;
     worker::start("dead-replicas", move || {
         let mut failing = false;
         loop {
-            std::thread::sleep(SWEEP);
+            std::thread::sleep(SWEEP_INTERVAL);
             let ended = end_dead(port);
             match &ended {
                 Ok(count @ 1..) => tracing::info!(count, "closed stale replica connections"),
@@ -177,15 +179,15 @@ pub fn server(
         }
     })?;
     worker::start("server-look", move || {
-        let (mut resolved, mut progress, mut answered) = (0, Progress::default(), clock::now());
+        let (mut handled, mut progress, mut answered) = (0, Progress::default(), clock::now());
         let (mut logged, mut client_commit) = (0, Duration::ZERO);
         loop {
             let asked = clock::now();
-            let doubted = pace.doubted(&mut resolved);
-            if doubted {
-                end_stale_ones(site.replication_port);
+            let reconnect = pace.should_reconnect(&mut handled);
+            if reconnect {
+                close_stale_replicas(site.replication_port);
             }
-            let Inspection { mut local, lag, halted, refuses_sessions } = inspector.inspect(doubted);
+            let Inspection { mut local, lag, halted, refuses_sessions } = inspector.inspect(reconnect);
             let (now, canary) = (clock::now(), canary::lock(&canary).clone());
             let mut can_finish = !refuses_sessions;
             let mut client_committed = false;
@@ -199,14 +201,15 @@ pub fn server(
             let progresses = progress.observe(now, canary.committed().unwrap_or(answered), bytes_written(&site.unit));
             let commits = commits_while_silent(&local.server, asked, canary.committed());
             local.busy = canary.waits_for_lock(now) || ((progresses || commits) && can_finish);
-            let blocked = canary.committed().filter(|at| now >= client_commit.max(*at) + BLOCKED).and_then(|_| {
-                match canary.rejection() {
-                    Some(error) => Some(Note::new("replication-heartbeat-rejected").with("error", error)),
-                    None => {
-                        local.busy.then(|| inspector.blocker().unwrap_or_else(|| Note::new("replication-primary-busy")))
+            let blocked =
+                canary.committed().filter(|at| now >= client_commit.max(*at) + BLOCKED_THRESHOLD).and_then(|_| {
+                    match canary.rejection() {
+                        Some(error) => Some(Note::new("replication-heartbeat-rejected").with("error", error)),
+                        None => local
+                            .busy
+                            .then(|| inspector.blocker().unwrap_or_else(|| Note::new("replication-primary-busy"))),
                     }
-                }
-            });
+                });
             inbox.put(Input::ServerFacts {
                 event: Event::ServerFacts { local, asked },
                 lag,
@@ -214,7 +217,7 @@ pub fn server(
                 blocked,
                 client_committed,
             });
-            pace.wait(&rung, asked);
+            pace.wait(&wakeups, asked);
         }
     })
 }
@@ -224,8 +227,9 @@ fn commits_while_silent(server: &Server, asked: Duration, last_commit: Option<Du
     *server == Server::Silent && last_commit.is_some_and(|at| at >= asked)
 }
 
-/// Commits may wait for a replica that is gone without a word; as it comes back, everybody would wait for its end.
-fn end_stale_ones(port: u16) {
+/// Commits may be waiting for a replica that vanished without closing its connection. When it reconnects, MariaDB would
+/// block all new connections until the old one ends.
+fn close_stale_replicas(port: u16) {
     match end_stale(port) {
         Ok(0) => {}
         Ok(count) => tracing::warn!(count, "writes are blocked; closed stale replica connections"),
@@ -248,18 +252,18 @@ mod tests {
     }
 
     #[test]
-    fn commits_that_wait_in_vain_make_looks_connect_again_once_a_second() {
-        let (pace, _bell) = Pace::new(Duration::from_secs(1));
-        let mut resolved = 0;
-        let mut doubted = |in_vain| {
-            pace.doubt(Duration::from_millis(in_vain));
-            pace.doubted(&mut resolved)
+    fn blocked_commits_make_the_probe_reconnect_once_a_second() {
+        let (pace, _wakeups) = Pace::new(Duration::from_secs(1));
+        let mut handled = 0;
+        let mut should_reconnect = |waited| {
+            pace.set_commit_wait(Duration::from_millis(waited));
+            pace.should_reconnect(&mut handled)
         };
         assert_eq!(
-            [0, 999, 1000, 1050, 1999, 2100, 2200].map(&mut doubted),
+            [0, 999, 1000, 1050, 1999, 2100, 2200].map(&mut should_reconnect),
             [false, false, true, false, false, true, false]
         );
-        // Others were acknowledged: it was only busy.
-        assert_eq!([0, 400, 1000].map(&mut doubted), [false, false, true]);
+        // Some commits were acknowledged, so the server was only busy.
+        assert_eq!([0, 400, 1000].map(&mut should_reconnect), [false, false, true]);
     }
 }
