@@ -1,4 +1,4 @@
-//! Asking this host's agent over its own socket, and reading what it was told.
+//! A client for the local agent's socket, and readers of the agent's configuration.
 
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::net::UnixStream;
@@ -9,15 +9,15 @@ use host_system::json_file;
 use serde::Deserialize;
 use wire::database::replication::{AGENT_SOCKET, Ask, Status, Told};
 
-/// For the agent to answer; it answers from memory.
-const LIMIT: Duration = Duration::from_millis(900);
+/// Short, because the agent replies from memory.
+const REPLY_TIMEOUT: Duration = Duration::from_millis(900);
 
-/// Why there was no answer.
+/// The agent did not reply, or its reply was unusable.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the agent is not responding at {AGENT_SOCKET}: {0}")]
 pub struct Silent(String);
 
-/// This host's part in a replicated database, if it has one.
+/// This host's replication settings, if it is a member of a replicated database.
 pub fn replication() -> Option<Replication> {
     #[derive(Deserialize)]
     struct Part {
@@ -41,12 +41,12 @@ pub fn galera_members() -> Vec<Writer> {
     writers
 }
 
-/// Asks, and waits for the answer.
+/// Sends a request to the agent, and waits for the reply.
 pub fn ask(ask: &Ask) -> Result<Told, Silent> {
     let answer = || -> std::io::Result<Told> {
         let mut stream = UnixStream::connect(AGENT_SOCKET)?;
-        stream.set_read_timeout(Some(LIMIT))?;
-        stream.set_write_timeout(Some(LIMIT))?;
+        stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
+        stream.set_write_timeout(Some(REPLY_TIMEOUT))?;
         let mut line = serde_json::to_vec(ask)?;
         line.push(b'\n');
         stream.write_all(&line)?;
@@ -57,7 +57,7 @@ pub fn ask(ask: &Ask) -> Result<Told, Silent> {
     answer().map_err(|e| Silent(e.to_string()))
 }
 
-/// How the agent sees the database.
+/// The agent's view of the database.
 pub fn status() -> Result<Status, Silent> {
     match ask(&Ask::Status {})? {
         Told::Status(status) => Ok(*status),

@@ -12,9 +12,9 @@ use wire::Note;
 use crate::galera::{Membership, Status};
 use crate::mariadb::{Session, Trouble};
 
-/// A replica that is further behind closes logs that lack what was written meanwhile.
-const BEHIND_S: u64 = 60;
-/// Magic number of a binary log; behind it the first event begins with its time.
+/// The maximum lag in seconds. With more, a replica's closed logs would lack recent writes.
+const MAX_LAG_S: u64 = 60;
+/// The magic number of a binary log. The first event follows it, and begins with its timestamp.
 const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
 /// The offset of the field in the first event that is set only after a server's start.
 const CREATED: usize = 75;
@@ -22,7 +22,7 @@ const CREATED: usize = 75;
 const ROTATE: u8 = 4;
 const ROTATE_NAME: usize = 27;
 
-/// Whether the server has what is written now, or will in a moment.
+/// Whether the server is up to date: a synced Galera member, a primary, or a replica with little lag.
 pub fn is_current(session: &mut Session) -> Result<bool, Trouble> {
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? == Some(1) {
         let status = Status::read(session)?;
@@ -31,13 +31,13 @@ pub fn is_current(session: &mut Session) -> Result<bool, Trouble> {
     let near = |source: &BTreeMap<String, String>| {
         let is = |name: &str| source.get(name).is_some_and(|v| v == "Yes");
         let behind = source.get("seconds_behind_master").and_then(|s| s.parse::<u64>().ok());
-        is("slave_io_running") && is("slave_sql_running") && behind.is_some_and(|s| s <= BEHIND_S)
+        is("slave_io_running") && is("slave_sql_running") && behind.is_some_and(|s| s <= MAX_LAG_S)
     };
     let sources = session.named("SHOW ALL SLAVES STATUS")?;
     Ok(sources.is_empty() || sources.iter().any(near))
 }
 
-/// The closed binary logs and the one that is being written, oldest first; `None` where the server writes none.
+/// The closed binary logs and the current one, oldest first. `None` if binary logging is off.
 fn binlogs(session: &mut Session) -> Result<Option<Vec<PathBuf>>, Error> {
     let base: Option<(u8, Option<String>)> = session.first("SELECT @@log_bin, @@log_bin_basename")?;
     let Some((1, Some(base))) = base else { return Ok(None) };
@@ -46,16 +46,16 @@ fn binlogs(session: &mut Session) -> Result<Option<Vec<PathBuf>>, Error> {
     Ok(Some(rows.into_iter().map(|(name, _)| base.with_file_name(name)).collect()))
 }
 
-/// Begins a new binary log. Only here: other members have their own.
+/// Rotates the binary log. `LOCAL`, because the other members have their own logs.
 fn flush_binlogs(session: &mut Session) -> Result<(), Error> {
     session.change("FLUSH LOCAL BINARY LOGS")?;
     Ok(())
 }
 
-/// When a log was begun, its number, until when it has every write, and its file.
+/// A closed log: its start time, its sequence number, the time until which it has every write, and its path.
 pub type Closed = (i64, u32, i64, PathBuf);
 
-/// Closes the present log; all that are closed. `None` where the server writes none.
+/// Rotates the binary log, and returns all closed logs. `None` if binary logging is off.
 pub fn closed(session: &mut Session) -> Result<Option<Vec<Closed>>, Error> {
     if binlogs(session)?.is_none() {
         return Ok(None);

@@ -9,7 +9,7 @@ use crate::mariadb::{ServerError, Trouble};
 pub enum CopyError {
     /// A query on the source failed.
     Source(Trouble),
-    /// The copy of this table is not the source's.
+    /// The table cannot be copied, or its copy differs from the source.
     Table(TableId, Fault),
     /// The target is unavailable, or the copy was cancelled.
     Other(Error),

@@ -61,7 +61,7 @@ pub(super) fn transfer(
     }
 }
 
-/// In memory.
+/// The size of a value in memory.
 fn size(value: &Value) -> usize {
     size_of::<Value>() + if let Value::Bytes(bytes) = value { bytes.len() } else { 0 }
 }

@@ -1,5 +1,4 @@
-//! Galera's arbitrator: whether its vote is counted. It has no word of its own for that, so the members are asked, through
-//! their agents.
+//! Probes whether the arbitrator's vote counts. garbd does not report that, so the probe queries the members' agents.
 
 use std::net::SocketAddr;
 use std::sync::mpsc;
@@ -9,23 +8,23 @@ use host_system::probes::unit;
 use net::probes::{LIMIT, ProbeResult, http};
 use wire::Note;
 
-/// What a member says of its group.
+/// What a member reports about the arbitrator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Word {
-    /// It is in no primary component, or does not say.
-    Out,
-    /// It is, and no arbitrator is there.
-    Without,
-    With,
+enum MemberView {
+    /// The member is not in a primary component, or did not respond.
+    NoPrimary,
+    /// The member is in a primary component that has no arbitrator.
+    WithoutArbitrator,
+    WithArbitrator,
 }
 
 pub fn counted(name: &str, agents: &[SocketAddr]) -> ProbeResult {
     let (answer, answers) = mpsc::channel();
     for agent in agents.iter().copied() {
         let answer = answer.clone();
-        // One that cannot be asked is one that does not answer.
+        // If the thread cannot be spawned, the member counts as unresponsive.
         let _ = thread::Builder::new().name("ask".to_owned()).spawn(move || {
-            let _ = answer.send(http::metrics(agent).as_deref().map_or(Word::Out, word));
+            let _ = answer.send(http::metrics(agent).as_deref().map_or(MemberView::NoPrimary, parse_view));
         });
     }
     drop(answer);
@@ -33,32 +32,35 @@ pub fn counted(name: &str, agents: &[SocketAddr]) -> ProbeResult {
     if !seen.ok {
         return seen;
     }
-    let mut words = Vec::new();
-    // The first that sees it is enough; the others may be down, and take their time.
-    while let Ok(word) = answers.recv_timeout(LIMIT) {
-        words.push(word);
-        if word == Word::With {
+    let mut views = Vec::new();
+    // One member that sees the arbitrator is enough. The others may be down, and would delay the probe.
+    while let Ok(view) = answers.recv_timeout(LIMIT) {
+        views.push(view);
+        if view == MemberView::WithArbitrator {
             break;
         }
     }
-    match judge(&words) {
-        Word::With => seen,
-        Word::Without => {
+    match judge(&views) {
+        MemberView::WithArbitrator => seen,
+        MemberView::WithoutArbitrator => {
             seen.note = Some(Note::new("arbitrator-not-counted"));
             ProbeResult { ok: false, ..seen }
         }
-        Word::Out => {
+        MemberView::NoPrimary => {
             seen.note = Some(Note::new("arbitrator-no-group"));
             ProbeResult { ok: false, ..seen }
         }
     }
 }
 
-fn judge(words: &[Word]) -> Word {
-    [Word::With, Word::Without].into_iter().find(|w| words.contains(w)).unwrap_or(Word::Out)
+fn judge(views: &[MemberView]) -> MemberView {
+    [MemberView::WithArbitrator, MemberView::WithoutArbitrator]
+        .into_iter()
+        .find(|view| views.contains(view))
+        .unwrap_or(MemberView::NoPrimary)
 }
 
-fn word(metrics: &str) -> Word {
+fn parse_view(metrics: &str) -> MemberView {
     let value = |name: &str| {
         let of = |line: &str| {
             let rest = line.strip_prefix(name).filter(|rest| rest.starts_with(['{', ' ']))?;
@@ -67,9 +69,9 @@ fn word(metrics: &str) -> Word {
         metrics.lines().find_map(of)
     };
     match (value("quorate_galera_primary"), value("quorate_galera_arbitrators")) {
-        (Some(1), Some(1..)) => Word::With,
-        (Some(1), _) => Word::Without,
-        _ => Word::Out,
+        (Some(1), Some(1..)) => MemberView::WithArbitrator,
+        (Some(1), _) => MemberView::WithoutArbitrator,
+        _ => MemberView::NoPrimary,
     }
 }
 
@@ -78,24 +80,31 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_member_of_the_primary_component_must_see_it() {
+    fn only_a_member_of_the_primary_component_can_see_the_arbitrator() {
         let metrics = |primary: u8, arbitrators: u8| {
-            word(&format!(
+            parse_view(&format!(
                 "# HELP quorate_galera_primary …\nquorate_galera_primary {primary}\n\
                  quorate_galera_arbitrators {arbitrators}\n"
             ))
         };
-        assert_eq!([metrics(1, 1), metrics(1, 0), metrics(0, 1)], [Word::With, Word::Without, Word::Out]);
-        assert_eq!(word("quorate_galera_primary 1\n"), Word::Without, "an agent of an earlier version");
+        assert_eq!(
+            [metrics(1, 1), metrics(1, 0), metrics(0, 1)],
+            [MemberView::WithArbitrator, MemberView::WithoutArbitrator, MemberView::NoPrimary]
+        );
+        assert_eq!(
+            parse_view("quorate_galera_primary 1\n"),
+            MemberView::WithoutArbitrator,
+            "an agent of an earlier version"
+        );
         let labelled = "quorate_galera_primary{cluster=\"a b\"} 1\nquorate_galera_arbitrators{cluster=\"a b\"} 1\n";
-        assert_eq!(word(labelled), Word::With);
-        assert_eq!(word(""), Word::Out);
+        assert_eq!(parse_view(labelled), MemberView::WithArbitrator);
+        assert_eq!(parse_view(""), MemberView::NoPrimary);
     }
 
     #[test]
-    fn one_member_that_sees_it_is_enough() {
-        assert_eq!(judge(&[Word::Out, Word::With]), Word::With);
-        assert_eq!(judge(&[Word::Out, Word::Without]), Word::Without);
-        assert_eq!(judge(&[]), Word::Out);
+    fn one_member_that_sees_the_arbitrator_is_enough() {
+        assert_eq!(judge(&[MemberView::NoPrimary, MemberView::WithArbitrator]), MemberView::WithArbitrator);
+        assert_eq!(judge(&[MemberView::NoPrimary, MemberView::WithoutArbitrator]), MemberView::WithoutArbitrator);
+        assert_eq!(judge(&[]), MemberView::NoPrimary);
     }
 }

@@ -1,9 +1,9 @@
 //! Seeding a new Galera cluster without a first node and without copying any state.
 //!
-//! Every member is told, before its first start, the cluster's identity (`grastate.dat`, position 0) and the full list
-//! of members (`gvwstate.dat`). Galera's primary-component recovery then forms the cluster only when *all* listed
-//! members are connected: a missing host means waiting, never a second cluster. All members start from the pristine
-//! data directory of the same package, so there is nothing to transfer.
+//! Before its first start, every member gets the cluster's identity (`grastate.dat`, position 0) and the full list of
+//! members (`gvwstate.dat`). Galera's primary-component recovery then forms the cluster only when *all* listed members
+//! are connected: a missing host means waiting, never a second cluster. All members start from the pristine data
+//! directory of the same package, so there is nothing to transfer.
 
 use std::fs;
 use std::path::Path;
@@ -16,37 +16,37 @@ use super::position_lock::PositionLock;
 use crate::mariadb;
 use crate::mariadb::{DATA, UNIT, foreign_schemas};
 
-/// Whether this data directory has ever been part of a primary component: Galera's own tables are made in the first.
+/// Whether this data directory has ever been part of a primary component. Galera creates its tables in the first one.
 pub fn formed() -> bool {
     ["wsrep_cluster.ibd", "wsrep_cluster.frm"].iter().any(|f| Path::new(DATA).join("mysql").join(f).exists())
 }
 
-/// Marks this stopped member as one that a cluster may be led from.
+/// Sets `safe_to_bootstrap` on this stopped member.
 pub fn lead() -> Result<(), Error> {
     PositionLock::of_host().wait();
     if runs(&systemd::unit(UNIT).active) {
-        // It came up meanwhile, with a cluster or without: it bootstraps nothing.
+        // The member has started meanwhile, so it will not bootstrap, whether or not it has joined a cluster.
         return Ok(());
     }
     let path = Path::new(DATA).join("grastate.dat");
     let text = match fs::read_to_string(&path) {
         Ok(text) => text,
-        // Without the file Galera asks for no mark.
+        // Without the file, Galera does not require `safe_to_bootstrap`.
         Err(e) if e.kind() == std::io::ErrorKind::NotFound => return Ok(()),
         Err(e) => return Err(Error::file("cannot read", &path)(e)),
     };
-    store::replace_with(&path, marked(&text).as_bytes(), 0o660, |f| set_owner(f, "mysql", "mysql"))
+    store::replace_with(&path, with_safe_to_bootstrap(&text).as_bytes(), 0o660, |f| set_owner(f, "mysql", "mysql"))
 }
 
-/// The same under a new cluster identity. Under the old one its next writes would get numbers that others have for theirs, and
-/// such a member would be sent only what comes after those: both would be synced, with different rows.
+/// Like [`lead`], but with a new cluster identity. With the old one, new writes would reuse sequence numbers that other
+/// members have for different writes. Such a member would receive only later writes, and be synced with different rows.
 pub fn lead_again() -> Result<(), Error> {
-    const CHANCE: &str = "/proc/sys/kernel/random/uuid";
+    const RANDOM_UUID: &str = "/proc/sys/kernel/random/uuid";
     PositionLock::of_host().wait();
     if runs(&systemd::unit(UNIT).active) {
         return Ok(());
     }
-    let identity = fs::read_to_string(CHANCE).map_err(Error::file("cannot read", CHANCE))?;
+    let identity = fs::read_to_string(RANDOM_UUID).map_err(Error::file("cannot read", RANDOM_UUID))?;
     let (data, state) = (Path::new(DATA), saved_state(identity.trim(), true));
     store::replace_with(&data.join("grastate.dat"), state.as_bytes(), 0o660, |f| set_owner(f, "mysql", "mysql"))?;
     for name in ["galera.cache", "gvwstate.dat"] {
@@ -55,11 +55,11 @@ pub fn lead_again() -> Result<(), Error> {
     Ok(())
 }
 
-/// At the beginning of a cluster's history.
-fn saved_state(cluster: &str, leads: bool) -> String {
+/// The contents of `grastate.dat` at position 0.
+fn saved_state(cluster: &str, safe_to_bootstrap: bool) -> String {
     format!(
         "# GALERA saved state\nversion: 2.1\nuuid:    {cluster}\nseqno:   0\nsafe_to_bootstrap: {}\n",
-        u8::from(leads)
+        u8::from(safe_to_bootstrap)
     )
 }
 
@@ -67,7 +67,7 @@ fn runs(active: &str) -> bool {
     !matches!(active, "inactive" | "failed" | "")
 }
 
-fn marked(text: &str) -> String {
+fn with_safe_to_bootstrap(text: &str) -> String {
     let line = |l: &str| if l.starts_with("safe_to_bootstrap:") { "safe_to_bootstrap: 1\n" } else { l }.to_owned();
     text.split_inclusive('\n').map(line).collect()
 }
@@ -92,7 +92,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
             // The package's own server, started by the distribution: it closes its data cleanly.
             mariadb::systemctl("stop", UNIT)?;
         } else {
-            // Waiting for peers with an older seed: it has no data open and hears no polite request.
+            // The server waits for peers with an older seed. It has no data open, and ignores a request to stop.
             unit::kill(UNIT)?;
         }
         if formed() {
@@ -123,9 +123,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_mark_changes_nothing_else() {
+    fn setting_safe_to_bootstrap_changes_nothing_else() {
         let state = "# GALERA saved state\nversion: 2.1\nuuid:    u\nseqno:   29\nsafe_to_bootstrap: 0\n";
-        assert_eq!(marked(state), state.replace("bootstrap: 0", "bootstrap: 1"));
-        assert_eq!(marked(&marked(state)), marked(state));
+        assert_eq!(with_safe_to_bootstrap(state), state.replace("bootstrap: 0", "bootstrap: 1"));
+        assert_eq!(with_safe_to_bootstrap(&with_safe_to_bootstrap(state)), with_safe_to_bootstrap(state));
     }
 }

@@ -1,4 +1,4 @@
-//! What keeps clients from writing although a member is synced: its own variables, and flow control that does not end.
+//! Detects why clients cannot write although a member is synced: its own variables, or flow control that does not end.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -10,19 +10,20 @@ use wire::{AGENT_PORT, Note};
 use super::{Divergence, Status, failed_log, safeguards, writer};
 use crate::mariadb::{DATA, Session, blocker, takes_writes};
 
-/// The writer beats once a second. A member that is merely slow pauses the others too, and still gets the beats.
+/// The writer sends a heartbeat every second. A merely slow member also pauses the others, but still applies
+/// heartbeats.
 const STALLED_MS: u64 = 5_000;
 const APPLIER: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND STATE <> '' AND STATE NOT LIKE 'wsrep%'";
 
-/// That the server has run outside of Galera: in the data directory, which a full copy empties.
-fn mark() -> PathBuf {
+/// Marks a server that has run with `wsrep_on` off. It is in the data directory, so a full state transfer deletes it.
+fn switched_off_marker() -> PathBuf {
     Path::new(DATA).join("quorate-wsrep-off")
 }
 
 /// Whether this member may have rows that no other one has.
 pub fn was_switched_off() -> bool {
-    mark().exists()
+    switched_off_marker().exists()
 }
 
 fn has_bypassed_cluster() -> bool {
@@ -44,19 +45,24 @@ pub fn may_differ() -> bool {
     has_bypassed_cluster() || !Divergence::read().is_empty()
 }
 
-/// Notes it if somebody has switched Galera off. Switched on again, the member calls itself synced, whatever was written
-/// there meanwhile. Root only.
+/// Creates the marker if `wsrep_on` is off. Once it is on again, the member reports itself as synced, whatever was
+/// written to it meanwhile. Root only.
 pub fn note_switched_off(session: &mut Session) -> Result<(), Error> {
     // A server that has never been a member has no provider.
     let off = session.first::<bool>("SELECT NOT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_provider <> 'none'");
-    if matches!(off, Ok(Some(true))) && !was_switched_off() { store::replace(&mark(), b"", 0o644) } else { Ok(()) }
+    if matches!(off, Ok(Some(true))) && !was_switched_off() {
+        store::replace(&switched_off_marker(), b"", 0o644)
+    } else {
+        Ok(())
+    }
 }
 
-/// Whether this member could be the writer. Of a server that does not answer the member's own probe speaks.
+/// Probes whether this member could be the writer. An unresponsive server passes, because the member's probe reports
+/// it.
 pub fn could_write() -> ProbeResult {
-    let asked = "SELECT @@GLOBAL.wsrep_on, @@GLOBAL.read_only, @@GLOBAL.wsrep_reject_queries";
+    let query = "SELECT @@GLOBAL.wsrep_on, @@GLOBAL.read_only, @@GLOBAL.wsrep_reject_queries";
     let Ok(mut session) = Session::open(LIMIT) else { return ProbeResult::good() };
-    let Ok(Some((on, read_only, rejects))) = session.first::<(String, String, String)>(asked) else {
+    let Ok(Some((on, read_only, rejects))) = session.first::<(String, String, String)>(query) else {
         return ProbeResult::good();
     };
     let refuses =
@@ -69,7 +75,7 @@ pub fn could_write() -> ProbeResult {
             ProbeResult::bad(Note::new("galera-binlog-bypassed").with("path", failed_log::marker().display()))
         }
         () if was_switched_off() => {
-            ProbeResult::bad(Note::new("galera-was-switched-off").with("path", mark().display()))
+            ProbeResult::bad(Note::new("galera-was-switched-off").with("path", switched_off_marker().display()))
         }
         () if on == "0" => ProbeResult::bad(Note::new("galera-switched-off")),
         () if !takes_writes(&read_only) => refuses("read_only", "OFF"),
@@ -84,12 +90,12 @@ pub fn could_write() -> ProbeResult {
     }
 }
 
-/// Not the short lock at the end of a backup.
+/// Whether a client holds a lock on all writes. Ignores the short lock at the end of a backup.
 fn is_locked(session: &mut Session) -> bool {
     is_heartbeat_overdue() && blocker::lock_holder(session, "galera-locked-by").is_ok_and(|holder| holder.is_some())
 }
 
-/// That this member has told all others to wait, and has taken in nothing of the writer's for a while.
+/// A note if this member has paused the cluster with flow control, and has applied no heartbeat for [`STALLED_MS`].
 pub(super) fn holds_all_up(status: &Status, session: &mut Session) -> Option<Note> {
     if !status.pauses_others() {
         return None;
@@ -109,7 +115,7 @@ pub(super) fn is_heartbeat_overdue() -> bool {
     canary_age_ms().is_some_and(|age| age >= STALLED_MS / 2)
 }
 
-/// As the alerts have it: only the agent looks all the time.
+/// Reads the agent's metric, which the alerts use too. Only the agent observes the heartbeat continuously.
 fn canary_age_ms() -> Option<u64> {
     http::gauge(SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT)), "quorate_canary_age_milliseconds")
 }

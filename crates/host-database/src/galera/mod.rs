@@ -1,5 +1,5 @@
-//! A member of a Galera cluster on this host: what it says of itself, how a new cluster begins, how an old one comes back
-//! after a full outage, who writes, and whether the arbitrator's vote is counted.
+//! The Galera member on this host: its status, bootstrap, recovery after a full outage, the writer table and the
+//! arbitrator's probe.
 
 mod arbitrator;
 mod backoff;

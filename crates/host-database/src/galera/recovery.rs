@@ -1,6 +1,6 @@
-//! The local Galera member as its recovery after a full outage sees and moves it. Root only.
+//! Observes and controls the local Galera member for recovery after a full outage. Root only.
 //!
-//! What decides stands in `failover::galera`; here is what it rests on and what it does.
+//! `failover::galera` makes the decisions. This module supplies their inputs and executes them.
 
 use std::fs;
 use std::path::Path;
@@ -19,18 +19,19 @@ use super::{GROUP_PORT, backoff, bootstrap, donors, preserve, writer};
 use crate::mariadb;
 use crate::mariadb::{DATA, Session, Trouble, UNIT, foreign_schemas, log_files};
 
-/// The member was stopped for a recovery, and where it stood then. Any start of the unit removes it.
+/// Marks a member that was stopped for a recovery, and stores its position. Any start of the unit removes it.
 const HELD: &str = "/run/quorate/galera-held.json";
-/// Why the recovery does not go on, for whoever asks for the member.
-const WORD: &str = "/run/quorate/galera-recovery.json";
-/// A word that nobody repeats any more is old.
-const WORD_LASTS: Duration = Duration::from_secs(30);
-/// The view that Galera comes back with after a crash: with it, some members might form a group without the others.
+/// The note that explains why recovery is blocked. The member's probe reports it.
+const NOTE_FILE: &str = "/run/quorate/galera-recovery.json";
+/// The note is stale unless it is published again within this time.
+const NOTE_MAX_AGE: Duration = Duration::from_secs(30);
+/// The saved view, which Galera restores after a crash. With it, some members might form a component without the
+/// others.
 const VIEW: &str = "gvwstate.dat";
-/// For a recovery with everything that it copies; a step's own limit is shorter.
-const RECOVERY: Duration = Duration::from_secs(890);
-const AGAIN: Duration = Duration::from_millis(300);
-const ASK: Duration = Duration::from_secs(1);
+/// Covers a recovery, including its state transfers. A step's own timeout is shorter.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(890);
+const POLL_INTERVAL: Duration = Duration::from_millis(300);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(1);
 /// Galera's threads that are in the middle of a statement, or of a transaction's rows.
 const APPLYING: &str = "SELECT ID FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND (INFO IS NOT NULL OR STATE LIKE '%rows_log_event%')";
@@ -38,28 +39,28 @@ const APPLYING: &str = "SELECT ID FROM information_schema.PROCESSLIST \
 /// What the member is doing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Doing {
-    /// Its server answers.
+    /// Its server responds.
     Runs {
         primary: bool,
         uuid: Option<String>,
-        /// How far it is with what it has missed, while it takes that in.
+        /// Its progress, while it applies the writes that it has missed.
         catching_up: Option<CatchUp>,
     },
-    /// It has opened the group's port and waits for the others.
+    /// It listens on the group port, and waits for its peers.
     Waits,
-    /// Its unit starts or stops, or its server does not answer.
+    /// Its unit is starting or stopping, or its server is unresponsive.
     Busy,
-    /// Its unit stops, but its server still has the group's port open.
-    /// It has the time of its last write to the redo log.
+    /// Its unit is stopping, but its server still listens on the group port. The value is the time of its last write to
+    /// the redo log.
     Leaves(SystemTime),
     Failed,
     /// Stopped by [`hold`], at this position.
     Held(GaleraPosition),
-    /// Stopped by somebody else, since this moment of systemd's clock.
+    /// Stopped by an operator or another process. The value is systemd's monotonic timestamp of the stop.
     Stopped(String),
 }
 
-/// Looks at the member.
+/// Returns the member's current state.
 pub fn doing() -> Doing {
     if let Ok(runs) = runs() {
         return runs;
@@ -69,7 +70,7 @@ pub fn doing() -> Doing {
     match value("ActiveState") {
         "inactive" | "failed" => match (held(), value("ActiveState")) {
             (Some(position), _) => Doing::Held(position),
-            // Also one that was cut off while it was being held.
+            // A member whose `hold` was interrupted also counts as failed.
             (None, "failed") => Doing::Failed,
             (None, _) if is_held(UNIT) => Doing::Failed,
             (None, _) => Doing::Stopped(value("InactiveEnterTimestampMonotonic").to_owned()),
@@ -84,7 +85,7 @@ pub fn doing() -> Doing {
 }
 
 fn runs() -> Result<Doing, Trouble> {
-    let mut session = Session::open(ASK)?;
+    let mut session = Session::open(QUERY_TIMEOUT)?;
     let status = Status::read(&mut session)?;
     let uuid = Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_uuid(u));
     let catching_up = if status.catching_up() {
@@ -96,37 +97,37 @@ fn runs() -> Result<Doing, Trouble> {
     Ok(Doing::Runs { primary: status.primary, uuid, catching_up })
 }
 
-/// Where the member's data stand; of a stopped member after a recovery run, if it needs one.
+/// The member's position. For a stopped member, this may need a recovery run (`mariadbd --wsrep-recover`).
 pub fn position() -> GaleraPosition {
     let mut position = status::position();
     position.formed = position.primary || bootstrap::formed();
     position
 }
 
-/// Where the local Galera member stands, with what only its data directory and its unit tell.
+/// The member's position, with its application schemas, the current writer, and how long it has waited for peers.
 pub fn facts() -> GaleraPosition {
     let mut position = position();
     position.foreign_schemas = foreign_schemas();
     if position.primary {
-        let row = Session::open(ASK).and_then(|mut session| writer::read(&mut session));
+        let row = Session::open(QUERY_TIMEOUT).and_then(|mut session| writer::read(&mut session));
         position.writer = row.ok().flatten().map(|row| row.host).filter(|host| !host.is_empty());
     }
-    // Before it has opened the group's port it recovers its own data, which may take long and must not be cut short.
+    // Until it opens the group port, the server is in crash recovery, which may take long and must not be interrupted.
     if position.unit_active && !position.running && network::listens(GROUP_PORT) {
         position.waiting_ms = systemd::starting_for(UNIT).as_millis().try_into().unwrap_or(u64::MAX);
     }
     position
 }
 
-/// Where the data of a member stand that is not stopped: its group, if it says so.
+/// The cluster identity in the saved state, if any, for a member that is not stopped. It has no sequence number.
 pub fn group() -> GaleraPosition {
     let status::Saved { uuid, given_up, .. } = status::saved();
     GaleraPosition { uuid, given_up, formed: bootstrap::formed(), ..GaleraPosition::default() }
 }
 
-/// Ends the server and forgets its saved view, so that it can only join or be told to lead; its position.
+/// Kills the server and deletes its saved view, so that it can only join or be bootstrapped. Returns its position.
 pub fn hold() -> Result<GaleraPosition, Error> {
-    // Whoever waits for the start that ends now should know why.
+    // Written first, so that a process that waits for the current start can tell why it ends.
     write_flag(Path::new(HELD), "")?;
     unit::kill(UNIT)?;
     let view = Path::new(DATA).join(VIEW);
@@ -139,7 +140,7 @@ pub fn hold() -> Result<GaleraPosition, Error> {
     Ok(position)
 }
 
-/// Starts the member as the first of its group; `flag` is what its unit reads for that one start.
+/// Bootstraps the cluster from this member. The unit reads `flag` for that one start.
 pub fn lead(flag: &Path, content: &str) -> Result<(), Error> {
     bootstrap::lead()?;
     write_flag(flag, content)?;
@@ -162,7 +163,7 @@ pub fn starting() -> Result<(), Error> {
     backoff::wait().and(index).and(preserve::before_start()).and(donors::choose_donors())
 }
 
-/// Ends a server that is in no group, and starts it again.
+/// Kills a server that is outside the cluster, and starts it again.
 pub fn rejoin() -> Result<(), Error> {
     unit::kill(UNIT)?;
     join()
@@ -173,7 +174,7 @@ pub fn force_stop() -> Result<(), Error> {
     command::succeed("systemctl", &["kill", "--signal=KILL", UNIT], command::SHORT)?;
     let deadline = Instant::now() + command::SHORT;
     while systemd::unit(UNIT).active == "deactivating" && Instant::now() < deadline {
-        std::thread::sleep(AGAIN);
+        std::thread::sleep(POLL_INTERVAL);
     }
     // The recovery would start a failed unit again.
     command::succeed("systemctl", &["reset-failed", UNIT], command::SHORT).map(drop)
@@ -184,7 +185,7 @@ pub fn is_held(name: &str) -> bool {
     name == UNIT && fs::exists(HELD).unwrap_or(false)
 }
 
-/// Whether a unit is the member's and waits for its peers. Its server hears no request to stop, and systemd would
+/// Whether a unit is the member's and waits for its peers. Its server then ignores a request to stop, and systemd would
 /// wait two minutes before it kills it.
 pub fn waits_for_peers(name: &str) -> bool {
     name == UNIT && doing() == Doing::Waits
@@ -209,14 +210,14 @@ pub fn stop_without_peers() -> Result<bool, Error> {
     Ok(true)
 }
 
-/// Waits for a member that the recovery has stopped to come back by it; whether it did.
+/// Waits for the recovery to restart a member that it has stopped. Returns whether the member became active.
 pub fn comes_back() -> bool {
-    let deadline = Instant::now() + RECOVERY;
+    let deadline = Instant::now() + RECOVERY_TIMEOUT;
     while Instant::now() < deadline {
         match systemd::unit(UNIT).active.as_str() {
             "active" => return true,
             "inactive" | "failed" if !is_held(UNIT) => return false,
-            _ => std::thread::sleep(AGAIN),
+            _ => std::thread::sleep(POLL_INTERVAL),
         }
     }
     false
@@ -226,19 +227,20 @@ pub(super) fn held() -> Option<GaleraPosition> {
     json_file::read(HELD)
 }
 
-/// Leaves word why the recovery does not go on; to be repeated as long as it holds.
-pub fn say(word: Option<&Note>) -> Result<(), Error> {
-    match word {
-        Some(note) => json_file::publish(WORD, note),
+/// Publishes why recovery is blocked, or clears the note. The caller must repeat this for as long as the reason
+/// applies.
+pub fn say(note: Option<&Note>) -> Result<(), Error> {
+    match note {
+        Some(note) => json_file::publish(NOTE_FILE, note),
         None => {
-            let _ = fs::remove_file(WORD);
+            let _ = fs::remove_file(NOTE_FILE);
             Ok(())
         }
     }
 }
 
-/// The recovery's word, if it left one lately.
-pub(crate) fn word() -> Option<Note> {
-    let age = fs::metadata(WORD).and_then(|m| m.modified()).ok()?.elapsed().unwrap_or_default();
-    if age > WORD_LASTS { None } else { json_file::read(WORD) }
+/// The note that explains why recovery is blocked, unless it is stale.
+pub(crate) fn blocked_note() -> Option<Note> {
+    let age = fs::metadata(NOTE_FILE).and_then(|m| m.modified()).ok()?.elapsed().unwrap_or_default();
+    if age > NOTE_MAX_AGE { None } else { json_file::read(NOTE_FILE) }
 }

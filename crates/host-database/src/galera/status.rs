@@ -1,4 +1,4 @@
-//! The local Galera member: whether it works, and where it stands when it does not run.
+//! The local Galera member's health, and its position, also while it is stopped.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -19,43 +19,42 @@ use super::preserve::{self, ONLY_COPY};
 use super::{Blocker, QuarantineReport, hindrance, recovery, transfer, writer};
 use crate::mariadb::{DATA, Session, Trouble, UNIT, neighbours, not_started};
 
-/// What Galera writes for a member that never was one, or whose data it no longer trusts.
+/// The UUID that Galera saves for a member that has never joined, or whose data it no longer trusts.
 const NO_UUID: &str = "00000000-0000-0000-0000-000000000000";
-/// A recovery run replays the redo log; it is given as long as a large one may take.
-const RECOVERY: Duration = Duration::from_secs(120);
+/// A recovery run replays the redo log, which can be large.
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 /// An idle member also sends single messages, for example to report its position.
 const MIN_FRAGMENTS: u64 = 3;
 
-/// What the member has to do with the group's data (`wsrep_local_state`).
+/// The member's synchronization state (`wsrep_local_state`).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Membership {
     Synced,
-    /// Gives its state to another member, and serves meanwhile.
+    /// Sends a state transfer to another member, and keeps serving.
     Donor,
     /// Joining, or not in a group.
     Other,
 }
 
-/// What the member says of itself and its group.
+/// The member's `wsrep_%` status variables.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Status {
-    /// The server takes statements.
+    /// The server accepts statements.
     pub ready: bool,
-    /// The group waits for a member that is too far behind, and takes no writes meanwhile.
+    /// Flow control has paused all writes, because a member is too far behind.
     pub paused: bool,
     pub primary: bool,
     pub membership: Membership,
     /// Members in the present view.
     pub size: usize,
-    /// Where the view's members are reached, separated by commas.
+    /// The addresses of the view's members, separated by commas.
     pub incoming: String,
-    /// There is no room where its data are: it stays a member, and refuses what clients write.
+    /// The data disk is full. The member stays in the cluster, but rejects clients' writes.
     pub full: bool,
     values: BTreeMap<String, String>,
 }
 
 impl Status {
-    /// Asks the server.
     pub fn read(session: &mut Session) -> Result<Self, Trouble> {
         let values = session.status("wsrep\\_%")?;
         Ok(Self { full: disk::full(Path::new(DATA)), ..Self::new(values) })
@@ -79,19 +78,19 @@ impl Status {
         }
     }
 
-    /// The probe's answer, when the group should have this many members.
+    /// The probe result. `members` is the expected cluster size.
     pub fn judge(&self, members: usize) -> ProbeResult {
         let comment = self.value("wsrep_local_state_comment");
         let mut seen = if self.is_inconsistent() {
             ProbeResult::bad(
-                recovery::word()
-                    .filter(|word| word.code == ONLY_COPY)
+                recovery::blocked_note()
+                    .filter(|note| note.code == ONLY_COPY)
                     .unwrap_or_else(|| Note::new("galera-inconsistent")),
             )
         } else if let Some(note) = QuarantineReport::current().and_then(|report| report.note) {
             ProbeResult::bad(note)
         } else if !self.primary && !self.catching_up() {
-            ProbeResult::bad(recovery::word().unwrap_or_else(|| Note::new("galera-not-primary")))
+            ProbeResult::bad(recovery::blocked_note().unwrap_or_else(|| Note::new("galera-not-primary")))
         } else if self.membership == Membership::Other && !comment.is_empty() {
             ProbeResult::bad(Note::new("galera-joining").with("state", comment))
         } else if !self.ready || self.membership == Membership::Other {
@@ -99,7 +98,7 @@ impl Status {
         } else if self.full {
             ProbeResult::bad(Note::new("galera-disk-full").with("path", DATA))
         } else {
-            // From here it works; a member that is missing reports itself failing.
+            // This member is healthy. A missing member fails its own probe.
             let note = if self.size < members {
                 Some(Note::new("galera-cluster-small").with("size", self.size).with("members", members))
             } else if self.size > members {
@@ -174,7 +173,8 @@ impl Status {
         self.value("wsrep_local_state_comment") == "Inconsistent"
     }
 
-    /// Whether it takes in what it has missed. All that while it calls its component non-primary, whatever its group is.
+    /// Whether it is receiving a state transfer. Meanwhile it reports non-primary, whatever the state of its component
+    /// is.
     pub(super) fn catching_up(&self) -> bool {
         self.value("wsrep_local_state") == "1" && self.value("wsrep_local_state_comment").ends_with("State Transfer")
     }
@@ -194,9 +194,11 @@ impl Status {
     }
 }
 
-/// The server did not answer; what the recovery after a full outage has to say of that is worth more.
+/// The probe result for an unresponsive server. Prefers the recovery daemon's note, which is more informative.
 pub fn silent(trouble: &Trouble, is_starting: bool) -> ProbeResult {
-    ProbeResult::bad(recovery::word().unwrap_or_else(|| if is_starting { starting_note() } else { trouble.note() }))
+    ProbeResult::bad(
+        recovery::blocked_note().unwrap_or_else(|| if is_starting { starting_note() } else { trouble.note() }),
+    )
 }
 
 pub fn member(members: usize) -> ProbeResult {
@@ -204,7 +206,7 @@ pub fn member(members: usize) -> ProbeResult {
         Ok(session) => session,
         Err(trouble) => {
             let is_starting = || unit::state(UNIT).is_ok_and(|state| state == "activating");
-            let explained = || recovery::word().or_else(not_started).map(ProbeResult::bad);
+            let explained = || recovery::blocked_note().or_else(not_started).map(ProbeResult::bad);
             let transfer = preserve::transfer_obstacle().map(ProbeResult::bad).or_else(transfer::receiving_sst);
             return transfer.or_else(explained).unwrap_or_else(|| silent(&trouble, is_starting()));
         }
@@ -214,7 +216,7 @@ pub fn member(members: usize) -> ProbeResult {
         Ok(status) => {
             let mut seen = transfer::report(status.judge(members), &status);
             if status.full {
-                // The probe of the disk says more.
+                // The disk probe reports this in more detail.
                 seen.note = None;
             }
             if let Some(note) = hindrance::holds_all_up(&status, &mut session) {
@@ -223,7 +225,7 @@ pub fn member(members: usize) -> ProbeResult {
                 seen.note = Some(blocker.note);
                 seen = if blocker.blocks_cluster { seen.reading(HOLDS_UP, "yes") } else { seen };
             }
-            // Only a reading: before the table exists, the member is none the worse.
+            // Only readings: the member is healthy even before the table exists.
             if let Ok(Some(row)) = writer::read(&mut session) {
                 seen =
                     seen.reading("writer", row.host).reading("writerEpoch", row.epoch).reading("writerBeat", row.beat);
@@ -233,10 +235,10 @@ pub fn member(members: usize) -> ProbeResult {
     }
 }
 
-/// Where the local member stands: by its own word, or by its files when it is stopped. Root only.
+/// The member's position: from the server if it responds, or else from its files. Root only.
 ///
-/// A member that ended without writing its position is asked by a recovery run, which writes nothing but what its
-/// next start would write too; it is made only when the unit is stopped and no server uses its data.
+/// If the member exited without saving its position, a recovery run finds it. That run writes only what the next start
+/// would write too. It happens only if the unit is stopped and no server uses the data.
 pub fn position() -> GaleraPosition {
     if let Ok(status) = Session::open(LIMIT).and_then(|mut session| Status::read(&mut session)) {
         return GaleraPosition {
@@ -256,9 +258,9 @@ pub fn position() -> GaleraPosition {
     let data = Path::new(DATA);
     let Saved { mut uuid, mut seqno, given_up } = saved();
     let initialised = data.join("mysql").is_dir();
-    // Cut off while it wrote its position down, it may have lost the name of its group with it.
-    let asked = !given_up && seqno.is_none() && (uuid.is_some() || formed());
-    if asked && initialised && is_stopped(&state) {
+    // A crash while the position was being saved may have lost the cluster UUID too.
+    let needs_recovery = !given_up && seqno.is_none() && (uuid.is_some() || formed());
+    if needs_recovery && initialised && is_stopped(&state) {
         let held = || held_position(recovery::held(), uuid.as_deref());
         let recovered = held().or_else(|| {
             PositionLock::of_host().while_stopped(|| is_stopped(&unit_state()), || held().or_else(recover))
@@ -277,8 +279,8 @@ pub fn position() -> GaleraPosition {
         seqno,
         given_up,
         initialised,
-        crashed: asked && initialised,
-        start_seqno: (asked && state == "activating").then(start_seqno).flatten(),
+        crashed: needs_recovery && initialised,
+        start_seqno: (needs_recovery && state == "activating").then(start_seqno).flatten(),
         ..GaleraPosition::default()
     }
 }
@@ -307,14 +309,14 @@ fn start_position(command_line: &str) -> Option<i64> {
     command_line.split('\0').find_map(option).map(|(_, seqno)| seqno)
 }
 
-/// What the member last wrote down of its data (`grastate.dat`).
+/// The member's saved state (`grastate.dat`).
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Saved {
     pub uuid: Option<String>,
     /// `None` while the member runs, or when it crashed.
     pub seqno: Option<i64>,
-    /// Galera has struck the group out: it does so before it asks for another member's data, and when its own turn out to
-    /// differ from the others'.
+    /// Galera has cleared the cluster UUID. It does so before it requests a state transfer, and when it finds that the
+    /// member's data differs from the others'.
     pub given_up: bool,
 }
 
@@ -331,7 +333,7 @@ fn read_saved(grastate: &str) -> Saved {
     let uuid = value("uuid").map(|(_, v)| v.trim().to_owned());
     let given_up = uuid.as_deref() == Some(NO_UUID);
     let uuid = uuid.filter(|u| is_uuid(u));
-    // A position without a group means nothing.
+    // A sequence number is meaningless without a cluster UUID.
     let seqno = value("seqno").filter(|_| uuid.is_some());
     Saved { uuid, seqno: seqno.and_then(|(_, v)| v.trim().parse().ok()).filter(|s| *s >= 0), given_up }
 }
@@ -341,18 +343,18 @@ fn recover() -> Option<(String, i64)> {
         return None;
     }
     let arguments = ["--user=mysql", "--wsrep-recover", "--disable-log-error"];
-    let output = command::run("/usr/sbin/mariadbd", &arguments, RECOVERY).ok()?;
+    let output = command::run("/usr/sbin/mariadbd", &arguments, RECOVERY_TIMEOUT).ok()?;
     recovered(&output.stderr).or_else(|| recovered(&output.stdout))
 }
 
-/// The position that a recovery run prints as its last word: `WSREP: Recovered position: <uuid>:<seqno>`.
+/// Parses the last position that a recovery run printed: `WSREP: Recovered position: <uuid>:<seqno>`.
 fn recovered(log: &str) -> Option<(String, i64)> {
     let (_, position) = log.rsplit_once("Recovered position:")?;
     parse_position(position)
 }
 
 fn parse_position(position: &str) -> Option<(String, i64)> {
-    // With replication's own position too, that follows after a comma.
+    // A GTID position may follow after a comma.
     let (uuid, seqno) = position.split_whitespace().next()?.split(',').next()?.split_once(':')?;
     let seqno = seqno.parse().ok().filter(|s: &i64| *s >= 0)?;
     is_uuid(uuid).then(|| (uuid.to_owned(), seqno))
@@ -379,7 +381,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_works_when_it_is_ready_primary_and_has_the_data() {
+    fn a_member_is_healthy_if_it_is_ready_primary_and_synced() {
         let judge = |pairs: &[(&str, &str)]| {
             let seen = status(pairs).judge(3);
             (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
@@ -435,7 +437,7 @@ mod tests {
         let member = |seqno| Saved { uuid: Some(UUID.to_owned()), seqno, given_up: false };
         assert_eq!(file(UUID, "42"), member(Some(42)));
         assert_eq!(file(UUID, "-1"), member(None));
-        // Written before the data of another member are asked for; a file that was cut off says nothing.
+        // Galera writes the zero UUID before it requests a state transfer. A truncated file has no information.
         let given_up = || Saved { given_up: true, ..Saved::default() };
         assert_eq!([file(NO_UUID, "-1"), file(NO_UUID, "7")], [given_up(), given_up()]);
         assert_eq!(

@@ -13,7 +13,7 @@ use crate::mariadb::{DATA, UNIT, data_size};
 
 /// Where `wsrep_sst_mariabackup` unpacks and prepares the copy.
 pub(super) const SST_DIRECTORY: &str = ".sst";
-/// How the names of the files begin that a server creates in an empty data directory.
+/// The name prefixes of the files that a server creates in an empty data directory.
 const ENGINE_FILES: [&str; 4] = ["ibdata", "ib_logfile", "undo0", "aria_log"];
 
 /// Deletes the empty engine files that a start has created after a failed SST. If that start ran out of space, they are

@@ -8,18 +8,18 @@ use wire::Note;
 
 use crate::mariadb::{Session, Trouble, literal, sql};
 
-/// The agreement as this member has it.
+/// The row of `quorate.writer`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Writer {
-    /// Who writes; empty before the first claim.
+    /// The writer's host name. Empty before the first claim, and after a resignation.
     pub host: String,
     /// Counts the claims.
     pub epoch: u64,
-    /// Counts the writer's signs of life, over all epochs.
+    /// Counts the heartbeats, across all epochs.
     pub beat: u64,
 }
 
-/// The row as this member has it, which may be a moment behind the group.
+/// Reads this member's copy of the row, which may lag slightly behind the cluster.
 pub fn read(session: &mut Session) -> Result<Option<Writer>, Trouble> {
     let row = session.first::<(String, u64, u64)>("SELECT host, epoch, beat FROM quorate.writer WHERE id = 1")?;
     Ok(row.map(|(host, epoch, beat)| Writer { host, epoch, beat }))
@@ -61,20 +61,19 @@ pub fn recreate(session: &mut Session, last_epoch: u64) -> Result<(), Trouble> {
     Ok(())
 }
 
-/// Waits until this member has taken in all that the group has written until now.
+/// Waits until this member has applied all writes that the cluster has committed so far.
 pub fn keep_up(session: &mut Session) -> Result<(), Trouble> {
     session.change("SET SESSION wsrep_sync_wait = 1")?;
     read(session).map(|_| ())
 }
 
-/// Makes a session fit for [`claim`] and [`beat`]: one that meets a lock, of the row or of a backup, gives up soon instead of
-/// queueing.
+/// Prepares a session for [`claim`] and [`beat`]: they time out quickly on a row lock or a backup lock.
 pub fn prepare(session: &mut Session) -> Result<(), Trouble> {
     session.change("SET SESSION innodb_lock_wait_timeout = 1, lock_wait_timeout = 1, tx_read_only = 0").map(|_| ())
 }
 
-/// Names `host` the writer, if the row is still at this epoch and beat; whether it was. A beat that came in between
-/// is a heartbeat of the writer that was to be replaced.
+/// Makes `host` the writer if the row still has this epoch and beat. Returns whether it did. A newer beat is a
+/// heartbeat of the current writer, and so fails the claim.
 pub fn claim(session: &mut Session, host: &str, epoch: u64, beat: u64) -> Result<bool, Trouble> {
     let host = literal(host);
     let changed = session.change(&format!(
@@ -84,17 +83,18 @@ pub fn claim(session: &mut Session, host: &str, epoch: u64, beat: u64) -> Result
     Ok(changed == 1)
 }
 
-/// Makes room for another writer: nobody is named until the next claim.
+/// Gives up the writer role. There is no writer until the next claim.
 pub fn resign(session: &mut Session, host: &str, epoch: u64) -> Result<bool, Trouble> {
     as_writer(session, host, epoch, "host = '', beat = beat + 1")
 }
 
-/// The writer's heartbeat, and its proof that a write is acknowledged; `false` when it is no longer the writer.
+/// Writes a heartbeat, which also proves that writes are acknowledged. Returns `false` if `host` is no longer the
+/// writer.
 pub fn beat(session: &mut Session, host: &str, epoch: u64) -> Result<bool, Trouble> {
     as_writer(session, host, epoch, "beat = beat + 1")
 }
 
-/// Changes the row, if this host is still the writer of this epoch; whether it was.
+/// Updates the row if `host` is still the writer in this epoch. Returns whether it did.
 fn as_writer(session: &mut Session, host: &str, epoch: u64, change: &str) -> Result<bool, Trouble> {
     let host = literal(host);
     let changed = session

@@ -1,4 +1,4 @@
-//! Why a server's last start failed, in its own words.
+//! Finds the cause of the server's last failed start in its log.
 
 use std::fs::File;
 use std::io::{Read, Seek, SeekFrom};
@@ -10,32 +10,32 @@ use wire::{Note, code};
 
 use super::{Options, UNIT};
 
-/// So many lines of its last start are read: a recovery tells of every transaction.
+/// The number of journal lines to read. Crash recovery logs every transaction.
 const LINES: &str = "2000";
-/// The same of a log that the server keeps in a file.
+/// The number of bytes to read if the server logs to a file.
 const BYTES: u64 = 256 << 10;
-/// MariaDB 10.11 to 11.8, started as a replica after a crash: the first transaction that nobody acknowledged is to be cut
-/// off, and behind it the log holds the change of a table, which is done already and cannot be taken back.
-const UNCUT: &str = "Cannot truncate the binary log";
+/// MariaDB 10.11 to 11.8, started as a replica after a crash, truncates its log at the first unacknowledged
+/// transaction. That fails if a schema change follows, which has already taken effect and cannot be rolled back.
+const CANNOT_TRUNCATE: &str = "Cannot truncate the binary log";
 /// MariaDB 10.11 can leave a redo log that InnoDB rejects after a crash. Every later start fails in the same way.
 const MISSING_FILE_RECORD: &str = "Missing FILE_CREATE, FILE_DELETE or FILE_MODIFY before FILE_CHECKPOINT";
 /// In the first line of every start.
-const BEGINS: &str = " as process ";
+const START_MARKER: &str = " as process ";
 
-/// What the unit's server complained of when it was last started; `None`: nothing is known.
+/// The error from the last start of the unit's server, if one is known.
 pub fn complaint(unit: &str) -> Option<String> {
     let shown = command::run("systemctl", &["show", "-p", "InvocationID,Result", "--", unit], command::SHORT).ok()?;
     let property = |name: &str| shown.stdout.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('='));
     let start = format!("_SYSTEMD_INVOCATION_ID={}", property("InvocationID").filter(|id| !id.is_empty())?);
     let journal = ["--no-pager", "-q", "-o", "cat", "-n", LINES, &start];
     let journal = command::run("journalctl", &journal, command::SHORT).map(|o| o.stdout).unwrap_or_default();
-    let said = error_in(&journal).or_else(|| error_in(&own_log()?)).or_else(|| {
+    let message = error_in(&journal).or_else(|| error_in(&log_file_tail()?)).or_else(|| {
         let last = journal.lines().rfind(|l| !l.trim().is_empty()).map(net::tame);
-        // Ended by somebody else, such as the kernel for want of memory.
+        // The server was killed from outside, for example by the OOM killer.
         let result = property("Result").filter(|r| !matches!(*r, "" | "success" | "exit-code"));
         result.map(|r| format!("{unit}: {r}")).or(last)
     });
-    said.filter(|s| !s.is_empty())
+    message.filter(|s| !s.is_empty())
 }
 
 /// The reason for any unit's failure: the server's own error if the unit is MariaDB's, or else the end of its journal.
@@ -48,28 +48,28 @@ pub fn systemctl(verb: &str, unit: &str) -> Result<(), Error> {
     systemctl_with(&[verb], verb, unit, failure_log)
 }
 
-/// Why the server does not run, where its last start failed.
+/// Why the server is not running, if its last start failed.
 pub fn not_started() -> Option<Note> {
     // Only root reads its log.
     let failed = rustix::process::geteuid().is_root() && unit::state(UNIT).is_ok_and(|s| s == "failed");
-    let said = failed.then(|| complaint(UNIT)).flatten()?;
-    Some(Note::new(code::DATABASE_NOT_STARTED).with("error", said))
+    let message = failed.then(|| complaint(UNIT)).flatten()?;
+    Some(Note::new(code::DATABASE_NOT_STARTED).with("error", message))
 }
 
 /// Whether crash recovery failed in a way that only a clone repairs.
 pub fn is_failed_recovery(complaint: &str) -> bool {
-    [UNCUT, MISSING_FILE_RECORD].iter().any(|text| complaint.contains(text))
+    [CANNOT_TRUNCATE, MISSING_FILE_RECORD].iter().any(|text| complaint.contains(text))
 }
 
-/// The first error of the last start: those after it are what came of it.
+/// The first error of the last start. Later errors are its consequences.
 fn error_in(log: &str) -> Option<String> {
-    let last = log.rfind(BEGINS).map_or(log, |at| &log[at..]);
+    let last = log.rfind(START_MARKER).map_or(log, |at| &log[at..]);
     let (_, error) = last.lines().find_map(|line| line.split_once("[ERROR]"))?;
     Some(net::tame(error))
 }
 
-/// The end of the log that the operator's settings may have the server keep in a file.
-fn own_log() -> Option<String> {
+/// The tail of the server's log file, if the operator's settings specify one (`log_error`).
+fn log_file_tail() -> Option<String> {
     let mut file = File::open(Options::read().last("log_error")?).ok()?;
     let length = file.metadata().ok()?.len();
     file.seek(SeekFrom::Start(length.saturating_sub(BYTES))).ok()?;
@@ -92,8 +92,11 @@ mod tests {
             transactions in doubt are left intact. \n\
             2026-12-18 18:53:46 0 [ERROR] Crash recovery failed. Either correct the problem\n\
             2026-12-18 18:53:46 0 [ERROR] Aborting\n";
-        let said = error_in(log).unwrap();
-        assert!(said.starts_with("Cannot truncate the binary log to file:") && is_failed_recovery(&said), "{said}");
+        let message = error_in(log).unwrap();
+        assert!(
+            message.starts_with("Cannot truncate the binary log to file:") && is_failed_recovery(&message),
+            "{message}"
+        );
         assert_eq!(error_in("[Note] ready for connections\n"), None);
         assert!(!is_failed_recovery("InnoDB: Database page corruption on disk"));
     }

@@ -1,13 +1,13 @@
-//! How many of the local server's connections are taken. Whoever has one goes on when none is left, so this never says that
-//! the server fails; whoever comes then is refused.
+//! Probes how many of the local server's connections are in use. The probe never fails: at the limit, new clients are
+//! refused, but existing sessions continue.
 
 use net::probes::{LIMIT, ProbeResult};
 use wire::Note;
 
 use super::{Session, Trouble};
 
-/// From this part of the limit on, in percent, they are nearly used up.
-const NEARLY: u64 = 90;
+/// The probe warns from this percentage of the limit.
+const WARNING_PERCENT: u64 = 90;
 
 pub fn taken() -> ProbeResult {
     let counted = Session::open(LIMIT).and_then(|mut session| session.connections());
@@ -16,7 +16,7 @@ pub fn taken() -> ProbeResult {
         Err(Trouble::TooMany) => {
             ProbeResult { note: Some(Note::new("database-connections-used-up")), ..ProbeResult::good() }
         }
-        // What is wrong with a server that does not answer is said by those who look at the server.
+        // Other probes report an unresponsive server.
         Err(_) => ProbeResult::good(),
     }
 }
@@ -25,7 +25,9 @@ fn judge(taken: u64, limit: u64) -> ProbeResult {
     let code = match taken {
         _ if limit == 0 => None,
         taken if taken >= limit => Some("database-connections-used-up"),
-        taken if taken.saturating_mul(100) >= limit.saturating_mul(NEARLY) => Some("database-connections-nearly"),
+        taken if taken.saturating_mul(100) >= limit.saturating_mul(WARNING_PERCENT) => {
+            Some("database-connections-nearly")
+        }
         _ => None,
     };
     let note = code.map(|code| Note::new(code).with("taken", taken).with("limit", limit));
@@ -37,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn connections_that_run_out_are_said_before_they_have() {
+    fn the_probe_warns_before_connections_run_out() {
         let judged = |taken| judge(taken, 500).note.map(|n| n.code).unwrap_or_default();
         assert_eq!(
             [3, 449, 450, 499].map(judged),

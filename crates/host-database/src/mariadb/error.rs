@@ -41,7 +41,7 @@ pub enum Trouble {
     /// The server is unreachable, or did not answer in time. The session has ended.
     #[error("the server is not responding: {0}")]
     Silent(String),
-    /// The account is not there yet, or may not do this.
+    /// The account does not exist yet, or lacks a privilege.
     #[error("access denied: {0}")]
     Denied(String),
     /// Clients have taken all connections.
@@ -50,7 +50,7 @@ pub enum Trouble {
     /// The member has no quorum.
     #[error("the member is not in the primary component")]
     NotPrepared,
-    /// The table is not there yet.
+    /// The table or its schema does not exist.
     #[error("there is no such table: {0}")]
     Missing(String),
     #[error("the server returned an error: {0}")]
@@ -101,7 +101,7 @@ impl Trouble {
         matches!(self, Self::Silent(why) if why == TIMED_OUT)
     }
 
-    /// The trouble in the operator's catalogue.
+    /// The error as a note for the operator.
     pub fn note(&self) -> Note {
         match self {
             Self::Silent(error) => Note::new("database-silent").with("error", error),
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn the_servers_refusals_are_told_apart() {
+    fn server_errors_are_classified_by_code() {
         assert_eq!(error(1698), Trouble::Denied("no".into()));
         assert_eq!(error(1047), Trouble::NotPrepared);
         assert_eq!(error(1040), Trouble::TooMany);

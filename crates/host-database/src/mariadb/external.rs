@@ -1,4 +1,4 @@
-//! A database that somebody else keeps, over TCP: logging in, looking at it, and making a schema that is missing.
+//! An external database, over TCP: login, inspection, and creation of missing schemas.
 //!
 //! The operator chooses whether the session uses TLS, and whether the server's certificate is verified. A failed handshake
 //! never leads to a plain-text session.
@@ -18,21 +18,21 @@ use wire::{Difference, ExternalFacts, ExternalServer, ExternalTrouble, Grant, Sc
 
 use super::{first, found, rows, sql, takes_writes, verified};
 
-/// For each wait of a look.
+/// The timeout for connecting, and for each read and write.
 pub(crate) const LIMIT: Duration = Duration::from_secs(3);
 /// Notices a lost server during a long query.
 const KEEPALIVE_MS: u32 = 15_000;
-/// Statements of which the quickest counts as the round trip: one that met a busy moment says nothing of the distance.
+/// The minimum number of round trips to measure. The fastest one counts, because a slow one may be due to load.
 const SAMPLES: usize = 5;
-/// What servers say to a wrong name or password (1044, 1045, 1698, and 3118 where the account is locked).
+/// The errors for a wrong user or password (1044, 1045, 1698), and for a locked account (3118).
 const DENIED: [u16; 4] = [1044, 1045, 1698, 3118];
-/// "Host is not allowed to connect", and the same after too many errors from it.
+/// The client host is blocked after too many errors (1129), or is not allowed to connect (1130).
 const NOT_FROM_HERE: [u16; 2] = [1129, 1130];
 /// No such schema, no such table.
 const NO_TABLE: [u16; 2] = [1049, 1146];
 
-/// Servers that this process has found without encryption. Asking costs each of them a login that is broken off, which
-/// it would write into its log at every look of the agent.
+/// Servers that this process has found not to offer TLS. Each TLS attempt is an aborted login, which the server would
+/// log at every probe of the agent.
 static PLAIN: Mutex<BTreeMap<SocketAddr, Instant>> = Mutex::new(BTreeMap::new());
 /// After this time TLS is tried again, in case it was enabled.
 const PLAIN_FOR: Duration = Duration::from_secs(600);
@@ -66,14 +66,14 @@ pub struct Limits {
     pub packet: usize,
 }
 
-/// Logs in; every wait for the server is bounded. Also says whether the session is encrypted.
+/// Logs in, with `limit` as the timeout of every operation. Also returns whether the session is encrypted.
 pub(crate) fn connect(server: &ExternalServer, limit: Duration) -> Result<(Conn, bool), ExternalTrouble> {
     connect_within(server, Limits { connect: limit, io: limit, packet: 1 << 20 })
 }
 
 pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, bool), ExternalTrouble> {
     let mut failure = ExternalTrouble::Unreachable(format!("{} has no address", server.host));
-    // A name may lead to several addresses, of which the first that answers is taken.
+    // A name may resolve to several addresses. The first reachable one is used.
     for address in net::web::look_up(&server.host, command::SHORT).unwrap_or_default() {
         let address = SocketAddr::new(address, server.port);
         let handshake = (address, server.host.clone(), server.verify.clone());
@@ -195,7 +195,7 @@ fn trouble(error: mysql::Error) -> ExternalTrouble {
     }
 }
 
-/// Everything that the preflight wants to know; nothing is changed.
+/// Collects the facts for preflight. Changes nothing.
 pub fn look(server: &ExternalServer, schemas: &[String]) -> Result<Box<ExternalFacts>, ExternalTrouble> {
     let (mut connection, encrypted) = connect(server, LIMIT)?;
     gather(&mut connection, schemas).map(|facts| Box::new(ExternalFacts { encrypted, ..facts })).map_err(trouble)
@@ -208,7 +208,7 @@ fn gather(connection: &mut Conn, schemas: &[String]) -> mysql::Result<ExternalFa
     let mut facts = ExternalFacts { version, comment, read_only, round_trip_us: u64::MAX, ..Default::default() };
     let begun = Instant::now();
     for sample in 0.. {
-        // A busy host is slow for moments, a far one all the time.
+        // Slow samples are repeated for longer: a busy host is slow only at times, a distant one always.
         if sample >= SAMPLES && (facts.round_trip_us < 2000 || begun.elapsed().as_millis() > 500) {
             break;
         }
@@ -224,7 +224,7 @@ fn gather(connection: &mut Conn, schemas: &[String]) -> mysql::Result<ExternalFa
     }
     let lines: Vec<String> = rows(connection, "SHOW GRANTS")?;
     facts.roles = lines.iter().any(|l| l.starts_with("GRANT ") && !l.contains(" ON "));
-    // Older servers show the password's hash in these lines; only what is granted goes on from here.
+    // Older servers include the password hash in these lines, so only the privileges are returned.
     let grant = |line: &str| {
         let (privileges, on) = sql::parse_grant(line)?;
         Some(Grant { privileges: privileges.into_iter().collect::<Vec<_>>().join(", "), on })
@@ -243,20 +243,20 @@ fn schema(connection: &mut Conn, name: &str) -> mysql::Result<Option<SchemaFacts
     Ok(row.map(|(charset, collation)| SchemaFacts { charset, collation }))
 }
 
-/// Whether the schema is there; how it was made is the preflight's business.
+/// Checks only that the schema exists. Preflight checks its character set and collation.
 pub fn observe_schema(server: &ExternalServer, name: &str) -> Result<Difference, Error> {
     let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
     let found = schema(&mut connection, name).map_err(|e| refused(server, &trouble(e)))?;
     Ok(if found.is_some() { Difference::None } else { Difference::Missing })
 }
 
-/// Makes the schema; it is not noted as Quorate's, for it is not on this host and never taken back.
+/// Creates the schema. It is not recorded as owned by Quorate, because it is not on this host and is never removed.
 pub fn apply_schema(server: &ExternalServer, name: &str, charset: &str, collation: Option<&str>) -> Result<(), Error> {
     let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
     connection.query_drop(sql::create_schema(name, charset, collation)).map_err(|e| refused(server, &trouble(e)))
 }
 
-/// Carries one statement out; `None`: its table is not there.
+/// Executes one statement. Returns `None` if its table does not exist.
 pub fn statement(Statement { server, text, values }: &Statement) -> Result<Option<Rows>, Error> {
     let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
     let text_of = |value| mysql::from_value_opt::<String>(value).unwrap_or_default();
@@ -280,7 +280,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_servers_refusals_are_told_apart() {
+    fn server_errors_are_classified_by_code() {
         let error = |code| {
             trouble(mysql::Error::MySqlError(mysql::MySqlError { state: "HY000".into(), message: "no".into(), code }))
         };
@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_there_is_unreachable() {
+    fn a_closed_port_is_unreachable() {
         let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let server = ExternalServer {
             host: "127.0.0.1".into(),

@@ -1,4 +1,4 @@
-//! A database that somebody else keeps: it lets the account in and takes writes.
+//! Probes whether an external database accepts the account's login and is writable.
 
 use std::fs;
 use std::path::Path;

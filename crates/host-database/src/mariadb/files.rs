@@ -1,4 +1,4 @@
-//! What a data directory tells of a server that does not run.
+//! Facts that can be read from files while the server is stopped.
 
 use std::fs;
 
@@ -6,10 +6,10 @@ use host_system::store::Store;
 
 use super::{DATA, SYSTEM_SCHEMAS, UNIT};
 
-/// Directories of a pristine server that are no schemas of its own.
+/// Directories that a fresh installation has besides the system schemas.
 const PRISTINE: [&str; 2] = ["test", "lost+found"];
 
-/// Databases that are not the server's own (nor ours), as directories.
+/// The schemas in the data directory, except those of a fresh installation.
 pub fn foreign_schemas() -> Vec<String> {
     let mut found: Vec<String> = fs::read_dir(DATA)
         .into_iter()
@@ -29,7 +29,8 @@ pub fn foreign_schemas() -> Vec<String> {
     found
 }
 
-/// The schema whose directory it is: MariaDB writes most characters beyond ASCII's letters and digits as `@002d`.
+/// Decodes a directory name. MariaDB encodes most characters other than ASCII letters and digits, such as `-` as
+/// `@002d`.
 fn schema(directory: &str) -> String {
     let mut pieces = directory.split('@');
     let mut name = pieces.next().unwrap_or_default().to_owned();
@@ -43,7 +44,7 @@ fn schema(directory: &str) -> String {
     name
 }
 
-/// Whether the server has ever been seen to work on this host. Where that cannot be read, it may have.
+/// Whether the server has ever been healthy on this host. Assumes so if the manifest cannot be read.
 pub fn has_come_up() -> bool {
     let manifest = Store::new(wire::STATE_DIR).manifest().ok().flatten();
     manifest.is_none_or(|manifest| manifest.came_up.contains(UNIT))
@@ -54,8 +55,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_directory_names_its_schema() {
-        // As MariaDB 10.11 made them for `web-shop` and `商店`.
+    fn directory_names_are_decoded() {
+        // The directories that MariaDB 10.11 creates for `web-shop` and `商店`.
         let directories = ["platform", "web@002dshop", "@5546@5e97", "a@b", "@"];
         assert_eq!(directories.map(schema), ["platform", "web-shop", "商店", "a@b", "@"]);
     }

@@ -1,5 +1,5 @@
-//! Foreign keys between tables of which only some change places. A key follows the table that it refers to under that
-//! one's new name; so it is written down before, and recreated where it shall lead.
+//! Foreign keys between tables of which only some are swapped. A key follows its parent table through a rename, so it
+//! is recorded beforehand, and then recreated with the intended parent.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -22,7 +22,7 @@ pub struct Key {
     on_delete: String,
 }
 
-/// One column of a key as the server lists it, with what it refers to and what follows a change there.
+/// One column of a key as the server lists it, with the referenced column and the update and delete rules.
 type Column = (String, String, String, String, String, String, String, String, String);
 
 impl Key {
@@ -53,7 +53,7 @@ impl Key {
         Self::read(session, &format!("k.referenced_table_schema = {schema} AND k.referenced_table_name IN ({tables})"))
     }
 
-    /// Sees to it that the key is there and leads where it should. Rows are not looked at.
+    /// Creates the key, or recreates it if its definition differs. Existing rows are not checked.
     pub fn ensure(&self, session: &mut Session) -> Result<(), Trouble> {
         let present = Self::of(session, &self.schema, std::slice::from_ref(&self.table))?;
         let present = present.into_iter().find(|k| k.name == self.name);
@@ -108,7 +108,7 @@ impl Key {
         Ok(())
     }
 
-    /// Rows that refer to what is not there.
+    /// Counts the rows whose parent row is missing.
     pub fn dangling(&self, session: &mut Session) -> Result<Option<Dangling>, Trouble> {
         let pairs = self.columns.iter().zip(&self.to_columns);
         let pairs: Vec<_> = pairs.map(|(c, p)| format!("c.{} = p.{}", quote(c), quote(p))).collect();
@@ -133,12 +133,13 @@ impl Key {
     }
 }
 
-/// What follows a change. Of a key that says nothing the server tells RESTRICT, and would take that word for NO ACTION.
+/// The `ON UPDATE` or `ON DELETE` clause. The server reports RESTRICT for a key without one, but would store an
+/// explicit RESTRICT as NO ACTION.
 fn rule(change: &str, action: &str) -> String {
     if action == "RESTRICT" { String::new() } else { format!(" ON {change} {action}") }
 }
 
-/// Names as SQL's IN takes them; never none.
+/// The list for an `IN` condition. It must not be empty, so it is `NULL` if there are no names.
 fn list(names: &[String]) -> String {
     let names: Vec<_> = names.iter().map(|n| literal(n)).collect();
     if names.is_empty() { "NULL".to_owned() } else { names.join(",") }
@@ -169,7 +170,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_key_of_several_columns_is_one_and_says_no_more_than_before() {
+    fn columns_are_joined_into_one_key_and_restrict_is_omitted() {
         let column = |column: &str, to: &str| -> Column {
             let of = |text: &str| text.to_owned();
             let place = (of("shop"), of("items"), of("fk"));

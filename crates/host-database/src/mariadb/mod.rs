@@ -1,5 +1,5 @@
-//! A MariaDB server on this host, whether alone, in Galera or replicated: questions over its socket, its schemas and
-//! accounts, its settings, what its files tell. And databases elsewhere that somebody else keeps.
+//! The local MariaDB server, whether standalone, in Galera or replicated: queries over its socket, its schemas,
+//! accounts, settings and files. Also external databases.
 
 pub mod applier_zone;
 pub mod blocker;

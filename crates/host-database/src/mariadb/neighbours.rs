@@ -1,5 +1,5 @@
-//! Other database servers on the host. One with an option file and data of its own can stay. One that shares the option files
-//! with ours would start with our settings, or ours on its data, which a member replaces by the cluster's.
+//! Detects other database servers on the host. One with its own option file and data can stay. If one shares our option
+//! files, it would start with our settings, or our server would start on its data and replace that with the cluster's.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -12,14 +12,14 @@ use wire::Note;
 use super::option_files::{OptionFiles, Set};
 use super::{DATA, OF_DATA, SOCKET, UNIT};
 
-/// A server that was told this reads none of the host's option files.
+/// A server with one of these options reads none of the host's option files.
 const OWN_FILES: [&str; 2] = ["--defaults-file", "--no-defaults"];
-/// One that was told this ends by itself.
-const PASSING: [&str; 4] = ["--bootstrap", "--help", "--version", "--wsrep-recover"];
+/// A server with one of these options exits by itself.
+const SHORT_LIVED: [&str; 4] = ["--bootstrap", "--help", "--version", "--wsrep-recover"];
 /// Directories that a member empties before it gets the cluster's data.
 const EMPTIED: [&str; 5] =
     ["datadir", "aria_log_dir_path", "innodb_data_home_dir", "innodb_log_group_home_dir", "innodb_undo_directory"];
-/// With the first anybody gets in, with the second nobody.
+/// The first disables authentication, and the second disables TCP connections.
 const SKIPPED: [&str; 2] = ["skip_grant_tables", "skip_networking"];
 
 /// A process of MariaDB or MySQL.
@@ -40,16 +40,17 @@ impl Server {
     fn at(process: &Path) -> Option<Self> {
         let text = |name: &str| fs::read(process.join(name)).ok().map(|b| String::from_utf8_lossy(&b).into_owned());
         let name = text("comm").filter(|name| is_server(name.trim()) || name.starts_with("ld-linux"))?;
-        // One that is just being loaded, or has ended, has no arguments by which to tell what it is.
+        // A process that is still being loaded, or has exited, has no arguments to identify it.
         let line = text("cmdline").filter(|line| !line.is_empty())?;
         let arguments: Vec<_> = line.split('\0').map(str::to_owned).collect();
-        // A program of an image that is called on the host runs under its loader's name.
+        // A binary from an engine image that is run on the host has the name of its dynamic loader.
         let loaded =
             arguments.windows(2).any(|pair| matches!(pair, [option, name] if option == "--argv0" && is_server(name)));
         if !is_server(name.trim()) && !loaded {
             return None;
         }
-        // The recovery daemon may not follow the links of another user's process; its namespaces are told to everybody.
+        // The recovery daemon may not follow the `/proc` links of another user's process, but `status` is
+        // world-readable.
         let nested = |line: &str| line.starts_with("NSpid:") && line.split_whitespace().count() > 2;
         let etc = process.join("root/etc");
         let has_our_etc =
@@ -63,7 +64,7 @@ impl Server {
         })
     }
 
-    fn was_told(&self, options: &[&str]) -> bool {
+    fn has_any_option(&self, options: &[&str]) -> bool {
         let is = |argument: &String| match argument.split_once('=') {
             Some((option, _)) => option != "--version" && options.contains(&option.replace('_', "-").as_str()),
             None => options.contains(&argument.replace('_', "-").as_str()),
@@ -72,13 +73,13 @@ impl Server {
     }
 
     fn reads_our_files(&self) -> bool {
-        self.has_our_etc && !self.was_told(&OWN_FILES)
+        self.has_our_etc && !self.has_any_option(&OWN_FILES)
     }
 
     fn is_in_the_way(&self) -> bool {
-        // In our unit and on our data it is the host's own server, whose schemas tell whether it may be taken over.
+        // A server in our unit and on our data is the host's own. Its schemas determine whether it may be taken over.
         let shares = if self.in_our_unit { !self.in_our_data } else { self.reads_our_files() || self.in_our_data };
-        shares && !self.was_told(&PASSING)
+        shares && !self.has_any_option(&SHORT_LIVED)
     }
 }
 
@@ -86,7 +87,7 @@ fn is_server(name: &str) -> bool {
     matches!(name, "mariadbd" | "mysqld")
 }
 
-/// Whatever links lead there.
+/// Whether two paths refer to the same file, after following symlinks.
 fn same(one: &Path, other: &Path) -> bool {
     let identity = |path: &Path| fs::metadata(path).ok().map(|m| (m.dev(), m.ino()));
     one == other || identity(one).is_some_and(|one| Some(one) == identity(other))
@@ -102,7 +103,8 @@ pub fn is_another(process: &Path) -> bool {
     Server::at(process).is_some_and(|server| !server.in_our_unit)
 }
 
-/// Why this host cannot have our server. `from_image`: no package will come and have its option files read.
+/// Why our server cannot run on this host. With `from_image`, no package will be installed that includes our option
+/// files.
 pub fn in_the_way(from_image: bool) -> Option<Note> {
     let running = || {
         let server = Server::all().into_iter().find(Server::is_in_the_way)?;
@@ -113,7 +115,7 @@ pub fn in_the_way(from_image: bool) -> Option<Note> {
         .or_else(|| if from_image { None } else { of_packages() })
 }
 
-/// MariaDB's packages and MySQL's exclude each other. apt takes a second to say so, and is asked only where there is a MySQL.
+/// MariaDB's packages conflict with MySQL's. apt takes a second to check that, so it runs only if MySQL is installed.
 fn of_packages() -> Option<Note> {
     let has = |programs: [&str; 2]| programs.iter().any(|program| Path::new(program).exists());
     let mysql = has(["/usr/sbin/mysqld", "/usr/bin/mysql"]) && !has(["/usr/sbin/mariadbd", "/usr/bin/mariadb"]);
@@ -123,21 +125,21 @@ fn of_packages() -> Option<Note> {
 
 /// `files`: the one that all distributions read, and Debian's, which is read after it.
 fn of_files(files: &[PathBuf; 2], from_image: bool) -> Option<Note> {
-    let (read, [everybodys, debians]) = (OptionFiles::read(files), files);
+    let (read, [common, debian]) = (OptionFiles::read(files), files);
     // A relative path begins at the data directory.
     let elsewhere = |name: &str, ours: &str| {
         read.last(name).filter(|set| !same(&Path::new(DATA).join(&set.value), Path::new(ours)))
     };
     let on = |set: &&Set| !matches!(set.value.to_ascii_lowercase().as_str(), "0" | "off" | "false");
-    // Ours does not start with an option of MySQL's, and stores its data otherwise than the other members with some.
-    let left_over = |set: &&Set| {
-        set.name.starts_with("mysqlx") || (OF_DATA.contains(&set.name.as_str()) && set.file == *everybodys)
-    };
+    // MariaDB does not start with a MySQL-only option. Other options would store the data differently from other
+    // members.
+    let left_over =
+        |set: &&Set| set.name.starts_with("mysqlx") || (OF_DATA.contains(&set.name.as_str()) && set.file == *common);
     let has_ours = read.includes(Path::new(OPTIONS));
     let foreign = (EMPTIED.iter().filter_map(|name| elsewhere(name, DATA)))
         .chain(SKIPPED.iter().filter_map(|name| read.last(name).filter(on)))
         .chain(read.all().iter().filter(left_over))
-        // Debian's file names the socket again, once it is there.
+        // Debian's option file overrides the socket once it is installed.
         .chain(elsewhere("socket", SOCKET).filter(|_| has_ours));
     let line = |set: &Set| format!("{}: {} {}", set.file.display(), set.name, set.value).trim_end().to_owned();
     let groups = read.others.iter().map(|(file, group)| format!("{}: [{group}]", file.display()));
@@ -145,8 +147,8 @@ fn of_files(files: &[PathBuf; 2], from_image: bool) -> Option<Note> {
     if !lines.is_empty() {
         return Some(Note::new("preflight-options-foreign").with("options", lines.join("; ")));
     }
-    let note = || Note::new("preflight-options-unread").with("file", debians.display()).with("directory", OPTIONS);
-    (from_image && debians.exists() && !has_ours).then(note)
+    let note = || Note::new("preflight-options-unread").with("file", debian.display()).with("directory", OPTIONS);
+    (from_image && debian.exists() && !has_ours).then(note)
 }
 
 #[cfg(test)]
@@ -175,13 +177,13 @@ mod tests {
     }
 
     #[test]
-    fn option_files_that_lead_elsewhere_are_named() {
+    fn conflicting_option_files_are_reported() {
         let made = tempfile::tempdir().unwrap();
         let files = ["my.cnf", "debian.cnf"].map(|name| made.path().join(name));
-        let found = |first: &str, debians: Option<&str>, from_image| {
+        let found = |first: &str, debian: Option<&str>, from_image| {
             fs::write(&files[0], first).unwrap();
             let _ = fs::remove_file(&files[1]);
-            debians.into_iter().for_each(|text| fs::write(&files[1], text).unwrap());
+            debian.into_iter().for_each(|text| fs::write(&files[1], text).unwrap());
             let note = of_files(&files, from_image);
             note.map(|note| format!("{} {}", note.code, note.args.get("options").map_or("-", String::as_str)))
                 .map(|said| said.replace(&format!("{}/", made.path().display()), ""))
@@ -195,7 +197,7 @@ mod tests {
         let of_mysql = "[mysqld]\nmysqlx=0\nlower_case_table_names=1\nmax_connections=9\n";
         let both = "preflight-options-foreign my.cnf: mysqlx 0; my.cnf: lower_case_table_names 1";
         assert_eq!(found(of_mysql, None, false).as_deref(), Some(both));
-        // What `mysql-common` brings without MariaDB.
+        // The file that `mysql-common` installs without MariaDB.
         let fallback = "!includedir /etc/mysql/conf.d/\n";
         assert_eq!(found("", Some(fallback), true).as_deref(), Some("preflight-options-unread -"));
         assert_eq!(found(of_centos, Some(fallback), false), None);

@@ -1,32 +1,32 @@
-//! The option files that a server would read, followed as it follows them. Before there is a server, nobody else can say which
-//! file sets what.
+//! Parses the option files and their includes as a server would. Before a server is installed, no other tool can report
+//! which file sets an option.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use super::options::one_spelling;
+use super::options::normalize_name;
 
 /// As deep as the server follows `!include`.
 const DEPTH: usize = 10;
-/// The groups that a server reads, also with its version behind them.
+/// The groups that a server reads. Each may have a version suffix.
 const GROUPS: [&str; 6] = ["client-server", "galera", "mariadb", "mariadbd", "mysqld", "server"];
 
-/// An option for the server, and where it stands.
+/// A server option, and the file that sets it.
 #[derive(Debug, PartialEq, Eq)]
 pub struct Set {
     pub file: PathBuf,
     /// With underscores, and without `loose_`.
     pub name: String,
-    /// Empty for one that is merely named.
+    /// Empty for an option without a value.
     pub value: String,
 }
 
-/// All that these files lead to, in the order in which it is read.
+/// The contents of the option files and their includes, in the order in which the server reads them.
 #[derive(Debug, Default)]
 pub struct OptionFiles {
     options: Vec<Set>,
     directories: Vec<PathBuf>,
-    /// Groups of further servers, such as `mysqld.shop` or `mysqld2`, with their file.
+    /// Groups of additional servers, such as `mysqld.shop` or `mysqld2`, with their file.
     pub others: Vec<(PathBuf, String)>,
 }
 
@@ -41,7 +41,7 @@ impl OptionFiles {
         &self.options
     }
 
-    /// The one that counts.
+    /// The last occurrence of an option, which takes effect.
     pub fn last(&self, name: &str) -> Option<&Set> {
         self.options.iter().rfind(|set| set.name == name)
     }
@@ -52,7 +52,7 @@ impl OptionFiles {
     }
 
     fn follow(&mut self, file: &Path, depth: usize) {
-        // Comments are in any encoding.
+        // Comments may be in any encoding.
         let (Some(deeper), Ok(bytes)) = (depth.checked_sub(1), fs::read(file)) else { return };
         let mut of_server = false;
         for line in String::from_utf8_lossy(&bytes).lines().map(str::trim) {
@@ -66,31 +66,31 @@ impl OptionFiles {
                 self.follow(Path::new(other.trim()), deeper);
             } else if let Some((group, _)) = line.strip_prefix('[').and_then(|rest| rest.split_once(']')) {
                 let group = group.trim().to_ascii_lowercase();
-                of_server = is_of_server(&group);
-                self.others.extend(is_of_another(&group).then(|| (file.to_owned(), group)));
+                of_server = is_server_group(&group);
+                self.others.extend(is_other_server_group(&group).then(|| (file.to_owned(), group)));
             } else if of_server && line.starts_with(|c: char| c.is_ascii_alphabetic()) {
                 let (name, value) = line.split_once('=').unwrap_or((plain(line), ""));
-                let name = one_spelling(name);
+                let name = normalize_name(name);
                 self.options.push(Set { file: file.to_owned(), name, value: plain(value.trim()).to_owned() });
             }
         }
     }
 }
 
-fn is_of_server(group: &str) -> bool {
+fn is_server_group(group: &str) -> bool {
     // Versions below 10 are MySQL's.
     let ours =
         |version: &str| version.split('.').next().and_then(|major| major.parse().ok()).is_some_and(|m: u32| m >= 10);
     GROUPS.contains(&group.rsplit_once('-').filter(|(_, version)| ours(version)).map_or(group, |(name, _)| name))
 }
 
-/// Of `mariadb@.service`, `mysqld@.service` and `mysqld_multi`.
-fn is_of_another(group: &str) -> bool {
+/// Whether this is an instance's group for `mariadb@.service`, `mysqld@.service` or `mysqld_multi`.
+fn is_other_server_group(group: &str) -> bool {
     let suffix = |name: &&str| group.strip_prefix(name);
     GROUPS.iter().filter_map(suffix).any(|rest| rest.starts_with(|c: char| c == '.' || c == '@' || c.is_ascii_digit()))
 }
 
-/// Without its quotes, or the comment behind it.
+/// Strips a value's quotes or trailing comment.
 fn plain(value: &str) -> &str {
     let quoted = ['"', '\''].into_iter().find_map(|quote| value.strip_prefix(quote)?.split_once(quote));
     quoted.or_else(|| value.split_once('#')).map_or(value, |(value, _)| value.trim())
@@ -101,7 +101,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_one_in_a_group_of_the_server_counts() {
+    fn the_last_value_in_a_server_group_wins() {
         let made = tempfile::tempdir().unwrap();
         let (top, directory) = (made.path().join("my.cnf"), made.path().join("my.cnf.d"));
         fs::create_dir(&directory).unwrap();

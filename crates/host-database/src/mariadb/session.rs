@@ -1,7 +1,7 @@
-//! The local MariaDB server, over its own socket: accounts are known by the operating system's user, so there is no
-//! password anywhere.
+//! Sessions with the local MariaDB server over its socket. The operating system user identifies the account, so no
+//! password is needed.
 //!
-//! Only text queries are used: a Galera member without quorum refuses to prepare statements, and still tells its
+//! Only text queries are used: a Galera member without quorum refuses to prepare statements, but still reports its
 //! status.
 
 use std::collections::BTreeMap;
@@ -17,14 +17,14 @@ use wire::Note;
 use super::error::{TIMED_OUT, Trouble, is_timeout};
 use super::{SOCKET, not_started, root_login};
 
-/// So many times a kept connection is used before another one takes its place. The library writes what it reads ever
-/// further into a buffer of 4 MiB, which would all become resident: by looks at a replica, of some 5 KiB each, in minutes.
-const USES: u32 = 100;
+/// A persistent connection is replaced after this many uses. The library advances through a 4 MiB read buffer, which
+/// would become fully resident within minutes: each inspection of a replica reads about 5 KiB.
+const MAX_USES: u32 = 100;
 
-/// A connection to the local server. Blocking; every wait for the server is bounded by the limit given at opening.
+/// A blocking connection to the local server. Each read and write has the timeout with which it was opened.
 pub struct Session {
     connection: Conn,
-    /// How often it was used, where it is kept.
+    /// The number of uses through [`Session::kept`].
     uses: u32,
     /// The late response to a query that timed out would be read as the result of the next one.
     has_timed_out: bool,
@@ -37,8 +37,8 @@ impl From<Conn> for Session {
 }
 
 impl Session {
-    /// Connects as the operating system's user of this process; by the [`Reserve`], if there is one, where clients have
-    /// taken all other connections.
+    /// Connects as this process's operating system user. If clients have taken all connections, uses the [`Reserve`],
+    /// if there is one.
     pub fn open(limit: Duration) -> Result<Self, Trouble> {
         match (Self::open_at(SOCKET, limit), RESERVE.get()) {
             (Err(Trouble::TooMany), Some(reserve)) => Self::open_reserved(reserve, limit),
@@ -46,7 +46,7 @@ impl Session {
         }
     }
 
-    /// The same with the server behind another socket.
+    /// Connects to the server at this socket.
     pub fn open_at(socket: &str, limit: Duration) -> Result<Self, Trouble> {
         Self::open_with_packet(socket, limit, 1 << 20)
     }
@@ -56,7 +56,7 @@ impl Session {
         Self::open_with_packet(SOCKET, limit, 1 << 30)
     }
 
-    /// The same for statements and rows of up to `packet` bytes.
+    /// Connects to the server at this socket, for statements and rows of up to `packet` bytes.
     pub fn open_with_packet(socket: &str, limit: Duration, packet: usize) -> Result<Self, Trouble> {
         let options = OptsBuilder::new()
             .socket(Some(socket))
@@ -64,7 +64,7 @@ impl Session {
             .prefer_socket(false)
             .read_timeout(Some(limit))
             .write_timeout(Some(limit))
-            // Given here, it is not asked of the server, which might refuse to say.
+            // Otherwise the library would query the server for it, which might refuse.
             .max_allowed_packet(Some(packet))
             // With another global value, heartbeats would never commit, and health checks would read an old snapshot.
             .init(vec!["SET SESSION autocommit = 1"]);
@@ -80,8 +80,8 @@ impl Session {
         self.connection
     }
 
-    /// The session that is kept for one thing after the other, none of which leaves anything in it: opened when there is
-    /// none, and now and then exchanged.
+    /// Returns the persistent session in `place`, which is opened if necessary and replaced periodically. Callers must
+    /// not leave state in it.
     pub fn kept(place: &mut Option<Self>, limit: Duration) -> Result<&mut Self, Trouble> {
         place.take_if(|session| session.has_timed_out);
         let session = match place {
@@ -89,14 +89,14 @@ impl Session {
             none => none.insert(Self::open(limit)?),
         };
         session.uses += 1;
-        if session.uses > USES {
+        if session.uses > MAX_USES {
             session.renew(limit)?;
         }
         Ok(session)
     }
 
-    /// Reconnects. Where the server says that it takes no further connection, this one stays; where it says nothing
-    /// to whoever comes, it hangs, even if it goes on answering those that it knows.
+    /// Reconnects. Keeps this connection if the server refuses a new one. Fails if the server does not respond to the
+    /// new connection: it is then hung, even if it still serves existing sessions.
     pub fn renew(&mut self, limit: Duration) -> Result<(), Trouble> {
         match Self::open(limit) {
             Ok(next) => *self = next,
@@ -106,13 +106,12 @@ impl Session {
         Ok(())
     }
 
-    /// `SHOW GLOBAL STATUS LIKE …`, without the server's own writing of names: lower case.
+    /// Runs `SHOW GLOBAL STATUS LIKE …`, and returns the names in lower case.
     pub fn status(&mut self, like: &str) -> Result<BTreeMap<String, String>, Trouble> {
         let rows: Vec<(String, String)> = self.rows(&format!("SHOW GLOBAL STATUS LIKE '{like}'"))?;
         Ok(rows.into_iter().map(|(name, value)| (name.to_ascii_lowercase(), value)).collect())
     }
 
-    /// Every row of a query's answer.
     pub fn rows<R: FromRow>(&mut self, query: &str) -> Result<Vec<R>, Trouble> {
         self.run(|connection| rows(connection, query))
     }
@@ -121,7 +120,7 @@ impl Session {
         self.run(|connection| first(connection, query))
     }
 
-    /// Runs a statement; how many rows it changed.
+    /// Runs a statement, and returns the number of affected rows.
     pub fn change(&mut self, statement: &str) -> Result<u64, Trouble> {
         self.run(|connection| connection.query_drop(statement))?;
         Ok(self.connection.affected_rows())
@@ -180,14 +179,14 @@ impl Session {
         Ok(self.rows(query)?.into_iter().map(|(value,)| value).collect())
     }
 
-    /// How many connections are taken, and how many clients may have.
+    /// The number of open connections, and `max_connections`.
     pub fn connections(&mut self) -> Result<(u64, u64), Trouble> {
         let limit = self.first("SELECT @@GLOBAL.max_connections")?.unwrap_or(0);
         let taken = self.status("Threads\\_connected")?.into_values().find_map(|v| v.parse().ok());
         Ok((taken.unwrap_or(0), limit))
     }
 
-    /// Whether the server, alone, takes writes.
+    /// Whether `read_only` is off.
     pub fn writable(&mut self) -> Result<bool, Trouble> {
         Ok(self.first::<String>("SELECT @@GLOBAL.read_only")?.is_some_and(|read_only| takes_writes(&read_only)))
     }
@@ -195,7 +194,7 @@ impl Session {
 
 static RESERVE: OnceLock<Reserve> = OnceLock::new();
 
-/// Keeps the way that clients cannot take for every session of this process.
+/// Sets the reserved login that every session of this process falls back to if clients have taken all connections.
 pub fn keep_reserve(reserve: Reserve) {
     let _ = RESERVE.set(reserve);
 }
@@ -219,31 +218,31 @@ impl Session {
     }
 }
 
-/// Whether `read_only` keeps nobody from writing. Up to MariaDB 11, and in MySQL, it is a number; from 12 on one of the
-/// words `OFF`, `ON`, `NO_LOCK` and `NO_LOCK_NO_ADMIN`.
+/// Whether this value of `read_only` allows writes. In MySQL and up to MariaDB 11, it is a number. Since MariaDB 12, it
+/// is `OFF`, `ON`, `NO_LOCK` or `NO_LOCK_NO_ADMIN`.
 pub(crate) fn takes_writes(read_only: &str) -> bool {
     matches!(read_only, "0" | "OFF")
 }
 
-/// Every row of an answer. One that is not of the kind expected, as after a change of the server's version, is an error.
+/// All rows of a query. A row of an unexpected type, for example after a server upgrade, is an error.
 pub(crate) fn rows<R: FromRow>(connection: &mut Conn, query: &str) -> mysql::Result<Vec<R>> {
     Ok(connection.query_opt(query)?.into_iter().collect::<Result<_, _>>()?)
 }
 
-/// The same for the first row.
+/// Like [`rows`], for the first row only.
 pub(crate) fn first<R: FromRow>(connection: &mut Conn, query: &str) -> mysql::Result<Option<R>> {
     found(connection.query_first_opt(query))
 }
 
-/// The first row of an answer as the library gives it.
+/// Flattens the library's result for a single row, so that a conversion failure is an ordinary error.
 pub(crate) fn found<R>(answer: mysql::Result<Option<Result<R, FromRowError>>>) -> mysql::Result<Option<R>> {
     Ok(answer?.transpose()?)
 }
 
-/// The database account that this process has: the one named like its user.
+/// This process's database account, which has the name of its operating system user.
 ///
-/// Read from the file, as the server finds it there too: the C library's look-up loads code at run time, which a
-/// static program should not.
+/// Reads `/etc/passwd`, where the server finds the user too. The C library's lookup loads code at run time, which a
+/// static binary should avoid.
 pub(super) fn account() -> Option<String> {
     let own = rustix::process::geteuid().as_raw();
     let users = std::fs::read_to_string("/etc/passwd").ok()?;
@@ -269,7 +268,7 @@ fn judge(answer: Result<bool, Trouble>) -> ProbeResult {
     }
 }
 
-/// The single server's verdict by an open session, as the probe gives it.
+/// The [`writable`] probe on an open session.
 pub fn writable_by(session: &mut Session) -> Result<ProbeResult, Trouble> {
     session.writable().map(|w| judge(Ok(w)))
 }
@@ -285,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn a_server_that_only_reads_is_not_good_enough() {
+    fn a_read_only_server_fails_the_probe() {
         assert_eq!(judge(Ok(true)), ProbeResult::good());
         assert_eq!(judge(Ok(false)).note.unwrap().code, "database-read-only");
         assert_eq!(judge(Err(Trouble::NotPrepared)).note.unwrap().code, "galera-not-primary");

@@ -1,5 +1,5 @@
-//! The operator's own settings of the database server. A server that does not understand one would not start again, so it is
-//! asked before anything is written.
+//! Validates the operator's custom server settings. An invalid one would prevent the next start, so the server checks
+//! them before any file is written.
 
 use std::fs;
 use std::path::Path;
@@ -10,24 +10,25 @@ use wire::{Note, code};
 
 use super::{Session, literal};
 
-/// Where the server reads them for a trial; every trial has a file of its own.
+/// The path prefix of the temporary option files. Each validation has its own file.
 const TRIAL: &str = "/run/quorate/settings-trial";
 const SERVER: &str = "mariadbd";
 
-/// Why the installed server would not take settings that it is to have in a file. What the file has already, it took.
+/// Why the installed server would reject `content` as the option file at `path`. An unchanged file is not checked
+/// again.
 pub fn refused(path: &Path, content: &str) -> Option<Note> {
     if fs::read_to_string(path).is_ok_and(|present| present == content) {
         return None;
     }
     match understood(content) {
         Err(Error::Noted(note)) => Some(note),
-        // Nobody is there who could say.
-        _ => lacks(content, Path::new(super::DATA)),
+        // The server accepted the settings, or could not be run to check them.
+        _ => unmet_requirement(content, Path::new(super::DATA)),
     }
 }
 
-/// What the host lacks for settings that the server understands: it would find that out only when it starts.
-fn lacks(content: &str, data: &Path) -> Option<Note> {
+/// What the host lacks for otherwise valid settings. The server would notice that only when it starts.
+fn unmet_requirement(content: &str, data: &Path) -> Option<Note> {
     let of = |(name, value): (&str, &str)| match name {
         "tmpdir" | "slave_load_tmpdir" | "secure_file_priv" => {
             let missing = value.split(':').find(|path| path.starts_with('/') && !Path::new(path).is_dir())?;
@@ -52,14 +53,14 @@ fn lacks(content: &str, data: &Path) -> Option<Note> {
     content.lines().filter_map(|line| line.split_once(" = ")).find_map(of)
 }
 
-/// A size as option files have it, such as `2G`.
+/// Parses a size in an option file, such as `2G`.
 fn bytes(size: &str) -> Option<u64> {
     let digits = size.trim_end_matches(char::is_alphabetic);
     let power = ["", "K", "M", "G", "T"].iter().position(|unit| unit.eq_ignore_ascii_case(&size[digits.len()..]))?;
     digits.parse::<u64>().ok()?.checked_mul(1 << (10 * power))
 }
 
-/// Has the installed server read the settings, without starting it.
+/// Makes the installed server validate the settings, without starting it.
 ///
 /// # Errors
 /// With the server's own words when it would not take one as it stands.
@@ -94,7 +95,7 @@ fn try_settings(content: &str) -> Result<(), Error> {
     static TRIALS: AtomicU32 = AtomicU32::new(0);
     let trial = format!("{TRIAL}-{}-{}.cnf", std::process::id(), TRIALS.fetch_add(1, Ordering::Relaxed));
     host_system::resources::file::write_flag(Path::new(&trial), content)?;
-    // Beside what is configured already: a plugin that another file loads brings settings of its own.
+    // In addition to the existing files, because a plugin that another file loads has settings of its own.
     let read = command::run(
         SERVER,
         &[&format!("--defaults-extra-file={trial}"), "--user=mysql", "--verbose", "--help"],
@@ -106,7 +107,7 @@ fn try_settings(content: &str) -> Result<(), Error> {
     if words.is_empty() && read.success {
         return Ok(());
     }
-    // What it says without them is not their fault.
+    // Ignore the messages that the server also prints without the new settings.
     let before = command::run(SERVER, &["--user=mysql", "--verbose", "--help"], command::SHORT)?;
     let known = complaints(&before.stderr);
     let new: Vec<String> = words.into_iter().filter(|line| !known.contains(line)).collect();
@@ -117,7 +118,7 @@ fn try_settings(content: &str) -> Result<(), Error> {
     }
 }
 
-/// What it says of settings that it does not take as they stand; some of it are warnings to the server.
+/// The server's messages about settings that it rejects or adjusts. It logs some of them only as warnings.
 fn complaints(stderr: &str) -> Vec<String> {
     const WARNINGS: [&str; 3] = ["wasn't recognized", "unique option prefix", "adjusted to"];
     let about = |line: &&str| line.contains("[ERROR]") || WARNINGS.iter().any(|w| line.contains(w));
@@ -130,15 +131,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_only_a_start_would_show_is_said_before() {
-        let said = |content: &str| lacks(content, &std::env::temp_dir()).map(|note| note.code);
+    fn missing_directories_and_disk_space_are_reported_before_a_start() {
+        let said = |content: &str| unmet_requirement(content, &std::env::temp_dir()).map(|note| note.code);
         assert_eq!(said("[mariadbd]\ntmpdir = /:/nowhere\n").as_deref(), Some("settings-no-directory"));
         assert_eq!(said("innodb_log_file_size = 9000t\n").as_deref(), Some("settings-no-room"));
         assert_eq!(said("tmpdir = /\nsecure_file_priv = NULL\ninnodb_log_file_size = 1K\n"), None);
     }
 
     #[test]
-    fn only_what_is_about_settings_counts() {
+    fn unrelated_warnings_are_ignored() {
         let said = "\
 2026-12-18 15:28:36 0 [Warning] Could not increase number of max_open_files to more than 20000 (request: 32533)
 2026-12-18 15:28:36 0 [ERROR] mariadbd: unknown variable 'slow_qery_log=ON'

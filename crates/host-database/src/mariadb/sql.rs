@@ -25,7 +25,8 @@ fn connect() -> Result<Option<Conn>, Error> {
         .write_timeout(Some(std::time::Duration::from_secs(10)));
     match Conn::new(options) {
         Ok(mut connection) => {
-            // Texts are written for a server that knows backslashes. One that refuses this refuses the rest as well.
+            // String literals rely on backslash escapes. A server that rejects this statement rejects the later ones
+            // too.
             let _ = connection
                 .query_drop("SET SESSION sql_mode = 'STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION', autocommit = 1");
             Ok(Some(connection))
@@ -46,8 +47,8 @@ fn sql(e: mysql::Error) -> Error {
     })
 }
 
-/// A character set, or what a collation begins with, by its one name: servers call Unicode's first plane by two.
-fn one_name(charset: &str) -> String {
+/// Normalizes the name of a character set or collation: `utf8mb3` and `utf8` are aliases.
+fn canonical_charset(charset: &str) -> String {
     charset.strip_prefix("utf8mb3").map_or_else(|| charset.to_owned(), |rest| format!("utf8{rest}"))
 }
 
@@ -58,24 +59,23 @@ pub fn observe_schema(name: &str, charset: &str, collation: Option<&str>, held: 
     let row: Option<(String, String)> = found(connection.exec_first_opt(query, (name,))).map_err(sql)?;
     let Some((present, collated)) = row else { return Ok(Difference::Missing) };
     let mut changes = Vec::new();
-    if one_name(&present) != one_name(charset) {
+    if canonical_charset(&present) != canonical_charset(charset) {
         changes.push(change("charset", present, charset));
     }
     if let Some(collation) = collation
-        && one_name(&collated) != one_name(collation)
+        && canonical_charset(&collated) != canonical_charset(collation)
     {
         changes.push(change("collation", collated, collation));
     }
     Ok(if held || changes.is_empty() { differs(changes) } else { Difference::Left(changes) })
 }
 
-/// The statement that makes a schema.
 pub(crate) fn create_schema(name: &str, charset: &str, collation: Option<&str>) -> String {
     format!("CREATE DATABASE IF NOT EXISTS {} {}", quote(name), character_set(charset, collation))
 }
 
 fn character_set(charset: &str, collation: Option<&str>) -> String {
-    let collate = collation.map(|c| format!(" COLLATE {}", one_name(c))).unwrap_or_default();
+    let collate = collation.map(|c| format!(" COLLATE {}", canonical_charset(c))).unwrap_or_default();
     format!("CHARACTER SET {charset}{collate}")
 }
 
@@ -89,7 +89,7 @@ pub fn apply_schema(
     store.own(cluster, &format!("schema:{name}"), || Ok(Before::Nothing))?;
     let mut connection = connected()?;
     connection.query_drop(create_schema(name, charset, collation)).map_err(sql)?;
-    // For a schema that was there: tables made from now on get it, those that exist stay as they are.
+    // In an existing schema, this affects only tables that are created later.
     let alter = format!("ALTER DATABASE {} {}", quote(name), character_set(charset, collation));
     connection.query_drop(alter).map_err(sql)
 }
@@ -117,9 +117,9 @@ pub(crate) fn writer_table(epoch: u64) -> [String; 2] {
     [create.to_owned(), format!("INSERT IGNORE INTO quorate.writer VALUES (1, '', {epoch}, 0)")]
 }
 
-/// How MariaDB stores that an account asks for a certificate of its authority.
+/// The `ssl_type` of an account that requires a certificate from the server's CA.
 const X509: &str = "2";
-/// The same for a certificate with a given subject.
+/// The `ssl_type` of an account that requires a certificate with a given subject.
 const SPECIFIED: &str = "3";
 
 /// The stored form of a password for `mysql_native_password`: `*` and SHA1(SHA1(password)).
@@ -157,11 +157,11 @@ fn object(on: &str) -> String {
 /// `(privileges, object)` in one canonical spelling.
 fn canonical(privileges: &str, on: &str) -> (BTreeSet<String>, String) {
     let on = on.replace(['`', '\\'], "").to_lowercase();
-    (privileges.split(',').map(|p| one_privilege(&p.trim().to_uppercase())).collect(), on)
+    (privileges.split(',').map(|p| canonical_privilege(&p.trim().to_uppercase())).collect(), on)
 }
 
 /// A privilege by the name under which MariaDB shows it.
-fn one_privilege(privilege: &str) -> String {
+fn canonical_privilege(privilege: &str) -> String {
     match privilege {
         "ALL" => "ALL PRIVILEGES",
         "REPLICATION CLIENT" => "BINLOG MONITOR",
@@ -170,8 +170,8 @@ fn one_privilege(privilege: &str) -> String {
     .to_owned()
 }
 
-/// What an account may do, with the object as the server writes it. Privileges on schemas that are neither the file's
-/// nor the server's own are somebody else's, and left out.
+/// An account's grants, with each object as the server prints it. With `within`, omits grants on schemas other than
+/// these and the server's own, because Quorate does not manage them.
 fn present_grants(connection: &mut Conn, account: &str, within: Option<&[String]>) -> Result<Vec<Present>, Error> {
     let lines: Vec<String> = rows(connection, &format!("SHOW GRANTS FOR {account}")).map_err(sql)?;
     let present = |line: &String| {
@@ -187,8 +187,8 @@ struct Present {
     on: String,
 }
 
-/// Whether a grant reaches the server as a whole, its own schemas or one of these. `on` is the server's writing:
-/// `*.*`, `` `pattern`.* ``, `` `schema`.`table` `` or `` PROCEDURE `schema`.`name` ``.
+/// Whether a grant is global, or covers a system schema or one of `schemas`. `on` is in the server's format: `*.*`,
+/// `` `pattern`.* ``, `` `schema`.`table` `` or `` PROCEDURE `schema`.`name` ``.
 fn concerns(on: &str, schemas: &[String]) -> bool {
     let Some((_, quoted)) = on.split_once('`') else { return true };
     let Some((schema, rest)) = quoted.replace("``", "\u{0}").split_once('`').map(|(s, r)| (s.to_owned(), r.to_owned()))
@@ -223,7 +223,7 @@ fn like(pattern: &str, name: &str) -> bool {
     }
 }
 
-/// What one line of SHOW GRANTS gives; `None` for the line that only says how the account logs in.
+/// Parses a line of `SHOW GRANTS`. `None` for the `USAGE` line, which only describes the account's authentication.
 pub(crate) fn parse_grant(line: &str) -> Option<(BTreeSet<String>, String)> {
     let (privileges, rest) = line.strip_prefix("GRANT ")?.split_once(" ON ")?;
     let (on, to) = rest.split_once(" TO ")?;
@@ -252,7 +252,7 @@ pub fn observe_account(
         SqlAuth::Socket | SqlAuth::Password { .. } => true,
     };
     if (plugin, hash) != identified(auth)? || !has_requirement {
-        // Neither hash is shown: it is as good as the password to whoever wants to guess it.
+        // Neither hash is shown, because it would allow guessing the password.
         changes.push(change("authentication", "another", "the cluster's"));
     }
     let account = format!("{}@{}", quoted_string(user), quoted_string(host));
@@ -299,18 +299,18 @@ pub fn apply_account(
     let present = present_grants(&mut connection, &account, within)?;
     for Present { on, .. } in present.iter().filter(|p| !wanted.contains(&p.grant)) {
         connection.query_drop(format!("REVOKE ALL PRIVILEGES ON {on} FROM {account}")).map_err(sql)?;
-        // Refused where the account may not hand on what it has.
+        // Fails if the account has no `GRANT OPTION`.
         let _ = connection.query_drop(format!("REVOKE GRANT OPTION ON {on} FROM {account}"));
     }
     let there: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
     for grant in grants.iter().filter(|g| !there.contains(&canonical(&g.privileges, &g.on))) {
-        give(&mut connection, grant, &account).map_err(sql)?;
+        apply_grant(&mut connection, grant, &account).map_err(sql)?;
     }
     Ok(())
 }
 
-/// On a table that an application or a restore has yet to make, the server grants nothing but together with CREATE.
-fn give(connection: &mut Conn, grant: &Grant, account: &str) -> Result<(), mysql::Error> {
+/// An application or a restore may not have created the table yet. The server then accepts a grant only with `CREATE`.
+fn apply_grant(connection: &mut Conn, grant: &Grant, account: &str) -> Result<(), mysql::Error> {
     if let Some(pattern) = grant.on.strip_suffix(".*").filter(|_| grant.privileges == Grant::HANDS_ON) {
         return connection
             .query_drop(format!("GRANT ALL PRIVILEGES ON {}.* TO {account} WITH GRANT OPTION", quote(pattern)));
@@ -332,8 +332,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_hash_is_the_servers() {
-        // As MariaDB's PASSWORD('secret') gives it.
+    fn the_password_hash_matches_mariadb() {
+        // The result of MariaDB's `PASSWORD('secret')`.
         assert_eq!(native_hash("secret"), "*14E65567ABDB5135D0CFD9A70B3032C179A49EE7");
     }
 
@@ -362,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn privileges_on_schemas_of_others_are_theirs() {
+    fn grants_on_unmanaged_schemas_are_ignored() {
         let file = ["web_shop".to_owned(), "a`b".to_owned()];
         for ours in
             ["*.*", r"`web\_shop`.*", "`web%`.*", "`%`.*", "`mysql`.`db`", "`a``b`.*", "PROCEDURE `web_shop`.`p`"]
@@ -375,14 +375,17 @@ mod tests {
     }
 
     #[test]
-    fn a_character_set_has_one_name() {
-        assert_eq!([one_name("utf8mb3_bin"), one_name("utf8mb4"), one_name("utf8")], ["utf8_bin", "utf8mb4", "utf8"]);
+    fn utf8mb3_is_normalized_to_utf8() {
+        assert_eq!(
+            [canonical_charset("utf8mb3_bin"), canonical_charset("utf8mb4"), canonical_charset("utf8")],
+            ["utf8_bin", "utf8mb4", "utf8"]
+        );
         let made = create_schema("a", "utf8", Some("utf8mb3_general_ci"));
         assert_eq!(made, "CREATE DATABASE IF NOT EXISTS `a` CHARACTER SET utf8 COLLATE utf8_general_ci");
     }
 
     #[test]
-    fn quoting_leaves_no_way_out() {
+    fn backticks_in_names_are_escaped() {
         assert_eq!(quote("a`b"), "`a``b`");
     }
 }

@@ -1,7 +1,6 @@
-//! What the agents keep inside the database: the account that replicas connect with, and a row that shows that writes
-//! come through.
+//! The objects that the agents maintain in the database: the replication account, and the heartbeat table.
 //!
-//! The account has no password: a replica proves itself by its host's certificate, and comes from its host's address.
+//! The account has no password: a replica authenticates with its host's certificate, from its host's address.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
@@ -13,22 +12,22 @@ use wire::database::replication::AGENT_ACCOUNT;
 use super::{Site, binary_log};
 use crate::mariadb::{Session, Trouble, foreign_schemas, literal};
 
-/// The account's name; one for each host's address.
+/// The replication account's user name. There is one account for each host's address.
 pub(super) const REPLICA: &str = "quorate_replica";
 const LIMIT: Duration = Duration::from_secs(5);
 
-/// The account by which an agent reaches its server when clients have taken all other connections. It may do what root may,
-/// on the host itself alone, with a key of the cluster that only the host's own services can read.
+/// The agent's account for when clients have taken all other connections. It has root's privileges, is valid only from
+/// the host itself, and requires a cluster key that only the host's own services can read.
 const AGENT: [&str; 2] = [
     "CREATE USER IF NOT EXISTS 'quorate_agent'@'127.0.0.1' REQUIRE X509",
     "GRANT ALL PRIVILEGES ON *.* TO 'quorate_agent'@'127.0.0.1' WITH GRANT OPTION",
 ];
 
-/// Whether this was ever the data of a primary. The schema alone says nothing: backups have a table there too.
+/// Whether this data has ever belonged to a primary. The schema alone proves nothing: backups have a table there too.
 const CANARY: &str =
     "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME = 'canary'";
 
-/// Makes what is missing. On the primary: it is written to its log.
+/// Creates the missing accounts and the heartbeat table. Only for the primary, because the statements are logged.
 pub fn provide(site: &Site) -> Result<(), Trouble> {
     let mut session = Session::open(LIMIT)?;
     let known: Vec<String> = session
@@ -58,8 +57,8 @@ pub fn provide(site: &Site) -> Result<(), Trouble> {
     Ok(())
 }
 
-/// The first primary may have served alone before, with data that its log does not tell of. So that log begins behind a first
-/// transaction that no replica finds in it: each copies all data instead.
+/// The first primary may have been a standalone server, with data that is not in its log. Its log therefore restarts
+/// after a transaction that it does not contain, which makes every replica clone the data.
 fn begin_log(session: &mut Session) -> Result<(), Trouble> {
     if session.first::<u64>(CANARY)? != Some(0) || foreign_schemas().is_empty() {
         return Ok(());
@@ -96,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_replica_proves_itself_by_its_certificate_and_comes_from_its_address() {
+    fn the_replica_account_requires_a_certificate_and_an_address() {
         let [user, grant] = account("10.0.0.2".parse().unwrap());
         assert_eq!(user, "CREATE USER IF NOT EXISTS 'quorate_replica'@'10.0.0.2' REQUIRE X509");
         assert_eq!(grant, "GRANT REPLICATION SLAVE, SELECT ON *.* TO 'quorate_replica'@'10.0.0.2'");

@@ -5,11 +5,11 @@ use host_system::{Error, json_file};
 
 use super::Gate;
 
-/// The addresses that the agent before this one had, while one of them took the other's place.
+/// The previous agent's virtual IPs, if it had several because of an address change.
 const MOVING: &str = "/run/quorate/moving-addresses.json";
 
-/// Ends the move of an address, for an agent that starts with these. Left to expire, the one that is no longer wanted would take
-/// connections along whose clients never hear of it.
+/// Completes an address change when the agent starts with the `wanted` addresses. If the old address simply expired,
+/// its clients would never learn that their connections are lost.
 pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     let before: Vec<Vip> = json_file::read(MOVING).unwrap_or_default();
     for vip in before.iter().filter(|vip| wanted.iter().all(|w| w.address != vip.address) && vip.held()) {
@@ -24,7 +24,7 @@ pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     json_file::publish(MOVING, &moving)
 }
 
-/// Gives the address up, if it is held. Who asks for it here afterwards is refused by the gate.
+/// Releases the address, if this host holds it. The gate then rejects connections to it that still arrive here.
 pub fn withdraw(vip: &Vip, gate: &Gate) -> Result<(), Error> {
     if !vip.held() {
         return Ok(());

@@ -1,9 +1,9 @@
-//! Scheduled events of a replicated database: the primary runs them, and nobody else.
+//! The scheduled events of a replicated database. Only the primary runs them.
 //!
-//! A replica marks every event that it receives as one of another server's (`SLAVESIDE_DISABLED`), whether it was enabled
-//! or not, and keeps it so when it is promoted. So the primary keeps in the database itself which of them are enabled, and
-//! the next one puts them in that state. Whose an event is says its `originator`: one of this server's own is as the
-//! operator wants it.
+//! A replica marks every replicated event as `SLAVESIDE_DISABLED`, whether it was enabled or not, and a promotion does
+//! not change that. The primary therefore stores the events' states in the database, and its successor restores them.
+//! `originator` identifies an event's owner. The state of an event that this server owns is the one that the operator
+//! wants.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,20 +17,20 @@ const TABLES: [&str; 2] = [
     "CREATE TABLE IF NOT EXISTS quorate.event_scheduler (id TINYINT PRIMARY KEY, epoch BIGINT UNSIGNED NOT NULL, \
      configured TINYINT NOT NULL, runs TINYINT NOT NULL) ENGINE=InnoDB",
 ];
-const OTHERS: &str = "SLAVESIDE_DISABLED";
+const REPLICA_DISABLED: &str = "SLAVESIDE_DISABLED";
 
 /// Schema and name.
 type Name = (String, String);
 
-/// What is known beside the database, for one lead.
+/// In-memory state for one epoch as the primary.
 #[derive(Debug, Default)]
 pub struct Scheduled {
-    /// Whose tables are there.
+    /// The epoch in which the state tables were found or created.
     epoch: Option<u64>,
-    /// Events that refused the change.
-    left: BTreeSet<Name>,
-    /// Events that were told of.
-    told: BTreeSet<Name>,
+    /// Events whose state could not be restored. They are not retried.
+    failed: BTreeSet<Name>,
+    /// Events whose unknown state has already been logged.
+    warned: BTreeSet<Name>,
 }
 
 /// One event as this server has it.
@@ -38,35 +38,35 @@ pub struct Scheduled {
 struct Event {
     name: Name,
     status: String,
-    /// This server made it, or changed it last.
+    /// This server created the event, or was the last to alter it.
     own: bool,
     definer: String,
-    /// What its text is written in. Whoever changes an event gives it his own.
+    /// The character set of its body. `ALTER EVENT` replaces it with the session's.
     charset: String,
     collation: String,
 }
 
-/// What is to be done on the primary.
+/// The changes that the primary must make.
 #[derive(Debug, Default, PartialEq, Eq)]
-struct Work<'e> {
-    /// Events that come from another server, with the state that they had there.
+struct Changes<'e> {
+    /// Events from another server, each with the state to restore.
     put: Vec<(&'e Event, &'e str)>,
-    /// What of this server's own was not kept yet.
+    /// This server's own events whose current state is not stored yet.
     keep: Vec<&'e Event>,
     forget: Vec<&'e Name>,
-    /// Nobody knows whether these were enabled.
+    /// Events from another server whose state was never stored.
     unknown: Vec<&'e Name>,
 }
 
-fn compare<'e>(events: &'e [Event], kept: &'e BTreeMap<Name, String>) -> Work<'e> {
-    let mut work = Work::default();
+fn compare<'e>(events: &'e [Event], kept: &'e BTreeMap<Name, String>) -> Changes<'e> {
+    let mut work = Changes::default();
     for event in events {
         match kept.get(&event.name) {
             Some(status) if event.own && *status == event.status => {}
             _ if event.own => work.keep.push(event),
             Some(status) => work.put.push((event, status)),
-            None if event.status == OTHERS => work.unknown.push(&event.name),
-            // In a copy of the last primary's data it is as it was there.
+            None if event.status == REPLICA_DISABLED => work.unknown.push(&event.name),
+            // In a clone of the previous primary, the event still has its original state.
             None => work.put.push((event, &event.status)),
         }
     }
@@ -74,7 +74,7 @@ fn compare<'e>(events: &'e [Event], kept: &'e BTreeMap<Name, String>) -> Work<'e
     work
 }
 
-/// Sees to it that the events of the open primary are as they were on the one before, and that the next one will know.
+/// On a writable primary, restores the event states of the previous primary, and stores them for the next one.
 pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<(), Trouble> {
     if known.epoch != Some(epoch) {
         *known = Scheduled::default();
@@ -90,7 +90,7 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<
     let kept = kept(session)?;
     let work = compare(&events, &kept);
     for (event, status) in work.put {
-        if known.left.contains(&event.name) {
+        if known.failed.contains(&event.name) {
             continue;
         }
         match put(session, event, status) {
@@ -98,7 +98,7 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<
                 tracing::info!(event = ?event.name, status, "restored a scheduled event to its state on the previous primary")
             }
             Err(Trouble::Refused(why)) => {
-                known.left.insert(event.name.clone());
+                known.failed.insert(event.name.clone());
                 tracing::warn!(event = ?event.name, status, %why, "cannot restore the state of a scheduled event");
             }
             Err(trouble) => return Err(trouble),
@@ -110,17 +110,16 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<
         session.change(&format!("DELETE FROM quorate.events WHERE of_schema = {schema} AND name = {name}"))?;
     }
     for name in work.unknown {
-        if known.told.insert(name.clone()) {
+        if known.warned.insert(name.clone()) {
             tracing::warn!(event = ?name, "the previous state of this scheduled event is unknown: it stays disabled until `ALTER EVENT … ENABLE`");
         }
     }
     scheduler(session, epoch)
 }
 
-/// Every event of the server.
 fn all(session: &mut Session) -> Result<Vec<Event>, Trouble> {
     let rows = session.rows::<(String, String, String, bool, String, String, String)>(
-        // Members of a Galera cluster may all have one number; there the state tells that another one made it.
+        // Galera members may share one server ID. There, the status shows that another member created the event.
         "SELECT db, name, CAST(status AS CHAR), \
          originator = @@GLOBAL.server_id AND NOT (@@GLOBAL.wsrep_on AND status = 'SLAVESIDE_DISABLED'), definer, \
          character_set_client, collation_connection FROM mysql.event",
@@ -136,15 +135,15 @@ fn all(session: &mut Session) -> Result<Vec<Event>, Trouble> {
     Ok(rows.into_iter().map(event).collect())
 }
 
-/// The states that the last primary kept.
+/// The stored states in `quorate.events`.
 fn kept(session: &mut Session) -> Result<BTreeMap<Name, String>, Trouble> {
     let rows = session.rows::<(String, String, String)>("SELECT of_schema, name, status FROM quorate.events")?;
     Ok(rows.into_iter().map(|(schema, name, status)| ((schema, name), status)).collect())
 }
 
-/// Puts the events of a restored schema, on the server that has it, in the state that they had on the primary: a backup may
-/// be one of a replica's data, where none is enabled. `off`: none shall act. Those of which nobody knows whether they were
-/// enabled, and which stay off.
+/// Gives the events of a restored schema the states that they had on the primary, because the backup may be from a
+/// replica, where none is enabled. With `off`, disables all of them. Returns the events whose state is unknown, which
+/// stay disabled.
 pub fn restore(session: &mut Session, schema: &str, off: bool) -> Result<Vec<String>, Trouble> {
     let kept = match kept(session) {
         Err(Trouble::Missing(_)) => BTreeMap::new(),
@@ -155,7 +154,7 @@ pub fn restore(session: &mut Session, schema: &str, off: bool) -> Result<Vec<Str
         let status = match kept.get(&event.name) {
             _ if off => "DISABLED",
             Some(status) => status,
-            None if event.status == OTHERS => {
+            None if event.status == REPLICA_DISABLED => {
                 unknown.push(event.name.1.clone());
                 "DISABLED"
             }
@@ -175,14 +174,13 @@ fn put(session: &mut Session, event: &Event, status: &str) -> Result<(), Trouble
         literal(&event.charset),
         literal(&event.collation)
     ))?;
-    // The statement's own bytes are plain ones, whatever the event is called.
+    // Hex-encoded, so that the statement is ASCII whatever the event's name is.
     let changed = session.change(&format!("EXECUTE IMMEDIATE _utf8mb4 x'{}'", hex(alter(event, status).as_bytes())));
     session.change("SET NAMES utf8mb4")?;
     changed.map(drop)
 }
 
-/// The scheduler goes on as it did on the last primary where somebody has switched it by hand there, and otherwise as the
-/// server's settings say.
+/// Sets `event_scheduler` as on the previous primary if it was changed manually there, and otherwise as configured.
 fn scheduler(session: &mut Session, epoch: u64) -> Result<(), Trouble> {
     let runs = session.first::<String>("SELECT @@GLOBAL.event_scheduler")?.is_some_and(|s| s == "ON");
     let last = "SELECT epoch, configured, runs FROM quorate.event_scheduler WHERE id = 1";
@@ -199,7 +197,7 @@ fn scheduler(session: &mut Session, epoch: u64) -> Result<(), Trouble> {
             let wanted = match last {
                 Some((_, before, by_hand)) if before != by_hand => by_hand,
                 Some(_) => configured,
-                // Who has switched it on before there was anybody to remember it means it.
+                // The scheduler was enabled manually before any state was stored, so it stays on.
                 None => configured || runs,
             };
             (configured, wanted)
@@ -207,7 +205,7 @@ fn scheduler(session: &mut Session, epoch: u64) -> Result<(), Trouble> {
     };
     if wanted != runs {
         let word = if wanted { "ON" } else { "OFF" };
-        // Not if the lead has just been handed over.
+        // The condition skips the change if this server has just been demoted.
         session.change(&format!(
             "BEGIN NOT ATOMIC IF @@GLOBAL.read_only IN ('0', 'OFF') THEN SET GLOBAL event_scheduler = {word}; END IF; END"
         ))?;
@@ -226,14 +224,14 @@ fn keep(session: &mut Session, event: &Event) -> Result<(), Trouble> {
     session.change(&format!("REPLACE INTO quorate.events (of_schema, name, status) VALUES ({row})")).map(drop)
 }
 
-/// A Galera member that is not the writer runs no events either; those that were made here it hands over, and the writer makes
-/// them its own.
+/// On a Galera member that is not the writer, stops the scheduler, and stores the states of the events that were
+/// created here so that the writer takes them over.
 pub fn hand_over(session: &mut Session) -> Result<(), Trouble> {
-    // Where there has been no writer that keeps them yet, they go on running here.
+    // Until a writer has created the state table, the events keep running here.
     if remember(session)? { rest(session) } else { Ok(()) }
 }
 
-/// Keeps the states of this server's own events for the next primary; whether there is a place for them.
+/// Stores the states of this server's own events for the next primary. Returns whether the state table exists.
 pub fn remember(session: &mut Session) -> Result<bool, Trouble> {
     let kept = match kept(session) {
         Err(Trouble::Missing(_)) => return Ok(false),
@@ -244,7 +242,7 @@ pub fn remember(session: &mut Session) -> Result<bool, Trouble> {
     Ok(true)
 }
 
-/// Sees to it that a server that is not the primary runs no events.
+/// Stops the event scheduler, on a server that is not the primary.
 pub fn rest(session: &mut Session) -> Result<(), Trouble> {
     if session.first::<String>("SELECT @@GLOBAL.event_scheduler")?.is_some_and(|s| s == "ON") {
         session.change("SET GLOBAL event_scheduler = OFF")?;
@@ -255,10 +253,10 @@ pub fn rest(session: &mut Session) -> Result<(), Trouble> {
 fn alter(Event { name: (schema, name), definer, .. }: &Event, status: &str) -> String {
     let does = match status {
         "ENABLED" => "ENABLE",
-        OTHERS => "DISABLE ON SLAVE",
+        REPLICA_DISABLED => "DISABLE ON SLAVE",
         _ => "DISABLE",
     };
-    // Whoever changes an event without saying so would become the one as whom it runs.
+    // Without an explicit definer, the event would run as the account that alters it.
     let (user, host) = definer.rsplit_once('@').unwrap_or((definer, "%"));
     format!("ALTER DEFINER = {}@{} EVENT {}.{} {does}", literal(user), literal(host), quote(schema), quote(name))
 }
@@ -286,12 +284,12 @@ mod tests {
     }
 
     #[test]
-    fn what_comes_from_the_last_primary_is_put_as_it_was_there_and_the_rest_is_kept() {
+    fn replicated_events_are_restored_and_own_events_are_stored() {
         let events = [
-            event("runs", OTHERS, false),
-            event("off", OTHERS, false),
+            event("runs", REPLICA_DISABLED, false),
+            event("off", REPLICA_DISABLED, false),
             event("of-a-copy", "ENABLED", false),
-            event("unheard-of", OTHERS, false),
+            event("unheard-of", REPLICA_DISABLED, false),
             event("new", "ENABLED", true),
             event("switched-off", "DISABLED", true),
             event("same", "ENABLED", true),
@@ -313,9 +311,12 @@ mod tests {
     }
 
     #[test]
-    fn an_event_goes_on_running_as_who_it_did() {
+    fn altering_an_event_keeps_its_definer() {
         let odd = Event { name: ("a`b".into(), "e".into()), ..event("", "", false) };
         assert_eq!(alter(&odd, "ENABLED"), r"ALTER DEFINER = 'o''neill'@'10.0.%' EVENT `a``b`.`e` ENABLE");
-        assert!(alter(&odd, "DISABLED").ends_with(" DISABLE") && alter(&odd, OTHERS).ends_with(" DISABLE ON SLAVE"));
+        assert!(
+            alter(&odd, "DISABLED").ends_with(" DISABLE")
+                && alter(&odd, REPLICA_DISABLED).ends_with(" DISABLE ON SLAVE")
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! What must be known of a replicated database's host before anything is planned there.
+//! The facts that planning needs about a host of a replicated database.
 
 use std::path::Path;
 use std::{fs, io};
@@ -10,38 +10,38 @@ use wire::facts::ReplicaFacts;
 use crate::agent;
 use crate::mariadb::{DATA, foreign_schemas};
 
-/// Of the table that the first primary makes.
+/// The definition file of the heartbeat table, which the first primary creates.
 const CANARY: &str = "quorate/canary.frm";
-/// Names the server's own logs, oldest first.
+/// The index of the binary logs, oldest first.
 const LOGS: &str = "mariadb-bin.index";
 
 pub fn facts() -> ReplicaFacts {
     let schemas = foreign_schemas();
-    // An agent gives every directory its identity; only what a primary has opened has the table.
-    let (data, agent) = (there(DATA_FILE) && opened(), agent::status().ok());
+    // The agent gives every data directory an identity, but only data from a primary has the heartbeat table.
+    let (data, agent) = (data_file_exists(DATA_FILE) && opened(), agent::status().ok());
     let down = !agent.as_ref().is_some_and(|agent| agent.server.up);
     ReplicaFacts { data, foreign_schemas: schemas, agent, log: if data && down { logged() } else { None } }
 }
 
-/// How far the log of a server goes that does not run, by its own files: the last one may have nothing yet.
+/// The binary log position of a stopped server, read from its files. The newest file may have no transaction yet.
 fn logged() -> Option<u64> {
     let index = fs::read_to_string(Path::new(DATA).join(LOGS)).ok()?;
     let logs: Vec<_> = index.lines().map(|log| Path::new(DATA).join(log)).collect();
     logs.iter().rev().find_map(|log| {
         let mut window = Window::everything();
         let mut sieve = Sieve::new(io::sink(), &mut window, 0);
-        // A crash cuts the last event off: what stands before it counts.
+        // A crash can truncate the last event. The events before it still count.
         let _ = io::copy(&mut fs::File::open(log).ok()?, &mut sieve);
         drop(sieve);
         Some(wire::database::replication::last(&window.gtid())).filter(|last| *last > 0)
     })
 }
 
-/// Whether a primary has ever opened these data.
+/// Whether this data has ever been served by a primary.
 pub fn opened() -> bool {
-    there(CANARY)
+    data_file_exists(CANARY)
 }
 
-fn there(file: &str) -> bool {
+fn data_file_exists(file: &str) -> bool {
     fs::exists(Path::new(DATA).join(file)).unwrap_or(false)
 }

@@ -1,5 +1,5 @@
-//! Replication filters that somebody has set by hand. With one a replica acknowledges writes and leaves them out, so it applies
-//! nothing while it has one, and needs a new copy afterwards.
+//! Detects manually set replication filters. A replica with a filter acknowledges writes that it then skips. It
+//! therefore must not apply anything while the filter is set, and needs a clone afterwards.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -24,7 +24,7 @@ pub(super) fn of(status: &BTreeMap<String, String>) -> Option<String> {
     set.next().map(|(name, value)| format!("{name}={value}"))
 }
 
-/// Notes that these data may lack writes.
+/// Records that this data may lack writes.
 pub(super) fn mark(data: &Path, filter: &str) -> Result<(), Error> {
     if marked(data) { Ok(()) } else { store::replace(&data.join(MARK), filter.as_bytes(), 0o644) }
 }

@@ -1,12 +1,12 @@
-//! The gate: which packets reach the server. It is the kernel's packet filter, so it shuts by itself when the agent that
-//! should have kept it open is frozen or gone.
+//! The gate: nftables rules that control which packets reach the server. The kernel enforces the deadline, so the gate
+//! closes by itself if the agent is frozen or has exited.
 //!
-//! Every packet is judged, not only those that begin a connection: a session of a client ends with the lease just like
-//! the right to begin one. What comes over the loopback interface to the host's own address is judged too.
+//! The rules apply to every packet, not only to new connections, so existing client sessions also end with the lease.
+//! They also apply to loopback traffic to the host's own address.
 //!
-//! The gate also speaks for a virtual IP that this host has just given up. Clients go on asking this host until the next
-//! one announces the address; left unanswered they would ask again after a second, and so they are refused at once and
-//! come back within their own patience. The host does not hold the address meanwhile, nor does it say so to anybody.
+//! The gate also rejects connections to a virtual IP that this host has just released. Clients keep sending to this
+//! host until the next holder announces the address. Without a reply they would retransmit only after a second, whereas
+//! a reset lets them retry at their own pace. Meanwhile, this host neither holds nor announces the address.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -16,9 +16,9 @@ use host_system::{Error, clock, command, network};
 use wire::database::replication::GATE;
 
 const LIMIT: Duration = Duration::from_secs(5);
-/// How long a source is refused at most when nobody takes it back.
+/// How long a source stays blocked unless [`Gate::unblock_sources`] is called.
 const SOURCE_REFUSED: Duration = Duration::from_secs(5);
-/// How long clients of an address that was given up are refused: longer than any promotion that is to be waited for.
+/// How long connections to a released address are rejected: longer than any promotion that is worth waiting for.
 const YIELDED: Duration = Duration::from_secs(10);
 
 /// The gate in front of one server.
@@ -31,8 +31,8 @@ pub struct Gate {
 }
 
 impl Gate {
-    /// Sets the gate up, shut to everybody who was not let in before: an agent that restarts within its lease leaves
-    /// its clients where they are.
+    /// Installs the rules. Existing permissions are kept, so an agent that restarts within its lease disconnects no
+    /// clients. Otherwise the gate starts closed.
     pub fn prepare(&self) -> Result<(), Error> {
         run(&self.rules())?;
         if let Err(error) = run(&self.refusal_rules()) {
@@ -42,31 +42,31 @@ impl Gate {
         Ok(())
     }
 
-    /// Lets clients in until this moment, those of the virtual IP too; `false` when it was past before they were, and the
-    /// gate is shut.
+    /// Admits clients until the deadline, and stops rejecting released virtual IPs. Returns `false`, with the gate
+    /// closed, if the deadline passed before the change took effect.
     pub fn open(&self, until: Duration) -> Result<bool, Error> {
-        self.let_in(until, &[Change::Empty { set: "yielded" }, Change::Empty { set: "yielded6" }])
+        self.open_until(until, &[Change::Empty { set: "yielded" }, Change::Empty { set: "yielded6" }])
     }
 
-    /// The same, with the virtual IP left to whoever has it.
+    /// Like [`Self::open`], but keeps rejecting a released virtual IP, which belongs to another host.
     pub fn lend(&self, until: Duration) -> Result<bool, Error> {
-        self.let_in(until, &[])
+        self.open_until(until, &[])
     }
 
-    fn let_in(&self, until: Duration, besides: &[Change<'static>]) -> Result<bool, Error> {
+    fn open_until(&self, until: Duration, besides: &[Change<'static>]) -> Result<bool, Error> {
         let left = until.saturating_sub(clock::now());
         if left.as_millis() == 0 {
             return self.shut().map(|()| false);
         }
         change(&[&self.opening(left), besides].concat())?;
-        // The kernel counts from when the command got there.
+        // The kernel starts the timeout only when it receives the change.
         if clock::now() >= until {
             return self.shut().map(|()| false);
         }
         Ok(true)
     }
 
-    /// Shuts clients out.
+    /// Blocks clients.
     pub fn shut(&self) -> Result<(), Error> {
         change(&[Change::Empty { set: "open" }])
     }
@@ -80,33 +80,33 @@ impl Gate {
             .map_err(Error::file("closing the connections to", port))
     }
 
-    /// Refuses, for a while, whoever still asks this host for an address that it is about to give up.
+    /// Temporarily rejects connections to an address that this host is about to release.
     pub fn refuse_at(&self, address: IpAddr) -> Result<(), Error> {
         change(&[Change::Put { set: set_of("yielded", address), key: key(address), life: Some(YIELDED) }])
     }
 
-    /// Lets exactly these replicas in.
+    /// Admits exactly these replicas to the replication port.
     pub fn admit(&self, replicas: &[IpAddr]) -> Result<(), Error> {
         change(&admission(replicas))
     }
 
-    /// Refuses every new connection to this source, at once and for a moment. A receiving thread with a source that is
-    /// frozen or gone would otherwise wait for seconds before it ends: in order to say goodbye it reconnects.
+    /// Briefly rejects new connections to this source. If the source is frozen or lost, the I/O thread would otherwise
+    /// take seconds to stop, because it reconnects in order to end its old connection.
     ///
-    /// The end of its old connection must reach the source, or that hangs as the replica comes back (see
-    /// [`end_stale`](super::end_stale)).
+    /// The close of the old connection must still reach the source, or the source hangs when the replica reconnects
+    /// (see [`end_stale`](super::end_stale)).
     pub fn block_source(&self, source: IpAddr) -> Result<(), Error> {
         change(&[Change::Put { set: set_of("forsaken", source), key: key(source), life: Some(SOURCE_REFUSED) }])
     }
 
-    /// Takes [`Self::block_source`] back, for all sources.
+    /// Reverts [`Self::block_source`] for all sources.
     pub fn unblock_sources(&self) -> Result<(), Error> {
         change(&[Change::Empty { set: "forsaken" }, Change::Empty { set: "forsaken6" }])
     }
 
     fn rules(&self) -> String {
         let Self { port, replication_port } = self;
-        // Of one transaction: there is no moment without rules. What the sets hold stays.
+        // One transaction, so there is no moment without rules. The sets keep their elements.
         format!(
             "add table inet {GATE}
 add set inet {GATE} open {{ type inet_service; flags timeout; }}
@@ -131,7 +131,7 @@ add rule inet {GATE} leaving tcp dport {replication_port} tcp flags syn / fin,sy
         )
     }
 
-    /// Before routing, for the address is not this host's any more. Kernels before 5.9 cannot refuse there.
+    /// Rejects in prerouting, because the address is no longer local. Kernels before 5.9 cannot reject there.
     fn refusal_rules(&self) -> String {
         let port = self.port;
         format!(
@@ -142,7 +142,7 @@ add rule inet {GATE} passing tcp dport {port} ip6 daddr @yielded6 reject with tc
         )
     }
 
-    /// An element that is there already keeps its old end, so it is taken out and put in again, in one transaction.
+    /// Adding an existing element keeps its old expiry, so it is deleted and added again in one transaction.
     fn opening(&self, left: Duration) -> [Change<'static>; 3] {
         let key = || self.port.to_be_bytes().to_vec();
         let new = Change::Put { set: "open", key: key(), life: Some(left) };
@@ -157,7 +157,7 @@ fn admission(replicas: &[IpAddr]) -> Vec<Change<'static>> {
     changes
 }
 
-/// Of the two sets with this name, that for the family of the address.
+/// The variant of this set for the address's family.
 fn set_of(name: &'static str, address: IpAddr) -> &'static str {
     match (name, address) {
         ("replicas", IpAddr::V6(_)) => "replicas6",
@@ -179,7 +179,7 @@ fn change(changes: &[Change<'_>]) -> Result<(), Error> {
         .map_err(|e| Error::Damaged(format!("cannot update the database's nftables rules: {e}")))
 }
 
-/// Carries a script out as one transaction.
+/// Runs an `nft` script as one transaction.
 fn run(script: &str) -> Result<(), Error> {
     command::succeed("nft", &[script], LIMIT).map(drop)
 }
@@ -191,7 +191,7 @@ mod tests {
     const GATE: Gate = Gate { port: 3306, replication_port: 3307 };
 
     #[test]
-    fn the_gate_is_made_without_a_moment_of_no_rules_and_keeps_who_is_in() {
+    fn installing_the_rules_is_atomic_and_keeps_the_sets() {
         let rules = GATE.rules();
         assert!(rules.contains("flush chain") && !rules.contains("flush set") && !rules.contains("delete"), "{rules}");
         let reject = rules.find("tcp dport 3306 reject with tcp reset").unwrap();
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn each_opening_replaces_the_last_ones_end() {
+    fn each_opening_replaces_the_previous_expiry() {
         let [first, taken, last] = GATE.opening(Duration::from_millis(3500));
         let key = vec![0x0c, 0xea];
         let life = Some(Duration::from_millis(3500));

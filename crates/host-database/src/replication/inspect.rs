@@ -1,4 +1,4 @@
-//! One look at the local server, over a session that stays open.
+//! Inspects the local server over a persistent session.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -15,25 +15,26 @@ use super::settings::{Role, Settings};
 use super::{Site, accounts, binary_log, divergence, filter, instance, place};
 use crate::mariadb::{Session, Trouble, blocker, log_files, takes_writes};
 
-/// For each answer of the server.
+/// The timeout of each query.
 const LIMIT: Duration = Duration::from_millis(500);
-/// MariaDB's "the source cannot give what this replica asks for".
-const NOT_THERE: &str = "1236";
+/// The error when the source's binary log lacks the position that this replica requests.
+const POSITION_NOT_IN_SOURCE: &str = "1236";
 /// `RESET MASTER` deletes the index of the binary log, and recreates it at once.
 const INDEX_GRACE: Duration = Duration::from_secs(2);
 /// The relay log cannot be read, or cannot be written.
 const RELAY_ERRORS: [(&str, &str); 2] = [("last_sql_errno", "1594"), ("last_io_errno", "1595")];
 
-/// What a look shows.
+/// The result of one inspection.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Inspection {
     pub local: LocalState,
-    /// How far a replica is behind its source, in seconds as MariaDB counts them; `None` where that is not known, as
-    /// when the source has been silent.
+    /// The replication lag, in whole seconds as MariaDB reports it. `None` if it is unknown, for example because the
+    /// source is unresponsive.
     pub lag: Option<Duration>,
     /// Why a replica does not apply what it receives.
     pub halted: Option<Note>,
-    /// A silent server is not merely slow. It may be shutting down.
+    /// The inspection failed with an error other than a timeout, so the server is not merely slow. It may be shutting
+    /// down.
     pub refuses_sessions: bool,
 }
 
@@ -154,7 +155,7 @@ impl Inspector {
     }
 }
 
-/// What the server says, as it says it.
+/// The raw results of the inspection's queries.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Read {
     variables: BTreeMap<String, String>,
@@ -174,7 +175,7 @@ const VARIABLES: &str = "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_b
 const THREADS: &str = "SELECT ID, COMMAND = 'Slave_SQL', USER FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Slave_SQL', 'Binlog Dump')";
 
 fn read(session: &mut Session) -> Result<Read, Trouble> {
-    // The threads first: what they had received then, and more, is what the log holds afterwards.
+    // The replica status is read first, so that the log position is at least as recent as the received position.
     let mut source = session.named("SHOW ALL SLAVES STATUS")?.into_iter().next();
     let variables = session.named(VARIABLES)?.into_iter().next().unwrap_or_default();
     let status = session.status("Rpl_semi_sync_%")?;
@@ -268,7 +269,7 @@ impl Read {
     fn lag(&self, up: &Up) -> Option<Duration> {
         let status = self.source.as_ref()?;
         let source = up.source.as_ref()?;
-        // Connected, it heard of the source within its `slave_net_timeout`.
+        // A connected I/O thread has heard from the source within `slave_net_timeout`.
         if status.get("slave_io_running").map(String::as_str) != Some("Yes") || !source.sql {
             return None;
         }
@@ -284,7 +285,7 @@ impl Read {
         let status = |name: &str| self.status.get(&format!("rpl_semi_sync_{name}")).map(String::as_str);
         let count = |name: &str| status(name).and_then(|v| v.parse::<u64>().ok()).unwrap_or(0);
         let on = |value: Option<&str>| value == Some("1") || value == Some("ON");
-        // A copy's own log is empty until it applies something; what it holds it knows from its table of positions.
+        // A clone's binary log is empty until it applies a transaction. Until then, `gtid_slave_pos` has its position.
         let written = position(variable("gtid_binlog_pos"))?.or_further(&position(variable("gtid_slave_pos"))?);
         // Commits then skip the wait, although the status can stay on.
         let bypasses = variable("waits_alone") == Some("0") && count("master_clients") == 0;
@@ -294,7 +295,7 @@ impl Read {
             source: self.source.as_ref().and_then(|s| source(site, s, &self.applied()?)),
             written,
             semi_primary: on(variable("semi_primary")) && on(status("master_status")) && !bypasses,
-            // Switched off, it goes on acknowledging until it reconnects.
+            // After the variable is turned off, the replica keeps acknowledging until it reconnects.
             semi_replica: on(variable("semi_replica")) || on(status("slave_status")),
             acknowledging: u32::try_from(count("master_clients")).unwrap_or(u32::MAX),
             waiting: u32::try_from(count("master_wait_sessions")).unwrap_or(u32::MAX),
@@ -317,14 +318,14 @@ fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) ->
     let may_have_skipped =
         divergence::suspect(&site.data_dir).is_some_and(|range| applied.sequence() >= *range.start());
     Some(Source {
-        // A stranger is nobody's name.
+        // An unknown source is reported by its address, which matches no host name.
         host: host.unwrap_or(address).to_owned(),
         io: field("slave_io_running") != "No",
         // A delayed replica could not take over in time. Following the primary again removes the delay.
         sql: field("slave_sql_running") == "Yes" && !filters && matches!(field("sql_delay"), "" | "0"),
         received: field("gtid_io_pos").parse().ok()?,
-        // Not before the filter is gone: one in a file of options would spoil every new copy.
-        diverged: field("last_io_errno") == NOT_THERE
+        // The clone waits until the filter is removed, because one in an option file would corrupt every new clone too.
+        diverged: field("last_io_errno") == POSITION_NOT_IN_SOURCE
             || (!filters && filter::marked(&site.data_dir))
             || may_have_skipped
             || divergence::needs_clone(&site.data_dir),
@@ -363,7 +364,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replica_is_read_as_mariadb_10_11_tells_it() {
+    fn the_replica_status_of_mariadb_10_11_is_parsed() {
         let source = map(&[
             ("master_host", "10.0.0.2"),
             ("slave_io_running", "Connecting"),
@@ -378,9 +379,9 @@ mod tests {
         assert_eq!((source.host.as_str(), source.io, source.sql, source.diverged), ("b", true, true, false));
         assert_eq!(source.received, Position::at(2, 12));
         assert_eq!(up.written, Position::at(2, 11));
-        // It is not known how much it misses.
+        // The lag is unknown while the replica is disconnected.
         assert_eq!(read.lag(&read.judge(&site(), "i".into()).unwrap()), None);
-        // The variable is off already, the connection acknowledges still.
+        // The variable is already off, but the connection still acknowledges.
         assert!(up.semi_replica && !up.writable && !up.semi_primary);
     }
 
@@ -395,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn a_source_that_lacks_what_is_asked_for_has_another_history() {
+    fn a_replica_has_diverged_if_the_source_lacks_its_position() {
         let source = map(&[("master_host", "10.0.0.9"), ("slave_io_running", "No"), ("last_io_errno", "1236")]);
         let read =
             Read { variables: variables("", "0-1-10"), status: map(&[]), source: Some(source), ..Read::default() };
@@ -403,7 +404,7 @@ mod tests {
         let source = up.source.unwrap();
         assert!(source.diverged && !source.io);
         assert_eq!(source.host, "10.0.0.9");
-        // A copy that has not applied anything yet.
+        // A clone that has not applied anything yet.
         assert_eq!(up.written, Position::at(1, 10));
     }
 
@@ -426,7 +427,7 @@ mod tests {
     }
 
     #[test]
-    fn a_replica_says_why_it_does_not_apply() {
+    fn a_replica_reports_why_it_does_not_apply() {
         let seen = |running, field| {
             let source = map(&[("master_host", "10.0.0.2"), ("slave_sql_running", running), field]);
             let read = Read { variables: variables("", ""), status: map(&[]), source: Some(source), ..Read::default() };
@@ -443,7 +444,7 @@ mod tests {
     }
 
     #[test]
-    fn a_primary_waits_for_acknowledgements_once_it_says_so_itself() {
+    fn a_primary_is_synchronous_only_if_its_status_is_on() {
         let mut read = Read { variables: variables("0-1-5", ""), ..Read::default() };
         read.variables.insert("semi_primary".into(), "1".into());
         read.variables.insert("read_only".into(), "0".into());
@@ -451,7 +452,7 @@ mod tests {
         let up = read.judge(&site(), "i".into()).unwrap();
         assert!(!up.semi_primary && up.writable);
         assert_eq!((up.waiting, up.source), (2, None));
-        // As MariaDB 12 says it.
+        // The values of MariaDB 12.
         for (word, writable) in [("OFF", true), ("ON", false), ("NO_LOCK", false)] {
             read.variables.insert("read_only".into(), word.into());
             assert_eq!(read.judge(&site(), "i".into()).unwrap().writable, writable, "{word}");

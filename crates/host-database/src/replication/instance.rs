@@ -1,7 +1,8 @@
-//! One life of the server as a replica: what it acknowledged in it, it still has.
+//! Identifies an instance (an incarnation) of the server as a replica. An instance still has every write that it has
+//! acknowledged.
 //!
-//! systemd's invocation names the process; a random part that lies beside it changes whenever what was received may be
-//! thrown away, and before it is.
+//! The ID is systemd's invocation ID, which identifies the process, and a random suffix. The suffix changes before any
+//! operation that may discard the relay log.
 
 use std::path::Path;
 use std::{fs, io};
@@ -12,7 +13,7 @@ use super::RUN;
 
 const FILE: &str = "mariadb-instance";
 
-/// The instance now; `None` while no process of the unit is known.
+/// The current instance ID. `None` while no process of the unit is known.
 pub fn now(unit: &str) -> Option<String> {
     let invocation = host_system::systemd::invocation(unit)?;
     let part = fs::read_to_string(Path::new(RUN).join(FILE)).unwrap_or_default();
@@ -23,7 +24,7 @@ fn named(invocation: &str, part: &str) -> String {
     if part.is_empty() { invocation.to_owned() } else { format!("{invocation}-{part}") }
 }
 
-/// Begins another instance; what to give to [`keep`] if it turns out that nothing was thrown away.
+/// Starts a new instance. Returns the previous suffix, for [`keep`] if the relay log turns out to be intact.
 pub fn renew() -> Result<String, Error> {
     let path = Path::new(RUN).join(FILE);
     let before = fs::read_to_string(&path).unwrap_or_default();
@@ -31,7 +32,7 @@ pub fn renew() -> Result<String, Error> {
     Ok(before)
 }
 
-/// Goes back to the instance that [`renew`] ended.
+/// Restores the instance that [`renew`] ended.
 pub fn keep(before: &str) -> Result<(), Error> {
     set(before.trim())
 }
@@ -43,7 +44,7 @@ fn set(part: &str) -> Result<(), Error> {
         .map_err(Error::file("writing", path))
 }
 
-/// 64 bits as text.
+/// 64 random bits in hexadecimal.
 pub fn random() -> Result<String, Error> {
     let mut bytes = [0u8; 8];
     let read = rustix::rand::getrandom(&mut bytes, rustix::rand::GetRandomFlags::empty());
@@ -56,7 +57,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_life_is_named_by_process_and_part() {
+    fn an_instance_id_has_the_invocation_and_a_suffix() {
         assert_eq!(named("0a1b", ""), "0a1b");
         assert_eq!(named("0a1b", "77"), "0a1b-77");
         assert_ne!(random().unwrap(), random().unwrap());

@@ -1,5 +1,5 @@
-//! What the failover protocol's actions do to a host: the gate in front of the server's ports, the virtual IP, the
-//! server's process, its replication, and copies of its data. As root.
+//! Executes the failover protocol's actions on a host: the gate on the server's ports, the virtual IP, the server
+//! process, replication and clones. Root only.
 
 mod accounts;
 mod address;
@@ -54,10 +54,10 @@ pub use verify::verify;
 /// The component of the events in the history.
 pub const COMPONENT: &str = "replication";
 
-/// Directory of everything that must not outlive a boot.
+/// The directory for state that must not survive a reboot.
 const RUN: &str = "/run/quorate";
 
-/// A database host's own part in the replication.
+/// This host's replication settings.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Site {
     /// This host.

@@ -1,4 +1,5 @@
-//! A unit that the agent starts and stops: not at boot, not by systemd, only in a role.
+//! The database unit that only the agent starts and stops. systemd does not start it at boot, because a start needs a
+//! role.
 
 use std::fs;
 use std::path::Path;
@@ -35,28 +36,30 @@ pub fn observe(store: &Store, name: &str) -> Result<Difference, Error> {
     Ok(differs(changes))
 }
 
-/// Whether this cluster's server has lost its data with its disk: nothing is there, and no filesystem waits to be mounted.
-/// `apply` has them copied. The agent alone does not: a disk that is merely missing may hold the only data.
+/// Whether this cluster's server has lost its data with its disk: the directory is empty, and no filesystem is waiting
+/// to be mounted. `apply` then requests a clone. The agent never does so by itself, because a disk that is merely
+/// missing may hold the only copy.
 fn has_new_disk(store: &Store, name: &str) -> Result<bool, Error> {
     let Ok(entries) = fs::read_dir(DATA) else { return Ok(false) };
     let bare = entries.flatten().all(|entry| entry.file_name() == "lost+found");
     Ok(bare && store.owns(&format!("unit:{name}"))? && unmounted(Path::new(DATA)).is_none())
 }
 
-/// Notes, of a server that is as it must be, that it is this cluster's: a run that was cut off had the agent start it.
+/// Records ownership of a server that is already in its desired state, because the agent started it in an interrupted
+/// run.
 pub fn adopt(store: &Store, cluster: &str, name: &str, address: Option<&str>) -> Result<(), Error> {
     store.own(cluster, &format!("unit:{name}"), || Ok(Before::Unit { enabled: false, active: false }))?;
-    own_ways(store, cluster, address)
+    own_gate_and_address(store, cluster, address)
 }
 
-/// Notes what the agent has made without any step: the addresses that it was told since, which concern no server, and a server
-/// that it has started as soon as it ran itself.
+/// Records ownership of what the agent has created outside any step: virtual IPs that were configured later without a
+/// change to the server, and a server that the agent started as soon as it ran.
 pub fn adopt_unnoted(store: &Store, cluster: &str) -> Result<(), Error> {
     if !store.owns(&format!("unit:{}", components::AGENT_UNIT))? {
         return Ok(());
     }
-    for vip in agent::replication().iter().flat_map(|told| told.vip.iter().chain(&told.former_vips)) {
-        own_ways(store, cluster, Some(&format!("{}/{}", vip.address, vip.prefix)))?;
+    for vip in agent::replication().iter().flat_map(|config| config.vip.iter().chain(&config.former_vips)) {
+        own_gate_and_address(store, cluster, Some(&format!("{}/{}", vip.address, vip.prefix)))?;
     }
     let noted = store.owns(&format!("unit:{UNIT}"))?;
     if noted || !is_piloted(UNIT) || !unit::runs(&systemd::unit(UNIT).active) {
@@ -70,8 +73,8 @@ pub fn is_piloted(name: &str) -> bool {
     name == UNIT && Path::new(DATA).join(DATA_FILE).exists()
 }
 
-/// What the agent makes on the host for clients of the server.
-fn own_ways(store: &Store, cluster: &str, address: Option<&str>) -> Result<(), Error> {
+/// Records ownership of the gate and the virtual IP, which the agent creates.
+fn own_gate_and_address(store: &Store, cluster: &str, address: Option<&str>) -> Result<(), Error> {
     store.own(cluster, "gate:database", || Ok(Before::Nothing))?;
     match address {
         Some(address) => store.own(cluster, &format!("address:{address}"), || Ok(Before::Nothing)),
@@ -79,7 +82,7 @@ fn own_ways(store: &Store, cluster: &str, address: Option<&str>) -> Result<(), E
     }
 }
 
-/// Ends a server that owes a restart, or that somebody else has started; the agent starts it again, in its role.
+/// Stops a server that needs a restart, or that Quorate did not start. The agent then starts it in its role.
 pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) -> Result<(), Error> {
     let before = systemd::unit(name);
     let ours = store.owns(&format!("unit:{name}"))?;
@@ -87,7 +90,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
         crate::mariadb::initialize_if_empty()?;
     }
     unit::take_over(store, cluster, name)?;
-    own_ways(store, cluster, address)?;
+    own_gate_and_address(store, cluster, address)?;
     let owes = store.debts()?.get(name).copied();
     if unit::runs(&before.active) {
         if !ours {
@@ -106,8 +109,8 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
     store.settle(name)
 }
 
-/// Ends the server that runs now. The agent starts it again as soon as its last process is gone, which may be before systemd
-/// has noted the end: then systemd calls the stop cancelled, and it was done all the same.
+/// Stops the running server. The agent restarts it as soon as its last process has exited, possibly before systemd
+/// notices. systemd then reports the stop as cancelled, although it has succeeded.
 fn stop(name: &str) -> Result<(), Error> {
     let before = procfs::processes(name)?;
     match mariadb::systemctl("stop", name) {
@@ -116,8 +119,8 @@ fn stop(name: &str) -> Result<(), Error> {
     }
 }
 
-/// Refuses to write into a server of a replicated database that is not its primary: root may write where `read_only` keeps
-/// everybody else out, and a replica's own transactions would end its following.
+/// Fails if the local server is replicated and is not the writable primary. Root bypasses `read_only`, and an errant
+/// transaction would break the replica's replication.
 pub fn only_primary() -> Result<(), Error> {
     if !is_piloted(UNIT) {
         return Ok(());

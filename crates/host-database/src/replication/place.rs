@@ -1,4 +1,4 @@
-//! The data directory's identity: a directory that was recreated is another one.
+//! The data directory's identity. A recreated directory gets a new one.
 
 use std::fs;
 use std::path::Path;
@@ -8,10 +8,10 @@ use wire::database::replication::DATA_FILE;
 
 use super::instance;
 
-/// What every data directory of MariaDB holds.
+/// Every MariaDB data directory has this schema.
 const SYSTEM: &str = "mysql";
 
-/// The identity of the data, given now if they have none; `None` where there are no data.
+/// Returns the data's identity, and assigns one if necessary. `None` if there is no data.
 pub fn identity(data: &Path) -> Option<String> {
     match fs::read_to_string(data.join(DATA_FILE)) {
         Ok(identity) if !identity.trim().is_empty() => Some(identity.trim().to_owned()),

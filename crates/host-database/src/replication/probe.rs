@@ -1,4 +1,4 @@
-//! The local member of a replicated database, as its agent sees it, which is the only one that knows who the primary is.
+//! Probes the local member of a replicated database through its agent, because only the agent knows the primary.
 
 use host_system::transfer;
 use net::probes::ProbeResult;
@@ -8,9 +8,8 @@ use wire::{BY_WAY_OF, Note, RELIEVABLE};
 
 use crate::agent;
 
-/// From here on a replica could not soon take the primary's place, in milliseconds: a promotion takes as long as the rest
-/// takes to receive and apply.
-const LAG_MS: u64 = 5_000;
+/// A replica with more lag could not take over quickly, because a promotion must first receive and apply the backlog.
+const MAX_LAG_MS: u64 = 5_000;
 
 pub fn member() -> ProbeResult {
     match agent::status() {
@@ -19,8 +18,8 @@ pub fn member() -> ProbeResult {
     }
 }
 
-/// A member works when it is the primary and takes writes, or when it follows the present primary and could, itself or by
-/// way of another, take its place.
+/// A member is healthy if it is the writable primary, or if it replicates from the current primary and a failover is
+/// possible, either to itself or through another replica.
 fn judge(status: &Status) -> ProbeResult {
     let server = &status.server;
     let why = || status.why.clone().unwrap_or_default();
@@ -106,10 +105,10 @@ fn follower(status: &Status) -> Option<(bool, Note)> {
         return bad(Note::new("replication-not-applying").with("leader", leader));
     }
     if record.sync.is_empty() {
-        // Nobody but the primary may be the primary: this host adds nothing yet.
+        // No replica can be promoted, so this host adds no failure tolerance yet.
         return bad(Note::new(wire::code::REPLICATION_NOT_SYNCHRONOUS));
     }
-    let lag = server.lag_ms.filter(|l| *l > LAG_MS)?;
+    let lag = server.lag_ms.filter(|l| *l > MAX_LAG_MS)?;
     bad(Note::new("replication-lags").with("lag", lag).with("seconds", lag / 1000))
 }
 
@@ -155,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn a_member_works_as_the_primary_or_behind_the_present_one() {
+    fn the_primary_and_its_replicas_are_healthy() {
         assert_eq!(judged(|_| {}), "true");
         assert_eq!(judged(primary), "true");
         let asynchronous = |s: &mut Status| {
@@ -173,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn everything_else_is_said() {
+    fn every_unhealthy_state_has_a_note() {
         assert_eq!(judged(|s| s.leader = None), "false replication-no-primary");
         assert_eq!(judged(|s| s.record = None), "false replication-not-founded");
         assert_eq!(judged(|s| s.server.up = false), "false replication-server-down");

@@ -1,4 +1,4 @@
-//! Before a server is restarted, other hosts take over what it does: the lead, and confirming writes.
+//! Before a server is restarted, moves its roles to other hosts: primary and synchronous replica.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -9,8 +9,8 @@ use wire::database::replication::{Ask, LEADS, MAY_TAKE_OVER, MemberState, NEEDED
 
 use crate::agent;
 
-/// For the lead to pass to another host.
-const HANDOVER: Duration = Duration::from_secs(60);
+/// The timeout of a switchover.
+const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// Hands this host's roles over if the host is shutting down and another one can take them. systemd bounds the wait.
@@ -31,10 +31,10 @@ pub(super) fn wait() -> Result<(), Error> {
         match agent::ask(&Ask::Rest {}) {
             Ok(Told::Accepted) => return Ok(()),
             Ok(Told::Refused(why)) if NEEDED.contains(&why.code.as_str()) => last = Some(why),
-            // An answer that is missed takes nothing back.
+            // A missed reply does not cancel an earlier refusal.
             _ => {}
         }
-        // No agent, or one of a version that does not know the question.
+        // There is no agent, or its version does not support the request.
         let Some(why) = &last else { return hand_over() };
         // It may have been promoted while this waited.
         if !handed_over && agent::status().is_ok_and(|status| status.state == MemberState::Primary) {
@@ -53,7 +53,7 @@ pub(super) fn wait() -> Result<(), Error> {
     }
 }
 
-/// Gives the lead to another host, if it is here. Without an agent nobody has it here for long.
+/// Switches over if this host is the primary. Without an agent, it cannot remain the primary for long anyway.
 fn hand_over() -> Result<(), Error> {
     let leads = |state| matches!(state, MemberState::Primary | MemberState::Promoting | MemberState::HandingOver);
     let Ok(status) = agent::status() else { return Ok(()) };
@@ -68,12 +68,12 @@ fn hand_over() -> Result<(), Error> {
         Ok(_) => {}
         Err(silent) => return Err(refused(Note::new("replication-handover-refused").with("why", silent))),
     }
-    let deadline = Instant::now() + HANDOVER;
+    let deadline = Instant::now() + SWITCHOVER_TIMEOUT;
     while Instant::now() < deadline {
         if agent::status().is_ok_and(|s| !leads(s.state) && s.leader.is_some_and(|l| l != s.host)) {
             return Ok(());
         }
         thread::sleep(PAUSE);
     }
-    Err(refused(Note::new("replication-handover-late").with("seconds", HANDOVER.as_secs())))
+    Err(refused(Note::new("replication-handover-late").with("seconds", SWITCHOVER_TIMEOUT.as_secs())))
 }

@@ -1,4 +1,4 @@
-//! The server, started in a role.
+//! Starts the server in a role.
 
 use std::fs;
 use std::time::{Duration, Instant};
@@ -12,30 +12,30 @@ use wire::{Note, code};
 use super::{RUN, events};
 use crate::mariadb::{complaint, is_failed_recovery};
 
-/// For the recovery of a large log.
-const START: Duration = Duration::from_secs(600);
-/// For systemd to note that the server has ended.
-const STOPPED: Duration = Duration::from_secs(5);
-const SYSTEMCTL: Duration = Duration::from_secs(20);
+/// Allows for crash recovery with a large log.
+const START_TIMEOUT: Duration = Duration::from_secs(600);
+/// How long systemd may take to notice that the server has exited.
+const STOP_TIMEOUT: Duration = Duration::from_secs(5);
+const SYSTEMCTL_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Starts the stopped server in a role, and sees it answer.
+/// Starts the stopped server in a role, and waits until it is ready.
 ///
-/// As a replica it cuts off what it wrote and nobody acknowledged, where that can be taken back; as a primary it keeps that. The role goes with this
-/// start alone: nothing else can start the server.
+/// As a replica, the server truncates its unacknowledged transactions if they can be rolled back. As a primary, it
+/// keeps them. The role is valid for this start only, so nothing else can start the server.
 pub fn start(unit: &str, role: Role) -> Result<(), Error> {
     until_stopped(unit);
-    // Whoever stops both with one command takes the server for stopped, and may go on to its files.
+    // An operator who stops both units with one command assumes that the server is down, and may then change its files.
     if systemd::told_to_stop(components::AGENT_UNIT) {
         return Err(Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", "the agent is being stopped")));
     }
     allow_start(role)?;
-    // What failed before, and how often it was started, is no reason to refuse.
-    let _ = command::run("systemctl", &["reset-failed", unit], SYSTEMCTL);
-    let started = command::succeed("systemctl", &["start", unit], START);
+    // Earlier failures and the start rate limit must not prevent this start.
+    let _ = command::run("systemctl", &["reset-failed", unit], SYSTEMCTL_TIMEOUT);
+    let started = command::succeed("systemctl", &["start", unit], START_TIMEOUT);
     let _ = fs::remove_file(ROLE_FILE);
     started.map(drop).map_err(|error| match complaint(unit) {
-        Some(said) if role == Role::Replica && is_failed_recovery(&said) => Error::RecoveryFailed(said),
-        Some(said) => Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", said)),
+        Some(message) if role == Role::Replica && is_failed_recovery(&message) => Error::RecoveryFailed(message),
+        Some(message) => Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", message)),
         None => error,
     })
 }
@@ -46,17 +46,19 @@ pub fn allow_start(role: Role) -> Result<(), Error> {
         Role::Primary => "MASTER",
         Role::Replica => "SLAVE",
     };
-    // The open primary alone runs scheduled events, and its agent switches them on.
+    // Only the writable primary runs scheduled events, and its agent enables the scheduler.
     let events = if events::configured() { " --event-scheduler=OFF" } else { "" };
     fs::create_dir_all(RUN)
         .and_then(|()| fs::write(ROLE_FILE, format!("MYSQLD_OPTS=--init-rpl-role={word}{events}\n")))
         .map_err(Error::file("writing", ROLE_FILE))
 }
 
-/// The server's end is seen before systemd is done with it, whose last act removes the role: it would be the next start's.
+/// Waits for systemd to finish stopping the unit. Its last action deletes the role file, which would be the next
+/// start's.
 fn until_stopped(unit: &str) {
     let begun = Instant::now();
-    while unit::state(unit).is_ok_and(|state| state == "active" || state == "deactivating") && begun.elapsed() < STOPPED
+    while unit::state(unit).is_ok_and(|state| state == "active" || state == "deactivating")
+        && begun.elapsed() < STOP_TIMEOUT
     {
         std::thread::sleep(Duration::from_millis(20));
     }

@@ -1,28 +1,29 @@
-//! Ends connections of replicas that are gone without a word, as with a network that was cut.
+//! Closes the connections of replicas that have disappeared silently, for example in a network partition.
 //!
-//! MariaDB (10.11.19, and its main branch of 2026) waits, as a replica comes back, for the thread that receives
-//! acknowledgements to let go of the replica's last connection (`kill_zombie_dump_threads`, `Ack_receiver::remove_slave`);
-//! that thread is woken by the end of that connection alone, and nobody can connect meanwhile. The kernel would send again what was not confirmed, ever more seldom, for a quarter of
-//! an hour, before it gave such a connection up.
+//! When a replica reconnects, MariaDB (10.11.19, and its main branch of 2026) waits for the acknowledgement receiver to
+//! release the old connection (`kill_zombie_dump_threads`, `Ack_receiver::remove_slave`). That thread wakes only when
+//! the connection ends, and no client can connect meanwhile. The kernel would retransmit for 15 minutes before it gives
+//! up on such a connection.
 
 use std::net::SocketAddr;
 use std::time::Duration;
 
 use host_system::{Error, command, network};
 
-/// A source says something twice a second, and the replica's kernel confirms it at once.
-const SILENCE: Duration = Duration::from_millis(1500);
-/// Longer than any replica that runs waits for its source.
-const DEAD: Duration = Duration::from_secs(5);
+/// A source sends a heartbeat twice a second, and the replica's kernel acknowledges it at once.
+const STALE_TIMEOUT: Duration = Duration::from_millis(1500);
+/// Longer than any running replica waits for its source.
+const DEAD_TIMEOUT: Duration = Duration::from_secs(5);
 const LIMIT: Duration = Duration::from_secs(2);
 
-/// Ends connections to this port that the other side has not confirmed anything on for a while; how many.
+/// Closes the connections to this port that have had no recent TCP acknowledgement. Returns their number.
 pub fn end_stale(port: u16) -> Result<usize, Error> {
     end(port, stale)
 }
 
-/// The same while no commit waits, for those alone that are dead beyond doubt. The thread that sends to one cannot be ended
-/// while it waits for room, up to `net_write_timeout`, and its replica gets nothing over a new connection until it has.
+/// Like [`end_stale`], for when no commit waits: closes only connections that are certainly dead. A dump thread that is
+/// blocked on a full send buffer cannot be killed for up to `net_write_timeout`. Until then, its replica receives
+/// nothing on a new connection.
 pub fn end_dead(port: u16) -> Result<usize, Error> {
     end(port, dead)
 }
@@ -41,30 +42,30 @@ fn end(port: u16, chosen: fn(&str) -> Vec<&str>) -> Result<usize, Error> {
 }
 
 fn stale(listed: &str) -> Vec<&str> {
-    peers(listed, |known| confirmed(known).is_some_and(|ago| ago > SILENCE))
+    peers(listed, |known| since_last_ack(known).is_some_and(|ago| ago > STALE_TIMEOUT))
 }
 
-/// A replica that merely reads nothing has confirmed all that was sent to it.
+/// Requires unacknowledged data, because a replica that has merely stopped reading has acknowledged everything.
 fn dead(listed: &str) -> Vec<&str> {
-    peers(listed, |known| known.contains(" unacked:") && confirmed(known).is_some_and(|ago| ago > DEAD))
+    peers(listed, |known| known.contains(" unacked:") && since_last_ack(known).is_some_and(|ago| ago > DEAD_TIMEOUT))
 }
 
-/// The other ends of such connections, as `ss -tin` prints them: a line with the addresses, one with what TCP knows.
-fn peers(listed: &str, such: fn(&str) -> bool) -> Vec<&str> {
+/// The peers of the matching connections. `ss -tin` prints a line with the addresses, and then one with TCP statistics.
+fn peers(listed: &str, is_selected: fn(&str) -> bool) -> Vec<&str> {
     let mut peer = None;
     let mut stale = Vec::new();
     for line in listed.lines() {
         if !line.starts_with(char::is_whitespace) {
             peer = line.split_whitespace().nth(3);
-        } else if let Some(peer) = peer.take().filter(|_| such(line)) {
+        } else if let Some(peer) = peer.take().filter(|_| is_selected(line)) {
             stale.push(peer);
         }
     }
     stale
 }
 
-/// How long ago the other side confirmed something.
-fn confirmed(line: &str) -> Option<Duration> {
+/// The time since the peer's last TCP acknowledgement.
+fn since_last_ack(line: &str) -> Option<Duration> {
     let ago = line.split_whitespace().find_map(|field| field.strip_prefix("lastack:"))?;
     ago.parse().ok().map(Duration::from_millis)
 }
@@ -74,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn connections_without_a_sign_of_the_other_side_are_found() {
+    fn connections_without_recent_acknowledgements_are_found() {
         let listed = "\
 0      912            10.88.0.11:3307         10.88.0.12:45088 timer:(on,3.2sec,4)\n\
 \t cubic wscale:10,10 rto:6528 backoff:5 rtt:0.1/0.05 cwnd:1 unacked:9 lastsnd:3310 lastrcv:9870 lastack:9870\n\

@@ -1,4 +1,5 @@
-//! Work on the server, one piece at a time. Each piece may be done again: it looks first, and does what is missing.
+//! Executes the protocol's tasks on the server, one at a time. Each is idempotent: it checks the state, and does only
+//! what is missing.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -18,26 +19,25 @@ use crate::mariadb::{Session, Trouble, blocker, guarded, literal, log_files, quo
 
 /// For statements that wait for threads to end.
 const LIMIT: Duration = Duration::from_secs(20);
-/// For `read_only=1`, which waits for commits under way, and for ever while one waits for its acknowledgement.
-const QUIESCE: Duration = Duration::from_secs(2);
-/// A connection without a heartbeat for so long is recreated; the source gives one twice a second.
-const SILENCE: u32 = 2;
+/// For `read_only=1`, which waits for in-flight commits, and indefinitely if one of them waits for an acknowledgement.
+const QUIESCE_TIMEOUT: Duration = Duration::from_secs(2);
+/// `slave_net_timeout`, after which a replica reconnects. The source sends a heartbeat twice a second.
+const NET_TIMEOUT_S: u32 = 2;
 
-/// Works on one server.
+/// Executes tasks on the local server.
 #[derive(Clone, Debug)]
 pub struct Tasks {
     pub site: Site,
     pub gate: Gate,
     pub settings: Settings,
-    /// The server's own certificate, with which it proves itself to a source.
+    /// The directory of the certificate with which the server authenticates to a source.
     pub certificates: PathBuf,
-    /// Where copies of the data are asked for, and with which certificate.
+    /// The port on which the agents serve clones. `trust` has the certificates for it.
     pub copy_port: u16,
     pub trust: Trust,
 }
 
 impl Tasks {
-    /// Carries a task out.
     pub fn run(&self, task: &Task) -> Result<(), Error> {
         match task {
             Task::Start(role) => self.start(*role),
@@ -82,11 +82,11 @@ impl Tasks {
         copy::repair(&self.site.data_dir)?;
         if place::identity(&self.site.data_dir).is_none() {
             let data = self.site.data_dir.display();
-            let said = format!(
+            let message = format!(
                 "{data} holds no database; mount its disk or, if the disk is new, run `quorate apply` to copy \
                  the data"
             );
-            return Err(Error::Damaged(said));
+            return Err(Error::Damaged(message));
         }
         let replays = relay::is_marked(&self.site.data_dir);
         if replays {
@@ -95,13 +95,13 @@ impl Tasks {
         // A synchronous replica keeps its binary log's tail: the relay log may no longer have those transactions.
         server::start(&self.site.unit, if replays { failover::Role::Primary } else { role })?;
         if replays || role == failover::Role::Replica {
-            open_emptied()?;
+            open_memory_tables()?;
         }
         if replays {
             self.replay()?;
         }
         if role == failover::Role::Primary {
-            // Here at the latest, for no replica can connect without; later, a commit may have to wait for one.
+            // Replicas cannot connect without their accounts. Later, creating them might have to wait for a replica.
             accounts::provide(&self.site).map_err(sql_error)?;
         }
         Ok(())
@@ -132,8 +132,8 @@ impl Tasks {
         if upgrade::under_way(&self.site.unit, &version.unwrap_or_default()) {
             return Err(Error::Sql("the system tables are being upgraded".to_owned()));
         }
-        // As a primary it would wait for acknowledgements of what it applies; and a commit that waits now would be told
-        // its client as done if this were switched off.
+        // Semi-sync is turned off below, or the replica would wait for acknowledgements of what it applies. A commit
+        // that is waiting now would then be reported to its client as successful.
         let waiting = session.status("Rpl_semi_sync_master_wait_sessions").map_err(sql_error)?;
         if waiting.values().any(|count| count != "0") {
             return Err(Error::Sql("a commit on this server is waiting for a semi-sync acknowledgement".to_owned()));
@@ -152,11 +152,10 @@ impl Tasks {
         sql(&mut session, relay::UNSYNCED)?;
         // A replay turns it off.
         sql(&mut session, "SET GLOBAL slave_parallel_mode = 'conservative'")?;
-        self.own_position(&mut session)?;
-        sql(&mut session, &format!("SET GLOBAL slave_net_timeout = {SILENCE}"))?;
-        // What was received goes with the change of the source in any case. After a loss of power the files about it may
-        // name logs that are gone (they are flushed now and then only), and such a source cannot be changed: error 1201,
-        // for ever.
+        self.set_start_position(&mut session)?;
+        sql(&mut session, &format!("SET GLOBAL slave_net_timeout = {NET_TIMEOUT_S}"))?;
+        // Changing the source discards the relay log anyway. The position files are rarely flushed, so after a power
+        // loss they may name missing logs. `CHANGE MASTER` would then fail permanently with error 1201.
         sql(&mut session, "RESET SLAVE")?;
         sql(&mut session, &self.change_master(address))?;
         if let Some(delay) = delay {
@@ -170,16 +169,16 @@ impl Tasks {
         copy::settled(&self.site.data_dir)
     }
 
-    /// Makes the position to go on from what the data are at: what was applied, or what the own log says that was written
+    /// Sets `gtid_slave_pos` to the position of the data: the applied transactions, and those that this server logged
     /// as a primary.
     ///
-    /// `MASTER_DEMOTE_TO_SLAVE` would not do: it counts only what bears the number that the server has now.
-    fn own_position(&self, session: &mut Session) -> Result<(), Error> {
+    /// `MASTER_DEMOTE_TO_SLAVE` is not enough: it counts only transactions with the current server ID.
+    fn set_start_position(&self, session: &mut Session) -> Result<(), Error> {
         let (log, applied) = binary_log::positions(session)?;
         if log.is_empty()
             && let Some(copied) = copy::position(&self.site.data_dir)
         {
-            // Without a state of its log, a copy could not give to others what it got with the copy.
+            // Without a binary log state, a clone could not serve other replicas from its position.
             let copied = literal(&copied.to_string());
             sql(session, &format!("SET GLOBAL gtid_binlog_state = {copied}"))?;
             return sql(session, &format!("SET GLOBAL gtid_slave_pos = {copied}"));
@@ -211,9 +210,9 @@ impl Tasks {
         )
     }
 
-    /// Ends the receiving thread. Measured: with a source that is frozen or unreachable, `STOP SLAVE IO_THREAD` of a
-    /// replica that acknowledges takes `rpl_semi_sync_slave_kill_conn_timeout` (5 s), for it reconnects to end its old
-    /// connection; with the source refused by the own kernel, 20 ms.
+    /// Stops the I/O thread. If the source is frozen or unreachable, `STOP SLAVE IO_THREAD` on a synchronous replica
+    /// takes `rpl_semi_sync_slave_kill_conn_timeout` (5 s), because it reconnects to end its old connection. With the
+    /// source blocked in the local kernel, it takes 20 ms (measured).
     fn stop_io(&self) -> Result<(), Error> {
         let mut session = open()?;
         self.block_failed_source(&mut session);
@@ -228,7 +227,7 @@ impl Tasks {
 
     fn semi_replica(&self, on: bool) -> Result<(), Error> {
         let mut session = open()?;
-        // Only where it can be started again without anything being thrown away.
+        // The I/O thread can be restarted without discarding the relay log only while the SQL thread runs.
         if !threads(&mut session)?.is_some_and(|t| t.sql) {
             return Err(Error::Sql("the replication SQL thread is not running".to_owned()));
         }
@@ -261,13 +260,13 @@ impl Tasks {
         divergence::clear(&self.site.data_dir)
     }
 
-    /// Takes writes, unless it is past `until`.
+    /// Makes the server writable, unless `until` has passed.
     fn writable(&self, until: Duration) -> Result<(), Error> {
         // A server whose replay never began has no source, so it is promoted without `detach`.
         relay::unmark(&self.site.data_dir)?;
         let mut session = open()?;
         sql(&mut session, &format!("SET GLOBAL server_id = {}", self.settings.server_id))?;
-        // Sessions of readers number their writes as when they began.
+        // Existing sessions would log their writes with the server ID from the time that they connected.
         end_sessions(&mut session)?;
         if clock::now() >= until {
             return Err(Error::Sql("the lease expired before the server became writable".to_owned()));
@@ -275,7 +274,7 @@ impl Tasks {
         sql(&mut session, "SET GLOBAL read_only = 0")
     }
 
-    /// Replaces the data by a copy.
+    /// Replaces the data with a clone of `host`.
     fn rebuild(&self, host: &str) -> Result<(), Error> {
         let donor = Donor { host: host.to_owned(), address: (self.address(host)?, self.copy_port).into() };
         copy::repair(&self.site.data_dir)?;
@@ -291,7 +290,7 @@ impl Tasks {
     }
 
     fn block_failed_source(&self, session: &mut Session) {
-        // Without it things take longer, and that is all.
+        // Best effort: without the block, stopping replication only takes longer.
         let source = status(session).ok().flatten().and_then(|s| s.get("master_host")?.parse::<IpAddr>().ok());
         if let Some(source) = source
             && let Err(error) = self.gate.block_source(source)
@@ -335,13 +334,13 @@ fn restart_log(after: u64) -> Result<(), Error> {
     Ok(binary_log::restart_after(&mut session, after)?)
 }
 
-/// Ends the wait of the commit that waits, and of those that were written together with it, if everything that the log holds
-/// is covered. A query has its number for itself: should it have got on in between, nobody is hit instead.
+/// Releases the waiting commit and its commit group, if the replica has received the entire binary log. Query IDs are
+/// unique, so the kill hits no other statement if the commit has finished meanwhile.
 fn confirm(received: &Position) -> Result<(), Error> {
     let mut session = open()?;
     let waiting = "SELECT QUERY_ID FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for semi-sync ACK%'";
     let waiting: Vec<u64> = session.rows(waiting).map_err(sql_error)?;
-    // After whoever waits was seen: what it waits for is in the log.
+    // Read after the waiting commits were listed, so that the position includes all of them.
     let log: String = session.first("SELECT @@GLOBAL.gtid_binlog_pos").map_err(sql_error)?.unwrap_or_default();
     let log = log.parse::<Position>().map_err(|e| Error::Sql(e.to_string()))?;
     if !received.covers(&log) {
@@ -358,7 +357,7 @@ fn confirm(received: &Position) -> Result<(), Error> {
     Ok(())
 }
 
-/// What runs of a replica.
+/// Which replication threads are running.
 struct Threads {
     io: bool,
     sql: bool,
@@ -376,10 +375,11 @@ fn status(session: &mut Session) -> Result<Option<BTreeMap<String, String>>, Err
     Ok(all.into_iter().find(|s| s.get("master_host").is_some_and(|h| !h.is_empty())))
 }
 
-/// Starts the receiving thread, after its end when it is to reconnect.
+/// Starts the I/O thread. With `reconnect`, stops it first.
 ///
-/// With GTIDs a thread that is started while the other one does not run throws away all that was received. So it counts
-/// as another life until the applying thread was seen to run before and after: nobody but the agent starts it.
+/// With GTIDs, starting the I/O thread while the SQL thread is stopped discards the relay log. The server therefore
+/// counts as a new instance until the SQL thread was seen running both before and after. Only the agent starts that
+/// thread.
 fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
     let before = instance::renew()?;
     if !threads(session)?.is_some_and(|t| t.sql) {
@@ -398,15 +398,15 @@ fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
     Ok(())
 }
 
-/// Opens the tables in memory, which the start has emptied. Whoever opens one first makes the server write that to its log:
-/// a replica would have a transaction of its own, and could not follow any more.
-fn open_emptied() -> Result<(), Error> {
+/// Opens the MEMORY tables, which the start has emptied, with logging off. The first access to each logs its
+/// truncation, which on a replica would be an errant transaction and break replication.
+fn open_memory_tables() -> Result<(), Error> {
     let mut session = open()?;
     sql(&mut session, "SET SESSION sql_log_bin = 0")?;
     let tables = "SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES \
         WHERE ENGINE = 'MEMORY' AND TABLE_TYPE = 'BASE TABLE'";
     for (schema, table) in session.rows::<(String, String)>(tables).map_err(sql_error)? {
-        // One that cannot be read has no reader who could open it.
+        // If the table cannot be read, no client can open it either.
         match session.change(&format!("DO (SELECT COUNT(*) FROM {}.{})", quote(&schema), quote(&table))) {
             Ok(_) | Err(Trouble::Refused(_)) => {}
             Err(trouble) => return Err(sql_error(trouble)),
@@ -415,22 +415,22 @@ fn open_emptied() -> Result<(), Error> {
     Ok(())
 }
 
-/// Ends the clients' sessions and takes no more writes from new ones.
+/// Closes the clients' sessions, and makes the server read-only.
 fn quiesce() -> Result<(), Error> {
     let mut session = open()?;
-    // What runs as root would write where nobody else can any more.
+    // An event that runs as root would bypass `read_only`.
     events::rest(&mut session).map_err(sql_error)?;
     end_sessions(&mut session)?;
-    let mut session = Session::open(QUIESCE).map_err(sql_error)?;
-    sql(&mut session, &format!("SET SESSION lock_wait_timeout = {}", QUIESCE.as_secs()))?;
+    let mut session = Session::open(QUIESCE_TIMEOUT).map_err(sql_error)?;
+    sql(&mut session, &format!("SET SESSION lock_wait_timeout = {}", QUIESCE_TIMEOUT.as_secs()))?;
     sql(&mut session, "SET GLOBAL read_only = 1")?;
-    // Those that came in between, and may be in the middle of something.
+    // Sessions that connected meanwhile may be in a transaction.
     end_sessions(&mut session)?;
-    // Made or changed in the last second, an event would be off on the next primary.
+    // Otherwise an event that was created or altered in the last second would be disabled on the next primary.
     events::remember(&mut session).map(drop).map_err(sql_error)
 }
 
-/// Ends all but the server's own threads, the replicas' and this one. The agent's other sessions are opened again.
+/// Kills all sessions except system threads, replicas and this one. The agent reopens its other sessions.
 fn end_sessions(session: &mut Session) -> Result<(), Error> {
     let others = "ID <> CONNECTION_ID() \
         AND USER NOT IN ('system user', 'event_scheduler') AND COMMAND NOT IN ('Daemon', 'Binlog Dump', 'Slave_IO', \
@@ -470,7 +470,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_source_is_reached_by_its_address_with_both_ends_proved() {
+    fn replication_uses_the_source_address_and_mutual_tls() {
         let tasks = Tasks {
             site: Site {
                 me: "a".into(),

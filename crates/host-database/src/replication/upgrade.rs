@@ -1,13 +1,14 @@
 //! After its first start in a new version, Debian's unit upgrades the server's own tables in the background.
 //!
-//! A promotion ends all sessions, that one too, and nobody would begin it again. So a replica follows only afterwards.
+//! A promotion kills all sessions, including the upgrade's, and nothing would restart it. A replica therefore starts to
+//! replicate only after the upgrade.
 
 use std::fs;
 
 use components::server::ENGINE;
 use host_system::procfs;
 
-/// Whether the tables are not of this version yet, and more than the server runs in its unit.
+/// Whether the tables are not yet upgraded to this version, and the unit has another process besides the server.
 pub(super) fn under_way(unit: &str, version: &str) -> bool {
     let done = |path: &&str| fs::read_to_string(path).is_ok_and(|noted| same_series(&noted, version));
     !ENGINE.noted.iter().any(done) && procfs::processes(unit).is_ok_and(|all| all.len() > 1)

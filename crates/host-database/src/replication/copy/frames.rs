@@ -1,23 +1,23 @@
-//! How a copy travels: pieces with their length before them, an empty one at the end, and then how it went. A stream that
-//! breaks off is so never taken for a whole one.
+//! The framing of a clone stream: length-prefixed frames, an empty frame, and then the outcome. A truncated stream is
+//! therefore never mistaken for a complete one.
 
 use std::io::{self, Read, Write};
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-/// For the other end to take a piece.
-pub(super) const PATIENCE: Duration = Duration::from_secs(30);
-/// Pieces are as long as one read of the source, at most.
-pub const PIECE: usize = 256 * 1024;
-/// A header or an end, as JSON.
-const WORDS: usize = 64 * 1024;
+/// How long the peer may take to accept a frame.
+pub(super) const IO_TIMEOUT: Duration = Duration::from_secs(30);
+/// The maximum size of a frame, which holds one read from the source.
+pub const MAX_FRAME_BYTES: usize = 256 * 1024;
+/// The maximum size of a JSON message, such as [`Head`] or [`End`].
+const MAX_MESSAGE_BYTES: usize = 64 * 1024;
 
-/// What a donor says before the data.
+/// The donor's first message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Head {
-    /// They follow; so many bytes are in its data directory.
+    /// The data follows. `bytes` is the size of the donor's data directory.
     Coming {
         bytes: u64,
         /// The expected size of the stream, which omits logs. Earlier releases do not send it.
@@ -29,7 +29,7 @@ pub enum Head {
     Refused(String),
 }
 
-/// How the giving ended.
+/// The donor's last message: the outcome of the backup.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum End {
@@ -37,19 +37,18 @@ pub enum End {
     Failed(String),
 }
 
-/// Writes one piece.
-pub fn put(to: &mut impl Write, piece: &[u8]) -> io::Result<()> {
-    let length = u32::try_from(piece.len()).map_err(|_| io::ErrorKind::InvalidInput)?;
+pub fn write_frame(to: &mut impl Write, frame: &[u8]) -> io::Result<()> {
+    let length = u32::try_from(frame.len()).map_err(|_| io::ErrorKind::InvalidInput)?;
     to.write_all(&length.to_be_bytes())?;
-    to.write_all(piece)
+    to.write_all(frame)
 }
 
-/// Reads one piece into `buffer`; empty at the end.
-pub fn take<'b>(from: &mut impl Read, buffer: &'b mut Vec<u8>) -> io::Result<&'b [u8]> {
+/// Reads one frame into `buffer`. An empty frame marks the end of the data.
+pub fn read_frame<'b>(from: &mut impl Read, buffer: &'b mut Vec<u8>) -> io::Result<&'b [u8]> {
     let mut length = [0; 4];
     from.read_exact(&mut length)?;
     let length = u32::from_be_bytes(length) as usize;
-    if length > PIECE {
+    if length > MAX_FRAME_BYTES {
         return Err(io::ErrorKind::InvalidData.into());
     }
     buffer.resize(length, 0);
@@ -57,28 +56,28 @@ pub fn take<'b>(from: &mut impl Read, buffer: &'b mut Vec<u8>) -> io::Result<&'b
     Ok(buffer)
 }
 
-/// Writes words.
-pub fn say(to: &mut impl Write, words: &impl Serialize) -> io::Result<()> {
-    put(to, &serde_json::to_vec(words)?)?;
+/// Writes a JSON message as one frame, and flushes it.
+pub fn write_message(to: &mut impl Write, message: &impl Serialize) -> io::Result<()> {
+    write_frame(to, &serde_json::to_vec(message)?)?;
     to.flush()
 }
 
-/// Reads words.
-pub fn hear<W: for<'de> Deserialize<'de>>(from: &mut impl Read) -> io::Result<W> {
+/// Reads a JSON message from one frame.
+pub fn read_message<W: for<'de> Deserialize<'de>>(from: &mut impl Read) -> io::Result<W> {
     let mut buffer = Vec::new();
-    let piece = take(from, &mut buffer)?;
-    if piece.len() > WORDS {
+    let frame = read_frame(from, &mut buffer)?;
+    if frame.len() > MAX_MESSAGE_BYTES {
         return Err(io::ErrorKind::InvalidData.into());
     }
-    Ok(serde_json::from_slice(piece)?)
+    Ok(serde_json::from_slice(frame)?)
 }
 
 pub(super) fn pump(from: &mut impl Read, to: &mut impl Write) -> io::Result<()> {
-    let mut buffer = vec![0; PIECE];
+    let mut buffer = vec![0; MAX_FRAME_BYTES];
     loop {
         match from.read(&mut buffer)? {
             0 => return Ok(()),
-            read => put(to, buffer.get(..read).unwrap_or_default())?,
+            read => write_frame(to, buffer.get(..read).unwrap_or_default())?,
         }
     }
 }
@@ -88,19 +87,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_stream_that_breaks_off_is_not_whole() {
+    fn a_truncated_stream_is_an_error() {
         let mut wire = Vec::new();
-        say(&mut wire, &Head::Coming { bytes: 7, estimate: None }).unwrap();
-        put(&mut wire, b"abc").unwrap();
-        put(&mut wire, b"").unwrap();
-        say(&mut wire, &End::Whole).unwrap();
+        write_message(&mut wire, &Head::Coming { bytes: 7, estimate: None }).unwrap();
+        write_frame(&mut wire, b"abc").unwrap();
+        write_frame(&mut wire, b"").unwrap();
+        write_message(&mut wire, &End::Whole).unwrap();
         let read = |mut from: &[u8]| -> io::Result<(Vec<u8>, End)> {
-            assert_eq!(hear::<Head>(&mut from)?, Head::Coming { bytes: 7, estimate: None });
+            assert_eq!(read_message::<Head>(&mut from)?, Head::Coming { bytes: 7, estimate: None });
             let (mut all, mut buffer) = (Vec::new(), Vec::new());
             loop {
-                match take(&mut from, &mut buffer)? {
-                    [] => return Ok((all, hear(&mut from)?)),
-                    piece => all.extend_from_slice(piece),
+                match read_frame(&mut from, &mut buffer)? {
+                    [] => return Ok((all, read_message(&mut from)?)),
+                    frame => all.extend_from_slice(frame),
                 }
             }
         };
@@ -108,6 +107,6 @@ mod tests {
         for cut in 25..wire.len() {
             assert!(read(&wire[..cut]).is_err(), "{cut}");
         }
-        assert!(take(&mut &[0xff; 8][..], &mut Vec::new()).is_err());
+        assert!(read_frame(&mut &[0xff; 8][..], &mut Vec::new()).is_err());
     }
 }

@@ -1,4 +1,4 @@
-//! Giving a copy: to one of the other database hosts, one at a time.
+//! The donor's side of a clone. It serves only the other database hosts, one at a time.
 #![allow(clippy::disallowed_methods, reason = "host crates may start processes")]
 
 use std::io::{self, Read, Write};
@@ -15,32 +15,32 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use rustls::StreamOwned;
 
-use super::frames::{End, Head, PATIENCE, pump, put, say};
+use super::frames::{End, Head, IO_TIMEOUT, pump, write_frame, write_message};
 use super::{NEW, OLD, logs};
 use crate::mariadb::{Session, Trouble, data_size};
 use crate::replication::Site;
 
-/// Between two looks at what holds a backup up.
-const LOOK: Duration = Duration::from_secs(1);
+/// The interval between checks for commits that block the backup.
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Only one is given at a time: a second one would slow the server down for its clients.
-static GIVING: AtomicBool = AtomicBool::new(false);
+/// Only one clone is served at a time, because a second one would slow the server down for its clients.
+static IS_DONATING: AtomicBool = AtomicBool::new(false);
 
-struct Turn;
+struct DonorGuard;
 
-impl Turn {
+impl DonorGuard {
     fn take() -> Option<Self> {
-        (!GIVING.swap(true, Ordering::AcqRel)).then_some(Self)
+        (!IS_DONATING.swap(true, Ordering::AcqRel)).then_some(Self)
     }
 }
 
-impl Drop for Turn {
+impl Drop for DonorGuard {
     fn drop(&mut self) {
-        GIVING.store(false, Ordering::Release);
+        IS_DONATING.store(false, Ordering::Release);
     }
 }
 
-/// Answers one connection. Blocking, for as long as the copy takes.
+/// Serves one connection. Blocks until the clone has ended.
 pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> {
     let failed = Error::file("sending a data copy to", "another host");
     let peer = stream.peer_addr().map_err(failed)?.ip().to_canonical();
@@ -48,42 +48,42 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
         return Err(Error::Damaged(format!("{peer} requested a data copy but is not a database host")));
     }
     let through = || -> Result<Result<(), Error>, io::Error> {
-        stream.set_read_timeout(Some(PATIENCE))?;
-        stream.set_write_timeout(Some(PATIENCE))?;
+        stream.set_read_timeout(Some(IO_TIMEOUT))?;
+        stream.set_write_timeout(Some(IO_TIMEOUT))?;
         let connection = match trust.giver() {
             Ok(connection) => connection,
             Err(error) => return Ok(Err(error)),
         };
         let mut tls = StreamOwned::new(connection, stream);
-        // The request begins with one byte: with it the handshake is done, and the other end is known.
-        let mut asked = [0];
-        tls.read_exact(&mut asked)?;
+        // Reading the request's first byte completes the TLS handshake, so the peer's certificate is known afterwards.
+        let mut request = [0];
+        tls.read_exact(&mut request)?;
         if !is_at(&tls.conn, peer) {
             return Ok(Err(Error::Damaged(format!("{peer} requested a data copy with another host's certificate"))));
         }
-        if asked == [logs::LOGS] {
+        if request == [logs::LOGS] {
             logs::give(&mut tls)?;
             tls.conn.send_close_notify();
             return tls.flush().map(Ok);
         }
-        let Some(_turn) = Turn::take() else {
-            say(&mut tls, &Head::Refused("a data copy to another host is in progress".to_owned()))?;
+        let Some(_guard) = DonorGuard::take() else {
+            write_message(&mut tls, &Head::Refused("a data copy to another host is in progress".to_owned()))?;
             return Ok(Ok(()));
         };
-        say(&mut tls, &Head::Coming { bytes: size(&site.data_dir), estimate: data_size(&site.data_dir) })?;
+        write_message(&mut tls, &Head::Coming { bytes: size(&site.data_dir), estimate: data_size(&site.data_dir) })?;
         let other_end = tls.sock.try_clone()?;
-        other_end.set_read_timeout(Some(LOOK))?;
+        other_end.set_read_timeout(Some(CHECK_INTERVAL))?;
         let end = match backup(&mut tls, &other_end)? {
             Ok(()) => End::Whole,
             Err(why) => End::Failed(why),
         };
-        put(&mut tls, &[])?;
-        say(&mut tls, &end)?;
+        write_frame(&mut tls, &[])?;
+        write_message(&mut tls, &end)?;
         tls.conn.send_close_notify();
         tls.flush()?;
-        // The turn lasts until the replica has replaced its data, or its host is lost.
+        // No other clone starts until the replica has replaced its data, or its host is lost.
         rustix::net::sockopt::set_socket_keepalive(&other_end, true)?;
-        other_end.set_read_timeout(Some(super::receive::PREPARE))?;
+        other_end.set_read_timeout(Some(super::receive::PREPARE_TIMEOUT))?;
         let _ = other_end.peek(&mut [0]);
         Ok(match end {
             End::Whole => Ok(()),
@@ -101,11 +101,11 @@ fn backup(to: &mut impl Write, other_end: &TcpStream) -> io::Result<Result<(), S
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()?;
-    let words = super::receive::last_words(child.stderr.take());
+    let stderr = super::receive::stderr_tail(child.stderr.take());
     let out = child.stdout.take();
     let running = Mutex::new(Some(child.id()));
     let sent = std::thread::scope(|scope| {
-        scope.spawn(|| attend(&running, other_end));
+        scope.spawn(|| supervise_backup(&running, other_end));
         let sent = out.map_or(Ok(()), |mut from| pump(&mut from, to));
         running.lock().unwrap_or_else(PoisonError::into_inner).take();
         sent
@@ -114,21 +114,21 @@ fn backup(to: &mut impl Write, other_end: &TcpStream) -> io::Result<Result<(), S
         end(&mut child);
     }
     let status = child.wait()?;
-    let words = words();
+    let stderr = stderr();
     sent?;
-    Ok(if status.success() { Ok(()) } else { Err(words) })
+    Ok(if status.success() { Ok(()) } else { Err(stderr) })
 }
 
-/// Ends the backup when nobody is there any more to take it, which it would notice only by what it sends; and what keeps it
-/// waiting.
-fn attend(running: &Mutex<Option<u32>>, other_end: &TcpStream) {
+/// Kills the backup if the receiver disconnects, which the backup would notice only at its next write. Also releases
+/// the commits that block it.
+fn supervise_backup(running: &Mutex<Option<u32>>, other_end: &TcpStream) {
     loop {
-        // Until the backup has ended, the other end has nothing to say but that it is gone.
+        // The receiver sends nothing during the backup, so a readable socket means that it has disconnected.
         let quiet = other_end.peek(&mut [0]).is_err_and(|error| {
-            // An agent that was stopped for a while and goes on hears the last one.
+            // `Interrupted` occurs when the agent resumes after it was suspended.
             matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut | io::ErrorKind::Interrupted)
         });
-        // It is waited for only after it was taken out here, so its number is its own.
+        // The child is reaped only after its PID is removed from `running`, so the PID cannot have been reused.
         let running = running.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(pid) = *running else { return };
         if !quiet {
@@ -137,17 +137,18 @@ fn attend(running: &Mutex<Option<u32>>, other_end: &TcpStream) {
             return;
         }
         drop(running);
-        if let Err(trouble) = let_on() {
+        if let Err(trouble) = release_blocking_commits() {
             tracing::warn!(%trouble, "cannot check whether pending commits are blocking the data copy");
         }
     }
 }
 
-/// A backup waits for commits that have begun, and with `onReplicaLoss: block` those wait for a replica, which waits for the
-/// backup. They are done, and their clients lose the connection and do not hear so. Longer ago than five seconds the host
-/// on the record was given up, or this one was fenced: no other one may lead without them.
-fn let_on() -> Result<(), Trouble> {
-    let mut session = Session::open(PATIENCE)?;
+/// Breaks a deadlock: the backup waits for in-flight commits, which with `onReplicaLoss: block` wait for a replica,
+/// which waits for the backup. The commits are completed, and their clients are disconnected without a result. After
+/// five seconds, the replica in the record has been given up or this host has been fenced, so no other host may become
+/// the primary without these commits.
+fn release_blocking_commits() -> Result<(), Trouble> {
+    let mut session = Session::open(IO_TIMEOUT)?;
     let waiting = "SELECT ID FROM information_schema.PROCESSLIST \
         WHERE STATE LIKE 'Waiting for semi-sync ACK%' AND TIME_MS > 5000 AND EXISTS \
         (SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE = 'Waiting for backup lock' AND INFO LIKE 'BACKUP STAGE%')";
@@ -168,7 +169,7 @@ fn end(child: &mut Child) {
     let _ = child.kill();
 }
 
-/// About how much a copy will be: everything but what other copies left.
+/// The approximate size of a clone: the whole directory, except for the leftovers of other clones.
 pub(super) fn size(directory: &Path) -> u64 {
     let Ok(entries) = std::fs::read_dir(directory) else { return 0 };
     let one = |entry: std::fs::DirEntry| {

@@ -1,5 +1,5 @@
-//! Binary logs for the host that keeps the backups, while its own server does not have what is written: from agent to
-//! agent, as copies of the data are.
+//! Supplies binary logs to the backup host while its own server is not up to date. The agents transfer them over the
+//! same kind of connection as a clone.
 
 use std::fs::File;
 use std::io::{self, Read, Write};
@@ -12,21 +12,21 @@ use rustls::StreamOwned;
 use serde::{Deserialize, Serialize};
 
 use super::Donor;
-use super::frames::{Head, PATIENCE, hear, pump, put, say, take};
+use super::frames::{Head, IO_TIMEOUT, pump, read_frame, read_message, write_frame, write_message};
 use super::receive::{connect, failed};
 use crate::binlogs::{closed, is_current};
 use crate::mariadb::Session;
 
-/// The byte that asks for logs, where another one asks for a copy.
+/// The first byte of a request for logs. Any other value requests a clone.
 pub(super) const LOGS: u8 = 1;
 
-/// Which logs are asked for.
+/// Selects the logs to send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Wanted {
-    /// None that ended before this second since 1970.
+    /// Omits the logs that ended before this Unix time.
     pub since_s: i64,
-    /// None up to this one, by when it was begun and its number.
+    /// Omits the logs up to and including the one with this start time and sequence number.
     pub after: Option<(i64, u32)>,
 }
 
@@ -45,27 +45,27 @@ impl Wanted {
     }
 }
 
-/// Answers whoever has asked for logs.
+/// Serves a request for logs.
 pub(super) fn give(to: &mut (impl Read + Write)) -> io::Result<()> {
-    let wanted: Wanted = hear(to)?;
-    let logs = match present() {
+    let wanted: Wanted = read_message(to)?;
+    let logs = match closed_logs() {
         Ok(logs) => logs,
-        Err(error) => return say(to, &Head::Refused(error.note().to_string())),
+        Err(error) => return write_message(to, &Head::Refused(error.note().to_string())),
     };
-    say(to, &Head::Logs)?;
+    write_message(to, &Head::Logs)?;
     for (log, path) in logs.into_iter().filter(|(log, _)| wanted.holds(log)) {
-        // Let go by the server in the meantime.
+        // The server has purged it meanwhile.
         let Ok(mut file) = File::open(path) else { continue };
-        say(to, &Some(log))?;
+        write_message(to, &Some(log))?;
         pump(&mut file, to)?;
-        put(to, &[])?;
+        write_frame(to, &[])?;
     }
-    say(to, &None::<Log>)
+    write_message(to, &None::<Log>)
 }
 
-/// Every log up to now, closed.
-fn present() -> Result<Vec<(Log, PathBuf)>, Error> {
-    let mut session = Session::open(PATIENCE)?;
+/// Rotates the binary log, and returns all closed logs. Fails if this server is not up to date.
+fn closed_logs() -> Result<Vec<(Log, PathBuf)>, Error> {
+    let mut session = Session::open(IO_TIMEOUT)?;
     if !is_current(&mut session)? {
         return Err(Error::Damaged("this server is not up to date either".to_owned()));
     }
@@ -73,7 +73,7 @@ fn present() -> Result<Vec<(Log, PathBuf)>, Error> {
     Ok(logs.into_iter().map(|(from_s, sequence, to_s, path)| (Log { from_s, sequence, to_s }, path)).collect())
 }
 
-/// Asks another host's agent for logs; each is handed over as it comes.
+/// Requests logs from another host's agent, and passes each to `keep` as it arrives.
 pub fn fetch_logs(
     donor: &Donor,
     trust: &Trust,
@@ -83,34 +83,34 @@ pub fn fetch_logs(
     let failed = |e: io::Error| failed("binary logs", donor, &e);
     let stream: TcpStream = connect(donor).map_err(failed)?;
     let mut tls = StreamOwned::new(trust.receiver(donor.address.ip())?, stream);
-    tls.write_all(&[LOGS]).and_then(|()| say(&mut tls, &wanted)).map_err(failed)?;
-    match hear(&mut tls).map_err(failed)? {
+    tls.write_all(&[LOGS]).and_then(|()| write_message(&mut tls, &wanted)).map_err(failed)?;
+    match read_message(&mut tls).map_err(failed)? {
         Head::Logs => {}
         Head::Refused(why) => return Err(failed(io::Error::other(why))),
         Head::Coming { .. } => return Err(failed(io::Error::other("its agent runs an older version"))),
     }
-    while let Some(log) = hear::<Option<Log>>(&mut tls).map_err(failed)? {
-        let mut content = Content { from: &mut tls, piece: Vec::new(), at: 0, ended: false };
+    while let Some(log) = read_message::<Option<Log>>(&mut tls).map_err(failed)? {
+        let mut content = Content { from: &mut tls, frame: Vec::new(), at: 0, ended: false };
         keep(log, &mut content)?;
     }
     Ok(())
 }
 
-/// What comes in pieces, up to the empty one.
+/// Reads the payload of consecutive frames, up to the empty one.
 struct Content<'t, T> {
     from: &'t mut T,
-    piece: Vec<u8>,
+    frame: Vec<u8>,
     at: usize,
     ended: bool,
 }
 
 impl<T: Read> Read for Content<'_, T> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        if self.at == self.piece.len() && !self.ended {
-            self.ended = take(self.from, &mut self.piece)?.is_empty();
+        if self.at == self.frame.len() && !self.ended {
+            self.ended = read_frame(self.from, &mut self.frame)?.is_empty();
             self.at = 0;
         }
-        let mut rest = self.piece.get(self.at..).unwrap_or_default();
+        let mut rest = self.frame.get(self.at..).unwrap_or_default();
         let read = rest.read(buffer)?;
         self.at += read;
         Ok(read)
@@ -126,7 +126,7 @@ mod tests {
         let log = |from_s: i64, sequence| Log { from_s, sequence, to_s: from_s + 100 };
         let wanted = Wanted { since_s: 250, after: None };
         assert_eq!([100, 150, 200].map(|from_s| wanted.holds(&log(from_s, 1))), [false, true, true]);
-        // A server that was set up again counts from one.
+        // A reinstalled server numbers its logs from one again.
         let wanted = Wanted { since_s: 0, after: Some((200, 7)) };
         assert_eq!(
             [log(100, 6), log(200, 7), log(300, 8), log(400, 1)].map(|l| wanted.holds(&l)),
@@ -135,14 +135,14 @@ mod tests {
     }
 
     #[test]
-    fn a_log_that_breaks_off_is_not_taken_for_a_whole_one() {
+    fn a_truncated_log_is_an_error() {
         let mut wire = Vec::new();
-        for piece in [&b"abc"[..], b"de", b""] {
-            put(&mut wire, piece).unwrap();
+        for frame in [&b"abc"[..], b"de", b""] {
+            write_frame(&mut wire, frame).unwrap();
         }
         let read = |mut from: &[u8]| {
             let mut all = String::new();
-            Content { from: &mut from, piece: vec![], at: 0, ended: false }.read_to_string(&mut all).map(|_| all)
+            Content { from: &mut from, frame: vec![], at: 0, ended: false }.read_to_string(&mut all).map(|_| all)
         };
         assert_eq!(read(&wire).unwrap(), "abcde");
         assert!(read(&wire[..wire.len() - 4]).is_err());

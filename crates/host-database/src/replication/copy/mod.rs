@@ -1,5 +1,5 @@
-//! A copy of the data from another host: made by mariabackup there while its server works, sent over mutual TLS from
-//! agent to agent, made ready here, and put in the place of the old data, which are kept beside it.
+//! Clones another host's data. mariabackup copies it there while the server runs, and the agents transfer it over
+//! mutual TLS. It is then prepared here and replaces the old data, which is kept.
 
 mod frames;
 mod give;
@@ -22,24 +22,24 @@ pub use swap::{repair, replace};
 
 /// Where a copy is received, inside the data directory, which may be a mount point.
 const NEW: &str = ".quorate-new";
-/// Where the data lie that the last copy replaced.
+/// Holds the data that the last clone replaced.
 pub(super) const OLD: &str = ".quorate-old";
-/// How far a copy's data go; there until a source is followed from there on.
+/// The file with a clone's GTID position. It exists until replication starts from that position.
 const POSITION: &str = "quorate-copied";
 
-/// Who gives a copy.
+/// The host that serves a clone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Donor {
     pub host: String,
     pub address: SocketAddr,
 }
 
-/// How far data go that were copied and have not followed anybody since.
+/// The position of cloned data that has not replicated from a source yet.
 pub fn position(data: &Path) -> Option<Position> {
     fs::read_to_string(data.join(POSITION)).ok()?.trim().parse().ok()
 }
 
-/// The copy's data go on from here by themselves.
+/// Deletes the clone's position file, because the server tracks its position from now on.
 pub fn settled(data: &Path) -> Result<(), Error> {
     let path = data.join(POSITION);
     match fs::remove_file(&path) {

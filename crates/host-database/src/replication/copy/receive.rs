@@ -1,4 +1,4 @@
-//! Receiving a copy: into a directory of its own, made ready to be started from there.
+//! The receiver's side of a clone: unpacks it into a separate directory, and prepares it for a start.
 #![allow(clippy::disallowed_methods, reason = "host crates may start processes")]
 
 use std::fs;
@@ -15,25 +15,25 @@ use host_system::{Error, command};
 use rustls::StreamOwned;
 use wire::transfer::Kind;
 
-use super::frames::{End, Head, hear, take};
+use super::frames::{End, Head, read_frame, read_message};
 use super::{Donor, NEW, POSITION, retention};
 use crate::replication::place;
 
-const CONNECT: Duration = Duration::from_secs(3);
-/// For the next piece; the donor's server may be busy.
-const PATIENCE: Duration = Duration::from_secs(60);
-/// For the copy's own recovery.
-pub(super) const PREPARE: Duration = Duration::from_secs(3600);
-/// What must stay free beside the copy.
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
+/// The wait for the next frame. The donor's server may be busy.
+const IO_TIMEOUT: Duration = Duration::from_secs(60);
+/// The timeout of `mariabackup --prepare`.
+pub(super) const PREPARE_TIMEOUT: Duration = Duration::from_secs(3600);
+/// The space that must remain free after the clone.
 const SPARE: u64 = 64 << 20;
-/// Where mariabackup says how far the copy's log goes; the first name is that of newer versions.
+/// The file in which mariabackup records the clone's binary log position. Newer versions use the first name.
 const INFO: [&str; 2] = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
 
 /// Receives a copy beside the data. Returns the directory in which it is ready, and the connection to the donor.
 pub fn receive(donor: &Donor, trust: &Trust, data: &Path) -> Result<(PathBuf, TcpStream), Error> {
     let new = data.join(NEW);
     clear(&new)?;
-    let received = fetch(donor, trust, &new, data).and_then(|connection| ready(&new, data).map(|()| connection));
+    let received = fetch(donor, trust, &new, data).and_then(|connection| prepare(&new, data).map(|()| connection));
     let connection = received.inspect_err(|_| drop(clear(&new)))?;
     Ok((new, connection))
 }
@@ -43,7 +43,7 @@ fn fetch(donor: &Donor, trust: &Trust, new: &Path, data: &Path) -> Result<TcpStr
     let stream = connect(donor).map_err(failed)?;
     let mut tls = StreamOwned::new(trust.receiver(donor.address.ip())?, stream);
     tls.write_all(&[0]).and_then(|()| tls.flush()).map_err(failed)?;
-    let estimate = match hear(&mut tls).map_err(failed)? {
+    let estimate = match read_message(&mut tls).map_err(failed)? {
         Head::Coming { bytes, estimate } => room(data, bytes).map(|()| estimate)?,
         Head::Refused(why) => return Err(failed(io::Error::other(why))),
         Head::Logs => return Err(failed(io::ErrorKind::InvalidData.into())),
@@ -57,9 +57,9 @@ fn fetch(donor: &Donor, trust: &Trust, new: &Path, data: &Path) -> Result<TcpStr
 }
 
 pub(super) fn connect(donor: &Donor) -> io::Result<TcpStream> {
-    let stream = TcpStream::connect_timeout(&donor.address, CONNECT)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
-    stream.set_write_timeout(Some(PATIENCE))?;
+    let stream = TcpStream::connect_timeout(&donor.address, CONNECT_TIMEOUT)?;
+    stream.set_read_timeout(Some(IO_TIMEOUT))?;
+    stream.set_write_timeout(Some(IO_TIMEOUT))?;
     Ok(stream)
 }
 
@@ -67,7 +67,7 @@ pub(super) fn failed(what: &str, donor: &Donor, error: &io::Error) -> Error {
     Error::Damaged(format!("{what} from {} at {}: {error}", donor.host, donor.address))
 }
 
-/// Refuses a copy that would fill the disk under the data.
+/// Fails if a clone of this size would fill the data disk, even after earlier replaced data is deleted.
 fn room(directory: &Path, bytes: u64) -> Result<(), Error> {
     let needed = bytes.saturating_add(bytes / 10).saturating_add(SPARE);
     retention::make_room(directory, needed, || host_system::disk::room(directory))
@@ -91,14 +91,14 @@ fn unpack(from: &mut impl Read, new: &Path) -> io::Result<End> {
         .stdout(Stdio::null())
         .stderr(Stdio::piped())
         .spawn()?;
-    let words = last_words(child.stderr.take());
+    let words = stderr_tail(child.stderr.take());
     let mut stdin = child.stdin.take();
     let mut buffer = Vec::new();
     let received = loop {
-        match take(from, &mut buffer) {
-            Ok([]) => break hear(from),
-            Ok(piece) => {
-                if let Err(e) = stdin.as_mut().map_or(Ok(()), |to| to.write_all(piece)) {
+        match read_frame(from, &mut buffer) {
+            Ok([]) => break read_message(from),
+            Ok(frame) => {
+                if let Err(e) = stdin.as_mut().map_or(Ok(()), |to| to.write_all(frame)) {
                     break Err(e);
                 }
             }
@@ -116,16 +116,16 @@ fn unpack(from: &mut impl Read, new: &Path) -> io::Result<End> {
     Ok(end)
 }
 
-/// Makes a received copy startable: recovered, with its position and identity, and the server's own.
-fn ready(new: &Path, data: &Path) -> Result<(), Error> {
+/// Makes a received clone startable: runs crash recovery, writes its position and identity, and sets its owner.
+fn prepare(new: &Path, data: &Path) -> Result<(), Error> {
     let target = format!("--target-dir={}", new.display());
-    command::succeed("mariabackup", &["--prepare", &target], PREPARE)?;
+    command::succeed("mariabackup", &["--prepare", &target], PREPARE_TIMEOUT)?;
     let info = INFO.iter().find_map(|name| fs::read_to_string(new.join(name)).ok()).unwrap_or_default();
     let position = gtid(&info).ok_or_else(|| Error::Damaged("the data copy has no binary log position".to_owned()))?;
     let path = new.join(POSITION);
     fs::write(&path, position.to_string()).map_err(Error::file("writing", path))?;
     place::mark(new)?;
-    // By them Debian's packages know which version the data are of.
+    // These files tell Debian's packages the version of the data.
     for entry in fs::read_dir(data).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         if name == "mysql_upgrade_info" || (name.starts_with("debian-") && name.ends_with(".flag")) {
@@ -133,17 +133,17 @@ fn ready(new: &Path, data: &Path) -> Result<(), Error> {
         }
     }
     let owner = fs::metadata(data).map_err(Error::file("inspecting", data))?;
-    own(new, &owner).map_err(Error::file("changing the owner of", new))?;
+    chown_recursively(new, &owner).map_err(Error::file("changing the owner of", new))?;
     rustix::fs::sync();
     Ok(())
 }
 
-fn own(path: &Path, like: &fs::Metadata) -> io::Result<()> {
+fn chown_recursively(path: &Path, like: &fs::Metadata) -> io::Result<()> {
     use std::os::unix::fs::{MetadataExt, lchown};
     lchown(path, Some(like.uid()), Some(like.gid()))?;
     if path.symlink_metadata()?.is_dir() {
         for entry in fs::read_dir(path)? {
-            own(&entry?.path(), like)?;
+            chown_recursively(&entry?.path(), like)?;
         }
     }
     Ok(())
@@ -161,8 +161,8 @@ fn clear(directory: &Path) -> Result<(), Error> {
     }
 }
 
-/// The end of what a program says on its error output, gathered on a thread of its own.
-pub(super) fn last_words(pipe: Option<ChildStderr>) -> impl FnOnce() -> String {
+/// Reads a process's stderr on a separate thread. The returned closure yields the last lines.
+pub(super) fn stderr_tail(pipe: Option<ChildStderr>) -> impl FnOnce() -> String {
     const KEPT: usize = 4096;
     let reader = pipe.map(|mut pipe| {
         std::thread::spawn(move || {
@@ -191,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn a_copy_that_does_not_fit_is_refused_before_it_comes() {
+    fn a_clone_that_does_not_fit_is_refused_before_the_transfer() {
         let directory = std::env::temp_dir();
         assert!(room(&directory, 0).is_ok());
         let error = room(&directory, 1 << 60).unwrap_err().to_string();

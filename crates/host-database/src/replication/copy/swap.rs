@@ -1,7 +1,7 @@
-//! Putting a copy in the place of the data, entry by entry, since the directory itself may be a mount point.
+//! Replaces the data with a clone, entry by entry, because the directory itself may be a mount point.
 //!
-//! A marker says how far it has got, so that a swap that was interrupted is brought to its end before the server is
-//! started: the old data go out, then the new ones come in.
+//! The old data is moved out, and then the new data is moved in. A marker records the phase, so that an interrupted
+//! swap is completed before the server starts.
 
 use std::path::Path;
 use std::{fs, io};
@@ -12,18 +12,18 @@ use host_system::Error;
 use super::{NEW, OLD};
 
 const MARKER: &str = "quorate-swap";
-/// What belongs to the disk, not to the data.
+/// Belongs to the filesystem, and is never moved.
 const DISK: &str = "lost+found";
 
 const OUT: &str = "out";
 const IN: &str = "in";
 
-/// Puts the copy in `new` in the place of `data`, whose server is stopped; the old data lie in `.quorate-old` then.
+/// Replaces `data` with the clone in `new`. The server must be stopped. The old data is kept in `.quorate-old`.
 pub fn replace(new: &Path, data: &Path) -> Result<(), Error> {
     swap(new, data).map_err(Error::file("replacing the data in", data))
 }
 
-/// Ends what was interrupted.
+/// Completes an interrupted swap.
 pub fn repair(data: &Path) -> Result<(), Error> {
     resume(data).map_err(Error::file("repairing the data in", data))
 }
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn the_copy_takes_the_datas_place_and_the_old_ones_are_kept() {
+    fn the_clone_replaces_the_data_and_the_old_data_is_kept() {
         let dir = Dir::new("whole");
         replace(&dir.0.join(NEW), &dir.0).unwrap();
         dir.check();
@@ -119,8 +119,8 @@ mod tests {
     }
 
     #[test]
-    fn a_swap_that_was_interrupted_anywhere_is_brought_to_its_end() {
-        // Before anything moved; with half of the old data out; with all out and half of the new ones in.
+    fn an_interrupted_swap_is_completed() {
+        // Interrupted before any move, with half of the old data out, and with half of the new data in.
         for cut in 0..3 {
             let dir = Dir::new(&format!("cut{cut}"));
             let (data, old) = (dir.0.clone(), dir.0.join(OLD));
