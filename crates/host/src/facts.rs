@@ -1,4 +1,4 @@
-//! Everything about the host in one look: no command is started but for what a component asked for.
+//! Gathers the host's facts in one pass. Only the components' queries run external commands.
 
 use std::collections::{BTreeMap, HashMap};
 use std::fs;
@@ -14,12 +14,12 @@ use wire::{FactQuery, Facts, PROTOCOL};
 
 use crate::queries;
 
-/// Gathers the facts; the queries run at the same time.
+/// Gathers the facts. The queries run in parallel.
 pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
     let begun = Instant::now();
     let answers = queries::answer_all(wanted);
-    // The kernel goes through its whole table of connections for that, and this through every process' files.
-    let of_ports = wanted.iter().any(|query| matches!(query, FactQuery::Firewall(_)));
+    // Listing the ports is expensive: it scans the kernel's connection table and every process's open files.
+    let needs_ports = wanted.iter().any(|query| matches!(query, FactQuery::Firewall(_)));
     let manifest = store.manifest()?;
     let (token, holder) = lock::look(store)?;
     let release = text("/etc/os-release");
@@ -34,7 +34,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         protocol: PROTOCOL,
         hostname: text("/proc/sys/kernel/hostname"),
         machine_id: text("/etc/machine-id"),
-        boot_id: format!("{}/{}", text("/proc/sys/kernel/random/boot_id"), first_process()),
+        boot_id: format!("{}/{}", text("/proc/sys/kernel/random/boot_id"), init_start_time()),
         os: field("ID"),
         os_version: field("VERSION_ID"),
         kernel: text("/proc/sys/kernel/osrelease"),
@@ -46,7 +46,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         mtus: mtus(),
         selinux: host_system::selinux::mode().to_owned(),
         recorder_checksum: host_system::history::recorder_checksum(),
-        listening: if of_ports { listening() } else { vec![] },
+        listening: if needs_ports { listening() } else { vec![] },
         architecture: wire::Architecture::NATIVE,
         root: rustix::process::geteuid().is_root(),
         systemd: fs::exists("/run/systemd/system").unwrap_or(false),
@@ -79,10 +79,10 @@ fn mtus() -> BTreeMap<String, u32> {
     fs::read_dir("/sys/class/net").into_iter().flatten().flatten().filter_map(mtu).collect()
 }
 
-/// When the first process has started: a container that boots again has its machine's kernel all the same.
-fn first_process() -> String {
+/// The start time of PID 1. A rebooted container keeps the kernel's boot ID, so that ID alone is not enough.
+fn init_start_time() -> String {
     let stat = fs::read_to_string("/proc/1/stat").unwrap_or_default();
-    // Behind the name, which may hold anything, the start is the twentieth field (proc_pid_stat(5)).
+    // The start time is the twentieth field after the name, which may contain any character (proc_pid_stat(5)).
     let started = stat.rsplit_once(") ").and_then(|(_, fields)| fields.split(' ').nth(19));
     started.unwrap_or_default().to_owned()
 }
@@ -100,7 +100,7 @@ fn listening() -> Vec<Listening> {
     sockets.into_iter().map(listening).collect()
 }
 
-/// Name and unit of a process, by the sockets that it has.
+/// The name and unit of the owning process, by socket inode.
 fn socket_owners() -> HashMap<String, (String, String)> {
     let mut owners = HashMap::new();
     for process in fs::read_dir("/proc").into_iter().flatten().flatten() {
@@ -112,7 +112,7 @@ fn socket_owners() -> HashMap<String, (String, String)> {
                 && let Some(inode) = target.to_string_lossy().strip_prefix("socket:[").and_then(|s| s.strip_suffix(']'))
             {
                 let name = fs::read_to_string(process.path().join("comm")).unwrap_or_default().trim().to_owned();
-                // Under its bare name it would pass for the engine that a component is to take over.
+                // Without the PID, an unrelated server would be mistaken for the engine that a component adopts.
                 let pid = process.file_name().to_string_lossy().into_owned();
                 let name = if neighbours::is_another(&process.path()) { format!("{name}[{pid}]") } else { name };
                 let groups = fs::read_to_string(process.path().join("cgroup")).unwrap_or_default();

@@ -1,9 +1,8 @@
-//! The helper: answers the operator's requests on one host, over its standard input and output.
+//! The helper: serves the CLI's requests on one host, over standard input and output.
 //!
-//! Requests are carried out at the same time, each on a thread of its own; steps that must not overlap are ordered by
-//! the operator's program. When the connection ends, steps under way are brought to their end and written to the
-//! journal, the run lock that was taken over this connection is given up, and then the helper goes. A run whose operator
-//! dies visibly thus stands in nobody's way; one that falls silent loses the lock by expiry.
+//! Each request runs on its own thread; the CLI orders the steps that must not overlap. When the connection closes, the
+//! helper lets running steps end and journals them, releases the run lock that this connection acquired, and exits. So
+//! a CLI that exits blocks no other run, and an unresponsive one loses the lock when it expires.
 
 use std::collections::BTreeMap;
 use std::io::{self, BufRead, Read, Write};
@@ -29,10 +28,10 @@ use wire::{
 
 use crate::{facts, faults, maintenance, probes, resources, revert, rollback, under_way, validation, withdraw};
 
-/// What actions under way get to end before the lock of a run that lost its operator is given up.
-const GRACE: Duration = Duration::from_secs(3);
+/// How long running requests may take to finish after a disconnect, before the run lock is released.
+const DISCONNECT_GRACE_PERIOD: Duration = Duration::from_secs(3);
 /// How often a probe is repeated while a step waits for it.
-const PAUSE: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Serves until standard input ends.
 pub fn serve() -> ExitCode {
@@ -40,7 +39,7 @@ pub fn serve() -> ExitCode {
     let output = Arc::new(Mutex::new(io::stdout()));
     let mut input = io::stdin().lock();
     frame::reuse_memory();
-    // So that sshd and this process need not take turns sixteen times for a piece of a blob. It need not be a pipe.
+    // A larger pipe saves sixteen context switches with sshd per chunk of a blob. Stdin need not be a pipe.
     let _ = fcntl(&input, FcntlArg::F_SETPIPE_SZ(1 << 20));
     let mut running = Vec::new();
     let connection = Arc::new(Connection::default());
@@ -56,7 +55,7 @@ pub fn serve() -> ExitCode {
         let (store, output, connection) = (store.clone(), Arc::clone(&output), Arc::clone(&connection));
         running.retain(|t: &thread::JoinHandle<()>| !t.is_finished());
         running.push(thread::spawn(move || {
-            let token = acquired(&request.body);
+            let token = requested_token(&request.body);
             let reply = answer(&store, request.body, &connection);
             if let Some(token) = token
                 && granted(&reply)
@@ -71,29 +70,29 @@ pub fn serve() -> ExitCode {
         }));
     };
     connection.ended.store(true, Ordering::SeqCst);
-    let deadline = Instant::now() + GRACE;
+    let deadline = Instant::now() + DISCONNECT_GRACE_PERIOD;
     while running.iter().any(|t| !t.is_finished()) && Instant::now() < deadline {
-        thread::sleep(PAUSE);
+        thread::sleep(POLL_INTERVAL);
     }
-    give_up_lock(&store, connection.token.load(Ordering::SeqCst));
+    release_lock(&store, connection.token.load(Ordering::SeqCst));
     for thread in running {
         let _ = thread.join();
     }
     code
 }
 
-/// What the threads share about the operator at the other end.
+/// The state of the connection to the CLI, shared by the request threads.
 #[derive(Default)]
 struct Connection {
-    /// The token of the run lock that was taken over it; 0 if none was.
+    /// The token of the run lock that this connection acquired, or 0.
     token: AtomicU64,
-    /// Nobody waits for results any more.
+    /// The CLI has disconnected.
     ended: AtomicBool,
 }
 
-/// Safe although the operator may live on and an action may still be under way: the operator cannot act here without
-/// its connection, and whoever gets the lock next carries a higher token, which ends the step before its next action.
-fn give_up_lock(store: &Store, token: u64) {
+/// Safe even if the CLI is alive and an action is still running: the CLI cannot change this host without its
+/// connection, and the next lock holder has a higher token, which aborts the step before its next action.
+fn release_lock(store: &Store, token: u64) {
     if token > 0
         && let Err(error) = lock::request(store, &LockRequest::Release { token })
     {
@@ -106,7 +105,7 @@ fn granted(reply: &Reply) -> bool {
 }
 
 /// The token with which a request wants to take the lock.
-fn acquired(request: &Request) -> Option<u64> {
+fn requested_token(request: &Request) -> Option<u64> {
     match request {
         Request::Lock(LockRequest::Acquire { token, .. })
         | Request::Observe { lock: Some(LockRequest::Acquire { token, .. }), .. } => Some(*token),
@@ -132,10 +131,10 @@ fn read_request(input: &mut impl BufRead) -> Result<Option<Envelope<Request>>, B
 }
 
 fn answer(store: &Store, request: Request, connection: &Arc<Connection>) -> Reply {
-    carry_out(store, request, connection).unwrap_or_else(|error| Reply::Refused(error.note()))
+    dispatch(store, request, connection).unwrap_or_else(|error| Reply::Refused(error.note()))
 }
 
-fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> Result<Reply, Error> {
+fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Result<Reply, Error> {
     Ok(match request {
         Request::Ping => Reply::Pong,
         Request::AgentMetrics(agent) => Reply::AgentMetrics(net::probes::http::metrics(agent)),
@@ -154,7 +153,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
         }
         Request::Finish { probes, token, generation } => {
             if generation.is_some() {
-                // The reports count all the same; `status` tells of a host that has not noted it.
+                // Reply even if this fails; `status` reports a host that has not recorded the generation.
                 let _ = lock::admit(store, token).and_then(|()| progress::end(store, generation));
             }
             let reports = probes::run_all(&probes);
@@ -164,7 +163,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
         }
         Request::Store { token, state } => {
             lock::admit(store, token)?;
-            // Another run may have committed between this one's first look and its lock.
+            // Another run may have committed after this one read the state and before it took the lock.
             if let Some(present) = store.state()?
                 && (present.generation > state.generation
                     || present.cluster != state.cluster
@@ -239,7 +238,7 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
         Request::Act(act) => Reply::Acted(act_within_limit(store, act, connection)),
         Request::Inject(injection) => {
             lock::admit(store, injection.token)?;
-            // First: after a reset, nothing more is written.
+            // Recorded first, because nothing can be written after a reset.
             history::notice(Topic::Fault, None, injection.fault.note());
             faults::inject(store, &injection)?;
             Reply::Injected
@@ -260,10 +259,10 @@ fn carry_out(store: &Store, request: Request, connection: &Arc<Connection>) -> R
             Reply::Verified(host_database::mariadb::damage::inspect(&|| connection.ended.load(Ordering::SeqCst)))
         }
         Request::Backup(request) => {
-            let alone = || connection.ended.load(Ordering::SeqCst);
+            let is_disconnected = || connection.ended.load(Ordering::SeqCst);
             Reply::Backup(Box::new(host_backup::answer(
                 request,
-                &alone,
+                &is_disconnected,
                 host_storage::glusterfs::peers::ensure_current,
             )?))
         }
@@ -311,21 +310,21 @@ fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
     }
 }
 
-/// Asks the agent about the replicated database, or gives it an order.
+/// Forwards a query or command about the replicated database to the agent.
 fn database(ask: &Ask) -> Reply {
-    // Whoever loads would lose the server that it writes to.
+    // A load in progress would lose the server that it writes to.
     if matches!(ask, Ask::Switchover { .. })
         && let Some(what) = host_backup::load_under_way()
     {
         return Reply::Database(Told::Refused(Note::new("switchover-while-loading").with("what", what)));
     }
     match agent::ask(ask) {
-        Ok(told) => Reply::Database(told),
+        Ok(reply) => Reply::Database(reply),
         Err(error) => Reply::Refused(Note::new("agent-socket-silent").with("error", error)),
     }
 }
 
-/// What a step is doing, for the message when its time is up, and whether it may go on.
+/// A running step's state: its current activity for the timeout message, and whether it is cancelled.
 struct Progress {
     doing: Mutex<String>,
     warnings: Mutex<Vec<Note>>,
@@ -334,7 +333,7 @@ struct Progress {
 }
 
 impl Progress {
-    fn say(&self, doing: String) {
+    fn set_activity(&self, doing: String) {
         *self.doing.lock().unwrap_or_else(PoisonError::into_inner) = doing;
     }
 }
@@ -369,13 +368,13 @@ fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> Ac
 fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
     lock::admit(store, act.token)?;
     journal::append(store, &act.run, &act.step, Outcome::Intent)?;
-    hold(act, Hold::BeforeAction);
+    pause_for_test(act, Hold::BeforeAction);
     let outcome = apply_all(store, act, progress, changed).map_err(|error| blame_settings(act, error));
     // After a lost lock, the staged files are those of the next run.
     if act.resources.iter().any(|r| matches!(r, Resource::Upload(_))) && lock::admit(store, act.token).is_ok() {
         host_system::resources::upload::discard_staged(store);
     }
-    hold(act, Hold::BeforeResult);
+    pause_for_test(act, Hold::BeforeResult);
     let entry = match &outcome {
         Ok(()) => Outcome::Done,
         Err(error) => Outcome::Failed(error.note().to_string()),
@@ -384,7 +383,7 @@ fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<Stri
     outcome
 }
 
-/// A server that does not start with settings that came with this very step.
+/// Attributes a server's failure to start to the settings, if this step contains them.
 fn blame_settings(act: &Act, error: Error) -> Error {
     let why = error.note();
     let new = act.resources.iter().any(|resource| matches!(resource, Resource::ServerSettings { .. }));
@@ -395,30 +394,30 @@ fn blame_settings(act: &Act, error: Error) -> Error {
 }
 
 fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
-    let mut left = BTreeMap::new();
+    let mut fingerprints = BTreeMap::new();
     let replacements = std::path::Path::new(under_way::DIRECTORY);
-    while under_way::of_another(replacements, act.token) {
+    while under_way::has_other_run(replacements, act.token) {
         if progress.cancelled.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
-        thread::sleep(PAUSE);
+        thread::sleep(POLL_INTERVAL);
     }
     let _setting_up = image::batch::join(&act.resources);
     let mut transaction = revert::Transaction::begin(store, act)?;
     let applied = if act.rolls_back {
         let _replacing = under_way::begin(replacements, act.token)?;
-        // One that fails is no reason to leave the others undone.
+        // A failure of one unit does not skip the others.
         let mut apply = |part: Act| {
             let mut done = BTreeMap::new();
             rollback::replace(store, &part, |some| apply_each(store, some, progress, changed, &mut done))?;
-            left.append(&mut done);
+            fingerprints.append(&mut done);
             Ok(())
         };
         rollback::by_unit(act).into_iter().map(&mut apply).collect::<Vec<_>>().into_iter().collect()
     } else {
-        apply_each(store, act, progress, changed, &mut left)
+        apply_each(store, act, progress, changed, &mut fingerprints)
     };
-    store.leave(left)?;
+    store.leave(fingerprints)?;
     let outcome = applied.and_then(|()| await_all(&act.awaits, progress, &mut transaction));
     transaction.finish(outcome, changed)
 }
@@ -428,7 +427,7 @@ fn apply_each(
     act: &Act,
     progress: &Progress,
     changed: &mut Vec<String>,
-    left: &mut BTreeMap<String, String>,
+    fingerprints: &mut BTreeMap<String, String>,
 ) -> Result<(), Error> {
     let mut validation = validation::Validation::new(&act.resources);
     for resource in &act.resources {
@@ -437,29 +436,28 @@ fn apply_each(
         if progress.cancelled.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
-        // Each change asks again: the lock may have passed to another run while the last one took its time.
+        // Checked before each change, because the lock may have passed to another run during the previous one.
         lock::admit(store, act.token)?;
-        progress.say(resource.key());
+        progress.set_activity(resource.key());
         if resources::apply(resource, store, &act.cluster)? {
             changed.push(resource.key());
         }
-        left.insert(resource.key(), resources::fingerprint(resource));
+        fingerprints.insert(resource.key(), resources::fingerprint(resource));
     }
     Ok(())
 }
 
-/// What does not change by waiting: a server that was started and ended again, or one that cannot be copied again.
+/// Failures that waiting does not fix: a server that exits at startup, or one whose data cannot be copied again.
 const STUCK: [&str; 4] = [
     code::DATABASE_NOT_STARTED,
     code::REPLICATION_START_FAILS,
     code::REPLICATION_START_FAILS_ALONE,
     code::REPLICATION_COPY_FAILS,
 ];
-/// So long it may last all the same: the disk may have been full for a moment, and whoever gives a copy be busy.
+/// How long such a failure is tolerated: the disk may be full only briefly, or the source of the copy may be busy.
 const STUCK_LIMIT: Duration = Duration::from_secs(90);
 
-/// Repeats the probes until all of them see their function performed; the step's limit ends the wait, and what waiting
-/// does not change ends it earlier.
+/// Repeats the probes until all have passed. The step's timeout ends the wait; a persistent failure ends it earlier.
 fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::Transaction<'_>) -> Result<(), Error> {
     let mut open: Vec<Probe> = awaited.to_vec();
     let mut stuck: Option<Instant> = None;
@@ -483,20 +481,20 @@ fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::T
             ));
         }
         let note = waiting.note.as_ref().map(ToString::to_string).unwrap_or_default();
-        progress.say(format!("{}/{}: {note}", waiting.component, waiting.name));
+        progress.set_activity(format!("{}/{}: {note}", waiting.component, waiting.name));
         if progress.cancelled.load(Ordering::SeqCst) || progress.connection.ended.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
-        thread::sleep(PAUSE);
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
-/// Says where a helper that is to be killed stands still; on a filesystem that does not outlive the host's power.
-const HELD: &str = "/run/quorate-held";
+/// Tells a test that the helper has paused and can be killed. The file does not survive a power loss.
+const PAUSE_MARKER: &str = "/run/quorate-held";
 
-fn hold(act: &Act, point: Hold) {
+fn pause_for_test(act: &Act, point: Hold) {
     if act.hold == Some(point) {
-        let _ = fs::write(HELD, format!("{} {}\n", act.run, act.step));
+        let _ = fs::write(PAUSE_MARKER, format!("{} {}\n", act.run, act.step));
         loop {
             thread::park();
         }

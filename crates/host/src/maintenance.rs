@@ -8,19 +8,19 @@ use host_system::store::{Store, replace};
 use wire::facts::EtcdMember;
 use wire::maintenance::{FILE, Maintenance};
 
-/// For etcd to change its leader.
-const HAND_ON: Duration = Duration::from_secs(5);
-/// For another member to say that it is there.
-const ANSWER: Duration = Duration::from_millis(500);
+/// For the transfer of etcd leadership.
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(5);
+/// For a candidate's reply to a status request.
+const STATUS_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// Notes them. If this host is one of them, its etcd stops leading; what else it leads its agent gives to others.
+/// Stores the list. If it includes this host, transfers etcd leadership away; the agent hands over the other roles.
 pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
     let text = serde_json::to_vec(list).unwrap_or_default();
-    // The agent has an account of its own.
+    // World-readable, because the agent runs as its own user.
     replace(&store.root().join(FILE), &text, 0o644)?;
     for own in [host_etcd::own(), host_etcd::of_kubernetes()].iter().filter(|_| list.has(me)) {
-        if let Err(trouble) = hand_on_etcd(own, list) {
-            // The others elect one by themselves when it stops.
+        if let Err(trouble) = transfer_etcd_leadership(own, list) {
+            // The other members elect a leader anyway when this one stops.
             tracing::warn!(?trouble, "cannot transfer etcd leadership away from this host");
         }
     }
@@ -30,27 +30,27 @@ pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
     Ok(())
 }
 
-fn hand_on_etcd(own: &Access, list: &Maintenance) -> Result<(), Trouble> {
+fn transfer_etcd_leadership(own: &Access, list: &Maintenance) -> Result<(), Trouble> {
     let Ok(client) = Client::new(own) else { return Ok(()) };
-    let deadline = Instant::now() + HAND_ON;
+    let deadline = Instant::now() + TRANSFER_TIMEOUT;
     let status = client.status(deadline)?;
     if status.leader != status.member() {
         return Ok(());
     }
-    let heir = heirs(client.members(deadline)?, list).find(|member| answers(own, member));
-    heir.map_or(Ok(()), |heir| client.hand_on(&heir.id, deadline))
+    let candidate = candidates(client.members(deadline)?, list).find(|member| is_reachable(own, member));
+    candidate.map_or(Ok(()), |candidate| client.hand_on(&candidate.id, deadline))
 }
 
-/// The members that may lead.
-fn heirs(members: Vec<EtcdMember>, list: &Maintenance) -> impl Iterator<Item = EtcdMember> {
+/// The members that may become the leader.
+fn candidates(members: Vec<EtcdMember>, list: &Maintenance) -> impl Iterator<Item = EtcdMember> {
     members.into_iter().filter(|member| !list.has(&member.name) && !member.learner)
 }
 
-/// etcd takes no writes while it waits for a member that is gone to take the lead.
-fn answers(own: &Access, member: &EtcdMember) -> bool {
+/// etcd accepts no writes while it tries to transfer leadership to an unreachable member.
+fn is_reachable(own: &Access, member: &EtcdMember) -> bool {
     let endpoints = member.client_urls.iter().filter_map(|url| url.strip_prefix("https://")?.parse().ok()).collect();
     let client = Client::new(&Access { endpoints, ..own.clone() });
-    client.and_then(|client| client.status(Instant::now() + ANSWER)).is_ok()
+    client.and_then(|client| client.status(Instant::now() + STATUS_TIMEOUT)).is_ok()
 }
 
 #[cfg(test)]
@@ -60,11 +60,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_lead_of_etcd_goes_to_no_learner_and_to_no_host_that_is_drained_too() {
+    fn etcd_leadership_skips_learners_and_drained_hosts() {
         let member = |(name, learner): (&str, bool)| EtcdMember { name: name.into(), learner, ..EtcdMember::default() };
         let members = [("node1", false), ("node2", false), ("node3", true), ("node4", false)].map(member);
         let drained = |host: &str| Maintained { host: host.into(), since_ms: 0, by: String::new(), quiet: false };
         let list = Maintenance { changed_ms: 1, hosts: ["node1", "node2"].map(drained).into() };
-        assert_eq!(heirs(members.into(), &list).map(|heir| heir.name).collect::<Vec<_>>(), ["node4"]);
+        assert_eq!(candidates(members.into(), &list).map(|candidate| candidate.name).collect::<Vec<_>>(), ["node4"]);
     }
 }

@@ -1,4 +1,4 @@
-//! The queries of components: what they want to know before they can say what the host must look like.
+//! Answers the fact queries that components need to compute a host's desired state.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,7 +11,7 @@ use host_system::resources::package;
 use host_system::{command, disk, firewall, kernel, network, reboot, systemd};
 use wire::{Fact, FactQuery};
 
-/// Answers all queries, at the same time.
+/// Answers all queries in parallel.
 pub fn answer_all(queries: &[FactQuery]) -> BTreeMap<String, Fact> {
     thread::scope(|scope| {
         let running: Vec<_> = queries.iter().map(|query| (query.key(), scope.spawn(move || answer(query)))).collect();
@@ -68,6 +68,6 @@ fn answer(query: &FactQuery) -> Fact {
 
 fn printed(run: &[String], input: Option<&Path>) -> Result<String, String> {
     let output = command::reading(run, input, command::SHORT).map_err(|e| e.to_string())?;
-    let last_words = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
-    if output.success { Ok(output.stdout) } else { Err(net::tame(last_words)) }
+    let message = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
+    if output.success { Ok(output.stdout) } else { Err(net::tame(message)) }
 }

@@ -1,7 +1,8 @@
 //! Observing, comparing and changing each kind of resource.
 //!
-//! Every change goes through [`apply`]: what units will owe is noted first, then what was there before, then the
-//! change is made, and last what does not run owes nothing. A crash in between leaves a debt too many, never one too few.
+//! Every change goes through [`apply`], which records the pending restarts, records the previous state, makes the
+//! change, and then clears the pending restarts of stopped units. A crash may leave a needless restart pending, but
+//! never loses one.
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -79,24 +80,24 @@ fn unknown(error: Error) -> Difference {
     Difference::Unknown(error.to_string())
 }
 
-/// Tells what a resource is wanted to be from anything else that it could be wanted to be.
+/// A hash of a resource's desired state.
 pub fn fingerprint(resource: &Resource) -> String {
-    // Structures of this program's own always have a form.
+    // Serializing our own types cannot fail.
     hex(&Sha256::digest(serde_json::to_vec(resource).unwrap_or_default()))
 }
 
-/// Compares many, and says which of them somebody else has changed.
+/// Compares all resources with the host, and marks drift: differences although the desired state has not changed.
 pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparison>, Error> {
-    let left: BTreeMap<String, String> = store
+    let fingerprints: BTreeMap<String, String> = store
         .manifest()?
         .map(|m| m.entries.into_iter().filter_map(|e| Some((e.key, e.left?))).collect())
         .unwrap_or_default();
     let names =
         resources.iter().filter_map(|r| if let Resource::Unit { name, .. } = r { Some(name.as_str()) } else { None });
     let names: Vec<&str> = names.collect();
-    // One question to systemd for all of them, while everything else is looked at.
+    // One systemd query covers all units, and runs while the other resources are compared.
     let units = OnceLock::new();
-    let looked_at = |resource: &Resource| match resource {
+    let compare = |resource: &Resource| match resource {
         Resource::Unit { name, enabled, active } => match units.get_or_init(|| systemd::units(&names)).get(name) {
             Some(unit) => unit::compare(store, name, unit, *enabled, *active).unwrap_or_else(unknown),
             None => observe(resource, store),
@@ -104,8 +105,8 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
         other => observe(other, store),
     };
     Ok(std::thread::scope(|scope| {
-        let looked_at = &looked_at;
-        // To read a file is less work than to start a thread for it.
+        let compare = &compare;
+        // Reading a file is cheaper than starting a thread for it.
         let quick = |r: &Resource| {
             matches!(
                 r,
@@ -113,14 +114,14 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
             )
         };
         let running: Vec<_> =
-            resources.iter().map(|r| (r, (!quick(r)).then(|| scope.spawn(move || looked_at(r))))).collect();
+            resources.iter().map(|r| (r, (!quick(r)).then(|| scope.spawn(move || compare(r))))).collect();
         let seen = |(resource, thread): (&Resource, Option<std::thread::ScopedJoinHandle<'_, Difference>>)| {
             let key = resource.key();
             let crashed = |_| Difference::Unknown("the comparison crashed".to_owned());
-            let difference = thread.map_or_else(|| looked_at(resource), |thread| thread.join().unwrap_or_else(crashed));
-            // A program that differs is an earlier or a later version of this one.
+            let difference = thread.map_or_else(|| compare(resource), |thread| thread.join().unwrap_or_else(crashed));
+            // A binary that differs is another version of Quorate, not drift.
             let versions = matches!(resource, Resource::Program { .. });
-            let untouched = left.get(&key).is_some_and(|l| *l == fingerprint(resource));
+            let untouched = fingerprints.get(&key).is_some_and(|l| *l == fingerprint(resource));
             let drift = difference.is_change() && untouched && !versions;
             Comparison { key, difference, drift }
         };
@@ -128,7 +129,7 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
     }))
 }
 
-/// Makes the host have the resource; whether anything was changed.
+/// Brings a resource to its desired state, and returns whether anything changed.
 pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, Error> {
     if let Resource::TakeBack { key } = resource {
         return withdraw::leftover(store, key);
@@ -144,7 +145,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         act(resource)?;
         return Ok(true);
     }
-    // systemd is asked once, for the comparison and for the change.
+    // One systemd query serves both the comparison and the change.
     let (mut shown, difference) = match resource {
         Resource::Unit { name, enabled, active } => {
             let shown = systemd::show(name);
@@ -168,12 +169,12 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         match resource {
             Resource::ExternalSchema { .. } => {}
             Resource::Piloted { unit, address } => piloted::adopt(store, cluster, unit, address.as_deref())?,
-            // It was already as it must be: noted, so that taking back leaves it.
+            // Record that it was already in the desired state, so that uninstalling leaves it.
             _ => store.own(cluster, &resource.key(), || Ok(Before::Present))?,
         }
         return Ok(false);
     }
-    // Before the server owes a restart, which it would not come back from.
+    // Validate before a restart becomes pending, because the server would not start with invalid settings.
     if let Resource::ServerSettings { content, .. } = resource {
         settings::understood(content)?;
     }
@@ -204,7 +205,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         }
         Resource::File { path, content, owner, group, mode, .. } => {
             file::apply(store, cluster, path, content.as_bytes(), owner, group, *mode)?;
-            // Another step may have had systemd read its units since the note above.
+            // Another step may have reloaded systemd since the `note_change` above.
             if path.starts_with(unit::DIRECTORY) { unit::note_change() } else { Ok(()) }
         }
         Resource::ServerSettings { path, content, .. } => {
@@ -268,7 +269,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         unit::read_drop_in(store, cluster, path)?;
     }
     for touch in touched {
-        // Whoever starts it from now on starts it with this.
+        // A stopped unit reads the change when it starts, so it needs no restart.
         if unit::at_rest(&touch.unit) {
             store.settle(&touch.unit)?;
         }
@@ -302,7 +303,7 @@ fn with_secret(around: Option<&str>, secret: &Secret) -> Secret {
     around.map_or_else(|| secret.clone(), |text| Secret::new(text.replace(wire::resource::SECRET, secret.expose())))
 }
 
-/// Does what leaves nothing to compare and nothing to take back.
+/// Performs an action: a resource without state to compare or revert.
 fn act(resource: &Resource) -> Result<(), Error> {
     match resource {
         Resource::Flag { path, content } => file::write_flag(path, content),

@@ -1,4 +1,4 @@
-//! A step that leaves the former version running when the new one does not work.
+//! Updates a unit, and keeps or restores its previous version if the new one fails.
 //!
 //! A zero-downtime update uses a temporary instance, not blue-green slots. It serves on the spare port while the main
 //! instance restarts. This costs a second start, but leaves one unit on one port and no slot state.
@@ -14,13 +14,13 @@ use wire::{Act, Note, Resource, UnitEffect, code};
 use crate::revert::SavedFile;
 use crate::units;
 
-/// The files of a step as they were, and those of its units that ran. In memory alone: they hold secrets.
-struct Former<'a> {
+/// The state before a step: its files, and its units that were running. Never written to disk, as it has secrets.
+struct PreviousState<'a> {
     files: Vec<SavedFile>,
     running: Vec<&'a str>,
-    /// Those of them that ran with other files than these already.
+    /// The running units that already had a pending restart or reload.
     outdated: Vec<&'a str>,
-    starts: Vec<Option<PathBuf>>,
+    invocations: Vec<Option<PathBuf>>,
 }
 
 fn units(act: &Act) -> impl Iterator<Item = &str> {
@@ -30,7 +30,7 @@ fn units(act: &Act) -> impl Iterator<Item = &str> {
     })
 }
 
-/// The step in parts: each unit with the files that it takes up.
+/// Splits a step into one part per unit, with the resources that affect that unit.
 pub fn by_unit(act: &Act) -> Vec<Act> {
     let part = |name: &str| {
         let key = format!("unit:{name}");
@@ -41,13 +41,13 @@ pub fn by_unit(act: &Act) -> Vec<Act> {
     units(act).map(part).collect()
 }
 
-/// Carries out one of those parts. Where the unit runs and has a spare port, the new version must work there before the
-/// old one is touched, and serves while that is replaced.
+/// Applies one such part. If the unit is running and has a spare port, the new version must first work on that port,
+/// and serves there while the old one is replaced.
 pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<(), Error>) -> Result<(), Error> {
-    if units(part).any(stands_in) {
+    if units(part).any(is_only_instance) {
         return Ok(());
     }
-    let former = Former::keep(store, part)?;
+    let former = PreviousState::capture(store, part)?;
     let (units, files) = part.resources.iter().cloned().partition(Resource::is_unit);
     let [files, units] = [files, units].map(|resources| Act { resources, ..part.clone() });
     let restore = |error| former.restore(store, &part.cluster, error);
@@ -58,14 +58,16 @@ pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<
         return apply(&units).map_err(restore);
     };
     let set = |active| units::apply(store, &part.cluster, (&beside, None), false, active);
-    // One that a run has left behind may be of another version.
+    // A temporary instance left by an earlier run may be of another version, so force a restart.
     let done = store.owe(&beside, UnitEffect::Restart).and_then(|()| set(true)).and_then(|()| apply(&units));
     let done = match done {
         Err(error) if is_lock_lost(&error) => return Err(error),
-        Err(error) if former.starts.contains(&systemd::invocation(old)) => Err(former.spare(store, error)),
+        Err(error) if former.invocations.contains(&systemd::invocation(old)) => {
+            Err(former.restore_after_spare_failure(store, error))
+        }
         done => done.map_err(restore),
     };
-    if stands_in(&beside) {
+    if is_only_instance(&beside) {
         let note = |error: Error| Note::new("rollback-stands-in").with_note("why", &error.note()).with("unit", &beside);
         return done.map_err(|error| Error::Noted(note(error)));
     }
@@ -74,30 +76,33 @@ pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<
     done.and(stopped)
 }
 
-/// Whether a unit runs beside a server that does not: then it is all that the host has.
-fn stands_in(name: &str) -> bool {
+/// Whether this is a running temporary instance whose main instance is down, so that it is the host's only one.
+fn is_only_instance(name: &str) -> bool {
     let runs = |name: &str| unit::runs(&systemd::unit(name).active);
     wire::service::stood_in_for(name).is_some_and(|server| runs(name) && !runs(&server))
 }
 
-/// Whoever has the lock now decides what runs.
+/// If so, nothing is rolled back: the new lock holder decides what runs.
 fn is_lock_lost(error: &Error) -> bool {
     error.note().code == code::LOCK_LOST
 }
 
-/// With the last words of the unit that has failed.
+/// The error's note, with the last log lines of the failed unit.
 fn explained(error: &Error) -> Note {
     let why = error.note();
-    match why.args.get("unit").and_then(|unit| last_words(&host_service::kept_by(unit).unwrap_or_else(|| unit.clone())))
+    match why
+        .args
+        .get("unit")
+        .and_then(|unit| last_log_lines(&host_service::kept_by(unit).unwrap_or_else(|| unit.clone())))
     {
         Some(log) => why.with("log", log),
         None => why,
     }
 }
 
-impl<'a> Former<'a> {
-    /// Before the step. A unit that is starting again and again is stopped: it would go on with what it has read.
-    fn keep(store: &Store, act: &'a Act) -> Result<Self, Error> {
+impl<'a> PreviousState<'a> {
+    /// Captures the state before the step. Stops a unit in a restart loop, which would continue with its old files.
+    fn capture(store: &Store, act: &'a Act) -> Result<Self, Error> {
         let mut running = Vec::new();
         for name in units(act) {
             host_service::hooks::await_announced(name);
@@ -110,15 +115,16 @@ impl<'a> Former<'a> {
         let files = act.resources.iter().flat_map(Resource::files).map(SavedFile::read).collect::<Result<_, _>>()?;
         let debts = store.debts()?;
         let outdated = running.iter().copied().filter(|name| debts.contains_key(*name)).collect();
-        let starts = running.iter().map(|name| systemd::invocation(name)).collect();
-        Ok(Self { files, running, outdated, starts })
+        let invocations = running.iter().map(|name| systemd::invocation(name)).collect();
+        Ok(Self { files, running, outdated, invocations })
     }
 
-    /// After the new version has failed beside the former one, which still runs; what the operator is told.
-    fn spare(&self, store: &Store, error: Error) -> Error {
+    /// Restores the files after the temporary instance has failed while the old one still runs. Returns the error to
+    /// report.
+    fn restore_after_spare_failure(&self, store: &Store, error: Error) -> Error {
         let why = explained(&error);
         let mut current = self.running.iter().filter(|name| !self.outdated.contains(name));
-        match self.put_files_back().and_then(|()| current.try_for_each(|name| store.settle(name))) {
+        match self.restore_files().and_then(|()| current.try_for_each(|name| store.settle(name))) {
             Ok(()) if why.code != code::STEP_CANCELLED => {
                 Error::Noted(Note::new("rollback-beside").with_note("why", &why))
             }
@@ -126,7 +132,7 @@ impl<'a> Former<'a> {
         }
     }
 
-    /// After it has failed; what the operator is told.
+    /// Rolls back after a failed update. Returns the error to report.
     fn restore(&self, store: &Store, cluster: &str, error: Error) -> Error {
         if is_lock_lost(&error) {
             return error;
@@ -135,42 +141,42 @@ impl<'a> Former<'a> {
         if self.files.is_empty() {
             return Error::Noted(Note::new("rollback-nothing").with_note("why", &why));
         }
-        Error::Noted(match self.put_back(store, cluster) {
+        Error::Noted(match self.roll_back(store, cluster) {
             Ok(()) => Note::new("rollback-done").with_note("why", &why),
             Err(error) => Note::new("rollback-failed").with_note("why", &why).with_note("error", &error.note()),
         })
     }
 
-    fn put_back(&self, store: &Store, cluster: &str) -> Result<(), Error> {
+    fn roll_back(&self, store: &Store, cluster: &str) -> Result<(), Error> {
         for name in &self.running {
             store.owe(name, UnitEffect::Restart)?;
             if !unit::runs(&systemd::unit(name).active) {
                 mariadb::systemctl("stop", name)?;
             }
         }
-        self.put_files_back()?;
+        self.restore_files()?;
         self.running.iter().try_for_each(|name| units::apply(store, cluster, (name, None), true, true))
     }
 
-    fn put_files_back(&self) -> Result<(), Error> {
+    fn restore_files(&self) -> Result<(), Error> {
         self.files.iter().try_for_each(SavedFile::restore)?;
         unit::note_change()
     }
 }
 
-/// What the unit's own processes wrote in the last start, without systemd's lines about it.
-fn last_words(unit: &str) -> Option<String> {
+/// The last log lines of the unit's latest invocation, without systemd's own messages.
+fn last_log_lines(unit: &str) -> Option<String> {
     let _ = command::run("journalctl", &["--sync"], command::SHORT);
     let of = format!("_SYSTEMD_UNIT={unit}");
     let read = command::run("journalctl", &[&of, "-n", "40", "--no-pager", "-o", "json"], command::SHORT).ok()?;
     let entries: Vec<serde_json::Value> =
         read.stdout.lines().filter_map(|line| serde_json::from_str(line).ok()).collect();
     let start = &entries.last()?["_SYSTEMD_INVOCATION_ID"];
-    let said = entries
+    let messages = entries
         .iter()
         .filter(|entry| entry["_SYSTEMD_INVOCATION_ID"] == *start)
         .filter_map(|entry| entry["MESSAGE"].as_str());
-    let mut lines: Vec<_> = said.map(net::tame).collect();
+    let mut lines: Vec<_> = messages.map(net::tame).collect();
     lines.dedup();
     let lines = &lines[lines.len().saturating_sub(8)..];
     (!lines.is_empty()).then(|| lines.join("; "))

@@ -1,5 +1,5 @@
-//! Replacements that a helper still carries out although its run has ended. The next run's steps wait for them: such a
-//! restart would otherwise count for files that were written after it began.
+//! Tracks service updates that a helper is still applying after its run has ended. The next run's steps wait for them,
+//! because their restart would otherwise be counted for files that were written after it began.
 
 use std::fs::{self, File};
 use std::path::Path;
@@ -8,15 +8,15 @@ use host_system::Error;
 
 pub const DIRECTORY: &str = "/run/quorate/replacing";
 
-/// Lasts until the file is dropped, or its process ends.
+/// Marks an update as in progress until the file is dropped or the process exits.
 pub fn begin(directory: &Path, token: u64) -> Result<File, Error> {
     let path = directory.join(token.to_string());
     let file = fs::create_dir_all(directory).and_then(|()| File::create(&path));
     file.and_then(|file| file.lock_shared().map(|()| file)).map_err(Error::file("cannot lock", path))
 }
 
-/// Whether a run with another token has one under way.
-pub fn of_another(directory: &Path, token: u64) -> bool {
+/// Whether a run with another token has an update in progress.
+pub fn has_other_run(directory: &Path, token: u64) -> bool {
     let others = fs::read_dir(directory).into_iter().flatten().flatten();
     others.filter(|entry| entry.file_name() != *token.to_string()).any(|entry| {
         let held = File::open(entry.path()).is_ok_and(|file| file.try_lock().is_err());
@@ -35,9 +35,9 @@ mod tests {
     fn a_run_waits_for_the_replacement_of_another_and_not_for_its_own() {
         let directory = tempfile::tempdir().unwrap();
         let replacing = begin(directory.path(), 7).unwrap();
-        assert!(of_another(directory.path(), 8) && !of_another(directory.path(), 7));
+        assert!(has_other_run(directory.path(), 8) && !has_other_run(directory.path(), 7));
         // Not by closing it: a process that another test is starting may have a copy.
         replacing.unlock().unwrap();
-        assert!(!of_another(directory.path(), 8));
+        assert!(!has_other_run(directory.path(), 8));
     }
 }

@@ -11,9 +11,9 @@ use host_system::{Error, command, processes, validate};
 use wire::{UnitEffect, code};
 
 /// For a proxy to start new workers after a reload, on a busy host.
-const RELOAD: Duration = Duration::from_secs(30);
+const RELOAD_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// `shown`: what systemd has just said of it.
+/// `shown` has the unit's properties, if the caller has just read them from systemd.
 pub fn apply(
     store: &Store,
     cluster: &str,
@@ -24,7 +24,7 @@ pub fn apply(
     let (shown, unit) = prepare(store, cluster, name, shown)?;
     let switch = unit.enabled != enabled && unit.exists;
     let start = active && !runs(&unit.active);
-    // One that is to be started is enabled with the same command.
+    // A unit that must be started is enabled by the same command.
     if switch && !(start && enabled) {
         enable(name, enabled)?;
     }
@@ -42,8 +42,8 @@ pub fn apply(
         if shown.get("InactiveEnterTimestampMonotonic").is_none_or(|ended| ended != "0") {
             let _ = command::run("systemctl", &["reset-failed", name], command::SHORT);
         }
-        let order: &[&str] = if switch && enabled { &["--no-reload", "--now", "enable"] } else { &["start"] };
-        match systemctl_with(order, "start", name, failure_log) {
+        let arguments: &[&str] = if switch && enabled { &["--no-reload", "--now", "enable"] } else { &["start"] };
+        match systemctl_with(arguments, "start", name, failure_log) {
             Err(_) if starts_by_itself(name) => {}
             started => started?,
         }
@@ -62,7 +62,7 @@ fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
     // A reload only sends a signal. If a port is taken, for example, the proxy keeps its old workers.
     let begun = Instant::now();
     while !before.is_empty() && processes::ids(name).is_subset(&before) {
-        if begun.elapsed() > RELOAD {
+        if begun.elapsed() > RELOAD_TIMEOUT {
             return Err(Error::Noted(
                 wire::Note::new(code::RELOAD_IGNORED).with("unit", name).with("log", failure_log(name)),
             ));
@@ -72,14 +72,14 @@ fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
     Ok(())
 }
 
-/// Whether a unit that did not start was stopped by its hosts' own recovery, and has been started by that since.
+/// Whether a failed start can be ignored: the unit is a waiting brick, or Galera recovery has restarted it since.
 fn starts_by_itself(unit: &str) -> bool {
     // A brick that waits for its peers or for a refill needs the units that are started after it.
     let is_waiting_brick = unit == wire::storage::BRICK_UNIT && glusterfs::admission::is_pending();
     is_waiting_brick || (galera::is_held(unit) && galera::comes_back())
 }
 
-/// Whether a unit waits for something that may never come, and heeds no request to stop meanwhile.
+/// Whether a unit may wait indefinitely, and ignores stop requests meanwhile.
 fn ignores_stop(unit: &str) -> bool {
     galera::waits_for_peers(unit)
 }

@@ -1,4 +1,4 @@
-//! Taking back exactly what Quorate made on this host, by its ownership manifest, last made first.
+//! Uninstalls from this host: reverts exactly the resources in its manifest, in reverse order of creation.
 
 use std::fs;
 use std::path::Path;
@@ -13,12 +13,12 @@ use wire::PROGRAM;
 
 use crate::{faults, units};
 
-/// Takes everything of the cluster back; what was removed and what was left, as resource keys.
+/// Reverts all of the cluster's resources. Returns the keys of the removed ones and of the kept ones.
 ///
-/// Interrupted, it goes on where it stopped: every entry is struck out only after it was taken back.
+/// Resumable: an entry is removed from the manifest only after it was reverted.
 pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<String>, Vec<String>), Error> {
-    // The helper of a program that was killed may still be at it. The directory's own lock is taken for each entry.
-    let _alone = fs::File::open(store.root().join(journal::NAME)).and_then(|file| file.lock().map(|()| file));
+    // The helper of a killed CLI may still be uninstalling. The state directory's own lock is taken per entry.
+    let _lock = fs::File::open(store.root().join(journal::NAME)).and_then(|file| file.lock().map(|()| file));
     let Some(manifest) = store.manifest()? else { return Ok((vec![], vec![])) };
     if manifest.cluster != cluster {
         let note = wire::Note::new("withdraw-other-cluster").with("cluster", &manifest.cluster).with("asked", cluster);
@@ -33,20 +33,20 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     if manifest.entries.iter().any(|entry| entry.key.strip_prefix("unit:") == Some(mariadb::UNIT)) {
         kept.push(format!("data:{}", mariadb::DATA));
     }
-    // What a drill has broken is to end with the cluster, and the orders to undo it need this directory.
+    // Drill faults must end with the cluster, and their undo services need the state directory.
     faults::undo_all(store)?;
     // An import's worker is not in the manifest, because it normally removes itself.
     host_import::uninstall_worker()?;
-    // Units first: nothing may run while its files go.
+    // Units first, so that nothing is running when its files are removed.
     let (units, rest): (Vec<_>, Vec<_>) = manifest.entries.into_iter().partition(|e| e.key.starts_with("unit:"));
-    // The agent before all: it would start again what it keeps running.
+    // Supervisors before the other units, which they would restart.
     let supervisors = [components::AGENT_UNIT, components::GALERA_RECOVERY_UNIT].map(Some);
     let (agent, units): (Vec<_>, Vec<_>) =
         units.into_iter().partition(|e| supervisors.contains(&e.key.strip_prefix("unit:")));
     for entry in agent.into_iter().chain(units.into_iter().rev()).chain(rest.into_iter().rev()) {
         if take_back(store, &entry)? {
             removed.push(entry.key.clone())
-        } else if !moves(&entry.key) && !is_absent_unit(&entry.key) {
+        } else if !can_move(&entry.key) && !is_absent_unit(&entry.key) {
             kept.push(entry.key.clone())
         }
         store.disown(&entry.key)?;
@@ -63,15 +63,15 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     }
     systemd::reload()?;
     image::remove()?;
-    // The helper goes too, though it is this very process: what runs needs its name no longer.
+    // This also deletes the helper's own binary, which the running process no longer needs.
     store.remove()?;
     crate::revert::discard_all();
     let _ = fs::remove_dir_all(wire::RUNTIME_DIR);
     Ok((removed, kept))
 }
 
-/// Whether another host may have it by now: then there was nothing to take back, and nothing is kept.
-fn moves(key: &str) -> bool {
+/// Whether the resource may have moved to another host. Then it is neither removed nor kept.
+fn can_move(key: &str) -> bool {
     key.starts_with("address:")
 }
 
@@ -80,7 +80,7 @@ fn is_absent_unit(key: &str) -> bool {
     key.strip_prefix("unit:").is_some_and(|name| !host_system::systemd::unit(name).exists)
 }
 
-/// Takes back one thing that no file asks for any more; whether anything went.
+/// Reverts one resource that is no longer desired. Returns whether anything was removed or restored.
 pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
     let entry = store.manifest()?.and_then(|m| m.entries.into_iter().find(|e| e.key == key));
     let Some(entry) = entry else { return Ok(false) };
@@ -95,16 +95,16 @@ pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
         image::forget(store, package)?;
     }
     key.strip_prefix("file:").into_iter().for_each(crate::revert::save_leftover);
-    let went = take_back(store, &entry)?;
+    let reverted = take_back(store, &entry)?;
     store.disown(key)?;
-    Ok(went)
+    Ok(reverted)
 }
 
-/// Takes one entry back; whether anything went.
+/// Reverts one entry. Returns whether anything was removed or restored.
 fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
     let Some((kind, name)) = entry.key.split_once(':') else { return Ok(false) };
     match (kind, &entry.before) {
-        // Also if they were found: only an earlier cluster can have left them.
+        // Even if the labels existed before, because only an earlier cluster can have left them.
         ("selinux", _) => host_system::selinux::remove(),
         (_, Before::Present) => Ok(false),
         ("unit", Before::Unit { enabled, active }) => {
@@ -121,11 +121,11 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             if name == wire::kubernetes::KUBELET {
                 host_kubernetes::reset()?;
             }
-            // A fence that is merely stopped goes on refusing.
+            // Stopping the fence's unit leaves its rules in place.
             if name == wire::singleton::FENCE_UNIT {
                 host_service::singleton::fence::lift()?;
             }
-            // What a timer has started outlives it.
+            // A service outlives the timer that started it.
             if let Some(service) = name.strip_suffix(".timer").map(|stem| format!("{stem}.service"))
                 && !active
                 && host_system::systemd::unit(&service).active != "inactive"
@@ -137,7 +137,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
                 unit::enable(name, *enabled)?;
             }
             if active && now.active != "active" {
-                // It ran before Quorate came; its own configuration is back by the end, so it may fail now.
+                // It ran before Quorate was installed. Its own configuration is restored later, so this may fail.
                 let _ = mariadb::systemctl("start", name);
             }
             Ok(true)
@@ -145,7 +145,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
         ("file", Before::Nothing) => remove_file(Path::new(name)),
         ("program", _) => {
             let removed = remove_file(Path::new(PROGRAM))?;
-            // Made together with the link; somebody else's files in it keep it.
+            // The directory was created with the link. It stays if it contains other files.
             let _ = Path::new(PROGRAM).parent().map(fs::remove_dir);
             Ok(removed)
         }
@@ -158,7 +158,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
         }
         ("directory", Before::Nothing) => match fs::remove_dir(name) {
             Ok(()) => Ok(true),
-            // Somebody else keeps something there.
+            // It contains files that Quorate did not create.
             Err(_) => Ok(false),
         },
         ("owner", _) if !Path::new(name).exists() => Ok(false),
@@ -175,7 +175,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
         ("mountPoint", before) => Ok(host_storage::point::take_back(Path::new(name), *before == Before::Nothing)),
         (wire::upstream::KIND, _) => host_kubernetes::upstream::remove(name),
         ("openings", _) => host_system::firewall::take_back(store),
-        // Without the agent it would stay shut.
+        // Without the agent, the client port would stay closed.
         ("gate", Before::Nothing) => {
             Ok(command::run("nft", &["delete", "table", "inet", wire::database::replication::GATE], command::SHORT)?
                 .success)
@@ -188,12 +188,12 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
         ("command", Before::Unset { run }) => host_system::resources::command::take_back(run),
         ("sysctl", Before::Value { text }) => host_system::resources::set_kernel(name, text).map(|()| true),
         ("user", Before::Nothing) => {
-            // An account that still owns processes stays; everything of ours has been stopped by now.
+            // A user that still has processes is kept; all of Quorate's have been stopped by now.
             Ok(command::run("userdel", &[name], command::SHORT)?.success)
         }
-        // Its programs go with the image.
+        // Binaries from the engine image are removed with the image.
         ("package", _) => host_system::image::has(store, name),
-        // Data and packages stay: a package may have become somebody else's in the meantime, data is never ours.
+        // Data and packages are kept: other software may use a package by now, and data never belongs to Quorate.
         _ => Ok(false),
     }
 }

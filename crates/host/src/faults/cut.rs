@@ -1,11 +1,10 @@
-//! Packets dropped on this host, by tables of our own that go with the fault.
+//! Drops packets on this host, with dedicated nftables tables that are deleted when the fault is undone.
 //!
-//! Two families, since ARP passes by the rules of IP: a host that is cut off must not go on answering for a virtual IP
-//! that it holds. What a peer sends from an address that is not its own (a virtual IP) is told by its hardware address.
-//! What a peer must not receive by broadcast or multicast only the peer can drop: the link between two groups of hosts
-//! is cut by ordering the cut on both sides. keepalived's gratuitous ARP passes by the ARP family too (it is a packet
-//! socket's), so that a host that nobody shall hear is also silenced where its interfaces send, if its kernel can do so
-//! (netdev egress, Linux 5.16).
+//! ARP bypasses IP rules, so there are two table families: an isolated host must not answer ARP for its virtual IP.
+//! Packets that a peer sends from a virtual IP are matched by MAC address. Only the receiver can drop broadcast and
+//! multicast packets selectively, so a partition must be injected on both sides. keepalived's gratuitous ARP uses a
+//! packet socket and bypasses the ARP family too, so a fully isolated host also drops it at netdev egress (Linux 5.16
+//! or later).
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, UdpSocket};
@@ -20,24 +19,24 @@ use wire::fault::{Cut, Direction, FLAP};
 
 use super::{PREFIX, name, not_undone};
 
-/// How long a neighbour may take to tell its hardware address.
-const ASK: Duration = Duration::from_millis(300);
+/// How long to wait for the peers' MAC addresses.
+const ARP_TIMEOUT: Duration = Duration::from_millis(300);
 const SSH: u16 = 22;
-/// Before the kernel's own tracking of connections, and before everybody else's rules.
+/// Before connection tracking, and before all other rules.
 const PRIORITY: i32 = -300;
 
-/// A connection that stays.
+/// An SSH connection that is exempt from the cut.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-struct Kept {
+struct SshPath {
     operator: IpAddr,
     /// This host's address and port as the operator reaches them.
     own: IpAddr,
     port: u16,
-    /// Who on this host's segment passes the packets on: the operator itself, or a router.
+    /// The next hop on this host's segment: the operator's machine itself, or a router.
     next: IpAddr,
 }
 
-/// Refuses when the host has no nftables.
+/// Fails if the host has no nftables.
 pub fn check() -> Result<(), Error> {
     match command::run("nft", &["--version"], SHORT) {
         Ok(output) if output.success => Ok(()),
@@ -47,9 +46,9 @@ pub fn check() -> Result<(), Error> {
 
 /// Drops the packets from now on.
 pub fn cut(id: &str, cut: &Cut) -> Result<(), Error> {
-    let kept = cut.except_ssh_of.map(kept).unwrap_or_default();
-    load(id, &ruleset(&name(id), cut, &kept, &hardware(&cut.from), None))?;
-    silence_arp(id, cut, &kept);
+    let ssh_paths = cut.except_ssh_of.map(ssh_paths).unwrap_or_default();
+    load(id, &ruleset(&name(id), cut, &ssh_paths, &mac_addresses(&cut.from), None))?;
+    silence_arp(id, cut, &ssh_paths);
     Ok(())
 }
 
@@ -78,14 +77,14 @@ pub fn own_interface(address: IpAddr, cluster_address: IpAddr) -> Result<String,
 /// Drops the packets of one interface from now on.
 pub fn cut_link(id: &str, interface: &str, except_ssh_of: Option<IpAddr>) -> Result<(), Error> {
     let all = Cut { from: vec![], direction: Direction::Both, except_ssh_of };
-    let kept = except_ssh_of.map(kept).unwrap_or_default();
-    load(id, &ruleset(&name(id), &all, &kept, &[], Some(interface)))?;
+    let ssh_paths = except_ssh_of.map(ssh_paths).unwrap_or_default();
+    load(id, &ruleset(&name(id), &all, &ssh_paths, &[], Some(interface)))?;
     // As in `silence_arp`, an older kernel has no egress hook.
-    let _ = command::run("nft", &[&egress(&name(id), &[interface.to_owned()], &kept)], SHORT);
+    let _ = command::run("nft", &[&egress(&name(id), &[interface.to_owned()], &ssh_paths)], SHORT);
     Ok(())
 }
 
-/// Nobody hears from this host any more, and it hears nobody.
+/// Isolates this host completely, including SSH.
 pub fn silence(id: &str) -> Result<(), Error> {
     let all = Cut { from: vec![], direction: Direction::Both, except_ssh_of: None };
     load(id, &ruleset(&name(id), &all, &[], &[], None))?;
@@ -101,9 +100,9 @@ fn load(id: &str, rules: &str) -> Result<(), Error> {
     Err(Error::Damaged(format!("nftables accepted the tables {} but does not list them", name(id))))
 }
 
-/// Stops ARP of a host that nobody shall hear where the interfaces send it. An older kernel cannot, and leaves the cut
-/// as it is without: only what keepalived announces unasked gets out then.
-fn silence_arp(id: &str, cut: &Cut, kept: &[Kept]) {
+/// Drops the outgoing ARP packets of a fully isolated host at egress. An older kernel has no such hook; the cut then
+/// still works, except that keepalived's gratuitous ARP gets out.
+fn silence_arp(id: &str, cut: &Cut, ssh_paths: &[SshPath]) {
     let interfaces: Vec<String> = fs::read_dir("/sys/class/net")
         .into_iter()
         .flatten()
@@ -112,13 +111,13 @@ fn silence_arp(id: &str, cut: &Cut, kept: &[Kept]) {
         .filter(|interface| interface != "lo")
         .collect();
     if cut.from.is_empty() && cut.direction != Direction::In && !interfaces.is_empty() {
-        let _ = command::run("nft", &[&egress(&name(id), &interfaces, kept)], SHORT);
+        let _ = command::run("nft", &[&egress(&name(id), &interfaces, ssh_paths)], SHORT);
     }
 }
 
-fn egress(table: &str, interfaces: &[String], kept: &[Kept]) -> String {
+fn egress(table: &str, interfaces: &[String], ssh_paths: &[SshPath]) -> String {
     let devices: Vec<String> = interfaces.iter().map(|i| format!("\"{i}\"")).collect();
-    let mut rules: Vec<String> = kept
+    let mut rules: Vec<String> = ssh_paths
         .iter()
         .filter(|k| k.own.is_ipv4() && k.next.is_ipv4())
         .map(|k| format!("arp saddr ip {} arp daddr ip {} accept", k.own, k.next))
@@ -132,7 +131,7 @@ fn egress(table: &str, interfaces: &[String], kept: &[Kept]) -> String {
     )
 }
 
-/// Takes the tables away and sees them gone. Fine when there are none.
+/// Deletes the fault's tables, if any, and verifies that they are gone.
 pub fn heal(id: &str) -> Result<(), Error> {
     let ours = |table: &String| table.ends_with(&format!(" {}", name(id)));
     for table in tables()?.iter().filter(|t| ours(t)) {
@@ -151,24 +150,24 @@ pub fn tables() -> Result<Vec<String>, Error> {
     Ok(tables.filter(|t| t.split(' ').nth(1).is_some_and(|n| n.starts_with(PREFIX))).map(str::to_owned).collect())
 }
 
-/// The ways by which the operator's SSH reaches this host: the address it gave, and the connection that this order
-/// came over, which differs from it behind a bastion or an address translation.
-fn kept(operator: IpAddr) -> Vec<Kept> {
-    let mut ways = BTreeSet::new();
+/// The operator's SSH paths to this host: from the address in the request, and the connection that carried the request.
+/// They differ behind a bastion or NAT.
+fn ssh_paths(operator: IpAddr) -> Vec<SshPath> {
+    let mut paths = BTreeSet::new();
     let port = match connection() {
         Some((client, own, port)) => {
-            ways.insert((client, own, port));
+            paths.insert((client, own, port));
             port
         }
         None => SSH,
     };
     if let Some(own) = own_address_towards(operator) {
-        ways.insert((operator, own, port));
+        paths.insert((operator, own, port));
     }
-    ways.into_iter().map(|(operator, own, port)| Kept { operator, own, port, next: next_hop(operator) }).collect()
+    paths.into_iter().map(|(operator, own, port)| SshPath { operator, own, port, next: next_hop(operator) }).collect()
 }
 
-/// `SSH_CONNECTION` of this process or of an ancestor: sudo keeps it from the helper.
+/// `SSH_CONNECTION` of this process or of an ancestor, because sudo removes it from the helper's environment.
 fn connection() -> Option<(IpAddr, IpAddr, u16)> {
     let mut pid = std::process::id();
     while pid > 1 {
@@ -194,7 +193,7 @@ fn own_address_towards(peer: IpAddr) -> Option<IpAddr> {
     let any: IpAddr =
         if peer.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { std::net::Ipv6Addr::UNSPECIFIED.into() };
     let socket = UdpSocket::bind((any, 0)).ok()?;
-    // Sends nothing; the kernel only chooses the way.
+    // Sends nothing; the kernel only selects the route.
     socket.connect((peer, 9)).ok()?;
     Some(socket.local_addr().ok()?.ip())
 }
@@ -209,18 +208,18 @@ fn next_hop(peer: IpAddr) -> IpAddr {
     gateway().unwrap_or(peer)
 }
 
-/// The hardware addresses of those peers that are on this host's own segment, and of nobody else.
-fn hardware(peers: &[IpAddr]) -> Vec<String> {
+/// The MAC addresses that belong exclusively to peers on this host's segment.
+fn mac_addresses(peers: &[IpAddr]) -> Vec<String> {
     let peers: BTreeSet<String> = peers.iter().filter(|p| p.is_ipv4()).map(IpAddr::to_string).collect();
     let Ok(socket) = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)) else { return vec![] };
     for peer in &peers {
-        // To the discard port: makes the kernel ask for a neighbour that it does not know.
+        // A packet to the discard port makes the kernel resolve an unknown neighbour.
         let _ = socket.send_to(&[], (peer.as_str(), 9));
     }
-    let deadline = Instant::now() + ASK;
+    let deadline = Instant::now() + ARP_TIMEOUT;
     loop {
         let table = fs::read_to_string("/proc/net/arp").unwrap_or_default();
-        let (known, macs) = of_peers_alone(&table, &peers);
+        let (known, macs) = exclusive_macs(&table, &peers);
         if known == peers.len() || Instant::now() >= deadline {
             return macs;
         }
@@ -228,9 +227,9 @@ fn hardware(peers: &[IpAddr]) -> Vec<String> {
     }
 }
 
-/// How many of the peers the neighbour table knows, and the hardware addresses that are theirs and nobody else's: a
-/// router that answers for a peer is not the peer.
-fn of_peers_alone(table: &str, peers: &BTreeSet<String>) -> (usize, Vec<String>) {
+/// The number of peers in the ARP table, and the MAC addresses that only peers have. This excludes a router that
+/// answers for a peer.
+fn exclusive_macs(table: &str, peers: &BTreeSet<String>) -> (usize, Vec<String>) {
     let rows: Vec<Vec<&str>> = table.lines().map(|l| l.split_whitespace().collect()).collect();
     let rows: Vec<(&str, &str)> = rows
         .iter()
@@ -245,19 +244,19 @@ fn of_peers_alone(table: &str, peers: &BTreeSet<String>) -> (usize, Vec<String>)
     (theirs.len(), macs.into_iter().collect())
 }
 
-/// The nftables input. The names of its tables are new, so it adds and replaces nothing. A cut from everybody can be
-/// limited to one `interface`.
-fn ruleset(table: &str, cut: &Cut, kept: &[Kept], macs: &[String], interface: Option<&str>) -> String {
+/// The nftables script. Its table names are new, so it replaces no existing rules. A cut from all hosts can be limited
+/// to one `interface`.
+fn ruleset(table: &str, cut: &Cut, ssh_paths: &[SshPath], macs: &[String], interface: Option<&str>) -> String {
     let (v4, v6): (Vec<IpAddr>, Vec<IpAddr>) = cut.from.iter().copied().partition(|a| a.is_ipv4());
     let mut input = vec!["iifname \"lo\" accept".to_owned()];
     let mut output = vec!["oifname \"lo\" accept".to_owned()];
     let (mut arp_input, mut arp_output) = (vec![], vec![]);
-    for Kept { operator, own, port, next } in kept {
+    for SshPath { operator, own, port, next } in ssh_paths {
         let family = if operator.is_ipv4() { "ip" } else { "ip6" };
         input.push(format!("{family} saddr {operator} {family} daddr {own} tcp dport {port} accept"));
         output.push(format!("{family} saddr {own} {family} daddr {operator} tcp sport {port} accept"));
         if next.is_ipv4() {
-            // For the address that SSH comes to only: not for a virtual IP that this host may hold.
+            // Only for the SSH address, not for a virtual IP that this host may hold.
             arp_input.push(format!("arp saddr ip {next} arp daddr ip {own} accept"));
             arp_output.push(format!("arp saddr ip {own} arp daddr ip {next} accept"));
         } else {
@@ -293,7 +292,7 @@ fn ruleset(table: &str, cut: &Cut, kept: &[Kept], macs: &[String], interface: Op
         Direction::In => (output, arp_output) = (vec![], vec![]),
         Direction::Out => (input, arp_input) = (vec![], vec![]),
     }
-    // Not "input" and "output": what this host passes on is dropped as well.
+    // Not "input" and "output", so that forwarded packets are dropped as well.
     let ip = [chain("incoming", "prerouting", &input), chain("outgoing", "postrouting", &output)].concat();
     let arp = [chain("incoming", "input", &arp_input), chain("outgoing", "output", &arp_output)].concat();
     format!("table inet {table} {{\n{ip}}}\ntable arp {table} {{\n{arp}}}\n")
@@ -320,9 +319,9 @@ mod tests {
     }
 
     #[test]
-    fn everybody_is_dropped_but_the_operators_ssh() {
+    fn all_traffic_is_dropped_except_the_operators_ssh() {
         let cut = Cut { from: vec![], direction: Direction::Both, except_ssh_of: Some(ip("10.0.0.1")) };
-        let kept = [Kept { operator: ip("10.0.0.1"), own: ip("10.0.0.11"), port: 22, next: ip("10.0.0.1") }];
+        let ssh_paths = [SshPath { operator: ip("10.0.0.1"), own: ip("10.0.0.11"), port: 22, next: ip("10.0.0.1") }];
         let expected = "\
 table inet t {
   chain incoming {
@@ -351,7 +350,7 @@ table arp t {
   }
 }
 ";
-        assert_eq!(ruleset("t", &cut, &kept, &[], None), expected);
+        assert_eq!(ruleset("t", &cut, &ssh_paths, &[], None), expected);
     }
 
     #[test]
@@ -397,7 +396,7 @@ IP address       HW type     Flags       HW address            Mask     Device
 10.0.0.14        0x1         0x2         02:00:00:00:00:fe     *        eth0
 10.0.0.254       0x1         0x2         02:00:00:00:00:fe     *        eth0";
         let peers = ["10.0.0.12", "10.0.0.13", "10.0.0.14"].map(str::to_owned).into();
-        assert_eq!(of_peers_alone(table, &peers), (2, vec!["02:00:00:00:00:12".to_owned()]));
+        assert_eq!(exclusive_macs(table, &peers), (2, vec!["02:00:00:00:00:12".to_owned()]));
     }
 
     #[test]

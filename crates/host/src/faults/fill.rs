@@ -1,7 +1,7 @@
-//! A filesystem on which nothing more can be written.
+//! Fills a filesystem.
 //!
-//! The file lies at the root of the filesystem, where it is found again without a record of it, and where no engine
-//! takes it for its own. It takes the blocks that are reserved for root too.
+//! The filler file is at the root of the filesystem, where it can be found without a record and where no engine
+//! mistakes it for its own. It also uses the blocks that are reserved for root.
 
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write};
@@ -16,12 +16,12 @@ use wire::Note;
 
 use super::{PREFIX, name, not_undone};
 
-/// The most that is filled, in bytes. A drill is for a filesystem that holds an engine's data and little else; more
-/// than this takes long, and is hardly meant.
-const LARGEST: u64 = 4 << 30;
+/// The most free space that is filled. A drill is meant for a filesystem that holds little besides an engine's data;
+/// filling more is slow and probably unintended.
+const MAX_FILL_BYTES: u64 = 4 << 30;
 /// The inodes of an ext4 filesystem of that size.
-const MOST_INODES: u64 = 1 << 18;
-/// The first and the last amount that is asked for, in bytes: a block of the smallest usual size.
+const MAX_INODES: u64 = 1 << 18;
+/// The first and the last allocation size, in bytes. The last is the smallest common block size.
 const STEPS: (u64, u64) = (1 << 30, 1 << 10);
 
 /// Refuses a directory whose filesystem must not be filled. Returns the file that will fill it, and its device.
@@ -36,23 +36,23 @@ pub fn check(store: &Store, directory: &Path, id: &str, of_inodes: bool) -> Resu
         return Err(note(Note::new("fault-fill-shared")));
     }
     let usage = statvfs(&mount).map_err(|e| Error::file("cannot inspect", &mount)(e.into()))?;
-    if of_inodes && (usage.f_files == 0 || usage.f_ffree > MOST_INODES) {
-        return Err(note(Note::new("fault-inodes-many").with("most", MOST_INODES)));
+    if of_inodes && (usage.f_files == 0 || usage.f_ffree > MAX_INODES) {
+        return Err(note(Note::new("fault-inodes-many").with("most", MAX_INODES)));
     }
     let free = usage.f_bfree.saturating_mul(usage.f_frsize);
-    if !of_inodes && free > LARGEST {
-        return Err(note(Note::new("fault-fill-large").with("free", free >> 20).with("most", LARGEST >> 20)));
+    if !of_inodes && free > MAX_FILL_BYTES {
+        return Err(note(Note::new("fault-fill-large").with("free", free >> 20).with("most", MAX_FILL_BYTES >> 20)));
     }
     Ok((mount.join(format!(".{}", name(id))), ours))
 }
 
-/// The root of the filesystem that a directory is on, as it is mounted.
+/// The mount point of the filesystem that contains a directory.
 fn mount_of(directory: &Path) -> Result<PathBuf, Error> {
-    let look = |path: &Path| fs::metadata(path).map_err(Error::file("cannot inspect", path));
+    let metadata = |path: &Path| fs::metadata(path).map_err(Error::file("cannot inspect", path));
     let mut mount = fs::canonicalize(directory).map_err(Error::file("cannot inspect", directory))?;
-    let device = look(&mount)?.dev();
+    let device = metadata(&mount)?.dev();
     while let Some(parent) = mount.parent().map(Path::to_owned) {
-        if look(&parent)?.dev() != device {
+        if metadata(&parent)?.dev() != device {
             break;
         }
         mount = parent;
@@ -63,14 +63,14 @@ fn mount_of(directory: &Path) -> Result<PathBuf, Error> {
 /// Creates a directory with as many empty files as fit.
 pub fn exhaust_inodes(path: &Path) -> Result<(), Error> {
     fs::create_dir(path).map_err(Error::file("cannot create the directory", path))?;
-    match (0..=MOST_INODES).try_for_each(|number| File::create_new(path.join(number.to_string())).map(drop)) {
+    match (0..=MAX_INODES).try_for_each(|number| File::create_new(path.join(number.to_string())).map(drop)) {
         Err(e) if e.kind() == ErrorKind::StorageFull || e.kind() == ErrorKind::QuotaExceeded => Ok(()),
         Err(error) => Err(Error::file("cannot fill", path)(error)),
         Ok(()) => Err(Error::Damaged(format!("the filesystem of {} did not run out of inodes", path.display()))),
     }
 }
 
-/// Takes all that is left.
+/// Allocates all free space.
 pub fn fill(path: &Path) -> Result<(), Error> {
     let mut file = File::options()
         .write(true)
@@ -92,7 +92,7 @@ pub fn fill(path: &Path) -> Result<(), Error> {
     }
 }
 
-/// For filesystems that cannot promise space.
+/// For filesystems without `fallocate`.
 fn write_all(file: &mut File) -> std::io::Result<()> {
     let zeros = vec![0; 1 << 20];
     loop {
@@ -103,15 +103,15 @@ fn write_all(file: &mut File) -> std::io::Result<()> {
     }
 }
 
-/// Gives the space back, and sees it given.
+/// Removes the filler, and verifies that it is gone.
 pub fn empty(path: &Path) -> Result<(), Error> {
-    // Looked for first: where nothing may be written, removing fails even if there is nothing.
+    // Check first: on a read-only filesystem, removal fails even if the file does not exist.
     match fs::symlink_metadata(path) {
         Err(e) if e.kind() == ErrorKind::NotFound => return Ok(()),
         Ok(found) if found.is_dir() => fs::remove_dir_all(path).map_err(Error::file("cannot remove", path))?,
         _ => fs::remove_file(path).map_err(Error::file("cannot remove", path))?,
     }
-    // Some filesystems give freed blocks out again only once the removal is safe on disk.
+    // Some filesystems reuse freed blocks only after the removal is durable.
     if let Some(directory) = path.parent().and_then(|p| File::open(p).ok()) {
         let _ = syncfs(&directory);
     }
@@ -124,7 +124,7 @@ pub fn empty_all(id: &str) -> Result<(), Error> {
     left().iter().filter(|p| p.file_name().is_some_and(|n| *n == *name)).try_for_each(|p| empty(p))
 }
 
-/// The files of all faults, on every filesystem of this host that has a disk or memory under it.
+/// The fillers of all faults, on every local filesystem.
 pub fn left() -> Vec<PathBuf> {
     let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
     let files = mounts.lines().filter_map(mount_point).flat_map(|m| fs::read_dir(m).into_iter().flatten().flatten());
@@ -135,8 +135,8 @@ pub fn left() -> Vec<PathBuf> {
     left
 }
 
-/// Where a line of mountinfo (proc(5)) says that a filesystem is mounted; `None` for those that could not be filled,
-/// and for those over a network, which may not answer.
+/// The mount point in a line of mountinfo (proc(5)). `None` for filesystems that cannot be filled, and for network
+/// filesystems, which may hang.
 fn mount_point(line: &str) -> Option<PathBuf> {
     let (left, right) = line.split_once(" - ")?;
     let mut right = right.split(' ');

@@ -1,7 +1,7 @@
-//! A database member that a full disk put out of its group.
+//! Restarts a Galera member that left its group because of a full disk.
 //!
-//! A Galera member that cannot write what the others have committed leaves the group; its server runs on, refuses
-//! everybody, and joins again only when it is restarted. Seen with MariaDB 10.11 and Galera 26.4.
+//! A member that cannot apply the others' commits leaves the group. Its server keeps running, rejects all clients, and
+//! rejoins only after a restart. Seen with MariaDB 10.11 and Galera 26.4.
 
 use host_database::galera::known_position;
 use host_database::mariadb::{UNIT, systemctl};
@@ -9,13 +9,13 @@ use host_system::Error;
 
 use super::not_undone;
 
-/// Whether the database among these units is a working member of a group.
+/// Whether these units include the database, and it is in a Galera primary component.
 pub fn member(units: &[String]) -> bool {
     units.iter().any(|u| u == UNIT) && known_position().primary
 }
 
-/// Lets a member that has left its group join again, and sees it in. One that waits in a group without quorum is left
-/// alone: it goes on by itself when the others are back.
+/// Restarts a member that has left its group, and verifies that it has rejoined. A member in a group without quorum is
+/// left alone, because it resumes when the others return.
 pub fn rejoin() -> Result<(), Error> {
     let out = || {
         let position = known_position();

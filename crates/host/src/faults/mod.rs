@@ -1,21 +1,20 @@
-//! Breaking this host on purpose, and putting it right again.
+//! Injects faults on this host, and undoes them.
 //!
-//! The order is what keeps a drill harmless. Before anything breaks, a record of the fault lies under the state
-//! directory and the host's own systemd holds the order to undo it: by a timer in this boot, at the start of the next
-//! one. From then on the host heals without the operator, and without the helper that broke it. Undoing may be asked
-//! for any number of times, by anyone, at any moment: whoever comes second waits for the first and finds nothing left.
+//! The order of operations keeps a drill safe. Before a fault is injected, its record is written to the state directory
+//! and its undo service is registered with systemd: as a timer for this boot, and as a link for the next. The host then
+//! recovers without the CLI or the helper. Undo is idempotent, and concurrent callers are serialized.
 //!
 //! | file | purpose |
 //! |---|---|
-//! | `record` | what was broken, and how it was before |
-//! | `timer` | the order to undo that systemd holds |
+//! | `record` | the fault, and the state before it |
+//! | `timer` | the undo service in systemd |
 //! | `units` | killed, frozen and stopped units |
 //! | `fill` | a full filesystem |
-//! | `group` | a database member that a full disk put out of its group |
+//! | `group` | a Galera member that left its group because of a full disk |
 //! | `database` | a held lock and a changed setting |
 //! | `cut` | dropped packets |
-//! | `reset` | the host itself |
-//! | `residue` | what is left of any drill |
+//! | `reset` | a hard reset of the host |
+//! | `residue` | leftovers of any drill |
 
 mod cut;
 mod database;
@@ -39,13 +38,13 @@ use host_system::store::Store;
 use wire::fault::{FLAP, STALL};
 use wire::{Fault, Injection, Note, STATE_DIR};
 
-use self::record::{Held, Record};
+use self::record::{LockedRecord, Record};
 pub(crate) use self::residue::residue;
 
-/// What the names of everything that a drill makes on a host begin with.
+/// The name prefix of everything that a drill creates on a host.
 const PREFIX: &str = "quorate-drill-";
-/// The name of a unit, a table and a file must hold the identifier.
-const LONGEST_ID: usize = 64;
+/// The ID must fit into the names of a unit, a table and a file.
+const MAX_ID_LENGTH: usize = 64;
 
 /// Whether a drill has frozen this unit.
 pub(crate) fn is_frozen(store: &Store, name: &str) -> bool {
@@ -53,15 +52,15 @@ pub(crate) fn is_frozen(store: &Store, name: &str) -> bool {
     records.any(|record| matches!(&record.injection.fault, Fault::Freeze { unit } if unit == name))
 }
 
-/// Breaks something, after the host itself has been told when to undo it.
+/// Schedules the undo, then injects the fault.
 ///
 /// # Errors
-/// When the fault is refused, or cannot be injected. Then nothing is broken: what was begun has been undone.
+/// When the fault is refused or cannot be injected. A partly injected fault is undone, if possible.
 pub(crate) fn inject(store: &Store, injection: &Injection) -> Result<(), Error> {
     check(store, injection)?;
     let record = prepare(store, injection)?;
     let held = record::create(store, &record)?;
-    let outcome = timer::arm(&record).and_then(|()| break_it(store, &record));
+    let outcome = timer::arm(&record).and_then(|()| apply_fault(store, &record));
     drop(held);
     let Err(error) = outcome else { return Ok(()) };
     match undo(store, &injection.id) {
@@ -73,39 +72,39 @@ pub(crate) fn inject(store: &Store, injection: &Injection) -> Result<(), Error> 
     }
 }
 
-/// Undoes a fault and sees it undone; fine when it is undone already.
+/// Undoes a fault and verifies the result. Idempotent.
 ///
 /// # Errors
-/// When something stays broken. Its timer stays too and goes on trying.
+/// When the fault cannot be undone. Its undo service remains and keeps retrying.
 pub(crate) fn undo(store: &Store, id: &str) -> Result<(), Error> {
     check_id(id)?;
     let held = record::hold(store, id)?;
     match &held {
-        Some(Held { record, .. }) => repair(record)?,
-        // Its record was lost, or it was undone: what bears the name goes all the same.
+        Some(LockedRecord { record, .. }) => repair(record)?,
+        // The record is lost, or the fault is already undone. Remove anything with its name regardless.
         None => {
             cut::heal(id)?;
             fill::empty_all(id)?;
         }
     }
-    // The record first: as long as the order to undo is there, a crash leaves nothing for good.
+    // The record goes first: while the undo service exists, it cleans up after a crash.
     if held.is_some() {
         record::remove(store, id)?;
     }
     timer::disarm(id)
 }
 
-/// Undoes every fault that a record or an order tells of; the first that stays broken is the error.
+/// Undoes every fault that has a record or an undo service, and returns the first error.
 ///
 /// # Errors
 /// As [`undo`].
 pub(crate) fn undo_all(store: &Store) -> Result<(), Error> {
     let mut ids: BTreeSet<String> = record::all(store).into_iter().map(|(id, _)| id).collect();
-    ids.extend(timer::orders());
+    ids.extend(timer::armed_ids());
     ids.iter().map(|id| undo(store, id)).fold(Ok(()), Result::and)
 }
 
-/// `quorate undo-fault ID`: what this host's systemd runs when the time has come.
+/// `quorate undo-fault ID`, which the undo service runs.
 pub fn undo_here(id: &str) -> ExitCode {
     match undo(&Store::new(STATE_DIR), id) {
         Ok(()) => ExitCode::SUCCESS,
@@ -127,11 +126,11 @@ fn check(store: &Store, injection: &Injection) -> Result<(), Error> {
 }
 
 fn check_id(id: &str) -> Result<(), Error> {
-    let good = (1..=LONGEST_ID).contains(&id.len()) && id.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+    let good = (1..=MAX_ID_LENGTH).contains(&id.len()) && id.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
     if good { Ok(()) } else { Err(Error::Noted(Note::new("fault-bad-id").with("id", id))) }
 }
 
-/// Refuses what must not or cannot be broken, and notes how things are now. Changes nothing.
+/// Rejects a fault that is unsafe or impossible, and captures the current state. Changes nothing.
 fn prepare(store: &Store, injection: &Injection) -> Result<Record, Error> {
     let mut record = Record {
         injection: injection.clone(),
@@ -163,7 +162,7 @@ fn prepare(store: &Store, injection: &Injection) -> Result<Record, Error> {
     Ok(record)
 }
 
-fn break_it(store: &Store, record: &Record) -> Result<(), Error> {
+fn apply_fault(store: &Store, record: &Record) -> Result<(), Error> {
     let id = &record.injection.id;
     match &record.injection.fault {
         Fault::Kill { unit } => units::kill(unit),
@@ -221,12 +220,12 @@ fn repeat_until_undone(store: &Store, id: &str, interval: Duration, mut step: im
     });
 }
 
-/// Undoes what the record says, and sees that it is undone.
+/// Undoes the recorded fault, and verifies the result.
 fn repair(record: &Record) -> Result<(), Error> {
     if let Some(file) = &record.file {
         fill::empty(file)?;
     }
-    // Nothing else outlives a boot, and what shall run after it is being started by systemd at this moment.
+    // No other fault survives a reboot, and systemd is starting the enabled units anyway.
     if record.boot_id != Moment::now().boot_id {
         return Ok(());
     }

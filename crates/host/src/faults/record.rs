@@ -1,4 +1,4 @@
-//! What was broken, and how it was before: written before the fault, removed after it was undone.
+//! Records of faults and the state before them. A record is written before the injection and removed after the undo.
 
 use std::fs::{self, File};
 use std::io::ErrorKind;
@@ -19,20 +19,20 @@ const DIRECTORY: &str = "drill";
 #[serde(rename_all = "camelCase")]
 pub struct Record {
     pub injection: Injection,
-    /// The boot in which it was injected: most faults end with it.
+    /// The boot in which it was injected. Most faults end with a reboot.
     pub boot_id: String,
-    /// Units that ran before and are to run afterwards.
+    /// Units that were running, and must run again after the undo.
     pub units: Vec<String>,
     /// The file that fills a filesystem.
     pub file: Option<PathBuf>,
-    /// This host's database was a member of a group, and its disk is the one that is filled.
+    /// The filled disk is that of a database server that was in a Galera primary component.
     pub grouped: bool,
     /// The original value of a changed variable.
     pub setting: Option<u64>,
 }
 
 impl Record {
-    /// The fault in a few words that need no translation: they are the file format's own.
+    /// A short description of the fault. It uses the file format's keywords, so it needs no translation.
     pub fn describe(&self) -> String {
         describe(&self.injection.fault)
     }
@@ -55,14 +55,14 @@ fn describe(fault: &Fault) -> String {
     }
 }
 
-/// A record that nobody else works on until this is dropped.
-pub struct Held {
+/// A record that is exclusively locked until this is dropped.
+pub struct LockedRecord {
     pub record: Record,
     _lock: File,
 }
 
-/// Writes a new record, safe on disk, and holds it.
-pub fn create(store: &Store, record: &Record) -> Result<Held, Error> {
+/// Writes a new record durably, and locks it.
+pub fn create(store: &Store, record: &Record) -> Result<LockedRecord, Error> {
     let id = &record.injection.id;
     if store.read::<Record>(&file(id))?.is_some() {
         return Err(Error::Noted(Note::new("fault-exists").with("id", id)));
@@ -71,8 +71,8 @@ pub fn create(store: &Store, record: &Record) -> Result<Held, Error> {
     hold(store, id)?.ok_or_else(|| Error::Damaged(format!("the record of fault {id} was removed during injection")))
 }
 
-/// Waits until nobody else works on a record; `None` when there is none any more.
-pub fn hold(store: &Store, id: &str) -> Result<Option<Held>, Error> {
+/// Waits for the record's lock. `None` if the record no longer exists.
+pub fn hold(store: &Store, id: &str) -> Result<Option<LockedRecord>, Error> {
     let path = store.root().join(file(id));
     loop {
         let lock = match File::open(&path) {
@@ -83,12 +83,12 @@ pub fn hold(store: &Store, id: &str) -> Result<Option<Held>, Error> {
         let held = lock.metadata().map_err(Error::file("cannot inspect", &path))?;
         // While we waited it may have been removed, or recreated.
         if fs::metadata(&path).is_ok_and(|now| (now.dev(), now.ino()) == (held.dev(), held.ino())) {
-            return Ok(store.read(&file(id))?.map(|record| Held { record, _lock: lock }));
+            return Ok(store.read(&file(id))?.map(|record| LockedRecord { record, _lock: lock }));
         }
     }
 }
 
-/// Removes a record, safely.
+/// Removes a record durably.
 pub fn remove(store: &Store, id: &str) -> Result<(), Error> {
     let path = store.root().join(file(id));
     fs::remove_file(&path).map_err(Error::file("cannot remove", &path))?;
@@ -101,7 +101,7 @@ pub fn remove(store: &Store, id: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// All records, each with its identifier; the record is missing where its file cannot be understood.
+/// All records with their IDs. A record is `None` if its file is unreadable.
 pub fn all(store: &Store) -> Vec<(String, Option<Record>)> {
     let entries = fs::read_dir(store.root().join(DIRECTORY)).into_iter().flatten().flatten();
     let names = entries.filter_map(|e| e.file_name().to_str()?.strip_suffix(".json").map(str::to_owned));
@@ -119,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_is_made_once_and_gone_after_its_removal() {
+    fn a_record_is_created_once_and_can_be_removed() {
         let root = std::env::temp_dir().join(format!("quorate-drill-record-{}", std::process::id()));
         let _ = fs::remove_dir_all(&root);
         let store = Store::new(&root);

@@ -1,4 +1,4 @@
-//! The host itself, reset without a word to anybody.
+//! Resets the host without warning its peers.
 
 use std::io::Write;
 use std::path::Path;
@@ -9,9 +9,9 @@ use rustix::system::{RebootCommand, reboot};
 
 use super::cut;
 
-/// Long enough for the answer to reach the operator: from then on it knows that the silence is the fault.
-const ANSWER: Duration = Duration::from_millis(200);
-/// There when systemd runs in a container.
+/// Long enough for the reply to reach the CLI, which then knows that the fault is why the host is unresponsive.
+const REPLY_DELAY: Duration = Duration::from_millis(200);
+/// Exists if systemd runs in a container.
 const CONTAINER: &str = "/run/systemd/container";
 const SYSRQ: &str = "/proc/sysrq-trigger";
 
@@ -19,13 +19,13 @@ const SYSRQ: &str = "/proc/sysrq-trigger";
 pub fn reset_soon(id: &str) {
     let id = id.to_owned();
     thread::spawn(move || {
-        thread::sleep(ANSWER);
-        // In a container this file, where it can be written at all, is the machine's around it.
+        thread::sleep(REPLY_DELAY);
+        // In a container, writing this file would reset the machine that runs the container.
         if !Path::new(CONTAINER).exists() && fs::write(SYSRQ, "b").is_ok() {
             return;
         }
-        // Without it, or in a container, the kernel ends all processes and closes their connections politely; nobody
-        // is to hear of that. A host without nftables resets all the same.
+        // In a container or without sysrq, the kernel ends all processes and closes their connections gracefully. Peers
+        // must not see that. A host without nftables is reset regardless.
         let _ = cut::silence(&id);
         if let Err(error) = reboot(RebootCommand::Restart) {
             let _ = writeln!(std::io::stderr(), "quorate helper: cannot reset the host: {error}");

@@ -1,4 +1,4 @@
-//! What is left of any drill on this host, looked for where it would be and not only where records say.
+//! Finds leftovers of drills by inspecting the host itself as well as the records.
 
 use std::collections::BTreeSet;
 
@@ -9,10 +9,10 @@ use wire::{Fault, Note};
 use super::record::{self, Record};
 use super::{cut, fill, timer};
 
-/// What is left of any drill on this host; empty when nothing is. A fault that is under way counts as left.
+/// The leftovers of all drills on this host, including faults that are still active.
 ///
 /// # Errors
-/// When the host cannot be looked at; then nothing is known.
+/// When the host cannot be inspected.
 pub fn residue(store: &Store) -> Result<Vec<Note>, Error> {
     let records = record::all(store);
     let mut notes = Vec::new();
@@ -33,7 +33,7 @@ pub fn residue(store: &Store) -> Result<Vec<Note>, Error> {
     Ok(notes)
 }
 
-/// The units that Quorate made on this host, and those that faults were ordered for.
+/// The units in this host's manifest, and those that recorded faults target.
 fn known_units(store: &Store, records: &[(String, Option<Record>)]) -> Result<BTreeSet<String>, Error> {
     let manifest = store.manifest()?.map(|m| m.entries).unwrap_or_default();
     let ours = manifest.iter().filter_map(|e| e.key.strip_prefix("unit:")).map(str::to_owned);

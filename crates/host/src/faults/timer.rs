@@ -1,9 +1,8 @@
-//! The order to undo a fault, held by this host's own systemd.
+//! The systemd service that undoes a fault.
 //!
-//! One service, two occasions: a transient timer starts it in this boot, and a link starts it at the next boot. The
-//! link is what a timer cannot be: a host that is reset in the middle of a fault has lost its timer, yet not the file
-//! that fills its disk. At a boot it runs before every ordinary service, so that a database finds its disk free again.
-//! Nothing is installed on a host beforehand, and nothing stays: both go with the fault.
+//! A transient timer starts it in this boot, and a link starts it at the next boot. The link is needed because a reset
+//! during a fault loses the timer, but not the file that fills the disk. At boot it runs before all ordinary services,
+//! so that a database finds its disk free again. Both are created and removed with the fault.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -21,10 +20,10 @@ use super::{PREFIX, name};
 const UNITS: &str = "/etc/systemd/system";
 /// Units wanted here start before all ordinary ones.
 const AT_BOOT: &str = "/etc/systemd/system/sysinit.target.wants";
-/// How long systemd may take until it shows a timer that it has accepted as waiting.
-const SHOWN: Duration = Duration::from_secs(2);
+/// How long systemd may take to report an accepted timer as waiting.
+const ARM_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Gives the order and sees that systemd holds it.
+/// Installs the undo service and its timer, and verifies that the timer is active.
 pub fn arm(record: &Record) -> Result<(), Error> {
     let id = &record.injection.id;
     let service = format!("{}.service", name(id));
@@ -43,12 +42,12 @@ pub fn arm(record: &Record) -> Result<(), Error> {
     let unit = format!("--unit={service}");
     command::succeed("systemd-run", &["--quiet", &after, "--timer-property=AccuracySec=100ms", &unit], SHORT)?;
     let timer = format!("{}.timer", name(id));
-    let deadline = Instant::now() + SHOWN;
+    let deadline = Instant::now() + ARM_TIMEOUT;
     loop {
         let shown = host_system::systemd::show(&timer);
         let state = |key: &str| shown.get(key).cloned().unwrap_or_default();
         match (state("ActiveState").as_str(), state("SubState").as_str()) {
-            // Elapsed and running: a very short time is over already, and the service waits for this fault's record.
+            // Elapsed or running: a very short timer has already fired, and the service waits for the record's lock.
             ("active", "waiting" | "running" | "elapsed") => return Ok(()),
             (active, sub) if Instant::now() >= deadline => {
                 let note = Note::new("fault-timer-not-armed").with("timer", timer);
@@ -59,11 +58,11 @@ pub fn arm(record: &Record) -> Result<(), Error> {
     }
 }
 
-/// Takes the order back. Fine when there is none; and it may be the order itself that does this.
+/// Removes the undo service and its timer, if any. The service itself may call this.
 pub fn disarm(id: &str) -> Result<(), Error> {
     let (service, timer) = (format!("{}.service", name(id)), format!("{}.timer", name(id)));
     let runs_here = fs::read_to_string("/proc/self/cgroup").unwrap_or_default().contains(&service);
-    // Units that are not there any more make systemctl fail; what counts is looked at below.
+    // systemctl fails for units that no longer exist, so the result is verified below instead.
     let mut stop = vec!["stop", "--", &timer];
     if !runs_here {
         stop.push(&service);
@@ -80,7 +79,7 @@ pub fn disarm(id: &str) -> Result<(), Error> {
     }
 }
 
-/// The files and links of all orders, and the units of them that systemd holds.
+/// The files, links and loaded units of all undo services.
 pub fn left() -> Result<Vec<String>, Error> {
     let mut left: Vec<String> = files().into_iter().map(|p| p.display().to_string()).collect();
     left.extend(loaded()?);
@@ -88,8 +87,8 @@ pub fn left() -> Result<Vec<String>, Error> {
     Ok(left)
 }
 
-/// The identifiers of the faults that there is an order for.
-pub fn orders() -> Vec<String> {
+/// The IDs of the faults that have an undo service.
+pub fn armed_ids() -> Vec<String> {
     let id = |p: PathBuf| Some(p.file_name()?.to_str()?.strip_prefix(PREFIX)?.strip_suffix(".service")?.to_owned());
     files().into_iter().filter_map(id).collect()
 }
@@ -100,30 +99,30 @@ fn files() -> Vec<PathBuf> {
     entries.map(|e| e.path()).filter(ours).collect()
 }
 
-/// The units of all orders that systemd holds or runs, or that failed. One that only its memory of a removed file keeps
-/// listed, until it reads its units again, does nothing any more.
+/// The undo services and timers that are active or failed. systemd lists an inactive unit until its next reload even if
+/// the file is removed, but that unit has no effect.
 fn loaded() -> Result<Vec<String>, Error> {
     let pattern = format!("{PREFIX}*");
     let list = ["list-units", "--all", "--plain", "--no-legend", "--full", &pattern];
     let output = command::succeed("systemctl", &list, SHORT)?;
-    Ok(output.stdout.lines().filter_map(holding).collect())
+    Ok(output.stdout.lines().filter_map(unit_unless_inactive).collect())
 }
 
 /// The unit of a line of `systemctl list-units`, unless it is inactive.
-fn holding(line: &str) -> Option<String> {
+fn unit_unless_inactive(line: &str) -> Option<String> {
     let mut fields = line.split_whitespace();
     let (unit, _load, active) = (fields.next()?, fields.next()?, fields.next()?);
     (active != "inactive").then(|| unit.to_owned())
 }
 
-/// This very program: what wrote the record understands it. The program that units run may be of another release.
+/// Prefers the running binary, which can read the record that it wrote. The installed one may be of another release.
 fn program() -> Result<PathBuf, Error> {
     let own = host_system::resources::program::running()?;
     let usable = [own, PathBuf::from(PROGRAM)].into_iter().find(|p| p.is_file());
     usable.ok_or_else(|| Error::Noted(Note::new("fault-no-program").with("path", PROGRAM)))
 }
 
-/// It tries until it is done: a unit may need others, which come back later, to start again.
+/// The service retries until it succeeds, because a unit may depend on others that come back later.
 fn service_text(record: &Record, program: &Path) -> String {
     let id = &record.injection.id;
     let mount = record.file.as_ref().and_then(|f| f.parent()).map(|m| format!("RequiresMountsFor={}\n", quoted(m)));
@@ -148,7 +147,7 @@ fn service_text(record: &Record, program: &Path) -> String {
     )
 }
 
-/// A path as systemd reads it back.
+/// Quotes a path for a unit file.
 fn quoted(path: &Path) -> String {
     let text = path.to_string_lossy().replace('%', "%%").replace('\\', "\\\\").replace('"', "\\\"");
     format!("\"{text}\"")
@@ -161,10 +160,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_unit_that_does_nothing_any_more_is_not_left() {
-        assert_eq!(holding("a.timer loaded active waiting Undo").as_deref(), Some("a.timer"));
-        assert_eq!(holding("a.service loaded failed failed Undo").as_deref(), Some("a.service"));
-        assert_eq!(holding("a.service loaded inactive dead Undo"), None);
+    fn an_inactive_unit_is_not_a_leftover() {
+        assert_eq!(unit_unless_inactive("a.timer loaded active waiting Undo").as_deref(), Some("a.timer"));
+        assert_eq!(unit_unless_inactive("a.service loaded failed failed Undo").as_deref(), Some("a.service"));
+        assert_eq!(unit_unless_inactive("a.service loaded inactive dead Undo"), None);
     }
 
     #[test]

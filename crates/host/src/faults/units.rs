@@ -1,4 +1,4 @@
-//! Units that are killed, frozen or stopped, and brought back.
+//! Kills, freezes and stops units, and restores them.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -15,12 +15,12 @@ use wire::Note;
 
 use super::not_undone;
 
-/// How long processes may take to end or to stand still: one in the middle of a disk write does so after it.
-const SETTLE: Duration = Duration::from_secs(10);
-const STEP: Duration = Duration::from_millis(5);
-/// After this long, who does not stand still waits for somebody who does.
-const KNOT: Duration = Duration::from_millis(250);
-/// What the host is reached and healed through.
+/// How long processes may take to exit or stop. A process finishes its current disk write first.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
+/// After this long, a process that has not stopped is assumed to wait for one that has.
+const DEADLOCK_TIMEOUT: Duration = Duration::from_millis(250);
+/// Prefixes of the units that are needed to reach the host and to undo faults.
 const PROTECTED: [&str; 5] = ["ssh", "systemd-", "dbus", super::PREFIX, "user@"];
 
 /// Refuses a unit that does not run or must not be broken. Returns the units that must run again afterwards: itself,
@@ -46,7 +46,7 @@ fn protected(unit: &str) -> bool {
     PROTECTED.iter().any(|p| unit.starts_with(p))
 }
 
-/// The services that have files open on a filesystem, by its device: those that a full one may end.
+/// The services with open files on this device, which may exit when its filesystem is full.
 pub fn using(device: u64) -> Result<Vec<String>, Error> {
     let on_it = |path: &Path| fs::metadata(path).is_ok_and(|m| m.dev() == device);
     let uses = |pid: &u32| {
@@ -59,7 +59,7 @@ pub fn using(device: u64) -> Result<Vec<String>, Error> {
     Ok(services.into_iter().collect())
 }
 
-/// The service whose group `/proc/PID/cgroup` names.
+/// The service that the content of `/proc/PID/cgroup` names.
 fn service_of(groups: &str) -> Option<String> {
     let paths = groups.lines().filter_map(systemd_path);
     paths.filter_map(|p| p.split('/').find(|part| part.ends_with(".service"))).map(str::to_owned).next()
@@ -72,19 +72,19 @@ pub fn kill(unit: &str) -> Result<(), Error> {
     wait(unit, || Ok(before.iter().all(Process::gone)))
 }
 
-/// SIGSTOP to every process of the unit; returns when all of them stand still.
+/// SIGSTOP to every process of the unit; returns when all of them are stopped.
 pub fn freeze(unit: &str) -> Result<(), Error> {
     let mut since = Instant::now();
     wait(unit, || {
-        // Again for those that were born while the first ones were being stopped.
+        // Repeated for processes that were forked while the others were being stopped.
         signal_stop(unit)?;
         let processes = processes(unit)?;
         if !processes.is_empty() && processes.iter().all(|p| p.stopped() || p.ended()) {
             return Ok(true);
         }
-        // vfork(2): a parent heeds no signal until its child has begun its own program, which one that was stopped before
-        // never does. Both go on for a moment.
-        if since.elapsed() >= KNOT {
+        // After vfork(2), the parent handles no signal until its child calls exec, which a stopped child never does.
+        // Let both continue briefly.
+        if since.elapsed() >= DEADLOCK_TIMEOUT {
             command::run("systemctl", &["kill", "--signal=CONT", "--", unit], SHORT)?;
             since = Instant::now();
         }
@@ -96,7 +96,7 @@ pub fn signal_stop(unit: &str) -> Result<(), Error> {
     command::succeed("systemctl", &["kill", "--signal=STOP", "--", unit], SHORT).map(drop)
 }
 
-/// SIGCONT to every process of the unit; returns when none of them stands still.
+/// SIGCONT to every process of the unit; returns when none of them is stopped.
 pub fn thaw(unit: &str) -> Result<(), Error> {
     wait(unit, || {
         if !processes(unit)?.iter().any(Process::stopped) {
@@ -109,18 +109,18 @@ pub fn thaw(unit: &str) -> Result<(), Error> {
     .map_err(|_| not_undone(unit))
 }
 
-/// Stops the unit in order.
+/// Stops the unit gracefully.
 pub fn stop(unit: &str) -> Result<(), Error> {
     systemctl("stop", unit)
 }
 
-/// Brings units back that ran before, and sees them run.
+/// Starts the units that are not running, and waits until they run.
 pub fn start_all(units: &[String]) -> Result<(), Error> {
     for unit in units {
         let state = systemd::unit(unit);
         if !runs(&state.active) && state.exists {
             match start(unit) {
-                // systemd only waits for a start that is under way, and one that began during the fault may fail of it.
+                // systemd only waits for a start in progress, and one that began during the fault may still fail.
                 Err(_) if state.active == "activating" => start(unit)?,
                 started => started?,
             }
@@ -133,8 +133,8 @@ fn start(unit: &str) -> Result<(), Error> {
     // A unit that failed too often lately must still be startable.
     command::run("systemctl", &["reset-failed", "--", unit], SHORT)?;
     systemctl("start", unit)?;
-    // One whose conditions do not hold is started by somebody else, when its time has come: a replicated database's server
-    // by the agent, in a role. Who is just doing so may end it once more.
+    // A unit whose conditions are not met is started later by another process: the agent starts a replicated database's
+    // server once it has a role. That process may also stop the unit again meanwhile.
     let settled = || {
         let state = systemd::show(unit);
         let field = |name: &str| state.get(name).map(String::as_str).unwrap_or_default();
@@ -148,12 +148,12 @@ fn active_state(unit: &str) -> String {
 }
 
 fn wait(unit: &str, mut done: impl FnMut() -> Result<bool, Error>) -> Result<(), Error> {
-    let deadline = Instant::now() + SETTLE;
+    let deadline = Instant::now() + SETTLE_TIMEOUT;
     while !done()? {
         if Instant::now() >= deadline {
             return Err(Error::Noted(Note::new("fault-no-effect").with("unit", unit)));
         }
-        std::thread::sleep(STEP);
+        std::thread::sleep(POLL_INTERVAL);
     }
     Ok(())
 }
@@ -163,14 +163,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_process_tells_its_service() {
+    fn the_service_is_read_from_the_cgroup() {
         let hybrid = "9:cpu:/\n1:name=systemd:/system.slice/mariadb.service/inner\n0::/";
         assert_eq!(service_of(hybrid).as_deref(), Some("mariadb.service"));
         assert_eq!(service_of("0::/user.slice/user-0.slice/session-1.scope"), None);
     }
 
     #[test]
-    fn what_the_host_is_healed_through_is_not_broken() {
+    fn protected_units_and_invalid_names_are_refused() {
         for unit in
             ["ssh.service", "systemd-journald.service", "dbus.service", "quorate-drill-1.service", "a.timer", "a b"]
         {

@@ -1,4 +1,4 @@
-//! Whether IPVS passes connections on: read from the kernel's own table.
+//! Probes whether IPVS has servers to forward connections to, by reading the kernel's table.
 
 use std::net::{IpAddr, SocketAddr};
 

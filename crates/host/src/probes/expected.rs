@@ -1,4 +1,4 @@
-//! A port at which another installer's server is to listen: silence is a failure only after it has been heard once.
+//! Probes the port of an externally installed server. A closed port is a failure only if it has been open before.
 //!
 //! The cluster file does not record whether the installer has run. The agent remembers each port that has responded, so
 //! that a total outage is not mistaken for a pending installation.
@@ -9,7 +9,7 @@ use std::path::Path;
 use net::probes::{LIMIT, ProbeResult, http};
 use wire::{AWAITED, Note, ProbeKind};
 
-/// Whether HAProxy of Quorate's still has the port at which `page` is asked for: it is being taken back, or says who it is.
+/// Whether Quorate's HAProxy still holds the port of `page`: it is being removed, or it identifies itself.
 pub(super) fn is_gateway(page: &ProbeKind) -> bool {
     let ProbeKind::Http { address, contains, .. } = page else { return false };
     host_system::processes::runs(components::GATEWAY_UNIT)
@@ -18,10 +18,10 @@ pub(super) fn is_gateway(page: &ProbeKind) -> bool {
 }
 
 pub(super) fn listens(address: SocketAddr, seen: &Path, notes: bool, is_ours: impl Fn() -> bool) -> ProbeResult {
-    // A whole connection would be a line in that server's log each time.
+    // A completed connection would add a line to that server's log each time.
     let open = || net::knock(&[address].into(), LIMIT).into_values().any(|open| open);
     let known = seen.exists();
-    // Ours may have ended just before it was asked.
+    // Check again, because Quorate's own server may have exited between the first check and `is_ours`.
     let listens = open() && (known || (!is_ours() && open()));
     match (listens, known) {
         (true, false) if notes => {
@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn silence_counts_once_it_has_listened() {
+    fn a_closed_port_fails_only_after_it_has_been_open() {
         let directory = tempfile::tempdir().unwrap();
         let seen = directory.path().join("seen");
         let server = TcpListener::bind("127.0.0.1:0").unwrap();

@@ -1,4 +1,4 @@
-//! HAProxy's own view, over its local socket.
+//! Probes HAProxy through its local socket.
 
 use std::io::{self, Read, Write};
 use std::os::unix::net::UnixStream;
@@ -9,14 +9,14 @@ use net::probes::{LIMIT, ProbeResult};
 use rustix::net::{AddressFamily, SocketAddrUnix, SocketFlags, SocketType};
 use wire::Note;
 
-/// An answer is a few kilobytes; more is not HAProxy's.
-const LONGEST: usize = 4 << 20;
+/// HAProxy's replies are a few kilobytes long.
+const MAX_REPLY_BYTES: usize = 4 << 20;
 /// The state of a server that takes connections while its health check is disabled.
 pub(crate) const UNCHECKED: &str = "no check";
 
 pub(super) fn alive(socket: &Path) -> ProbeResult {
     match ask(socket, "show info") {
-        Err(error) => silent(socket, &error),
+        Err(error) => unresponsive(socket, &error),
         Ok(answer) => {
             let mut seen = ProbeResult::good();
             for (name, reading) in [("Version", "version"), ("CurrConns", "connections")] {
@@ -25,7 +25,7 @@ pub(super) fn alive(socket: &Path) -> ProbeResult {
                     seen = seen.reading(reading, value.trim());
                 }
             }
-            if seen.readings.is_empty() { silent(socket, &io::ErrorKind::InvalidData.into()) } else { seen }
+            if seen.readings.is_empty() { unresponsive(socket, &io::ErrorKind::InvalidData.into()) } else { seen }
         }
     }
 }
@@ -33,15 +33,15 @@ pub(super) fn alive(socket: &Path) -> ProbeResult {
 /// Exactly one server of the backend takes connections.
 pub(super) fn writer(socket: &Path, backend: &str) -> ProbeResult {
     match ask(socket, "show stat") {
-        Err(error) => silent(socket, &error),
+        Err(error) => unresponsive(socket, &error),
         Ok(table) => judge(backend, &table),
     }
 }
 
-/// Some server of the backend takes connections, and not only the one that stands in for the others.
+/// Some server of the backend takes connections. If only a backup server does, the probe passes with a note.
 pub(super) fn reader(socket: &Path, backend: &str) -> ProbeResult {
     match ask(socket, "show stat") {
-        Err(error) => silent(socket, &error),
+        Err(error) => unresponsive(socket, &error),
         Ok(table) => judge_reader(backend, &table),
     }
 }
@@ -98,7 +98,7 @@ pub(crate) struct Server<'t> {
     pub check: &'t str,
     /// Shown only on privileged sockets.
     pub address: Option<std::net::SocketAddr>,
-    /// Whether it stands in for the others.
+    /// Whether it is a backup server, which is used only if the others are down.
     backup: bool,
 }
 
@@ -132,7 +132,7 @@ pub(crate) fn servers<'t>(backend: &str, table: &'t str) -> Vec<Server<'t>> {
         .collect()
 }
 
-fn silent(socket: &Path, error: &io::Error) -> ProbeResult {
+fn unresponsive(socket: &Path, error: &io::Error) -> ProbeResult {
     ProbeResult::bad(Note::new("haproxy-silent").with("socket", socket.display()).with("error", error))
 }
 
@@ -148,7 +148,7 @@ pub(crate) fn ask(socket: &Path, command: &str) -> io::Result<String> {
         stream.set_read_timeout(Some(left))?;
         match stream.read(&mut buffer)? {
             0 => return Ok(String::from_utf8_lossy(&answer).into_owned()),
-            read if answer.len() + read > LONGEST => return Err(io::ErrorKind::FileTooLarge.into()),
+            read if answer.len() + read > MAX_REPLY_BYTES => return Err(io::ErrorKind::FileTooLarge.into()),
             read => answer.extend_from_slice(&buffer[..read]),
         }
         if Instant::now() >= deadline {

@@ -1,7 +1,7 @@
-//! The probes: functions performed on this host, by the helper (as root) and by the agent (as its own user) alike.
+//! Runs probes on this host, both for the helper (as root) and for the agent (as its own user).
 //!
-//! Each is a function in its subject's crate that returns a [`ProbeResult`]; running, timing and bounding them is done in [`Rounds`], so no probe can
-//! keep a report waiting.
+//! Each probe is a function in its subject's crate that returns a [`ProbeResult`]. [`Rounds`] runs and times them and
+//! enforces their deadline, so no probe can delay a report.
 
 mod director;
 mod expected;
@@ -21,7 +21,7 @@ use wire::{Note, Probe, ProbeKind, ProbeReport};
 /// Runs every kind of probe on this host.
 pub const PROBER: Prober = Prober { perform, timed_out };
 
-/// Runs probes side by side, once; the reports come in the probes' order, all within 1.5 s.
+/// Runs the probes once, in parallel. Returns their reports in the same order, within 1.5 s.
 pub fn run_all(probes: &[Probe]) -> Vec<ProbeReport> {
     Rounds::new(PROBER, probes).run()
 }

@@ -1,4 +1,4 @@
-//! Whether others reach what this host publishes: asked of its agent, which hears it from the other agents.
+//! Probes whether other hosts reach this host's published ports. The local agent learns that from the other agents.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -7,24 +7,25 @@ use net::probes::{LIMIT, ProbeResult, http};
 use wire::Note;
 use wire::reach::{Handicap, ReachReport};
 
-/// Well, unless the agent says that the host leaves one of the choices to another one. An agent that does not know, or does
-/// not answer, is no sign of a closed door; it is looked at by itself.
+/// Passes unless the agent reports that this host yields one of the choices. An agent that does not know or does not
+/// reply is no evidence of an unreachable port, and has its own probe.
 pub(super) fn here(agent: SocketAddr, choices: &[String], theirs: &BTreeMap<String, Vec<SocketAddr>>) -> ProbeResult {
-    let told: ReachReport = http::body(agent, "/reach").and_then(|b| serde_json::from_str(&b).ok()).unwrap_or_default();
-    let shut: Vec<_> = told.shut.iter().cloned().collect();
-    let leads: Vec<_> = told.leads.iter().cloned().collect();
+    let report: ReachReport =
+        http::body(agent, "/reach").and_then(|b| serde_json::from_str(&b).ok()).unwrap_or_default();
+    let shut: Vec<_> = report.shut.iter().cloned().collect();
+    let leads: Vec<_> = report.leads.iter().cloned().collect();
     let left = |choice: &String| {
-        let outdated = told.outdated.get(choice).map(|generation| wire::reach::outdated(choice, *generation));
+        let outdated = report.outdated.get(choice).map(|generation| wire::reach::outdated(choice, *generation));
         outdated.or_else(|| {
-            let (other, maintenance) = (told.yields.get(choice)?, told.maintenance.has(&told.host));
+            let (other, maintenance) = (report.yields.get(choice)?, report.maintenance.has(&report.host));
             let silent =
                 |ports: &Vec<_>| net::knock(&ports.iter().copied().collect(), LIMIT).values().any(|open| !open);
             (maintenance || !theirs.get(choice).is_some_and(silent))
-                .then(|| wire::reach::yields(choice, other, maintenance, told.handicaps.get(choice)))
+                .then(|| wire::reach::yields(choice, other, maintenance, report.handicaps.get(choice)))
         })
     };
     // No other candidate is fit, so the host keeps serving.
-    let stalls = choices.iter().find_map(|choice| match told.handicaps.get(choice)? {
+    let stalls = choices.iter().find_map(|choice| match report.handicaps.get(choice)? {
         Handicap::Stalling(unit) => Some(Note::new("unit-stalling").with("unit", unit)),
         Handicap::ImpairedNetwork => None,
     });
