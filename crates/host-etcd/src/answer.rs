@@ -1,4 +1,4 @@
-//! etcd's answers. Whatever is zero or empty is left out of them, and 64-bit numbers are strings.
+//! etcd's JSON replies. They omit zero and empty fields, and encode 64-bit numbers as strings.
 
 use std::fmt::Display;
 use std::str::FromStr;
@@ -28,7 +28,7 @@ pub struct Status {
     header: Header,
     #[serde(default)]
     pub version: String,
-    /// Empty or 0 without one.
+    /// Empty or 0 if there is no leader.
     #[serde(default)]
     pub leader: String,
     #[serde(default)]
@@ -51,7 +51,7 @@ impl Status {
         self.header.revision
     }
 
-    /// Which election's leader it follows.
+    /// The Raft term of the member.
     pub fn raft_term(&self) -> &str {
         &self.header.raft_term
     }
@@ -70,7 +70,7 @@ impl Status {
 /// One consistent read.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Range {
-    /// Which etcd: its members agreed on it when they were bootstrapped, or restored.
+    /// The cluster ID, which is assigned at bootstrap or restore.
     pub cluster: String,
     /// etcd's revision as of the read.
     pub revision: u64,
@@ -91,7 +91,7 @@ pub struct Entry {
 }
 
 #[derive(Debug, Deserialize)]
-pub(super) struct Ranged {
+pub(super) struct RangeReply {
     #[serde(default)]
     pub header: Header,
     #[serde(default)]
@@ -99,7 +99,7 @@ pub(super) struct Ranged {
 }
 
 #[derive(Debug, Deserialize)]
-pub(super) struct Swapped {
+pub(super) struct TxnReply {
     #[serde(default)]
     pub header: Header,
     #[serde(default)]
@@ -107,14 +107,14 @@ pub(super) struct Swapped {
 }
 
 #[derive(Debug, Deserialize)]
-pub(super) struct Granted {
+pub(super) struct GrantReply {
     #[serde(rename = "ID", deserialize_with = "number")]
     pub id: u64,
 }
 
-/// The first object of the answer to a keep-alive, which is a stream.
+/// The first object in the stream that answers a keep-alive.
 #[derive(Debug, Deserialize)]
-pub(super) struct Kept {
+pub(super) struct KeepAliveReply {
     #[serde(default)]
     pub result: Remaining,
 }
@@ -159,9 +159,9 @@ impl From<Members> for Vec<EtcdMember> {
     }
 }
 
-/// A refusal, of a plain question or within a stream.
+/// An error reply, to a unary request or within a stream.
 #[derive(Debug, Default, Deserialize)]
-pub(super) struct Refusal {
+pub(super) struct ErrorReply {
     #[serde(default, alias = "grpc_code")]
     pub code: u64,
     #[serde(default)]
@@ -189,7 +189,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_gateways_answers_are_understood() {
+    fn status_and_member_replies_are_parsed() {
         let status: Status = serde_json::from_str(
             r#"{"header":{"cluster_id":"1","member_id":"2","revision":"3","raft_term":"4"},"version":"3.4.23","dbSize":"20480","leader":"2","raftIndex":"9","raftTerm":"4"}"#,
         )
@@ -206,19 +206,19 @@ mod tests {
     }
 
     #[test]
-    fn what_is_zero_is_left_out_of_an_answer() {
-        let ranged: Ranged = serde_json::from_str(
+    fn omitted_fields_default_to_zero() {
+        let ranged: RangeReply = serde_json::from_str(
             r#"{"header":{"revision":"12"},"kvs":[{"key":"Zm9v","create_revision":"3","mod_revision":"5","version":"2","value":"YmFy"},{"key":"Zm9w","create_revision":"4","mod_revision":"4"}],"count":"2"}"#,
         )
         .unwrap();
         assert_eq!(ranged.header.revision, 12);
         assert_eq!((ranged.kvs[0].key.as_str(), ranged.kvs[0].mod_revision), ("foo", 5));
         assert_eq!((ranged.kvs[0].value.as_slice(), ranged.kvs[1].value.as_slice()), (&b"bar"[..], &b""[..]));
-        let none: Ranged = serde_json::from_str(r#"{"header":{"revision":"12"}}"#).unwrap();
+        let none: RangeReply = serde_json::from_str(r#"{"header":{"revision":"12"}}"#).unwrap();
         assert!(none.kvs.is_empty());
-        let swapped: Swapped = serde_json::from_str(r#"{"header":{"revision":"12"},"responses":[]}"#).unwrap();
+        let swapped: TxnReply = serde_json::from_str(r#"{"header":{"revision":"12"},"responses":[]}"#).unwrap();
         assert!(!swapped.succeeded);
-        let gone: Kept = serde_json::from_str(r#"{"result":{"header":{},"ID":"7587"}}"#).unwrap();
+        let gone: KeepAliveReply = serde_json::from_str(r#"{"result":{"header":{},"ID":"7587"}}"#).unwrap();
         assert_eq!(gone.result.ttl, 0);
     }
 }

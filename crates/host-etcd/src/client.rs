@@ -1,4 +1,4 @@
-//! Questions to etcd.
+//! The etcd client.
 
 use std::fs;
 use std::net::{IpAddr, SocketAddr};
@@ -14,27 +14,25 @@ use serde_json::{Value, json};
 use ureq::BodyReader;
 use wire::facts::EtcdMember;
 
-use super::answer::{Granted, Kept, Members, Range, Ranged, Refusal, Status, Swapped};
+use super::answer::{ErrorReply, GrantReply, KeepAliveReply, Members, Range, RangeReply, Status, TxnReply};
 use super::trouble::Trouble;
 use super::txn::{Change, Swap, Txn, b64};
 
-/// How long one of several endpoints may take to be connected to, and leave a question open that may be asked again
-/// elsewhere.
-const ATTEMPT: Duration = Duration::from_millis(500);
+/// The time for one of several endpoints to accept a connection, or to answer a request that can be retried.
+const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(500);
 /// For a stream to begin.
-const STREAM: Duration = Duration::from_secs(10);
-/// Nothing that is kept for the cluster is longer.
-const LONGEST: u64 = 8 << 20;
+const STREAM_START_TIMEOUT: Duration = Duration::from_secs(10);
+/// The maximum size of a reply. Nothing that the cluster stores is larger.
+const MAX_REPLY_BYTES: u64 = 8 << 20;
 
-/// Open connections to etcd, used one question after another. Every question has a deadline.
+/// Reusable connections to etcd. Every request has a deadline.
 pub struct Client {
     agent: ureq::Agent,
     endpoints: Vec<SocketAddr>,
-    good: Answering,
+    preference: Answering,
 }
 
-/// The place of the endpoint that answered last. Clients of the same endpoints that share it need not find out one after
-/// another that one is lost.
+/// The index of the endpoint to try first. Clients that share it need not each discover that an endpoint is down.
 #[derive(Clone, Debug, Default)]
 pub struct Answering {
     last: Arc<AtomicUsize>,
@@ -47,50 +45,50 @@ impl Answering {
         *self.avoided.write().unwrap_or_else(PoisonError::into_inner) = hosts;
     }
 
-    /// The places of the endpoints, in the order in which they are tried.
+    /// The indices of the endpoints, in the order in which they are tried.
     fn order(&self, endpoints: &[SocketAddr]) -> Vec<usize> {
         let avoided = self.avoided.read().unwrap_or_else(PoisonError::into_inner);
         let first = self.last.load(Ordering::Relaxed);
         let mut order: Vec<_> = endpoints.iter().enumerate().collect();
-        order.sort_by_key(|(place, endpoint)| (avoided.contains(&endpoint.ip()), *place < first));
-        order.into_iter().map(|(place, _)| place).collect()
+        order.sort_by_key(|(index, endpoint)| (avoided.contains(&endpoint.ip()), *index < first));
+        order.into_iter().map(|(index, _)| index).collect()
     }
 }
 
-/// Whether a question may be asked again when nobody knows whether it was carried out.
+/// Whether a request may be retried if its outcome is unknown.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Again {
-    Harmless,
+enum Retry {
+    Safe,
     Never,
 }
 
 impl Client {
-    /// Reads the certificates; connects when there is something to ask.
+    /// Reads the certificates. Connects on the first request.
     pub fn new(access: &Access) -> Result<Self, Trouble> {
         Self::beside(access, &Answering::default())
     }
 
-    /// The same, beside other clients of the same endpoints.
-    pub fn beside(access: &Access, good: &Answering) -> Result<Self, Trouble> {
+    /// Like [`Self::new`], but shares the endpoint preference with other clients of the same endpoints.
+    pub fn beside(access: &Access, preference: &Answering) -> Result<Self, Trouble> {
         let [ca, chain] = [&access.ca, &access.certificate].map(|path| read(path, mtls::certificates));
-        let agent = mtls::connect(&ca?, &chain?, read(&access.key, mtls::private_key)?, ATTEMPT);
-        Ok(Self { agent, endpoints: access.endpoints.clone(), good: good.clone() })
+        let agent = mtls::connect(&ca?, &chain?, read(&access.key, mtls::private_key)?, ATTEMPT_TIMEOUT);
+        Ok(Self { agent, endpoints: access.endpoints.clone(), preference: preference.clone() })
     }
 
     /// The answering member's own view, which needs no quorum.
     pub fn status(&self, deadline: Instant) -> Result<Status, Trouble> {
-        self.ask("/v3/maintenance/status", &json!({}), Again::Harmless, deadline)
+        self.request("/v3/maintenance/status", &json!({}), Retry::Safe, deadline)
     }
 
-    /// Has the member that is asked, which must be etcd's leader, hand its lead to another one; it has when this returns.
+    /// Transfers leadership to another member, and waits until that is done. The endpoint must be the leader.
     pub fn hand_on(&self, to: &str, deadline: Instant) -> Result<(), Trouble> {
         let body = json!({ "targetID": to });
-        self.ask::<Value>("/v3/maintenance/transfer-leadership", &body, Again::Never, deadline).map(drop)
+        self.request::<Value>("/v3/maintenance/transfer-leadership", &body, Retry::Never, deadline).map(drop)
     }
 
     /// Clears every CORRUPT alarm. Each is stored under a member ID, which may be that of a previous cluster.
     pub fn disarm_corrupt(&self, deadline: Instant) -> Result<(), Trouble> {
-        let send = |body| self.ask::<Value>("/v3/maintenance/alarm", &body, Again::Harmless, deadline);
+        let send = |body| self.request::<Value>("/v3/maintenance/alarm", &body, Retry::Safe, deadline);
         let listed = send(json!({ "action": "GET" }))?;
         let alarms = listed["alarms"].as_array().into_iter().flatten();
         alarms.filter(|alarm| alarm["alarm"] == "CORRUPT").try_for_each(|alarm| {
@@ -101,7 +99,7 @@ impl Client {
     /// Discards the history before a revision, and waits until the answering member has removed it from its database.
     pub(super) fn compact(&self, revision: u64, deadline: Instant) -> Result<(), Trouble> {
         let body = json!({ "revision": revision.to_string(), "physical": true });
-        match self.ask::<Value>("/v3/kv/compaction", &body, Again::Harmless, deadline) {
+        match self.request::<Value>("/v3/kv/compaction", &body, Retry::Safe, deadline) {
             // The member also waits for the earlier compaction before it reports this.
             Err(Trouble::Refused { words, .. }) if words.contains("has been compacted") => Ok(()),
             other => other.map(drop),
@@ -110,79 +108,78 @@ impl Client {
 
     /// Rewrites the answering member's database without its free pages.
     pub(super) fn defragment(&self, deadline: Instant) -> Result<(), Trouble> {
-        self.ask::<Value>("/v3/maintenance/defragment", &json!({}), Again::Never, deadline).map(drop)
+        self.request::<Value>("/v3/maintenance/defragment", &json!({}), Retry::Never, deadline).map(drop)
     }
 
-    /// The members.
     pub fn members(&self, deadline: Instant) -> Result<Vec<EtcdMember>, Trouble> {
-        self.ask::<Members>("/v3/cluster/member/list", &json!({}), Again::Harmless, deadline).map(Into::into)
+        self.request::<Members>("/v3/cluster/member/list", &json!({}), Retry::Safe, deadline).map(Into::into)
     }
 
-    /// Adds a member that is reached at this address: without a vote, until it is given one.
+    /// Adds a learner, which has no vote until it is promoted.
     pub fn add_learner(&self, peer_url: &str, deadline: Instant) -> Result<(), Trouble> {
         let body = json!({ "peerURLs": [peer_url], "isLearner": true });
-        self.ask::<Value>("/v3/cluster/member/add", &body, Again::Never, deadline).map(drop)
+        self.request::<Value>("/v3/cluster/member/add", &body, Retry::Never, deadline).map(drop)
     }
 
     /// Changes the address at which the other members reach a member.
     pub fn update_member(&self, member: &str, peer_url: &str, deadline: Instant) -> Result<(), Trouble> {
         let body = json!({ "ID": member, "peerURLs": [peer_url] });
-        self.ask::<Value>("/v3/cluster/member/update", &body, Again::Never, deadline).map(drop)
+        self.request::<Value>("/v3/cluster/member/update", &body, Retry::Never, deadline).map(drop)
     }
 
-    /// Gives a member its vote; refused as long as it lacks what the others have.
+    /// Promotes a learner. etcd refuses until the learner has caught up.
     pub fn promote(&self, member: &str, deadline: Instant) -> Result<(), Trouble> {
-        self.ask::<Value>("/v3/cluster/member/promote", &json!({ "ID": member }), Again::Never, deadline).map(drop)
+        self.request::<Value>("/v3/cluster/member/promote", &json!({ "ID": member }), Retry::Never, deadline).map(drop)
     }
 
-    /// Removes a member for good: it ends, and cannot come back as the one that it was.
+    /// Removes a member permanently. It exits, and cannot rejoin with the same identity.
     pub fn remove(&self, member: &str, deadline: Instant) -> Result<(), Trouble> {
-        self.ask::<Value>("/v3/cluster/member/remove", &json!({ "ID": member }), Again::Never, deadline).map(drop)
+        self.request::<Value>("/v3/cluster/member/remove", &json!({ "ID": member }), Retry::Never, deadline).map(drop)
     }
 
-    /// All keys that begin with `prefix`, as of one revision; answered only after a quorum confirmed etcd's leader.
+    /// A linearizable read of all keys that begin with `prefix`, at one revision.
     pub fn range(&self, prefix: &str, deadline: Instant) -> Result<Range, Trouble> {
-        let body = json!({ "key": b64(prefix), "rangeEnd": b64(after(prefix)) });
-        let Ranged { header, kvs } = self.ask("/v3/kv/range", &body, Again::Harmless, deadline)?;
+        let body = json!({ "key": b64(prefix), "rangeEnd": b64(prefix_end(prefix)) });
+        let RangeReply { header, kvs } = self.request("/v3/kv/range", &body, Retry::Safe, deadline)?;
         Ok(Range { cluster: header.cluster_id, revision: header.revision, entries: kvs })
     }
 
-    /// Carries out a transaction. When the error is not [`Trouble::untouched`], it may have been, or may yet be, done.
+    /// Executes a transaction. Unless the error is [`Trouble::untouched`], it may have been applied, or may still be.
     pub fn txn(&self, txn: &Txn, deadline: Instant) -> Result<Swap, Trouble> {
-        let Swapped { header, succeeded } = self.ask("/v3/kv/txn", &txn.body(), Again::Never, deadline)?;
+        let TxnReply { header, succeeded } = self.request("/v3/kv/txn", &txn.body(), Retry::Never, deadline)?;
         Ok(if succeeded { Swap::Done(header.revision) } else { Swap::Changed })
     }
 
-    /// Puts a value, whatever was there; the revision.
+    /// Puts a value unconditionally, and returns the revision.
     pub fn put(&self, key: &str, value: &[u8], deadline: Instant) -> Result<u64, Trouble> {
-        self.always(Change::Put { key: key.to_owned(), value: value.to_owned(), lease: None }, deadline)
+        self.apply_unconditionally(Change::Put { key: key.to_owned(), value: value.to_owned(), lease: None }, deadline)
     }
 
-    /// Deletes a key; the revision.
+    /// Deletes a key, and returns the revision.
     pub fn delete(&self, key: &str, deadline: Instant) -> Result<u64, Trouble> {
-        self.always(Change::Delete { key: key.to_owned() }, deadline)
+        self.apply_unconditionally(Change::Delete { key: key.to_owned() }, deadline)
     }
 
-    /// Deletes every key that begins so.
+    /// Deletes every key that begins with `prefix`.
     pub fn delete_all(&self, prefix: &str, deadline: Instant) -> Result<(), Trouble> {
-        let body = json!({ "key": b64(prefix), "rangeEnd": b64(after(prefix)) });
-        self.ask::<Value>("/v3/kv/deleterange", &body, Again::Harmless, deadline).map(drop)
+        let body = json!({ "key": b64(prefix), "rangeEnd": b64(prefix_end(prefix)) });
+        self.request::<Value>("/v3/kv/deleterange", &body, Retry::Safe, deadline).map(drop)
     }
 
-    fn always(&self, change: Change, deadline: Instant) -> Result<u64, Trouble> {
+    fn apply_unconditionally(&self, change: Change, deadline: Instant) -> Result<u64, Trouble> {
         match self.txn(&Txn { compares: vec![], changes: vec![change] }, deadline)? {
             Swap::Done(revision) => Ok(revision),
             Swap::Changed => Err(Trouble::Silent("etcd rejected an unconditional transaction".to_owned())),
         }
     }
 
-    /// A new lease of so many seconds; its number. One that was granted without the answer arriving ends by itself.
+    /// Grants a lease, and returns its ID. If the reply is lost, the unused lease expires.
     pub fn grant(&self, seconds: u64, deadline: Instant) -> Result<u64, Trouble> {
         let body = json!({ "TTL": seconds.to_string() });
-        self.ask::<Granted>("/v3/lease/grant", &body, Again::Harmless, deadline).map(|granted| granted.id)
+        self.request::<GrantReply>("/v3/lease/grant", &body, Retry::Safe, deadline).map(|granted| granted.id)
     }
 
-    /// Prolongs a lease to its full time; `false` when there is no such lease any more.
+    /// Renews a lease. Returns `false` if it no longer exists.
     pub fn keep(&self, lease: u64, deadline: Instant) -> Result<bool, Trouble> {
         self.keep_alive(lease, deadline).map(|ttl| !ttl.is_zero())
     }
@@ -190,60 +187,60 @@ impl Client {
     /// The same, returning the lease's TTL; zero when there is no such lease.
     pub fn keep_alive(&self, lease: u64, deadline: Instant) -> Result<Duration, Trouble> {
         let body = json!({ "ID": lease.to_string() });
-        let kept: Kept = self.ask("/v3/lease/keepalive", &body, Again::Harmless, deadline)?;
+        let kept: KeepAliveReply = self.request("/v3/lease/keepalive", &body, Retry::Safe, deadline)?;
         Ok(Duration::from_secs(kept.result.ttl))
     }
 
-    /// Ends a lease, and with it the keys that hang on it. One that has ended already is no error.
+    /// Revokes a lease, which deletes its keys. A lease that no longer exists is not an error.
     pub fn revoke(&self, lease: u64, deadline: Instant) -> Result<(), Trouble> {
         let body = json!({ "ID": lease.to_string() });
-        match self.ask::<Value>("/v3/lease/revoke", &body, Again::Harmless, deadline) {
+        match self.request::<Value>("/v3/lease/revoke", &body, Retry::Safe, deadline) {
             Err(trouble) if trouble.missing() => Ok(()),
             other => other.map(drop),
         }
     }
 
-    fn ask<A: for<'de> Deserialize<'de>>(
+    fn request<A: for<'de> Deserialize<'de>>(
         &self,
         path: &str,
         body: &Value,
-        again: Again,
+        retry: Retry,
         deadline: Instant,
     ) -> Result<A, Trouble> {
         let count = self.endpoints.len();
         let reason = if count == 0 { "no endpoint is known" } else { "timed out before the request was sent" };
         let mut last = Trouble::Unsent(reason.to_owned());
-        for place in self.good.order(&self.endpoints) {
+        for index in self.preference.order(&self.endpoints) {
             let left = deadline.saturating_duration_since(Instant::now());
             if left.is_zero() {
                 break;
             }
-            // Where there is nowhere else to ask, there is nothing to save time for.
-            let connect = if count > 1 { left.min(ATTEMPT) } else { left };
-            let limit = if again == Again::Harmless { connect } else { left };
-            let mut outcome = self.attempt(place, path, body, (connect, limit));
+            // A single endpoint gets all the time, because there is no other to try.
+            let connect = if count > 1 { left.min(ATTEMPT_TIMEOUT) } else { left };
+            let limit = if retry == Retry::Safe { connect } else { left };
+            let mut outcome = self.attempt(index, path, body, (connect, limit));
             // This member can answer now, whereas the next one may be the lost leader.
-            if again == Again::Harmless && outcome.as_ref().is_err_and(Trouble::leader_changed) {
+            if retry == Retry::Safe && outcome.as_ref().is_err_and(Trouble::leader_changed) {
                 let limit = limit.min(deadline.saturating_duration_since(Instant::now()));
-                outcome = self.attempt(place, path, body, (limit, limit));
+                outcome = self.attempt(index, path, body, (limit, limit));
             }
             match outcome {
                 Ok(answer) => {
-                    self.good.last.store(place, Ordering::Relaxed);
+                    self.preference.last.store(index, Ordering::Relaxed);
                     return Ok(answer);
                 }
                 Err(trouble) => {
-                    let on = if again == Again::Harmless {
-                        trouble.elsewhere()
+                    let try_next = if retry == Retry::Safe {
+                        trouble.may_succeed_elsewhere()
                     } else {
                         matches!(trouble, Trouble::Unsent(_))
                     };
-                    // Whatever comes of this question, the next one begins with another endpoint.
-                    if trouble.elsewhere() {
-                        self.good.last.store((place + 1) % count, Ordering::Relaxed);
+                    // Whether or not this request is retried, the next one starts with another endpoint.
+                    if trouble.may_succeed_elsewhere() {
+                        self.preference.last.store((index + 1) % count, Ordering::Relaxed);
                     }
                     last = trouble;
-                    if !on {
+                    if !try_next {
                         break;
                     }
                 }
@@ -252,18 +249,21 @@ impl Client {
         Err(last)
     }
 
-    /// What the first endpoint that has a quorum says, for as long as that takes.
+    /// Opens a stream from the first endpoint that has a quorum. Reading it has no timeout.
     pub(super) fn stream(&self, path: &str) -> Result<BodyReader<'static>, Trouble> {
         let mut last = Trouble::Unsent("no endpoint is known".to_owned());
-        for (place, endpoint) in self.endpoints.iter().enumerate() {
-            // A member that is cut off from the others would still say something, and what it has may be old.
+        for (index, endpoint) in self.endpoints.iter().enumerate() {
+            // An isolated member would still answer, possibly with stale data.
             let read = json!({ "key": b64(b"quorate") });
-            if let Err(trouble) = self.attempt::<Ranged>(place, "/v3/kv/range", &read, (ATTEMPT, STREAM)) {
+            if let Err(trouble) =
+                self.attempt::<RangeReply>(index, "/v3/kv/range", &read, (ATTEMPT_TIMEOUT, STREAM_START_TIMEOUT))
+            {
                 last = trouble;
                 continue;
             }
             let request = self.agent.post(format!("https://{endpoint}{path}"));
-            let request = request.config().timeout_global(None).timeout_recv_response(Some(STREAM)).build();
+            let request =
+                request.config().timeout_global(None).timeout_recv_response(Some(STREAM_START_TIMEOUT)).build();
             match request.send_json(json!({})) {
                 Ok(response) if response.status().is_success() => return Ok(response.into_body().into_reader()),
                 Ok(response) => last = Trouble::Silent(format!("{endpoint} answers {}", response.status())),
@@ -275,12 +275,12 @@ impl Client {
 
     fn attempt<A: for<'de> Deserialize<'de>>(
         &self,
-        place: usize,
+        index: usize,
         path: &str,
         body: &Value,
         (connect, limit): (Duration, Duration),
     ) -> Result<A, Trouble> {
-        let Some(endpoint) = self.endpoints.get(place) else {
+        let Some(endpoint) = self.endpoints.get(index) else {
             return Err(Trouble::Unsent("no endpoint is known".to_owned()));
         };
         let request = self
@@ -291,34 +291,34 @@ impl Client {
             .timeout_connect(Some(connect))
             .build();
         let mut response = request.send_json(body)?;
-        let well = response.status().is_success();
-        let text = response.body_mut().with_config().limit(LONGEST).read_to_string()?;
-        understand(well, &text)
+        let is_success = response.status().is_success();
+        let text = response.body_mut().with_config().limit(MAX_REPLY_BYTES).read_to_string()?;
+        parse_reply(is_success, &text)
     }
 }
 
-/// The first object of an answer: keep-alives are answered by a stream.
-fn understand<A: for<'de> Deserialize<'de>>(well: bool, text: &str) -> Result<A, Trouble> {
+/// Parses only the first object of a reply, because keep-alives are answered with a stream.
+fn parse_reply<A: for<'de> Deserialize<'de>>(is_success: bool, text: &str) -> Result<A, Trouble> {
     let damaged = |e: serde_json::Error| Trouble::Silent(format!("cannot parse the response from etcd: {e}"));
     let first = serde_json::Deserializer::from_str(text).into_iter::<Value>().next();
     let answer = first.unwrap_or(Ok(Value::Null)).map_err(damaged)?;
-    match (well, answer.get("error")) {
+    match (is_success, answer.get("error")) {
         (true, None) => serde_json::from_value(answer).map_err(damaged),
-        // In a stream the refusal is an object under `error`, otherwise `error` is the words again.
+        // In a stream, `error` is an object with the details. Otherwise it only repeats the message.
         (_, Some(error)) if error.is_object() => Err(refusal(error)),
         _ => Err(refusal(&answer)),
     }
 }
 
 fn refusal(answer: &Value) -> Trouble {
-    let Refusal { code, message } = serde_json::from_value(answer.clone()).unwrap_or_default();
+    let ErrorReply { code, message } = serde_json::from_value(answer.clone()).unwrap_or_default();
     let words =
         if message.is_empty() { "etcd rejected the request without an error message".to_owned() } else { message };
     Trouble::Refused { code, words }
 }
 
 /// The first key after all that begin with `prefix`.
-fn after(prefix: &str) -> Vec<u8> {
+fn prefix_end(prefix: &str) -> Vec<u8> {
     let mut end = prefix.as_bytes().to_vec();
     while let Some(last) = end.pop() {
         if last < u8::MAX {
@@ -326,11 +326,11 @@ fn after(prefix: &str) -> Vec<u8> {
             return end;
         }
     }
-    // etcd's word for "to the end".
+    // In etcd, this means "to the end of the keyspace".
     vec![0]
 }
 
-/// What a file holds, by `parse`; trouble names the file.
+/// Reads and parses a file. The error names the file.
 fn read<P>(path: &Path, parse: impl Fn(&[u8]) -> Result<P, String>) -> Result<P, Trouble> {
     fs::read(path)
         .map_err(|e| e.to_string())
@@ -354,29 +354,31 @@ mod tests {
 
     #[test]
     fn a_prefix_ends_before_the_next_one() {
-        assert_eq!(after("quorate/database/"), b"quorate/database0");
-        assert_eq!(after(""), [0]);
+        assert_eq!(prefix_end("quorate/database/"), b"quorate/database0");
+        assert_eq!(prefix_end(""), [0]);
     }
 
     #[test]
     fn the_first_object_of_a_stream_is_the_answer() {
-        let kept: Kept = understand(true, "{\"result\":{\"ID\":\"7\",\"TTL\":\"5\"}}\n{\"result\":{}}\n").unwrap();
+        let kept: KeepAliveReply =
+            parse_reply(true, "{\"result\":{\"ID\":\"7\",\"TTL\":\"5\"}}\n{\"result\":{}}\n").unwrap();
         assert_eq!(kept.result.ttl, 5);
-        let refused = understand::<Kept>(true, r#"{"error":{"grpc_code":14,"http_code":503,"message":"no leader"}}"#);
+        let refused =
+            parse_reply::<KeepAliveReply>(true, r#"{"error":{"grpc_code":14,"http_code":503,"message":"no leader"}}"#);
         assert_eq!(refused.unwrap_err(), Trouble::Refused { code: 14, words: "no leader".into() });
         let plain = r#"{"error":"etcdserver: requested lease not found","code":5,"message":"etcdserver: requested lease not found"}"#;
-        assert!(understand::<Value>(false, plain).unwrap_err().missing());
-        assert!(!understand::<Value>(false, "<html>").unwrap_err().untouched());
-        assert!(!understand::<Value>(false, "").unwrap_err().untouched());
+        assert!(parse_reply::<Value>(false, plain).unwrap_err().missing());
+        assert!(!parse_reply::<Value>(false, "<html>").unwrap_err().untouched());
+        assert!(!parse_reply::<Value>(false, "").unwrap_err().untouched());
     }
 
     #[test]
-    fn an_endpoint_that_is_closed_costs_nothing_and_changes_nothing() {
+    fn a_closed_endpoint_fails_quickly_without_a_change() {
         let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let client = Client {
-            agent: net::http::client(net::http::straight(ATTEMPT).build()),
+            agent: net::http::client(net::http::straight(ATTEMPT_TIMEOUT).build()),
             endpoints: vec![closed, closed],
-            good: Answering::default(),
+            preference: Answering::default(),
         };
         let since = Instant::now();
         assert!(client.put("a", b"b", since + Duration::from_secs(2)).unwrap_err().untouched());

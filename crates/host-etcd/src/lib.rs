@@ -1,9 +1,9 @@
-//! etcd, spoken to over its JSON gateway (as of 3.4) with a certificate of the cluster: for probes, for the database's
+//! Accesses etcd through its JSON gateway (3.4 or later) with a cluster certificate: for probes, and for the database's
 //! leases and records.
 //!
-//! Several endpoints are known; the one that answered last is asked first, and the next one when it does not answer
-//! soon. A read, and whatever may be done twice, goes on to the next endpoint in any case. A change goes on only when
-//! it certainly did not arrive: done twice, its second attempt would be refused and hide that the first succeeded.
+//! The client tries the endpoint that answered last, and then the next one if there is no prompt reply. Reads and other
+//! idempotent requests are retried on the next endpoint. Other requests are retried only if they certainly were not
+//! sent, because a rejected second attempt would hide that the first succeeded.
 
 mod answer;
 mod client;
@@ -31,17 +31,17 @@ fn settings() -> String {
     std::fs::read_to_string(components::ETCD_SETTINGS).unwrap_or_default()
 }
 
-/// The way to this host's own member, for root.
+/// Access to this host's own member, for root.
 pub fn own() -> Access {
     components::etcd_access(&[components::etcd_own_address(&settings())])
 }
 
-/// The same to the member of Kubernetes' etcd, on a master.
+/// Access to the local member of the Kubernetes etcd, on a control plane node.
 pub fn of_kubernetes() -> Access {
     components::kube_etcd_access(&[([127, 0, 0, 1], components::places::KUBE_ETCD_PORTS[0]).into()])
 }
 
-/// Where the host's own member has its data.
+/// The data directory of this host's own member.
 fn data() -> &'static std::path::Path {
     std::path::Path::new(components::etcd_own_data(&settings()))
 }

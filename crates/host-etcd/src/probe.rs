@@ -1,4 +1,4 @@
-//! The local etcd member, over its client port with the member's own certificate.
+//! Probes the local etcd member through its client port, with the member's own certificate.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -12,37 +12,36 @@ use wire::{NOT_JOINED, Note};
 
 use super::{Access, Change, Client, Compare, Trouble, Txn};
 
-/// What would be written, and never is.
+/// The key of the probe's transaction. It is never written.
 const KEY: &str = "quorate/probe";
-/// A key that was last changed at this revision does not exist: etcd counts its first change as the second one.
+/// No key has this modification revision, because etcd's first write has revision 2.
 const NEVER: u64 = 1;
-/// For the question who the members are, which a member that waits for its peers leaves open.
-const LOOK: Duration = Duration::from_millis(800);
+/// For the member list, which a member does not return while it waits for its peers.
+const MEMBER_LIST_TIMEOUT: Duration = Duration::from_millis(800);
 /// The argument of a note that names whose journal to read.
 const UNIT: &str = "unit";
 
-/// A connection that did well, for the next probe of this process: a daemon that looks again and again does not have to
-/// prove itself each time.
-static KEPT: Mutex<Option<(Access, Client)>> = Mutex::new(None);
+/// The client of the last successful probe, so that a daemon does not need a TLS handshake for every probe.
+static CACHED_CLIENT: Mutex<Option<(Access, Client)>> = Mutex::new(None);
 
-/// The connection that was kept, if it is of this kind, or a new one.
+/// The cached client if it has the same `access`, or a new one.
 fn client(access: &Access) -> Result<Client, Trouble> {
-    match KEPT.lock().unwrap_or_else(PoisonError::into_inner).take() {
+    match CACHED_CLIENT.lock().unwrap_or_else(PoisonError::into_inner).take() {
         Some((kept, client)) if kept == *access => Ok(client),
         _ => Client::new(access),
     }
 }
 
-/// The members that the etcd at `address` knows, within 0.8 s; the error is words for the operator.
+/// The members that the etcd at `address` lists, within 0.8 s. The error is a message for the operator.
 pub fn members(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -> Result<Vec<EtcdMember>, String> {
-    let deadline = Instant::now() + LOOK;
+    let deadline = Instant::now() + MEMBER_LIST_TIMEOUT;
     client(&Access::one(address, ca, certificate, key))
         .and_then(|client| client.members(deadline))
         .map_err(|trouble| format!("etcd at {address}: {trouble}"))
 }
 
 pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
-    let mut seen = look(address, access, expected);
+    let mut seen = probe_member(address, access, expected);
     let of_kubernetes = access.ca.starts_with(wire::kubernetes::ETCD_CERTIFICATES);
     if !seen.ok {
         seen.note = super::integrity::damage(components::ETCD_UNITS[usize::from(of_kubernetes)]).or(seen.note);
@@ -57,19 +56,18 @@ pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> Prob
     seen
 }
 
-fn look(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
+fn probe_member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
     let deadline = Instant::now() + LIMIT;
     let client = match client(access) {
         Ok(client) => client,
         Err(trouble) => return ProbeResult::bad(note(&trouble, address)),
     };
-    // The member's own view comes first: it is answered without a quorum and says why the read may fail.
+    // The member's status comes first: it needs no quorum, and explains why the next request may fail.
     let status = match client.status(deadline) {
         Ok(status) => status,
         Err(trouble) => return ProbeResult::bad(note(&trouble, address)),
     };
-    // A write on a condition that never holds: a quorum puts it into its logs like any other, and refuses it where it
-    // would refuse others, and no key comes of it.
+    // A write whose condition never holds. It is replicated and rejected like any other write, but creates no key.
     let write = Txn {
         compares: vec![Compare::Modified { key: KEY.to_owned(), revision: NEVER }],
         changes: vec![Change::Put { key: KEY.to_owned(), value: vec![], lease: None }],
@@ -93,7 +91,7 @@ fn look(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResul
         Err(trouble) => ProbeResult::bad(note(&trouble, address)),
     };
     if seen.ok {
-        *KEPT.lock().unwrap_or_else(PoisonError::into_inner) = Some((access.clone(), client));
+        *CACHED_CLIENT.lock().unwrap_or_else(PoisonError::into_inner) = Some((access.clone(), client));
     }
     let seen = if status.leader == status.member() { seen.reading(wire::LEADS, "etcd") } else { seen };
     seen.reading("version", &status.version)
@@ -103,7 +101,7 @@ fn look(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResul
         .reading("raftIndex", &status.raft_index)
 }
 
-/// Who else belongs to the cluster is said, and no fault of this member's, which serves. Nobody expected: nothing is compared.
+/// A membership mismatch only adds a note, because this member still serves. An empty `expected` skips the comparison.
 fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
     let votes = |name: &&String| members.iter().any(|m| m.name == **name && !m.learner);
     let missing: Vec<_> = expected.iter().filter(|name| !votes(name)).cloned().collect();

@@ -8,7 +8,7 @@ use host_system::resources::file;
 use host_system::{Error, command};
 use serde_json::Value;
 
-use super::membership::{refused, repeat, soon};
+use super::membership::{refused, request_deadline, retry};
 use super::{Access, Change, Client, Compare, Entry, Swap, Trouble, Txn, redirect};
 
 /// For a member to replay its log and find a quorum.
@@ -29,8 +29,8 @@ pub(crate) fn start_redirected(
     let environment = format!("HTTPS_PROXY=http://{proxy}\nNO_PROXY={}\n", direct.join(","));
     file::write_flag(flag, &environment)?;
     command::succeed("systemctl", &["start", "--no-block", unit], command::SHORT)?;
-    repeat(name, START, || {
-        let published = client.members(soon()).and_then(|members| {
+    retry(name, START, || {
+        let published = client.members(request_deadline()).and_then(|members| {
             let unnamed = || Trouble::Silent("the member has not published its name yet".to_owned());
             members.iter().any(|member| member.name == name).then_some(()).ok_or_else(unnamed)
         });
@@ -44,10 +44,10 @@ pub(crate) fn start_redirected(
 
 /// Succeeds when the answering member lists none of the former peer addresses.
 pub(crate) fn update_peers(client: &Client, moved: &[(SocketAddr, SocketAddr)]) -> Result<(), Trouble> {
-    for member in client.members(soon())? {
+    for member in client.members(request_deadline())? {
         let is_its = |(former, _): &&(SocketAddr, SocketAddr)| member.peer_urls.contains(&format!("https://{former}"));
         if let Some((_, address)) = moved.iter().find(is_its) {
-            client.update_member(&member.id, &format!("https://{address}"), soon())?;
+            client.update_member(&member.id, &format!("https://{address}"), request_deadline())?;
         }
     }
     Ok(())
@@ -61,7 +61,7 @@ pub(crate) fn rename_host(
     fields: &[(String, String)],
 ) -> Result<(), Trouble> {
     let read = |key: &str| -> Result<Option<Entry>, Trouble> {
-        Ok(client.range(key, soon())?.entries.into_iter().find(|entry| entry.key == key))
+        Ok(client.range(key, request_deadline())?.entries.into_iter().find(|entry| entry.key == key))
     };
     let mut txn = Txn::default();
     for prefix in prefixes {
@@ -76,7 +76,7 @@ pub(crate) fn rename_host(
         txn.compares.push(Compare::Modified { key: entry.key.clone(), revision: entry.mod_revision });
         txn.changes.push(Change::Put { key: entry.key, value, lease: None });
     }
-    if txn.changes.is_empty() || matches!(client.txn(&txn, soon())?, Swap::Done(_)) {
+    if txn.changes.is_empty() || matches!(client.txn(&txn, request_deadline())?, Swap::Done(_)) {
         return Ok(());
     }
     Err(Trouble::Silent("the host's keys changed during the update".to_owned()))

@@ -1,5 +1,5 @@
-//! Snapshots of etcd: the stream in which a member gives one, the place where one waits to be passed on, and the data that a
-//! member begins with.
+//! etcd snapshots: streams one from a member, stages it on this host for transfer, and restores a member's data from
+//! it.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
@@ -20,23 +20,23 @@ use wire::{Note, STATE_DIR};
 
 use super::{Client, Trouble};
 
-/// What is passed on at once.
-const PIECE: u64 = 4 << 20;
-/// What was left here by a program that was cut off goes after so long.
-const LEFT_BEHIND: Duration = Duration::from_secs(24 * 3600);
+/// The chunk size for transfers, in bytes.
+const CHUNK_BYTES: u64 = 4 << 20;
+/// The age at which a snapshot left by an interrupted process is deleted.
+const ORPHAN_AGE: Duration = Duration::from_secs(24 * 3600);
 const STATUS_TIMEOUT: Duration = Duration::from_secs(10);
 const REVISIONS_PER_MS: u128 = 100;
 /// For a host whose clock is behind.
 const MIN_REVISION_BUMP: u128 = 1_000_000;
 
-/// A snapshot as a member gives it: read to its end without an error, it is whole.
+/// A snapshot streamed from a member. If it is read to the end without an error, it is complete.
 pub struct Stream {
     lines: BufReader<BodyReader<'static>>,
     piece: io::Cursor<Vec<u8>>,
     proof: Proof,
 }
 
-/// What etcd's gateway makes of a message of the stream.
+/// One message of the stream, as etcd's gateway encodes it.
 #[derive(Deserialize)]
 struct Line {
     result: Option<Piece>,
@@ -91,21 +91,21 @@ impl Read for Stream {
     }
 }
 
-/// The place of this process's own.
-fn place() -> PathBuf {
+/// The path of this process's staged snapshot.
+fn staging_path() -> PathBuf {
     Path::new(STATE_DIR).join(format!("snapshot-{}.db", std::process::id()))
 }
 
-/// Keeps one here until it is dropped.
+/// Stages a snapshot on this host until [`drop_kept`] is called.
 pub fn keep(write: impl FnOnce(&mut fs::File) -> Result<(), Error>) -> Result<SnapshotReply, Error> {
     forget_old();
-    let path = place();
+    let path = staging_path();
     let mut file = open(&path, true)?;
     write(&mut file)?;
     kept(&path)
 }
 
-/// Takes one of etcd as it runs.
+/// Takes a snapshot of the running etcd, and stages it.
 pub fn take(client: &Client) -> Result<SnapshotReply, Error> {
     let failed = |trouble: &dyn std::fmt::Display| Error::Noted(Note::new("snapshot-failed").with("error", trouble));
     let mut stream = client.snapshot().map_err(|trouble| failed(&trouble))?;
@@ -126,23 +126,23 @@ pub fn corrupt_alarm() -> Note {
     Note::new("snapshot-corrupt-alarm")
 }
 
-/// The next piece of what is kept here.
+/// Reads a chunk of the staged snapshot.
 pub fn read(at: u64) -> Result<SnapshotReply, Error> {
-    let path = place();
+    let path = staging_path();
     let mut piece = Vec::new();
     let mut file = fs::File::open(&path).map_err(Error::file("cannot open", &path))?;
     file.seek(SeekFrom::Start(at))
-        .and_then(|_| file.take(PIECE).read_to_end(&mut piece))
+        .and_then(|_| file.take(CHUNK_BYTES).read_to_end(&mut piece))
         .map_err(Error::file("cannot read", &path))?;
     Ok(SnapshotReply::Piece { data: STANDARD.encode(piece) })
 }
 
-/// Takes in the next piece of one.
+/// Writes a chunk of the staged snapshot.
 pub fn write(at: u64, data: &str) -> Result<SnapshotReply, Error> {
     if at == 0 {
         forget_old();
     }
-    let path = place();
+    let path = staging_path();
     let data = STANDARD.decode(data).map_err(|e| Error::Damaged(e.to_string()))?;
     let mut file = open(&path, at == 0)?;
     file.seek(SeekFrom::Start(at)).and_then(|_| file.write_all(&data)).map_err(Error::file("cannot write", &path))?;
@@ -150,11 +150,11 @@ pub fn write(at: u64, data: &str) -> Result<SnapshotReply, Error> {
 }
 
 pub fn drop_kept() -> Result<SnapshotReply, Error> {
-    host_system::store::remove_if_present(&place())?;
+    host_system::store::remove_if_present(&staging_path())?;
     Ok(SnapshotReply::Dropped)
 }
 
-/// etcd may hold the secrets of whole platforms.
+/// Readable only by its owner, because etcd may hold the secrets of whole platforms.
 fn open(path: &Path, empty: bool) -> Result<fs::File, Error> {
     OpenOptions::new()
         .create(true)
@@ -170,26 +170,26 @@ fn kept(path: &Path) -> Result<SnapshotReply, Error> {
     Ok(SnapshotReply::Kept { path: path.to_owned(), bytes, warning: None })
 }
 
-/// Removes what others left here when they were cut off.
+/// Removes old snapshots that interrupted processes left behind.
 pub fn forget_old() {
     let now = SystemTime::now();
     for entry in fs::read_dir(STATE_DIR).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
         let written = entry.metadata().and_then(|m| m.modified());
-        let old = written.is_ok_and(|at| now.duration_since(at).is_ok_and(|age| age > LEFT_BEHIND));
+        let old = written.is_ok_and(|at| now.duration_since(at).is_ok_and(|age| age > ORPHAN_AGE));
         if old && name.starts_with("snapshot-") && name.ends_with(".db") {
             let _ = fs::remove_file(entry.path());
         }
     }
 }
 
-/// Where what a snapshot has waits until it counts.
+/// The directory for restored data, until the member switches to it.
 fn restored(data: &Path) -> PathBuf {
     data.with_extension("restored")
 }
 
-/// Makes data for a member of this name that has what the snapshot has, and nobody beside it. Nothing else changes: whatever
-/// could go wrong does so while etcd still works.
+/// Restores a snapshot as a single-member cluster, into a separate directory. Nothing else changes, so any failure
+/// happens while etcd still works.
 pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) -> Result<(), Error> {
     let new = restored(data);
     match fs::remove_dir_all(&new) {
@@ -198,7 +198,7 @@ pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) 
     }
     let (from, to) = (snapshot.display().to_string(), new.display().to_string());
     let alone = format!("{name}={peer_url}");
-    // Members of two clusters that begin alike would take each other for their own.
+    // Without a unique token, members of two clusters with the same initial configuration would accept each other.
     let token = format!("restored-{}", SystemTime::UNIX_EPOCH.elapsed().map_or(0, |t| t.as_secs()));
     let tool = restore_tool(data);
     let bump = revision_bump(data, &tool, &from).map(|amount| format!("--bump-revision={amount}"));
@@ -243,20 +243,20 @@ fn restore_tool(data: &Path) -> String {
     }
 }
 
-/// This member, which has ended, goes on with what was restored. What it had is kept beside its place.
-pub(crate) fn take_up(data: &Path) -> Result<(), Error> {
+/// Switches a stopped member to the restored data. Its previous data is kept in a sibling directory.
+pub(crate) fn activate_restored(data: &Path) -> Result<(), Error> {
     set_aside(data)?;
     fs::rename(restored(data), data).map_err(Error::file("cannot move etcd's data to", data))
 }
 
 impl Client {
-    /// A snapshot of all that etcd has, from the first member that gives one.
+    /// Streams a full snapshot from the first member that provides one.
     pub fn snapshot(&self) -> Result<Stream, Trouble> {
         self.stream("/v3/maintenance/snapshot").map(Stream::new)
     }
 }
 
-/// What a member was in another cluster, or before it was removed from this one, is kept beside its new place.
+/// Moves a member's data from another cluster, or from before its removal, to a sibling directory.
 pub(super) fn set_aside(data: &Path) -> Result<(), Error> {
     if !data.join("member").exists() {
         return Ok(());

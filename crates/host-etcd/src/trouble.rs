@@ -1,9 +1,9 @@
-//! Why etcd did not do what it was asked, and whether it may have done it all the same.
+//! etcd errors, and whether a failed request may have taken effect.
 
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
-/// Why etcd did not answer as asked.
+/// Why a request to etcd failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Trouble {
     #[error("{}: {error}", path.display())]
@@ -11,23 +11,23 @@ pub enum Trouble {
     /// There was no connection.
     #[error("{0}")]
     Unsent(String),
-    /// The question was, or may have been, sent.
+    /// The request timed out after it was, or may have been, sent.
     #[error("no answer in time")]
     Late,
-    /// The connection broke with the question under way.
+    /// The connection broke during the request, or the reply was unexpected.
     #[error("{0}")]
     Silent(String),
-    /// etcd said no; with gRPC's number for why.
+    /// etcd rejected the request with this gRPC status code.
     #[error("{words}")]
     Refused { code: u64, words: String },
 }
 
-/// gRPC's numbers: invalid argument, not found, already exists, permission denied, failed precondition, out of range,
-/// unauthenticated. What was refused so was looked at and left alone; others, such as a time-out or the loss of etcd's
-/// leader, may come after the change was proposed.
-const LEFT_ALONE: [u64; 7] = [3, 5, 6, 7, 9, 11, 16];
+/// gRPC codes after which nothing has changed: invalid argument, not found, already exists, permission denied, failed
+/// precondition, out of range, unauthenticated. Others, such as a timeout or the loss of etcd's leader, may occur after
+/// the change was proposed.
+const NOT_APPLIED_CODES: [u64; 7] = [3, 5, 6, 7, 9, 11, 16];
 const NOT_FOUND: u64 = 5;
-/// gRPC's "resource exhausted", which etcd also says for requests that are too many or too large.
+/// gRPC's "resource exhausted", which etcd also returns for too many or too large requests.
 const EXHAUSTED: u64 = 8;
 
 impl Trouble {
@@ -36,16 +36,16 @@ impl Trouble {
         match self {
             Self::File { .. } | Self::Unsent(_) => true,
             Self::Late | Self::Silent(_) => false,
-            Self::Refused { code, .. } => LEFT_ALONE.contains(code),
+            Self::Refused { code, .. } => NOT_APPLIED_CODES.contains(code),
         }
     }
 
-    /// Whether another endpoint may know better, where asking twice does no harm.
-    pub(super) fn elsewhere(&self) -> bool {
+    /// Whether another endpoint may succeed, provided that the request is safe to retry.
+    pub(super) fn may_succeed_elsewhere(&self) -> bool {
         match self {
             Self::Unsent(_) | Self::Late | Self::Silent(_) => true,
             Self::File { .. } => false,
-            Self::Refused { code, .. } => !LEFT_ALONE.contains(code),
+            Self::Refused { code, .. } => !NOT_APPLIED_CODES.contains(code),
         }
     }
 
@@ -64,7 +64,7 @@ impl Trouble {
         matches!(self, Self::Refused { words, .. } if words.contains("corrupt cluster"))
     }
 
-    /// Whether what was asked for is not there, such as a lease that has ended.
+    /// Whether the requested object does not exist, such as an expired lease.
     pub fn missing(&self) -> bool {
         matches!(self, Self::Refused { code: NOT_FOUND, .. })
     }
@@ -99,12 +99,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_certainly_was_not_done_counts_as_not_done() {
+    fn only_definite_failures_count_as_not_applied() {
         let refused = |code| Trouble::Refused { code, words: "no".into() };
         assert!(Trouble::Unsent("refused".into()).untouched());
-        assert!(refused(5).untouched() && refused(5).missing() && !refused(5).elsewhere());
+        assert!(refused(5).untouched() && refused(5).missing() && !refused(5).may_succeed_elsewhere());
         for unknown in [Trouble::Late, Trouble::Silent("reset".into()), refused(14), refused(4), refused(2)] {
-            assert!(!unknown.untouched() && unknown.elsewhere(), "{unknown:?}");
+            assert!(!unknown.untouched() && unknown.may_succeed_elsewhere(), "{unknown:?}");
         }
         let exhausted = |words: &str| Trouble::Refused { code: 8, words: words.into() }.full();
         assert!(exhausted("etcdserver: mvcc: database space exceeded") && !exhausted("etcdserver: too many requests"));

@@ -1,10 +1,10 @@
-//! Changes that depend on nothing having changed: etcd's transactions, with one branch.
+//! etcd transactions with only a success branch (compare-and-swap).
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
 
-/// What must still be so.
+/// A condition of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Compare {
     /// The key was created at this revision; 0: there is no such key.
@@ -15,10 +15,10 @@ pub enum Compare {
     Value { key: String, value: Vec<u8> },
 }
 
-/// What is then done.
+/// An operation of a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// With a lease, the key goes when the lease ends.
+    /// With a lease, the key is deleted when the lease ends.
     Put {
         key: String,
         value: Vec<u8>,
@@ -41,12 +41,12 @@ pub struct Txn {
 pub enum Swap {
     /// Done, at this revision.
     Done(u64),
-    /// Something was not as compared; nothing was done.
+    /// A comparison failed, and nothing was changed.
     Changed,
 }
 
 impl Txn {
-    /// The gateway's form.
+    /// The request body for the JSON gateway.
     pub(super) fn body(&self) -> Value {
         json!({
             "compare": self.compares.iter().map(Compare::body).collect::<Vec<_>>(),
