@@ -3,9 +3,9 @@
 use std::time::{Duration, Instant};
 
 /// For this long, timeouts do not count against an instance that was healthy.
-const TOLERATED: Duration = Duration::from_secs(2);
+const DELAY_LIMIT: Duration = Duration::from_secs(2);
 /// After this long, an instance is taken to hang, and its connections are closed.
-const HANGS: Duration = Duration::from_secs(30);
+const HANG_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
@@ -40,8 +40,8 @@ impl CheckHistory {
         let slow_for = now.saturating_duration_since(*self.slow_since.get_or_insert(now));
         match self.last_answer {
             Some(Outcome::Failed) => Condition::Failed,
-            Some(Outcome::Passed) if slow_for < TOLERATED => Condition::Delayed,
-            _ if slow_for < HANGS => Condition::Slow,
+            Some(Outcome::Passed) if slow_for < DELAY_LIMIT => Condition::Delayed,
+            _ if slow_for < HANG_TIMEOUT => Condition::Slow,
             _ => Condition::Hung,
         }
     }

@@ -1,4 +1,4 @@
-//! What a service's unit runs before its start, after it, and before its stop.
+//! The hooks that a service's unit runs before its start, after its start, and before its stop.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -13,18 +13,18 @@ use wire::service::{Check, spec_file};
 
 use super::instance::{passes, read, ready, runtime, spec};
 
-/// Until every gateway has heard of a change: the agent looks twice a second, and is asked more often.
-const HEARD: Duration = Duration::from_millis(1200);
-/// For the database after a boot, or a first deployment. Then the server tries by itself.
-const DATABASE: Duration = Duration::from_secs(30);
-/// So long a server without a check must stay.
-const STAYS: Duration = Duration::from_secs(2);
-const PAUSE: Duration = Duration::from_millis(100);
+/// The time for every gateway to notice a change. The agent probes twice a second, and is polled more often.
+const GATEWAY_NOTICE_DELAY: Duration = Duration::from_millis(1200);
+/// The wait for the database after a boot or a first deployment. Afterwards, the server starts regardless.
+const DATABASE_TIMEOUT: Duration = Duration::from_secs(30);
+/// How long a server without a health check must stay up.
+const MIN_UPTIME: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-fn until(limit: Duration, mut done: impl FnMut() -> bool) {
+fn poll_until(limit: Duration, mut done: impl FnMut() -> bool) {
     let begun = Instant::now();
     while !done() && begun.elapsed() < limit {
-        thread::sleep(PAUSE);
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
@@ -32,7 +32,7 @@ fn until(limit: Duration, mut done: impl FnMut() -> bool) {
 fn resolve(authority: &str) -> Vec<SocketAddr> {
     let parts = authority.rsplit_once(':').and_then(|(host, port)| Some((host, port.parse().ok()?)));
     let Some((host, port)) = parts else { return vec![] };
-    let addresses = net::web::look_up(host.trim_matches(['[', ']']), DATABASE).unwrap_or_default();
+    let addresses = net::web::look_up(host.trim_matches(['[', ']']), DATABASE_TIMEOUT).unwrap_or_default();
     addresses.into_iter().map(|address| SocketAddr::new(address, port)).collect()
 }
 
@@ -40,30 +40,30 @@ fn missing(name: &str) -> Error {
     Error::Noted(Note::new("service-missing").with("service", name))
 }
 
-/// From now on the server is judged as the version that is written.
+/// Runs before the start. From now on, the server is checked against the installed spec.
 ///
 /// # Errors
-/// When that cannot be read or noted.
+/// When the spec cannot be read or recorded.
 pub fn starting(name: &str) -> Result<(), Error> {
     host_system::chroot::leave();
     let spec = read(&spec_file(name)).ok_or_else(|| missing(name))?;
     write_flag(&runtime(name, "out"), "")?;
-    // The former version was stopped by this one's unit, which may know nothing of Docker; and Docker may keep a container
-    // through its own restart.
+    // The previous version was stopped by the new unit, which may not use Docker. Docker may also keep a container
+    // across its own restart.
     for container in read(&runtime(name, "json")).and_then(|former| former.docker).iter().chain(&spec.docker) {
         let _ = command::run("docker", &["rm", "--force", container], command::SHORT);
     }
     write_flag(&runtime(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
     // A load balancer accepts connections before it has a server to pass them to.
     let answers = |database: &String| resolve(database).into_iter().any(|at| greets(at).ok);
-    until(DATABASE, || spec.database.as_ref().is_none_or(answers));
+    poll_until(DATABASE_TIMEOUT, || spec.database.as_ref().is_none_or(answers));
     Ok(())
 }
 
-/// Waits until the check passes, and the gateways know.
+/// Waits until the health check passes, and the gateways have noticed.
 ///
 /// # Errors
-/// When the server ends, or its time to start is over.
+/// When the server exits, or its start timeout expires.
 pub fn started(name: &str) -> Result<(), Error> {
     host_system::chroot::leave();
     let spec = spec(name).ok_or_else(|| missing(name))?;
@@ -71,9 +71,9 @@ pub fn started(name: &str) -> Result<(), Error> {
     let ended = || main.as_ref().is_some_and(|pid| !Path::new("/proc").join(pid).exists());
     let mut passed = Ok(());
     if spec.check == Check::Runs {
-        until(STAYS, ended);
+        poll_until(MIN_UPTIME, ended);
     } else {
-        until(Duration::from_secs(spec.start_s.into()), || {
+        poll_until(Duration::from_secs(spec.start_s.into()), || {
             passed = ready(&spec.check, &spec.published);
             passed.is_ok() || ended()
         });
@@ -85,7 +85,7 @@ pub fn started(name: &str) -> Result<(), Error> {
         .map_err(|why| Error::Noted(Note::new("service-late").with("seconds", spec.start_s).with_note("why", &why)))?;
     let out = runtime(name, "out");
     fs::remove_file(&out).map_err(Error::file("cannot remove", out))?;
-    thread::sleep(HEARD);
+    thread::sleep(GATEWAY_NOTICE_DELAY);
     Ok(())
 }
 
@@ -93,13 +93,15 @@ pub fn started(name: &str) -> Result<(), Error> {
 /// is still starting without draining it.
 pub fn await_announced(unit: &str) {
     let Some(name) = wire::service::of_unit(unit) else { return };
-    until(3 * HEARD, || runtime(name, "out").exists() || host_system::systemd::unit(unit).active != "activating");
+    poll_until(3 * GATEWAY_NOTICE_DELAY, || {
+        runtime(name, "out").exists() || host_system::systemd::unit(unit).active != "activating"
+    });
 }
 
-/// Has the gateways send no more, and waits for the connections at these ports to end.
+/// Tells the gateways to stop sending traffic, and waits for the connections at these ports to end.
 ///
 /// # Errors
-/// When that cannot be noted.
+/// When the drain marker cannot be written.
 pub fn stopping(name: &str, ports: &[u16], limit: Duration) -> Result<(), Error> {
     let serves = spec(name).is_some_and(|spec| passes(&spec.check, None).is_ok());
     if serves && !ports.is_empty() {
@@ -111,9 +113,9 @@ pub fn stopping(name: &str, ports: &[u16], limit: Duration) -> Result<(), Error>
 
 /// Waits until the gateways know that an instance is drained, and then for the connections at its ports to end.
 pub fn await_drained(ports: &[u16], limit: Duration) {
-    thread::sleep(HEARD);
+    thread::sleep(GATEWAY_NOTICE_DELAY);
     let tables = || ["tcp", "tcp6"].map(|table| fs::read_to_string(format!("/proc/net/{table}")).unwrap_or_default());
-    until(limit, || !tables().iter().any(|table| connected(table, ports)));
+    poll_until(limit, || !tables().iter().any(|table| connected(table, ports)));
 }
 
 /// Whether a table of the kernel has an established connection to one of these local ports.

@@ -1,7 +1,7 @@
-//! A service's server on this host: whether it works, and whether the gateways may send it anything.
+//! A service's instance on this host: whether it is healthy, and whether the gateways may send traffic to it.
 //!
-//! A server is out from before its start until its check has passed, and again from before its stop: its unit says so
-//! ([`crate::hooks`]), whoever starts and stops it.
+//! An instance is out of service from before its start until its check has passed, and again from before its stop. Its
+//! unit's [`crate::hooks`] record that, regardless of who starts or stops it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -18,8 +18,8 @@ use wire::{AWAITED, Note, SEEN_DIR};
 
 use crate::condition::{CheckHistory, Condition, Outcome};
 
-/// A port of this host at which nobody listens says so sooner.
-const REFUSAL: Duration = Duration::from_millis(20);
+/// A closed local port refuses a connection within this time.
+const REFUSAL_TIMEOUT: Duration = Duration::from_millis(20);
 
 /// By service.
 static HISTORIES: Mutex<BTreeMap<String, CheckHistory>> = Mutex::new(BTreeMap::new());
@@ -32,27 +32,27 @@ pub(crate) fn read(path: &Path) -> Option<Spec> {
     host_system::json_file::read(path)
 }
 
-/// Of the version that runs, although the next one may have been written.
+/// The spec of the running version, even if the next one is already installed.
 pub(crate) fn spec(name: &str) -> Option<Spec> {
     let written = read(&spec_file(name))?;
     written.unit.as_ref().and_then(|_| read(&runtime(name, "json"))).or(Some(written))
 }
 
-/// Why not, if it does not pass.
+/// Runs a health check. `of` is the unit for `Check::Runs`.
 pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
     let seen = match check {
         Check::Http { address, path, host } => return http::healthy(*address, path, host.as_deref()),
-        // A whole connection would be a line in the server's log each time.
+        // A completed connection would add a line to the server's log each time.
         Check::Tcp(address) if net::knock(&[*address].into(), LIMIT).into_values().any(|open| open) => return Ok(()),
         Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
         Check::Nfs(address) => return nfs::answers(*address),
         Check::Command(run) => {
-            let said = match command::unprivileged(run, LIMIT) {
+            let message = match command::unprivileged(run, LIMIT) {
                 Ok(output) if output.success => return Ok(()),
                 Ok(output) => net::tame(&(output.stderr + &output.stdout)),
                 Err(error) => error.to_string(),
             };
-            return Err(Note::new("service-command-fails").with("command", run.join(" ")).with("said", said));
+            return Err(Note::new("service-command-fails").with("command", run.join(" ")).with("said", message));
         }
         Check::Session { address, tls, exchange } => return session::passes(*address, tls.as_ref(), exchange),
         Check::All(checks) => return checks.iter().try_for_each(|check| passes(check, of)),
@@ -61,35 +61,37 @@ pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
     seen.and_then(|seen| seen.note).map_or(Ok(()), Err)
 }
 
-/// The same, and it listens where the gateways come.
+/// Like [`passes`], but the ports that the gateways connect to must also be open.
 pub(crate) fn ready(check: &Check, published: &[SocketAddr]) -> Result<(), Note> {
     passes(check, None)?;
     published.iter().try_for_each(|address| passes(&Check::Tcp(*address), None))
 }
 
-/// The unit in which a new version runs beside this one, where its service has a spare port.
+/// The unit of this unit's temporary instance, if the service has a spare port.
 pub fn unit_beside(unit: &str) -> Option<String> {
     read(&spec_file(&beside(of_unit(unit)?)))?.unit
 }
 
-/// The unit of the server that a keeper's unit runs.
+/// The server unit that a lease controller's unit manages.
 pub fn kept_by(unit: &str) -> Option<String> {
     read(&spec_file(wire::singleton::of_keeper(unit)?))?.unit
 }
 
-/// Whether the server that runs passes its check.
+/// Whether the running server passes its health check.
 pub(crate) fn works(name: &str) -> bool {
     spec(name).is_some_and(|spec| passes(&spec.check, spec.unit.as_deref()).is_ok())
 }
 
-/// Whether all its published ports refuse connections at this moment. Those of a server that is merely busy stay silent.
+/// Whether all its published ports refuse connections now. The ports of a busy server time out instead.
 pub fn has_ended(name: &str) -> bool {
     let ports: BTreeSet<_> = spec(name).into_iter().flat_map(|spec| spec.published).collect();
     let begun = Instant::now();
-    !ports.is_empty() && !net::knock(&ports, REFUSAL).into_values().any(|open| open) && begun.elapsed() < REFUSAL
+    !ports.is_empty()
+        && !net::knock(&ports, REFUSAL_TIMEOUT).into_values().any(|open| open)
+        && begun.elapsed() < REFUSAL_TIMEOUT
 }
 
-pub(crate) fn judged(name: &str, notes: bool) -> ProbeResult {
+pub(crate) fn probe_instance(name: &str, notes: bool) -> ProbeResult {
     let Some(spec) = spec(name) else { return ProbeResult::bad(Note::new("service-missing").with("service", name)) };
     let begun = Instant::now();
     let passed = passes(&spec.check, spec.unit.as_deref());
@@ -98,14 +100,14 @@ pub(crate) fn judged(name: &str, notes: bool) -> ProbeResult {
         Err(_) if begun.elapsed() > LIMIT * 9 / 10 => Outcome::TimedOut,
         Err(_) => Outcome::Failed,
     };
-    let unwell = |why: &Note| {
+    let unhealthy = |why: &Note| {
         let log = spec.unit.as_deref().unwrap_or("none");
         ProbeResult::bad(Note::new("service-unwell").with("service", name).with("unit", log).with_note("why", why))
     };
     if spec.unit.is_some() && runtime(name, "out").exists() {
         // The checks of the previous process say nothing about the next one.
         histories().remove(name);
-        return unwell(&passed.err().unwrap_or_else(|| Note::new("service-out"))).reading(DRAINS, "yes");
+        return unhealthy(&passed.err().unwrap_or_else(|| Note::new("service-out"))).reading(DRAINS, "yes");
     }
     let seen = Path::new(SEEN_DIR).join(format!("service-{name}"));
     let awaited = spec.unit.is_none() && !seen.exists();
@@ -123,9 +125,9 @@ pub(crate) fn judged(name: &str, notes: bool) -> ProbeResult {
         Err(_) if awaited => ProbeResult::good().reading(AWAITED, "yes"),
         Err(why) => match condition {
             Condition::Delayed if notes => ProbeResult::good(),
-            Condition::Delayed | Condition::Slow => unwell(&why).reading(SLOW, "yes").reading(DRAINS, "yes"),
-            Condition::Hung => unwell(&why).reading(SLOW, "yes"),
-            Condition::Healthy | Condition::Failed => unwell(&why),
+            Condition::Delayed | Condition::Slow => unhealthy(&why).reading(SLOW, "yes").reading(DRAINS, "yes"),
+            Condition::Hung => unhealthy(&why).reading(SLOW, "yes"),
+            Condition::Healthy | Condition::Failed => unhealthy(&why),
         },
     }
 }
@@ -134,7 +136,7 @@ fn histories() -> MutexGuard<'static, BTreeMap<String, CheckHistory>> {
     HISTORIES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Why a server that somebody else starts must not get this check: it would be taken out, and all others with it.
+/// Rejects a new check that a healthy, externally managed server fails. It would take every instance out of service.
 pub fn refuses(name: &str, check: &Check, published: &[SocketAddr]) -> Option<Note> {
     let present = spec(name).filter(|present| present.check != *check || present.published != published)?;
     passes(&present.check, present.unit.as_deref()).ok()?;

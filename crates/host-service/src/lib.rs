@@ -14,7 +14,7 @@ use wire::service::{BESIDE, Check, beside, spec_file};
 use wire::{Note, code};
 
 pub use instance::{has_ended, kept_by, refuses, unit_beside};
-use instance::{judged, read, runtime};
+use instance::{probe_instance, read, runtime};
 
 pub fn probe(name: &str, notes: bool) -> ProbeResult {
     let result = probe_server(name, notes);
@@ -37,9 +37,9 @@ pub fn timed_out(name: &str) -> ProbeResult {
 
 fn probe_server(name: &str, notes: bool) -> ProbeResult {
     if let Some(spec) = read(&spec_file(name)).filter(|spec| spec.once) {
-        return crate::singleton::state::probe(name, &spec.unit.unwrap_or_default(), || judged(name, notes));
+        return crate::singleton::state::probe(name, &spec.unit.unwrap_or_default(), || probe_instance(name, notes));
     }
-    let (seen, beside) = (judged(name, notes), beside(name));
+    let (seen, beside) = (probe_instance(name, notes), beside(name));
     match ["json", "out"].map(|ending| runtime(&beside, ending).exists()) {
         [false, _] => seen,
         [true, out] => seen.reading(BESIDE, if out { "drain" } else { "ready" }),

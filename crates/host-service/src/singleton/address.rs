@@ -1,4 +1,4 @@
-//! The addresses of a host that runs a service: the one that moves with it, and those by which bricks know the host.
+//! The addresses of a singleton service's host: the service's virtual IP, and the source addresses that bricks see.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, UdpSocket};
@@ -10,10 +10,10 @@ use host_system::vip::{Vip, announce};
 use host_system::{Error, clock};
 use ipnet::IpNet;
 
-/// A former host that thaws answers for the address until its keeper has looked.
-const ANNOUNCE: Duration = Duration::from_secs(2);
+/// Repeated, because a former holder that thaws answers for the address until its lease controller's next round.
+const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Its own, and where the kernel would send to a brick from another one, that too.
+/// The host's own address, and any other source address that the kernel would use to reach a brick.
 pub(super) fn towards_bricks(site: &OnceSite) -> BTreeSet<IpAddr> {
     let source = |brick: &String| {
         let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
@@ -28,7 +28,7 @@ pub(super) fn towards_bricks(site: &OnceSite) -> BTreeSet<IpAddr> {
         .collect()
 }
 
-/// Holds it until that moment, when the kernel takes it away. `announced`: when that was done last.
+/// Holds the virtual IP until `until`, when the kernel removes it. `announced` is the time of the last announcement.
 pub(super) fn hold(
     vip: IpNet,
     site: &OnceSite,
@@ -39,7 +39,7 @@ pub(super) fn hold(
     let interface = own.and_then(|own| interface_of(*own));
     let vip = on(vip, interface.ok_or_else(|| Error::Damaged("no interface has the host's address".to_owned()))?);
     vip.hold(until)?;
-    if announced.is_none_or(|at| clock::now() >= at + ANNOUNCE) {
+    if announced.is_none_or(|at| clock::now() >= at + ANNOUNCE_INTERVAL) {
         *announced = Some(clock::now());
         announce(&vip)?;
     }

@@ -1,4 +1,4 @@
-//! The fence at a brick: the kernel refuses the hosts that etcd says may run a service without its lease.
+//! The fence on a brick host: the kernel rejects hosts that, according to etcd, may run a service without its lease.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -18,33 +18,33 @@ use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::PORT;
 use wire::{Note, STATE_DIR};
 
-use super::{Link, ROUND, records, release};
+use super::{Link, ROUND_INTERVAL, records, release};
 
 const TABLE: &str = "inet quorate_fence";
-const SEEN: &str = "/run/quorate-fence/seen.json";
-/// While it refuses anybody its rules are loaded so often, for a firewall's reload may have flushed them.
-const AGAIN: Duration = Duration::from_secs(1);
-/// So long it may have failed to follow etcd: longer than an election.
-const PATIENCE: Duration = Duration::from_secs(6);
+const STATUS_FILE: &str = "/run/quorate-fence/seen.json";
+/// While any host is fenced, the rules are reloaded at this interval, because a firewall reload may flush them.
+const RELOAD_INTERVAL: Duration = Duration::from_secs(1);
+/// How long the fence may fail to sync with etcd, which is longer than an election. Also the timeout for `nft`.
+const SYNC_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// Addresses by `SERVICE/HOST`.
 type Refused = BTreeMap<String, Vec<IpAddr>>;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct FenceFacts {
-    /// When it last was as etcd says.
+    /// The time of the last successful sync with etcd.
     at: Duration,
     error: Option<String>,
     refused: Refused,
 }
 
-/// For the next boot, when etcd may not answer before the brick does.
-fn kept() -> PathBuf {
+/// Stores the fenced hosts for the next boot, when the brick may be up before etcd.
+fn saved_path() -> PathBuf {
     Path::new(STATE_DIR).join("fenced.json")
 }
 
 fn wanted(site: &OnceSite, all: &[(String, Records)]) -> Refused {
-    // A host that was lost for good never takes its key back, and another one may get its address.
+    // A permanently lost host never deletes its key, and another host may get its address.
     let of_another =
         |host: &str, address: &IpAddr| site.addresses.iter().any(|(other, own)| own == address && other != host);
     let of = |(service, records): &(String, Records)| {
@@ -58,7 +58,7 @@ fn wanted(site: &OnceSite, all: &[(String, Records)]) -> Refused {
     all.iter().flat_map(of).collect()
 }
 
-/// A reset, for what is merely dropped would be sent again when the fence is gone.
+/// Rejects with a reset, because dropped packets would be retransmitted after the fence is lifted.
 fn rules(refused: &Refused) -> String {
     let addresses: BTreeSet<_> = refused.values().flatten().collect();
     let rule = |address| format!("add rule {TABLE} input ip saddr {address} tcp dport {PORT} reject with tcp reset\n");
@@ -67,31 +67,31 @@ fn rules(refused: &Refused) -> String {
 }
 
 fn load(refused: &Refused) -> Result<(), Error> {
-    command::succeed("nft", &[&rules(refused)], PATIENCE).map(drop)
+    command::succeed("nft", &[&rules(refused)], SYNC_TIMEOUT).map(drop)
 }
 
-/// Refuses those that it refused last.
+/// Restores the last saved rules.
 ///
 /// # Errors
-/// When the kernel does not take the rules.
+/// When the kernel rejects the rules.
 pub fn starting() -> Result<(), Error> {
-    load(&read(kept()).unwrap_or_default())
+    load(&read(saved_path()).unwrap_or_default())
 }
 
-/// When its unit is taken back.
+/// Removes the rules and their state, when the unit is uninstalled.
 pub fn lift() -> Result<(), Error> {
-    let _ = fs::remove_file(kept());
-    let _ = Path::new(SEEN).parent().map(fs::remove_dir_all);
-    command::succeed("nft", &[&format!("add table {TABLE}\ndelete table {TABLE}")], PATIENCE).map(drop)
+    let _ = fs::remove_file(saved_path());
+    let _ = Path::new(STATUS_FILE).parent().map(fs::remove_dir_all);
+    command::succeed("nft", &[&format!("add table {TABLE}\ndelete table {TABLE}")], SYNC_TIMEOUT).map(drop)
 }
 
-/// Runs until the program is replaced.
+/// Syncs the rules with etcd until the binary is replaced.
 ///
 /// # Errors
 /// When its files cannot be read or written.
 pub fn watch() -> Result<(), Error> {
     let mut link = Link::new(FENCE.into())?;
-    let mut seen = FenceFacts { at: clock::now(), error: None, refused: read(kept()).unwrap_or_default() };
+    let mut seen = FenceFacts { at: clock::now(), error: None, refused: read(saved_path()).unwrap_or_default() };
     let mut loaded = clock::now();
     while !superseded() {
         link.refresh();
@@ -99,33 +99,33 @@ pub fn watch() -> Result<(), Error> {
         if seen.error.is_none() {
             seen.at = clock::now();
         }
-        if !seen.refused.is_empty() && clock::now() >= loaded + AGAIN {
+        if !seen.refused.is_empty() && clock::now() >= loaded + RELOAD_INTERVAL {
             load(&seen.refused)?;
             loaded = clock::now();
         }
-        publish(SEEN, &seen)?;
-        thread::sleep(ROUND);
+        publish(STATUS_FILE, &seen)?;
+        thread::sleep(ROUND_INTERVAL);
     }
     Ok(())
 }
 
-/// The holder is told last: by then it holds, also after a loss of power.
+/// The acknowledgement to the lease holder comes last, when the rules are loaded and would survive a power loss.
 fn follow(link: &mut Link, refused: &mut Refused) -> Result<(), Error> {
     let of_etcd = |trouble| Error::Damaged(format!("etcd: {trouble}"));
     let range = link.range().map_err(of_etcd)?;
     let all: Vec<_> = link.site.services.iter().map(|service| (service.clone(), records(service, &range))).collect();
     let (wanted, host) = (wanted(&link.site, &all), link.site.host.clone());
-    let owed: Vec<_> = all.iter().filter(|(_, records)| records.lacks(&host)).collect();
-    if wanted != *refused || !owed.is_empty() {
+    let unacknowledged: Vec<_> = all.iter().filter(|(_, records)| records.lacks(&host)).collect();
+    if wanted != *refused || !unacknowledged.is_empty() {
         load(&wanted)?;
-        store::replace(&kept(), &serde_json::to_vec(&wanted).unwrap_or_default(), 0o644)?;
+        store::replace(&saved_path(), &serde_json::to_vec(&wanted).unwrap_or_default(), 0o644)?;
         tracing::info!(refused = ?wanted, "changed");
         *refused = wanted;
     }
-    release::of_abandoned(link, &range).map_err(of_etcd)?;
-    owed.into_iter().try_for_each(|(service, _)| {
+    release::release_abandoned(link, &range).map_err(of_etcd)?;
+    unacknowledged.into_iter().try_for_each(|(service, _)| {
         let (key, revision) = (Key::Fenced(&host).of(service), range.revision.to_string());
-        link.ask(|etcd, deadline| etcd.put(&key, revision.as_bytes(), deadline)).map(drop).map_err(of_etcd)
+        link.request(|etcd, deadline| etcd.put(&key, revision.as_bytes(), deadline)).map(drop).map_err(of_etcd)
     })
 }
 
@@ -134,9 +134,9 @@ pub fn probe() -> ProbeResult {
     if !runs.ok {
         return runs;
     }
-    let seen = read::<FenceFacts>(Path::new(SEEN)).unwrap_or_default();
+    let seen = read::<FenceFacts>(Path::new(STATUS_FILE)).unwrap_or_default();
     let result = match seen.error {
-        _ if clock::now() < seen.at + PATIENCE => ProbeResult::good(),
+        _ if clock::now() < seen.at + SYNC_TIMEOUT => ProbeResult::good(),
         Some(error) => ProbeResult::bad(Note::new("fence-fails").with("error", error)),
         None => ProbeResult::bad(Note::new("fence-silent")),
     };
@@ -148,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_host_without_the_lease_is_refused_and_none_that_has_got_its_address() {
+    fn hosts_without_the_lease_are_fenced_except_at_reassigned_addresses() {
         let keys = [
             (Key::Lease, "b"),
             (Key::Runs("a"), "u 10.0.0.1 10.0.0.9"),

@@ -1,4 +1,4 @@
-//! Whether this host's network is impaired. The queries can take a second, which a keeper cannot spare from its lease.
+//! Whether this host's network is impaired. The queries can take a second, too long for the loop that renews the lease.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -1,4 +1,4 @@
-//! The keeper of one service: it looks, asks [`Keeper`] what to do, and does that.
+//! The lease controller of one singleton service: it observes, lets [`Keeper`] decide, and executes the decision.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -16,10 +16,10 @@ use wire::singleton::SITE;
 use super::release::release;
 use super::server::Unit;
 use super::state::{self, State};
-use super::{Link, ROUND, address, impairment, records};
+use super::{Link, ROUND_INTERVAL, address, impairment, records};
 
-/// After an order: the next one may follow.
-const SOON: Duration = Duration::from_millis(100);
+/// The shorter interval after an order, because another one may follow.
+const FOLLOW_UP_INTERVAL: Duration = Duration::from_millis(100);
 
 struct Driver<'a> {
     service: &'a str,
@@ -30,7 +30,7 @@ struct Driver<'a> {
     is_impaired: Arc<AtomicBool>,
 }
 
-/// Runs until its unit is told to end. `stop`: how long the server may take for that.
+/// Runs until its unit is stopped. `stop` is the time that the server may take to stop.
 ///
 /// # Errors
 /// When its files cannot be read or written.
@@ -41,22 +41,22 @@ pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> 
     let keeper = Keeper::new(&link.site.host, stop, before, clock::now());
     let mut driver =
         Driver { service, link, keeper, unit: Unit::new(service, server), vip, is_impaired: impairment::watch() };
-    let (mut announced, mut said) = (None, None);
+    let (mut announced, mut logged) = (None, None);
     loop {
         let _ = sd_notify::notify(&[NotifyState::Watchdog]);
         let seen = driver.read();
         let order = driver.decide(seen.as_ref().ok());
-        // The address is there before the server, which may listen at it.
+        // The address is added before the server starts, because the server may bind to it.
         let held = match (vip, driver.keeper.may_run()) {
             (Some(vip), Some(until)) => address::hold(vip, &driver.link.site, until, &mut announced),
             (Some(vip), None) => address::leave(vip).map(|()| announced = None),
             (None, _) => Ok(()),
         };
         if let Some(order) = order {
-            driver.carry_out(order, seen.as_ref().ok())?;
+            driver.execute(order, seen.as_ref().ok())?;
         }
         let activity = driver.keeper.activity().clone();
-        if said.replace((activity.clone(), order)) != Some((activity.clone(), order)) {
+        if logged.replace((activity.clone(), order)) != Some((activity.clone(), order)) {
             tracing::info!(?activity, ?order, "changed");
         }
         let (etcd, address) =
@@ -65,29 +65,30 @@ pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> 
         State { process, at, term, activity, etcd, address }.write(service)?;
         match order {
             Some(Order::End) => return Ok(()),
-            Some(_) => thread::sleep(SOON),
-            None => thread::sleep(ROUND),
+            Some(_) => thread::sleep(FOLLOW_UP_INTERVAL),
+            None => thread::sleep(ROUND_INTERVAL),
         }
     }
 }
 
 impl Driver<'_> {
-    /// Renews the lease, too.
+    /// Renews the lease, and reads the service's keys.
     fn read(&mut self) -> Result<Records, Trouble> {
         self.link.refresh();
-        let asked = clock::now();
-        let keep = |term: failover::singleton::Term| self.link.ask(|etcd, deadline| etcd.keep(term.lease, deadline));
+        let sent_at = clock::now();
+        let keep =
+            |term: failover::singleton::Term| self.link.request(|etcd, deadline| etcd.keep(term.lease, deadline));
         let renewed = self.keeper.term().map(keep).transpose()? == Some(true);
         let range = self.link.range()?;
         if renewed {
-            self.keeper.renewed(asked);
+            self.keeper.renewed(sent_at);
         }
         Ok(records(self.service, &range))
     }
 
     fn decide(&mut self, records: Option<&Records>) -> Option<Order> {
         // No time is spent on a check while the lease runs out.
-        let server = self.unit.look(records.is_some() && self.keeper.may_run().is_some());
+        let server = self.unit.observe(records.is_some() && self.keeper.may_run().is_some());
         let storage = shared_mount::probe().ok;
         // An impaired host also hands the service over, and runs it only if no other host does.
         let maintenance = maintained().has(&self.link.site.host) || self.is_impaired.load(Ordering::Relaxed);
@@ -105,7 +106,7 @@ impl Driver<'_> {
         })
     }
 
-    fn carry_out(&mut self, order: Order, seen: Option<&Records>) -> Result<(), Error> {
+    fn execute(&mut self, order: Order, seen: Option<&Records>) -> Result<(), Error> {
         let done = match order {
             Order::Start => return self.unit.start(),
             Order::Stop => {
@@ -118,10 +119,10 @@ impl Driver<'_> {
             }
             Order::End => Ok(()),
             Order::Claim => self.claim(),
-            Order::Tell => self.tell(),
+            Order::Tell => self.publish_serving(),
             Order::Release => seen.map_or(Ok(()), |seen| self.release(seen)),
         };
-        // The next look tells whether it was done.
+        // The next round shows whether it took effect.
         if let Err(trouble) = done {
             tracing::warn!(%trouble, ?order, "etcd did not answer");
         }
@@ -129,33 +130,33 @@ impl Driver<'_> {
     }
 
     fn claim(&mut self) -> Result<(), Trouble> {
-        let (asked, site) = (clock::now(), &self.link.site);
+        let (sent_at, site) = (clock::now(), &self.link.site);
         let addresses: Vec<_> = address::towards_bricks(site).iter().map(ToString::to_string).collect();
         let value = format!("{} {}", self.unit.name, addresses.join(" ")).into();
         let runs = Change::Put { key: Key::Runs(&site.host).of(self.service), value, lease: None };
         let (key, value) = (Key::Lease.of(self.service), site.host.clone().into());
-        let lease = self.link.ask(|etcd, deadline| etcd.grant(LEASE.as_secs(), deadline))?;
+        let lease = self.link.request(|etcd, deadline| etcd.grant(LEASE.as_secs(), deadline))?;
         let txn = Txn {
             compares: vec![Compare::Created { key: key.clone(), revision: 0 }],
             changes: vec![Change::Put { key, value, lease: Some(lease) }, runs],
         };
-        if let Swap::Done(revision) = self.link.ask(|etcd, deadline| etcd.txn(&txn, deadline))? {
-            self.keeper.claimed(lease, revision, asked);
+        if let Swap::Done(revision) = self.link.request(|etcd, deadline| etcd.txn(&txn, deadline))? {
+            self.keeper.claimed(lease, revision, sent_at);
         }
         Ok(())
     }
 
-    fn tell(&mut self) -> Result<(), Trouble> {
+    fn publish_serving(&mut self) -> Result<(), Trouble> {
         let Some(term) = self.keeper.term() else { return Ok(()) };
         let txn = Txn {
             compares: vec![Compare::Modified { key: Key::Lease.of(self.service), revision: term.revision }],
             changes: vec![Change::Put { key: Key::Serves.of(self.service), value: vec![], lease: Some(term.lease) }],
         };
-        self.link.ask(|etcd, deadline| etcd.txn(&txn, deadline)).map(drop)
+        self.link.request(|etcd, deadline| etcd.txn(&txn, deadline)).map(drop)
     }
 
     fn release(&mut self, seen: &Records) -> Result<(), Trouble> {
-        // Nothing may start it again once the others take it for ended.
+        // The server must not start again once other hosts consider it stopped.
         self.unit.stop();
         if self.unit.is_gone() { release(&mut self.link, self.service, seen) } else { Ok(()) }
     }

@@ -1,4 +1,5 @@
-//! Services that run once, on a host: the keeper that carries out what [`failover::singleton`] decides, and the fence at a brick.
+//! Singleton services: the lease controller, which executes the decisions of [`failover::singleton`], and the bricks'
+//! fence.
 
 mod address;
 pub mod fence;
@@ -17,12 +18,12 @@ use host_etcd::{Answering, Client, Range, Trouble};
 use host_system::Error;
 use host_system::json_file::{configured, read};
 
-/// From one look to the next.
-const ROUND: Duration = Duration::from_millis(400);
-/// For one question: long enough to try three members.
-const ASK: Duration = Duration::from_millis(1600);
+/// The interval between rounds.
+const ROUND_INTERVAL: Duration = Duration::from_millis(400);
+/// For one request: long enough to try three members.
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(1600);
 
-/// The way to etcd of a daemon that outlives its members and certificates.
+/// The etcd connection of a daemon that outlives changes of members and certificates.
 struct Link {
     path: PathBuf,
     site: OnceSite,
@@ -35,7 +36,7 @@ impl Link {
         Ok(Self { site: configured(&path)?, path, client: None, answering: Answering::default() })
     }
 
-    /// Takes up what it is told now. The file goes before the unit, where a service leaves.
+    /// Reloads the configuration. A missing file is ignored, because removing a service deletes it before the unit.
     fn refresh(&mut self) {
         if let Some(site) = read::<OnceSite>(&self.path) {
             if site.etcd != self.site.etcd {
@@ -45,16 +46,16 @@ impl Link {
         }
     }
 
-    fn ask<A>(&mut self, question: impl FnOnce(&Client, Instant) -> Result<A, Trouble>) -> Result<A, Trouble> {
+    fn request<A>(&mut self, operation: impl FnOnce(&Client, Instant) -> Result<A, Trouble>) -> Result<A, Trouble> {
         let client = self.client.take().map_or_else(|| Client::beside(&self.site.etcd, &self.answering), Ok)?;
-        let answer = question(&client, Instant::now() + ASK)?;
+        let answer = operation(&client, Instant::now() + REQUEST_TIMEOUT)?;
         // After a failure the certificates are read again.
         self.client = Some(client);
         Ok(answer)
     }
 
     fn range(&mut self) -> Result<Range, Trouble> {
-        self.ask(|etcd, deadline| etcd.range(wire::singleton::PREFIX, deadline))
+        self.request(|etcd, deadline| etcd.range(wire::singleton::PREFIX, deadline))
     }
 }
 

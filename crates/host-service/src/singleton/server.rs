@@ -1,4 +1,4 @@
-//! The server's unit as its keeper drives it. Nothing here waits for it: the lease must be renewed meanwhile.
+//! Controls the server's unit for the lease controller. Nothing here waits for it, because the lease must be renewed.
 
 use std::fs;
 use std::thread::{self, JoinHandle};
@@ -13,7 +13,7 @@ use wire::singleton::permit;
 
 use crate::instance;
 
-const SYSTEMCTL: Duration = Duration::from_secs(3);
+const SYSTEMCTL_TIMEOUT: Duration = Duration::from_secs(3);
 
 pub(super) struct Unit<'a> {
     service: &'a str,
@@ -27,16 +27,16 @@ impl<'a> Unit<'a> {
     }
 
     pub fn is_gone(&self) -> bool {
-        !self.starts() && !processes::runs(self.name) && at_rest(self.name)
+        !self.is_starting() && !processes::runs(self.name) && at_rest(self.name)
     }
 
-    fn starts(&self) -> bool {
+    fn is_starting(&self) -> bool {
         self.start.as_ref().is_some_and(|start| !start.is_finished())
     }
 
     /// `check`: whether there is time for its health check.
-    pub fn look(&self, check: bool) -> Server {
-        if self.starts() {
+    pub fn observe(&self, check: bool) -> Server {
+        if self.is_starting() {
             return Server::Starts;
         }
         if processes::runs(self.name) && active(self.name).ok {
@@ -47,7 +47,7 @@ impl<'a> Unit<'a> {
         }
         // A package's unit may leave processes behind.
         if at_rest(self.name) {
-            self.order(&["kill", "--signal=KILL"]);
+            self.run_systemctl(&["kill", "--signal=KILL"]);
         }
         Server::Unwell
     }
@@ -63,24 +63,24 @@ impl<'a> Unit<'a> {
         Ok(())
     }
 
-    /// From now on nobody can start it, also where that was ordered before.
+    /// Prevents any further start, including one that is already queued.
     pub fn forbid(&self) {
         let _ = fs::remove_file(permit(self.service));
     }
 
     pub fn stop(&self) {
         self.forbid();
-        self.order(&["stop", "--no-block"]);
+        self.run_systemctl(&["stop", "--no-block"]);
     }
 
     pub fn kill(&self) {
         self.forbid();
-        self.order(&["kill", "--signal=KILL"]);
-        self.order(&["stop", "--no-block"]);
+        self.run_systemctl(&["kill", "--signal=KILL"]);
+        self.run_systemctl(&["stop", "--no-block"]);
     }
 
-    /// The next look tells what has come of it.
-    fn order(&self, words: &[&str]) {
-        let _ = command::run("systemctl", &[words, &[self.name]].concat(), SYSTEMCTL);
+    /// Ignores errors, because the next round observes the result.
+    fn run_systemctl(&self, arguments: &[&str]) {
+        let _ = command::run("systemctl", &[arguments, &[self.name]].concat(), SYSTEMCTL_TIMEOUT);
     }
 }

@@ -1,4 +1,4 @@
-//! What a keeper leaves for its probe, for the hooks of its unit, and for the next keeper.
+//! The state that a lease controller saves for its probe, its unit's hooks and its next process.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -18,11 +18,11 @@ use super::server::Unit;
 use super::{address, release};
 use crate::instance::runtime;
 
-/// Longer than a round in which every question runs out of time.
-const STALE: Duration = Duration::from_secs(8);
-/// So long a keeper's start waits for etcd, the storage or the bricks. It goes on waiting by itself.
-const PATIENCE: Duration = Duration::from_secs(10);
-const PAUSE: Duration = Duration::from_millis(50);
+/// Longer than a round in which every request times out.
+const STALE_AGE: Duration = Duration::from_secs(8);
+/// How long the start hook waits for etcd, the storage or the bricks. The lease controller keeps waiting afterwards.
+const START_TIMEOUT: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct State {
@@ -51,10 +51,10 @@ fn ending_file(service: &str) -> PathBuf {
     runtime(service, "ending")
 }
 
-/// What the keeper's unit was told.
+/// Whether the lease controller's unit is being stopped or restarted.
 pub(super) fn ending(service: &str) -> Option<Ending> {
-    let told = fs::read_to_string(ending_file(service)).ok()?;
-    Some(if told == "restart" { Ending::Restart } else { Ending::Stop })
+    let request = fs::read_to_string(ending_file(service)).ok()?;
+    Some(if request == "restart" { Ending::Restart } else { Ending::Stop })
 }
 
 fn main_process() -> Option<u32> {
@@ -65,10 +65,10 @@ fn main_process() -> Option<u32> {
         .filter(|process: &u32| Path::new("/proc").join(process.to_string()).exists())
 }
 
-/// Waits until the server works here, or is another host's business.
+/// Waits until the server is healthy on this host, or another host holds the lease.
 ///
 /// # Errors
-/// When it has failed here.
+/// When the server has failed on this host.
 pub fn started(service: &str) -> Result<(), Error> {
     let begun = clock::now();
     while let Some(process) = main_process() {
@@ -76,30 +76,30 @@ pub fn started(service: &str) -> Result<(), Error> {
             Some(Activity::Serves | Activity::Standby { holder: Some(_), .. }) => break,
             Some(Activity::Rests) => return Err(Error::Noted(Note::new("service-ended"))),
             Some(Activity::Changes) if shared_mount::probe().ok => {}
-            _ if clock::now() >= begun + PATIENCE => break,
+            _ if clock::now() >= begun + START_TIMEOUT => break,
             _ => {}
         }
-        thread::sleep(PAUSE);
+        thread::sleep(POLL_INTERVAL);
     }
     Ok(())
 }
 
-/// Has the keeper stop its server, and waits for its end.
+/// Tells the lease controller to stop its server, and waits until the controller exits.
 ///
 /// # Errors
-/// When it cannot be told.
+/// When the request cannot be written.
 pub fn stopping(service: &str) -> Result<(), Error> {
     write_flag(&ending_file(service), if systemd::told_to_stop(&keeper(service)) { "stop" } else { "restart" })?;
     while main_process().is_some() {
-        thread::sleep(PAUSE);
+        thread::sleep(POLL_INTERVAL);
     }
     Ok(())
 }
 
-/// Ends what a keeper has left.
+/// Cleans up after a lease controller has exited.
 ///
 /// # Errors
-/// When the address cannot be given up; the kernel ends it with the lease.
+/// When the address cannot be released. The kernel then removes it when the lease expires.
 pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Error> {
     let _ = fs::remove_file(ending_file(service));
     let unit = Unit::new(service, server);
@@ -108,11 +108,11 @@ pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Er
         unit.kill();
     }
     let left = vip.map_or(Ok(()), address::leave);
-    // systemd runs no `ExecStop` for one that is still starting.
+    // systemd runs no `ExecStop` for a unit that is still starting.
     if State::read(service).is_some_and(|state| state.term.is_some()) && systemd::told_to_stop(&keeper(service)) {
         let begun = clock::now();
-        while !unit.is_gone() && clock::now() < begun + STALE {
-            thread::sleep(PAUSE);
+        while !unit.is_gone() && clock::now() < begun + STALE_AGE {
+            thread::sleep(POLL_INTERVAL);
         }
         if unit.is_gone() {
             release::after_keeper(service);
@@ -121,16 +121,16 @@ pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Er
     left
 }
 
-/// Whether the server works here, as `judged` says, or this host could take over.
+/// Passes if the server runs here and `judged` passes, or if this host could take over.
 pub(crate) fn probe(service: &str, server: &str, judged: impl FnOnce() -> ProbeResult) -> ProbeResult {
     let own = keeper(service);
     let runs = unit::active(&own);
-    // Its own start lasts as long as its server's.
+    // The lease controller's unit is still starting for as long as its server is.
     if !runs.ok && !host_system::processes::runs(&own) {
         return runs;
     }
     let note = |code| Note::new(code).with("service", service);
-    let Some(state) = State::read(service).filter(|state| clock::now() < state.at + STALE) else {
+    let Some(state) = State::read(service).filter(|state| clock::now() < state.at + STALE_AGE) else {
         return ProbeResult::bad(note("once-keeper-silent").with("unit", own));
     };
     ProbeResult::bad(match (state.activity, state.address) {
