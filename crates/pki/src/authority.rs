@@ -1,4 +1,4 @@
-//! The authorities: who signs what, and for how long.
+//! The root and intermediate CAs.
 
 use rcgen::{BasicConstraints, CertificateParams, IsCa, Issuer, KeyPair, KeyUsagePurpose, PublicKeyData};
 use secret::Secret;
@@ -8,7 +8,7 @@ use time::OffsetDateTime;
 use crate::error::Error;
 use crate::{name, read, template};
 
-/// The authority that every host trusts, for ten years. Its key never goes to a host.
+/// The root CA that every host trusts, valid for ten years. Its key is never sent to a host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Root {
     /// PEM.
@@ -17,7 +17,7 @@ pub struct Root {
     pub key: Secret,
 }
 
-/// The authority that issues leaf certificates, signed by the root, for five years. It cannot make further authorities.
+/// The CA that issues leaf certificates, signed by the root and valid for five years. It cannot sign other CAs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Intermediate {
     /// PEM.
@@ -26,10 +26,10 @@ pub struct Intermediate {
     pub key: Secret,
 }
 
-/// Makes a root for a cluster.
+/// Creates a root CA for a cluster.
 ///
 /// # Errors
-/// When the cluster's name is no DNS label, or no key can be made.
+/// When the cluster's name is not a DNS label, or key generation fails.
 pub fn new_root(cluster: &str, now: OffsetDateTime) -> Result<Root, Error> {
     let params = authority(&format!("{} root", name::cluster(cluster)?), now, template::ROOT_DAYS, None, 1)?;
     let key = template::key()?;
@@ -38,18 +38,18 @@ pub fn new_root(cluster: &str, now: OffsetDateTime) -> Result<Root, Error> {
     Ok(Root { certificate: certificate.pem(), key: Secret::new(key.serialize_pem()) })
 }
 
-/// Makes an intermediate, signed by the root.
+/// Creates an intermediate CA, signed by the root.
 ///
 /// # Errors
-/// When the root cannot be read, has expired, or its key is not its certificate's.
+/// When the root is unreadable, has expired, or its key does not match its certificate.
 pub fn new_intermediate(cluster: &str, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
     intermediate_with(&template::key()?, cluster, root, now)
 }
 
-/// The same intermediate for another five years. It keeps its key, so its [`anchor`] stays good.
+/// Renews an intermediate CA for five years. It keeps its key, so its [`anchor`] stays valid.
 ///
 /// # Errors
-/// As of [`new_intermediate`].
+/// As [`new_intermediate`].
 pub fn prolonged(cluster: &str, key: &Secret, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
     intermediate_with(&key_of(key)?, cluster, root, now)
 }
@@ -63,8 +63,9 @@ fn intermediate_with(key: &KeyPair, cluster: &str, root: &Root, now: OffsetDateT
     })
 }
 
-/// An intermediate's name and key as a root of their own. Whoever trusts it accepts what this intermediate issues, and nothing
-/// else that its root stands for. It is self-signed, for OpenSSL ends a chain at nothing else unless it is told to.
+/// A trust anchor with an intermediate's name and key. A peer that trusts it accepts only this intermediate's
+/// certificates, and no others under the same root. It is self-signed, because by default OpenSSL ends a chain only at
+/// such a certificate.
 ///
 /// # Errors
 /// When the key cannot be read.
@@ -85,7 +86,7 @@ fn key_of(intermediate: &Secret) -> Result<KeyPair, Error> {
     })
 }
 
-/// An authority's parameters; below it stand at most `below` further authorities.
+/// The parameters of a CA certificate. `below` is its path length constraint.
 pub(crate) fn authority(
     common_name: &str,
     now: OffsetDateTime,
@@ -99,15 +100,15 @@ pub(crate) fn authority(
     Ok(params)
 }
 
-/// An authority, ready to sign.
+/// A CA that is ready to sign.
 pub(crate) struct Signer {
     issuer: Issuer<'static, KeyPair>,
-    /// What it signs must not outlive it.
+    /// The CA's expiry. Certificates that it signs must not outlive it.
     pub until: OffsetDateTime,
 }
 
 impl Signer {
-    /// Reads an authority and sees that it may sign now.
+    /// Loads a CA, and verifies that it can sign now.
     pub fn load(authority: &'static str, pem: &str, key: &Secret, now: OffsetDateTime) -> Result<Self, Error> {
         let unusable = |reason: String| Error::Authority { authority, reason };
         let blocks = read::blocks(pem).ok_or_else(|| unusable("its certificate is not in PEM format".to_owned()))?;
@@ -122,7 +123,7 @@ impl Signer {
         }
         let key =
             KeyPair::from_pem(key.expose()).map_err(|_| unusable("its key is not in PKCS#8 PEM format".to_owned()))?;
-        // A signature by another key would be noticed only by the peers, as a handshake that fails.
+        // A signature by another key would only show up later, as failed handshakes.
         if key.subject_public_key_info() != certificate.public_key().raw {
             return Err(unusable("its key does not match its certificate".to_owned()));
         }
@@ -130,7 +131,7 @@ impl Signer {
         Ok(Self { issuer, until })
     }
 
-    /// A certificate with these parameters for a key, PEM.
+    /// Signs a certificate for a key, and returns it as PEM.
     pub fn sign(&self, what: &'static str, params: &CertificateParams, key: &KeyPair) -> Result<String, Error> {
         let certificate =
             params.signed_by(key, &self.issuer).map_err(|e| Error::Make { what, reason: e.to_string() })?;

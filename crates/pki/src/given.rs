@@ -1,4 +1,4 @@
-//! Certificates that the operator brings for the gateways.
+//! Certificates that the operator supplies for the gateways.
 
 use rustls::client::verify_server_name;
 use rustls::pki_types::pem::PemObject;
@@ -11,10 +11,10 @@ use wire::{Note, code};
 
 use crate::read;
 
-/// The certificates of one text and the key of another, without whatever else stands in them: they may be one file.
+/// Extracts and validates a chain and its key. Other content is ignored, so both may come from one file.
 ///
 /// # Errors
-/// Why clients would not be served with them now.
+/// When they cannot be used to serve clients now.
 pub fn given(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(String, Secret), Note> {
     let certificates = blocks(certificates, "CERTIFICATE");
     if let Some(index) = certificates.iter().position(|block| validity(block).is_none()).filter(|index| *index > 0) {
@@ -34,7 +34,7 @@ pub fn given(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(S
     }
 }
 
-/// Whether a client that asks for this name takes the first certificate of a text.
+/// Whether the first certificate of a PEM text is valid for this name.
 pub fn covers(pem: &str, name: &str) -> bool {
     let Some(Ok(der)) = CertificateDer::pem_slice_iter(pem.as_bytes()).next() else { return false };
     let asked = ServerName::try_from(name.replace('*', "any"));
@@ -48,8 +48,8 @@ fn validity(pem: &str) -> Option<(OffsetDateTime, OffsetDateTime)> {
     Some(read::validity(&read::certificate(read::blocks(pem)?.first()?)?))
 }
 
-/// The blocks whose label ends so, in the strict form of RFC 7468. Line breaks in the text do not matter: files get
-/// joined without one, and pasting turns them into spaces.
+/// The blocks whose label ends with `suffix`, in the strict form of RFC 7468. Line breaks in the text do not matter:
+/// files get joined without one, and pasting turns them into spaces.
 fn blocks(text: &str, suffix: &str) -> Vec<String> {
     const LINE_LENGTH: usize = 64;
     let text: String = text.split_inclusive(['\n', '\r']).filter(|line| !line.trim_start().starts_with('#')).collect();

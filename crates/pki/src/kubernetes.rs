@@ -1,5 +1,5 @@
-//! Kubernetes' own authorities, and what they issue. They stand apart from the cluster's: Kubernetes believes the name and the
-//! group in any certificate of its authority, and every host has one of the cluster's.
+//! The Kubernetes CAs and their certificates. They are separate from the cluster's CA, because Kubernetes trusts the
+//! user and group in any certificate of its CA, and every host has a certificate of the cluster's.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -17,7 +17,7 @@ use crate::{name, template};
 pub const DAYS: i64 = template::LEAF_DAYS;
 pub const AUTHORITY_DAYS: i64 = template::ROOT_DAYS;
 
-/// Whom a certificate is for.
+/// The subject of a certificate.
 #[derive(Clone, Copy, Debug)]
 pub struct Holder<'a> {
     pub user: &'a str,
@@ -33,25 +33,25 @@ impl<'a> Holder<'a> {
     }
 }
 
-/// An authority that signs itself and issues leaves, for ten years.
+/// Creates a self-signed CA that issues leaves, valid for ten years.
 ///
 /// # Errors
-/// When no key can be made.
+/// When key generation fails.
 pub fn new_authority(common_name: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    let (params, key) = (authority(name::cut(common_name), now, AUTHORITY_DAYS, None, 0)?, template::key()?);
+    let (params, key) = (authority(name::truncate(common_name), now, AUTHORITY_DAYS, None, 0)?, template::key()?);
     let made = params.self_signed(&key).map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?;
     Ok(Intermediate { certificate: made.pem(), key: Secret::new(key.serialize_pem()) })
 }
 
-/// A key that signs tokens, and its public half.
+/// Generates a token signing key, and returns it with its public key.
 ///
 /// # Errors
-/// When none can be made.
+/// When key generation fails.
 pub fn new_signing_key() -> Result<(Secret, String), Error> {
     template::key().map(|key| (Secret::new(key.serialize_pem()), key.public_key_pem()))
 }
 
-/// The same of one that was made before.
+/// The public key of an existing signing key.
 pub fn public_half(key: &Secret) -> Option<String> {
     KeyPair::from_pem(key.expose()).ok().map(|key| key.public_key_pem())
 }
@@ -62,11 +62,11 @@ pub fn new_encryption_key() -> Keyring {
     Keyring::single(name, Secret::new(STANDARD.encode(rand::random::<[u8; 32]>())))
 }
 
-/// Issues a leaf alone. With `key`, where that can be read, it is for the same key as before: then one file changes, and no
-/// reader ever finds a pair that does not fit.
+/// Issues a leaf without its chain. If `key` is readable, it is reused: then only one file changes, and no reader ever
+/// finds a mismatched pair.
 ///
 /// # Errors
-/// When the authority cannot sign, or a subject is no name.
+/// When the CA cannot sign, or a subject is not a valid name.
 pub fn issue(
     by: &Intermediate,
     holder: Holder<'_>,
@@ -81,7 +81,7 @@ pub fn issue(
 /// Issues a certificate that cannot authenticate a client.
 ///
 /// # Errors
-/// As of [`issue`].
+/// As [`issue`].
 pub fn issue_serving(by: &Intermediate, holder: Holder<'_>, now: OffsetDateTime) -> Result<Issued, Error> {
     issue_with_usages(by, holder, vec![ExtendedKeyUsagePurpose::ServerAuth], None, now)
 }
@@ -95,7 +95,7 @@ fn issue_with_usages(
 ) -> Result<Issued, Error> {
     let signer = Signer::load("Kubernetes", &by.certificate, &by.key, now)?;
     let mut params = template::params(holder.user, now, holder.days, Some(signer.until))?;
-    // Each organisation in it is a group with rights.
+    // Reset the subject, because Kubernetes treats each organisation in it as a group with permissions.
     params.distinguished_name = DistinguishedName::new();
     if let Some(group) = holder.group {
         params.distinguished_name.push(DnType::OrganizationName, group);
@@ -110,27 +110,27 @@ fn issue_with_usages(
     Ok(Issued { chain: signer.sign("leaf certificate", &params, &key)?, key: Secret::new(key.serialize_pem()) })
 }
 
-/// The same for a member of etcd, as [`crate::needs_renewal`] wants it.
+/// Issues an etcd member's certificate, followed by its CA as [`crate::needs_renewal`] expects.
 ///
 /// # Errors
-/// As of [`issue`].
+/// As [`issue`].
 pub fn issue_member(
     by: &Intermediate,
     (common_name, subjects): (&str, &[String]),
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<Issued, Error> {
-    let issued = issue(by, Holder { subjects, ..Holder::client(name::cut(common_name), None) }, key, now)?;
+    let issued = issue(by, Holder { subjects, ..Holder::client(name::truncate(common_name), None) }, key, now)?;
     Ok(Issued { chain: issued.chain + crate::first(&by.certificate), ..issued })
 }
 
-/// Of the authorities in a text, the one with this key.
+/// Finds the CA with this key among the certificates of a PEM text.
 pub fn with_key(authorities: &str, key: &Secret) -> Option<Intermediate> {
     let certificate = crate::each(authorities).find(|one| crate::fits(one, key))?;
     Some(Intermediate { certificate: certificate.to_owned(), key: key.clone() })
 }
 
-/// Until when the first certificate in a text is valid, if this authority has signed it. Keys may stand beside it.
+/// The expiry of the first certificate in a text, if this CA has signed it. The text may also contain keys.
 pub fn valid_until(text: &str, authority: &str) -> Option<OffsetDateTime> {
     let first = crate::first(text.get(text.find("-----BEGIN CERTIFICATE-----")?..)?);
     let (leaf, issuer) = (crate::read::blocks(first)?, crate::read::blocks(authority)?);
@@ -143,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_renewal_keeps_the_key_and_names_no_further_group() {
+    fn a_renewal_keeps_the_key_and_adds_no_group() {
         let now = OffsetDateTime::now_utc();
         let (ca, other) = (new_authority("demo", now).unwrap(), new_authority("demo", now).unwrap());
         let holder = Holder::client("system:node:a", Some("system:nodes"));

@@ -1,4 +1,4 @@
-//! Leaf certificates: what a host or an engine shows to its peers, as server and as client.
+//! Leaf certificates, which a host or an engine presents to its peers as server and as client.
 
 use rcgen::{CertificateParams, ExtendedKeyUsagePurpose, IsCa, KeyUsagePurpose};
 use secret::Secret;
@@ -9,13 +9,13 @@ use crate::authority::{Intermediate, Signer};
 use crate::error::Error;
 use crate::{name, template};
 
-/// Issues a certificate with a fresh key for these DNS names and IP addresses, for a year or for as long as the
-/// intermediate lives. The chain holds the leaf and the intermediate; the key is PKCS#8.
+/// Issues a certificate with a new key for these DNS names and IP addresses. It is valid for a year, or until the
+/// intermediate expires if that is earlier. The chain holds the leaf and the intermediate; the key is PKCS#8.
 ///
-/// A common name of more than 64 bytes is cut; peers go by the subjects.
+/// A common name of more than 64 bytes is truncated; peers verify the subject alternative names.
 ///
 /// # Errors
-/// When a name is no DNS name, none is given, or the intermediate cannot sign.
+/// When a name is invalid, none is given, or the intermediate cannot sign.
 pub fn issue(
     intermediate: &Intermediate,
     common_name: &str,
@@ -27,10 +27,10 @@ pub fn issue(
     issue_for(both, intermediate, common_name, subjects, now)
 }
 
-/// The same for a server that is nobody's client.
+/// Like [`issue`], but for server authentication only.
 ///
 /// # Errors
-/// As of [`issue`].
+/// As [`issue`].
 pub fn issue_server(
     intermediate: &Intermediate,
     common_name: &str,
@@ -42,7 +42,7 @@ pub fn issue_server(
 
 /// The subject of a certificate from [`issue`], in OpenSSL's one-line format.
 pub fn distinguished_name(common_name: &str) -> String {
-    format!("/O={}/CN={}", template::ORGANIZATION, name::cut(common_name))
+    format!("/O={}/CN={}", template::ORGANIZATION, name::truncate(common_name))
 }
 
 fn issue_for(
@@ -67,11 +67,11 @@ fn issue_for(
     finish(&signer, intermediate, params)
 }
 
-/// Issues a certificate with a fresh key that proves who asks and serves nobody: for a client that lives no longer than
-/// `life`, and whose key is never written down.
+/// Issues a certificate with a new key for client authentication only. It is meant for a client that runs for at most
+/// `life` and never stores its key.
 ///
 /// # Errors
-/// When the common name is no DNS name, or the intermediate cannot sign.
+/// When the common name is not a DNS name, or the intermediate cannot sign.
 pub fn issue_client(
     intermediate: &Intermediate,
     common_name: &str,

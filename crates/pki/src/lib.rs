@@ -1,9 +1,8 @@
 //! The cluster's certificates.
 //!
-//! Three levels: a root whose key stays offline with the operator, an intermediate that lives on the control hosts
-//! (a joining host must get a certificate without the operator's machine), and one leaf per host and engine. Every
-//! peer is given the root alone as its authority and sends leaf and intermediate, so a new intermediate needs no
-//! change on any host.
+//! There are three levels: a root CA whose key stays offline with the operator, an intermediate CA on the control hosts
+//! (a joining host must get a certificate without the operator's machine), and one leaf per host and engine. Every peer
+//! trusts only the root and sends its leaf and intermediate, so a new intermediate needs no change on any host.
 //!
 //! Nothing here reads a clock or a file: the time comes in as an argument, certificates and keys as PEM.
 

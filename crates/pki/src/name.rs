@@ -1,5 +1,5 @@
-//! Which names may stand in a certificate. Peers compare names byte by byte and some read them as C strings, so only
-//! what every one of them reads alike is let in.
+//! Validates names for certificates. Peers compare names byte by byte and some read them as C strings, so only names
+//! that all of them interpret identically are allowed.
 
 use std::net::IpAddr;
 
@@ -27,7 +27,7 @@ fn is_dns_name(text: &str) -> bool {
     text.len() <= 253 && labels().all(is_label) && !numbers
 }
 
-/// The cluster's name, if it may stand in an authority's name.
+/// Validates the cluster's name for use in a CA's name.
 pub(crate) fn cluster(name: &str) -> Result<&str, Error> {
     if is_label(name) {
         Ok(name)
@@ -36,20 +36,20 @@ pub(crate) fn cluster(name: &str) -> Result<&str, Error> {
     }
 }
 
-/// The common name, cut to what the field may hold. It need not be unique; the subjects identify a peer in full.
+/// Validates the common name, and truncates it to fit. It need not be unique, because the subjects identify a peer.
 pub(crate) fn common_name(name: &str) -> Result<&str, Error> {
     if !is_dns_name(name) {
         return Err(Error::Name { what: "the common name", name: name.to_owned(), expected: EXPECTED_DNS });
     }
-    Ok(cut(name))
+    Ok(truncate(name))
 }
 
-/// The common name as [`common_name`] lets it stand.
-pub(crate) fn cut(name: &str) -> &str {
+/// Truncates a common name like [`common_name`], without validating it.
+pub(crate) fn truncate(name: &str) -> &str {
     name.get(..MAX_COMMON_NAME).unwrap_or(name).trim_end_matches(['.', '-'])
 }
 
-/// A DNS name or IP address by which a peer is called.
+/// Validates a DNS name or IP address as a subject alternative name.
 pub(crate) fn subject(text: &str) -> Result<SanType, Error> {
     if let Ok(address) = text.parse::<IpAddr>() {
         return Ok(SanType::IpAddress(address));
@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_that_every_peer_reads_alike() {
+    fn only_unambiguous_names_are_allowed() {
         for fine in ["node1", "node1.demo", "localhost", "a-b.c", "10.88.0.11", "fd00::1", "1", "1.2.3"] {
             assert!(subject(fine).is_ok(), "{fine}");
         }
@@ -79,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_common_name_is_cut_where_a_name_may_end() {
+    fn a_long_common_name_is_truncated_to_a_valid_name() {
         let long = format!("{}.{}", "a".repeat(63), "b".repeat(63));
         assert_eq!(common_name(&long).unwrap(), "a".repeat(63));
         assert_eq!(common_name("node1.demo").unwrap(), "node1.demo");

@@ -1,10 +1,10 @@
-//! Reading certificates back.
+//! Parses PEM certificates.
 
 use time::OffsetDateTime;
 use x509_parser::pem::Pem;
 use x509_parser::prelude::X509Certificate;
 
-/// Ends a certificate, with its line.
+/// The last line of a certificate, including the line break.
 const END: &str = "-----END CERTIFICATE-----\n";
 
 /// The certificates of a PEM text, in its order; `None` when it holds anything else or nothing.
@@ -13,12 +13,12 @@ pub(crate) fn blocks(pem: &str) -> Option<Vec<Pem>> {
     (!blocks.is_empty() && blocks.iter().all(|b| b.label == "CERTIFICATE")).then_some(blocks)
 }
 
-/// The first certificate of a PEM text: of several roots that are accepted, the one that new certificates come from.
+/// The first certificate of a PEM text. Among several trusted roots, it is the one for new certificates.
 pub fn first(pem: &str) -> &str {
     each(pem).next().unwrap_or_default()
 }
 
-/// Every certificate of a PEM text, as it stands there.
+/// Every certificate of a PEM text, verbatim.
 pub fn each(pem: &str) -> impl Iterator<Item = &str> {
     pem.split_inclusive(END)
 }
@@ -35,7 +35,7 @@ pub(crate) fn validity(certificate: &X509Certificate<'_>) -> (OffsetDateTime, Of
     (validity.not_before.to_datetime(), validity.not_after.to_datetime())
 }
 
-/// Whether `issuer` is an authority and signed `certificate`.
+/// Whether `issuer` is a CA and signed `certificate`.
 pub(crate) fn signed_by(certificate: &X509Certificate<'_>, issuer: &X509Certificate<'_>) -> bool {
     issuer.is_ca()
         && certificate.issuer().as_raw() == issuer.subject().as_raw()

@@ -1,4 +1,4 @@
-//! Whether a certificate on a host still does. Runs in the helper on every host at every plan: it only reads.
+//! Decides whether a certificate must be renewed. The helper runs this on every host for every plan; it only reads.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -17,17 +17,17 @@ use crate::{name, read};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Reason {
-    /// There is no certificate, or no key to it.
+    /// The certificate or its key is missing.
     Missing,
-    /// What is there is no leaf followed by its intermediate.
+    /// The file is not a leaf followed by its intermediate.
     Damaged,
     /// The chain does not end in this cluster's root.
     OtherRoot,
     /// It names other hosts or addresses.
     OtherSubjects,
-    /// It was made by a machine whose clock is ahead, and no peer accepts it yet.
+    /// It was issued by a machine whose clock is ahead, and no peer accepts it yet.
     NotYetValid,
-    /// Less than a third of its life is left, or what is above it ends as soon.
+    /// Less than a third of its lifetime is left until it or one of its CAs expires.
     Expiring,
 }
 
@@ -45,9 +45,9 @@ impl Reason {
     }
 }
 
-/// Why a host's chain must be reissued, if it must: the first of the reasons, in their order.
+/// Why a host's chain must be reissued, if it must. Returns the first [`Reason`] that applies.
 ///
-/// `chain_pem` is the file's text, empty where there is none. Whether the key belongs to it is asked of [`fits`].
+/// `chain_pem` is the file's content, or empty without a file. Use [`fits`] to check that the key matches.
 pub fn needs_renewal(
     chain_pem: &str,
     key_pem_present: bool,
@@ -71,14 +71,14 @@ pub fn needs_renewal(
     if !is_its_anchor && !read::signed_by(intermediate, &root) {
         return Some(Reason::OtherRoot);
     }
-    if !names(leaf, common_name, subjects) {
+    if !has_exact_names(leaf, common_name, subjects) {
         return Some(Reason::OtherSubjects);
     }
     lifetime(&[leaf, intermediate, &root], now)
 }
 
-/// Why the intermediate must be recreated, which takes the root's key, if it must. As long as it need not, no leaf
-/// is cut short by it.
+/// Why the intermediate must be recreated, if it must. That requires the root's key. Until then, its expiry shortens no
+/// leaf's lifetime.
 pub fn intermediate_needs_renewal(intermediate: &Intermediate, root_pem: &str, now: OffsetDateTime) -> Option<Reason> {
     let blocks = read::blocks(&intermediate.certificate).unwrap_or_default();
     let Some(certificate) = blocks.first().and_then(read::certificate) else { return Some(Reason::Damaged) };
@@ -92,8 +92,7 @@ pub fn intermediate_needs_renewal(intermediate: &Intermediate, root_pem: &str, n
     }
 }
 
-/// Whether a private key belongs to the chain's first certificate. A crash between writing the one and the other
-/// leaves a pair that does not fit.
+/// Whether a private key matches the chain's first certificate. A crash between writing the two leaves a mismatch.
 pub fn fits(chain_pem: &str, key_pem: &Secret) -> bool {
     let blocks = read::blocks(chain_pem).unwrap_or_default();
     let (Some(leaf), Ok(key)) = (blocks.first().and_then(read::certificate), KeyPair::from_pem(key_pem.expose()))
@@ -104,7 +103,7 @@ pub fn fits(chain_pem: &str, key_pem: &Secret) -> bool {
 }
 
 /// Whether a certificate names exactly these subjects, in whatever order and spelling of addresses.
-fn names(leaf: &X509Certificate<'_>, common_name: &str, subjects: &[String]) -> bool {
+fn has_exact_names(leaf: &X509Certificate<'_>, common_name: &str, subjects: &[String]) -> bool {
     let mut common_names = leaf.subject().iter_common_name().filter_map(|a| a.as_str().ok());
     let found = leaf
         .subject_alternative_name()
@@ -112,7 +111,7 @@ fn names(leaf: &X509Certificate<'_>, common_name: &str, subjects: &[String]) -> 
         .flatten()
         .and_then(|extension| extension.value.general_names.iter().map(subject).collect::<Option<BTreeSet<_>>>());
     let wanted = subjects.iter().map(|s| s.parse::<IpAddr>().map_or_else(|_| s.clone(), |a| a.to_string())).collect();
-    common_names.next() == Some(name::cut(common_name)) && found == Some(wanted)
+    common_names.next() == Some(name::truncate(common_name)) && found == Some(wanted)
 }
 
 /// A subject as text; `None` for a kind that Quorate never issues.
@@ -128,7 +127,7 @@ fn subject(name: &GeneralName<'_>) -> Option<String> {
     }
 }
 
-/// What is wrong with the time for which a chain is valid. The first certificate's life is the measure.
+/// Checks a chain's validity period. The time that remains is compared with the first certificate's lifetime.
 fn lifetime(chain: &[&X509Certificate<'_>], now: OffsetDateTime) -> Option<Reason> {
     let lives: Vec<_> = chain.iter().map(|c| read::validity(c)).collect();
     if lives.iter().any(|(from, _)| now < *from) {

@@ -1,4 +1,4 @@
-//! What all certificates of a cluster have in common: algorithm, serial number, how time is counted.
+//! Settings that all certificates of a cluster share: algorithm, serial number and validity period.
 
 use rcgen::{CertificateParams, DistinguishedName, DnType, KeyPair, PKCS_ECDSA_P256_SHA256, SerialNumber};
 use time::{Duration, OffsetDateTime};
@@ -6,31 +6,31 @@ use time::{Duration, OffsetDateTime};
 use crate::error::Error;
 
 pub(crate) const ORGANIZATION: &str = "Quorate";
-/// Lives in days: an authority signs for as long as the next one down lives, several times over.
+/// Lifetimes in days. Each CA lasts at least twice as long as the certificates that it signs.
 pub(crate) const ROOT_DAYS: i64 = 3652;
 pub(crate) const INTERMEDIATE_DAYS: i64 = 1826;
 pub(crate) const LEAF_DAYS: i64 = 365;
 
-/// How far a peer's clock may be behind and still accept a certificate that was made this moment.
+/// How far a peer's clock may be behind and still accept a newly issued certificate.
 const SKEW: Duration = Duration::minutes(5);
 
-/// A fresh key. P-256 is what every engine and library here verifies quickly and none has to be told about.
+/// Generates a key. All engines and libraries in use verify P-256 quickly and without configuration.
 pub(crate) fn key() -> Result<KeyPair, Error> {
     KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)
         .map_err(|e| Error::Make { what: "private key", reason: e.to_string() })
 }
 
-/// A certificate's parameters, valid from now for a number of days, but no longer than the authority that signs it.
+/// A certificate's parameters. It is valid from now for `days`, but not beyond `until`, the expiry of its CA.
 pub(crate) fn params(
     common_name: &str,
     now: OffsetDateTime,
     days: i64,
     until: Option<OffsetDateTime>,
 ) -> Result<CertificateParams, Error> {
-    let never =
+    let out_of_range =
         || Error::Make { what: "certificate", reason: format!("{now} is outside the date range of a certificate") };
-    let not_before = now.checked_sub(SKEW).ok_or_else(never)?;
-    let not_after = now.checked_add(Duration::days(days)).ok_or_else(never)?;
+    let not_before = now.checked_sub(SKEW).ok_or_else(out_of_range)?;
+    let not_after = now.checked_add(Duration::days(days)).ok_or_else(out_of_range)?;
     let mut params = CertificateParams::default();
     params.not_before = not_before;
     params.not_after = until.map_or(not_after, |u| u.min(not_after));
@@ -42,7 +42,7 @@ pub(crate) fn params(
     Ok(params)
 }
 
-/// A random serial number of 16 bytes: positive, and of one length whatever the dice say (RFC 5280 allows 20).
+/// A random serial number that is always positive and exactly 16 bytes long (RFC 5280 allows 20).
 fn serial() -> SerialNumber {
     let mut bytes: [u8; 16] = rand::random();
     bytes[0] = bytes[0] & 0x3f | 0x40;

@@ -1,4 +1,4 @@
-//! What is issued, when it must be renewed, and that it is accepted by a TLS library that knows only the root.
+//! Tests issuance, renewal, and acceptance by a TLS library that trusts only the root.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
@@ -40,7 +40,7 @@ fn first_block(pem: &str) -> String {
 }
 
 #[test]
-fn a_clients_certificate_is_short_and_serves_nobody() {
+fn a_client_certificate_is_short_lived_and_client_only() {
     let now = now();
     let (_, intermediate) = authorities(now);
     let issued = issue_client(&intermediate, "drill.demo", Duration::hours(24), now).unwrap();
@@ -50,7 +50,7 @@ fn a_clients_certificate_is_short_and_serves_nobody() {
     let usage = leaf.extended_key_usage().unwrap().unwrap().value;
     assert!(usage.client_auth && !usage.server_auth && !usage.any && !leaf.is_ca());
     assert_eq!(leaf.validity().not_after.timestamp(), (now + Duration::hours(24)).unix_timestamp());
-    // Never longer than its authority.
+    // It never outlives its CA.
     let issued = issue_client(&intermediate, "drill.demo", Duration::MAX, now).unwrap();
     let blocks: Vec<_> = x509_parser::pem::Pem::iter_from_buffer(issued.chain.as_bytes()).map(Result::unwrap).collect();
     let until = |at: usize| blocks[at].parse_x509().unwrap().validity().not_after;
@@ -59,7 +59,7 @@ fn a_clients_certificate_is_short_and_serves_nobody() {
 }
 
 #[test]
-fn a_leaf_says_what_it_may_be_used_for() {
+fn a_leaf_has_the_expected_usages_and_validity() {
     let now = now();
     let (_, intermediate) = authorities(now);
     let issued = issue(&intermediate, NAME, &subjects(), now).unwrap();
@@ -150,7 +150,7 @@ fn each_reason_to_renew() {
 }
 
 #[test]
-fn nothing_outlives_what_signed_it() {
+fn no_certificate_outlives_its_ca() {
     let start = now();
     let (root, _) = authorities(start);
     let late = start + Duration::days(3652 - 100);
@@ -165,7 +165,7 @@ fn nothing_outlives_what_signed_it() {
 }
 
 #[test]
-fn an_authority_that_cannot_sign_says_why() {
+fn a_ca_that_cannot_sign_reports_the_reason() {
     let now = now();
     let (root, intermediate) = authorities(now);
     let (other, _) = authorities(now);
@@ -189,7 +189,7 @@ fn chain(issued: &Issued) -> (Vec<CertificateDer<'static>>, PrivateKeyDer<'stati
     (certificates, PrivateKeyDer::from_pem_slice(issued.key.expose().as_bytes()).unwrap())
 }
 
-/// One word each way over mutual TLS, both sides trusting the root alone.
+/// Sends one word over mutual TLS, with both sides trusting only the root.
 fn handshake(trusted: &Root, server: &Issued, client: &Issued, name: &str) -> Result<(), Box<dyn std::error::Error>> {
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let mut roots = RootCertStore::empty();
@@ -229,7 +229,7 @@ fn peers_that_know_only_the_root_accept_each_other() {
     let now = now();
     let (root, intermediate) = authorities(now);
     let (other_root, other_intermediate) = authorities(now);
-    // A host that is named by a number, beside proper names, must not spoil the certificate.
+    // A numeric host name among the other names must not invalidate the certificate.
     let names = [subjects(), vec!["1".to_owned(), "1.demo".to_owned()]].concat();
     let server = issue(&intermediate, NAME, &names, now).unwrap();
     let client = issue(&intermediate, "node2.demo", &["node2".to_owned()], now).unwrap();
@@ -241,7 +241,7 @@ fn peers_that_know_only_the_root_accept_each_other() {
     assert!(handshake(&other_root, &server, &client, "node1").is_err(), "another cluster's root");
     let stranger = issue(&other_intermediate, "node2.demo", &["node2".to_owned()], now).unwrap();
     assert!(handshake(&root, &server, &stranger, "node1").is_err(), "another cluster's client");
-    // A new intermediate beside the old one: nobody has to be told.
+    // A new intermediate works alongside the old one, without a change on any peer.
     let renewed = new_intermediate("demo", &root, now).unwrap();
     let renewed = issue(&renewed, "node2.demo", &["node2".to_owned()], now).unwrap();
     handshake(&root, &server, &renewed, "node1").unwrap();
@@ -251,7 +251,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(32))]
 
     #[test]
-    fn what_is_issued_is_what_was_asked_for(
+    fn a_certificate_has_exactly_the_requested_subjects(
         names in proptest::collection::vec("[a-z0-9]([a-z0-9-]{0,20}[a-z0-9])?(\\.[a-z][a-z0-9]{0,10}){0,3}", 1..6),
         addresses in proptest::collection::vec(any::<std::net::IpAddr>(), 0..4),
         seconds in 946_684_800_i64..4_102_444_800,
@@ -272,7 +272,7 @@ proptest! {
     }
 
     #[test]
-    fn no_text_is_too_odd_to_be_read(text in "\\PC{0,200}", cut in 0..1500_usize, byte in any::<u8>()) {
+    fn arbitrary_input_never_panics(text in "\\PC{0,200}", cut in 0..1500_usize, byte in any::<u8>()) {
         let now = OffsetDateTime::from_unix_timestamp(1_800_000_000).unwrap();
         let (root, intermediate) = authorities(now);
         prop_assert_eq!(needs_renewal(&format!("x{text}"), true, &text, NAME, &subjects(), now), Some(Reason::Damaged));
