@@ -16,7 +16,7 @@ pub struct Assignment {
     pub address: IpAddr,
     pub prefix: u8,
     pub interface: String,
-    /// It has no lifetime after which the kernel removes it.
+    /// The address has no lifetime after which the kernel removes it.
     pub permanent: bool,
     index: u32,
 }

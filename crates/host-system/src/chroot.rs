@@ -1,4 +1,5 @@
-//! The image as a root for programs that systemd cannot run in it: what a unit with a root of its own mounts, no host sees.
+//! Runs programs with the engine image as their root where systemd cannot: mounts that a unit creates under its own
+//! root are not visible on the host.
 
 use std::convert::Infallible;
 use std::fs;
@@ -11,20 +12,20 @@ use nix::sched::{CloneFlags, setns, unshare};
 
 use crate::{Error, command, image};
 
-/// The root is put together above this directory, on a mount that every host has and that no mount point needs to share.
+/// The new root is assembled over this directory: a mount that every host has and that no mount point needs to share.
 const ROOT: &str = "/dev/shm";
-const OF_HOST: [&str; 7] = ["/dev", "/etc", "/proc", "/run", "/sys", "/tmp", "/var"];
+const HOST_DIRECTORIES: [&str; 7] = ["/dev", "/etc", "/proc", "/run", "/sys", "/tmp", "/var"];
 
-/// What a program needs of the host beside its usual directories.
+/// What a program needs from the host in addition to the standard directories.
 #[derive(Clone, Copy, Debug)]
 pub enum Needs<'a> {
     Nothing,
     Directory(&'a Path),
-    /// What it mounts there is mounted on the host.
+    /// Mounts that the program creates here propagate to the host.
     MountPoint(&'a Path),
 }
 
-/// Gives a hook the host's own programs back, where its unit has the `/usr` of an image.
+/// Enters the host's mount namespace if the unit has an image's `/usr`, so that a hook can run the host's programs.
 pub fn leave() {
     if !Path::new("/").join(wire::engines::CONTENTS).exists() {
         return;
@@ -44,17 +45,17 @@ fn enter_host_mounts() -> io::Result<()> {
     Ok(setns(host, CloneFlags::CLONE_NEWNS)?)
 }
 
-/// Becomes a program of an image.
+/// Replaces this process with a program of an image.
 pub fn exec(image: &Path, needs: Needs<'_>, program: &str, arguments: &[String]) -> Result<Infallible, Error> {
     enter(image, needs).map_err(Error::file("cannot enter the image", image))?;
     command::exec(program, arguments)
 }
 
-/// The root is no directory of the image: when that is removed, the kernel takes away what is mounted in it.
+/// The new root is not a directory of the image, because removing that directory would detach the mounts inside it.
 pub(crate) fn enter(image: &Path, needs: Needs<'_>) -> io::Result<()> {
     let none = None::<&str>;
     let set = |path: &Path, propagation: MsFlags| mount(none, path, none, propagation, none);
-    // Every mount is still a peer of the host's. Only the mount point's stays so.
+    // Every mount starts as a peer of the host's. Only the one for `Needs::MountPoint` stays shared.
     unshare(CloneFlags::CLONE_NEWNS)?;
     set(Path::new("/dev"), MsFlags::MS_REC | MsFlags::MS_SLAVE)?;
     mount(Some("tmpfs"), ROOT, Some("tmpfs"), MsFlags::MS_NOSUID, Some("mode=755"))?;
@@ -72,7 +73,7 @@ pub(crate) fn enter(image: &Path, needs: Needs<'_>) -> io::Result<()> {
     for name in image::INTO_USR {
         symlink(Path::new("usr").join(name), Path::new(ROOT).join(name))?;
     }
-    OF_HOST.map(Path::new).into_iter().try_for_each(|path| follow(path, path))?;
+    HOST_DIRECTORIES.map(Path::new).into_iter().try_for_each(|path| follow(path, path))?;
     let inside = |path: &Path| Path::new(ROOT).join(path.strip_prefix("/").unwrap_or(path));
     // The image may be read-only, so only existing mount points are used.
     let linked = image::links::targets().into_iter().filter(|path| path.starts_with("/usr"));
@@ -82,9 +83,9 @@ pub(crate) fn enter(image: &Path, needs: Needs<'_>) -> io::Result<()> {
             mount(Some(&from), &to, none, MsFlags::MS_BIND, none)?;
         }
     }
-    // Under the name by which the program knows it; a link would lead out of this root, to where mounts are the host's.
+    // Resolves symlinks in host directories only. Elsewhere a link would lead out of this root, to the host's mounts.
     let place = |path: &Path| -> io::Result<PathBuf> {
-        let is_there = OF_HOST.iter().any(|directory| path.starts_with(directory));
+        let is_there = HOST_DIRECTORIES.iter().any(|directory| path.starts_with(directory));
         if is_there { fs::canonicalize(path) } else { Ok(path.to_owned()) }
     };
     match needs {

@@ -1,4 +1,4 @@
-//! Running a program on the host: bounded in time, output captured, nothing secret on its command line.
+//! Runs programs on the host with a timeout and captured output, and without secrets on the command line.
 #![allow(clippy::disallowed_methods, reason = "host crates may start processes")]
 
 use std::collections::BTreeSet;
@@ -16,9 +16,9 @@ use wire::engines::PROGRAMS;
 use crate::{Error, names};
 
 const NOBODY: u32 = 65_534;
-const LONGEST_PAUSE: Duration = Duration::from_millis(20);
+const MAX_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
-/// How long an ordinary command may take.
+/// Timeout for ordinary commands.
 pub const SHORT: Duration = Duration::from_secs(30);
 
 /// What a program printed and how it ended.
@@ -29,36 +29,37 @@ pub struct Output {
     pub stderr: String,
 }
 
-/// A program, which may be one of an engine.
+/// Builds the command for a program, which may belong to an engine.
 pub fn engine(program: &str) -> Command {
     Command::new(self::program(program))
 }
 
-/// Becomes a program.
+/// Replaces this process with a program.
 pub fn exec(program: &str, arguments: &[String]) -> Result<std::convert::Infallible, Error> {
     Err(Error::file("cannot start", program)(engine(program).args(arguments).exec()))
 }
 
-/// Runs a program to its end, or kills it at the deadline.
+/// Runs a program to completion, or kills it at the deadline.
 pub fn run(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
-    fed(program, args, Input::None, None, limit)
+    run_with_input(program, args, Input::None, None, limit)
 }
 
-/// The same for a list that begins with the program; `input` is what it reads.
+/// Like [`run`], for a list that begins with the program. `input` is its standard input.
 pub fn of_list(list: &[String], input: Option<&Secret>, limit: Duration) -> Result<Output, Error> {
-    listed(list, input, None, limit)
+    run_list(list, input, None, limit)
 }
 
-/// The same, and it reads this file.
+/// Like [`of_list`], with standard input read from a file.
 pub fn reading(list: &[String], input: Option<&Path>, limit: Duration) -> Result<Output, Error> {
     let read = |path| std::fs::read_to_string(path).map(Secret::new).map_err(Error::file("cannot read", path));
     of_list(list, input.map(read).transpose()?.as_ref(), limit)
 }
 
-/// The same as the agent's account, also where root asks: for programs that others may be able to change.
+/// Like [`of_list`], but root runs the program as the agent's account. For programs that other users may be able to
+/// modify.
 pub fn unprivileged(list: &[String], limit: Duration) -> Result<Output, Error> {
     let number = |list| names::number(list, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
-    listed(
+    run_list(
         list,
         None,
         rustix::process::geteuid().is_root().then(|| (number(names::ACCOUNTS), number(names::GROUPS))),
@@ -66,11 +67,16 @@ pub fn unprivileged(list: &[String], limit: Duration) -> Result<Output, Error> {
     )
 }
 
-fn listed(list: &[String], input: Option<&Secret>, ids: Option<(u32, u32)>, limit: Duration) -> Result<Output, Error> {
+fn run_list(
+    list: &[String],
+    input: Option<&Secret>,
+    ids: Option<(u32, u32)>,
+    limit: Duration,
+) -> Result<Output, Error> {
     let Some((program, args)) = list.split_first() else {
         return Err(Error::Damaged("the command is empty".to_owned()));
     };
-    fed(
+    run_with_input(
         program,
         &args.iter().map(String::as_str).collect::<Vec<_>>(),
         input.map_or(Input::None, Input::Pipe),
@@ -86,7 +92,7 @@ enum Input<'a> {
     Terminal(std::fs::File),
 }
 
-fn fed(
+fn run_with_input(
     program: &str,
     args: &[&str],
     input: Input<'_>,
@@ -112,11 +118,12 @@ fn fed(
         .args(args)
         .env("LC_ALL", "C")
         .env("DEBIAN_FRONTEND", "noninteractive")
-        // Ubuntu's restarts whatever uses a library that a package has replaced, on all hosts at once and past the guard.
+        // Ubuntu's needrestart restarts every service whose library was upgraded, on all hosts at once and bypassing
+        // the quorum guard.
         .env("NEEDRESTART_SUSPEND", "1")
-        // Every unit of ours is a native one: `systemctl enable` need not look for init scripts.
+        // All our units are native, so `systemctl enable` need not search for init scripts.
         .env("SYSTEMCTL_SKIP_SYSV", "1")
-        // systemctl would tell systemd that it is the agent, and is refused with a line in the journal.
+        // Otherwise systemctl would notify systemd as if it were the agent, and systemd would log the rejection.
         .env_remove("NOTIFY_SOCKET")
         .stdin(stdin)
         .stdout(Stdio::piped())
@@ -124,7 +131,8 @@ fn fed(
         .spawn()
         .map_err(|e| failed("could not be started".to_owned(), e.to_string()))?;
     if let (Some(input), Some(mut pipe)) = (input.cloned(), child.stdin.take()) {
-        // On a thread of its own: a program that does not read must not keep this one. What it leaves unread is its business.
+        // Written on a separate thread, so that a program that does not read cannot block this one. Unread input is not
+        // an error.
         std::thread::spawn(move || pipe.write_all(input.expose().as_bytes()));
     }
     let (open, closed) = mpsc::channel();
@@ -140,11 +148,11 @@ fn fed(
                 let _ = child.wait();
                 return Err(failed(format!("timed out after {} s", limit.as_secs()), String::new()));
             }
-            // Its pipes close a moment before it has ended, unless it has handed them on.
-            Ok(None) if closed.recv_timeout(LONGEST_PAUSE) == Err(mpsc::RecvTimeoutError::Timeout) => {}
+            // The pipes close just before the program exits, unless it has passed them to another process.
+            Ok(None) if closed.recv_timeout(MAX_POLL_INTERVAL) == Err(mpsc::RecvTimeoutError::Timeout) => {}
             Ok(None) => {
                 std::thread::sleep(pause);
-                pause = (pause * 2).min(LONGEST_PAUSE);
+                pause = (pause * 2).min(MAX_POLL_INTERVAL);
             }
             Err(e) => return Err(failed("could not be waited for".to_owned(), e.to_string())),
         }
@@ -166,7 +174,7 @@ pub fn succeed_with_password(
 ) -> Result<Output, Error> {
     let (_keyboard, terminal) =
         crate::terminal::with_line(password).map_err(Error::file("cannot pass a password to", program))?;
-    successful(program, args, fed(program, args, Input::Terminal(terminal), None, limit)?)
+    successful(program, args, run_with_input(program, args, Input::Terminal(terminal), None, limit)?)
 }
 
 fn successful(program: &str, args: &[&str], output: Output) -> Result<Output, Error> {
@@ -182,7 +190,7 @@ fn successful(program: &str, args: &[&str], output: Output) -> Result<Output, Er
     })
 }
 
-/// Reads a pipe on a thread of its own, so that a full pipe cannot block the program. `open` is dropped at its end.
+/// Reads a pipe on a separate thread, so that a full pipe cannot block the program. `open` is dropped at EOF.
 fn collect<R: Read + Send + 'static>(pipe: Option<R>, open: mpsc::Sender<()>) -> impl FnOnce() -> String {
     let reader = pipe.map(|mut pipe| {
         std::thread::spawn(move || {
@@ -195,18 +203,18 @@ fn collect<R: Read + Send + 'static>(pipe: Option<R>, open: mpsc::Sender<()>) ->
     move || reader.and_then(|r| r.join().ok()).unwrap_or_default()
 }
 
-/// A program under way whose streams are the caller's; killed when dropped before its end.
+/// A running program whose stdin and stdout the caller handles. Dropping it kills the program if it has not exited.
 pub struct Running {
     name: String,
     child: std::process::Child,
     errors: Option<std::thread::JoinHandle<Vec<String>>>,
 }
 
-/// How many of a program's last words are kept.
-const LAST_WORDS: usize = 8;
+/// Number of trailing stderr lines that are kept.
+const STDERR_TAIL_LINES: usize = 8;
 
 impl Running {
-    /// Starts a program; what it complains of is kept for [`Running::end`].
+    /// Starts a program, and keeps the last lines of its stderr for [`Running::end`].
     pub fn start(
         program: &str,
         args: &[&str],
@@ -214,12 +222,12 @@ impl Running {
         stdin: Stdio,
         stdout: Stdio,
     ) -> Result<Self, Error> {
-        Self::heard_by(last_words, program, args, environment, stdin, stdout)
+        Self::heard_by(stderr_tail, program, args, environment, stdin, stdout)
     }
 
-    /// The same, and `hear` says what of its complaints is kept.
+    /// Like [`Running::start`], but `read_stderr` selects the lines to keep.
     pub fn heard_by(
-        hear: fn(std::process::ChildStderr) -> Vec<String>,
+        read_stderr: fn(std::process::ChildStderr) -> Vec<String>,
         program: &str,
         args: &[&str],
         environment: &[(&str, &str)],
@@ -239,7 +247,7 @@ impl Running {
                 outcome: "could not be started".to_owned(),
                 message: e.to_string(),
             })?;
-        let errors = child.stderr.take().map(|pipe| std::thread::spawn(move || hear(pipe)));
+        let errors = child.stderr.take().map(|pipe| std::thread::spawn(move || read_stderr(pipe)));
         Ok(Self { name: program.to_owned(), child, errors })
     }
 
@@ -251,7 +259,7 @@ impl Running {
         self.child.stdout.take()
     }
 
-    /// Waits for the end; a failure carries the last words.
+    /// Waits for the program to exit. The error includes the kept stderr lines.
     pub fn end(self) -> Result<(), Error> {
         let program = self.name.clone();
         match self.outcome() {
@@ -259,12 +267,12 @@ impl Running {
             (outcome, words) => Err(Error::Command {
                 program,
                 outcome: outcome.map_or_else(|e| e.to_string(), |s| format!("failed ({s})")),
-                message: told(&words),
+                message: error_summary(&words),
             }),
         }
     }
 
-    /// Waits for the end; with what it has complained of.
+    /// Waits for the program to exit, and returns its status and the kept stderr lines.
     pub fn outcome(mut self) -> (std::io::Result<std::process::ExitStatus>, Vec<String>) {
         drop(self.child.stdin.take());
         let status = self.child.wait();
@@ -282,21 +290,21 @@ impl Drop for Running {
 }
 
 /// The lines that name an error, or else all of them.
-fn told(words: &[String]) -> String {
+fn error_summary(words: &[String]) -> String {
     let names_error = |line: &&String| line.contains("ERROR") || line.contains("rror:");
     let errors: Vec<&str> = words.iter().filter(names_error).map(String::as_str).collect();
     if errors.is_empty() { words.join("; ") } else { errors.join("; ") }
 }
 
-fn last_words(mut pipe: impl Read) -> Vec<String> {
+fn stderr_tail(mut pipe: impl Read) -> Vec<String> {
     let mut words = std::collections::VecDeque::new();
     let mut keep = |line: &[u8]| {
         words.push_back(tame(&String::from_utf8_lossy(line)));
-        if words.len() > LAST_WORDS {
+        if words.len() > STDERR_TAIL_LINES {
             words.pop_front();
         }
     };
-    // A line may be as long as a table: what is behind its beginning is not kept.
+    // A line can be as large as a table, so only its beginning is kept.
     let (mut line, mut buffer) = (Vec::new(), vec![0; 16 << 10]);
     while let Ok(read @ 1..) = pipe.read(&mut buffer) {
         for byte in &buffer[..read] {
@@ -320,7 +328,7 @@ pub(crate) static TOOLS: LazyLock<Vec<&str>> = LazyLock::new(|| {
     packages.flat_map(|package| package.programs).copied().collect::<BTreeSet<_>>().into_iter().collect()
 });
 
-/// A program of an engine as this host has it: from an upstream release, from the image, or from its own packages.
+/// Resolves an engine's program on this host: from an upstream release, the image, or the host's packages.
 pub fn program(name: &str) -> PathBuf {
     if name.starts_with(wire::kubernetes::RELEASES) {
         return name.into();
@@ -335,13 +343,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_client_says_of_a_failed_statement_is_its_error_and_no_data() {
+    fn a_failed_statement_reports_its_error_without_its_data() {
         let data = "QUJD".repeat(1 << 20);
         let said =
             format!("--------------\nBINLOG '\n{data}\n'/*!*/;\n--------------\n\nERROR 2006 (HY000): gone\x1b[2J\n");
-        let words = last_words(said.as_bytes());
-        assert_eq!(told(&words), "ERROR 2006 (HY000): gone [2J");
+        let words = stderr_tail(said.as_bytes());
+        assert_eq!(error_summary(&words), "ERROR 2006 (HY000): gone [2J");
         assert!(words.iter().all(|w| w.chars().count() <= LONGEST_LINE + 1), "nothing long is kept");
-        assert_eq!(told(&last_words(&b"no such file\nreally"[..])), "no such file; really");
+        assert_eq!(error_summary(&stderr_tail(&b"no such file\nreally"[..])), "no such file; really");
     }
 }

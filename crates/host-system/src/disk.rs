@@ -1,4 +1,4 @@
-//! The disks that engines fill: how much room is left, and what takes it.
+//! Usage of the filesystems that engines write to.
 
 use std::fs;
 use std::io::{self, Write};
@@ -13,15 +13,15 @@ use wire::{Disk, Note};
 
 const MIB: u64 = 1 << 20;
 
-/// The filesystem under a directory; `None` where there is no such directory, or it cannot be told.
+/// The filesystem that contains a directory; `None` if the directory does not exist or cannot be queried.
 pub fn under(directory: &Path) -> Option<Disk> {
-    // Inside a directory that is its engine's alone others see what that lies on.
+    // Other accounts cannot enter an engine's private directory, so the nearest accessible ancestor is queried.
     let seen = directory.ancestors().map(rustix::fs::statvfs).find(|seen| !matches!(seen, Err(Errno::ACCESS)))?.ok()?;
     let mount = mount(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned()));
     Some(Disk { logs: logs(directory), rotational: is_rotational(directory), ..sizes(mount, &seen) })
 }
 
-/// The filesystem that is mounted there, with one question to it.
+/// The usage of the filesystem at `mount`, from a single `statvfs` call.
 pub fn room(mount: &Path) -> Option<Disk> {
     Some(sizes(mount.to_owned(), &rustix::fs::statvfs(mount).ok()?))
 }
@@ -29,7 +29,7 @@ pub fn room(mount: &Path) -> Option<Disk> {
 fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
     Disk {
         mount,
-        // What is kept back for root is not there for engines; df calculates so too.
+        // Excludes the blocks reserved for root, which engines cannot use. `df` does the same.
         size: (seen.f_blocks.saturating_sub(seen.f_bfree) + seen.f_bavail).saturating_mul(seen.f_frsize),
         free: seen.f_bavail.saturating_mul(seen.f_frsize),
         logs: 0,
@@ -38,7 +38,7 @@ fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
     }
 }
 
-/// Whether an engine can go on writing there. Before it has a directory that is no question.
+/// Probes whether an engine has space to write in the directory. Passes if the directory does not exist yet.
 pub fn has_room(directory: &Path) -> ProbeResult {
     under(directory).map_or_else(ProbeResult::good, |disk| judge(directory, &disk))
 }
@@ -84,7 +84,7 @@ pub(crate) fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
     seen.reading("directory", directory.display()).reading("diskSize", disk.size).reading("diskFree", disk.free)
 }
 
-/// Where the filesystem of a path is mounted.
+/// The mount point of the filesystem that contains a path.
 fn mount(path: &Path) -> PathBuf {
     let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
     let points = mounts.lines().filter_map(|l| l.split(' ').nth(4)).map(|m| PathBuf::from(m.replace("\\040", " ")));
@@ -100,15 +100,15 @@ fn is_rotational(directory: &Path) -> bool {
     flag("queue").or_else(|_| flag("../queue")).is_ok_and(|text| text.trim() == "1")
 }
 
-/// What a database's binary and relay logs take; only its own account and root may look.
+/// The size of a database's binary and relay logs. Only its own account and root can list them.
 fn logs(directory: &Path) -> u64 {
     let log = |name: &str| name.starts_with("mariadb-bin.") || name.starts_with("mariadb-relay");
     let files = fs::read_dir(directory).into_iter().flatten().flatten();
     files.filter(|f| log(&f.file_name().to_string_lossy())).filter_map(|f| f.metadata().ok()).map(|m| m.len()).sum()
 }
 
-/// Whether what lies in a directory is on the disk of the system or of the database. Of one that is not there yet the
-/// nearest that is counts.
+/// Whether a path is on the root filesystem or that of the database. If the path does not exist yet, its nearest
+/// existing ancestor decides.
 pub fn own_disk(path: &Path) -> bool {
     let device = |path: &Path| fs::metadata(path).map(|m| m.dev()).ok();
     let of = path.ancestors().find_map(device);
@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_disk_is_named_before_it_is_full_and_when_it_is() {
+    fn a_filling_disk_warns_and_a_full_disk_fails() {
         let data = Path::new("/var/lib/mysql");
         let judged = |free: u64, logs: u64| {
             let disk = Disk { mount: "/var".into(), size: 10_000 * MIB, free, logs, ..Disk::default() };

@@ -1,4 +1,4 @@
-//! Why something on a host did not work.
+//! The error type of operations on a host.
 
 use std::path::PathBuf;
 
@@ -21,13 +21,13 @@ pub enum Error {
 }
 
 impl Error {
-    /// An I/O error with what was being done to which path.
+    /// Wraps an I/O error with the operation and its path.
     pub fn file(what: &'static str, path: impl Into<PathBuf>) -> impl FnOnce(std::io::Error) -> Self {
         let path = path.into();
         move |source| Self::File { what, path, source }
     }
 
-    /// The error as the operator's program receives it.
+    /// The error as the note that is sent to the CLI.
     pub fn note(&self) -> Note {
         match self {
             Self::Noted(note) => note.clone(),

@@ -1,4 +1,4 @@
-//! The host's own journal: every step's intent before its first change, its result after the last.
+//! The host's journal. It records each step's intent before its first change, and its result after the last.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -13,7 +13,7 @@ use crate::store::Store;
 
 pub const NAME: &str = "journal.jsonl";
 const PREVIOUS: &str = "journal.previous.jsonl";
-/// At this size the journal restarts; the last one is kept beside it.
+/// The journal is rotated at this size, and one previous file is kept.
 const ROTATE_AT: u64 = 4 << 20;
 
 /// Appends one entry and syncs it to the disk.
@@ -37,16 +37,16 @@ pub fn append(store: &Store, run: &str, step: &str, outcome: Outcome) -> Result<
     file.sync_data().map_err(Error::file("cannot sync", &path))
 }
 
-/// Closes what a crash cut off and a later run brought to its end.
+/// Marks the steps that a crash interrupted as superseded, after a later run has completed their work.
 pub fn supersede(store: &Store) -> Result<(), Error> {
     unfinished(store).iter().try_for_each(|entry| append(store, &entry.run, &entry.step, Outcome::Superseded))
 }
 
-/// Steps of a run that got done since a moment.
+/// The steps of a run that have completed since `since_ms`.
 pub(crate) fn done(store: &Store, run: &str, since_ms: i64) -> BTreeSet<String> {
     let text = |name| fs::read_to_string(store.root().join(name)).unwrap_or_default();
     let mut done = BTreeSet::new();
-    // The journal may have been restarted in the middle of the run.
+    // The journal may have been rotated during the run.
     let texts = [text(PREVIOUS), text(NAME)];
     let entries = texts.iter().flat_map(|t| t.lines()).filter_map(read);
     for entry in entries.filter(|e| e.run == run && e.at_ms >= since_ms) {
@@ -62,7 +62,7 @@ fn read(line: &str) -> Option<JournalEntry> {
     serde_json::from_str(line).ok()
 }
 
-/// Intents without a result: steps that a crash cut off. A damaged last line is such a crash's trace and is skipped.
+/// Intents without a result, which are steps that a crash interrupted. A line damaged by the crash is skipped.
 pub fn unfinished(store: &Store) -> Vec<JournalEntry> {
     let text = fs::read_to_string(store.root().join(NAME)).unwrap_or_default();
     let mut open: Vec<JournalEntry> = Vec::new();

@@ -16,7 +16,7 @@ pub fn configured<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
     read(path).ok_or_else(|| Error::Damaged(format!("{} cannot be read", path.display())))
 }
 
-/// For the agent too, which has an account of its own.
+/// Writes a world-readable file, because the agent runs under its own account.
 pub fn publish(path: impl AsRef<Path>, seen: &impl Serialize) -> Result<(), Error> {
     crate::store::replace(path.as_ref(), &serde_json::to_vec(seen).unwrap_or_default(), 0o644)
 }

@@ -1,11 +1,11 @@
-//! Whether the running kernel has what a component needs, whatever the distribution is called. Nothing is loaded for that.
+//! Checks the running kernel against a component's requirements, independently of the distribution. Loads no modules.
 
 use std::fs;
 use std::path::Path;
 
 use wire::Note;
 
-/// What the kernel lacks: a version as major and minor, or modules.
+/// Reports a kernel that is older than `oldest` (major, minor) or lacks one of the modules.
 pub fn lacks(oldest: (u32, u32), modules: &[String]) -> Option<Note> {
     let release = fs::read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default();
     let absent: Vec<_> = modules.iter().filter(|name| !Path::new("/sys/module").join(name).exists()).collect();
@@ -14,7 +14,7 @@ pub fn lacks(oldest: (u32, u32), modules: &[String]) -> Option<Note> {
     judge(release.trim(), oldest, &absent, lists)
 }
 
-/// `lists`: of the modules that are built in or can be loaded. A container has none, and nobody can say.
+/// `lists` returns the built-in and loadable modules. A container has no such lists, so modules are not checked there.
 fn judge(release: &str, oldest: (u32, u32), absent: &[&String], lists: impl Fn() -> Option<String>) -> Option<Note> {
     let mut numbers = release.split(|c: char| !c.is_ascii_digit()).map_while(|number| number.parse().ok());
     if numbers.next().zip(numbers.next()).is_some_and(|version| version < oldest) {
@@ -42,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_kernel_is_judged_by_its_version_and_its_lists() {
+    fn the_kernel_version_and_modules_are_checked() {
         let (tables, reject) = ("nf_tables".to_owned(), "nft_reject_inet".to_owned());
         let said = |release, lists: Option<&str>| {
             judge(release, (4, 10), &[&tables, &reject], || lists.map(str::to_owned)).map(|note| note.to_string())

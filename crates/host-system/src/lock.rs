@@ -1,4 +1,4 @@
-//! This host's part of the run lock: one grant at a time, fencing tokens that only grow.
+//! This host's part of the run lock: at most one grant at a time, and increasing fencing tokens.
 
 mod file;
 
@@ -12,9 +12,9 @@ use crate::Error;
 use crate::clock::now_ms;
 use crate::store::Store;
 
-/// What is kept of the lock.
+/// The persisted state of the lock.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-struct Kept {
+struct LockState {
     /// The highest token ever seen here.
     token: u64,
     grant: Option<Grant>,
@@ -29,12 +29,12 @@ struct Grant {
     holder: String,
     run: String,
     since_ms: i64,
-    /// On the clock that never jumps and counts suspended time; void after a reboot.
+    /// On `CLOCK_BOOTTIME`, which is monotonic and counts suspended time. Invalid after a reboot.
     renewed_ms: u64,
     boot_id: String,
 }
 
-/// A time that only goes forward, and the boot it belongs to.
+/// A monotonic time, and the boot that it belongs to.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Moment {
     pub ms: u64,
@@ -50,9 +50,9 @@ impl Moment {
     }
 }
 
-impl Kept {
-    /// The grant that keeps other runs out. One that a later run has overtaken can neither act nor be renewed; were it
-    /// to count, what two killed helpers left on two hosts would make a majority that nobody has.
+impl LockState {
+    /// The grant that excludes other runs. A grant superseded by a later run can neither act nor be renewed. If it
+    /// counted, the grants that two killed helpers left on two hosts would block a majority that no run holds.
     fn holder(&self, now: &Moment) -> Option<&Grant> {
         self.grant.as_ref().filter(|grant| grant.token == self.token && grant.left_ms(now) > 0)
     }
@@ -78,64 +78,64 @@ impl Grant {
     }
 }
 
-/// The highest token seen and the present holder, for the facts.
+/// The highest token seen and the current holder, for the facts.
 pub fn look(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
-    let kept = file::load(store)?;
+    let state = file::load(store)?;
     let now = Moment::now();
-    Ok((kept.token, kept.holder(&now).map(|g| g.shown(&now))))
+    Ok((state.token, state.holder(&now).map(|g| g.shown(&now))))
 }
 
-/// Carries a lock request out.
+/// Executes a lock request.
 pub fn request(store: &Store, request: &LockRequest) -> Result<LockGrant, Error> {
     let _turn = store.turn();
-    let mut kept = file::load(store)?;
-    let before = kept.clone();
-    let grant = decide(&mut kept, request, &Moment::now(), now_ms());
-    if kept != before {
-        file::save(store, kept)?;
+    let mut state = file::load(store)?;
+    let before = state.clone();
+    let grant = decide(&mut state, request, &Moment::now(), now_ms());
+    if state != before {
+        file::save(store, state)?;
     }
     Ok(grant)
 }
 
-/// Refuses an action that carries a token older than one this host has seen; a newer one ends what older runs may do
-/// here, even where this host had not granted it the lock.
+/// Rejects an action whose token is older than the newest that this host has seen. A newer token fences all older runs
+/// on this host, even if this host did not grant it the lock.
 pub fn admit(store: &Store, token: u64) -> Result<(), Error> {
     let _turn = store.turn();
-    let mut kept = file::load(store)?;
-    if kept.token == 0 {
-        // Every run leaves its token here before it acts: this host has been taken back since.
+    let mut state = file::load(store)?;
+    if state.token == 0 {
+        // Every run records its token here before it acts, so Quorate has since been uninstalled from this host.
         return Err(Error::Noted(Note::new(code::LOCK_LOST).with("token", token).with("seen", 0).with("holder", "-")));
     }
-    if token > kept.token {
-        kept.token = token;
-        return file::save(store, kept);
+    if token > state.token {
+        state.token = token;
+        return file::save(store, state);
     }
-    if token == kept.token {
+    if token == state.token {
         return Ok(());
     }
-    let holder = kept.grant.map_or_else(String::new, |g| g.holder);
-    Err(Error::Noted(Note::new(code::LOCK_LOST).with("token", token).with("seen", kept.token).with("holder", holder)))
+    let holder = state.grant.map_or_else(String::new, |g| g.holder);
+    Err(Error::Noted(Note::new(code::LOCK_LOST).with("token", token).with("seen", state.token).with("holder", holder)))
 }
 
-fn decide(kept: &mut Kept, request: &LockRequest, now: &Moment, clock_ms: i64) -> LockGrant {
+fn decide(state: &mut LockState, request: &LockRequest, now: &Moment, clock_ms: i64) -> LockGrant {
     match request {
         LockRequest::Acquire { token, holder, run, control } => {
-            if let Some(grant) = kept.holder(now)
+            if let Some(grant) = state.holder(now)
                 && grant.run != *run
             {
                 return LockGrant::Refused(grant.shown(now));
             }
-            if *token <= kept.token && kept.grant.as_ref().is_none_or(|g| g.run != *run) {
+            if *token <= state.token && state.grant.as_ref().is_none_or(|g| g.run != *run) {
                 return LockGrant::Refused(LockHolder {
-                    token: kept.token,
+                    token: state.token,
                     holder: String::new(),
                     run: String::new(),
                     since_ms: clock_ms,
                     left_ms: 0,
                 });
             }
-            kept.token = kept.token.max(*token);
-            kept.grant = control.then(|| Grant {
+            state.token = state.token.max(*token);
+            state.grant = control.then(|| Grant {
                 token: *token,
                 holder: holder.clone(),
                 run: run.clone(),
@@ -145,23 +145,23 @@ fn decide(kept: &mut Kept, request: &LockRequest, now: &Moment, clock_ms: i64) -
             });
             LockGrant::Granted
         }
-        LockRequest::Renew { token } => match &mut kept.grant {
-            Some(grant) if grant.token == *token && kept.token == *token => {
+        LockRequest::Renew { token } => match &mut state.grant {
+            Some(grant) if grant.token == *token && state.token == *token => {
                 grant.renewed_ms = now.ms;
                 grant.boot_id.clone_from(&now.boot_id);
                 LockGrant::Granted
             }
-            // Every run leaves its token before it renews: this host was taken back since, and nothing of the run
-            // is to come back with a late renewal.
-            _ if kept.token == 0 => LockGrant::Granted,
-            // A host that is no control host, or was rebooted: what counts is that no higher token was seen.
-            _ if kept.token <= *token => {
-                kept.token = *token;
+            // Every run records its token before it renews, so Quorate has since been uninstalled from this host. A
+            // late renewal must not recreate any state.
+            _ if state.token == 0 => LockGrant::Granted,
+            // Not a control host, or rebooted: it is enough that no higher token has been seen.
+            _ if state.token <= *token => {
+                state.token = *token;
                 LockGrant::Granted
             }
             grant => LockGrant::Refused(grant.as_ref().map_or(
                 LockHolder {
-                    token: kept.token,
+                    token: state.token,
                     holder: String::new(),
                     run: String::new(),
                     since_ms: clock_ms,
@@ -171,8 +171,8 @@ fn decide(kept: &mut Kept, request: &LockRequest, now: &Moment, clock_ms: i64) -
             )),
         },
         LockRequest::Release { token } => {
-            if kept.grant.as_ref().is_some_and(|g| g.token == *token) {
-                kept.grant = None;
+            if state.grant.as_ref().is_some_and(|g| g.token == *token) {
+                state.grant = None;
             }
             LockGrant::Granted
         }
@@ -193,29 +193,31 @@ mod tests {
 
     #[test]
     fn a_second_run_is_refused_until_the_first_expires() {
-        let mut kept = Kept::default();
-        assert_eq!(decide(&mut kept, &acquire(1, "one"), &at(0), 0), LockGrant::Granted);
-        assert!(matches!(decide(&mut kept, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(h) if h.run == "one"));
-        assert_eq!(decide(&mut kept, &LockRequest::Renew { token: 1 }, &at(15_000), 0), LockGrant::Granted);
-        assert!(matches!(decide(&mut kept, &acquire(2, "two"), &at(30_000), 0), LockGrant::Refused(_)));
-        assert_eq!(decide(&mut kept, &acquire(2, "two"), &at(35_001), 0), LockGrant::Granted);
-        assert!(matches!(decide(&mut kept, &LockRequest::Renew { token: 1 }, &at(35_002), 0), LockGrant::Refused(_)));
-        assert_eq!(kept.token, 2);
+        let mut state = LockState::default();
+        assert_eq!(decide(&mut state, &acquire(1, "one"), &at(0), 0), LockGrant::Granted);
+        assert!(
+            matches!(decide(&mut state, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(h) if h.run == "one")
+        );
+        assert_eq!(decide(&mut state, &LockRequest::Renew { token: 1 }, &at(15_000), 0), LockGrant::Granted);
+        assert!(matches!(decide(&mut state, &acquire(2, "two"), &at(30_000), 0), LockGrant::Refused(_)));
+        assert_eq!(decide(&mut state, &acquire(2, "two"), &at(35_001), 0), LockGrant::Granted);
+        assert!(matches!(decide(&mut state, &LockRequest::Renew { token: 1 }, &at(35_002), 0), LockGrant::Refused(_)));
+        assert_eq!(state.token, 2);
     }
 
     #[test]
-    fn a_grant_that_a_later_run_has_overtaken_keeps_nobody_out() {
-        let mut kept = Kept::default();
-        decide(&mut kept, &acquire(1, "killed"), &at(0), 0);
-        assert!(matches!(decide(&mut kept, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(_)));
-        // The other hosts granted it, and the winner says so.
-        assert_eq!(decide(&mut kept, &LockRequest::Renew { token: 2 }, &at(1100), 0), LockGrant::Granted);
-        assert!(matches!(decide(&mut kept, &acquire(2, "same token"), &at(1200), 0), LockGrant::Refused(_)));
-        assert_eq!(decide(&mut kept, &acquire(3, "three"), &at(9000), 0), LockGrant::Granted);
+    fn a_superseded_grant_blocks_no_run() {
+        let mut state = LockState::default();
+        decide(&mut state, &acquire(1, "killed"), &at(0), 0);
+        assert!(matches!(decide(&mut state, &acquire(2, "two"), &at(1000), 0), LockGrant::Refused(_)));
+        // The other hosts granted the lock to the second run, whose renewal now arrives here.
+        assert_eq!(decide(&mut state, &LockRequest::Renew { token: 2 }, &at(1100), 0), LockGrant::Granted);
+        assert!(matches!(decide(&mut state, &acquire(2, "same token"), &at(1200), 0), LockGrant::Refused(_)));
+        assert_eq!(decide(&mut state, &acquire(3, "three"), &at(9000), 0), LockGrant::Granted);
     }
 
     #[test]
-    fn of_helpers_that_ask_at_the_same_moment_one_is_granted() {
+    fn only_one_concurrent_request_is_granted() {
         let runs = ["a", "b", "c", "d"];
         for _ in 0..20 {
             let (directory, start) = (tempfile::tempdir().unwrap(), std::sync::Barrier::new(runs.len()));
@@ -248,39 +250,39 @@ mod tests {
 
     #[test]
     fn a_reboot_voids_a_grant_but_not_the_token() {
-        let mut kept = Kept::default();
-        decide(&mut kept, &acquire(5, "one"), &at(0), 0);
+        let mut state = LockState::default();
+        decide(&mut state, &acquire(5, "one"), &at(0), 0);
         let rebooted = Moment { ms: 10, boot_id: "c".into() };
-        assert!(matches!(decide(&mut kept, &acquire(5, "two"), &rebooted, 0), LockGrant::Refused(_)));
-        assert_eq!(decide(&mut kept, &acquire(6, "two"), &rebooted, 0), LockGrant::Granted);
+        assert!(matches!(decide(&mut state, &acquire(5, "two"), &rebooted, 0), LockGrant::Refused(_)));
+        assert_eq!(decide(&mut state, &acquire(6, "two"), &rebooted, 0), LockGrant::Granted);
     }
 
     #[test]
-    fn a_newer_runs_action_ends_what_older_ones_may_do() {
+    fn a_newer_token_fences_older_runs() {
         let dir = std::env::temp_dir().join(format!("quorate-lock-{}", std::process::id()));
         let _ = std::fs::remove_dir_all(&dir);
         let store = Store::new(&dir);
         assert_eq!(request(&store, &acquire(5, "one")).unwrap(), LockGrant::Granted);
         assert!(matches!(request(&store, &acquire(6, "two")).unwrap(), LockGrant::Refused(h) if h.run == "one"));
         admit(&store, 5).unwrap();
-        // The majority of the other hosts gave it to the second run.
+        // A majority of the other hosts granted the lock to the second run.
         admit(&store, 6).unwrap();
         assert!(admit(&store, 5).is_err());
         std::fs::remove_dir_all(dir).unwrap();
     }
 
     #[test]
-    fn a_late_renewal_leaves_nothing_on_a_host_that_was_taken_back() {
-        let mut kept = Kept::default();
-        assert_eq!(decide(&mut kept, &LockRequest::Renew { token: 7 }, &at(0), 0), LockGrant::Granted);
-        assert_eq!(kept, Kept::default());
+    fn a_late_renewal_leaves_no_state_on_an_uninstalled_host() {
+        let mut state = LockState::default();
+        assert_eq!(decide(&mut state, &LockRequest::Renew { token: 7 }, &at(0), 0), LockGrant::Granted);
+        assert_eq!(state, LockState::default());
     }
 
     #[test]
     fn releasing_lets_the_next_run_in_at_once() {
-        let mut kept = Kept::default();
-        decide(&mut kept, &acquire(1, "one"), &at(0), 0);
-        decide(&mut kept, &LockRequest::Release { token: 1 }, &at(1), 0);
-        assert_eq!(decide(&mut kept, &acquire(2, "two"), &at(2), 0), LockGrant::Granted);
+        let mut state = LockState::default();
+        decide(&mut state, &acquire(1, "one"), &at(0), 0);
+        decide(&mut state, &LockRequest::Release { token: 1 }, &at(1), 0);
+        assert_eq!(decide(&mut state, &acquire(2, "two"), &at(2), 0), LockGrant::Granted);
     }
 }

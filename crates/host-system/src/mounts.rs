@@ -1,4 +1,4 @@
-//! What is mounted on this host, and what should be and is not.
+//! The mounts of this host, and detection of configured mounts that are missing.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 pub struct Mount {
     /// The same for all mounts of one filesystem.
     pub device: String,
-    /// The directory of the filesystem that is seen there.
+    /// The directory of the filesystem that is visible at the mount point.
     pub root: PathBuf,
     pub point: PathBuf,
     /// The filesystem's type.
@@ -18,7 +18,7 @@ pub fn all() -> Vec<Mount> {
     of("self")
 }
 
-/// Those that a process sees.
+/// The mounts that a process sees.
 pub fn of(process: &str) -> Vec<Mount> {
     let mount = |line: &str| {
         let (place, filesystem) = line.split_once(" - ")?;
@@ -33,13 +33,13 @@ pub fn of(process: &str) -> Vec<Mount> {
         .collect()
 }
 
-/// The filesystem that should be mounted above the directory, or at it, and is not.
+/// A configured mount point at or above the directory that is not mounted.
 pub fn unmounted(directory: &Path) -> Option<PathBuf> {
     let units = fs::read_dir("/etc/systemd/system").into_iter().flatten().flatten();
     let units = units.map(|e| e.path()).filter(|p| p.extension().is_some_and(|e| e == "mount"));
     let units: Vec<String> = units.filter_map(|p| fs::read_to_string(p).ok()).collect();
     let fstab = fs::read_to_string("/etc/fstab").unwrap_or_default();
-    // Without it nothing is known.
+    // Without the mount table, nothing can be reported.
     let mounted = fs::read_to_string("/proc/self/mountinfo").ok()?;
     let directory = fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned());
     missing_mount(&fstab, &units, &mounted, &directory)
@@ -53,7 +53,7 @@ fn missing_mount(fstab: &str, units: &[String], mounted: &str, directory: &Path)
     wanted.filter(|w| w.parent().is_some() && directory.starts_with(w)).find(|w| !mounted.contains(w))
 }
 
-/// A path as these files write it: what would end a field has its octal number.
+/// Decodes a path from `fstab` or `mountinfo`, which escape separators in octal.
 fn unescaped(field: &str) -> PathBuf {
     let mut path = field.to_owned();
     for (code, character) in [("\\040", " "), ("\\011", "\t"), ("\\012", "\n"), ("\\134", "\\")] {

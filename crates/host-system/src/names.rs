@@ -1,24 +1,22 @@
-//! Names of local accounts and groups, from /etc/passwd and /etc/group themselves.
+//! Names of local accounts and groups, read directly from `/etc/passwd` and `/etc/group`.
 //!
-//! The C library's own functions load the host's NSS modules into this static program, where they crash: they were
-//! built for another C library, and even the same one is not fully there. The accounts of engines are always local.
+//! The C library's functions load the host's NSS modules into this static binary, where they crash: they were built for
+//! another C library, and even a matching one is not fully linked in. Engine accounts are always local.
 
 use std::collections::BTreeMap;
 use std::fs;
 
 use wire::service::AccountId;
 
-/// Where local accounts are listed.
 pub(crate) const ACCOUNTS: &str = "/etc/passwd";
-/// Where local groups are listed.
 pub(crate) const GROUPS: &str = "/etc/group";
 
-/// The name that a list has for a number.
+/// Looks up the name for an ID in the file `list`.
 pub(crate) fn name(list: &str, number: u32) -> Option<String> {
     entry(&fs::read_to_string(list).ok()?, |_, found| found == number).map(|(name, _)| name)
 }
 
-/// The number that a list has for a name.
+/// Looks up the ID for a name in the file `list`.
 pub(crate) fn number(list: &str, name: &str) -> Option<u32> {
     entry(&fs::read_to_string(list).ok()?, |found, _| found == name).map(|(_, number)| number)
 }
@@ -39,7 +37,7 @@ fn entries<T>(list: &str, value: impl Fn(&[&str]) -> Option<T>) -> BTreeMap<Stri
     String::from_utf8_lossy(&fs::read(list).unwrap_or_default()).lines().filter_map(parse).collect()
 }
 
-/// The first entry that is wanted: both lists have the name first and the number third.
+/// The first matching entry. Both files have the name in the first field and the ID in the third.
 fn entry(text: &str, wanted: impl Fn(&str, u32) -> bool) -> Option<(String, u32)> {
     text.lines().find_map(|line| {
         let mut fields = line.split(':');

@@ -1,7 +1,8 @@
-//! The kernel told directly what `nft` and `ip` would tell it: elements of the gate's sets, the life of an address.
+//! Netlink requests that replace `nft` and `ip`: the elements of the gate's sets, and addresses with lifetimes.
 //!
-//! Both programs cost milliseconds of a core each time they start, several times in every second of a primary's life and
-//! in every step of a failover. The form is the kernel's public one (rtnetlink(7); libnftnl's `set_elem.c` for the sets).
+//! Each start of those programs costs milliseconds of CPU time, and would be needed several times a second on a primary
+//! and in every step of a failover. The format is the kernel's public one (rtnetlink(7); libnftnl's `set_elem.c` for
+//! the sets).
 
 use std::io;
 use std::net::IpAddr;
@@ -10,7 +11,7 @@ use std::time::Duration;
 
 use nix::sys::socket::{AddressFamily, MsgFlags, SockFlag, SockProtocol, SockType, recv, send, socket};
 
-/// Of `linux/netlink.h`.
+/// From `linux/netlink.h`.
 const REQUEST: u16 = 0x001;
 const ACK: u16 = 0x004;
 const REPLACE: u16 = 0x100;
@@ -19,38 +20,38 @@ const NESTED: u16 = 0x8000;
 const DUMP: u16 = 0x300;
 const ERROR: u16 = 2;
 const DONE: u16 = 3;
-/// Of `linux/netfilter/nfnetlink.h`: what lies between these two is one transaction.
+/// From `linux/netfilter/nfnetlink.h`: the messages between these two form one transaction.
 const BEGIN: u16 = 16;
 const END: u16 = 17;
 const TABLES: u16 = 10;
-/// Of `linux/netfilter/nf_tables.h`, in that subsystem.
+/// From `linux/netfilter/nf_tables.h`, combined with the subsystem ID.
 const NEW_ELEMENT: u16 = (TABLES << 8) | 12;
 const DELETE_ELEMENT: u16 = (TABLES << 8) | 14;
 const INET: u8 = 1;
-/// Of `linux/rtnetlink.h`.
+/// From `linux/rtnetlink.h`.
 const NEW_ADDRESS: u16 = 20;
 const DELETE_ADDRESS: u16 = 21;
 const GET_ADDRESS: u16 = 22;
 
-/// Of `linux/if_addr.h`: nobody is asked first whether he has the address.
-const NO_DETECTION: u8 = 0x02;
-/// The same: it has no lifetime.
+/// `IFA_F_NODAD` in `linux/if_addr.h`: skips duplicate address detection.
+const NO_DAD: u8 = 0x02;
+/// `IFA_F_PERMANENT`: the address has no lifetime.
 const PERMANENT: u8 = 0x80;
-/// The same: no route to its network comes with it.
+/// `IFA_F_NOPREFIXROUTE`: no route to the address's network is added.
 const NO_ROUTE: u32 = 0x200;
 
-/// A change of a set of the packet filter.
+/// A change to an nftables set.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change<'s> {
-    /// An element is in the set, for this long if that is said; one that is there already keeps its end.
+    /// Adds an element, which expires after `life` if that is given. An existing element keeps its expiry time.
     Put { set: &'s str, key: Vec<u8>, life: Option<Duration> },
-    /// An element that is there is no more.
+    /// Deletes an existing element.
     Take { set: &'s str, key: Vec<u8> },
-    /// The set is empty.
+    /// Flushes the set.
     Empty { set: &'s str },
 }
 
-/// Carries all changes out in one transaction, or none.
+/// Applies the changes atomically, in one transaction.
 pub fn change(table: &str, changes: &[Change<'_>]) -> io::Result<()> {
     exchange(SockProtocol::NetlinkNetFilter, &transaction(table, changes), u32::try_from(changes.len()).unwrap_or(0))
 }
@@ -58,19 +59,19 @@ pub fn change(table: &str, changes: &[Change<'_>]) -> io::Result<()> {
 /// An address of an interface.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Address {
-    /// In the order of the network.
+    /// In network byte order.
     pub bytes: Vec<u8>,
     pub prefix: u8,
-    /// The interface, as the kernel numbers it.
+    /// The interface index.
     pub interface: u32,
 }
 
-/// Gives an interface an address for so many seconds from now, whether or not it has it already.
+/// Adds an address to an interface, or renews it, with a lifetime of `seconds`.
 pub(super) fn hold(address: &Address, seconds: u32) -> io::Result<()> {
-    exchange(SockProtocol::NetlinkRoute, &holding(address, seconds), 1)
+    exchange(SockProtocol::NetlinkRoute, &hold_message(address, seconds), 1)
 }
 
-/// Takes an address from an interface.
+/// Removes an address from an interface.
 pub(crate) fn leave(address: &Address) -> io::Result<()> {
     let mut message = Message::new(DELETE_ADDRESS, REQUEST | ACK, 1, &address.header());
     message.attribute(LOCAL, &address.bytes);
@@ -115,7 +116,7 @@ fn parse_address(message: &[u8]) -> Option<(Address, bool)> {
 }
 
 fn transaction(table: &str, changes: &[Change<'_>]) -> Vec<u8> {
-    // The family, a version, and in the order of the network which subsystem this is for.
+    // The family, a version, and the subsystem ID in network byte order.
     let frame = [0, 0, 0, u8::try_from(TABLES).unwrap_or_default()];
     let mut all = Message::new(BEGIN, REQUEST, 0, &frame).done();
     for (number, change) in (1..).zip(changes) {
@@ -143,12 +144,12 @@ fn transaction(table: &str, changes: &[Change<'_>]) -> Vec<u8> {
     all
 }
 
-/// Of `linux/socket.h` and `linux/if_addr.h`.
+/// From `linux/socket.h` and `linux/if_addr.h`.
 const AF_INET: u8 = 2;
 const AF_INET6: u8 = 10;
 const ADDRESS: u16 = 1;
 const LOCAL: u16 = 2;
-const LIFE: u16 = 6;
+const CACHE_INFO: u16 = 6;
 const FLAGS: u16 = 8;
 
 impl Address {
@@ -161,33 +162,33 @@ impl Address {
     }
 
     fn header(&self) -> [u8; 8] {
-        // Another host may have had it a moment ago: IPv6 would ask first whether somebody still has, IPv4 never does.
-        let (family, flags) = if self.bytes.len() == 4 { (AF_INET, 0) } else { (AF_INET6, NO_DETECTION) };
+        // Another host may have just held the address, so IPv6 skips duplicate address detection. IPv4 has none.
+        let (family, flags) = if self.bytes.len() == 4 { (AF_INET, 0) } else { (AF_INET6, NO_DAD) };
         let [a, b, c, d] = self.interface.to_ne_bytes();
-        // 0: the widest scope.
+        // Scope 0 is global.
         [family, self.prefix, flags, 0, a, b, c, d]
     }
 }
 
-fn holding(address: &Address, seconds: u32) -> Vec<u8> {
+fn hold_message(address: &Address, seconds: u32) -> Vec<u8> {
     let header @ [_, _, flags, ..] = address.header();
     let mut message = Message::new(NEW_ADDRESS, REQUEST | ACK | CREATE | REPLACE, 1, &header);
     message.attribute(LOCAL, &address.bytes);
     message.attribute(ADDRESS, &address.bytes);
-    // How long it is preferred and how long valid; when it was made and changed is the kernel's to say.
-    message.attribute(LIFE, &[seconds, seconds, 0, 0].map(u32::to_ne_bytes).concat());
-    // A route of its own would cut the host off when the host's address moves to a bridge and this one stays behind.
+    // The preferred and the valid lifetime. The kernel sets the two timestamps.
+    message.attribute(CACHE_INFO, &[seconds, seconds, 0, 0].map(u32::to_ne_bytes).concat());
+    // A prefix route would cut the host off when the host's address moves to a bridge and this one stays behind.
     message.attribute(FLAGS, &(u32::from(flags) | NO_ROUTE).to_ne_bytes());
     message.done()
 }
 
-/// Sends messages, and hears that the last one of them, and so each of them, was carried out.
+/// Sends messages, and checks that the kernel acknowledged the last one, and therefore all of them.
 fn exchange(protocol: SockProtocol, messages: &[u8], last: u32) -> io::Result<()> {
     let socket = socket(AddressFamily::Netlink, SockType::Raw, SockFlag::SOCK_CLOEXEC, protocol)?;
     let socket = socket.as_fd().as_raw_fd();
     send(socket, messages, MsgFlags::empty())?;
     let mut buffer = [0; 8192];
-    // The kernel has answered when the sending returns.
+    // The replies are already queued when `send` returns.
     while let Ok(length) = recv(socket, &mut buffer, MsgFlags::MSG_DONTWAIT) {
         for (number, errno) in answers(buffer.get(..length).unwrap_or_default()) {
             if errno != 0 {
@@ -201,7 +202,7 @@ fn exchange(protocol: SockProtocol, messages: &[u8], last: u32) -> io::Result<()
     Err(io::Error::new(io::ErrorKind::InvalidData, "the kernel did not acknowledge the netlink request"))
 }
 
-/// Each answer's number and error; 0: none.
+/// The sequence number and errno of each acknowledgement; 0 means success.
 fn answers(mut bytes: &[u8]) -> Vec<(u32, i32)> {
     let mut found = vec![];
     let word = |bytes: &[u8], at: usize| Some(u32::from_ne_bytes(bytes.get(at..at + 4)?.try_into().ok()?));
@@ -217,7 +218,7 @@ fn answers(mut bytes: &[u8]) -> Vec<(u32, i32)> {
     found
 }
 
-/// Of a message's header.
+/// The length of a message header.
 const HEADER: usize = 16;
 
 fn padded(length: usize) -> usize {
@@ -228,13 +229,13 @@ fn terminated(name: &str) -> Vec<u8> {
     [name.as_bytes(), &[0]].concat()
 }
 
-/// A message under construction, or what is nested in one.
+/// A message under construction, or a nested attribute of one.
 struct Message(Vec<u8>);
 
 impl Message {
     fn new(kind: u16, flags: u16, number: u32, header: &[u8]) -> Self {
         let (kind, flags) = (kind.to_ne_bytes(), flags.to_ne_bytes());
-        // Its length comes last; the sender is the kernel's to fill in.
+        // `done` fills in the length, and the kernel the sender.
         Self([&[0; 4][..], &kind, &flags, &number.to_ne_bytes(), &[0; 4], header].concat())
     }
 
@@ -262,13 +263,13 @@ impl Message {
 mod tests {
     use super::*;
 
-    /// In words of four bytes.
+    /// Grouped in words of four bytes.
     fn hex(bytes: &[u8]) -> String {
         let word = |word: &[u8]| word.iter().map(|b| format!("{b:02x}")).collect::<String>();
         bytes.chunks(4).map(word).collect::<Vec<_>>().join(" ")
     }
 
-    /// As `nft` sends it, but that each change is to be answered, and the end of an element follows its key.
+    /// The bytes that `nft` sends, except that each change requests an ACK and an element's timeout follows its key.
     #[test]
     fn changes_of_a_set_are_one_transaction() {
         let life = Some(Duration::from_millis(3500));
@@ -296,23 +297,25 @@ mod tests {
 
     /// As `ip address replace` sends it.
     #[test]
-    fn an_address_is_held_for_a_while() {
+    fn an_address_request_carries_its_lifetime() {
         let four = Address { bytes: vec![10, 0, 0, 7], prefix: 24, interface: 2 };
         assert_eq!(
-            hex(&holding(&four, 4)),
+            hex(&hold_message(&four, 4)),
             "44000000 14000505 01000000 00000000 02180000 02000000 08000200 0a000007 08000100 0a000007 \
              14000600 04000000 04000000 00000000 00000000 08000800 00020000"
         );
         let six = Address { bytes: vec![0xfd; 16], prefix: 64, interface: 2 };
-        assert!(hex(&holding(&six, 4)).starts_with("5c000000 14000505 01000000 00000000 0a400200 02000000 14000200"));
-        assert!(hex(&holding(&six, 4)).ends_with("08000800 02020000"));
+        assert!(
+            hex(&hold_message(&six, 4)).starts_with("5c000000 14000505 01000000 00000000 0a400200 02000000 14000200")
+        );
+        assert!(hex(&hold_message(&six, 4)).ends_with("08000800 02020000"));
     }
 
     #[test]
-    fn the_kernels_answers_are_understood() {
+    fn acknowledgements_are_parsed() {
         let answer = |number: u32, errno: i32| {
             let mut message = Message::new(ERROR, 0, number, &errno.to_ne_bytes());
-            // What was asked comes back with it.
+            // The kernel echoes the request.
             message.attribute(1, &[0; 5]);
             message.done()
         };
@@ -321,9 +324,9 @@ mod tests {
         assert_eq!(answers(&[0; 40]), []);
     }
 
-    /// A kernel that is asked for what nobody may do, or is not there, says so.
+    /// The kernel rejects a request that is not permitted, or whose target does not exist.
     #[test]
-    fn what_is_not_done_is_an_error() {
+    fn a_rejected_request_is_an_error() {
         let nowhere = Address { bytes: vec![192, 0, 2, 1], prefix: 32, interface: 0x7fff_fff0 };
         assert!(leave(&nowhere).is_err());
         assert!(change("quorate_no_such_table", &[Change::Empty { set: "none" }]).is_err());

@@ -1,4 +1,4 @@
-//! What this host's network shows: who listens here, who answers for an address, and which routers speak VRRP.
+//! Inspects this host's network: TCP sockets, the owner of an address on the segment, and active VRRP routers.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -69,9 +69,9 @@ pub fn listens(port: u16) -> bool {
 
 /// The hardware address that answers for an address on this host's segment, if any does.
 ///
-/// A datagram to the discard port makes the kernel ask by ARP; its answer stands in the neighbour table.
+/// A datagram to the discard port triggers an ARP request, and the reply appears in the neighbour table.
 pub fn answers(address: IpAddr) -> Option<String> {
-    // What the table remembers of an address that somebody had a while ago is no answer.
+    // A cached entry from a previous owner of the address must not count as a reply.
     let _ = command::run("ip", &["neighbour", "flush", "to", &address.to_string()], command::SHORT);
     let socket = UdpSocket::bind(("0.0.0.0", 0)).ok()?;
     let deadline = Instant::now() + Duration::from_millis(1200);
@@ -90,7 +90,7 @@ pub fn answers(address: IpAddr) -> Option<String> {
     None
 }
 
-/// Ends the connections at an address of this host: whoever is at their other end hears of it.
+/// Closes the connections to a local address, so that their peers are notified.
 pub fn hang_up(address: IpAddr) -> Result<(), Error> {
     close_if_possible(&["src", &address.to_string()], |socket| socket.local.ip() == address)
 }
@@ -137,7 +137,7 @@ pub fn shut_down(processes: impl IntoIterator<Item = u32>, matches: impl Fn(&Soc
             let socket = pidfd_open(process, PidfdFlags::empty())
                 .and_then(|it| pidfd_getfd(it, number, PidfdGetfdFlags::empty()));
             match socket.and_then(|socket| shutdown(socket, Shutdown::Both)) {
-                // It has ended by itself meanwhile.
+                // The connection or its process has already gone.
                 Err(Errno::BADF | Errno::NOTCONN | Errno::SRCH) => {}
                 ended => ended?,
             }

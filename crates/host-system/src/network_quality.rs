@@ -15,7 +15,7 @@ use wire::network::{BRICK, NetworkReport, ROUTE};
 const LIMIT: Duration = Duration::from_millis(500);
 /// A request that loses a packet rarely completes within [`LIMIT`], and writes stall until one does.
 const REQUESTS_PER_PEER: usize = 3;
-const LONGEST: usize = 64 * 1024;
+const MAX_BODY_BYTES: usize = 64 * 1024;
 /// Counted from the first retransmission, so the kernel sends the segment about three times.
 const UNACKNOWLEDGED_MS: u32 = 200;
 const RESPONSE_LIMIT: Duration = Duration::from_secs(1);
@@ -24,7 +24,8 @@ const MAX_SEGMENT: u32 = 12_000;
 
 /// `None` if the agent does not respond, or is of a release that does not measure.
 pub fn reported_by(agent: SocketAddr) -> Option<NetworkReport> {
-    let response = Get { address: agent, host: "localhost", path: ROUTE, timeout: LIMIT, max_body: LONGEST }.send();
+    let response =
+        Get { address: agent, host: "localhost", path: ROUTE, timeout: LIMIT, max_body: MAX_BODY_BYTES }.send();
     serde_json::from_str(&response.ok().filter(|response| response.status == 200)?.body).ok()
 }
 

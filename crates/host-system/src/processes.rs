@@ -1,5 +1,4 @@
-//! The processes of a unit, by its control group: whether there are any, told as soon as they come or go, and ended at
-//! once.
+//! Checks, watches and kills the processes of a unit through its cgroup.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -14,11 +13,11 @@ use rustix::fs::inotify;
 
 use crate::{clock, command, procfs};
 
-const SYSTEMCTL: Duration = Duration::from_secs(20);
-/// For a clean end, which spares a database its recovery at the next start.
-const STOP: Duration = Duration::from_secs(30);
-/// Before a group that is not there is looked for again: a start takes longer.
-const UNOBSERVED: Duration = Duration::from_millis(300);
+const SYSTEMCTL_TIMEOUT: Duration = Duration::from_secs(20);
+/// Time allowed for a clean shutdown, which spares a database crash recovery at its next start.
+const STOP_TIMEOUT: Duration = Duration::from_secs(30);
+/// How often a missing cgroup is checked for. Starting a unit takes longer than this.
+const REWATCH_INTERVAL: Duration = Duration::from_millis(300);
 
 /// Whether the unit has a process.
 pub fn runs(unit: &str) -> bool {
@@ -48,36 +47,36 @@ pub fn bytes_written(unit: &str) -> u64 {
     ids(unit).into_iter().map(of_process).sum()
 }
 
-/// Tells whenever the unit's first process comes or its last one goes, at once where the kernel's control groups can; for
-/// ever. Whoever is told looks for himself.
-pub fn observe(unit: &str, mut tell: impl FnMut()) {
+/// Calls `notify` when the unit's first process starts or its last one exits, immediately if the kernel's cgroups
+/// support that. Never returns. The callback must check the state itself.
+pub fn observe(unit: &str, mut notify: impl FnMut()) {
     let events = group(unit).join("cgroup.events");
     loop {
-        // There is no such group while the unit is stopped, and its next one is another one.
-        if until_gone(&events, &mut tell).is_ok() {
-            tell();
+        // The cgroup does not exist while the unit is stopped, and each start creates a new one.
+        if watch_until_removed(&events, &mut notify).is_ok() {
+            notify();
         }
-        sleep(UNOBSERVED);
+        sleep(REWATCH_INTERVAL);
     }
 }
 
-fn until_gone(events: &Path, tell: &mut impl FnMut()) -> rustix::io::Result<()> {
+fn watch_until_removed(events: &Path, notify: &mut impl FnMut()) -> rustix::io::Result<()> {
     let watch = inotify::init(inotify::CreateFlags::CLOEXEC)?;
     inotify::add_watch(&watch, events, inotify::WatchFlags::MODIFY)?;
-    // It may have changed before.
-    tell();
+    // The state may have changed before the watch was added.
+    notify();
     let mut buffer = [MaybeUninit::uninit(); 512];
     let mut changes = inotify::Reader::new(watch, &mut buffer);
     while !changes.next()?.events().contains(inotify::ReadFlags::IGNORED) {
-        tell();
+        notify();
     }
     Ok(())
 }
 
-/// Ends the unit's processes at once and sees them gone, however long that takes: whoever asks for it may go on only
+/// Kills the unit's processes, and waits without a timeout until they have exited. The caller must not continue before
 /// then.
 pub fn kill(unit: &str) {
-    let mut told = clock::now();
+    let mut last_warning = clock::now();
     while runs(unit) {
         if fs::write(group(unit).join("cgroup.kill"), "1").is_err() {
             for process in procfs::processes(unit).unwrap_or_default() {
@@ -85,38 +84,38 @@ pub fn kill(unit: &str) {
             }
         }
         sleep(Duration::from_millis(2));
-        if clock::now().saturating_sub(told) > Duration::from_secs(5) {
-            told = clock::now();
+        if clock::now().saturating_sub(last_warning) > Duration::from_secs(5) {
+            last_warning = clock::now();
             tracing::warn!(unit, "the unit was killed, but its processes have not exited yet");
         }
     }
 }
 
-/// Stops the unit cleanly, or ends it at once when that takes too long.
+/// Stops the unit cleanly, and kills it if that takes too long.
 pub fn stop(unit: &str) {
     let since = Instant::now();
-    let _ = command::run("systemctl", &["stop", "--no-block", unit], SYSTEMCTL);
-    while runs(unit) && since.elapsed() < STOP {
+    let _ = command::run("systemctl", &["stop", "--no-block", unit], SYSTEMCTL_TIMEOUT);
+    while runs(unit) && since.elapsed() < STOP_TIMEOUT {
         sleep(Duration::from_millis(20));
     }
     kill(unit);
 }
 
-/// The unit's control group: services lie in systemd's usual slice.
+/// The unit's cgroup. Services are in systemd's default slice.
 fn group(unit: &str) -> PathBuf {
     root().unwrap_or(Path::new(ROOTS[0])).join("system.slice").join(unit)
 }
 
-/// Where systemd keeps the groups of units that tell whether they are populated: everywhere, or beside the controllers of
-/// the first version (systemd calls that hybrid).
+/// Mount points of cgroup v2, which reports whether a group is populated: in systemd's unified mode, and in its hybrid
+/// mode, next to the v1 controllers.
 const ROOTS: [&str; 2] = ["/sys/fs/cgroup", "/sys/fs/cgroup/unified"];
 
 fn root() -> Option<&'static Path> {
-    let told = |root: &&Path| root.join("cgroup.controllers").exists() && root.join("system.slice").exists();
-    ROOTS.iter().map(Path::new).find(told)
+    let is_cgroup2 = |root: &&Path| root.join("cgroup.controllers").exists() && root.join("system.slice").exists();
+    ROOTS.iter().map(Path::new).find(is_cgroup2)
 }
 
-/// Whether the program was replaced since this process began. A watcher then ends, and its unit starts the new one.
+/// Whether the binary was replaced since this process started. A watcher then exits, and its unit starts the new one.
 pub fn superseded() -> bool {
     // An upgrade changes the link, and the previous binary stays on the host.
     static STARTED_AS: std::sync::OnceLock<Option<std::path::PathBuf>> = std::sync::OnceLock::new();

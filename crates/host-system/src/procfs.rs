@@ -5,12 +5,12 @@ use std::fs;
 use crate::Error;
 use crate::command::{self, SHORT};
 
-/// A process as the kernel tells it.
+/// A process as reported by `/proc`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Process {
     pub pid: u32,
     state: char,
-    /// In ticks since boot: with the pid it names a process for good.
+    /// The start time in ticks since boot. Together with the PID it identifies a process uniquely.
     began: u64,
 }
 
@@ -19,7 +19,7 @@ impl Process {
         parse(pid, &fs::read_to_string(format!("/proc/{pid}/stat")).ok()?)
     }
 
-    /// Stopped by a signal; one that a debugger holds is not.
+    /// Whether a signal has stopped the process. A debugger's tracing stop does not count.
     pub fn stopped(&self) -> bool {
         self.state == 'T'
     }
@@ -28,7 +28,7 @@ impl Process {
         matches!(self.state, 'Z' | 'X')
     }
 
-    /// Whether it has ended since it was looked at.
+    /// Whether the process has exited since this value was read.
     pub fn gone(&self) -> bool {
         Self::of(self.pid).is_none_or(|now| now.began != self.began || now.ended())
     }
@@ -42,7 +42,7 @@ fn parse(pid: u32, stat: &str) -> Option<Process> {
     Some(Process { pid, state, began })
 }
 
-/// The processes of a unit, those of its inner groups included.
+/// The processes of a unit, including those in nested cgroups.
 pub fn processes(unit: &str) -> Result<Vec<Process>, Error> {
     let group = property(unit, "ControlGroup")?;
     let group = group.trim();
@@ -62,7 +62,7 @@ pub fn groups(pid: u32) -> String {
     fs::read_to_string(format!("/proc/{pid}/cgroup")).unwrap_or_default()
 }
 
-/// The path in a line of `/proc/PID/cgroup`, if the line is of the hierarchy that systemd keeps.
+/// The path in a line of `/proc/PID/cgroup`, if the line is for systemd's hierarchy.
 pub fn systemd_path(line: &str) -> Option<&str> {
     let mut fields = line.splitn(3, ':');
     let (_, kind, path) = (fields.next()?, fields.next()?, fields.next()?);
@@ -84,14 +84,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_state_stands_behind_the_last_parenthesis() {
+    fn the_state_follows_the_last_parenthesis() {
         let stat = "7 (a) R (b)) T 1 7 7 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 4711 1 1";
         assert_eq!(parse(7, stat), Some(Process { pid: 7, state: 'T', began: 4711 }));
         assert_eq!(parse(7, "7 (a"), None);
     }
 
     #[test]
-    fn a_unit_has_its_own_processes_and_those_below() {
+    fn a_unit_includes_its_nested_cgroups() {
         let group = "/system.slice/a.service";
         for line in ["0::/system.slice/a.service", "1:name=systemd:/system.slice/a.service/inner"] {
             assert!(belongs(line, group), "{line}");

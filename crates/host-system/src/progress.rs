@@ -1,5 +1,5 @@
-//! How far this host was brought: the generation of the cluster file of which it has everything, and the run that has begun
-//! and not ended. A host that was away while a file was applied is known by it, and so is a run that was cut off.
+//! Tracks this host's progress: the fully applied generation of the cluster file, and any unfinished run. These reveal
+//! a host that was offline during an `apply`, and an interrupted run.
 
 use std::fs;
 use std::path::Path;
@@ -12,36 +12,36 @@ use crate::{Error, clock, journal, lock};
 
 const BEGUN: &str = "begun.json";
 
-/// What is noted of a run, and since when by this host's clock: steps may come again in a later part of the same run.
+/// A run's pending steps, and when this host recorded them. The time is needed because a run may repeat steps later.
 #[derive(Serialize, Deserialize)]
-struct Noted {
+struct RunRecord {
     begun: Begun,
     since_ms: i64,
 }
 
-/// Notes what a run is about to do here.
+/// Records the steps that a run is about to execute on this host.
 pub fn begin(store: &Store, begun: Begun) -> Result<(), Error> {
-    store.write(BEGUN, &Noted { begun, since_ms: clock::now_ms() })
+    store.write(BEGUN, &RunRecord { begun, since_ms: clock::now_ms() })
 }
 
-/// Strikes the run out that has come to its end here; with a generation, the host has everything of that file.
+/// Clears the record of a run that has finished here. A `generation` is recorded as fully applied.
 pub fn end(store: &Store, generation: Option<u64>) -> Result<(), Error> {
     if let Some(generation) = generation {
-        // The agent has an account of its own.
+        // World-readable, because the agent runs under its own account.
         replace(&store.root().join(GENERATION_FILE), format!("{generation}\n").as_bytes(), 0o644)?;
     }
     remove_if_present(&store.root().join(BEGUN))
 }
 
-/// Notes that this host knows who holds which address by the file of this generation.
+/// Records that this host has the virtual IP assignments of this generation.
 pub fn addressed(store: &Store, generation: u64) -> Result<(), Error> {
     replace(&store.root().join(ADDRESSES_FILE), format!("{generation}\n").as_bytes(), 0o644)
 }
 
-/// What was noted, and of the steps of a run those that did not get done.
+/// The recorded progress. For an unfinished run, it lists only the steps that have not completed.
 pub fn look(store: &Store) -> Result<Progress, Error> {
-    let mut noted: Option<Noted> = store.read(BEGUN)?;
-    if let Some(Noted { begun, since_ms }) = &mut noted {
+    let mut noted: Option<RunRecord> = store.read(BEGUN)?;
+    if let Some(RunRecord { begun, since_ms }) = &mut noted {
         let done = journal::done(store, &begun.run, *since_ms);
         begun.steps.retain(|step| !done.contains(step));
         begun.under_way = lock::look(store)?.1.is_some_and(|holder| holder.run == begun.run);
@@ -49,7 +49,7 @@ pub fn look(store: &Store) -> Result<Progress, Error> {
     Ok(Progress { generation: generation_in(store.root(), GENERATION_FILE), begun: noted.map(|n| n.begun) })
 }
 
-/// The newest generation of the cluster file by which this host knows who holds which address.
+/// The newest generation of the cluster file whose virtual IP assignments this host has.
 pub fn generation() -> Option<u64> {
     [GENERATION_FILE, ADDRESSES_FILE].into_iter().filter_map(|file| generation_in(Path::new(STATE_DIR), file)).max()
 }
@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_run_owes_what_it_did_not_get_done() {
+    fn incomplete_steps_stay_pending() {
         let directory = std::env::temp_dir().join(format!("quorate-progress-{}", std::process::id()));
         let _ = fs::remove_dir_all(&directory);
         let store = Store::new(&directory);
@@ -88,7 +88,7 @@ mod tests {
         let seen = look(&store).unwrap();
         assert_eq!(seen.generation, None);
         assert_eq!(seen.begun.unwrap().steps, ["agent/a/run", "vip/a/run"]);
-        // The same steps again, for what a first part of the run made possible.
+        // A later pass of the same run repeats the steps, for changes that the first pass made possible.
         std::thread::sleep(std::time::Duration::from_millis(2));
         begin(&store, begun).unwrap();
         assert_eq!(look(&store).unwrap().begun.unwrap().steps, steps);

@@ -1,11 +1,11 @@
-//! Whether a host runs an older system than it has on its disk, and starting it again.
+//! Detects whether a host needs a reboot, and reboots it.
 
 use std::fs;
 use std::path::Path;
 
 use crate::{Error, command};
 
-/// What runs in an older version than is installed, or what the distribution says of it; empty where nothing does.
+/// The software whose update needs a reboot, or the distribution's marker; empty if no reboot is needed.
 pub fn wanted() -> String {
     if Path::new("/run/reboot-required").exists() {
         let packages = fs::read_to_string("/run/reboot-required.pkgs").unwrap_or_default();
@@ -25,13 +25,13 @@ pub fn wanted() -> String {
     String::new()
 }
 
-/// The version of an installed kernel that is not the running one, by its file.
+/// The version in a kernel's file name, if it differs from the running one.
 fn newer(path: &Path, running: &str) -> Option<String> {
     let version = path.file_name()?.to_str()?.strip_prefix("vmlinuz-")?;
     (version != running).then(|| version.to_owned())
 }
 
-/// Orders the reboot; whoever asked hears of it before the connection ends.
+/// Schedules the reboot with a delay, so that the caller gets the reply before the connection closes.
 pub fn begin() -> Result<(), Error> {
     let order = ["--quiet", "--collect", "--on-active=1s", "systemctl", "reboot"];
     command::succeed("systemd-run", &order, command::SHORT).map(drop)

@@ -15,42 +15,42 @@ use crate::mounts::{self, Mount};
 use crate::probes::unit;
 use crate::{clock, disk};
 
-/// From one look of a watcher to the next.
+/// The interval between a watcher's probe rounds.
 pub const ROUND: Duration = Duration::from_secs(1);
-/// So long a look may take, beside the time between two, before the mount counts as one that hangs.
+/// How long a probe round may take, in addition to [`ROUND`], before the mount counts as hung.
 pub const PATIENCE: Duration = Duration::from_secs(2);
 pub const SEEN: &str = "/run/quorate-mount/seen.json";
 pub const ATTEMPT: &str = "/run/quorate-mount/attempt.json";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WriteFacts {
-    /// When the look ended.
+    /// When the probe round ended.
     pub at: Duration,
     /// Why nothing can be written.
     pub failure: Option<Note>,
     pub unreached: Vec<String>,
     #[serde(default)]
     pub lost_locks: Vec<String>,
-    /// Why a brick would not be found again.
+    /// Why the brick names in `/etc/hosts` could not be restored. Reconnecting to a brick needs them.
     pub names: Option<Note>,
-    /// Of somebody else's server: bricks look at their own.
+    /// The usage of an NFS export. Bricks probe their own disks.
     #[serde(default)]
     pub disk: Option<Disk>,
 }
 
-/// Noted before the kernel is asked. Others, a kubelet among them, mount the same export elsewhere, and the file may name
-/// another one by the time that this is to go.
+/// An NFS mount attempt, recorded before the mount call. Other programs, such as a kubelet, mount the same export
+/// elsewhere, and the cluster file may name another export by the time this one is unmounted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Attempt {
     pub source: String,
-    /// `None` while something else is in the way there.
+    /// `None` while something else occupies the mount point.
     pub point: Option<PathBuf>,
-    /// Why the last one failed.
+    /// Why the last attempt failed.
     pub failure: Option<Note>,
 }
 
 impl Attempt {
-    /// Not by its source: the kernel shows that of whoever has mounted the export first, by whatever name.
+    /// Does not compare the source: the kernel shows the name under which the export was first mounted, by any program.
     pub fn has_made(&self, mount: &Mount) -> bool {
         self.point.as_ref() == Some(&mount.point) && ["nfs", "nfs4"].contains(&mount.kind.as_str())
     }
@@ -60,7 +60,7 @@ pub fn attempt() -> Option<Attempt> {
     read(Path::new(ATTEMPT))
 }
 
-/// Whether it shows the shared storage, or a directory of it.
+/// Whether this is a mount of the shared storage, or of a directory in it.
 pub fn is_shared(mount: &Mount) -> bool {
     mount.source.strip_prefix("glusterfs:") == Some(SOURCE)
 }
@@ -76,7 +76,7 @@ pub fn mounted() -> Option<PathBuf> {
     mounts::all().into_iter().find(ours).map(|mount| mount.point)
 }
 
-/// Why it is not mounted, if that is so on purpose.
+/// The reason, if the storage is deliberately left unmounted.
 pub fn held() -> Option<Note> {
     Path::new(HELD).exists().then(|| Note::new("mount-held"))
 }
@@ -91,7 +91,7 @@ pub fn probe() -> ProbeResult {
     judge(read(Path::new(SEEN)), clock::now(), attempt().map(|attempt| attempt.source))
 }
 
-/// `export`: of somebody else's server.
+/// `export` is the source of an NFS mount.
 fn judge(seen: Option<WriteFacts>, now: Duration, export: Option<String>) -> ProbeResult {
     let Some(seen) = seen else { return ProbeResult::bad(Note::new("mount-missing")) };
     let silent = now.saturating_sub(seen.at);
@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn an_export_is_named_when_it_hangs_and_when_it_fills_up() {
+    fn a_hung_or_filling_export_is_reported() {
         let said = |free: u64, now: u64| {
             let disk = Some(Disk { size: 100 << 30, free, ..Disk::default() });
             let seen = WriteFacts { at: Duration::from_secs(100), disk, ..WriteFacts::default() };
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn only_an_nfs_mount_at_its_own_place_is_ours() {
+    fn only_an_nfs_mount_at_the_recorded_mount_point_is_ours() {
         let attempt = Attempt { source: "nas:/a".to_owned(), point: Some("/grdata".into()), failure: None };
         let mount = |kind: &str, point: &str| Mount {
             device: String::new(),

@@ -1,7 +1,7 @@
-//! What Quorate remembers on a host: the ownership manifest, changes that units still owe, the cluster's state.
+//! Quorate's state on a host: the ownership manifest, pending restarts and reloads, and the cluster state.
 //!
-//! Everything lies under [`wire::STATE_DIR`], readable by root only. Files are replaced atomically and synced, so a
-//! crash leaves either the earlier or the later one.
+//! All files are under [`wire::STATE_DIR`], readable only by root. They are replaced atomically and synced, so a crash
+//! leaves either the old or the new version.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -23,28 +23,28 @@ const MAX_REVISIONS: usize = 20;
 /// For all earlier revisions together, which are sent in one reply.
 const MAX_REVISION_BYTES: u64 = 16 << 20;
 
-/// What Quorate made on this host, in the order in which it was made.
+/// The resources that Quorate created or changed on this host, in order.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Manifest {
     pub cluster: String,
     pub entries: Vec<Entry>,
-    /// Units that Quorate has seen come up at least once; an engine that came up has been part of its group.
+    /// Units that have started at least once. An engine that has started has been a member of its group.
     #[serde(default)]
     pub came_up: BTreeSet<String>,
 }
 
-/// One resource that Quorate made or changed, and how it was before.
+/// One resource that Quorate created or changed, and its original state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Entry {
     /// [`wire::Resource::key`].
     pub key: String,
     pub before: Before,
-    /// The fingerprint of what it was last made to be.
+    /// The fingerprint of the desired state that was last applied.
     #[serde(default)]
     pub left: Option<String>,
 }
 
-/// What there was before Quorate came.
+/// The state of a resource before Quorate first changed it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Before {
@@ -68,11 +68,11 @@ pub enum Before {
     Value {
         text: String,
     },
-    /// What a program of an engine's own has set; running this takes it back.
+    /// A setting made with an engine's own command. Running `run` reverts it.
     Unset {
         run: Vec<String>,
     },
-    /// It was there already; taking back leaves it.
+    /// The resource already existed, so reverting leaves it in place.
     Present,
 }
 
@@ -80,11 +80,11 @@ pub enum Before {
 #[derive(Clone, Debug)]
 pub struct Store {
     root: PathBuf,
-    /// Steps of one host run at the same time; each change of a file here is read, changed and written as one.
+    /// Steps on one host run in parallel, so each read-modify-write of a file holds this lock.
     turn: Arc<Mutex<()>>,
 }
 
-/// Others wait until this is dropped.
+/// Holds the store's lock until it is dropped.
 pub struct Turn<'a> {
     _processes: Option<fs::File>,
     _threads: MutexGuard<'a, ()>,
@@ -100,15 +100,15 @@ impl Store {
         &self.root
     }
 
-    /// Exclusive use of the store's files. Each run has a helper of its own, so other processes wait too. Where the
-    /// directory is not there, no helper is: they lie in it.
+    /// Locks the store against other threads and processes, because each run has its own helper. If the directory does
+    /// not exist, there is no other helper: their binaries are stored in it.
     pub fn turn(&self) -> Turn<'_> {
         let _threads = self.turn.lock().unwrap_or_else(PoisonError::into_inner);
         let _processes = fs::File::open(&self.root).and_then(|root| root.lock().map(|()| root)).ok();
         Turn { _processes, _threads }
     }
 
-    /// Removes the directory with all in it, between two renewals of the run lock. One that is a disk of its own stays, empty.
+    /// Removes the directory and its contents, between two renewals of the run lock. A mount point is only emptied.
     pub fn remove(&self) -> Result<(), Error> {
         let _turn = self.turn();
         let is_empty = || fs::read_dir(&self.root).is_ok_and(|mut entries| entries.next().is_none());
@@ -122,7 +122,7 @@ impl Store {
         self.read("manifest.json")
     }
 
-    /// Notes what a resource was before its first change; later changes keep the first note.
+    /// Records a resource's original state before its first change. Later calls keep the first record.
     pub fn own(&self, cluster: &str, key: &str, before: impl FnOnce() -> Result<Before, Error>) -> Result<(), Error> {
         let _turn = self.turn();
         let mut manifest =
@@ -134,27 +134,27 @@ impl Store {
         self.write("manifest.json", &manifest)
     }
 
-    /// Notes, by keys, the fingerprints of what resources were made to be.
+    /// Records the fingerprints of the applied desired state, by resource key.
     pub fn leave(&self, mut left: BTreeMap<String, String>) -> Result<(), Error> {
         let _turn = self.turn();
         let Some(mut manifest) = self.manifest()? else { return Ok(()) };
-        let mut news = false;
+        let mut changed = false;
         for entry in &mut manifest.entries {
             let fingerprint = left.remove(&entry.key).filter(|f| entry.left.as_ref() != Some(f));
             if fingerprint.is_some() {
                 entry.left = fingerprint;
-                news = true;
+                changed = true;
             }
         }
-        if news { self.write("manifest.json", &manifest) } else { Ok(()) }
+        if changed { self.write("manifest.json", &manifest) } else { Ok(()) }
     }
 
-    /// Whether a resource stands in the manifest.
+    /// Whether a resource is in the manifest.
     pub fn owns(&self, key: &str) -> Result<bool, Error> {
         Ok(self.manifest()?.is_some_and(|m| m.entries.iter().any(|e| e.key == key)))
     }
 
-    /// Strikes a resource out after it was taken back.
+    /// Removes a resource from the manifest after it was reverted.
     pub fn disown(&self, key: &str) -> Result<(), Error> {
         let _turn = self.turn();
         let Some(mut manifest) = self.manifest()? else { return Ok(()) };
@@ -163,7 +163,7 @@ impl Store {
         self.write("manifest.json", &manifest)
     }
 
-    /// Keeps a replaced file's content; the name under which it lies.
+    /// Saves a replaced file's content, and returns the name that it is stored under.
     pub fn keep(&self, content: &[u8]) -> Result<String, Error> {
         let name = hex(&Sha256::digest(content));
         self.write_bytes(&format!("replaced/{name}"), content)?;
@@ -175,12 +175,12 @@ impl Store {
         fs::read(&path).map_err(Error::file("cannot read", path))
     }
 
-    /// Units that have not yet taken up a change, and what they need.
+    /// The pending restart or reload of each unit.
     pub fn debts(&self) -> Result<BTreeMap<String, UnitEffect>, Error> {
         Ok(self.read("debts.json")?.unwrap_or_default())
     }
 
-    /// Notes, before a file changes, that a unit will owe it; the stronger effect stays.
+    /// Records a pending restart or reload before a file changes. A restart takes precedence over a reload.
     pub fn owe(&self, unit: &str, effect: UnitEffect) -> Result<(), Error> {
         let _turn = self.turn();
         let mut debts = self.debts()?;
@@ -189,7 +189,7 @@ impl Store {
         self.write("debts.json", &debts)
     }
 
-    /// The unit runs with everything it was given: it owes nothing, and what it manages has begun.
+    /// Records that the unit has started with its current configuration, and clears its pending restart or reload.
     pub fn came_up(&self, unit: &str) -> Result<(), Error> {
         {
             let _turn = self.turn();
@@ -274,12 +274,12 @@ impl Store {
     }
 }
 
-/// Replaces a file atomically: written beside it, synced, renamed, the directory synced.
+/// Replaces a file atomically: writes and syncs a temporary file, renames it, and syncs the directory.
 pub fn replace(path: &Path, bytes: &[u8], mode: u32) -> Result<(), Error> {
     replace_with(path, bytes, mode, |_| Ok(()))
 }
 
-/// Like [`replace`], with a last touch (such as the owner) on the file before it gets its name.
+/// Like [`replace`], but calls `finish` on the file before the rename, for example to set its owner.
 pub fn replace_with(
     path: &Path,
     bytes: &[u8],
@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_note_of_what_was_before_stays() {
+    fn the_first_record_of_the_original_state_is_kept() {
         let (dir, store) = store();
         store.own("demo", "file:/x", || Ok(Before::Nothing)).unwrap();
         store.own("demo", "file:/x", || Ok(Before::Present)).unwrap();
@@ -336,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn the_stronger_debt_stays_until_it_is_settled() {
+    fn a_pending_restart_overrides_a_reload_until_cleared() {
         let (dir, store) = store();
         store.owe("a.service", UnitEffect::Restart).unwrap();
         store.owe("a.service", UnitEffect::Reload).unwrap();

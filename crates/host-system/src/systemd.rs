@@ -1,4 +1,4 @@
-//! What systemd says of a unit.
+//! Queries systemd for the state of units.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -10,11 +10,11 @@ use wire::UnitFacts;
 use crate::{Error, command};
 
 /// systemd's own limit for generators, which a reload runs.
-const RELOAD: Duration = Duration::from_secs(90);
+const RELOAD_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// Makes systemd read all units again.
 pub fn reload() -> Result<(), Error> {
-    command::succeed("systemctl", &["daemon-reload"], RELOAD).map(drop)
+    command::succeed("systemctl", &["daemon-reload"], RELOAD_TIMEOUT).map(drop)
 }
 
 /// How long a unit has been starting.
@@ -28,7 +28,7 @@ pub fn starting_for(name: &str) -> Duration {
     Duration::from_secs(now.tv_sec.try_into().unwrap_or(0)).saturating_sub(since)
 }
 
-/// Whether a unit was told to stop. It runs on, and knows nothing of that, until the units that come after it have stopped.
+/// Whether a unit has a stop job. It keeps running, unaware of the job, until the units ordered after it have stopped.
 pub fn told_to_stop(name: &str) -> bool {
     let jobs = command::run("systemctl", &["list-jobs", "--no-legend", "--full", "--", name], command::SHORT);
     jobs.is_ok_and(|jobs| jobs.stdout.lines().any(|job| job.split_whitespace().nth(2) == Some("stop")))
@@ -47,34 +47,34 @@ pub fn invocation(name: &str) -> Option<std::path::PathBuf> {
     fs::read_link(format!("/run/systemd/units/invocation:{name}")).ok()
 }
 
-/// A unit's state as systemd tells it.
+/// A unit's state as reported by systemd.
 pub fn unit(name: &str) -> UnitFacts {
     understood(name, &show(name))
 }
 
-/// The same of several, which are asked about at once.
+/// Like [`unit()`], for several units at once.
 pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
-    // A third of the time of `show`, for which systemd works out every property of each.
+    // Takes a third of the time of `show`, for which systemd computes every property of each unit.
     let list = [&["list-units", "--all", "--plain", "--no-legend", "--full", "--"], names].concat();
     let answer = command::succeed("systemctl", &list, command::SHORT);
     let mut units = answer.as_ref().map(|o| listed(&o.stdout)).unwrap_or_default();
-    // What systemd has not loaded does not run.
+    // A unit that systemd has not loaded is not running.
     for name in names.iter().filter(|name| answer.is_ok() && has_own_file(name)) {
         let at_rest = || UnitFacts { exists: true, enabled: enabled(name), active: "inactive".to_owned() };
         units.entry((*name).to_owned()).or_insert_with(at_rest);
     }
-    // What it may know by another name.
+    // The remaining names may be aliases.
     let rest: Vec<_> = names.iter().copied().filter(|name| !units.contains_key(*name)).collect();
     if !rest.is_empty() {
-        // Properties come in paragraphs, one for each unit in the order of the question.
-        let text = asked(&rest);
+        // The output has one paragraph for each unit, in the order of the arguments.
+        let text = show_output(&rest);
         let shown = text.split("\n\n").map(properties);
         units.extend(rest.iter().zip(shown).map(|(name, shown)| ((*name).to_owned(), understood(name, &shown))));
     }
     units
 }
 
-/// Whether the first file that systemd finds under this name is no link to another unit's.
+/// Whether the first file in systemd's search path with this name is a regular file, not an alias link.
 fn has_own_file(name: &str) -> bool {
     let directories = ["/etc", "/run", "/usr/local/lib", "/lib", "/usr/lib"].into_iter();
     let mut found = directories.filter_map(|top| fs::symlink_metadata(format!("{top}/systemd/system/{name}")).ok());
@@ -91,7 +91,7 @@ fn listed(text: &str) -> BTreeMap<String, UnitFacts> {
     text.lines().filter_map(unit).collect()
 }
 
-/// What its properties mean.
+/// Converts a unit's properties to facts.
 pub fn understood(name: &str, shown: &BTreeMap<String, String>) -> UnitFacts {
     UnitFacts {
         exists: shown.get("LoadState").is_some_and(|s| s != "not-found"),
@@ -100,8 +100,8 @@ pub fn understood(name: &str, shown: &BTreeMap<String, String>) -> UnitFacts {
     }
 }
 
-/// Whether a unit starts at boot: whether another one wants or requires it. Read from the links themselves, since
-/// systemd goes on telling what it knew when it last read its units.
+/// Whether a unit starts at boot, because another one wants or requires it. The links are read directly, because
+/// systemd keeps reporting the state as of its last reload.
 fn enabled(name: &str) -> bool {
     let linked = |directory: &fs::DirEntry| {
         let kind = directory.path().extension().is_some_and(|e| e == "wants" || e == "requires");
@@ -114,10 +114,10 @@ fn enabled(name: &str) -> bool {
 
 /// The properties that matter here.
 pub fn show(name: &str) -> BTreeMap<String, String> {
-    properties(&asked(&[name]))
+    properties(&show_output(&[name]))
 }
 
-fn asked(names: &[&str]) -> String {
+fn show_output(names: &[&str]) -> String {
     const PROPERTIES: &str = "LoadState,ActiveState,SubState,InactiveEnterTimestampMonotonic,NeedDaemonReload,Result,\
                               CanReload,ConditionResult,MainPID";
     let arguments = [&["show", "-p", PROPERTIES, "--"], names].concat();
@@ -133,7 +133,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn listed_units_are_understood() {
+    fn the_unit_list_is_parsed() {
         let units =
             listed("a.service loaded activating start start An example\nb.socket not-found inactive dead b.socket\n\n");
         let said: Vec<_> =

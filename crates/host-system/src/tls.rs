@@ -14,7 +14,7 @@ use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig, Server
 
 use crate::Error;
 
-/// The agent's own certificate and whom it trusts.
+/// The paths of the agent's certificate, key and trusted roots.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trust {
     pub ca: PathBuf,
@@ -23,7 +23,7 @@ pub struct Trust {
 }
 
 impl Trust {
-    /// For whoever gives; read again each time, as certificates are renewed.
+    /// The server side, for the sending agent. The files are read on every call, because certificates are renewed.
     pub fn giver(&self) -> Result<ServerConnection, Error> {
         let provider = Arc::new(default_provider());
         let verifier = WebPkiClientVerifier::builder_with_provider(
@@ -40,7 +40,7 @@ impl Trust {
         ServerConnection::new(Arc::new(config)).map_err(damaged)
     }
 
-    /// For whoever receives, from this address.
+    /// The client side, for the agent that receives from this address.
     pub fn receiver(&self, from: IpAddr) -> Result<ClientConnection, Error> {
         let (chain, key) = self.own()?;
         let config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
@@ -90,7 +90,7 @@ impl Trust {
     }
 }
 
-/// Whether the other end's certificate is of the host at this address.
+/// Whether the peer's certificate is valid for this address.
 pub fn is_at(connection: &ServerConnection, address: IpAddr) -> bool {
     let certificate = connection.peer_certificates().and_then(|chain| chain.first());
     let parsed = certificate.and_then(|c| ParsedCertificate::try_from(c).ok());

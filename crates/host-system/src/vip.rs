@@ -1,4 +1,4 @@
-//! A virtual IP: held with a life that the kernel itself ends, and announced.
+//! Holds a virtual IP with a lifetime that the kernel enforces, and announces it.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::os::fd::AsRawFd;
@@ -22,13 +22,13 @@ pub struct Vip {
 }
 
 impl Vip {
-    /// The same on the interface that has the host's own address now. Installers move that address to a bridge.
+    /// This virtual IP on the interface that now has the host's own address. Installers move that address to a bridge.
     #[must_use]
     pub fn following(&self, own: Option<IpAddr>) -> Self {
         Self { interface: own.and_then(addresses::interface_of).unwrap_or_else(|| self.interface.clone()), ..*self }
     }
 
-    /// Holds the address until this moment, rounded up to a second, or longer when asked again before.
+    /// Holds the address until `until`, rounded up to a second. Calling it again before then extends the lifetime.
     pub fn hold(&self, until: Duration) -> Result<(), Error> {
         // A permanent copy gets a lifetime here, and may then expire.
         self.copies().iter().flatten().for_each(Assignment::protect_secondaries);
@@ -61,16 +61,16 @@ impl Vip {
     }
 }
 
-/// The kernel counts such lives in seconds, and takes 0 for an address that is no more.
+/// The kernel counts address lifetimes in seconds, and treats 0 as expired.
 fn seconds(left: Duration) -> u32 {
     let whole = left.as_secs() + u64::from(left.subsec_nanos() > 0);
-    // All ones would be for ever.
+    // `u32::MAX` would mean forever.
     u32::try_from(whole.max(1)).unwrap_or(u32::MAX - 1)
 }
 
-/// Tells everybody on the segment who has the address now: by gratuitous ARP (RFC 5227 section 3, as a request and as an
-/// answer, for some listen only to one of them), or by an unsolicited neighbour advertisement (RFC 4861 section 7.2.6),
-/// which the kernel sends only where `ndisc_notify` is set.
+/// Announces the new holder of the address to the segment. IPv4 uses gratuitous ARP (RFC 5227 section 3), as both a
+/// request and a reply because some devices accept only one. IPv6 uses an unsolicited neighbour advertisement (RFC 4861
+/// section 7.2.6), which the kernel itself sends only if `ndisc_notify` is set.
 pub fn announce(vip: &Vip) -> Result<(), Error> {
     let failed = |e: nix::Error| Error::Damaged(format!("announcing {} on {}: {e}", vip.address, vip.interface));
     let link = link(&vip.interface).map_err(failed)?;
@@ -86,7 +86,7 @@ pub fn announce(vip: &Vip) -> Result<(), Error> {
     Ok(())
 }
 
-/// An interface's own link address; it holds the number by which the kernel knows the interface.
+/// An interface's link-layer address, which includes its index.
 fn link(interface: &str) -> nix::Result<LinkAddr> {
     let mut all = nix::ifaddrs::getifaddrs()?;
     let found = all.find_map(|i| {
@@ -99,28 +99,28 @@ fn link(interface: &str) -> nix::Result<LinkAddr> {
 const REQUEST: u8 = 1;
 const REPLY: u8 = 2;
 
-/// An ARP frame (RFC 826) to everybody, in which an address speaks of itself.
+/// A broadcast gratuitous ARP frame (RFC 826).
 fn frame(hardware: [u8; 6], address: Ipv4Addr, operation: u8) -> Vec<u8> {
-    const EVERYBODY: [u8; 6] = [0xff; 6];
+    const BROADCAST: [u8; 6] = [0xff; 6];
     const ARP: [u8; 2] = [0x08, 0x06];
     const ETHERNET_AND_IPV4: [u8; 6] = [0x00, 0x01, 0x08, 0x00, 6, 4];
-    let target = if operation == REQUEST { [0; 6] } else { EVERYBODY };
+    let target = if operation == REQUEST { [0; 6] } else { BROADCAST };
     let address = address.octets();
-    [&EVERYBODY[..], &hardware, &ARP, &ETHERNET_AND_IPV4, &[0, operation], &hardware, &address, &target, &address]
+    [&BROADCAST[..], &hardware, &ARP, &ETHERNET_AND_IPV4, &[0, operation], &hardware, &address, &target, &address]
         .concat()
 }
 
-/// A neighbour advertisement (RFC 4861 section 4.4) to all nodes, which replaces what they know of the address.
+/// A neighbour advertisement (RFC 4861 section 4.4) to all nodes, which overrides their cache entries for the address.
 fn advertisement(hardware: [u8; 6], address: Ipv6Addr) -> Vec<u8> {
     const ALL_NODES: Ipv6Addr = Ipv6Addr::new(0xff02, 0, 0, 0, 0, 0, 0, 1);
     const ALL_NODES_LINK: [u8; 6] = [0x33, 0x33, 0, 0, 0, 1];
     const IPV6: [u8; 2] = [0x86, 0xdd];
     const ICMPV6: u8 = 58;
-    // Only from the own link, where nobody has counted it down.
+    // Receivers require this hop limit, which proves that no router has forwarded the packet.
     const HOPS: u8 = 255;
     const ADVERTISEMENT: [u8; 2] = [136, 0];
     const OVERRIDE: [u8; 4] = [0x20, 0, 0, 0];
-    // Its own link address, in units of eight bytes.
+    // The target link-layer address option: its type, and its length in units of eight bytes.
     const TARGET_LINK: [u8; 2] = [2, 1];
     let (source, target) = (address.octets(), ALL_NODES.octets());
     let message = |checksum: u16| {
@@ -129,14 +129,14 @@ fn advertisement(hardware: [u8; 6], address: Ipv6Addr) -> Vec<u8> {
     };
     let blank = message(0);
     let length = u16::try_from(blank.len()).unwrap_or_default().to_be_bytes();
-    // What the sum covers besides (RFC 8200 section 8.1).
+    // The checksum also covers this pseudo-header (RFC 8200 section 8.1).
     let pseudo = [&source[..], &target, &[0, 0], &length, &[0, 0, 0, ICMPV6]].concat();
     let message = message(internet_checksum(&[pseudo, blank].concat()));
     let header = [&[0x60, 0, 0, 0][..], &length, &[ICMPV6, HOPS], &source, &target].concat();
     [&ALL_NODES_LINK[..], &hardware, &IPV6, &header, &message].concat()
 }
 
-/// The Internet's checksum (RFC 1071).
+/// The Internet checksum (RFC 1071).
 fn internet_checksum(bytes: &[u8]) -> u16 {
     let word = |pair: &[u8]| match *pair {
         [high, low] => u16::from_be_bytes([high, low]),
@@ -154,14 +154,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_life_is_never_shorter_than_what_is_left() {
+    fn a_lifetime_is_rounded_up() {
         assert_eq!(seconds(Duration::from_millis(3500)), 4);
         assert_eq!(seconds(Duration::from_secs(3)), 3);
         assert_eq!(seconds(Duration::ZERO), 1);
     }
 
     #[test]
-    fn an_ipv6_announcement_is_an_advertisement_that_replaces_what_was_known() {
+    fn an_ipv6_announcement_is_an_overriding_advertisement() {
         let frame = advertisement([2, 0, 0, 0, 0, 9], "fd00::7".parse().unwrap());
         assert_eq!(frame.len(), 14 + 40 + 32);
         assert_eq!(&frame[..14], &[0x33, 0x33, 0, 0, 0, 1, 2, 0, 0, 0, 0, 9, 0x86, 0xdd]);
@@ -171,12 +171,12 @@ mod tests {
         assert_eq!(message[4], 0x20);
         assert_eq!(&message[8..24], &addresses[..16], "of the address itself");
         assert_eq!(&message[24..], &[2, 1, 2, 0, 0, 0, 0, 9]);
-        // Whoever sums what arrives, the checksum included, gets nothing.
+        // With a correct checksum in the message, the receiver computes zero.
         assert_eq!(internet_checksum(&[addresses, &[0, 0, 0, 32, 0, 0, 0, 58], message].concat()), 0);
     }
 
     #[test]
-    fn an_announcement_is_an_arp_frame_of_the_address_about_itself() {
+    fn an_ipv4_announcement_is_a_gratuitous_arp_frame() {
         let frame = frame([2, 0, 0, 0, 0, 9], Ipv4Addr::new(10, 0, 0, 7), REQUEST);
         assert_eq!(frame.len(), 42);
         assert_eq!(&frame[..14], &[255, 255, 255, 255, 255, 255, 2, 0, 0, 0, 0, 9, 8, 6]);

@@ -8,8 +8,8 @@ use ipnet::IpNet;
 use wire::facts::Interface;
 use wire::{Opening, Traffic};
 
-use super::rules::{Table, Test};
-use super::{Shut, addresses};
+use super::rules::{Condition, Table};
+use super::{Blocked, addresses};
 
 /// An interface on which other hosts of the cluster connect.
 pub(super) struct Arrival<'i> {
@@ -29,13 +29,13 @@ pub(super) fn arrivals<'i>(interfaces: &'i [Interface], openings: &[Opening]) ->
     openings.iter().flat_map(|opening| &opening.from).filter_map(locate).filter(|it| seen.insert(it.subnet)).collect()
 }
 
-/// Whether an opening concerns the interface of a subnet. Clients may come from anywhere.
+/// Whether an opening applies to the interface of a subnet. Clients may come from anywhere.
 pub(super) fn concerns(opening: &Opening, subnet: IpNet) -> bool {
     opening.from.is_empty() || opening.from.iter().any(|source| subnet.contains(source))
 }
 
-/// What the tables refuse of the openings, on any interface.
-pub(super) fn shut(tables: &[Table], interfaces: &[Interface], openings: &[Opening]) -> Option<Shut> {
+/// The openings that the tables block on any interface.
+pub(super) fn shut(tables: &[Table], interfaces: &[Interface], openings: &[Opening]) -> Option<Blocked> {
     let (own, arrivals) = (addresses(interfaces), arrivals(interfaces, openings));
     if arrivals.len() < 2 {
         return super::shut(tables, &own, openings);
@@ -48,7 +48,7 @@ pub(super) fn shut(tables: &[Table], interfaces: &[Interface], openings: &[Openi
         super::shut(&tables, &own, &openings)
     };
     arrivals.iter().filter_map(on).chain(super::shut(tables, &own, &of_pods)).reduce(|mut all, more| {
-        // Of several firewalls the first is named; once it is open, the next.
+        // If several firewalls block traffic, only the first is reported until it has been opened.
         if more.frontend == all.frontend {
             let new: Vec<_> = more.refused.into_iter().filter(|opening| !all.refused.contains(opening)).collect();
             all.refused.extend(new);
@@ -59,29 +59,29 @@ pub(super) fn shut(tables: &[Table], interfaces: &[Interface], openings: &[Openi
     })
 }
 
-/// The table with its interface conditions decided, for packets that come over this interface or from the host itself.
+/// The table with its interface conditions resolved, for packets from this interface or from the host itself.
 fn arriving_on(table: &Table, interface: &str) -> Table {
     let mut table = table.clone();
     table.chains.values_mut().flatten().flat_map(|rule| &mut rule.tests).for_each(|test| decide(test, interface));
     table
 }
 
-fn decide(test: &mut Test, interface: &str) {
+fn decide(test: &mut Condition, interface: &str) {
     match test {
-        Test::Not(inner) => decide(inner, interface),
+        Condition::Not(inner) => decide(inner, interface),
         // Without names, the rule has an interface index, which is not resolved.
-        Test::Interface(names) if !names.is_empty() => {
+        Condition::Interface(names) if !names.is_empty() => {
             let lists = |wanted: &str| {
                 names
                     .iter()
                     .any(|name| name.strip_suffix(['+', '*']).map_or(name == wanted, |it| wanted.starts_with(it)))
             };
-            let is_local = Test::Interface(vec!["lo".to_owned()]);
+            let is_local = Condition::Interface(vec!["lo".to_owned()]);
             *test = match (lists(interface), lists("lo")) {
-                (true, false) => Test::Not(Box::new(is_local)),
+                (true, false) => Condition::Not(Box::new(is_local)),
                 (false, true) => is_local,
                 // A constant, because only the first packet of a connection is evaluated.
-                (both, _) => Test::State(both),
+                (both, _) => Condition::State(both),
             };
         }
         _ => {}

@@ -1,4 +1,4 @@
-//! The programs that own a host's rules, and the commands by which each opens something so that it lasts.
+//! Firewall frontends, which own a host's rules, and the commands that add persistent rules to each.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -10,7 +10,7 @@ use wire::{Opening, Traffic};
 use super::rules::{IP_IN_IP, Packet, Table, VRRP};
 use super::{arrival, docker, pod_rules, policies};
 
-/// Marks rules as Quorate's where they can carry a word.
+/// The comment that marks Quorate's rules, in frontends that support comments.
 pub const MARK: &str = "quorate";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,7 +56,7 @@ impl Frontend {
         }
     }
 
-    /// What an operator types. nftables' own lines last until its rules are loaded again.
+    /// The commands for an operator. Those for nftables last only until its rules are reloaded.
     pub fn lines(self, openings: &[Opening], place: &Place) -> Vec<String> {
         match self {
             Self::Nftables => insertions(openings, place).iter().map(|rule| format!("nft '{rule}'")).collect(),
@@ -81,14 +81,14 @@ pub fn now_and_permanently(arguments: &str) -> [String; 2] {
     ["", " --permanent"].map(|scope| format!("firewall-cmd{scope} {}", arguments.trim_start()))
 }
 
-/// Where openings must stand.
+/// Where the rules for the openings must be added.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Place {
-    /// The chains that refuse, each with its table as commands name it.
+    /// The chains that block traffic, as (table, chain) in the syntax of `nft`.
     pub chains: BTreeSet<(String, String)>,
-    /// firewalld's zone of the interface by which the other hosts come; `None`: its default.
+    /// The firewalld zone of the interface on which the other hosts connect; `None` is the default zone.
     pub zone: Option<String>,
-    /// The same for the interface of each service network, with its subnet.
+    /// The zone and subnet of each service network's interface.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub service_zones: Vec<(Option<String>, IpNet)>,
     /// The chains that refuse forwarded traffic.
@@ -108,7 +108,7 @@ impl Place {
     }
 }
 
-/// Rules that go before all others of the chains that refuse.
+/// nftables commands that insert accept rules at the top of the blocking chains.
 pub fn insertions(openings: &[Opening], place: &Place) -> Vec<String> {
     let mut rules = Vec::new();
     for (table, chain) in &place.forward_chains {
@@ -125,7 +125,7 @@ pub fn insertions(openings: &[Opening], place: &Place) -> Vec<String> {
                 Traffic::PodsToHost(network) => format!("ip saddr {network}"),
                 Traffic::Pods(_) => continue,
             };
-            for from in kinds(&opening.from) {
+            for from in by_family(&opening.from) {
                 let from = match from.first() {
                     None => String::new(),
                     Some(first) => {
@@ -140,7 +140,7 @@ pub fn insertions(openings: &[Opening], place: &Place) -> Vec<String> {
     rules
 }
 
-/// ufw's words for each rule: it keeps them, and takes a rule back by the same words after `delete`.
+/// The ufw arguments for each rule. ufw persists a rule, and removes it given `delete` and the same arguments.
 pub fn ufw(openings: &[Opening]) -> Vec<Vec<String>> {
     let rule = |from: &str, what: &Traffic| match what {
         Traffic::Tcp(ports) => format!("allow proto tcp from {from} to any port {}", listed(ports, ",")),
@@ -203,7 +203,7 @@ fn iptables(openings: &[Opening]) -> Vec<String> {
             Traffic::PodsToHost(network) => format!("-s {network}"),
             Traffic::Pods(_) => continue,
         };
-        for from in kinds(&opening.from) {
+        for from in by_family(&opening.from) {
             let program = if from.first().is_some_and(IpAddr::is_ipv6) { "ip6tables" } else { "iptables" };
             let from = if from.is_empty() { String::new() } else { format!("-s {} ", listed(&from, ",")) };
             lines.push(format!("{program} -I INPUT {from}{what} -j ACCEPT"));
@@ -213,7 +213,7 @@ fn iptables(openings: &[Opening]) -> Vec<String> {
     lines
 }
 
-/// A line for each opening and each of those who come; `None` stands for anybody.
+/// One line for each opening and source address; `None` means any source.
 fn each_source(openings: &[Opening], line: impl Fn(Option<&IpAddr>, &Traffic) -> String) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {
@@ -225,8 +225,8 @@ fn each_source(openings: &[Opening], line: impl Fn(Option<&IpAddr>, &Traffic) ->
     lines
 }
 
-/// The addresses by their kind, for rules that are of one; a single empty list stands for anybody.
-fn kinds(from: &BTreeSet<IpAddr>) -> Vec<BTreeSet<IpAddr>> {
+/// Groups addresses by family, because a rule covers only one. A single empty set means any source.
+fn by_family(from: &BTreeSet<IpAddr>) -> Vec<BTreeSet<IpAddr>> {
     if from.is_empty() {
         return vec![BTreeSet::new()];
     }

@@ -1,8 +1,8 @@
-//! The rules of ufw and of whoever else speaks iptables, as `iptables-save` tells them.
+//! Parses the output of `iptables-save`, which has the rules of ufw and other iptables frontends.
 
-use super::rules::{IP_IN_IP, Rule, TCP, Table, Test, Then, UDP, VRRP};
+use super::rules::{Action, Condition, IP_IN_IP, Rule, TCP, Table, UDP, VRRP};
 
-/// The filter's table, if it has a say in what arrives for the host.
+/// The `filter` table, if it has an INPUT chain.
 pub fn table(listing: &str, v6: bool) -> Option<Table> {
     let mut table =
         Table { name: if v6 { "ip6 filter" } else { "ip filter" }.to_owned(), v6: Some(v6), ..Table::default() };
@@ -31,7 +31,7 @@ pub fn table(listing: &str, v6: bool) -> Option<Table> {
 fn rule(text: &str) -> Rule {
     let words = words(text);
     let mut words = words.iter().map(String::as_str).peekable();
-    let (mut tests, mut then, mut not) = (Vec::new(), Then::Nothing, false);
+    let (mut tests, mut then, mut not) = (Vec::new(), Action::Nothing, false);
     while let Some(word) = words.next() {
         if word == "!" {
             not = true;
@@ -41,33 +41,33 @@ fn rule(text: &str) -> Rule {
         let test = match word {
             "-j" | "-g" => {
                 then = match value() {
-                    "ACCEPT" => Then::Accept,
-                    "DROP" | "REJECT" => Then::Refuse,
-                    "RETURN" => Then::Return,
-                    "LOG" | "NFLOG" | "ULOG" | "MARK" | "CONNMARK" => Then::Nothing,
-                    // What a program decides counts as let in.
-                    "NFQUEUE" => Then::Accept,
-                    chain if word == "-g" => Then::Goto(chain.to_owned()),
-                    chain => Then::Jump(chain.to_owned()),
+                    "ACCEPT" => Action::Accept,
+                    "DROP" | "REJECT" => Action::Refuse,
+                    "RETURN" => Action::Return,
+                    "LOG" | "NFLOG" | "ULOG" | "MARK" | "CONNMARK" => Action::Nothing,
+                    // A verdict left to a userspace program counts as accepted.
+                    "NFQUEUE" => Action::Accept,
+                    chain if word == "-g" => Action::Goto(chain.to_owned()),
+                    chain => Action::Jump(chain.to_owned()),
                 };
-                // What follows belongs to the target.
+                // The remaining arguments are options of the target.
                 break;
             }
-            // Each module's own words say what it asks; one that has none here is not known.
+            // The options that follow a module are its conditions. Modules that are not listed here count as unknown.
             "-m" => match value() {
                 "tcp" | "udp" | "multiport" | "conntrack" | "state" | "comment" => continue,
-                "icmp" | "icmp6" => Test::Protocol(vec![]),
-                _ => Test::Unknown,
+                "icmp" | "icmp6" => Condition::Protocol(vec![]),
+                _ => Condition::Unknown,
             },
             "--comment" => {
                 value();
                 continue;
             }
-            "-s" => value().parse().map_or(Test::Unknown, |net| Test::Source { nets: vec![net], not }),
-            "-i" => Test::Interface(vec![value().to_owned()]),
-            "-o" => Test::OutInterface(vec![value().to_owned()]),
-            "-d" => value().parse().map_or(Test::Unknown, |net| Test::Destination(vec![net])),
-            "-p" => Test::Protocol(match value() {
+            "-s" => value().parse().map_or(Condition::Unknown, |net| Condition::Source { nets: vec![net], not }),
+            "-i" => Condition::Interface(vec![value().to_owned()]),
+            "-o" => Condition::OutInterface(vec![value().to_owned()]),
+            "-d" => value().parse().map_or(Condition::Unknown, |net| Condition::Destination(vec![net])),
+            "-p" => Condition::Protocol(match value() {
                 "tcp" => vec![TCP],
                 "udp" => vec![UDP],
                 "vrrp" => vec![VRRP],
@@ -75,19 +75,19 @@ fn rule(text: &str) -> Rule {
                 "all" => vec![IP_IN_IP, TCP, UDP, VRRP],
                 other => other.parse::<u8>().into_iter().collect(),
             }),
-            "--state" | "--ctstate" => Test::State(value().split(',').any(|s| s == "NEW")),
+            "--state" | "--ctstate" => Condition::State(value().split(',').any(|s| s == "NEW")),
             "--dport" | "--dports" => {
-                ports(value()).map_or(Test::Unknown, |ranges| Test::Port { of: None, ranges, not })
+                ports(value()).map_or(Condition::Unknown, |ranges| Condition::Port { of: None, ranges, not })
             }
             _ => {
                 while words.peek().is_some_and(|w| !w.starts_with('-') && *w != "!") {
                     words.next();
                 }
-                Test::Unknown
+                Condition::Unknown
             }
         };
-        let said = matches!(test, Test::Port { .. } | Test::Source { .. });
-        tests.push(if not && !said { Test::Not(Box::new(test)) } else { test });
+        let has_own_negation = matches!(test, Condition::Port { .. } | Condition::Source { .. });
+        tests.push(if not && !has_own_negation { Condition::Not(Box::new(test)) } else { test });
         not = false;
     }
     Rule { tests, then }
@@ -101,7 +101,7 @@ fn ports(text: &str) -> Option<Vec<(u16, u16)>> {
     text.split(',').map(range).collect()
 }
 
-/// Words, of which a quoted one may hold spaces.
+/// Splits a rule into words. A quoted word may contain spaces.
 fn words(text: &str) -> Vec<String> {
     let (mut words, mut word, mut quoted, mut escaped) = (Vec::new(), String::new(), false, false);
     for c in text.chars() {

@@ -1,8 +1,8 @@
-//! Opening a host's firewall so that it lasts, where the cluster file asks for it, and shutting it again.
+//! Adds persistent rules to a host's firewall if the cluster file requests it, and removes them again.
 //!
-//! The operator's own rules stay as they are. ufw and firewalld keep what they are told. nftables loads
-//! one file as one transaction, so the openings stand at that file's end: whoever loads it again, by the unit or by
-//! hand, loads them too, and there is no moment without them.
+//! The operator's own rules are not changed. ufw and firewalld persist rules themselves. nftables loads one file as one
+//! transaction, so the openings are appended to that file: every reload, by the unit or by hand, includes them, and
+//! they are never missing in between.
 
 use std::fs;
 use std::path::PathBuf;
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use wire::{Difference, Note, Opening, code};
 
 use super::frontends::{self, Frontend, MARK, Place};
-use super::{Shut, docker, look, nftables_file, policies};
+use super::{Blocked, docker, find_blocked, nftables_file, policies};
 use crate::Error;
 use crate::command::{self, SHORT};
 use crate::resources::{holds_block, put_block, remove_block, with_block};
@@ -21,7 +21,7 @@ const MARKER: &str = "openings";
 const KEY: &str = "openings:firewall";
 const RECORD: &str = "openings.json";
 
-/// What was opened, to be shut again by the same words.
+/// The record of the added rules, from which the commands that remove them are derived.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Opened {
@@ -40,8 +40,8 @@ impl Opened {
     }
 }
 
-/// Whether it can be opened so that it lasts: not where nobody knows what loads the rules.
-pub(super) fn possible(shut: &Shut) -> bool {
+/// Whether persistent rules can be added. They cannot if it is unknown what loads the rules.
+pub(super) fn is_manageable(shut: &Blocked) -> bool {
     match shut.frontend {
         Frontend::Ufw | Frontend::Firewalld | Frontend::Docker => true,
         Frontend::Iptables => false,
@@ -54,9 +54,9 @@ pub(super) fn possible(shut: &Shut) -> bool {
     }
 }
 
-/// What a run must deal with. Optional traffic does not stop it at a firewall that Quorate cannot manage.
-fn blocking(openings: &[Opening]) -> Option<Shut> {
-    look(openings).filter(|shut| possible(shut) || shut.refused.iter().any(|opening| !opening.optional))
+/// Blocked traffic that a run must handle. Optional traffic is ignored if Quorate cannot manage the firewall.
+fn blocking(openings: &[Opening]) -> Option<Blocked> {
+    find_blocked(openings).filter(|shut| is_manageable(shut) || shut.refused.iter().any(|opening| !opening.optional))
 }
 
 pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error> {
@@ -69,7 +69,7 @@ pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error>
         (None, Some(_)) => Difference::Missing,
         (Some(_), shut) => Difference::Differs(vec![wire::Change {
             aspect: "refused".to_owned(),
-            before: shut.map(|s| super::named(&s)).unwrap_or_default(),
+            before: shut.map(|s| super::describe_blocked(&s)).unwrap_or_default(),
             after: String::new(),
         }]),
     })
@@ -77,16 +77,16 @@ pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error>
 
 /// Fails if required traffic is blocked by a firewall to which no persistent rule can be added.
 pub fn ensure_manageable(openings: &[Opening]) -> Result<(), Error> {
-    let unmanageable = blocking(openings).filter(|shut| !possible(shut));
+    let unmanageable = blocking(openings).filter(|shut| !is_manageable(shut));
     unmanageable.map_or(Ok(()), |shut| Err(refused(code::FIREWALL_UNMANAGED, &shut)))
 }
 
-/// Opens all of them: which of them the operator has opened himself, and may shut again, is not known.
+/// Adds rules for all openings, because it is unknown which ones the operator has allowed and may block again.
 pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), Error> {
     ensure_manageable(openings)?;
     let mut shut = blocking(openings);
     store.own(cluster, KEY, || Ok(Before::Nothing))?;
-    // Docker often runs alongside another firewall, which is the one on record.
+    // Docker often runs alongside another firewall, which is the one that gets recorded.
     if docker::open(openings)? {
         shut = blocking(openings);
     }
@@ -106,7 +106,7 @@ pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), E
     let file = if frontend == Frontend::Nftables { nftables_file::path() } else { None };
     let file = file.or_else(|| same.map(Opened::rules_file)).filter(|file| *file != nftables_file::default_path());
     let opened = Opened { frontend, openings: openings.to_vec(), place, file };
-    // Before the first change: what is on record and not there is taken back without harm.
+    // Recorded before the first change. Removing a recorded rule that was never added is harmless.
     store.write(RECORD, &opened)?;
     match frontend {
         Frontend::Nftables => open_nftables(&opened)?,
@@ -124,36 +124,36 @@ pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), E
         Frontend::Iptables | Frontend::Docker => {}
     }
     if let Some(before) = &before {
-        shut_again(before, Some(&opened))?;
+        remove_stale_rules(before, Some(&opened))?;
     }
     blocking(openings).map_or(Ok(()), |still| Err(refused("firewall-still-refuses", &still)))
 }
 
-/// Shuts what was opened; whether there was anything.
+/// Removes the added rules, and returns whether there were any.
 pub fn take_back(store: &Store) -> Result<bool, Error> {
     let closed = docker::close()?;
     let Some(opened) = store.read::<Opened>(RECORD)? else { return Ok(closed) };
-    shut_again(&opened, None)?;
-    // What is not on record was never opened, should the file ask for it again.
+    remove_stale_rules(&opened, None)?;
+    // Without the record, nothing counts as open if the cluster file requests the openings again.
     let record = store.root().join(RECORD);
     fs::remove_file(&record).map_err(Error::file("cannot remove", record))?;
     Ok(true)
 }
 
-fn refused(code: &str, shut: &Shut) -> Error {
+fn refused(code: &str, shut: &Blocked) -> Error {
     let lines = shut.frontend.lines(&shut.refused, &shut.place).join("\n");
-    let note = Note::new(code).with("by", shut.frontend.name()).with("what", super::named(shut));
+    let note = Note::new(code).with("by", shut.frontend.name()).with("what", super::describe_blocked(shut));
     Error::Noted(note.with("lines", lines))
 }
 
-/// Takes back what was opened before and is not wanted now.
-fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
+/// Removes the rules of `before` that `now` no longer has.
+fn remove_stale_rules(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
     let now = now.filter(|now| now.frontend == before.frontend);
     match before.frontend {
-        // The rules of a frontend that goes on were replaced as a whole.
+        // If nftables is still the frontend, its rules were already replaced as a whole.
         Frontend::Nftables if now.is_none() => {
             remove_block(&before.rules_file(), MARKER)?;
-            let deletions = marked(&before.place);
+            let deletions = deletion_commands(&before.place);
             if deletions.is_empty() { Ok(()) } else { nft(&deletions) }
         }
         Frontend::Nftables if now.is_some_and(|now| now.file != before.file) => {
@@ -164,7 +164,7 @@ fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
             for rule in frontends::ufw(&before.openings).iter().filter(|r| !wanted.contains(r)) {
                 let mut deletion = rule.clone();
                 deletion.insert(usize::from(rule.first().is_some_and(|word| word == "route")), "delete".to_owned());
-                // One that the operator has deleted is gone, and that is all.
+                // The operator may already have deleted the rule, which is not an error.
                 if let Err(error) = ufw(&deletion, &[]) {
                     tracing::warn!(%error, "cannot delete a ufw rule; it may already be gone");
                 }
@@ -185,7 +185,8 @@ fn shut_again(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
     }
 }
 
-/// The end of nftables' file. What is added first is there already, or the whole file could not be loaded.
+/// The block at the end of the nftables file. It first declares its tables and chains: if one were missing, the whole
+/// file would fail to load.
 fn block(opened: &Opened) -> String {
     let mut lines = Vec::new();
     for (table, chain) in opened.place.all_chains() {
@@ -206,19 +207,19 @@ fn open_nftables(opened: &Opened) -> Result<(), Error> {
         remove_block(rules, MARKER)?;
         return Err(error);
     }
-    let mut changes = marked(&opened.place);
+    let mut changes = deletion_commands(&opened.place);
     changes.extend(frontends::insertions(&opened.openings, &opened.place));
     nft(&changes)
 }
 
-/// Deletes the live rules that bear Quorate's mark.
-fn marked(place: &Place) -> Vec<String> {
+/// The commands that delete the active rules with Quorate's comment.
+fn deletion_commands(place: &Place) -> Vec<String> {
     let mark = format!("comment \"{MARK}\"");
     let mut deletions = Vec::new();
     for (table, chain) in place.all_chains() {
         let words: Vec<&str> =
             ["--handle", "list", "chain"].into_iter().chain(table.split(' ')).chain([&**chain]).collect();
-        // No such chain: somebody has taken all of it away.
+        // If the chain no longer exists, there is nothing to delete.
         let listed = command::succeed("nft", &words, SHORT).map(|o| o.stdout).unwrap_or_default();
         for handle in listed.lines().filter(|l| l.contains(&mark)).filter_map(|l| l.rsplit_once("# handle ")) {
             deletions.push(format!("delete rule {table} {chain} handle {}", handle.1.trim()));
@@ -227,7 +228,7 @@ fn marked(place: &Place) -> Vec<String> {
     deletions
 }
 
-/// All of them, as one transaction.
+/// Applies all changes in one transaction.
 fn nft(changes: &[String]) -> Result<(), Error> {
     command::succeed("nft", &[&changes.join("\n")], SHORT).map(drop)
 }
@@ -241,7 +242,7 @@ fn default_zone() -> Result<String, Error> {
     command::succeed("firewall-cmd", &["--get-default-zone"], SHORT).map(|output| output.stdout.trim().to_owned())
 }
 
-/// Now and for good, without loading firewalld again: that would throw away what the operator has opened for now.
+/// Changes the permanent and the runtime configuration. A reload would discard the operator's runtime-only rules.
 fn each_rich_rule(zone: Option<&str>, rules: &[String], verb: &str) -> Result<(), Error> {
     if rules.is_empty() {
         return Ok(());

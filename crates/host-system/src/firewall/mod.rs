@@ -1,8 +1,9 @@
-//! The host's own firewall: what it refuses of what must get through, and how it is opened.
+//! The host firewall: detects which required traffic it blocks, and adds rules that allow it.
 //!
-//! The rules are asked, not the units that load them: ufw's and nftables' end as soon as they have, and rules may have been
-//! loaded by hand. In nftables an accept ends its own chain only, and a drop anywhere is final, so nothing is opened by a
-//! table beside the operator's: the opening stands among his rules, put there in the way of whoever keeps them.
+//! The active rules are inspected, not the units that load them: those of ufw and nftables exit after loading, and
+//! rules may have been loaded by hand. In nftables an accept ends only its own chain and a drop anywhere is final, so a
+//! separate table cannot allow anything. Rules are therefore added to the operator's chains, through the frontend that
+//! owns them.
 
 mod arrival;
 mod docker;
@@ -30,34 +31,34 @@ use crate::command::{self, SHORT};
 use frontends::{Frontend, Place};
 use rules::{IP_IN_IP, Packet, TCP, Table, UDP, VRRP};
 
-/// What a firewall refuses, and where.
+/// The traffic that a firewall blocks, and the chains or zones that block it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Shut {
+struct Blocked {
     frontend: Frontend,
     refused: Vec<Opening>,
     place: Place,
 }
 
-/// Asks the kernel what it refuses of these; `None`: nothing.
+/// Evaluates the kernel's active rules; `None` if they block none of the openings.
 pub fn refusal(openings: &[Opening]) -> Option<Refusal> {
-    look(openings).map(told)
+    find_blocked(openings).map(to_refusal)
 }
 
-fn told(shut: Shut) -> Refusal {
+fn to_refusal(shut: Blocked) -> Refusal {
     Refusal {
         by: shut.frontend.name().to_owned(),
         lines: shut.frontend.lines(&shut.refused, &shut.place),
-        manageable: manage::possible(&shut),
+        manageable: manage::is_manageable(&shut),
         refused: shut.refused,
     }
 }
 
-/// The same as a probe, which also tells where the hosts are let in and no client.
+/// [`refusal`] as a probe. It also reports client ports that are open only to the cluster's hosts.
 pub fn lets_in(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
     let (tables, interfaces) = (tables(), crate::addresses::interfaces());
     let own = addresses(&interfaces);
     let in_zone = |shut| with_zone(shut, &interfaces, openings);
-    let mut seen = arrival::shut(&tables, &interfaces, openings).map(in_zone).map(told).map_or_else(
+    let mut seen = arrival::shut(&tables, &interfaces, openings).map(in_zone).map(to_refusal).map_or_else(
         ProbeResult::good,
         |refusal| {
             let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.what());
@@ -65,7 +66,7 @@ pub fn lets_in(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
         },
     );
     let inside = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
-    for (port, shut) in outsiders::shut_out(&tables, &inside, openings) {
+    for (port, shut) in outsiders::cluster_only_ports(&tables, &inside, openings) {
         let shut = in_zone(shut);
         let lines = shut.frontend.lines(&shut.refused, &shut.place);
         seen = seen.reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
@@ -73,12 +74,12 @@ pub fn lets_in(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
     seen
 }
 
-/// What is refused, for a message.
-fn named(shut: &Shut) -> String {
+/// Describes the blocked traffic for a message.
+fn describe_blocked(shut: &Blocked) -> String {
     wire::firewall::what(&shut.refused)
 }
 
-fn look(openings: &[Opening]) -> Option<Shut> {
+fn find_blocked(openings: &[Opening]) -> Option<Blocked> {
     let interfaces = crate::addresses::interfaces();
     Some(with_zone(arrival::shut(&tables(), &interfaces, openings)?, &interfaces, openings))
 }
@@ -87,8 +88,8 @@ fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
     interfaces.iter().flat_map(|i| &i.addresses).map(|(address, _)| *address).collect()
 }
 
-/// firewalld is opened in the zones of the interfaces by which the other hosts come.
-fn with_zone(mut shut: Shut, interfaces: &[Interface], openings: &[Opening]) -> Shut {
+/// For firewalld, adds the zones of the interfaces on which the other hosts connect.
+fn with_zone(mut shut: Blocked, interfaces: &[Interface], openings: &[Opening]) -> Blocked {
     if shut.frontend == Frontend::Firewalld {
         let zone = |arrival: arrival::Arrival<'_>| {
             let asked =
@@ -104,12 +105,13 @@ fn with_zone(mut shut: Shut, interfaces: &[Interface], openings: &[Opening]) -> 
     shut
 }
 
-/// Rules that decide what arrives. Those that iptables keeps are asked of it: nft does not understand all of them.
+/// The active filter tables. Those of iptables are read with `iptables-save`, because nft cannot decode all their
+/// rules.
 fn tables() -> Vec<Table> {
     let listed =
         |program: &str, args: &[&str]| command::run(program, args, SHORT).map(|o| o.stdout).unwrap_or_default();
     let ruleset = listed("nft", &["-j", "list", "ruleset"]);
-    // iptables keeps its tables in nftables, or else where the kernel lists them.
+    // iptables stores its tables either in nftables or in the legacy backend, which lists them in `/proc`.
     let none_in_nft = ruleset.contains("\"nftables\"") && !ruleset.contains("\"table\"");
     let has_own = |list: &str| match std::fs::read(list) {
         Ok(names) => !names.is_empty(),
@@ -128,16 +130,16 @@ fn tables() -> Vec<Table> {
     tables
 }
 
-/// Clients come by the kind of address that the hosts have.
-fn comes_by_v6(openings: &[Opening]) -> bool {
+/// Clients are assumed to use the same address family as the hosts.
+fn uses_ipv6(openings: &[Opening]) -> bool {
     openings.iter().flat_map(|o| &o.from).any(IpAddr::is_ipv6)
 }
 
-fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Option<Shut> {
-    let v6 = comes_by_v6(openings);
+fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Option<Blocked> {
+    let v6 = uses_ipv6(openings);
     let mut place = Place::default();
     let mut frontend = None;
-    // Of several firewalls the first is named; once it is open, the next.
+    // If several firewalls block traffic, only the first is reported until it has been opened.
     let mut refuses = |packet: Packet| {
         let mut refused = false;
         for table in tables {
@@ -165,7 +167,7 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
             }
             continue;
         }
-        // Those who are let in need no line.
+        // Only blocked sources need a rule.
         let mut from = BTreeSet::new();
         let mut refuses_any = |protocol: u8, port: Option<u16>| {
             let packet = |source: Option<IpAddr>| Packet {
@@ -199,7 +201,7 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
         };
         refused.extend(what.map(|what| Opening { what, from, optional: opening.optional }));
     }
-    Some(Shut { frontend: frontend?, refused, place })
+    Some(Blocked { frontend: frontend?, refused, place })
 }
 
 #[cfg(test)]

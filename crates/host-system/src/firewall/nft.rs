@@ -1,4 +1,4 @@
-//! The kernel's rules as `nft -j list ruleset` tells them.
+//! Parses the output of `nft -j list ruleset`.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -6,12 +6,12 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 use serde_json::Value;
 
-use super::rules::{IP_IN_IP, Rule, TCP, Table, Test, Then, UDP, VRRP};
+use super::rules::{Action, Condition, IP_IN_IP, Rule, TCP, Table, UDP, VRRP};
 
-/// Tables that Quorate makes: the gate in front of a database, and the faults of drills.
-const OURS: &str = "quorate";
+/// Name prefix of Quorate's own tables: the gate on a database's client port, and the faults of drills.
+const OWN_TABLE_PREFIX: &str = "quorate";
 
-/// Every table that has a say in what arrives for the host, or is forwarded by it.
+/// Every table that filters incoming or forwarded packets.
 pub fn tables(listing: &str) -> Vec<Table> {
     let Ok(listing) = serde_json::from_str::<Value>(listing) else { return vec![] };
     let items = listing["nftables"].as_array().map(Vec::as_slice).unwrap_or_default();
@@ -30,7 +30,7 @@ pub fn tables(listing: &str) -> Vec<Table> {
             "ip6" => Some(true),
             _ => continue,
         };
-        if name.starts_with(OURS) {
+        if name.starts_with(OWN_TABLE_PREFIX) {
             continue;
         }
         let table = tables.entry((family.clone(), name.clone())).or_default();
@@ -52,7 +52,7 @@ pub fn tables(listing: &str) -> Vec<Table> {
     tables.into_values().filter(|t| !t.entries.is_empty() || !t.forward_entries.is_empty()).collect()
 }
 
-/// One rule; several where it looks its verdict up.
+/// Parses one rule. A verdict map yields one rule for each entry.
 fn rules<'v>(statements: &[Value], set: &dyn Fn(&str) -> Option<&'v Value>) -> Vec<Rule> {
     let mut tests = Vec::new();
     for statement in statements {
@@ -66,42 +66,47 @@ fn rules<'v>(statements: &[Value], set: &dyn Fn(&str) -> Option<&'v Value>) -> V
                 let pairs = value["data"]["set"].as_array().map(Vec::as_slice).unwrap_or_default();
                 return pairs.iter().filter_map(|pair| mapped(&tests, &value["key"], pair, set)).collect();
             }
-            // What goes with a packet and decides nothing.
+            // These statements do not affect the verdict.
             "counter" | "log" | "notrack" | "mangle" => {}
             "xt" if value["name"] == "comment" => {}
-            _ => tests.push(Test::Unknown),
+            _ => tests.push(Condition::Unknown),
         }
     }
     vec![]
 }
 
 /// One entry of a verdict map as a rule of its own.
-fn mapped<'v>(before: &[Test], key: &Value, pair: &Value, set: &dyn Fn(&str) -> Option<&'v Value>) -> Option<Rule> {
+fn mapped<'v>(
+    before: &[Condition],
+    key: &Value,
+    pair: &Value,
+    set: &dyn Fn(&str) -> Option<&'v Value>,
+) -> Option<Rule> {
     let (kind, value) = pair.get(1)?.as_object()?.iter().next()?;
     let mut tests = before.to_vec();
     tests.push(test(key, pair.get(0)?, false, set));
     Some(Rule { tests, then: verdict(kind, value)? })
 }
 
-fn verdict(kind: &str, value: &Value) -> Option<Then> {
+fn verdict(kind: &str, value: &Value) -> Option<Action> {
     let target = || value["target"].as_str().unwrap_or_default().to_owned();
     Some(match kind {
-        // What a program decides counts as let in.
-        "accept" | "queue" => Then::Accept,
-        "drop" | "reject" => Then::Refuse,
-        "return" => Then::Return,
-        "jump" => Then::Jump(target()),
-        "goto" => Then::Goto(target()),
-        "xt" if value["type"] == "target" && value["name"] == "REJECT" => Then::Refuse,
+        // A verdict left to a userspace program counts as accepted.
+        "accept" | "queue" => Action::Accept,
+        "drop" | "reject" => Action::Refuse,
+        "return" => Action::Return,
+        "jump" => Action::Jump(target()),
+        "goto" => Action::Goto(target()),
+        "xt" if value["type"] == "target" && value["name"] == "REJECT" => Action::Refuse,
         _ => return None,
     })
 }
 
-fn test<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str) -> Option<&'v Value>) -> Test {
+fn test<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str) -> Option<&'v Value>) -> Condition {
     let named = right.as_str().and_then(|r| r.strip_prefix('@')).map(set);
     let right = match named {
-        // Sets that are filled as packets come tell nothing.
-        Some(None) => return Test::Unknown,
+        // A set that is filled dynamically cannot be evaluated.
+        Some(None) => return Condition::Unknown,
         Some(Some(elements)) => elements,
         None => right,
     };
@@ -115,36 +120,40 @@ fn test<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str) -> Option
         |protocol: &str, field: &str| left["payload"]["protocol"] == protocol && left["payload"]["field"] == field;
     let ports = [("tcp", Some(TCP)), ("udp", Some(UDP)), ("th", None)].into_iter().find(|(p, _)| payload(p, "dport"));
     let test = if let Some((_, of)) = ports {
-        values.iter().map(|v| range(v)).collect::<Option<Vec<_>>>().map(|ranges| Test::Port { of, ranges, not })
+        values.iter().map(|v| range(v)).collect::<Option<Vec<_>>>().map(|ranges| Condition::Port { of, ranges, not })
     } else if payload("ip", "saddr") || payload("ip6", "saddr") {
-        values.iter().map(|v| networks(v)).collect::<Option<Vec<_>>>().map(|n| Test::Source { nets: n.concat(), not })
+        values
+            .iter()
+            .map(|v| networks(v))
+            .collect::<Option<Vec<_>>>()
+            .map(|n| Condition::Source { nets: n.concat(), not })
     } else if payload("ip", "daddr") {
-        values.iter().map(|v| networks(v)).collect::<Option<Vec<_>>>().map(|n| Test::Destination(n.concat()))
+        values.iter().map(|v| networks(v)).collect::<Option<Vec<_>>>().map(|n| Condition::Destination(n.concat()))
     } else if payload("ip", "protocol") || payload("ip6", "nexthdr") || left["meta"]["key"] == "l4proto" {
-        Some(Test::Protocol(values.iter().filter_map(|v| protocol(v)).collect()))
+        Some(Condition::Protocol(values.iter().filter_map(|v| protocol(v)).collect()))
     } else if left["meta"]["key"] == "iifname" || left["meta"]["key"] == "iif" {
-        Some(Test::Interface(words().map(str::to_owned).collect()))
+        Some(Condition::Interface(words().map(str::to_owned).collect()))
     } else if left["meta"]["key"] == "oifname" || left["meta"]["key"] == "oif" {
-        Some(Test::OutInterface(words().map(str::to_owned).collect()))
+        Some(Condition::OutInterface(words().map(str::to_owned).collect()))
     } else if left["meta"]["key"] == "nfproto" {
-        Some(Test::Family { v6: words().any(|w| w == "ipv6") })
+        Some(Condition::Family { v6: words().any(|w| w == "ipv6") })
     } else if left["ct"]["key"] == "state" {
-        Some(Test::State(words().any(|w| w == "new")))
+        Some(Condition::State(words().any(|w| w == "new")))
     } else if left["ct"]["key"] == "status" {
-        // Of a connection that was sent on from elsewhere.
-        Some(Test::State(false))
+        // Matches connections redirected by NAT, which the evaluated packets are not.
+        Some(Condition::State(false))
     } else if left["payload"]["protocol"] == "udp" {
-        // Whatever else it asks of such a packet, it is about no other.
-        return Test::UnknownOf(UDP);
+        // The condition is unknown, but it can only match UDP.
+        return Condition::UnknownOf(UDP);
     } else if ["icmp", "icmpv6", "sctp", "dccp"].iter().any(|p| left["payload"]["protocol"] == *p) {
-        return Test::Protocol(vec![]);
+        return Condition::Protocol(vec![]);
     } else {
         None
     };
     match test {
-        None => Test::Unknown,
-        Some(test @ (Test::Port { .. } | Test::Source { .. })) => test,
-        Some(test) if not => Test::Not(Box::new(test)),
+        None => Condition::Unknown,
+        Some(test @ (Condition::Port { .. } | Condition::Source { .. })) => test,
+        Some(test) if not => Condition::Not(Box::new(test)),
         Some(test) => test,
     }
 }
@@ -173,7 +182,7 @@ fn networks(value: &Value) -> Option<Vec<IpNet>> {
     value.as_str()?.parse::<IpAddr>().ok().map(|a| vec![IpNet::from(a)])
 }
 
-/// Of the protocols that are asked about here.
+/// The protocol number. Only the names of protocols that openings use are recognised.
 fn protocol(value: &Value) -> Option<u8> {
     match value.as_str() {
         Some("tcp") => Some(TCP),

@@ -1,5 +1,5 @@
-//! Ports for clients at which the rules let nobody in but the cluster itself. Its hosts get an answer there, so no probe of
-//! theirs can tell.
+//! Finds client ports that the rules open only to the cluster's own hosts. Those hosts can connect, so their probes
+//! cannot detect this.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -9,13 +9,17 @@ use wire::{Opening, Traffic};
 
 use super::frontends::{Frontend, Place};
 use super::rules::{Packet, TCP, Table};
-use super::{Shut, comes_by_v6};
+use super::{Blocked, uses_ipv6};
 
-/// Each source is tried against all rules. Who keeps longer lists is accused of nothing.
-const SOURCES: usize = 2000;
+/// Each source is evaluated against all rules. With more sources than this, the check is skipped.
+const MAX_SOURCES: usize = 2000;
 
-pub(super) fn shut_out(tables: &[Table], inside: &BTreeSet<IpAddr>, openings: &[Opening]) -> Vec<(u16, Shut)> {
-    let v6 = comes_by_v6(openings);
+pub(super) fn cluster_only_ports(
+    tables: &[Table],
+    inside: &BTreeSet<IpAddr>,
+    openings: &[Opening],
+) -> Vec<(u16, Blocked)> {
+    let v6 = uses_ipv6(openings);
     let sources = outsiders(tables, inside, v6);
     let shut = |port: u16| {
         let (mut frontend, mut place) = (None, Place::default());
@@ -27,17 +31,17 @@ pub(super) fn shut_out(tables: &[Table], inside: &BTreeSet<IpAddr>, openings: &[
             }
         }
         let refused = vec![Opening::required(Traffic::Tcp([port].into()), BTreeSet::new())];
-        Some((port, Shut { frontend: frontend?, refused, place }))
+        Some((port, Blocked { frontend: frontend?, refused, place }))
     };
     let for_clients = openings.iter().filter(|o| o.from.is_empty()).filter_map(|o| match &o.what {
         Traffic::Tcp(ports) => Some(ports),
         _ => None,
     });
-    if sources.len() > SOURCES { vec![] } else { for_clients.flatten().copied().filter_map(shut).collect() }
+    if sources.len() > MAX_SOURCES { vec![] } else { for_clients.flatten().copied().filter_map(shut).collect() }
 }
 
-/// An address that is not the cluster's from each range that the rules treat alike: such a range begins where one of their
-/// networks begins or has ended.
+/// One address outside the cluster from each range that the rules treat alike. A range begins at the start of a network
+/// in the rules, or just after its end.
 fn outsiders(tables: &[Table], inside: &BTreeSet<IpAddr>, v6: bool) -> BTreeSet<IpAddr> {
     let (first, after_loopback): (IpAddr, IpAddr) = match v6 {
         true => (Ipv6Addr::UNSPECIFIED.into(), Ipv6Addr::from_bits(2).into()),

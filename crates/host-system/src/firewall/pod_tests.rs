@@ -39,7 +39,9 @@ fn needed() -> Vec<Opening> {
 /// The verdict on the node 10.0.0.1.
 fn evaluated(tables: &[Table]) -> String {
     let shut = shut(tables, &["10.0.0.1".parse().unwrap()].into(), &needed());
-    shut.map_or_else(String::new, |shut| format!("{}: {}", shut.frontend.name(), named(&shut).replace(PODS, "pods")))
+    shut.map_or_else(String::new, |shut| {
+        format!("{}: {}", shut.frontend.name(), describe_blocked(&shut).replace(PODS, "pods"))
+    })
 }
 
 #[test]
@@ -57,7 +59,7 @@ fn forwarding_is_evaluated_in_iptables_rules() {
         ("DROP", &["-A FORWARD -i quorate0 -j ACCEPT\n"], "iptables: pods (FORWARD)"),
         ("DROP", &["-A FORWARD -i cali+ -j ACCEPT\n-A FORWARD -o cali+ -j ACCEPT\n"], ""),
         ("ACCEPT", &["-A FORWARD -d 10.0.0.0/8 -p udp -j DROP\n"], "iptables: pods (FORWARD)"),
-        // It may not affect this node's pods.
+        // The rule may not cover this node's pods.
         ("ACCEPT", &["-A FORWARD -d 10.244.7.0/24 -j DROP\n"], ""),
     ] {
         let saved =

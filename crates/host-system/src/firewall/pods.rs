@@ -7,11 +7,11 @@ use ipnet::IpNet;
 use wire::kubernetes::BRIDGE;
 use wire::{Opening, Traffic};
 
-use super::rules::{Answer, Packet, TCP, UDP};
+use super::rules::{Match, Packet, TCP, UDP};
 
 /// Name prefixes of the interfaces behind which network plugins attach pods.
 const POD_INTERFACES: [&str; 7] = [BRIDGE, "cni", "cali", "cilium", "lxc", "kube-", "veth"];
-/// The same for the bridges of other container and VM managers, which carry no pod traffic.
+/// Name prefixes of the bridges of other container and VM managers, which carry no pod traffic.
 const FOREIGN_BRIDGES: [&str; 3] = ["docker", "podman", "virbr"];
 /// Pods use arbitrary ports, so a port that no rule is likely to name represents them.
 const ANY_PORT: u16 = 9;
@@ -67,22 +67,22 @@ impl PodPacket {
     }
 
     /// Whether a pod's address is in one of these networks. That is unknown if they cover only some pods.
-    pub fn is_within(&self, networks: &[IpNet]) -> Answer {
+    pub fn is_within(&self, networks: &[IpNet]) -> Match {
         if networks.iter().any(|network| network.contains(&self.network)) {
-            Answer::Yes
+            Match::Yes
         } else if networks.iter().any(|network| self.network.contains(network)) {
-            Answer::Unknown
+            Match::Unknown
         } else {
-            Answer::No
+            Match::No
         }
     }
 
     /// Whether it passes one of these interfaces. Names can only rule that out, because the network plugin is not known.
-    pub fn uses_interface(&self, side: Side, names: &[String]) -> Answer {
+    pub fn uses_interface(&self, side: Side, names: &[String]) -> Match {
         let faces_pod = (side == Side::Out) == (self.path == Path::Inbound);
         let possible =
             |name: &String| if faces_pod { may_face_pods(name) } else { name != BRIDGE && !is_foreign(name) };
-        if names.iter().any(possible) { Answer::Unknown } else { Answer::No }
+        if names.iter().any(possible) { Match::Unknown } else { Match::No }
     }
 }
 

@@ -1,7 +1,7 @@
-//! What a packet filter does with a packet, as far as its rules tell.
+//! Evaluates packet filter rules against a packet.
 //!
-//! A rule may ask for what is not known here, such as a rate or a set that a program fills. Where that decides, the packet
-//! counts as let in: a firewall is accused of nothing that it may not do.
+//! A rule may depend on something unknown here, such as a rate limit or a dynamic set. If that decides the verdict, the
+//! packet counts as accepted, to avoid false reports.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -10,12 +10,12 @@ use ipnet::IpNet;
 
 use super::pods::{PodPacket, Side};
 
-/// What arrives: the first packet of a connection, or a protocol's own.
+/// An incoming packet: the first of a connection, or one of a connectionless protocol.
 #[derive(Clone, Copy, Debug)]
 pub struct Packet {
-    /// `None`: from somebody who is not known.
+    /// `None` for an unknown source.
     pub source: Option<IpAddr>,
-    /// The host itself sends it to itself.
+    /// The host sends the packet to itself.
     pub local: bool,
     pub v6: bool,
     pub protocol: u8,
@@ -33,21 +33,21 @@ pub const TCP: u8 = 6;
 pub const UDP: u8 = 17;
 pub const VRRP: u8 = 112;
 
-/// Whether a rule is about the packet.
+/// Whether a rule or condition matches the packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum Match {
     Yes,
     No,
     Unknown,
 }
 
-impl From<bool> for Answer {
+impl From<bool> for Match {
     fn from(yes: bool) -> Self {
         if yes { Self::Yes } else { Self::No }
     }
 }
 
-impl std::ops::Not for Answer {
+impl std::ops::Not for Match {
     type Output = Self;
 
     fn not(self) -> Self {
@@ -61,39 +61,39 @@ impl std::ops::Not for Answer {
 
 /// One condition of a rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Test {
-    /// Whether it comes from these networks, or from outside of them; never of the other kind of address.
+pub enum Condition {
+    /// The source is in these networks, or outside them with `not`. Never matches the other address family.
     Source {
         nets: Vec<IpNet>,
         not: bool,
     },
-    /// Whether it goes to these ports, or to others; never of what has no port.
+    /// The destination port is in these ranges, or outside them with `not`. Never matches a packet without a port.
     Port {
-        /// `None`: of any protocol.
+        /// The protocol; `None` for any.
         of: Option<u8>,
         ranges: Vec<(u16, u16)>,
         not: bool,
     },
     /// Numbers of IP protocols.
     Protocol(Vec<u8>),
-    /// Names of interfaces; only the loopback interface tells something.
+    /// Names of incoming interfaces. Only the loopback interface can be decided.
     Interface(Vec<String>),
     /// Names of outgoing interfaces, and IPv4 destinations. Both are known only for pod traffic.
     OutInterface(Vec<String>),
     Destination(Vec<IpNet>),
-    /// Whether it holds of the first packet of a connection.
+    /// A connection state condition, stored as whether it matches the first packet of a connection.
     State(bool),
     Family {
         v6: bool,
     },
-    /// Something that is not known, of this protocol alone.
+    /// An unknown condition that can only match this protocol.
     UnknownOf(u8),
-    /// Whatever else.
+    /// Any other condition.
     Unknown,
-    Not(Box<Test>),
+    Not(Box<Condition>),
 }
 
-impl Test {
+impl Condition {
     fn networks(&self) -> &[IpNet] {
         match self {
             Self::Source { nets, .. } => nets,
@@ -102,7 +102,7 @@ impl Test {
         }
     }
 
-    fn of(&self, packet: &Packet) -> Answer {
+    fn of(&self, packet: &Packet) -> Match {
         if let Some(pod) = &packet.pod {
             match self {
                 Self::Source { nets, not }
@@ -117,13 +117,13 @@ impl Test {
             }
         }
         match self {
-            Self::Source { nets, .. } if nets.iter().any(|net| net.addr().is_ipv6() != packet.v6) => Answer::No,
+            Self::Source { nets, .. } if nets.iter().any(|net| net.addr().is_ipv6() != packet.v6) => Match::No,
             Self::Source { nets, not } => match packet.source {
                 Some(source) => (nets.iter().any(|net| net.contains(&source)) != *not).into(),
                 None if nets.iter().any(|net| net.prefix_len() == 0) => (!not).into(),
-                None => Answer::Unknown,
+                None => Match::Unknown,
             },
-            Self::Port { of: Some(protocol), .. } if *protocol != packet.protocol => Answer::No,
+            Self::Port { of: Some(protocol), .. } if *protocol != packet.protocol => Match::No,
             Self::Port { ranges, not, .. } => {
                 let among = |port| ranges.iter().any(|(from, to)| (*from..=*to).contains(&port));
                 packet.port.is_some_and(|port| among(port) != *not).into()
@@ -131,91 +131,91 @@ impl Test {
             Self::Protocol(numbers) => numbers.contains(&packet.protocol).into(),
             Self::Interface(names) => match (names.iter().any(|n| n == "lo"), names.len()) {
                 (true, 1) => packet.local.into(),
-                (true, _) if packet.local => Answer::Yes,
-                (false, _) if packet.local => Answer::No,
-                _ => Answer::Unknown,
+                (true, _) if packet.local => Match::Yes,
+                (false, _) if packet.local => Match::No,
+                _ => Match::Unknown,
             },
             Self::State(new) => (*new).into(),
             Self::Family { v6 } => (*v6 == packet.v6).into(),
-            Self::UnknownOf(protocol) if *protocol != packet.protocol => Answer::No,
-            Self::OutInterface(_) | Self::Destination(_) | Self::UnknownOf(_) | Self::Unknown => Answer::Unknown,
+            Self::UnknownOf(protocol) if *protocol != packet.protocol => Match::No,
+            Self::OutInterface(_) | Self::Destination(_) | Self::UnknownOf(_) | Self::Unknown => Match::Unknown,
             Self::Not(test) => !test.of(packet),
         }
     }
 }
 
-/// What a rule does with the packets that it is about.
+/// The action of a rule on matching packets.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Then {
+pub enum Action {
     Accept,
     Refuse,
     Jump(String),
     Goto(String),
     Return,
-    /// Such as to count them.
+    /// No verdict, as with a counter.
     Nothing,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rule {
-    pub tests: Vec<Test>,
-    pub then: Then,
+    pub tests: Vec<Condition>,
+    pub then: Action,
 }
 
 impl Rule {
-    fn of(&self, packet: &Packet) -> Answer {
-        let mut answer = Answer::Yes;
+    fn of(&self, packet: &Packet) -> Match {
+        let mut answer = Match::Yes;
         for test in &self.tests {
             match test.of(packet) {
-                Answer::Yes => {}
-                Answer::No => return Answer::No,
-                Answer::Unknown => answer = Answer::Unknown,
+                Match::Yes => {}
+                Match::No => return Match::No,
+                Match::Unknown => answer = Match::Unknown,
             }
         }
         answer
     }
 }
 
-/// What the kernel asks about each packet that arrives for the host, with all that it may jump to.
+/// A filter table: its base chains and all chains that they can jump to.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
-    /// As commands name it, such as `inet filter`.
+    /// In the syntax of `nft`, such as `inet filter`.
     pub name: String,
     pub chains: BTreeMap<String, Vec<Rule>>,
-    /// The chains that arriving packets come to, and whether what no rule decides is let in.
+    /// The base chains for incoming packets, each with whether its policy is accept.
     pub entries: Vec<(String, bool)>,
     /// The same for forwarded packets.
     pub forward_entries: Vec<(String, bool)>,
-    /// The addresses that it is about; `None`: of both kinds.
+    /// The address family that the table applies to; `None` for both.
     pub v6: Option<bool>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fate {
-    In,
-    Out,
-    /// The chain has nothing to say.
-    Open,
+enum Verdict {
+    Accepted,
+    Refused,
+    /// The chain ended without a verdict.
+    Undecided,
 }
 
-/// Deeper than the kernel lets chains call each other.
-const DEPTH: usize = 17;
+/// Exceeds the kernel's limit for nested jumps.
+const MAX_DEPTH: usize = 17;
 
 impl Table {
-    /// Those by which its rules tell senders apart.
+    /// The source networks that the rules match on.
     pub fn networks(&self) -> impl Iterator<Item = IpNet> {
-        self.chains.values().flatten().flat_map(|rule| &rule.tests).flat_map(Test::networks).copied()
+        self.chains.values().flatten().flat_map(|rule| &rule.tests).flat_map(Condition::networks).copied()
     }
 
-    /// The first chain that surely refuses the packet.
+    /// The first base chain that definitely blocks the packet.
     pub fn refuses(&self, packet: &Packet) -> Option<&str> {
         if self.v6.is_some_and(|v6| v6 != packet.v6) {
             return None;
         }
         let refuses = |(chain, open): &&(String, bool)| match self.walk(chain, packet, 0) {
-            Fate::In => false,
-            Fate::Out => true,
-            Fate::Open => !open,
+            Verdict::Accepted => false,
+            Verdict::Refused => true,
+            Verdict::Undecided => !open,
         };
         let entries =
             if packet.pod.is_some_and(|pod| pod.is_forwarded()) { &self.forward_entries } else { &self.entries };
@@ -224,34 +224,40 @@ impl Table {
 
     /// Whether no rule decides about the packet, so that the chain's policy applies.
     pub fn leaves_to_policy(&self, chain: &str, packet: &Packet) -> bool {
-        self.walk(chain, packet, 0) == Fate::Open
+        self.walk(chain, packet, 0) == Verdict::Undecided
     }
 
-    fn walk(&self, chain: &str, packet: &Packet, depth: usize) -> Fate {
-        // It may have been left before: what is refused from here on is not refused for sure.
-        let mut left = false;
-        let end = |fate: Fate, left: bool| if fate == Fate::Out && left { Fate::Open } else { fate };
+    fn walk(&self, chain: &str, packet: &Packet, depth: usize) -> Verdict {
+        // Set if an earlier `return` may have matched, which makes any later drop uncertain.
+        let mut may_have_returned = false;
+        let end = |verdict: Verdict, may_have_returned: bool| {
+            if verdict == Verdict::Refused && may_have_returned { Verdict::Undecided } else { verdict }
+        };
         for rule in self.chains.get(chain).into_iter().flatten() {
             let answer = rule.of(packet);
-            if answer == Answer::No {
+            if answer == Match::No {
                 continue;
             }
-            let sure = answer == Answer::Yes;
+            let sure = answer == Match::Yes;
             match &rule.then {
-                Then::Accept => return Fate::In,
-                Then::Refuse if sure => return end(Fate::Out, left),
-                Then::Return if sure => return Fate::Open,
-                Then::Return => left = true,
-                Then::Jump(next) if next == KUBE_FORWARD => {}
-                Then::Jump(next) | Then::Goto(next) if depth < DEPTH => match self.walk(next, packet, depth + 1) {
-                    Fate::In => return Fate::In,
-                    Fate::Out if sure => return end(Fate::Out, left),
-                    Fate::Open if sure && matches!(rule.then, Then::Goto(_)) => return Fate::Open,
-                    Fate::Out | Fate::Open => {}
-                },
-                Then::Refuse | Then::Nothing | Then::Jump(_) | Then::Goto(_) => {}
+                Action::Accept => return Verdict::Accepted,
+                Action::Refuse if sure => return end(Verdict::Refused, may_have_returned),
+                Action::Return if sure => return Verdict::Undecided,
+                Action::Return => may_have_returned = true,
+                Action::Jump(next) if next == KUBE_FORWARD => {}
+                Action::Jump(next) | Action::Goto(next) if depth < MAX_DEPTH => {
+                    match self.walk(next, packet, depth + 1) {
+                        Verdict::Accepted => return Verdict::Accepted,
+                        Verdict::Refused if sure => return end(Verdict::Refused, may_have_returned),
+                        Verdict::Undecided if sure && matches!(rule.then, Action::Goto(_)) => {
+                            return Verdict::Undecided;
+                        }
+                        Verdict::Refused | Verdict::Undecided => {}
+                    }
+                }
+                Action::Refuse | Action::Nothing | Action::Jump(_) | Action::Goto(_) => {}
             }
         }
-        Fate::Open
+        Verdict::Undecided
     }
 }

@@ -80,7 +80,7 @@ impl Log {
         let (length, mut last) = (file.metadata()?.len(), [b'\n']);
         match length {
             MAX_DAY_BYTES.. => return Err(io::ErrorKind::FileTooLarge.into()),
-            // Whatever the umask: the directory decides who may read.
+            // Independent of the umask: the directory's mode controls access.
             0 => file.set_permissions(fs::Permissions::from_mode(0o644))?,
             _ => file.read_exact_at(&mut last, length - 1)?,
         }
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn damage_costs_only_the_damaged_lines() {
+    fn only_damaged_lines_are_lost() {
         let directory = tempfile::tempdir().unwrap();
         let log = Log::new(directory.path());
         let cut_off = &line(3)[..30];

@@ -1,4 +1,4 @@
-//! The history on this host: root's additions to it, and the helper's replies to its readers.
+//! The history on this host: records that root appends, and the helper's replies to history requests.
 
 mod log;
 pub mod position;
@@ -36,7 +36,7 @@ pub fn notice(topic: Topic, component: Option<&str>, note: Note) {
     }
 }
 
-/// The same for a daemon that repairs the cluster, and must not wait for a disk.
+/// Like [`notice`], for a daemon that repairs the cluster and must not block on a disk.
 pub fn notice_repair(component: Option<&'static str>, note: Note) {
     if let Some(queue) = REPAIR_QUEUE.get() {
         let event = Event::Notice { topic: Topic::Repair, component: component.map(str::to_owned), note };
@@ -73,9 +73,9 @@ fn now_ms() -> i64 {
     clock::now_ms().saturating_add(position::read(Path::new(DIRECTORY)).map_or(0, |position| position.correction_ms))
 }
 
-/// Before the first deployment. The agent's unit then lets the agent's group read it.
+/// Needed before the first deployment. The agent's unit later lets the agent's group read the inbox.
 fn create_inbox() -> io::Result<()> {
-    // Not its parent: a host that was removed from the cluster stays clean.
+    // The parent is not created, so a host that was removed from the cluster stays clean.
     let created = fs::DirBuilder::new().mode(0o700).create(INBOX);
     created.or_else(|error| if Path::new(INBOX).is_dir() { Ok(()) } else { Err(error) })
 }
@@ -120,7 +120,7 @@ pub fn answer(store: &Store, request: HistoryRequest) -> Result<Option<HistoryRe
 }
 
 fn index(logs: &[Log], first_day: i64) -> Index {
-    // First, so that every view up to this time is among the lines.
+    // Read first, so that every view up to this time is among the lines.
     let observed_until_ms = position::read(Path::new(DIRECTORY)).and_then(|position| position.observed_until_ms);
     let mut index = Index { observed_until_ms, now_ms: now_ms(), ..Index::default() };
     let days: BTreeSet<i64> = logs.iter().flat_map(|log| log.days().into_keys()).collect();

@@ -1,4 +1,4 @@
-//! The file in which the agent notes its [`Position`].
+//! The file in which the agent stores its [`Position`].
 
 use std::fs::OpenOptions;
 use std::io;

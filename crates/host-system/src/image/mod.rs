@@ -1,8 +1,8 @@
-//! Engines from Quorate's own image, on hosts that install nothing.
+//! Runs engines from Quorate's own image, on hosts that install no packages.
 //!
-//! An image is unpacked beside others, under a name that its content gives. What a package's scripts would do is done from
-//! what the image says of the package: accounts, directories, first data. Its units run in the image; programs that this
-//! crate starts itself are loaded out of it.
+//! Images are unpacked next to each other, each under its digest. The work of a package's scripts is done from the
+//! image's description of that package: accounts, directories and initial data. Its units run in the image, and
+//! programs that this crate starts itself are loaded from the image.
 //!
 //! An image contains only `/usr`. Units use it as their root, with the host's `/etc`, `/var` and parts of `/run`
 //! bind-mounted. Paths and accounts therefore match those of packages, most components are unaware of images, and a
@@ -34,28 +34,28 @@ use crate::resources::unit;
 use crate::store::{Before, Store, hex};
 use crate::{Error, command};
 
-use programs::{call, uncall};
+use programs::{install_wrappers, remove_wrappers};
 
 pub use export::export;
 pub use receive::{held, receive, receive_ahead};
 
-/// Which package comes from which image.
-const TAKEN: &str = "engines.json";
+/// Maps each package to the digest of the image that provides it.
+const PACKAGE_IMAGES_FILE: &str = "engines.json";
 /// At the top of a root, these are links into `/usr`.
 pub(crate) const INTO_USR: [&str; 4] = ["bin", "lib", "lib64", "sbin"];
 /// Starts a program of an image in a transient unit. Before version 247, systemd-run wants to find it on the host too.
 pub const BY_NAME: &str = "/usr/bin/env";
-/// Accounts are looked up without systemd, which answers nobody while it reads its units for another step.
+/// Makes account lookups bypass systemd, which does not respond while it reloads for another step.
 const WITHOUT_DYNAMIC_USERS: &str = "SYSTEMD_NSS_DYNAMIC_BYPASS=1";
-/// First data may be written to a slow disk.
-const FIRST: Duration = Duration::from_secs(300);
+/// Initial data may be written to a slow disk.
+const SETUP_TIMEOUT: Duration = Duration::from_secs(300);
 
 fn flush(directory: &Path) -> std::io::Result<()> {
     Ok(rustix::fs::syncfs(fs::File::open(directory)?)?)
 }
 
-/// Makes a directory that everybody may look into, whatever this process keeps from others.
-fn open(path: &Path) -> Result<(), Error> {
+/// Creates a directory, and makes it and its parent world-readable regardless of the umask.
+fn create_public_dir(path: &Path) -> Result<(), Error> {
     fs::create_dir_all(path).map_err(Error::file("cannot create the directory", path))?;
     for path in path.parent().into_iter().chain([path]) {
         fs::set_permissions(path, fs::Permissions::from_mode(0o755)).map_err(Error::file("cannot open", path))?;
@@ -67,7 +67,7 @@ fn condition(root: &Path) -> Condition {
     if root.join(DESCRIPTION).exists() { verity::condition(root) } else { Condition::Unusable }
 }
 
-/// How this host has the image that it uses, if it uses one.
+/// The condition of the current image, if this host uses one.
 pub fn current() -> Option<Condition> {
     fs::read_link(CURRENT).ok().map(|root| match condition(&root) {
         Condition::Unpacked | Condition::Verified if verity::former_is_open(&root) => Condition::Replaced,
@@ -75,23 +75,24 @@ pub fn current() -> Option<Condition> {
     })
 }
 
-/// The versions of those of these packages that come from an image.
+/// The versions of the named packages that come from an image.
 pub fn versions(names: &[String]) -> BTreeMap<String, String> {
-    let taken: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(TAKEN).ok().flatten().unwrap_or_default();
+    let taken: BTreeMap<String, String> =
+        Store::new(wire::STATE_DIR).read(PACKAGE_IMAGES_FILE).ok().flatten().unwrap_or_default();
     names.iter().filter_map(|name| Some((name.clone(), packaged(name, taken.get(name)?).version))).collect()
 }
 
-/// Lets go of a package that nothing needs any more, so that it keeps no image here.
+/// Forgets a package that is no longer needed, so that it does not keep its image from being pruned.
 pub fn forget(store: &Store, package: &str) -> Result<(), Error> {
     store.disown(&format!("package:{package}"))?;
     let _turn = store.turn();
-    let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
-    taken.remove(package).map_or(Ok(()), |_| store.write(TAKEN, &taken))
+    let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
+    taken.remove(package).map_or(Ok(()), |_| store.write(PACKAGE_IMAGES_FILE, &taken))
 }
 
 /// Whether a package's programs are those of this image.
 pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference, Error> {
-    let taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    let taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     let short = |digest: &str| digest.get(..12).unwrap_or(digest).to_owned();
     let missing = missing(package, digest);
     Ok(match taken.get(package) {
@@ -105,23 +106,23 @@ pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference,
     })
 }
 
-/// What an image says of a package; nothing, where the image is not here.
+/// The image's description of a package; empty if the image is not on this host.
 fn packaged(package: &str, digest: &str) -> Packaged {
     let description = fs::read(directory(digest).join(DESCRIPTION)).unwrap_or_default();
     let image: Option<Image> = serde_json::from_slice(&description).ok();
     image.and_then(|mut image| image.packages.remove(package)).unwrap_or_default()
 }
 
-/// Directories of a package that are not there any more.
+/// The package's directories that are missing on the host.
 fn missing(package: &str, digest: &str) -> Vec<String> {
     let declared = packaged(package, digest).setup.directories;
     let paths = declared.lines().filter_map(|line| line.strip_prefix("d ")?.split(' ').next());
     paths.filter(|path| !Path::new(path).exists()).map(str::to_owned).collect()
 }
 
-/// Makes on the host what the package's scripts would make, so that its units can start from the image.
+/// Does the work of the package's install scripts, so that its units can start from the image.
 pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Result<(), Error> {
-    // Accounts and links are made once, whatever steps run side by side.
+    // Serialises the creation of accounts and links across parallel steps.
     static ONE: Mutex<()> = Mutex::new(());
     let one = || ONE.lock().unwrap_or_else(PoisonError::into_inner);
     let root = directory(digest);
@@ -135,19 +136,20 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
     let turn = one();
     store.own(cluster, &format!("package:{package}"), || Ok(Before::Nothing))?;
     record_owners(store, cluster, &packaged.setup)?;
-    let before = store.read::<BTreeMap<String, String>>(TAKEN)?.and_then(|taken| taken.get(package).cloned());
+    let before =
+        store.read::<BTreeMap<String, String>>(PACKAGE_IMAGES_FILE)?.and_then(|taken| taken.get(package).cloned());
     set_up(&root, &packaged.setup, before.map(|digest| directory(&digest)).as_deref())?;
     drop(turn);
-    first_data(&packaged.setup, digest)?;
+    initialize_data(&packaged.setup, digest)?;
     let _one = one();
     let beside = Path::new(ENGINES).join(".current");
     let _ = fs::remove_file(&beside);
     symlink(&root, &beside).and_then(|()| fs::rename(&beside, CURRENT)).map_err(Error::file("cannot link", CURRENT))?;
-    call()?;
+    install_wrappers()?;
     let _turn = store.turn();
-    let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     taken.insert(package.to_owned(), digest.to_owned());
-    store.write(TAKEN, &taken)
+    store.write(PACKAGE_IMAGES_FILE, &taken)
 }
 
 /// Records the directories that the package takes from another service account, so that `destroy` returns them. On RHEL,
@@ -165,21 +167,21 @@ fn record_owners(store: &Store, cluster: &str, setup: &Setup) -> Result<(), Erro
     Ok(())
 }
 
-/// Whether a package's programs are out of an image.
+/// Whether a package comes from an image.
 pub fn has(store: &Store, package: &str) -> Result<bool, Error> {
-    Ok(store.read::<BTreeMap<String, String>>(TAKEN)?.is_some_and(|taken| taken.contains_key(package)))
+    Ok(store.read::<BTreeMap<String, String>>(PACKAGE_IMAGES_FILE)?.is_some_and(|taken| taken.contains_key(package)))
 }
 
-/// The image that they are out of.
+/// The root of the image that a package comes from.
 pub fn of(package: &str) -> Option<PathBuf> {
-    let taken: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(TAKEN).ok()??;
+    let taken: BTreeMap<String, String> = Store::new(wire::STATE_DIR).read(PACKAGE_IMAGES_FILE).ok()??;
     taken.get(package).map(|digest| directory(digest))
 }
 
-/// Leaves a package's units to the distribution, whose programs are installed by now. Those that run go on in the image
-/// until they are restarted.
+/// Hands a package's units over to the distribution's package, which is already installed. Running units stay in the
+/// image until they are restarted.
 pub(crate) fn leave(store: &Store, package: &str) -> Result<(), Error> {
-    let mut taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     let Some(digest) = taken.remove(package) else { return Ok(()) };
     unit::note_change()?;
     for (name, text) in packaged(package, &digest).units {
@@ -194,11 +196,11 @@ pub(crate) fn leave(store: &Store, package: &str) -> Result<(), Error> {
     let _ = fs::remove_file(&declared);
     store.disown(&format!("file:{declared}"))?;
     if taken.is_empty() {
-        uncall(Path::new(PROGRAMS));
+        remove_wrappers(Path::new(PROGRAMS));
         let _ = fs::remove_file(CURRENT);
     }
     let _turn = store.turn();
-    store.write(TAKEN, &taken)
+    store.write(PACKAGE_IMAGES_FILE, &taken)
 }
 
 fn set_up(root: &Path, setup: &Setup, before: Option<&Path>) -> Result<(), Error> {
@@ -226,8 +228,8 @@ fn set_up(root: &Path, setup: &Setup, before: Option<&Path>) -> Result<(), Error
     declared("systemd-tmpfiles", &["--create"], &setup.directories)
 }
 
-/// It takes seconds, for which other engines do not wait.
-fn first_data(setup: &Setup, digest: &str) -> Result<(), Error> {
+/// Creates the engine's initial data. This takes seconds, so it has its own lock and other engines do not wait.
+fn initialize_data(setup: &Setup, digest: &str) -> Result<(), Error> {
     static ONE: Mutex<()> = Mutex::new(());
     let _one = setup.first.as_ref().map(|_| ONE.lock().unwrap_or_else(PoisonError::into_inner));
     if let Some(first) = setup.first.as_ref().filter(|f| !f.unless.exists()) {
@@ -237,18 +239,18 @@ fn first_data(setup: &Setup, digest: &str) -> Result<(), Error> {
     Ok(())
 }
 
-/// Runs a program as units do in an image.
+/// Runs a program in an image, with the same settings as its units.
 fn run_in(digest: &str, program: &[String]) -> Result<(), Error> {
     let settings = properties_of(digest);
-    // The start of a oneshot is waited for without D-Bus, which `--wait` needs.
+    // `systemd-run` waits for a oneshot without D-Bus, which `--wait` would need.
     let mut run = vec!["--collect", "--service-type=oneshot", "--property=BindPaths=-/tmp"];
     run.extend(settings.iter().map(String::as_str));
     run.extend(["--", BY_NAME].into_iter().chain(program.iter().map(String::as_str)));
-    command::succeed("systemd-run", &run, FIRST).map(drop)
+    command::succeed("systemd-run", &run, SETUP_TIMEOUT).map(drop)
 }
 
-/// Copies what is not there yet, and what is there as the image `before` brought it, or a package its script;
-/// everything else is the operator's.
+/// Copies missing files, and replaces those that are unchanged from the image `before` or are a package's unmodified
+/// scripts. All other files belong to the operator.
 fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
     let unreadable = || Error::file("cannot read", from);
     let kind = fs::symlink_metadata(from).map_err(unreadable())?.file_type();
@@ -262,7 +264,7 @@ fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
     }
     if let Ok(there) = fs::symlink_metadata(to) {
         let untouched = before.is_some_and(|before| fs::read(before).ok() == fs::read(to).ok());
-        // A package's script looks for its own version's files, such as the one that upgrades a server's tables.
+        // A package's script refers to files of its own version, as does the one that upgrades a server's tables.
         let untouched = untouched || (there.permissions().mode() & 0o100 != 0 && as_installed(to));
         if !(there.is_file() && kind.is_file() && untouched) {
             return Ok(());
@@ -276,7 +278,7 @@ fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
     made.map_err(Error::file("cannot write", to))
 }
 
-/// Whether a file under `/etc` is still as its package brought it.
+/// Whether a file under `/etc` is unchanged since its package installed it.
 fn as_installed(path: &Path) -> bool {
     let Ok(content) = fs::read(path) else { return false };
     let sum = hex(&Md5::digest(content));
@@ -284,15 +286,15 @@ fn as_installed(path: &Path) -> bool {
     fs::read_to_string("/var/lib/dpkg/status").is_ok_and(|status| status.lines().any(|line| line == noted))
 }
 
-/// Takes all images away, when nothing runs in them any more.
+/// Removes all images. Nothing may be running in them.
 pub fn remove() -> Result<(), Error> {
-    uncall(Path::new(PROGRAMS));
+    remove_wrappers(Path::new(PROGRAMS));
     clear(Path::new(ENGINES))?;
     let _ = Path::new(ENGINES).parent().map(fs::remove_dir);
     Ok(())
 }
 
-/// The roots of the images in a directory, whole or in part. What else is there is somebody else's.
+/// The roots of the complete and partial images in a directory. Other entries do not belong to Quorate.
 fn images(engines: &Path) -> Vec<PathBuf> {
     let ours = |path: &PathBuf| {
         let beside = path.extension().is_some_and(|end| ["part", "new", verity::FILES].iter().any(|own| end == *own));
@@ -302,7 +304,7 @@ fn images(engines: &Path) -> Vec<PathBuf> {
     paths.filter(ours).map(|path| path.with_extension("")).collect()
 }
 
-/// Removes whatever is there of an image.
+/// Removes an image, including its partial files.
 fn discard(root: &Path) -> Result<(), Error> {
     verity::remove(root)?;
     let _ = fs::remove_file(root.with_extension("part"));
@@ -323,7 +325,7 @@ fn clear(engines: &Path) -> Result<(), Error> {
     Ok(())
 }
 
-/// What a transient unit needs to run a program of an engine; nothing on a host with packages.
+/// The properties that a transient unit needs to run an engine's program; empty on a host with packages.
 pub fn properties() -> Vec<String> {
     let digest = fs::read_link(CURRENT).ok().and_then(|root| Some(root.file_name()?.to_str()?.to_owned()));
     digest.as_deref().map(properties_of).unwrap_or_default()
@@ -339,7 +341,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_of_an_image_is_removed() {
+    fn only_image_files_are_removed() {
         let directory = std::env::temp_dir().join(format!("quorate-image-{}", std::process::id()));
         let (programs, engines) = (directory.join("bin"), directory.join("engines"));
         fs::create_dir_all(engines.join("0123").join(DESCRIPTION)).unwrap();
@@ -347,7 +349,7 @@ mod tests {
         for path in [programs.join("mariadb"), programs.join("quorate"), engines.join("4567.part")] {
             fs::write(path, "").unwrap();
         }
-        uncall(&programs);
+        remove_wrappers(&programs);
         clear(&engines).unwrap();
         assert!(!engines.exists() && !programs.join("mariadb").exists());
         assert!(programs.join("quorate").exists(), "the operator's own");

@@ -1,4 +1,4 @@
-//! Programs of an image, called on the host: with the image's own loader and libraries, and the host's files.
+//! Runs programs of an image on the host, with the image's loader and libraries and the host's files.
 
 use std::env::consts::ARCH;
 use std::fs;
@@ -6,14 +6,14 @@ use std::path::Path;
 
 use wire::engines::{CURRENT, PROGRAMS};
 
-use super::open;
+use super::create_public_dir;
 use crate::command::TOOLS;
 use crate::{Error, store};
 
 const LOADER: &str = if cfg!(target_arch = "aarch64") { "ld-linux-aarch64.so.1" } else { "ld-linux-x86-64.so.2" };
 
-/// The words that start a program of the image at `root`, if it has that one.
-pub(super) fn loaded(root: &Path, name: &str) -> Option<Vec<String>> {
+/// The command line that starts a program of the image at `root`; `None` if the image lacks it.
+pub(super) fn loader_command(root: &Path, name: &str) -> Option<Vec<String>> {
     let path =
         ["usr/bin", "usr/sbin"].map(|place| root.join(place).join(name)).into_iter().find(|path| path.exists())?;
     let libraries = format!("{}/usr/lib/{ARCH}-linux-gnu", root.display());
@@ -25,13 +25,13 @@ pub(super) fn loaded(root: &Path, name: &str) -> Option<Vec<String>> {
     )
 }
 
-/// Makes those of the current image callable by name.
-pub(super) fn call() -> Result<(), Error> {
-    open(Path::new(PROGRAMS))?;
+/// Writes wrapper scripts, so that the current image's programs can be called by name.
+pub(super) fn install_wrappers() -> Result<(), Error> {
+    create_public_dir(Path::new(PROGRAMS))?;
     for &name in TOOLS.iter() {
         let place = Path::new(PROGRAMS).join(name);
-        let Some(words) = loaded(Path::new(CURRENT), name) else {
-            // That of the image before would hide the host's own.
+        let Some(words) = loader_command(Path::new(CURRENT), name) else {
+            // A wrapper left from the previous image would shadow the host's own program.
             if fs::read_to_string(&place).is_ok_and(|text| text.contains(CURRENT)) {
                 fs::remove_file(&place).map_err(Error::file("cannot remove", &place))?;
             }
@@ -46,17 +46,17 @@ pub(super) fn call() -> Result<(), Error> {
     Ok(())
 }
 
-/// Somebody else may keep programs there too.
-pub(super) fn uncall(programs: &Path) {
+/// Removes only Quorate's wrappers, because the directory may contain other programs too.
+pub(super) fn remove_wrappers(programs: &Path) {
     for &name in TOOLS.iter() {
         let _ = fs::remove_file(programs.join(name));
     }
     let _ = fs::remove_dir(programs);
 }
 
-/// What ends the command line of a program of the image that is called on the host.
+/// Options to append when a program of the image runs on the host.
 fn options_in_image(name: &str) -> String {
-    // The server finds its messages and plugins by itself only where it was made for.
+    // The server finds its messages and plugins by itself only at the prefix that it was built for.
     match name {
         "mariadbd" => format!(
             " --lc-messages-dir={CURRENT}/usr/share/mysql --character-sets-dir={CURRENT}/usr/share/mysql/charsets \

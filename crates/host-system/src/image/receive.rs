@@ -1,4 +1,4 @@
-//! An image on its way in: taken piece by piece, proved, unpacked, and tried before any engine is stopped for it.
+//! Receives an image in chunks, then verifies, unpacks and tests it before any engine is stopped for it.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -11,37 +11,37 @@ use net::hash;
 use wire::Note;
 use wire::engines::{BOUND, Condition, ENGINES, directory, no_room};
 
-use super::{INTO_USR, TAKEN, condition, discard, flush, images, open, run_in, verity};
+use super::{INTO_USR, PACKAGE_IMAGES_FILE, condition, create_public_dir, discard, flush, images, run_in, verity};
 use crate::store::Store;
 use crate::{Error, command, selinux};
 
-/// How much is unpacked between two flushes: a database on the same disk flushes every commit behind it.
-const STRIDE: u64 = 8 << 20;
-/// What is written at once.
-const PIECE: usize = 256 << 10;
+/// Bytes unpacked between two flushes. The commits of a database on the same disk wait behind unflushed data.
+const FLUSH_BYTES: u64 = 8 << 20;
+/// Bytes per write.
+const WRITE_BYTES: usize = 256 << 10;
 
-/// What has come of images before this host may be changed, by their digests. It ends with this process.
+/// Image data received before this host may be changed, by digest. It is lost when this process exits.
 fn ahead() -> MutexGuard<'static, BTreeMap<String, Vec<u8>>> {
     static AHEAD: Mutex<BTreeMap<String, Vec<u8>>> = Mutex::new(BTreeMap::new());
     AHEAD.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Keeps the next piece of an image in memory.
+/// Buffers the next chunk of an image in memory.
 pub fn receive_ahead(digest: &str, data: &[u8]) -> Result<(u64, bool), Error> {
     ahead().entry(digest.to_owned()).or_default().extend_from_slice(data);
     held(digest)
 }
 
-/// How much of an image is here, and whether it is ready.
+/// The number of bytes of an image received so far, and whether the image is ready.
 pub fn held(digest: &str) -> Result<(u64, bool), Error> {
     let in_memory = ahead().get(digest).map(|bytes| bytes.len() as u64);
     let bytes = in_memory.unwrap_or_else(|| fs::metadata(part(digest)).map_or(0, |m| m.len()));
-    // While that is there, no program has been seen to start in it.
+    // While the `.new` directory exists, the image has not passed its start test.
     let tried = !directory(digest).with_extension("new").exists();
     Ok((bytes, tried && condition(&directory(digest)) != Condition::Unusable))
 }
 
-/// Takes in the next piece of an image of `size` bytes, and unpacks it when it is whole.
+/// Stores the next chunk of an image of `size` bytes, and unpacks the image when it is complete.
 pub fn receive(
     store: &Store,
     digest: &str,
@@ -54,8 +54,8 @@ pub fn receive(
         return Err(Error::Damaged("the image has no digest".to_owned()));
     }
     let (path, bytes) = (part(digest), at + data.len() as u64);
-    open(Path::new(ENGINES))?;
-    // The helper of a run that was cut off may still be unpacking.
+    create_public_dir(Path::new(ENGINES))?;
+    // The helper of an interrupted run may still be unpacking.
     let turn = File::open(ENGINES).and_then(|directory| directory.lock().map(|()| directory));
     let _turn = turn.map_err(Error::file("cannot lock", ENGINES))?;
     let (here, whole) = held(digest)?;
@@ -71,11 +71,11 @@ pub fn receive(
         return Err(Error::Noted(note));
     }
     if at == 0 && bytes == size {
-        return take(store, digest, checksum, io::Cursor::new(data)).map(|()| (bytes, true));
+        return verify_and_install(store, digest, checksum, io::Cursor::new(data)).map(|()| (bytes, true));
     }
     let write = || -> io::Result<File> {
         let file = File::options().create(true).truncate(false).read(true).write(true).open(&path)?;
-        // ext4 writes a file out at once that was cut to nothing.
+        // Avoids a needless truncation: ext4 immediately flushes a file that was truncated to zero.
         if file.metadata()?.len() != at {
             file.set_len(at)?;
         }
@@ -85,8 +85,8 @@ pub fn receive(
     if written.is_ok() && bytes < size {
         return Ok((bytes, false));
     }
-    let taken = written.and_then(|file| take(store, digest, checksum, file));
-    // Whole, damaged, or in the way on a full disk: what is sent again starts over.
+    let taken = written.and_then(|file| verify_and_install(store, digest, checksum, file));
+    // Removed whether it was complete, damaged or filled the disk. A retry starts from the beginning.
     let _ = fs::remove_file(&path);
     taken.map(|()| (bytes, true))
 }
@@ -100,8 +100,8 @@ fn free() -> Result<u64, Error> {
     Ok(space.f_bavail.saturating_mul(space.f_frsize))
 }
 
-/// Proves a file to be the image that was meant, and unpacks it beside its place before it gets it.
-fn take(store: &Store, digest: &str, checksum: &str, mut file: impl Read + Seek) -> Result<(), Error> {
+/// Verifies the checksum, unpacks the image into a staging directory, and moves it into place.
+fn verify_and_install(store: &Store, digest: &str, checksum: &str, mut file: impl Read + Seek) -> Result<(), Error> {
     let read = hash::all(&mut file).and_then(|(found, _)| file.rewind().map(|()| found));
     if read.map_err(Error::file("cannot read", part(digest)))?.hex() != checksum {
         return Err(Error::Noted(Note::new("engines-damaged")));
@@ -111,30 +111,30 @@ fn take(store: &Store, digest: &str, checksum: &str, mut file: impl Read + Seek)
     // Engines may run in the root of a damaged copy.
     let repairs = in_use(store)?.contains(&root);
     let make = || -> Result<(), Error> {
-        let gently = store.manifest()?.is_some();
-        open(&beside)?;
-        unpack(file, &beside, gently).map_err(Error::file("cannot unpack to", &beside))?;
+        let throttle = store.manifest()?.is_some();
+        create_public_dir(&beside)?;
+        unpack(file, &beside, throttle).map_err(Error::file("cannot unpack to", &beside))?;
         let _ = fs::remove_file(part(digest));
         super::links::prepare(&beside).map_err(Error::file("cannot create mount points in", &beside))?;
         selinux::relabel(&beside)?;
-        put_in_place(digest, &beside, gently)
+        put_in_place(digest, &beside, throttle)
     };
     let made = make();
     let _ = fs::remove_dir_all(&beside);
     if made.is_err() && !repairs {
         let _ = discard(&root);
     }
-    // After a repair, the image before this one is still the one to go back to.
+    // After a repair, the previous image is still the rollback target.
     made.and_then(|()| if repairs { Ok(()) } else { prune(store, digest) })
 }
 
-/// Under dm-verity if a program starts from there, or else as it was unpacked.
-fn put_in_place(digest: &str, unpacked: &Path, gently: bool) -> Result<(), Error> {
+/// Mounts the image under dm-verity if a program can start from that mount, and otherwise uses the unpacked files.
+fn put_in_place(digest: &str, unpacked: &Path, throttle: bool) -> Result<(), Error> {
     let root = directory(digest);
     let (from, to) = (unpacked.join("usr"), root.join("usr"));
     let starts = || run_in(digest, &["true".to_owned()]);
     skeleton(&root)?;
-    let mounted = verity::mount(unpacked, &root, free()?, gently);
+    let mounted = verity::mount(unpacked, &root, free()?, throttle);
     match mounted.and_then(|mounted| mounted.then(starts).transpose()) {
         Ok(Some(())) if condition(&root) == Condition::Verified => return Ok(()),
         Ok(_) => {}
@@ -157,34 +157,34 @@ fn put_in_place(digest: &str, unpacked: &Path, gently: bool) -> Result<(), Error
     })
 }
 
-/// `gently`: beside a cluster that runs, no more is written than the disk has taken.
-fn unpack(packed: impl Read, to: &Path, gently: bool) -> io::Result<()> {
+/// `throttle`: flushes regularly, so that writes do not outpace the disk of a running cluster.
+fn unpack(packed: impl Read, to: &Path, throttle: bool) -> io::Result<()> {
     let mut archive = tar::Archive::new(zstd::Decoder::new(packed)?);
     archive.set_preserve_mtime(false);
     std::thread::scope(|scope| {
-        // The disk works on large files while the next ones are unpacked.
+        // Large files are synced in the background while the next ones are unpacked.
         let (written, large) = mpsc::channel::<File>();
         let flushing = scope.spawn(move || large.into_iter().try_for_each(|file| file.sync_data()));
-        let (mut flushed, mut piece, zeros) = (0, vec![0; PIECE], vec![0; PIECE]);
+        let (mut flushed, mut piece, zeros) = (0, vec![0; WRITE_BYTES], vec![0; WRITE_BYTES]);
         for entry in archive.entries()? {
             let mut entry = entry?;
-            if gently && entry.raw_file_position() > flushed + STRIDE {
+            if throttle && entry.raw_file_position() > flushed + FLUSH_BYTES {
                 flush(to)?;
                 flushed = entry.raw_file_position();
             }
-            if !entry.header().entry_type().is_file() || entry.size() < PIECE as u64 {
+            if !entry.header().entry_type().is_file() || entry.size() < WRITE_BYTES as u64 {
                 entry.unpack_in(to).map_err(cause)?;
                 continue;
             }
-            // The library writes a few kilobytes at a time, and leaves no holes.
+            // The `tar` crate writes a few kilobytes at a time, and creates no sparse files.
             let file = File::create_new(within(to, &entry.path()?)?)?;
-            for at in (0..entry.size()).step_by(PIECE) {
-                let piece = &mut piece[..(entry.size() - at).min(PIECE as u64) as usize];
+            for at in (0..entry.size()).step_by(WRITE_BYTES) {
+                let piece = &mut piece[..(entry.size() - at).min(WRITE_BYTES as u64) as usize];
                 entry.read_exact(piece)?;
                 if *piece != *zeros {
                     file.write_all_at(piece, at)?;
                 }
-                if gently && at > 0 && at.is_multiple_of(STRIDE) {
+                if throttle && at > 0 && at.is_multiple_of(FLUSH_BYTES) {
                     file.sync_data()?;
                 }
             }
@@ -197,13 +197,13 @@ fn unpack(packed: impl Read, to: &Path, gently: bool) -> io::Result<()> {
     })
 }
 
-/// The library's own words name the file, and not what went wrong.
+/// The root cause. The `tar` crate's own message names the file, but not what went wrong.
 fn cause(error: io::Error) -> io::Error {
     let causes = std::iter::successors(Some(&error as &dyn std::error::Error), |error| error.source());
     io::Error::new(error.kind(), causes.last().map(ToString::to_string).unwrap_or_default())
 }
 
-/// Where a file of the archive belongs, unless its name or a link leads out of `root`.
+/// The destination of an archive entry. Fails if its name or a symlink leads out of `root`.
 fn within(root: &Path, name: &Path) -> io::Result<PathBuf> {
     let path = root.join(name);
     let plain = name.components().all(|part| matches!(part, Component::Normal(_)));
@@ -214,19 +214,19 @@ fn within(root: &Path, name: &Path) -> io::Result<PathBuf> {
 }
 
 fn in_use(store: &Store) -> Result<Vec<PathBuf>, Error> {
-    let taken: BTreeMap<String, String> = store.read(TAKEN)?.unwrap_or_default();
+    let taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     Ok(taken.values().map(|digest| directory(digest)).collect())
 }
 
-/// Removes images that nobody uses: what stays beside a new one is what the host's engines run in, to which they can go back.
+/// Removes all images except the new one and those that the host's engines use, which are the rollback target.
 fn prune(store: &Store, new: &str) -> Result<(), Error> {
     let stays = [in_use(store)?, vec![directory(new)]].concat();
     images(Path::new(ENGINES)).iter().filter(|root| !stays.contains(root)).try_for_each(|root| discard(root))
 }
 
-/// The places where the host's own directories come, and those that lead into `/usr`.
+/// Creates the mount points for the host's directories, and the symlinks into `/usr`.
 fn skeleton(root: &Path) -> Result<(), Error> {
-    open(root)?;
+    create_public_dir(root)?;
     for path in BOUND.iter().chain(&["/dev", "/proc", "/sys", "/tmp"]) {
         let place = root.join(path.trim_start_matches('/'));
         fs::create_dir_all(&place).map_err(Error::file("cannot create the directory", &place))?;
@@ -246,8 +246,8 @@ mod tests {
 
     #[test]
     fn files_of_any_size_are_unpacked_and_none_through_a_link() {
-        for (size, byte, gently) in
-            [(1, 7, false), (PIECE, 7, false), (2 * PIECE, 0, false), (STRIDE as usize + 1, 7, true)]
+        for (size, byte, throttle) in
+            [(1, 7, false), (WRITE_BYTES, 7, false), (2 * WRITE_BYTES, 0, false), (FLUSH_BYTES as usize + 1, 7, true)]
         {
             let (root, outside) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
             let (mut archive, mut header, content) =
@@ -262,7 +262,7 @@ mod tests {
                 archive.append_data(&mut header, name, &content[..]).unwrap();
             }
             let packed = zstd::encode_all(&archive.into_inner().unwrap()[..], 1).unwrap();
-            assert!(unpack(&packed[..], root.path(), gently).is_err());
+            assert!(unpack(&packed[..], root.path(), throttle).is_err());
             let file = root.path().join("file");
             assert!(fs::read(&file).unwrap() == content && !outside.path().join("file").exists());
             assert_eq!(file.metadata().unwrap().permissions().mode() & 0o7777, 0o755);

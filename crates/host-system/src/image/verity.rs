@@ -1,9 +1,10 @@
-//! An image under dm-verity, on hosts that can have that: nobody can write to it, and a block that has changed on the disk is
-//! never read.
+//! Protects an image with dm-verity on hosts that support it: the image is read-only, and a block that has changed on
+//! disk cannot be read.
 //!
-//! The host makes the filesystem itself, of the files whose digest it has just checked, so they carry its SELinux labels. It is
-//! mounted once, where other hosts have those files: `RootImage=` would cover neither the clients nor the engines that run in
-//! the host's root. It is ext4 because hardening guides switch squashfs off, also on hosts that are in use.
+//! The host builds the filesystem itself from the files whose digest it has just checked, so they carry its SELinux
+//! labels. It is mounted once, at the path where other hosts have the unpacked files: `RootImage=` would cover neither
+//! the clients nor the engines that run in the host's root. It is ext4 because hardening guides disable squashfs, even
+//! on hosts that are already in use.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -12,17 +13,17 @@ use std::path::{Path, PathBuf};
 
 use wire::engines::{Condition, ENGINES};
 
-use super::programs::loaded;
-use super::{BY_NAME, FIRST, flush, images, open};
+use super::programs::loader_command;
+use super::{BY_NAME, SETUP_TIMEOUT, create_public_dir, flush, images};
 use crate::command::{self, SHORT};
 use crate::resources::unit;
 use crate::{Error, mounts, selinux, store};
 
-/// The extension of the directory beside an image's root, which has the filesystem and its hashes.
+/// The extension of the directory next to an image's root, which contains the filesystem and its hashes.
 pub(super) const FILES: &str = "verity";
 /// An operator who wants ordinary files masks this unit.
 const TEMPLATE: &str = "quorate-engines@.service";
-/// The image's own program cannot open it.
+/// The host's programs that can open an image. The image's own `veritysetup` is not available until it is open.
 const OPENERS: [&str; 2] = ["/usr/lib/systemd/systemd-veritysetup", "/lib/systemd/systemd-veritysetup"];
 const BLOCK: u64 = 4096;
 
@@ -40,12 +41,12 @@ fn device(root: &Path) -> Option<String> {
     mounts::all().into_iter().rfind(|mount| mount.point == usr).map(|mount| mount.source)
 }
 
-/// Of an image that is there. The kernel remembers a block that has failed its check.
+/// The condition of an existing image. The kernel remembers a block that has failed its check.
 pub(super) fn condition(root: &Path) -> Condition {
     let Some(device) = root.with_extension(FILES).exists().then(|| device(root)).flatten() else {
         return Condition::Unpacked;
     };
-    // The program is in the image itself, so one that fails again and again is damaged.
+    // `veritysetup` is in the image itself, so repeated failures mean that the image is damaged.
     let said = (0..3).find_map(|_| run(root, "veritysetup", &["status", &device]).ok());
     if said.is_some_and(|said| !said.contains("corrupted")) { Condition::Verified } else { Condition::Unusable }
 }
@@ -71,10 +72,10 @@ fn opener() -> Option<&'static str> {
 }
 
 fn run(root: &Path, program: &str, arguments: &[&str]) -> Result<String, Error> {
-    let words = loaded(root, program).ok_or_else(|| Error::Damaged(format!("the image has no {program}")))?;
+    let words = loader_command(root, program).ok_or_else(|| Error::Damaged(format!("the image has no {program}")))?;
     // The host's settings may name features that this mke2fs does not know.
     let words = std::iter::once("MKE2FS_CONFIG=/dev/null").chain(words.iter().map(String::as_str));
-    command::succeed("env", &words.chain(arguments.iter().copied()).collect::<Vec<_>>(), FIRST)
+    command::succeed("env", &words.chain(arguments.iter().copied()).collect::<Vec<_>>(), SETUP_TIMEOUT)
         .map(|output| output.stdout)
 }
 
@@ -91,20 +92,21 @@ fn measure(path: &Path) -> io::Result<(u64, u64)> {
     Ok((inodes, blocks))
 }
 
-/// Writes a filesystem with the `/usr` of `unpacked` into `files`, and its hashes; the root hash. `None` without room for it.
-fn seal(unpacked: &Path, files: &Path, free: u64, gently: bool) -> Result<Option<String>, Error> {
+/// Writes a filesystem with the `/usr` of `unpacked`, and its hashes, into `files`. Returns the root hash, or `None` if
+/// there is not enough space.
+fn seal(unpacked: &Path, files: &Path, free: u64, throttle: bool) -> Result<Option<String>, Error> {
     let tree = unpacked.join("usr");
     let (inodes, blocks) = measure(&tree).map_err(Error::file("cannot read", &tree))?;
     // A database may be on the same disk.
     if free < 2 * blocks * BLOCK {
         return Ok(None);
     }
-    open(files)?;
+    create_public_dir(files)?;
     let ([data, hashes], tree) = (paths(files), tree.display().to_string());
     File::create(&data).and_then(|file| file.set_len(blocks * BLOCK)).map_err(Error::file("cannot write", &data))?;
     let layout =
         format!("-q -F -b {BLOCK} -I 256 -m 0 -N {} -O none,extent,ext_attr,filetype,sparse_super", inodes + 64);
-    let words: Vec<_> = layout.split(' ').chain(gently.then_some("-D")).chain(["-d", &tree, &data]).collect();
+    let words: Vec<_> = layout.split(' ').chain(throttle.then_some("-D")).chain(["-d", &tree, &data]).collect();
     run(unpacked, "mke2fs", &words)?;
     let said = run(unpacked, "veritysetup", &["format", &data, &hashes])?;
     Ok(said.lines().find_map(|line| line.strip_prefix("Root hash:")).map(|hash| hash.trim().to_owned()))
@@ -114,25 +116,25 @@ fn paths(files: &Path) -> [String; 2] {
     ["data", "hashes"].map(|name| files.join(name).display().to_string())
 }
 
-/// Mounts a copy of the `/usr` of `unpacked` in `root`, now and at every boot; `false` where this host cannot have that.
-/// `gently`: past the page cache, so that no database's flush waits behind it.
-pub(super) fn mount(unpacked: &Path, root: &Path, free: u64, gently: bool) -> Result<bool, Error> {
-    let Some((closer, opener)) = loaded(unpacked, "veritysetup").zip(opener()) else { return Ok(false) };
+/// Mounts a copy of the `/usr` of `unpacked` in `root`, now and at every boot; `false` if this host cannot do that.
+/// `throttle`: bypasses the page cache, so that a database's flushes do not wait behind these writes.
+pub(super) fn mount(unpacked: &Path, root: &Path, free: u64, throttle: bool) -> Result<bool, Error> {
+    let Some((closer, opener)) = loader_command(unpacked, "veritysetup").zip(opener()) else { return Ok(false) };
     let (fresh, files) = (unpacked.join(FILES), root.with_extension(FILES));
-    let Some(hash) = seal(unpacked, &fresh, free, gently)? else { return Ok(false) };
+    let Some(hash) = seal(unpacked, &fresh, free, throttle)? else { return Ok(false) };
     flush(&fresh).map_err(Error::file("cannot sync", &fresh))?;
-    // A damaged copy serves until here: most of its programs still work.
+    // A damaged copy stays in use until this point, because most of its programs still work.
     remove(root)?;
     fs::rename(&fresh, &files).map_err(Error::file("cannot move the image to", &files))?;
     let [data, hashes] = paths(&files);
     let [tree, usr] = [unpacked, root].map(|path| path.join("usr").display().to_string());
-    open(Path::new(&usr))?;
+    create_public_dir(Path::new(&usr))?;
     flush(&files).map_err(Error::file("cannot sync", &files))?;
     let text = format!(
         include_str!("verity.service"),
         opener = opener,
         closer = closer.join(" ").replace(&tree, &usr),
-        // Not by the image: engines may still hold the device of a damaged copy.
+        // Named by root hash, not by image: engines may still hold the device of a damaged copy.
         name = format!("quorate_{hash:.16}"),
         data = data,
         hashes = hashes,
@@ -142,7 +144,7 @@ pub(super) fn mount(unpacked: &Path, root: &Path, free: u64, gently: bool) -> Re
     let text = if selinux::mode().is_empty() { text } else { for_selinux(&text) };
     let name = unit_of(root);
     store::replace(&unit_file(&name), text.as_bytes(), 0o644)?;
-    command::succeed("systemctl", &["enable", "--now", &name], FIRST)?;
+    command::succeed("systemctl", &["enable", "--now", &name], SETUP_TIMEOUT)?;
     flush(Path::new(unit::DIRECTORY)).map_err(Error::file("cannot sync", unit::DIRECTORY)).map(|()| true)
 }
 
@@ -171,12 +173,12 @@ pub(crate) fn unadapted_units() -> Vec<(PathBuf, String)> {
     files.into_iter().filter_map(adapted).collect()
 }
 
-/// Takes back whatever [`mount`] has done. What runs from it goes on, and the device goes with its last user.
+/// Reverts [`mount`]. Running programs continue, and the device is removed when its last user exits.
 pub(super) fn remove(root: &Path) -> Result<(), Error> {
     let (name, files) = (unit_of(root), root.with_extension(FILES));
     let file = unit_file(&name);
     if file.exists() {
-        command::succeed("systemctl", &["disable", "--now", &name], FIRST)?;
+        command::succeed("systemctl", &["disable", "--now", &name], SETUP_TIMEOUT)?;
         let _ = command::run("systemctl", &["reset-failed", &name], SHORT);
         fs::remove_file(&file).map_err(Error::file("cannot remove", &file))?;
     }

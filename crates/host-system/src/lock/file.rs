@@ -5,7 +5,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::Kept;
+use super::LockState;
 use crate::Error;
 use crate::store::Store;
 
@@ -17,23 +17,23 @@ const NOTICE: &str = "This cluster needs a newer quorate. Upgrade quorate; this 
 #[derive(Serialize, Deserialize)]
 #[serde(untagged)]
 enum LockFile {
-    Compatible(Kept),
+    Compatible(LockState),
     /// `token` is [`NOTICE`], where earlier releases expect a number.
     Restricted {
         token: String,
-        lock: Kept,
+        lock: LockState,
     },
 }
 
-pub(super) fn load(store: &Store) -> Result<Kept, Error> {
+pub(super) fn load(store: &Store) -> Result<LockState, Error> {
     Ok(match store.read(NAME)? {
-        None => Kept::default(),
+        None => LockState::default(),
         Some(LockFile::Compatible(lock)) => lock,
-        Some(LockFile::Restricted { lock, .. }) => Kept { restricted: true, ..lock },
+        Some(LockFile::Restricted { lock, .. }) => LockState { restricted: true, ..lock },
     })
 }
 
-pub(super) fn save(store: &Store, lock: Kept) -> Result<(), Error> {
+pub(super) fn save(store: &Store, lock: LockState) -> Result<(), Error> {
     if lock.restricted {
         store.write(NAME, &LockFile::Restricted { token: NOTICE.to_owned(), lock })
     } else {
@@ -45,7 +45,7 @@ pub(super) fn save(store: &Store, lock: Kept) -> Result<(), Error> {
 pub fn exclude_earlier_releases(store: &Store) -> Result<(), Error> {
     let _turn = store.turn();
     let lock = load(store)?;
-    if lock.restricted { Ok(()) } else { save(store, Kept { restricted: true, ..lock }) }
+    if lock.restricted { Ok(()) } else { save(store, LockState { restricted: true, ..lock }) }
 }
 
 #[cfg(test)]

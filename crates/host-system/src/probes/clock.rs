@@ -1,6 +1,6 @@
-//! Whether this host's clock is right, asked as any client of NTP would (RFC 4330).
+//! Checks this host's clock with SNTP queries (RFC 4330).
 //!
-//! Its own server alone would not tell: a source that has gone wrong by itself is content with its own time.
+//! Querying only the local server is not enough: a source whose own clock is wrong still agrees with itself.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -10,45 +10,45 @@ use net::probes::{LIMIT, ProbeResult};
 use wire::Note;
 use wire::probe::{CLOCK_AHEAD, STRATUM};
 
-/// For a source: one that is gone would hold up every report.
-const ANSWER: Duration = Duration::from_millis(300);
-/// Seconds; etcd warns from one on.
-const OFF: f64 = 0.5;
+/// Short, because an unreachable source would delay every report.
+const SOURCE_TIMEOUT: Duration = Duration::from_millis(300);
+/// In seconds. etcd warns from an offset of one second.
+const MAX_OFFSET: f64 = 0.5;
 /// Seconds from 1900 to 1970.
 const EPOCH: u64 = 2_208_988_800;
-/// Version 4, from a client.
-const QUESTION: u8 = 0x23;
+/// The first byte of a request: version 4, client mode.
+const CLIENT_REQUEST: u8 = 0x23;
 /// A second in NTP's timestamps.
 const SECOND: f64 = 4_294_967_296.0;
 
-/// What a server that has a time said.
+/// The reply of a synchronised server.
 #[derive(Clone, Copy, Debug, PartialEq)]
-struct Told {
+struct Sample {
     stratum: u8,
-    /// Seconds by which this host's clock is ahead of it, at least.
+    /// The minimum number of seconds by which this host's clock is ahead of the server's.
     ahead: f64,
 }
 
 pub fn agrees(own: SocketAddr, sources: &[SocketAddr]) -> ProbeResult {
     let (own, others) = std::thread::scope(|scope| {
-        let asked: Vec<_> = sources.iter().map(|source| scope.spawn(|| ask(*source, ANSWER))).collect();
-        (ask(own, LIMIT), asked.into_iter().filter_map(|thread| thread.join().ok()?.ok()?).collect())
+        let asked: Vec<_> = sources.iter().map(|source| scope.spawn(|| query(*source, SOURCE_TIMEOUT))).collect();
+        (query(own, LIMIT), asked.into_iter().filter_map(|thread| thread.join().ok()?.ok()?).collect())
     });
     judge(own, others)
 }
 
-fn judge(own: io::Result<Option<Told>>, mut all: Vec<Told>) -> ProbeResult {
+fn judge(own: io::Result<Option<Sample>>, mut all: Vec<Sample>) -> ProbeResult {
     let own = match own {
         Ok(own) => own,
         Err(error) => return ProbeResult::bad(Note::new("time-silent").with("error", error)),
     };
     all.extend(own);
     all.sort_by(|a, b| a.ahead.abs().total_cmp(&b.ahead.abs()));
-    let ahead = all.get(all.len() / 2).map_or(0.0, |told| told.ahead);
+    let ahead = all.get(all.len() / 2).map_or(0.0, |sample| sample.ahead);
     let off = Note::new(if ahead > 0.0 { "time-ahead" } else { "time-behind" });
     let seen = match (ahead.abs(), own) {
-        // Also without a time of its own: chrony forgets that when somebody sets the clock.
-        (seconds, _) if seconds > OFF => ProbeResult::bad(off.with("seconds", format!("{seconds:.1}"))),
+        // Also if the local server is unsynchronised, as chrony is after the clock has been set.
+        (seconds, _) if seconds > MAX_OFFSET => ProbeResult::bad(off.with("seconds", format!("{seconds:.1}"))),
         (_, Some(_)) => ProbeResult::good(),
         (_, None) => return ProbeResult::bad(Note::new("time-no-source")),
     };
@@ -56,31 +56,31 @@ fn judge(own: io::Result<Option<Told>>, mut all: Vec<Told>) -> ProbeResult {
     own.into_iter().fold(seen, |seen, own| seen.reading(STRATUM, own.stratum))
 }
 
-/// `None`: it answers, and has no time itself.
-fn ask(server: SocketAddr, limit: Duration) -> io::Result<Option<Told>> {
+/// `None` if the server replies but is not synchronised.
+fn query(server: SocketAddr, limit: Duration) -> io::Result<Option<Sample>> {
     let any: IpAddr = if server.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
     let socket = UdpSocket::bind((any, 0))?;
     socket.connect(server)?;
     socket.set_read_timeout(Some(limit))?;
     let sent = now();
     let mut packet = [0; 48];
-    packet[0] = QUESTION;
+    packet[0] = CLIENT_REQUEST;
     packet[40..].copy_from_slice(&sent.to_be_bytes());
     socket.send(&packet)?;
     socket
         .recv(&mut packet)
         .map_err(|e| if e.kind() == io::ErrorKind::WouldBlock { io::ErrorKind::TimedOut.into() } else { e })?;
-    Ok(told(&packet, sent, now()))
+    Ok(parse_reply(&packet, sent, now()))
 }
 
-fn told(packet: &[u8; 48], sent: u64, back: u64) -> Option<Told> {
+fn parse_reply(packet: &[u8; 48], sent: u64, back: u64) -> Option<Sample> {
     let stamp = |at: usize| Some(u64::from_be_bytes(packet.get(at..at + 8)?.try_into().ok()?));
     let (leap, stratum) = (packet[0] >> 6, packet[1]);
-    // Differences hold beyond 2036, when the seconds start over.
+    // Differences stay correct after 2036, when NTP seconds wrap around.
     let after = |ours: u64, theirs: u64| ours.wrapping_sub(theirs).cast_signed() as f64 / SECOND;
-    // The truth lies between these two. The mildest is taken, for a busy host may have read the answer late.
+    // The true offset is between these two. The one nearest zero is used, because a busy host may read the reply late.
     let ahead = after(sent, stamp(32)?).max(0.0).min(after(back, stamp(40)?));
-    (leap != 3 && stratum != 0 && stamp(24)? == sent).then_some(Told { stratum, ahead })
+    (leap != 3 && stratum != 0 && stamp(24)? == sent).then_some(Sample { stratum, ahead })
 }
 
 fn now() -> u64 {
@@ -93,12 +93,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_clock_that_was_set_is_called_wrong_although_chrony_has_no_time() {
-        let said = |ahead| judge(Ok(None), vec![Told { stratum: 10, ahead }]).note.unwrap().code;
+    fn an_offset_is_reported_while_chrony_is_unsynchronised() {
+        let said = |ahead| judge(Ok(None), vec![Sample { stratum: 10, ahead }]).note.unwrap().code;
         assert_eq!([said(3e7), said(0.1)], ["time-ahead", "time-no-source"]);
     }
 
-    /// A server whose time is so many seconds later, for one question.
+    /// A server that is `later` seconds ahead, and replies to one request.
     fn server(later: i64, leap: u8) -> SocketAddr {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         let address = socket.local_addr().unwrap();
@@ -119,14 +119,14 @@ mod tests {
     }
 
     #[test]
-    fn an_answer_that_is_read_late_says_nothing_against_the_clock() {
+    fn a_reply_read_late_is_not_an_offset() {
         let (sent, mut packet) = (now(), [0x24; 48]);
         packet[24..].copy_from_slice(&[sent.to_be_bytes(); 3].concat());
-        assert_eq!(told(&packet, sent, sent + (5 << 32)).map(|told| told.ahead), Some(0.0));
+        assert_eq!(parse_reply(&packet, sent, sent + (5 << 32)).map(|sample| sample.ahead), Some(0.0));
     }
 
     #[test]
-    fn a_clock_is_judged_by_most_of_those_that_answer() {
+    fn the_majority_of_responding_servers_decides() {
         const YEAR: i64 = 365 * 86_400;
         let closed = UdpSocket::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         assert_eq!(said(server(0, 0), &[server(0, 0), server(YEAR, 0)]), "", "that one is wrong");

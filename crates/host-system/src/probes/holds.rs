@@ -1,4 +1,4 @@
-//! Whether this host holds an address: asked of the kernel.
+//! Queries the kernel for whether this host holds an address.
 
 use std::net::IpAddr;
 use std::path::Path;
@@ -8,12 +8,12 @@ use wire::Note;
 
 use crate::addresses::interface_of;
 
-/// Whether it does, as far as the kernel tells.
+/// False if the kernel cannot be queried.
 pub fn holds(held: IpAddr) -> bool {
     address(held).readings.get("holds").is_some_and(|holds| holds == "yes")
 }
 
-/// Never a failure in itself: how many hosts hold the address is counted by whoever asks all of them.
+/// Always passes. The caller that probes all hosts counts how many hold the address.
 pub fn address(address: IpAddr) -> ProbeResult {
     match nix::ifaddrs::getifaddrs() {
         Ok(mut interfaces) => {

@@ -1,4 +1,4 @@
-//! Where the cluster's names lead on this host: an address that answers is no use to clients that are sent elsewhere.
+//! Checks how the cluster's names resolve on this host. A working address is useless if clients are sent elsewhere.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,13 +7,13 @@ use std::net::IpAddr;
 use net::probes::ProbeResult;
 use wire::Note;
 
-/// So many missing names are named: without the block it is every host's.
-const NAMED: usize = 3;
+/// Limits the missing names in a report: without the block, the name of every host is missing.
+const MAX_REPORTED_NAMES: usize = 3;
 
 pub fn lead_to(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
     // A file that cannot be read resolves nothing.
     let bytes = fs::read(components::HOSTS_FILE).unwrap_or_default();
-    astray(&String::from_utf8_lossy(&bytes), addresses).map_or_else(ProbeResult::good, ProbeResult::bad)
+    find_mismatch(&String::from_utf8_lossy(&bytes), addresses).map_or_else(ProbeResult::good, ProbeResult::bad)
 }
 
 /// Whether the file has this name at all.
@@ -27,14 +27,14 @@ fn lists(text: &str, name: &str) -> bool {
     text.lines().any(|line| line.contains(name) && entries(line).contains_key(name))
 }
 
-/// Every line counts, not only the first with a name: resolvers hand out all of its addresses.
-fn astray(text: &str, addresses: &BTreeMap<String, IpAddr>) -> Option<Note> {
+/// Every line counts, not only the first with a name, because resolvers return all of its addresses.
+fn find_mismatch(text: &str, addresses: &BTreeMap<String, IpAddr>) -> Option<Note> {
     let (known, mut missing) = (entries(text), Vec::new());
     for (name, wanted) in addresses {
         let lines = known.get(&name.to_ascii_lowercase()).into_iter().flatten();
         let lines: Vec<_> = lines.filter(|(found, _)| found.is_ipv4() == wanted.is_ipv4()).collect();
         if let Some((found, line)) = lines.iter().find(|(found, _)| found != wanted) {
-            // Beside the right one it is somebody else's line, which `apply` leaves alone.
+            // If the correct line exists too, the wrong one is not Quorate's, and `apply` does not change it.
             let code = if lines.iter().any(|(found, _)| found == wanted) { "name-twice" } else { "name-astray" };
             return Some(
                 Note::new(code).with("name", name).with("found", found).with("address", wanted).with("line", line),
@@ -44,8 +44,8 @@ fn astray(text: &str, addresses: &BTreeMap<String, IpAddr>) -> Option<Note> {
             missing.push(name.as_str());
         }
     }
-    if missing.len() > NAMED {
-        missing.truncate(NAMED);
+    if missing.len() > MAX_REPORTED_NAMES {
+        missing.truncate(MAX_REPORTED_NAMES);
         missing.push("…");
     }
     (!missing.is_empty()).then(|| Note::new("names-missing").with("names", missing.join(", ")))
@@ -81,9 +81,9 @@ mod tests {
     }
 
     #[test]
-    fn a_name_leads_to_its_address_alone() {
+    fn a_name_must_resolve_only_to_its_address() {
         let addresses = [("db.demo".to_owned(), "10.0.0.101".parse().unwrap())].into();
-        let said = |text: &str| astray(text, &addresses).map(|note| note.to_string()).unwrap_or_default();
+        let said = |text: &str| find_mismatch(text, &addresses).map(|note| note.to_string()).unwrap_or_default();
         assert_eq!(said("# 10.0.0.9 db.demo\n10.0.0.8 a # db.demo\nfd00::1 db.demo\n10.0.0.101\tx db.demo\r\n"), "");
         assert_eq!(said("10.0.0.101 old.db.demo\n"), "names-missing names=db.demo");
         assert_eq!(said("\n10.0.0.9 db.demo\n"), "name-astray address=10.0.0.101 found=10.0.0.9 line=2 name=db.demo");

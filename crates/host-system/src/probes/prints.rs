@@ -1,4 +1,4 @@
-//! Whether a program that an engine brings says that all is well.
+//! Runs an engine's own health check command, and checks its output.
 
 use std::path::Path;
 
@@ -31,7 +31,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_printed_decides_and_its_pairs_are_readings() {
+    fn the_output_decides_the_result_and_supplies_readings() {
         let seen = expected(&list(&["printf", "state = ready\nentries=7\n"]), None, "ready");
         assert!(seen.ok && seen.readings["entries"] == "7" && seen.readings["state"] == "ready", "{seen:?}");
         let seen = expected(&list(&["echo", "starting"]), None, "ready");
@@ -41,7 +41,7 @@ mod tests {
     }
 
     #[test]
-    fn a_secret_comes_by_standard_input() {
+    fn a_secret_is_passed_on_standard_input() {
         let file = tempfile::NamedTempFile::new().unwrap();
         std::fs::write(&file, "seven").unwrap();
         assert!(expected(&list(&["wc", "--bytes"]), Some(file.path()), "5").ok);

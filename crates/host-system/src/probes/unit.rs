@@ -1,4 +1,4 @@
-//! Whether a unit runs, by systemd's word.
+//! Probes whether systemd reports a unit as active.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -10,17 +10,17 @@ use wire::{Note, code};
 
 use crate::{command, processes, systemd};
 
-/// So long systemd's "active" stands for processes that go on running: a daemon that looks again and again need not start
-/// a program each time. A unit that ends loses its processes and is asked about at once.
-const STANDS: Duration = Duration::from_secs(30);
+/// How long an "active" result is cached while the unit's processes keep running, so that a daemon need not start
+/// `systemctl` in every probe round. A unit that stops loses its processes, and is queried again immediately.
+const CACHE_TTL: Duration = Duration::from_secs(30);
 
-/// Units that passed the probe: for which start, and when.
+/// Units that passed the probe, with the invocation ID and the time.
 static ACTIVE: Mutex<BTreeMap<String, (String, Instant)>> = Mutex::new(BTreeMap::new());
 
 pub fn active(unit: &str) -> ProbeResult {
-    // Before systemd is asked: what it says is at least of this start.
+    // Read before systemd is queried, so that its reply is about this invocation or a later one.
     let start = invocation(unit);
-    if known(unit, start.as_deref()) {
+    if is_cached(unit, start.as_deref()) {
         return ProbeResult::good().reading("state", "active");
     }
     let result = judge(unit, state(unit), || start.is_some() && invocation(unit) == start);
@@ -58,14 +58,14 @@ pub fn active_if_installed(unit: &str, configuration: &Path) -> ProbeResult {
     }
 }
 
-/// The start of the unit that its processes are of; `None` where it has none, or that is not known.
+/// The unit's invocation ID; `None` if the unit has no processes or the ID is unknown.
 fn invocation(unit: &str) -> Option<String> {
     let invocation = systemd::invocation(unit)?;
     processes::runs(unit).then(|| invocation.to_string_lossy().into_owned())
 }
 
-fn known(unit: &str, start: Option<&str>) -> bool {
-    lock().get(unit).is_some_and(|(of, at)| start == Some(of.as_str()) && at.elapsed() < STANDS)
+fn is_cached(unit: &str, start: Option<&str>) -> bool {
+    lock().get(unit).is_some_and(|(of, at)| start == Some(of.as_str()) && at.elapsed() < CACHE_TTL)
 }
 
 fn lock() -> std::sync::MutexGuard<'static, BTreeMap<String, (String, Instant)>> {
@@ -74,7 +74,7 @@ fn lock() -> std::sync::MutexGuard<'static, BTreeMap<String, (String, Instant)>>
 
 /// systemd's ActiveState.
 pub fn state(unit: &str) -> Result<String, crate::Error> {
-    // It ends with a failure for everything but "active": only its word counts.
+    // `is-active` exits with an error for every state except "active", so only its output is used.
     command::run("systemctl", &["is-active", "--", unit], LIMIT).map(|o| o.stdout.trim().to_owned())
 }
 
@@ -99,16 +99,16 @@ mod tests {
     }
 
     #[test]
-    fn systemds_word_stands_for_one_start() {
+    fn a_cached_result_is_valid_for_one_invocation() {
         lock().insert("kept.service".to_owned(), ("0a1b".to_owned(), Instant::now()));
-        assert!(known("kept.service", Some("0a1b")));
+        assert!(is_cached("kept.service", Some("0a1b")));
         // Restarted, ended, or another unit.
-        assert!(!known("kept.service", Some("77")));
-        assert!(!known("kept.service", None));
-        assert!(!known("other.service", Some("0a1b")));
-        if let Some(long_ago) = Instant::now().checked_sub(STANDS) {
+        assert!(!is_cached("kept.service", Some("77")));
+        assert!(!is_cached("kept.service", None));
+        assert!(!is_cached("other.service", Some("0a1b")));
+        if let Some(long_ago) = Instant::now().checked_sub(CACHE_TTL) {
             lock().insert("kept.service".to_owned(), ("0a1b".to_owned(), long_ago));
-            assert!(!known("kept.service", Some("0a1b")));
+            assert!(!is_cached("kept.service", Some("0a1b")));
         }
     }
 }

@@ -10,8 +10,8 @@ use super::{change, unit};
 use crate::store::{Before, Store};
 use crate::{Error, command, names};
 
-/// Two steps may need one account. Two `useradd` at once both succeed, and the second gives it other numbers than the first
-/// step has already given files to; and while one runs, the account is there before its group.
+/// Two steps may need the same account. Concurrent `useradd` calls both succeed, and the second changes the IDs that
+/// the first step has already assigned to files. Also, while `useradd` runs, the account exists before its group.
 static ADDING: Mutex<()> = Mutex::new(());
 
 pub fn observe(name: &str) -> Difference {

@@ -1,4 +1,4 @@
-//! The secrets of a host that makes backups: compared, never shown, and not kept when they are replaced.
+//! The secrets of a backup host. They are compared but never shown, and replaced ones are not kept.
 
 use std::fs;
 use std::path::Path;
@@ -32,7 +32,7 @@ pub fn observe(path: &Path, credentials: Option<&Credentials>) -> Result<Differe
 }
 
 pub fn apply(store: &Store, cluster: &str, path: &Path, credentials: Option<&Credentials>) -> Result<(), Error> {
-    // Taken back as a file that was not there before: whatever lay under this name, it was Quorate's.
+    // Recorded as a new file, so that removal deletes it: any earlier file at this path was Quorate's too.
     store.own(cluster, &format!("file:{}", path.display()), || Ok(Before::Nothing))?;
     store::replace_with(path, text(credentials)?.as_bytes(), MODE, |f| file::set_owner(f, "root", "root"))
 }

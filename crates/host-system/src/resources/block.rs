@@ -11,7 +11,7 @@ use super::{change, differs};
 use crate::Error;
 use crate::store::{self, Before, Store};
 
-const TURN: Duration = Duration::from_secs(10);
+const LOCK_TIMEOUT: Duration = Duration::from_secs(10);
 
 fn begin(marker: &str) -> String {
     format!("# quorate {marker}: begin. Changes between these two lines are put back.")
@@ -21,8 +21,8 @@ fn end(marker: &str) -> String {
     format!("# quorate {marker}: end.")
 }
 
-/// The file without the block, and the block's content if there is one. `None` for a block without an end, where
-/// nobody can tell whose the following lines are.
+/// The file without the block, and the block's content if there is one. `None` if the block has no end marker, because
+/// the owner of the following lines is then unknown.
 fn split(text: &str, marker: &str) -> Option<(String, Option<String>)> {
     let (mut rest, mut block, mut inside) = (String::new(), None::<String>, false);
     for line in text.split_inclusive('\n') {
@@ -67,7 +67,7 @@ pub fn observe(path: &Path, marker: &str, content: &str) -> Result<Difference, E
     })
 }
 
-/// Whether the file has the block just so.
+/// Whether the file has the block with exactly this content.
 pub fn holds(path: &Path, marker: &str, content: &str) -> bool {
     observe(path, marker, content).is_ok_and(|difference| difference == Difference::None)
 }
@@ -77,9 +77,9 @@ pub fn apply(store: &Store, cluster: &str, path: &Path, marker: &str, content: &
     put(path, marker, content)
 }
 
-/// Writes the block, for whoever keeps its own record of it.
+/// Writes the block without a manifest entry, for callers that keep their own record.
 pub fn put(path: &Path, marker: &str, content: &str) -> Result<(), Error> {
-    let _turn = turn(path);
+    let _lock = lock_directory(path);
     write(path, &rendered(path, marker, content)?)
 }
 
@@ -88,19 +88,19 @@ pub(crate) fn rendered(path: &Path, marker: &str, content: &str) -> Result<Strin
     Ok(joined(&read(path, marker)?.0, marker, content))
 }
 
-/// Blocks of one file are written side by side, and each write replaces the file: so its directory is locked. Any account could
-/// keep that lock, so the wait for it ends.
-fn turn(path: &Path) -> Option<fs::File> {
+/// Locks the file's directory, because blocks of one file are written in parallel and each write replaces the file. Any
+/// account could hold that lock, so the wait has a timeout.
+fn lock_directory(path: &Path) -> Option<fs::File> {
     let (directory, begun) = (fs::File::open(path.parent()?).ok()?, Instant::now());
-    while matches!(directory.try_lock(), Err(fs::TryLockError::WouldBlock)) && begun.elapsed() < TURN {
+    while matches!(directory.try_lock(), Err(fs::TryLockError::WouldBlock)) && begun.elapsed() < LOCK_TIMEOUT {
         std::thread::sleep(Duration::from_millis(2));
     }
     Some(directory)
 }
 
-/// Takes the block out and leaves the rest as it is.
+/// Removes the block, and leaves the rest of the file unchanged.
 pub fn remove(path: &Path, marker: &str) -> Result<(), Error> {
-    let _turn = turn(path);
+    let _lock = lock_directory(path);
     let (rest, block) = read(path, marker)?;
     if block.is_some() { write(path, &rest) } else { Ok(()) }
 }
@@ -118,7 +118,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_others_wrote_stays() {
+    fn lines_outside_the_block_are_preserved() {
         let theirs = "127.0.0.1 localhost\n";
         let with = joined(theirs, "demo", "10.0.0.1 a\n");
         assert_eq!(split(&with, "demo").unwrap(), (theirs.to_owned(), Some("10.0.0.1 a\n".to_owned())));
@@ -128,14 +128,14 @@ mod tests {
     }
 
     #[test]
-    fn lines_behind_a_block_without_an_end_are_not_taken_for_ours() {
+    fn a_block_without_an_end_marker_is_rejected() {
         let open = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin("demo"));
         assert_eq!(split(&open, "demo"), None);
         assert_eq!(split(&joined(&open, "demo", "10.0.0.1 a\n"), "demo"), None);
     }
 
     #[test]
-    fn blocks_that_are_written_side_by_side_all_stay() {
+    fn parallel_writes_keep_all_blocks() {
         let directory = tempfile::tempdir().unwrap();
         let (path, markers) = (directory.path().join("hosts"), ["a", "b", "c", "d", "e", "f"]);
         fs::write(&path, "").unwrap();

@@ -16,7 +16,7 @@ pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
     let (Ok(text), Ok(secret)) = (fs::read_to_string(&chain), fs::read_to_string(&key).map(Secret::new)) else {
         return Ok(Difference::Missing);
     };
-    // Those that were issued before it was handed out along go on without it until they are renewed.
+    // A chain that was issued before the root was included stays without it until it is renewed.
     let root_of = pki::first(&wanted.root);
     let text = text.strip_suffix(root_of).filter(|_| wanted.with_root && !root_of.is_empty()).unwrap_or(&text);
     let mut changes = Vec::new();
@@ -32,7 +32,7 @@ pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
     if present != wanted.root {
         let former = pki::each(&present).any(|root| !wanted.root.contains(root));
         let new = pki::each(&wanted.root).any(|root| !present.contains(root));
-        // In another order they are the same.
+        // The same roots in another order do not count as a root change.
         let aspect = if former {
             FORMER_ROOT
         } else if new {
@@ -53,7 +53,7 @@ pub fn observe(wanted: &Certificate) -> Result<Difference, Error> {
     Ok(differs(changes))
 }
 
-/// Whether a text is this many PEM blocks and nothing else: what readers of PEM skip is a hand edit all the same.
+/// Whether a text is exactly this many PEM blocks. Text that PEM parsers skip still counts as a manual edit.
 fn is_pem(text: &str, blocks: usize) -> bool {
     let (mut inside, mut found) = (false, 0);
     for line in text.lines() {
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_readers_of_pem_skip_is_a_hand_edit_all_the_same() {
+    fn text_outside_pem_blocks_counts_as_an_edit() {
         let block = "-----BEGIN X-----\nabc=\n-----END X-----\n";
         assert!(is_pem(block, 1));
         assert!(is_pem(&block.repeat(2), 2));

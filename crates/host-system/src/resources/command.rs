@@ -1,4 +1,4 @@
-//! What only an engine's own program can tell and change: one command shows it, another one sets it.
+//! A setting that only an engine's own tools can access: one command prints it, and another sets it.
 
 use net::tame;
 use secret::Secret;
@@ -9,7 +9,7 @@ use crate::Error;
 use crate::command::{self, SHORT};
 use crate::store::{Before, Store};
 
-/// A command that shows and sets something, as [`wire::Resource::Command`] has it.
+/// The fields of [`wire::Resource::Command`].
 pub struct Wanted<'r> {
     pub name: &'r str,
     pub shows: &'r [String],
@@ -43,17 +43,17 @@ pub fn apply(store: &Store, cluster: &str, resource: &Wanted<'_>) -> Result<(), 
     }
     match observe(resource.shows, resource.wanted)? {
         Difference::None => Ok(()),
-        // It would be set again and again, with every run.
+        // Without an error, every run would set it again.
         _ => Err(failed("changed nothing", &format!("{} does not print the expected value", resource.shows.join(" ")))),
     }
 }
 
-/// Takes it back; whether anything was run.
+/// Reverts the setting, and returns whether the command ran successfully.
 pub fn take_back(unsets: &[String]) -> Result<bool, Error> {
     if unsets.is_empty() {
         return Ok(false);
     }
-    // The engine may be gone already, and what was set with it.
+    // A failure is ignored: the engine may already be gone, and the setting with it.
     Ok(command::of_list(unsets, None, SHORT).is_ok_and(|output| output.success))
 }
 
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_shown_is_compared_set_and_taken_back() {
+    fn a_setting_is_compared_set_and_reverted() {
         let directory = std::env::temp_dir().join(format!("quorate-command-{}", std::process::id()));
         std::fs::create_dir_all(&directory).unwrap();
         let file = directory.join("it's a $(setting)");
@@ -80,7 +80,7 @@ mod tests {
         apply(&store, "demo", &wanted("seven; $HOME")).unwrap();
         assert_eq!(observe(&shows, "seven; $HOME").unwrap(), Difference::None);
         assert!(matches!(observe(&shows, "eight").unwrap(), Difference::Differs(_)));
-        // What its own program does not take up is an error, and not set again with every run.
+        // A value that does not take effect is an error, instead of being set again by every run.
         assert!(apply(&store, "demo", &wanted("eight")).is_err());
         let entry = store.manifest().unwrap().unwrap().entries.remove(0);
         assert_eq!(entry.before, Before::Unset { run: unsets.clone() });
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn a_program_that_is_not_there_is_named() {
+    fn the_error_names_a_missing_program() {
         let error = observe(&list(&["no-such-program", "x"]), "").unwrap_err().to_string();
         assert!(error.contains("no-such-program"), "{error}");
         assert!(observe(&[], "").is_err());

@@ -1,4 +1,4 @@
-//! Images of containers in their runtime's store. They stay, so that the former one is there to go back to.
+//! Container images in their runtime's store. They are never removed, so the previous one is available for rollback.
 
 use std::path::Path;
 use std::time::Duration;
@@ -8,8 +8,8 @@ use wire::{Difference, Note};
 use crate::Error;
 use crate::command::{self, SHORT};
 
-/// Gigabytes over a slow line.
-const FETCH: Duration = Duration::from_secs(1100);
+/// Allows for gigabytes over a slow link.
+const FETCH_TIMEOUT: Duration = Duration::from_secs(1100);
 
 fn program(docker: bool) -> &'static str {
     if docker { "docker" } else { "podman" }
@@ -24,10 +24,12 @@ pub fn apply(reference: &str, archive: Option<&Path>, docker: bool) -> Result<()
     let runtime = program(docker);
     let failed = |note: Note| Error::Noted(note.with("image", reference).with("runtime", runtime));
     let fetched = match archive {
-        Some(path) => command::succeed(runtime, &["load", "--quiet", "--input", &path.to_string_lossy()], FETCH),
-        // The Docker of Rancher 1.6's time has no such option.
-        None if docker => command::succeed(runtime, &["pull", reference], FETCH),
-        None => command::succeed(runtime, &["pull", "--quiet", reference], FETCH),
+        Some(path) => {
+            command::succeed(runtime, &["load", "--quiet", "--input", &path.to_string_lossy()], FETCH_TIMEOUT)
+        }
+        // The Docker versions used with Rancher 1.6 have no `--quiet` option.
+        None if docker => command::succeed(runtime, &["pull", reference], FETCH_TIMEOUT),
+        None => command::succeed(runtime, &["pull", "--quiet", reference], FETCH_TIMEOUT),
     };
     let said = fetched.map_err(|error| failed(Note::new("container-image-failed").with("error", error)))?.stdout;
     if observe(reference, docker).is_change() {

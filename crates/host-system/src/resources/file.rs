@@ -15,7 +15,7 @@ use crate::store::{self, Before, Store};
 use crate::{Error, names};
 
 /// Contents above this size are compared but not shown.
-const SHOWN: usize = 256 << 10;
+const MAX_SHOWN_BYTES: usize = 256 << 10;
 
 /// `owner:group` of a path, by name where there is one.
 pub fn owner_of(metadata: &fs::Metadata) -> (String, String) {
@@ -24,7 +24,7 @@ pub fn owner_of(metadata: &fs::Metadata) -> (String, String) {
     (owner.unwrap_or_else(|| metadata.uid().to_string()), group.unwrap_or_else(|| metadata.gid().to_string()))
 }
 
-/// Gives an open file to an account.
+/// Sets the owner and group of an open file.
 pub fn set_owner(file: &fs::File, owner: &str, group: &str) -> Result<(), Error> {
     let (uid, gid) = ids(owner, group)?;
     nix::unistd::fchown(file, Some(uid), Some(gid))
@@ -45,7 +45,7 @@ pub fn observe(path: &Path, content: &str, owner: &str, group: &str, mode: u32) 
     let present = fs::read(path).map_err(Error::file("cannot read", path))?;
     let mut changes = Vec::new();
     if present != content.as_bytes() {
-        let shown = if present.len() > SHOWN {
+        let shown = if present.len() > MAX_SHOWN_BYTES {
             format!("({} bytes)\n", present.len())
         } else {
             String::from_utf8_lossy(&present).into_owned()
@@ -56,7 +56,7 @@ pub fn observe(path: &Path, content: &str, owner: &str, group: &str, mode: u32) 
     Ok(differs(changes))
 }
 
-/// Compares a file that holds a secret: of what it holds and what it must, no more is shown than the cluster file has.
+/// Compares a file that contains a secret. The diff reveals no more of either version than the cluster file does.
 pub fn observe_secret(
     path: &Path,
     (secret, pieces): (Option<&Secret>, &[Piece]),
@@ -77,7 +77,7 @@ pub fn observe_secret(
     Ok(differs(changes))
 }
 
-/// Both texts for a diff. A line that is not wanted any more is not shown: it may hold a former secret.
+/// Both texts, masked for a diff. Lines that are no longer wanted are hidden, because they may contain an old secret.
 fn masked(present: &Secret, wanted: &Secret, pieces: &[Piece]) -> Option<(String, String)> {
     let after: String = pieces.iter().map(|piece| if let Piece::Text(text) = piece { text } else { "***" }).collect();
     let (lines, shown) = (wanted.expose().lines(), after.lines());
@@ -142,7 +142,7 @@ pub fn apply(
     store::replace_with(path, content, mode, |file| set_owner(file, owner, group))
 }
 
-/// Notes in the manifest what lay at a path, and keeps its content.
+/// Records the original state of a path in the manifest, and saves its content.
 pub(crate) fn note_before(store: &Store, cluster: &str, key: &str, path: &Path) -> Result<(), Error> {
     store.own(cluster, key, || {
         let Some(metadata) = metadata(path)? else { return Ok(Before::Nothing) };

@@ -12,15 +12,15 @@ use super::{change, differs};
 use crate::store::{Before, Store};
 use crate::{Error, command, image, store};
 
-/// A download over a slow line takes its time.
-const INSTALL: Duration = Duration::from_secs(900);
+/// Allows for a download over a slow link.
+const INSTALL_TIMEOUT: Duration = Duration::from_secs(900);
 
-/// `newest`: one that could be newer differs.
+/// With `newest`, an available upgrade counts as a difference.
 pub fn observe(store: &Store, name: &str, newest: bool) -> Result<Difference, Error> {
     if image::has(store, name)? {
         return Ok(differs(vec![change("from", "image", "package")]));
     }
-    // The database itself, not `dpkg-query`: a dozen packages per host in one look.
+    // Reads dpkg's database directly instead of running `dpkg-query` for each of a host's dozen packages.
     let status =
         fs::read_to_string("/var/lib/dpkg/status").map_err(Error::file("cannot read", "/var/lib/dpkg/status"))?;
     if !installed(&status, name) {
@@ -30,11 +30,11 @@ pub fn observe(store: &Store, name: &str, newest: bool) -> Result<Difference, Er
     Ok(newer.map_or(Difference::None, |(here, newer)| differs(vec![change("version", here, newer)])))
 }
 
-/// Fetches the lists again of what the package sources offer.
+/// Refreshes the package lists.
 pub fn update() -> Result<String, String> {
-    // Without this option, sources that cannot be reached are no failure.
+    // Without `Error-Mode=any`, an unreachable source is not an error.
     let arguments = ["-q", "-o", "APT::Update::Error-Mode=any", "-o", "DPkg::Lock::Timeout=120", "update"];
-    let done = command::succeed("apt-get", &arguments, INSTALL).map_err(|e| e.to_string())?;
+    let done = command::succeed("apt-get", &arguments, INSTALL_TIMEOUT).map_err(|e| e.to_string())?;
     let lists = command::succeed("apt-get", &["indextargets"], command::SHORT).map_err(|e| e.to_string())?;
     if lists.stdout.trim().is_empty() {
         return Err("no package source is configured in /etc/apt".to_owned());
@@ -42,36 +42,37 @@ pub fn update() -> Result<String, String> {
     Ok(done.stdout)
 }
 
-/// The version to which apt would bring an installed package, if that is another one.
+/// The version that apt would upgrade an installed package to, if any.
 fn newer(name: &str) -> Option<String> {
     let arguments = ["-q", "--simulate", "--no-install-recommends", "install", "--", name];
     let said = command::run("apt-get", &arguments, command::SHORT).ok().filter(|done| done.success)?.stdout;
-    comes(&said, name)
+    parse_upgrade_version(&said, name)
 }
 
-/// What a simulated run says of a package: `Inst etcd-server [3.4.23-4+b4] (3.4.23-4+b5 Debian:12/stable [amd64])`.
-fn comes(said: &str, name: &str) -> Option<String> {
+/// Parses the new version from a simulated run:
+/// `Inst etcd-server [3.4.23-4+b4] (3.4.23-4+b5 Debian:12/stable [amd64])`.
+fn parse_upgrade_version(said: &str, name: &str) -> Option<String> {
     let line = said.lines().find_map(|l| l.strip_prefix("Inst ")?.strip_prefix(name)?.strip_prefix(" ["))?;
     let (_, new) = line.split_once("] (")?;
     new.split([' ', ')']).next().map(str::to_owned)
 }
 
-/// The versions of those of these packages that are installed.
+/// The versions of the named packages that are installed.
 pub fn versions(names: &[String]) -> BTreeMap<String, String> {
     let status = fs::read_to_string("/var/lib/dpkg/status").unwrap_or_default();
     let installed = names.iter().filter(|n| installed(&status, n));
     installed.filter_map(|name| Some((name.clone(), version(&status, name)?))).collect()
 }
 
-/// The versions of these packages that are installed, or else would be.
+/// The installed version of each package, or else its candidate version.
 pub fn offered(names: &[String]) -> BTreeMap<String, String> {
-    // Calculated in memory: the caches that it would write are the host's own business.
+    // Builds apt's caches in memory, so that the host's cache files are not changed.
     let in_memory = ["-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "policy"];
     let args: Vec<&str> = in_memory.into_iter().chain(names.iter().map(String::as_str)).collect();
     command::run("apt-cache", &args, command::SHORT).map(|o| policy(&o.stdout)).unwrap_or_default()
 }
 
-/// What `apt-cache policy` says: a package's name, and below it what is installed and what would be.
+/// Parses `apt-cache policy`: each package's name is followed by its installed and candidate versions.
 fn policy(text: &str) -> BTreeMap<String, String> {
     let mut versions = BTreeMap::new();
     let mut package = "";
@@ -103,22 +104,22 @@ fn installed(status: &str, name: &str) -> bool {
 /// Installs a package, without letting it start anything.
 ///
 /// # Errors
-/// When apt cannot find, fetch or configure it, with apt's own last words.
+/// If apt cannot find, fetch or configure it. The error includes the last lines of apt's output.
 pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
-    // Steps of one host run side by side; apt and the policy file are there once.
+    // Steps on one host run in parallel, but share apt and the policy file.
     static ONE: Mutex<()> = Mutex::new(());
     let _one = ONE.lock().unwrap_or_else(PoisonError::into_inner);
     store.own(cluster, &format!("package:{name}"), || Ok(Before::Nothing))?;
-    let _quiet = Quiet::new(Path::new("/usr/sbin/policy-rc.d"))?;
+    let _no_start = NoStartGuard::new(Path::new("/usr/sbin/policy-rc.d"))?;
     let failed = |error: Error| Error::Noted(Note::new("package-failed").with("package", name).with("error", error));
-    // What a power cut left half configured keeps apt from doing anything else.
+    // Packages that a power failure left half configured block apt.
     if fs::read_dir("/var/lib/dpkg/updates").is_ok_and(|mut entries| entries.next().is_some()) {
-        command::succeed("dpkg", &["--configure", "-a", "--force-confdef", "--force-confold"], INSTALL)
+        command::succeed("dpkg", &["--configure", "-a", "--force-confdef", "--force-confold"], INSTALL_TIMEOUT)
             .map_err(failed)?;
     }
     if install(name).is_err() {
-        // A host's lists are as old as its last update: they name versions that the archive no longer has, or nothing.
-        let update = command::succeed("apt-get", &["-q", "update"], INSTALL);
+        // The package lists may be empty, or name versions that the archive no longer has.
+        let update = command::succeed("apt-get", &["-q", "update"], INSTALL_TIMEOUT);
         install(name).map_err(|error| failed(update.err().unwrap_or(error)))?;
     }
     image::leave(store, name)
@@ -136,13 +137,13 @@ fn install(name: &str) -> Result<(), Error> {
         "-o",
         "DPkg::Options::=--force-confold",
     ];
-    // A new package never takes the place of one that the host has.
+    // Installing a new package must not remove an existing one.
     let keep = versions(&[name.to_owned()]).is_empty().then_some("--no-remove");
-    // A hold keeps the host's own upgrades from restarting an engine; apt forgets it with this one.
+    // A hold keeps the host's own upgrades from restarting an engine. This installation clears it, so it is restored.
     let held = command::run("apt-mark", &["showhold", name], command::SHORT).is_ok_and(|o| !o.stdout.trim().is_empty());
     let through = held.then_some("--allow-change-held-packages");
     let args: Vec<&str> = OPTIONS.into_iter().chain(keep).chain(through).chain(["install", "--", name]).collect();
-    let installed = command::succeed("apt-get", &args, INSTALL).map(drop);
+    let installed = command::succeed("apt-get", &args, INSTALL_TIMEOUT).map(drop);
     let held_again =
         if held { command::succeed("apt-mark", &["hold", name], command::SHORT).map(drop) } else { Ok(()) };
     installed.and(held_again)
@@ -155,18 +156,18 @@ pub fn displaced_by(name: &str) -> Vec<String> {
     said.lines().filter_map(|line| Some(line.strip_prefix("Remv ")?.split(' ').next()?.to_owned())).collect()
 }
 
-/// While it lives, no package starts a service: Debian starts what it installs, and an etcd or MariaDB that ran with
-/// the distribution's defaults would leave data that are not the cluster's.
-struct Quiet<'a> {
-    /// `None` where the host has a policy of its own, which stays.
+/// Prevents packages from starting services until it is dropped. Debian starts services on installation, and an etcd or
+/// MariaDB that ran with the distribution's defaults would leave data that is not the cluster's.
+struct NoStartGuard<'a> {
+    /// `None` if the host has its own policy file, which is left in place.
     ours: Option<&'a Path>,
 }
 
 const POLICY: &str = "#!/bin/sh\n# quorate: nothing starts while its packages are being installed\nexit 101\n";
 
-impl<'a> Quiet<'a> {
+impl<'a> NoStartGuard<'a> {
     fn new(path: &'a Path) -> Result<Self, Error> {
-        // One that a helper left when it was killed is ours too.
+        // A file left by a killed helper also counts as ours.
         if fs::read_to_string(path).is_ok_and(|text| text != POLICY) {
             return Ok(Self { ours: None });
         }
@@ -175,7 +176,7 @@ impl<'a> Quiet<'a> {
     }
 }
 
-impl Drop for Quiet<'_> {
+impl Drop for NoStartGuard<'_> {
     fn drop(&mut self) {
         if let Some(path) = self.ours {
             let _ = fs::remove_file(path);
@@ -188,12 +189,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_apt_would_do_is_read() {
+    fn a_simulated_upgrade_is_parsed() {
         let said = "Inst libx [1] (2 Debian [amd64])\nInst etcd-server [3.4.23-4+b4] (3.4.23-4+b5 Debian:12/stable [amd64])\n\
                     Conf etcd-server (3.4.23-4+b5 Debian:12/stable [amd64])\n";
-        assert_eq!(comes(said, "etcd-server").as_deref(), Some("3.4.23-4+b5"));
-        assert_eq!(comes(said, "etcd"), None);
-        assert_eq!(comes("0 upgraded, 0 newly installed, 0 to remove and 0 not upgraded.\n", "etcd-server"), None);
+        assert_eq!(parse_upgrade_version(said, "etcd-server").as_deref(), Some("3.4.23-4+b5"));
+        assert_eq!(parse_upgrade_version(said, "etcd"), None);
+        assert_eq!(
+            parse_upgrade_version("0 upgraded, 0 newly installed, 0 to remove and 0 not upgraded.\n", "etcd-server"),
+            None
+        );
     }
 
     #[test]
@@ -207,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_installed_comes_before_what_would_be() {
+    fn the_installed_version_takes_precedence_over_the_candidate() {
         let text = "\
 etcd-server:
   Installed: (none)
@@ -228,17 +232,17 @@ keepalived:
     }
 
     #[test]
-    fn a_policy_of_the_host_s_own_stays_and_one_left_by_us_goes() {
+    fn only_our_own_policy_file_is_removed() {
         let dir = std::env::temp_dir().join(format!("quorate-policy-{}", std::process::id()));
         fs::create_dir_all(&dir).unwrap();
         let path = dir.join("policy-rc.d");
-        drop(Quiet::new(&path).unwrap());
+        drop(NoStartGuard::new(&path).unwrap());
         assert!(!path.exists());
-        std::mem::forget(Quiet::new(&path).unwrap());
-        drop(Quiet::new(&path).unwrap());
+        std::mem::forget(NoStartGuard::new(&path).unwrap());
+        drop(NoStartGuard::new(&path).unwrap());
         assert!(!path.exists(), "left by a helper that was killed");
         fs::write(&path, "#!/bin/sh\nexit 0\n").unwrap();
-        drop(Quiet::new(&path).unwrap());
+        drop(NoStartGuard::new(&path).unwrap());
         assert_eq!(fs::read_to_string(&path).unwrap(), "#!/bin/sh\nexit 0\n");
         fs::remove_dir_all(dir).unwrap();
     }

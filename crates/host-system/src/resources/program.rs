@@ -1,4 +1,4 @@
-//! The program itself, at a fixed path for units to run: a link to the helper that is running now.
+//! The Quorate binary at a fixed path for units: a symlink to the running helper.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -10,8 +10,8 @@ use super::{change, differs};
 use crate::Error;
 use crate::store::{Before, Store};
 
-/// Where this helper lies. Another run may have uploaded it again meanwhile: its name is its hash, so that is the same
-/// program, though the kernel calls the running one deleted.
+/// The path of this helper. If another run has uploaded it again, the kernel reports the running file as deleted. Its
+/// name is its hash, so the new file is the same binary.
 pub fn running() -> Result<PathBuf, Error> {
     let link = fs::read_link("/proc/self/exe").map_err(Error::file("cannot read", "/proc/self/exe"))?;
     let replaced = link.to_str().and_then(|path| path.strip_suffix(" (deleted)")).map(PathBuf::from);

@@ -12,12 +12,12 @@ use super::{change, differs};
 use crate::store::{Before, Store};
 use crate::{Error, command, systemd};
 
-/// What systemd says of a unit, by property.
+/// A unit's properties, as printed by `systemctl show`.
 pub type Shown = BTreeMap<String, String>;
 
-/// A database that copies its state from another is starting all the while, and tells systemd to wait for it. The step's own
-/// limit, an hour for that, comes first.
-const START: Duration = Duration::from_secs(3700);
+/// A database stays `activating` throughout a state transfer, and extends systemd's timeout. The step's own limit for
+/// that, one hour, expires first.
+const START_TIMEOUT: Duration = Duration::from_secs(3700);
 
 pub fn compare(store: &Store, name: &str, unit: &UnitFacts, enabled: bool, active: bool) -> Result<Difference, Error> {
     if !unit.exists {
@@ -35,7 +35,7 @@ pub fn compare(store: &Store, name: &str, unit: &UnitFacts, enabled: bool, activ
     Ok(differs(changes))
 }
 
-/// What a unit owes, as comparisons tell it.
+/// The name of a pending reload or restart in a comparison.
 pub fn word(effect: UnitEffect) -> &'static str {
     match effect {
         UnitEffect::Reload => "reload",
@@ -48,14 +48,14 @@ pub fn runs(active: &str) -> bool {
     matches!(active, "active" | "reloading" | "refreshing")
 }
 
-/// One that is starting or ending is neither: it does not serve, and has its data open.
+/// An activating or deactivating unit is neither running nor stopped: it does not serve, but has its data open.
 fn is_as_wanted(state: &str, active: bool) -> bool {
     if active { runs(state) } else { !runs(state) && !matches!(state, "activating" | "deactivating") }
 }
 
-/// Whether nothing of a unit runs, comes or goes, as far as systemd says so.
+/// Whether systemd reports the unit as fully stopped: not running, starting or stopping.
 pub fn at_rest(name: &str) -> bool {
-    // Here systemd notes a service before its first process begins, until the last one has ended.
+    // systemd keeps this link from before a service's first process starts until its last one has exited.
     let noted = fs::symlink_metadata(format!("/run/systemd/units/invocation:{name}")).is_ok();
     if name.ends_with(".service") && !noted {
         return true;
@@ -65,9 +65,10 @@ pub fn at_rest(name: &str) -> bool {
     is("LoadState", "not-found") || is("ActiveState", "inactive") || is("ActiveState", "failed")
 }
 
-/// Makes systemd know what the unit's files say, and notes how it was. What systemd says of it, which may be `shown` already.
+/// Reloads systemd if necessary, and records the unit's original state in the manifest. Returns the unit's properties
+/// and facts. `shown` passes properties that the caller has already read.
 pub fn prepare(store: &Store, cluster: &str, name: &str, shown: Option<Shown>) -> Result<(Shown, UnitFacts), Error> {
-    // systemd reads its units again for one caller at a time; later ones find it done.
+    // One caller at a time reloads systemd. Later callers find the reload already done.
     static RELOADING: Mutex<()> = Mutex::new(());
     let _one = RELOADING.lock().unwrap_or_else(PoisonError::into_inner);
     let shown = read_changed_units(name, shown)?;
@@ -90,46 +91,47 @@ pub fn read_drop_in(store: &Store, cluster: &str, path: &Path) -> Result<(), Err
     if deployed { prepare(store, cluster, unit, None).map(drop) } else { Ok(()) }
 }
 
-/// Has a unit start not at boot but when this program says so.
+/// Disables a unit at boot, so that only Quorate starts it.
 pub fn take_over(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
     let (_, unit) = prepare(store, cluster, name, None)?;
     if unit.enabled && unit.exists { enable(name, false) } else { Ok(()) }
 }
 
-/// Where unit files and what is added to them are written.
+/// Where unit files and drop-ins are written.
 pub const DIRECTORY: &str = "/etc/systemd/system";
-/// Unit files were written that systemd has not read yet. It goes with a reboot, as what systemd knows does.
-const CHANGED: &str = "/run/quorate/units-changed";
-const TAKEN: &str = "/run/quorate/units-being-read";
+/// Marks a pending systemd reload. A reboot clears it, and systemd then reads all units anyway.
+const RELOAD_PENDING: &str = "/run/quorate/units-changed";
+const RELOAD_IN_PROGRESS: &str = "/run/quorate/units-being-read";
 
-/// Notes, before a unit file is written, that systemd must read its units again. Its own `NeedDaemonReload` says nothing
-/// of the first directory of additions to a unit that it has read already.
+/// Records a pending systemd reload before a unit file is written. `NeedDaemonReload` misses the first drop-in
+/// directory of a unit that is already loaded.
 pub fn note_change() -> Result<(), Error> {
-    super::file::write_flag(Path::new(CHANGED), "")
+    super::file::write_flag(Path::new(RELOAD_PENDING), "")
 }
 
-/// Makes systemd read its units again if some were written, or if it does not know this one.
+/// Reloads systemd if unit files were written, or if it does not know this unit.
 fn read_changed_units(name: &str, shown: Option<Shown>) -> Result<Shown, Error> {
     let outdated = |shown: &Shown| {
         shown.get("NeedDaemonReload").is_some_and(|v| v == "yes")
             || shown.get("LoadState").is_none_or(|v| v == "not-found")
     };
-    // A unit of the distribution's alone is as systemd read it; its own word covers what others change of it.
+    // A unit with only the distribution's files ignores the marker; `NeedDaemonReload` covers changes by others.
     let here = Path::new(DIRECTORY);
     let written = here.join(name).exists() || here.join(format!("{name}.d")).exists();
-    // What is written while systemd reads is noted again; a helper that dies meanwhile leaves the other note.
-    let noted = written && (fs::rename(CHANGED, TAKEN).is_ok() || fs::exists(TAKEN).unwrap_or(false));
-    // Another caller may have had it read them since.
+    // A write during the reload creates a new marker. If the helper dies during it, the renamed marker remains.
+    let noted = written
+        && (fs::rename(RELOAD_PENDING, RELOAD_IN_PROGRESS).is_ok() || fs::exists(RELOAD_IN_PROGRESS).unwrap_or(false));
+    // Another caller may have reloaded systemd since `shown` was read.
     let shown = shown.filter(|shown| !outdated(shown)).unwrap_or_else(|| systemd::show(name));
     if noted || outdated(&shown) {
         systemd::reload()?;
-        let _ = fs::remove_file(TAKEN);
+        let _ = fs::remove_file(RELOAD_IN_PROGRESS);
         return Ok(systemd::show(name));
     }
     Ok(shown)
 }
 
-/// Ends every process of a unit and sees it inactive.
+/// Kills every process of a unit, and waits until it is inactive.
 pub fn kill(name: &str) -> Result<(), Error> {
     let _ = command::run("systemctl", &["kill", "-s", "KILL", name], command::SHORT);
     command::succeed("systemctl", &["stop", name], command::SHORT).map(|_| ())
@@ -140,14 +142,16 @@ pub fn enable(name: &str, enabled: bool) -> Result<(), Error> {
     command::succeed("systemctl", &["--no-reload", verb, name], command::SHORT).map(|_| ())
 }
 
-/// Runs a verb; its failure carries the last lines of the unit's journal.
+/// Runs `systemctl` with a verb. The error includes the last lines of the unit's journal.
 pub fn systemctl(verb: &str, name: &str) -> Result<(), Error> {
     systemctl_with(&[verb], verb, name, journal_tail)
 }
 
 /// Runs `systemctl` with these arguments. A failure is reported as one of `verb`, with the reason that `log` finds.
 pub fn systemctl_with(arguments: &[&str], verb: &str, name: &str, log: fn(&str) -> String) -> Result<(), Error> {
-    let Err(error) = command::succeed("systemctl", &[arguments, &[name]].concat(), START) else { return Ok(()) };
+    let Err(error) = command::succeed("systemctl", &[arguments, &[name]].concat(), START_TIMEOUT) else {
+        return Ok(());
+    };
     Err(Error::Noted(failure(verb, name, &log(name)).with("error", error)))
 }
 
@@ -168,7 +172,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_unit_on_its_way_is_neither_running_nor_stopped() {
+    fn a_unit_in_transition_is_neither_running_nor_stopped() {
         let judged = |state| [true, false].map(|active| is_as_wanted(state, active));
         assert_eq!(["active", "reloading"].map(judged), [[true, false]; 2]);
         assert_eq!(["activating", "deactivating"].map(judged), [[false, false]; 2]);

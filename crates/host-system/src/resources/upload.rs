@@ -113,7 +113,7 @@ pub fn observe(store: &Store, Upload { path, entry, .. }: &Upload) -> Result<Dif
     }
 }
 
-/// What was at a path before Quorate. A file that it never had to write is not its own to delete.
+/// The state of a path before Quorate changed it. A file that Quorate never wrote must not be deleted.
 fn original(store: &Store, path: &Path) -> Result<Before, Error> {
     let key = format!("file:{}", path.display());
     let mut entries = store.manifest()?.into_iter().flat_map(|manifest| manifest.entries);
