@@ -1,9 +1,9 @@
-//! Backups of the shared files, which lie beside those of the database: their names, when one is due, and which ones stay.
+//! Naming, scheduling and retention of shared file backups, which are stored next to the database backups.
 //!
 //! ```text
-//! files/20261120T023000Z-node2-5f0c91d27a3be846.begun      while it is made
-//! files/20261120T023000Z-node2-5f0c91d27a3be846.age        a tar archive, sealed; it appears when it is whole
-//! files/20261120T023000Z-node2-5f0c91d27a3be846.verified   what it held when it was read back
+//! files/20261120T023000Z-node2-5f0c91d27a3be846.begun      exists while the backup runs
+//! files/20261120T023000Z-node2-5f0c91d27a3be846.age        an encrypted tar archive; appears when it is complete
+//! files/20261120T023000Z-node2-5f0c91d27a3be846.verified   the result of its verification
 //! ```
 
 use std::collections::BTreeSet;
@@ -17,14 +17,14 @@ pub const PREFIX: &str = "files/";
 pub const BEGUN: &str = "begun";
 pub const ARCHIVE: &str = "age";
 pub const VERIFIED: &str = "verified";
-/// Each is a whole copy, so an hourly schedule of the database does not hold for them.
-const SHORTEST_S: u64 = 86_400;
+/// Each is a full copy, so the interval is at least a day even if the database is backed up hourly.
+const MIN_INTERVAL_S: u64 = 86_400;
 
 pub fn object(backup: &Snapshot, kind: &str) -> String {
     format!("{PREFIX}{}-{}.{kind}", backup.name(), backup.cluster)
 }
 
-/// With its kind.
+/// Parses an object name into its backup and its kind.
 pub fn of_object(object: &str) -> Option<(Snapshot, &str)> {
     let (stem, kind) = object.strip_prefix(PREFIX)?.rsplit_once('.')?;
     let (name, cluster) = stem.rsplit_once('-')?;
@@ -32,7 +32,7 @@ pub fn of_object(object: &str) -> Option<(Snapshot, &str)> {
     Some((Snapshot { taken_s: unstamp(time)?, host: host.to_owned(), cluster: cluster.to_owned() }, kind))
 }
 
-/// What lies at the target, oldest first.
+/// The backups at the target, oldest first.
 #[derive(Debug, Default)]
 pub struct Present {
     pub begun: BTreeSet<Snapshot>,
@@ -53,13 +53,13 @@ impl Present {
         self.verified.iter().rfind(|backup| backup.cluster == cluster)
     }
 
-    /// `interval_s` is that of the database's backups.
+    /// `interval_s` is the interval of the database backups.
     pub fn is_due(&self, cluster: &str, interval_s: u64, now_s: i64) -> bool {
         let own = self.whole.iter().chain(&self.begun).filter(|backup| backup.cluster == cluster);
-        crate::is_due(now_s, interval_s.max(SHORTEST_S), own.map(|backup| backup.taken_s))
+        crate::is_due(now_s, interval_s.max(MIN_INTERVAL_S), own.map(|backup| backup.taken_s))
     }
 
-    /// Those of this cluster that go. One that was never read back takes the place of no other that was.
+    /// This cluster's backups to delete. An unverified backup never displaces a verified one.
     pub fn outdated(&self, keep: Keep, cluster: &str, now_s: i64) -> Vec<Snapshot> {
         let of = |backups: &BTreeSet<Snapshot>| -> BTreeSet<Snapshot> {
             let backups: Vec<_> = backups.iter().cloned().collect();
@@ -69,9 +69,9 @@ impl Present {
     }
 }
 
-/// Whether it is too long since the latest one.
+/// Whether the next backup is overdue.
 pub fn late(last_s: i64, interval_s: u64, now_s: i64) -> bool {
-    u64::try_from(now_s - last_s).is_ok_and(|age_s| age_s > 2 * interval_s.max(SHORTEST_S))
+    u64::try_from(now_s - last_s).is_ok_and(|age_s| age_s > 2 * interval_s.max(MIN_INTERVAL_S))
 }
 
 #[cfg(test)]
@@ -80,7 +80,7 @@ mod tests {
 
     const DAY: i64 = 86_400;
 
-    /// Of each its day, whose it is, and its objects.
+    /// Each backup is given as its day, its cluster and its object kinds.
     fn present(backups: &[(i64, &str, &[&str])]) -> Present {
         let objects = |(day, cluster, kinds): &(i64, &str, &[&str])| {
             let backup = Snapshot { taken_s: day * DAY, host: "db-1.a".to_owned(), cluster: (*cluster).to_owned() };
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn only_verified_ones_make_verified_ones_go_and_those_of_others_stay() {
+    fn retention_ignores_other_clusters_and_unverified_backups_displace_no_verified_ones() {
         let (good, unread) = (&[ARCHIVE, VERIFIED][..], &[ARCHIVE][..]);
         let all =
             present(&[(1, "other", good), (2, "own", good), (3, "own", good), (4, "own", unread), (5, "own", unread)]);
@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn one_is_due_twice_a_day_at_most_and_not_beside_one_that_is_being_made() {
+    fn a_backup_is_due_at_most_twice_a_day_and_not_while_one_is_running() {
         let begun = present(&[(1, "own", &[BEGUN])]);
         assert!(!begun.is_due("own", 3600, DAY + 7200) && begun.is_due("own", 3600, 2 * DAY));
         assert!(begun.is_due("other", 3600, DAY + 7200));

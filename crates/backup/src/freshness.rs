@@ -5,15 +5,15 @@ use wire::backup::BackupStatus;
 /// How fresh backups are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Freshness {
-    /// The latest that was restored for a trial is young enough, or there was no time for one yet.
+    /// The latest verified backup is recent enough, or backups were only configured recently.
     Fresh,
-    /// There is none that was ever restored; since this second backups are asked for.
+    /// No backup has been verified. The value is when backups were configured.
     NeverVerified(i64),
-    /// The latest that was restored ended at this second.
+    /// The latest verified backup is too old. The value is when it ended.
     Stale(i64),
 }
 
-/// Old is what is older than twice the time between two backups: one that failed is no reason to wake anybody, two are.
+/// A backup is stale after two intervals, so one failed backup raises no alert, but two do.
 pub fn freshness(status: &BackupStatus, interval_s: u64, now_s: i64) -> Freshness {
     let limit = i64::try_from(interval_s.saturating_mul(2)).unwrap_or(i64::MAX);
     match status.verified_s {
@@ -23,13 +23,13 @@ pub fn freshness(status: &BackupStatus, interval_s: u64, now_s: i64) -> Freshnes
     }
 }
 
-/// So long nothing need come, however often it should: a host may be restarted.
-const PATIENCE_S: i64 = 600;
+/// Binary logs are never late within this time, however short their interval: a host may be rebooting.
+const GRACE_PERIOD_S: i64 = 600;
 
-/// Since when no binary logs have come, where that is twice the time between two of them or longer: what was written since
-/// is lost with the database hosts. Logs after a gap do not count.
+/// The end of the archived binary logs, if that is more than two intervals ago. Later writes would be lost with the
+/// database hosts. Logs after a gap do not count.
 pub fn binlogs_late(status: &BackupStatus, every_s: u64, now_s: i64) -> Option<i64> {
-    let limit = i64::try_from(every_s.saturating_mul(2)).unwrap_or(i64::MAX).max(PATIENCE_S);
+    let limit = i64::try_from(every_s.saturating_mul(2)).unwrap_or(i64::MAX).max(GRACE_PERIOD_S);
     let last_s = status.gap_s.or(status.binlogs_s).unwrap_or(status.since_s).max(status.since_s);
     (now_s - last_s > limit).then_some(last_s)
 }
@@ -39,7 +39,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_older_than_two_schedules_is_stale() {
+    fn a_backup_is_stale_after_two_intervals() {
         let at = |since_s, verified_s| {
             freshness(&BackupStatus { since_s, verified_s, ..BackupStatus::default() }, 100, 1000)
         };
@@ -47,7 +47,7 @@ mod tests {
         assert_eq!(at(700, None), Freshness::NeverVerified(700));
         assert_eq!(at(0, Some(850)), Freshness::Fresh);
         assert_eq!(at(0, Some(700)), Freshness::Stale(700));
-        // One that was made and never restored does not count.
+        // An unverified backup does not count.
         let unverified = BackupStatus { since_s: 0, latest_s: Some(990), ..BackupStatus::default() };
         assert_eq!(freshness(&unverified, 100, 1000), Freshness::NeverVerified(0));
     }

@@ -1,4 +1,4 @@
-//! Which backups stay.
+//! Retention of database backups and binary logs.
 
 use std::collections::BTreeSet;
 
@@ -8,24 +8,24 @@ use wire::backup::{BackupRecord, Keep, ListedBackup};
 use crate::names::Binlog;
 use crate::whose::Own;
 
-/// What retention decided.
+/// The backups and logs that retention deletes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Kept {
-    /// Names of backups that go.
+    /// Names of the backups to delete.
     pub backups: Vec<String>,
     /// Binary logs that no remaining backup can use.
     pub binlogs: Vec<Binlog>,
 }
 
-/// Every backup stays for so long: whoever notices a mistake makes one first, and needs the one before it.
+/// Every backup is kept this long: an operator who notices a mistake takes a backup first, and needs the previous one.
 const RECENT_S: i64 = 6 * 3600;
-/// Every moment of the latest so many seconds can be reached, so one backup from before stays.
-const REACH_S: i64 = 24 * 3600;
+/// Point-in-time recovery must cover this period, so one older backup is kept.
+const RECOVERY_WINDOW_S: i64 = 24 * 3600;
 
-/// What may go. Of each of the latest `daily` days and `weekly` weeks (UTC, from Monday) that have backups one stays:
-/// the last that was restored for a trial, or else the last. Whatever the file says, those of the latest hours stay, and
-/// the last from before the latest day, the latest of all, the latest that was restored for a trial, and what is held.
-/// Nothing goes that another cluster made, or may have made.
+/// Selects what to delete. One backup is kept for each of the latest `daily` days and `weekly` weeks (UTC, from Monday)
+/// that have any: the last verified one, or else the last. Regardless of `keep`, these are kept too: recent backups,
+/// the last one that is a day old, the latest, the latest verified, and held backups. Nothing is deleted that belongs,
+/// or may belong, to another cluster.
 pub fn retention(keep: Keep, backups: &[ListedBackup], binlogs: &[Binlog], own: Own<'_>, now_s: i64) -> Kept {
     let mut newest_first: Vec<&ListedBackup> = backups.iter().filter(|b| own.made(&b.record)).collect();
     newest_first.sort_by_key(|b| (-b.record.begun_s, b.record.name.clone()));
@@ -35,10 +35,10 @@ pub fn retention(keep: Keep, backups: &[ListedBackup], binlogs: &[Binlog], own: 
     {
         stay.extend(name(Some(b)));
     }
-    // What was made to undo a replacement stands for no day: it is held, and then it goes.
+    // A safety backup does not count for a day or week. It is deleted when its hold expires.
     newest_first.retain(|b| !b.record.is_safety());
     stay.extend(representatives(keep, &newest_first, now_s));
-    // A replica that is cut off saves the same old data day after day: that pushes out nothing that is complete.
+    // An isolated replica backs up the same old data every day, which must not displace complete backups.
     newest_first.retain(|b| !b.record.without_primary);
     stay.extend(representatives(keep, &newest_first, now_s));
     let gone: BTreeSet<&str> = backups
@@ -47,17 +47,20 @@ pub fn retention(keep: Keep, backups: &[ListedBackup], binlogs: &[Binlog], own: 
         .map(|b| b.record.name.as_str())
         .filter(|n| !stay.contains(n))
         .collect();
-    Kept { binlogs: useless(backups, &gone, binlogs, own), backups: gone.into_iter().map(str::to_owned).collect() }
+    Kept {
+        binlogs: obsolete_binlogs(backups, &gone, binlogs, own),
+        backups: gone.into_iter().map(str::to_owned).collect(),
+    }
 }
 
-/// Those that stand for the latest state, for a day or for a week.
+/// The backups that represent the latest state, a day or a week.
 fn representatives<'b>(keep: Keep, newest_first: &[&'b ListedBackup], now_s: i64) -> Vec<&'b str> {
     let mut stay = Vec::from_iter(name(newest_first.first()));
     stay.extend(name(newest_first.iter().find(|b| b.verified.is_some())));
     let of = |wanted: &dyn Fn(&BackupRecord) -> bool| -> Vec<&'b ListedBackup> {
         newest_first.iter().copied().filter(|b| wanted(&b.record)).collect()
     };
-    stay.extend(name(best(&of(&|r| now_s - r.ended_s >= REACH_S))));
+    stay.extend(name(best(&of(&|r| now_s - r.ended_s >= RECOVERY_WINDOW_S))));
     for (count, period) in [(keep.daily, day as fn(i64) -> i64), (keep.weekly, week)] {
         let mut periods: Vec<i64> = newest_first.iter().map(|b| period(b.record.begun_s)).collect();
         periods.dedup();
@@ -72,30 +75,30 @@ fn name<'b>(backup: Option<&&'b ListedBackup>) -> Option<&'b str> {
     backup.map(|b| b.record.name.as_str())
 }
 
-/// Of several the one to rely on: the last that was restored for a trial, or else the last that did not fail one.
+/// The most reliable backup: the last verified one, or else the last that did not fail verification.
 fn best<'a, 'b>(newest_first: &'a [&'b ListedBackup]) -> Option<&'a &'b ListedBackup> {
     let first = |wanted: fn(&ListedBackup) -> bool| newest_first.iter().find(|b| wanted(b));
     first(|b| b.verified.is_some()).or_else(|| first(|b| b.failed.is_none())).or_else(|| newest_first.first())
 }
 
-/// Logs that end before the first backup which they could go on from.
-fn useless(backups: &[ListedBackup], gone: &BTreeSet<&str>, binlogs: &[Binlog], own: Own<'_>) -> Vec<Binlog> {
+/// Logs that end before the oldest remaining backup that they could be applied to.
+fn obsolete_binlogs(backups: &[ListedBackup], gone: &BTreeSet<&str>, binlogs: &[Binlog], own: Own<'_>) -> Vec<Binlog> {
     let oldest = |counts: &dyn Fn(&BackupRecord) -> bool| {
         let stays = backups.iter().map(|b| &b.record).filter(|r| !gone.contains(r.name.as_str()) && counts(r));
         stays.map(|r| r.begun_s).min()
     };
     let (of_own, of_all) = (oldest(&|r| own.may_have_made(r)), oldest(&|_| true));
-    // One that does not say whose it is may be another cluster's, if there is any other.
+    // A log without a cluster identity may belong to another cluster, if the target has another cluster's backups.
     let alone = backups.iter().all(|b| own.made(&b.record));
-    let useless = |b: &&Binlog| {
-        // Without any backup the logs may still be those of one that is being made.
+    let is_obsolete = |b: &&Binlog| {
+        // Without any backup, the logs may belong to one that is in progress.
         let oldest = match &b.cluster {
             Some(cluster) => of_own.filter(|_| own.cluster == Some(cluster)),
             None => of_all.filter(|_| alone),
         };
         oldest.is_some_and(|oldest| b.to_s < oldest)
     };
-    binlogs.iter().filter(useless).cloned().collect()
+    binlogs.iter().filter(is_obsolete).cloned().collect()
 }
 
 pub(crate) fn day(at_s: i64) -> i64 {
@@ -145,7 +148,7 @@ pub(crate) mod tests {
         }
     }
 
-    /// The hours since Monday of the backups that stay, a fortnight later unless said otherwise.
+    /// The kept backups, in hours since `MONDAY`.
     fn kept_at(keep: Keep, backups: &[ListedBackup], now_s: i64) -> Vec<i64> {
         let gone = retention(keep, backups, &[], OWN, now_s).backups;
         let mut hours: Vec<i64> = backups
@@ -163,7 +166,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn of_each_day_and_week_the_last_stays() {
+    fn the_last_backup_of_each_day_and_week_is_kept() {
         // Four weeks, twice a day; hours since the first Monday.
         let all: Vec<_> = (0..56).map(|n| backup(MONDAY + n * 12 * HOUR, true)).collect();
         let keep = |daily, weekly| kept(Keep { daily, weekly }, &all);
@@ -185,7 +188,7 @@ pub(crate) mod tests {
         let keep = Keep { daily: 1, weekly: 0 };
         let all = [backup(MONDAY + 2 * HOUR, true), backup(MONDAY + 7 * HOUR, true)];
         assert_eq!(kept_at(keep, &all, MONDAY + 7 * HOUR), [2, 7]);
-        // A day later each moment of the day can still be reached, from the last backup before it.
+        // The last 24 hours stay recoverable, from the last backup before them.
         let mut all: Vec<_> = (0..72).map(|n| backup(MONDAY + n * HOUR, true)).collect();
         assert_eq!(kept_at(keep, &all, MONDAY + 71 * HOUR), [46, 66, 67, 68, 69, 70, 71]);
         all[46].verified = None;
@@ -193,7 +196,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn what_another_cluster_made_or_may_have_made_stays() {
+    fn backups_that_may_belong_to_another_cluster_are_kept() {
         let mut all: Vec<_> = (0..4).map(|n| backup(MONDAY + n * HOUR, true)).collect();
         all[0].record.cluster = Some("lost".into());
         all[1].record.cluster = None;
@@ -211,13 +214,13 @@ pub(crate) mod tests {
         let gone = |own| retention(keep, &all, &logs, own, MONDAY + 999 * HOUR).binlogs;
         assert_eq!(gone(OWN), logs[2..4]);
         assert_eq!(gone(Own { unproven: true, ..OWN }), logs[2..3], "the one without a name may need them");
-        // A host that was not told yet which cluster it is deletes nothing.
+        // A host that does not know its cluster identity yet deletes nothing.
         let untold = retention(keep, &all, &logs, Own { cluster: None, unproven: true }, MONDAY + 999 * HOUR);
         assert_eq!(untold, Kept::default());
     }
 
     #[test]
-    fn one_that_was_restored_is_worth_more_than_a_later_one_that_was_not() {
+    fn a_verified_backup_is_preferred_to_a_later_unverified_one() {
         let all = [backup(MONDAY, true), backup(MONDAY + HOUR, false), backup(MONDAY + 30 * HOUR, false)];
         assert_eq!(kept(Keep { daily: 1, weekly: 0 }, &all), [0, 30]);
         let all = [backup(MONDAY, true), backup(MONDAY + HOUR, true), backup(MONDAY + 2 * HOUR, false)];
@@ -225,7 +228,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn what_is_held_stays_until_its_time_and_stands_for_nothing_else() {
+    fn a_held_backup_is_kept_until_it_expires_and_displaces_no_other() {
         let mut all = [backup(MONDAY, false), backup(MONDAY + HOUR, true), backup(MONDAY + 2 * HOUR, true)];
         let until = MONDAY + 900 * HOUR;
         all[1].record.held_until_s = Some(until);
@@ -248,7 +251,7 @@ pub(crate) mod tests {
 
     proptest! {
         #[test]
-        fn the_latest_and_the_latest_restored_never_go(
+        fn the_latest_and_the_latest_verified_backup_are_always_kept(
             times in prop::collection::btree_map(0i64..40_000_000, any::<bool>(), 1..40), daily in 0u32..9, weekly in 0u32..5,
         ) {
             let all: Vec<_> = times.iter().map(|(t, v)| backup(MONDAY + t, *v)).collect();

@@ -1,5 +1,5 @@
-//! What a backup of the database is: how it is named and sealed, which ones are kept, and how a moment is reached again.
-//! No I/O of its own: the host reads and writes, and asks here.
+//! Backup decisions: naming, encryption, retention and point-in-time recovery. This crate does no I/O; `host-backup`
+//! does.
 
 pub mod files;
 mod freshness;

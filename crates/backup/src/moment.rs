@@ -1,4 +1,4 @@
-//! The moment to restore, as an operator writes it.
+//! Parses and formats the recovery target.
 
 use time::format_description::well_known::Rfc3339;
 use time::macros::format_description;
@@ -27,7 +27,7 @@ pub fn parse_until(text: &str) -> Option<Until> {
     text.split(',').all(is_gtid).then(|| Until::Gtid(text.to_owned()))
 }
 
-/// A second since 1970 as [`parse_until`] reads it back.
+/// Formats a Unix time in a form that [`parse_until`] accepts.
 pub fn written(at_s: i64) -> String {
     let format = format_description!("[year]-[month]-[day] [hour]:[minute]:[second]");
     OffsetDateTime::from_unix_timestamp(at_s).ok().and_then(|t| t.format(format).ok()).unwrap_or_default()
@@ -38,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_and_transactions_are_told_apart() {
+    fn times_and_gtids_are_parsed() {
         let noon = Some(Until::Time(1_795_176_300));
         for text in
             ["2026-11-20 12:05:00", "2026-11-20T12:05:00Z", "2026-11-20 12:05:00 UTC", "2026-11-20T13:05:00+01:00"]

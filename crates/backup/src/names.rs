@@ -1,30 +1,30 @@
-//! Names at the target. Everything that a decision needs of a binary log is in its name, so that a listing suffices.
+//! Object names at the target. A binary log's name has everything that decisions need, so a listing is enough.
 //!
 //! ```text
-//! base/20261120T023000Z-node2.age            what mariabackup streamed
+//! base/20261120T023000Z-node2.age            the output of mariabackup
 //! base/20261120T023000Z-node2.json           its record, written last
-//! base/20261120T023000Z-node2.verified       how restoring it went
-//! base/20261120T023000Z-node2.failed         that what was restored was not whole
-//! base/20261120T023000Z-node2.begun          whose it is, while it is being made or removed
-//! binlog/node2/20261120T023000Z-20261120T023500Z-000017-5f0c91d27a3be846.age     the cluster's identity at its end
+//! base/20261120T023000Z-node2.verified       the result of a successful test restore
+//! base/20261120T023000Z-node2.failed         a test restore found it damaged
+//! base/20261120T023000Z-node2.begun          its cluster, while it is being taken or removed
+//! binlog/node2/20261120T023000Z-20261120T023500Z-000017-5f0c91d27a3be846.age     ends with the cluster's identity
 //! ```
 
 use time::macros::format_description;
 use time::{OffsetDateTime, PrimitiveDateTime};
 
-/// A second since 1970 as it is written in names.
+/// Formats a Unix time for an object name.
 pub fn stamp(at_s: i64) -> String {
     let format = format_description!("[year][month][day]T[hour][minute][second]Z");
     OffsetDateTime::from_unix_timestamp(at_s).ok().and_then(|t| t.format(format).ok()).unwrap_or_default()
 }
 
-/// The second that a name's part stands for.
+/// The inverse of [`stamp`].
 pub fn unstamp(text: &str) -> Option<i64> {
     let format = format_description!("[year][month][day]T[hour][minute][second]Z");
     PrimitiveDateTime::parse(text, format).ok().map(|t| t.assume_utc().unix_timestamp())
 }
 
-/// When and where a backup was begun.
+/// When and where a backup started.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct BackupName {
     pub begun_s: i64,
@@ -32,7 +32,6 @@ pub struct BackupName {
 }
 
 impl BackupName {
-    /// The name that the text is, if it is one.
     pub fn parse(text: &str) -> Option<Self> {
         let (time, host) = text.split_once('-')?;
         let fine = !host.is_empty() && host.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
@@ -44,7 +43,7 @@ impl BackupName {
         format!("base/{self}.{kind}")
     }
 
-    /// The backup and the kind of one of its objects.
+    /// Parses an object name into its backup and its kind.
     pub fn of_object(object: &str) -> Option<(Self, &str)> {
         let (name, kind) = object.strip_prefix("base/")?.rsplit_once('.')?;
         Some((Self::parse(name)?, kind))
@@ -61,13 +60,13 @@ impl std::fmt::Display for BackupName {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Binlog {
     pub host: String,
-    /// When the server began it, in seconds since 1970.
+    /// When the server opened it, in seconds since 1970.
     pub from_s: i64,
-    /// The number in the server's name of it.
+    /// The number in the server's file name.
     pub sequence: u32,
-    /// When the server began the next, or when it stopped logging after an error.
+    /// When the server opened the next log, or stopped logging after an error.
     pub to_s: i64,
-    /// The cluster that it is of, among those that had its name; of older ones it is not known.
+    /// The identity of its cluster, among clusters with the same name. Older logs have none.
     pub cluster: Option<String>,
 }
 
@@ -86,8 +85,8 @@ impl Binlog {
         Some(Self { host: host.to_owned(), from_s: unstamp(from)?, to_s: unstamp(to)?, sequence, cluster })
     }
 
-    /// Whether it ends before the oldest backup that there is was begun: no restoration can use it. Without any backup it
-    /// may belong to one that is being made.
+    /// Whether it ends before the oldest backup started, so that no restore can use it. Without any backup, it may
+    /// belong to one that is in progress.
     pub fn is_useless(&self, oldest_s: Option<i64>) -> bool {
         oldest_s.is_some_and(|oldest| self.to_s < oldest)
     }
@@ -98,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_say_what_they_are_of_and_are_read_back() {
+    fn names_round_trip() {
         let name = BackupName { begun_s: 1_795_141_800, host: "db-2".into() };
         assert_eq!(name.to_string(), "20261120T023000Z-db-2");
         assert_eq!(BackupName::parse("20261120T023000Z-db-2"), Some(name.clone()));
@@ -113,7 +112,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_name_is_none() {
+    fn invalid_names_are_rejected() {
         for text in ["", "x", "20261120T023000Z", "20261120T023000Z-", "20261320T023000Z-a", "20261120T023000Z-../a"] {
             assert_eq!(BackupName::parse(text), None, "{text}");
         }

@@ -1,4 +1,4 @@
-//! Which binary logs bring a restored backup to a moment.
+//! Selects the binary logs that roll a restored backup forward to a recovery target.
 
 use std::collections::BTreeMap;
 
@@ -6,29 +6,29 @@ use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, Until};
 
 use crate::names::Binlog;
 
-/// Why the moment cannot be reached.
+/// Why the recovery target cannot be reached.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Gap {
-    /// The moment is before the backup's end.
+    /// The target is before the end of the backup.
     #[error("the recovery target is earlier than the backup")]
     Before,
-    /// No host's logs go on from where the backup ends.
+    /// No host's logs continue from the backup.
     #[error("no host's binary logs reach back to the start of the backup")]
     None,
-    /// The logs of the best host end before the moment; the second since 1970 that can be reached.
+    /// The longest chain of logs ends before the target, at this Unix time.
     #[error("the binary logs end at {0}")]
     Ends(i64),
 }
 
-/// The logs to apply, in their order: all of one host, without a gap from before the backup. The host that the backup is of is
-/// preferred; in a group whose members share transaction numbers any will do.
+/// The logs to apply, in order: an unbroken chain of one host that starts before the backup. The backup's own host is
+/// preferred, but any member of a group with shared GTIDs will do.
 ///
-/// Whoever applies them ends at the first transaction after the moment, not at a log that was begun after it: a server that was
-/// away first writes into its new log what the others did meanwhile.
+/// The caller must stop at the first transaction after the target, not at the first log that was opened after it: a
+/// server that was offline first writes the transactions that it missed into its new log.
 pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Vec<Binlog>, Gap> {
     let wanted = match until {
         Until::Backup => return Ok(vec![]),
-        // The data are as of a moment between begin and end; before the end it might be asked for what is not there.
+        // The data is from some time during the backup, so a target before its end may be unreachable.
         Until::Time(at_s) if *at_s < record.ended_s => return Err(Gap::Before),
         Until::Time(at_s) => Some(*at_s),
         Until::Latest | Until::Gtid(_) => None,
@@ -38,9 +38,9 @@ pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Ve
     {
         return Err(if at_s > record.ended_s { Gap::Ends(at_s) } else { Gap::None });
     }
-    let mut chains: Vec<Vec<Binlog>> = of_hosts(all).into_values().filter_map(|logs| from(record, logs)).collect();
+    let mut chains: Vec<Vec<Binlog>> = by_host(all).into_values().filter_map(|logs| from(record, logs)).collect();
     let of_another = |c: &Vec<Binlog>| c.first().is_none_or(|b| b.host != record.host);
-    // Where everything is wanted, the furthest: another host's logs go on while the one with the backup is down.
+    // Without a target time, prefer the longest chain: other hosts keep logging while the backup's host is down.
     let furthest = |c: &Vec<Binlog>| std::cmp::Reverse(if wanted.is_none() { end(c) } else { i64::MIN });
     chains.sort_by_key(|c| (furthest(c), of_another(c), std::cmp::Reverse(end(c))));
     let reaches = |c: &&Vec<Binlog>| wanted.is_none_or(|at_s| end(c) >= at_s);
@@ -51,10 +51,9 @@ pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Ve
     }
 }
 
-/// The last second that can be restored from a backup with the logs that go on from it, of whichever host; `None`: only the
-/// backup itself.
+/// The latest time that any host's logs can recover from this backup. `None` if only the backup can be restored.
 pub fn reach(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
-    let ends = of_hosts(all).into_values().filter_map(|logs| from(record, logs)).map(|chain| end(&chain));
+    let ends = by_host(all).into_values().filter_map(|logs| from(record, logs)).map(|chain| end(&chain));
     ends.max().filter(|at_s| *at_s > record.ended_s)
 }
 
@@ -66,11 +65,11 @@ pub fn gap_after(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
         from(record, logs).is_some_and(|mut chain| chain.pop() == last)
     };
     let end_s = reach(record, all).unwrap_or(record.ended_s);
-    (all.iter().any(|log| log.to_s > end_s) && !of_hosts(all).into_values().any(is_unbroken)).then_some(end_s)
+    (all.iter().any(|log| log.to_s > end_s) && !by_host(all).into_values().any(is_unbroken)).then_some(end_s)
 }
 
-/// From when to when nothing can be restored between this cluster's backups, oldest first. What follows the last log that is
-/// there is none: the next one may still come.
+/// The unrecoverable periods between this cluster's backups, oldest first. The time after the last archived log does
+/// not count, because the next log may still arrive.
 pub fn holes(backups: &[ListedBackup]) -> Vec<(i64, i64)> {
     let own: Vec<_> = backups.iter().filter(|b| !b.of_another && b.failed.is_none()).collect();
     let mut holes = Vec::new();
@@ -86,17 +85,17 @@ pub fn holes(backups: &[ListedBackup]) -> Vec<(i64, i64)> {
     holes
 }
 
-/// From when to when the logs of each host reach without a gap, the latest such stretch.
+/// The latest period that each host's logs cover without a gap.
 pub fn spans(all: &[Binlog]) -> Vec<BinlogSpan> {
     let latest = |(host, logs): (String, Vec<Binlog>)| {
         let begin = (1..logs.len()).rev().find(|i| !follows(&logs[i - 1], &logs[*i])).unwrap_or(0);
         Some(BinlogSpan { host, from_s: logs.get(begin)?.from_s, to_s: logs.last()?.to_s, of_another: false })
     };
-    of_hosts(all).into_iter().filter_map(latest).collect()
+    by_host(all).into_iter().filter_map(latest).collect()
 }
 
 /// By host, in the order in which they were written.
-fn of_hosts(all: &[Binlog]) -> BTreeMap<String, Vec<Binlog>> {
+fn by_host(all: &[Binlog]) -> BTreeMap<String, Vec<Binlog>> {
     let mut hosts: BTreeMap<String, Vec<Binlog>> = BTreeMap::new();
     for binlog in all {
         hosts.entry(binlog.host.clone()).or_default().push(binlog.clone());
@@ -115,7 +114,7 @@ fn end(chain: &[Binlog]) -> i64 {
     chain.last().map_or(i64::MIN, |b| b.to_s)
 }
 
-/// The unbroken stretch of a host's logs that begins with the one into which the backup's beginning falls.
+/// The unbroken chain of a host's logs, from the one that contains the start of the backup.
 fn from(record: &BackupRecord, logs: Vec<Binlog>) -> Option<Vec<Binlog>> {
     let first = logs.iter().rposition(|b| b.from_s <= record.begun_s && record.begun_s <= b.to_s)?;
     let mut chain: Vec<Binlog> = Vec::new();
@@ -156,12 +155,12 @@ mod tests {
     }
 
     #[test]
-    fn the_logs_from_the_backup_on_are_applied_where_they_reach_the_moment() {
+    fn logs_are_applied_from_the_backup_if_they_reach_the_target() {
         let all: Vec<_> = (0..5).map(|n| log("a", n * 100, n * 100 + 100, n as u32 + 1)).collect();
         let sequences =
             |until| replay(&record(150), &until, &all).map(|c| c.iter().map(|b| b.sequence).collect::<Vec<_>>());
         assert_eq!(sequences(Until::Backup), Ok(vec![]));
-        // The last one may begin with transactions from before it was begun.
+        // The last log may start with transactions that are older than the log itself.
         assert_eq!(sequences(Until::Time(160)), Ok(vec![2, 3, 4, 5]));
         assert_eq!(sequences(Until::Time(350)), Ok(vec![2, 3, 4, 5]));
         assert_eq!(sequences(Until::Latest), Ok(vec![2, 3, 4, 5]));
@@ -173,7 +172,7 @@ mod tests {
 
     #[test]
     fn nothing_is_applied_past_a_gap() {
-        // A log is missing; a server that was set up again counts from one.
+        // A missing log, and a rebuilt server whose numbering restarts at one.
         for all in [
             [log("a", 0, 100, 1), log("a", 100, 200, 2), log("a", 300, 400, 4)],
             [log("a", 0, 100, 1), log("a", 100, 200, 2), log("a", 200, 300, 1)],
@@ -200,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn another_members_logs_do_where_the_own_ones_end() {
+    fn another_members_logs_are_used_if_they_reach_further() {
         let all = [log("a", 0, 100, 1), log("b", 0, 100, 7), log("b", 100, 200, 8)];
         let of = |at_s| replay(&record(50), &Until::Time(at_s), &all).map(|c| c[0].host.clone());
         assert_eq!((of(90), of(190)), (Ok("a".into()), Ok("b".into())));
@@ -208,28 +207,28 @@ mod tests {
     }
 
     #[test]
-    fn the_latest_stretch_without_a_gap_is_told() {
+    fn the_latest_span_without_a_gap_is_reported() {
         let all = [log("a", 0, 100, 1), log("a", 100, 200, 3), log("a", 200, 300, 4), log("b", 5, 6, 1)];
         let told: Vec<_> = spans(&all).into_iter().map(|s| (s.host, s.from_s, s.to_s)).collect();
         assert_eq!(told, [("a".to_owned(), 100, 300), ("b".to_owned(), 5, 6)]);
     }
 
     #[test]
-    fn each_backup_reaches_as_far_as_any_hosts_logs_go_on_from_it() {
+    fn a_backup_reaches_the_end_of_the_longest_chain_of_any_host() {
         let all = [log("a", 0, 100, 1), log("a", 300, 400, 4), log("b", 0, 100, 7), log("b", 100, 200, 8)];
         assert_eq!([50, 120, 350, 500].map(|at_s| reach(&record(at_s), &all)), [Some(200), Some(200), Some(400), None]);
     }
 
     #[test]
-    fn what_no_backup_reaches_is_a_hole_once_logs_go_on_behind_it() {
+    fn an_unrecoverable_period_is_a_hole_only_if_logs_follow_it() {
         let backup = |at_s, reaches_s| ListedBackup { reaches_s, ..crate::keep::tests::backup(at_s, true) };
         let ended = |at_s: i64| backup(at_s, None).record.ended_s;
         let broken = [backup(50, Some(200)), backup(350, Some(600)), backup(380, Some(600))];
         assert_eq!(holes(&broken), [(200, ended(350))]);
-        // The present log has yet to be brought over.
+        // The current log is not archived yet.
         assert_eq!(holes(&[backup(50, Some(200)), backup(350, None)]), []);
         assert_eq!(holes(&[backup(50, Some(600)), backup(350, Some(600))]), []);
-        // Nothing at all goes on from the first.
+        // No log continues from the first backup.
         assert_eq!(holes(&[backup(50, None), backup(350, Some(600))]), [(ended(50), ended(350))]);
     }
 }

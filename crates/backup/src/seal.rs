@@ -1,12 +1,12 @@
-//! The form of an object at the target: compressed, encrypted to the cluster's key, and marked by one of its hosts.
+//! The format of an object at the target: compressed, encrypted to the cluster's key, and authenticated with a MAC.
 //!
 //! ```text
 //! age(zstd(data)) ‖ HMAC-SHA256(seal, name ‖ 0 ‖ age(zstd(data)))
 //! ```
 //!
-//! age keeps what is in it from everybody without the private key, and notices what was changed. But anybody can encrypt
-//! to a public key; hence the mark, which also binds the object to its name. The seal is derived from the private key, so
-//! that this is all that must be kept.
+//! age provides confidentiality and detects modification. But anyone can encrypt to a public key, so the MAC proves
+//! that a host of the cluster wrote the object, and binds it to its name. The MAC key (the seal) is derived from the
+//! private key, so only the private key must be kept.
 
 use std::io::{self, Read, Write};
 
@@ -15,23 +15,23 @@ use hmac::{Hmac, Mac};
 use secret::Secret;
 use sha2::Sha256;
 
-/// Bytes of the mark at an object's end.
+/// The length of the MAC at the end of an object.
 pub const MARK: usize = 32;
 /// zstd's own default: a third of the size at several hundred MB/s.
 const LEVEL: i32 = 3;
-/// What the seal is derived for.
+/// The context string for deriving the MAC key.
 const PURPOSE: &[u8] = b"quorate backup seal v1";
 
 type Hash = Hmac<Sha256>;
 
-/// Why a key or an object is not what it should be.
+/// Why an object cannot be encrypted or decrypted.
 #[derive(Debug, thiserror::Error)]
 pub enum Broken {
     #[error("not a valid backup private key (age, X25519)")]
     Identity,
     #[error("not a valid backup public key (age, X25519)")]
     Recipient,
-    /// Another key, other content, another name, or cut short.
+    /// The key or name is wrong, or the content is modified or truncated.
     #[error("authentication failed: the file was modified, renamed or not written by this cluster")]
     Tampered,
     #[error(transparent)]
@@ -45,15 +45,15 @@ pub fn new_identity() -> Secret {
 }
 
 fn parse(identity: &Secret) -> Result<age::x25519::Identity, Broken> {
-    // A key file may say in comments what it is of.
+    // A key file may contain comments.
     let line = identity.expose().lines().map(str::trim).find(|l| l.starts_with("AGE-SECRET-KEY-"));
     line.and_then(|l| l.parse().ok()).ok_or(Broken::Identity)
 }
 
-/// How many bytes of an object tell which key opens it, whatever else its head holds.
+/// This many leading bytes of an object identify the key that decrypts it, whatever else its header holds.
 pub const HEAD: u64 = 8 << 10;
 
-/// Of the private keys in a text, one a line, the one that opens the object which begins like this.
+/// Finds the key in `keys` (one per line) that decrypts the object that starts with `head`.
 pub fn opener(head: &[u8], keys: &Secret) -> Option<Secret> {
     let lines = keys.expose().lines().map(str::trim).filter(|l| l.starts_with("AGE-SECRET-KEY-"));
     lines.map(|l| Secret::new(l.to_owned())).find(|key| {
@@ -63,7 +63,7 @@ pub fn opener(head: &[u8], keys: &Secret) -> Option<Secret> {
     })
 }
 
-/// The first private key in a text, without what else stands there.
+/// The first private key in a text, without comments or other lines.
 pub fn only(identity: &Secret) -> Result<Secret, Broken> {
     Ok(Secret::new(parse(identity)?.to_string().expose_secret().to_owned()))
 }
@@ -73,7 +73,7 @@ pub fn recipient(identity: &Secret) -> Result<String, Broken> {
     Ok(parse(identity)?.to_public().to_string())
 }
 
-/// With what hosts mark their objects; tells nothing of the private key.
+/// Derives the MAC key with which hosts authenticate their objects. It reveals nothing about the private key.
 pub fn seal(identity: &Secret) -> Result<Secret, Broken> {
     let key = parse(identity)?.to_string();
     let mut hash = keyed(key.expose_secret().as_bytes());
@@ -82,35 +82,35 @@ pub fn seal(identity: &Secret) -> Result<Secret, Broken> {
 }
 
 fn keyed(key: &[u8]) -> Hash {
-    // Any length of key is accepted, so the error cannot come.
+    // HMAC accepts keys of any length, so this cannot fail.
     <Hash as Mac>::new_from_slice(key).unwrap_or_else(|_| <Hash as Mac>::new(&Default::default()))
 }
 
-fn begun(seal: &Secret, name: &str) -> Hash {
+fn start_mac(seal: &Secret, name: &str) -> Hash {
     let mut hash = keyed(seal.expose().as_bytes());
     hash.update(name.as_bytes());
     hash.update(&[0]);
     hash
 }
 
-/// Writes data through to the target, sealed. Counts what went in and what came out.
+/// Compresses, encrypts and authenticates data on its way to the target.
 pub struct Sealer<W: Write> {
-    encoder: zstd::Encoder<'static, age::stream::StreamWriter<Marked<W>>>,
+    encoder: zstd::Encoder<'static, age::stream::StreamWriter<MacWriter<W>>>,
     raw: u64,
 }
 
 impl<W: Write> Sealer<W> {
-    /// Begins an object of that name.
+    /// Starts the object `name`.
     #[expect(deprecated, reason = "released versions and the age CLI in Debian read only X25519")]
     pub fn new(target: W, name: &str, recipient: &str, seal: &Secret) -> Result<Self, Broken> {
         let recipient: age::x25519::Recipient = recipient.parse().map_err(|_| Broken::Recipient)?;
         let encryptor = age::Encryptor::with_recipients(std::iter::once(&recipient as &dyn age::Recipient))
             .map_err(|_| Broken::Recipient)?;
-        let encrypted = encryptor.wrap_output(Marked { target, hash: begun(seal, name), written: 0 })?;
+        let encrypted = encryptor.wrap_output(MacWriter { target, hash: start_mac(seal, name), written: 0 })?;
         Ok(Self { encoder: zstd::Encoder::new(encrypted, LEVEL)?, raw: 0 })
     }
 
-    /// Ends the object: what it was written to, the bytes that went in, and those that came out.
+    /// Appends the MAC. Returns the writer, the raw size and the stored size.
     pub fn finish(self) -> Result<(W, u64, u64), Broken> {
         let mut marked = self.encoder.finish()?.finish()?;
         let mark = marked.hash.clone().finalize().into_bytes();
@@ -131,13 +131,13 @@ impl<W: Write> Write for Sealer<W> {
     }
 }
 
-struct Marked<W> {
+struct MacWriter<W> {
     target: W,
     hash: Hash,
     written: u64,
 }
 
-impl<W: Write> Write for Marked<W> {
+impl<W: Write> Write for MacWriter<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         let written = self.target.write(bytes)?;
         self.hash.update(&bytes[..written]);
@@ -150,23 +150,23 @@ impl<W: Write> Write for Marked<W> {
     }
 }
 
-/// An error of the target itself, as opposed to one of the object.
+/// An I/O error of the target, as opposed to a damaged object.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-struct OfTarget(io::Error);
+struct TargetError(io::Error);
 
-/// Copies an object's data to `out`. Only after an `Ok` may what was copied be used: the mark stands at the end.
+/// Decrypts an object into `out`. The output may be used only after `Ok`, because the MAC is at the end.
 pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Write) -> Result<u64, Broken> {
     let key = parse(identity)?;
-    let mut unmarked = Unmarked { target, hash: begun(&seal(identity)?, name), held: Vec::new(), ended: false };
+    let mut reader = MacReader { target, hash: start_mac(&seal(identity)?, name), held: Vec::new(), ended: false };
     let copied = (|| -> Result<u64, Broken> {
-        let decryptor = age::Decryptor::new_buffered(io::BufReader::new(&mut unmarked)).map_err(of_age)?;
-        let decrypted = decryptor.decrypt(std::iter::once(&key as &dyn age::Identity)).map_err(of_age)?;
+        let decryptor = age::Decryptor::new_buffered(io::BufReader::new(&mut reader)).map_err(classify_age_error)?;
+        let decrypted = decryptor.decrypt(std::iter::once(&key as &dyn age::Identity)).map_err(classify_age_error)?;
         let mut decoder = zstd::Decoder::new(decrypted)?;
         let mut buffer = vec![0; 128 << 10];
         let mut copied = 0;
         loop {
-            let read = decoder.read(&mut buffer).map_err(judge)?;
+            let read = decoder.read(&mut buffer).map_err(classify_io_error)?;
             if read == 0 {
                 return Ok(copied);
             }
@@ -174,44 +174,44 @@ pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Wr
             copied += read as u64;
         }
     })()?;
-    unmarked.settle()?;
+    reader.verify()?;
     Ok(copied)
 }
 
-fn of_age(error: age::DecryptError) -> Broken {
+fn classify_age_error(error: age::DecryptError) -> Broken {
     match error {
-        age::DecryptError::Io(error) => judge(error),
+        age::DecryptError::Io(error) => classify_io_error(error),
         _ => Broken::Tampered,
     }
 }
 
-/// What the target did not say is the object's fault.
-fn judge(error: io::Error) -> Broken {
-    match error.downcast::<OfTarget>() {
-        Ok(OfTarget(error)) => Broken::Io(error),
+/// Any error that does not come from the target means that the object is damaged.
+fn classify_io_error(error: io::Error) -> Broken {
+    match error.downcast::<TargetError>() {
+        Ok(TargetError(error)) => Broken::Io(error),
         Err(_) => Broken::Tampered,
     }
 }
 
 /// All but the last [`MARK`] bytes of an object.
-struct Unmarked<R> {
+struct MacReader<R> {
     target: R,
     hash: Hash,
-    /// Read from the target and not yet handed on; the mark, in the end.
+    /// Read from the target but not returned yet. At the end of the object, this is the MAC.
     held: Vec<u8>,
     ended: bool,
 }
 
-impl<R: Read> Unmarked<R> {
-    /// Reads what is left and compares the mark.
-    fn settle(mut self) -> Result<(), Broken> {
-        let rest = io::copy(&mut self, &mut io::sink()).map_err(judge)?;
+impl<R: Read> MacReader<R> {
+    /// Checks that no data remains, and verifies the MAC.
+    fn verify(mut self) -> Result<(), Broken> {
+        let rest = io::copy(&mut self, &mut io::sink()).map_err(classify_io_error)?;
         let right = self.hash.verify_slice(&self.held).is_ok();
         if rest == 0 && right { Ok(()) } else { Err(Broken::Tampered) }
     }
 }
 
-impl<R: Read> Read for Unmarked<R> {
+impl<R: Read> Read for MacReader<R> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         let mut buffer = [0; 64 << 10];
         while !self.ended && self.held.len() <= MARK {
@@ -219,7 +219,7 @@ impl<R: Read> Read for Unmarked<R> {
                 Ok(0) => self.ended = true,
                 Ok(read) => self.held.extend_from_slice(&buffer[..read]),
                 Err(e) if e.kind() == io::ErrorKind::Interrupted => {}
-                Err(e) => return Err(io::Error::other(OfTarget(e))),
+                Err(e) => return Err(io::Error::other(TargetError(e))),
             }
         }
         let ready = self.held.len().saturating_sub(MARK).min(out.len());
@@ -249,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_sealed_is_opened_with_the_key_alone() {
+    fn the_private_key_alone_decrypts_an_object() {
         let identity = new_identity();
         for data in [&b""[..], b"row", &[7; 300_000], &(0..400_000u32).flat_map(u32::to_le_bytes).collect::<Vec<_>>()] {
             let object = sealed(data, "base/x.age", &identity);
@@ -302,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn of_several_keys_the_one_that_opens_an_object_is_known_by_its_head() {
+    fn the_header_identifies_the_key_that_decrypts_an_object() {
         let (old, new) = (new_identity(), new_identity());
         let object = sealed(&[7; 100_000], "base/x.age", &old);
         let head = &object[..object.len().min(usize::try_from(HEAD).unwrap())];
@@ -316,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_was_done_to_an_object_is_noticed() {
+    fn any_tampering_is_detected() {
         let identity = new_identity();
         let data: Vec<u8> = (0..100_000u32).flat_map(|n| n.wrapping_mul(2_654_435_761).to_le_bytes()).collect();
         let object = sealed(&data, "base/x.age", &identity);
@@ -329,7 +329,7 @@ mod tests {
         }
         assert!(refused(&[object.as_slice(), b"x"].concat(), "base/x.age"), "longer");
         assert!(refused(&object, "base/y.age"), "another name");
-        // Everybody can encrypt to the public key; only the cluster's hosts can mark.
+        // Anyone can encrypt to the public key, but only the cluster's hosts can compute the MAC.
         let stranger = Secret::new("guess".into());
         let mut forged = Sealer::new(Vec::new(), "base/x.age", &recipient(&identity).unwrap(), &stranger).unwrap();
         forged.write_all(&data).unwrap();
@@ -337,7 +337,7 @@ mod tests {
     }
 
     #[test]
-    fn a_target_that_fails_is_not_taken_for_a_forger() {
+    fn a_read_error_is_not_reported_as_tampering() {
         struct Fails<'a>(&'a [u8]);
         impl Read for Fails<'_> {
             fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {

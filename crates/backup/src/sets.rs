@@ -1,4 +1,4 @@
-//! The backup sets of a platform: their names, which one is the latest, and which ones stay.
+//! Naming, selection and retention of a platform's backup sets.
 //!
 //! ```text
 //! platform/20261120T023000Z-5f0c91d27a3be846.json     names its parts, which retention keeps as long as it exists

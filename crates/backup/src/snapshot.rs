@@ -1,9 +1,9 @@
-//! Snapshots of etcd that lie beside the database's backups: their names, when the next one is due, which ones stay, and how
-//! a file is proved to be a whole one.
+//! Naming, scheduling, retention and checksum verification of etcd snapshots, which are stored next to the database
+//! backups.
 //!
 //! ```text
-//! etcd/20261120T023000Z-node2-5f0c91d27a3be846.age     when, by which host, and the cluster's identity
-//! kubernetes/…                                         the same of Kubernetes' etcd; with `.pki` for `.age`, its authorities
+//! etcd/20261120T023000Z-node2-5f0c91d27a3be846.age     time, host and cluster identity
+//! kubernetes/…                                         the same for Kubernetes' etcd; `.pki` has its CAs
 //! ```
 
 use sha2::{Digest, Sha256};
@@ -15,11 +15,11 @@ use crate::names::{stamp, unstamp};
 
 /// Seconds between two snapshots.
 pub const EVERY_S: i64 = 3600;
-/// So much later each next host takes one, where those before it did not.
-const TURN_S: i64 = 600;
-/// All of the latest so many seconds stay.
+/// Each host waits this much longer than the previous one, and takes a snapshot only if none has appeared.
+const STAGGER_S: i64 = 600;
+/// Every snapshot is kept this long.
 const RECENT_S: i64 = 24 * 3600;
-/// Snapshots that are this late are told of.
+/// The age at which snapshots are reported as late.
 const LATE_S: i64 = 3 * EVERY_S;
 
 /// One snapshot at the target.
@@ -28,11 +28,11 @@ pub struct Snapshot {
     /// Seconds since 1970.
     pub taken_s: i64,
     pub host: String,
-    /// Which cluster it is of, among those that had its name.
+    /// The identity of its cluster, among clusters with the same name.
     pub cluster: String,
 }
 
-/// What the names of their objects begin with.
+/// The prefix of their object names.
 pub fn folder(of: Of) -> &'static str {
     match of {
         Of::Cluster => "etcd/",
@@ -45,12 +45,12 @@ impl Snapshot {
         format!("{}{}-{}.age", folder(of), self.name(), self.cluster)
     }
 
-    /// The object beside one of Kubernetes.
+    /// The object with the Kubernetes CAs that belong to this snapshot.
     pub fn authorities(&self) -> String {
         format!("{}{}-{}.pki", folder(Of::Kubernetes), self.name(), self.cluster)
     }
 
-    /// As people name it.
+    /// The name that operators see.
     pub fn name(&self) -> String {
         format!("{}-{}", stamp(self.taken_s), self.host)
     }
@@ -62,20 +62,21 @@ impl Snapshot {
     }
 }
 
-/// Whether this host takes one now: the first of those that could does so each hour, the next ones only where it did not.
-/// `asked_s`: since when they are asked for, where there is none yet.
+/// Whether this host takes a snapshot now. The first host takes one every hour, and the others only if it has not.
+/// `asked_s` is when snapshots were configured, and applies until there is one.
 pub fn is_due(rank: usize, latest_s: Option<i64>, asked_s: i64, now_s: i64) -> bool {
-    let turn = i64::try_from(rank).unwrap_or(i64::MAX).saturating_mul(TURN_S);
+    let turn = i64::try_from(rank).unwrap_or(i64::MAX).saturating_mul(STAGGER_S);
     now_s - latest_s.map_or(asked_s, |latest| latest.saturating_add(EVERY_S)) >= turn
 }
 
-/// Since when there is none, where that is too long. They are taken when binary logs are brought over, which may be seldom.
+/// Returns `last_s` if the next snapshot is overdue. Snapshots are taken when binary logs are archived, which may be
+/// infrequent.
 pub fn late(last_s: i64, binlogs_every_s: u64, now_s: i64) -> Option<i64> {
     let limit = i64::try_from(binlogs_every_s.saturating_mul(2)).unwrap_or(i64::MAX).max(LATE_S);
     (now_s - last_s > limit).then_some(last_s)
 }
 
-/// Those of this cluster that go: all of the latest day stay, and the last of each of so many days and weeks.
+/// This cluster's snapshots to delete. All of the last 24 hours are kept, and the last of each day and week in `keep`.
 pub fn outdated<'s>(keep: Keep, all: &'s [Snapshot], cluster: &str, now_s: i64) -> Vec<&'s Snapshot> {
     let mut newest_first: Vec<&Snapshot> = all.iter().filter(|s| s.cluster == cluster).collect();
     newest_first.sort_by_key(|s| std::cmp::Reverse(s.taken_s));
@@ -89,7 +90,7 @@ pub fn outdated<'s>(keep: Keep, all: &'s [Snapshot], cluster: &str, now_s: i64) 
     newest_first.iter().copied().filter(|s| now_s - s.taken_s >= RECENT_S && !stay.contains(s)).collect()
 }
 
-/// Proves that a snapshot is whole: etcd ends it with the digest of what comes before.
+/// Verifies that a snapshot is intact: etcd appends the SHA-256 digest of its content.
 #[derive(Clone, Default)]
 pub struct Proof {
     digest: Sha256,
@@ -102,7 +103,7 @@ const DIGEST: usize = 32;
 const PAGE: u64 = 512;
 
 impl Proof {
-    /// Takes in the next bytes.
+    /// Hashes the next bytes.
     pub fn update(&mut self, bytes: &[u8]) {
         self.bytes += bytes.len() as u64;
         self.last.extend_from_slice(bytes);
@@ -139,7 +140,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_host_takes_one_each_hour_and_the_others_where_it_does_not() {
+    fn the_first_host_takes_hourly_snapshots_and_the_others_are_fallbacks() {
         let due = |rank, ago: Option<i64>| is_due(rank, ago.map(|ago| MONDAY - ago), MONDAY - 900, MONDAY);
         assert_eq!([due(0, Some(3599)), due(0, Some(3600))], [false, true]);
         assert_eq!([due(0, None), due(1, None), due(2, None)], [true, true, false]);
@@ -147,12 +148,12 @@ mod tests {
     }
 
     #[test]
-    fn a_day_of_hours_stays_and_then_the_last_of_days_and_weeks() {
+    fn retention_keeps_24_hours_and_the_last_of_each_day_and_week() {
         let all: Vec<_> = (0..24 * 30).map(at).collect();
         let now_s = MONDAY + 24 * 30 * HOUR;
         let gone = outdated(Keep { daily: 2, weekly: 3 }, &all, "5f0c", now_s);
         let stay: Vec<_> = all.iter().filter(|s| !gone.contains(s)).map(|s| (s.taken_s - MONDAY) / HOUR).collect();
-        // The thirty days end with a Tuesday: Monday's last, two Sundays', and a day.
+        // The thirty days end on a Tuesday. Kept: the last of two Sundays and of Monday, and the last 24 hours.
         let hours: Vec<_> = [24 * 21 - 1, 24 * 28 - 1, 24 * 29 - 1].into_iter().chain(24 * 29 + 1..24 * 30).collect();
         assert_eq!(stay, hours);
         assert_eq!(outdated(Keep { daily: 0, weekly: 0 }, &all, "another", now_s), Vec::<&Snapshot>::new());
@@ -160,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_whole_snapshot_is_proved() {
+    fn only_an_intact_snapshot_passes_verification() {
         let data = vec![7; 1024];
         let whole = [data.clone(), Sha256::digest(&data).to_vec()].concat();
         let proved = |bytes: &[u8], pieces: usize| {

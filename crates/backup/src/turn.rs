@@ -1,30 +1,30 @@
-//! Who makes a backup: a member that serves, keeps up and is not the writer, where there is one.
+//! Selects the host that takes a backup: preferably a member that is serving, up to date and not the writer.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// How a host that may make backups is, by its own word.
+/// The state that a backup host reports about itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Maker {
     /// Its server works and has the data.
     pub serves: bool,
     /// Clients write here.
     pub writes: bool,
-    /// A replica that would have to catch up first, and may never, or a server whose rows may differ.
+    /// A replica that must catch up first and may never do so, or a server whose rows may differ.
     pub behind: bool,
 }
 
-/// How long a host waits for those before it. Long enough for them to have said that they began.
-const TURN: Duration = Duration::from_secs(60);
+/// The delay per rank. It is long enough for the previous host to record that it has started.
+const STAGGER: Duration = Duration::from_secs(60);
 
-/// The host to make a backup now, of those that were reached; `None`: none of them serves.
+/// Selects one of the reachable hosts to take a backup now. `None` if none of them is serving.
 pub fn choose(makers: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
     let waits = makers.iter().filter_map(|host| Some((patience(makers, host, *seen.get(host)?)?, host)));
     waits.min_by_key(|(wait, _)| *wait).map(|(_, host)| host.clone())
 }
 
-/// How long a host waits when the hour has come: those before it go first, then the writer, then those that are behind.
-/// `None`: it does not serve, and leaves it to the others.
+/// How long a host waits after the scheduled time. Hosts go in the order of `makers`, except that the writer follows
+/// the others, and hosts that are behind come last. `None` if the host is not serving.
 pub fn patience(makers: &[String], host: &str, maker: Maker) -> Option<Duration> {
     let rank = makers.iter().position(|m| m == host)?;
     let rank = match maker {
@@ -33,10 +33,10 @@ pub fn patience(makers: &[String], host: &str, maker: Maker) -> Option<Duration>
         Maker { behind: true, .. } => makers.len() + 1 + rank,
         _ => rank,
     };
-    maker.serves.then(|| TURN.saturating_mul(rank.try_into().unwrap_or(u32::MAX)))
+    maker.serves.then(|| STAGGER.saturating_mul(rank.try_into().unwrap_or(u32::MAX)))
 }
 
-/// Whether a scheduled backup is still to be made: none was begun in the latest half of the time between two.
+/// Whether a scheduled backup is still needed: none has started within the last half interval.
 pub fn is_due(now_s: i64, interval_s: u64, begun: impl IntoIterator<Item = i64>) -> bool {
     let half = i64::try_from(interval_s / 2).unwrap_or(i64::MAX);
     begun.into_iter().all(|at_s| now_s - at_s >= half)
@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn the_writer_is_spared_where_another_serves() {
+    fn the_writer_is_chosen_only_if_no_other_member_serves() {
         let choose = |all: [(bool, bool); 3]| {
             let of = |(m, (s, w)): (String, (bool, bool))| (m, maker(s, w));
             choose(&makers(), &makers().into_iter().zip(all).map(of).collect())
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn one_after_another_comes_forward_the_writer_last() {
+    fn hosts_wait_in_order_and_the_writer_waits_longest() {
         let wait = |host, serves, writes| patience(&makers(), host, maker(serves, writes)).map(|d| d.as_secs());
         assert_eq!((wait("a", true, false), wait("b", true, false)), (Some(0), Some(60)));
         assert_eq!((wait("a", true, true), wait("c", false, false)), (Some(180), None));

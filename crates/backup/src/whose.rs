@@ -1,5 +1,5 @@
-//! Whose a backup is. Clusters of one name may share a target: one that was lost and recreated, or two that stand side by
-//! side. None of them may delete, count or continue what another one made.
+//! Ownership of backups. Clusters with the same name may share a target: a lost one and its replacement, or two that
+//! run at the same time. None of them may delete, count or continue another's backups.
 
 use sha2::{Digest, Sha256};
 use wire::backup::{BackupRecord, BinlogSpan, ListedBackup, Until};
@@ -8,39 +8,39 @@ use crate::names::Binlog;
 use crate::replay::spans;
 use crate::window::is_past;
 
-/// A cluster's identity, by what no other cluster has: the certificate of its intermediate authority.
+/// Derives a cluster's identity from its intermediate CA certificate, which is unique to it.
 pub fn identity(certificate: &str) -> String {
     Sha256::digest(certificate.as_bytes()).iter().take(8).map(|b| format!("{b:02x}")).collect()
 }
 
-/// What a cluster knows of itself when it looks at a target.
+/// Decides which objects at a target belong to this cluster.
 #[derive(Clone, Copy, Debug)]
 pub struct Own<'a> {
-    /// `None`: this host was not told yet.
+    /// `None` if this host has not received the identity yet.
     pub cluster: Option<&'a str>,
-    /// Backups without an identity may be this cluster's: no key has shown yet whose they are.
+    /// Backups without an identity may be this cluster's, because no key has proven their owner yet.
     pub unproven: bool,
 }
 
 impl Own<'_> {
-    /// Whether this very cluster made it, beyond doubt.
+    /// Whether this cluster certainly took the backup.
     pub fn made(&self, record: &BackupRecord) -> bool {
         self.cluster.is_some() && record.cluster.as_deref() == self.cluster
     }
 
-    /// Whether this cluster's logs may continue it, and its own wants count on it.
+    /// Whether the backup counts as this cluster's, so that its logs may continue it.
     pub fn may_have_made(&self, record: &BackupRecord) -> bool {
         record.cluster.as_deref() == self.cluster || record.cluster.is_none() && self.unproven
     }
 
-    /// The logs that may go on from a backup: those of its own cluster, and those that do not say whose they are.
+    /// The logs that may continue a backup: those of the backup's cluster, and those without an identity.
     pub fn logs_for(&self, record: &BackupRecord, mut logs: Vec<Binlog>) -> Vec<Binlog> {
         let cluster = record.cluster.as_deref().or(self.cluster);
         logs.retain(|l| l.cluster.is_none() || l.cluster.as_deref() == cluster);
         logs
     }
 
-    /// From when to when logs reach without a gap, for each cluster by itself.
+    /// The periods that logs cover without a gap, separately for each cluster.
     pub fn spans(&self, logs: &[Binlog]) -> Vec<BinlogSpan> {
         let of = |wanted: &dyn Fn(Option<&str>) -> bool| {
             spans(&logs.iter().filter(|l| wanted(l.cluster.as_deref())).cloned().collect::<Vec<_>>())
@@ -52,7 +52,7 @@ impl Own<'_> {
         others.retain(|c| *c != self.cluster);
         for other in others {
             for span in of(&|c| c == other) {
-                // Logs without an identity that this cluster's go on from have been told.
+                // Skip logs without an identity that this cluster's logs continue: they are already included.
                 let within = |s: &BinlogSpan| s.host == span.host && s.from_s <= span.from_s && span.to_s <= s.to_s;
                 if !told.iter().any(within) {
                     told.push(BinlogSpan { of_another: true, ..span });
@@ -63,8 +63,8 @@ impl Own<'_> {
     }
 }
 
-/// The backup that `latest` means: the last that ended before the moment, this cluster's own where it has one. Never one
-/// that failed, and none that was made to undo a replacement.
+/// Resolves `latest`: the last backup that ended before the recovery target, preferably this cluster's. Failed backups
+/// and safety backups are never selected.
 pub fn latest<'b>(until: &Until, backups: &'b [ListedBackup]) -> Option<&'b ListedBackup> {
     let usable = |b: &&ListedBackup| {
         let in_time = !matches!(until, Until::Time(at_s) if b.record.ended_s > *at_s);
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn latest_is_neither_a_safety_copy_nor_one_that_failed_nor_anothers() {
+    fn latest_skips_safety_and_failed_backups_and_prefers_this_cluster() {
         let mut all = [10, 20, 30, 40, 50].map(|at_s| backup(at_s, false));
         let name = |until: &Until, all: &[ListedBackup]| latest(until, all).map(|b| b.record.begun_s);
         assert_eq!(name(&Until::Backup, &all), Some(50));
@@ -95,7 +95,7 @@ mod tests {
         all[2].of_another = true;
         assert_eq!(name(&Until::Backup, &all), Some(20));
         assert_eq!(name(&Until::Time(75), &all), Some(10));
-        // After the loss of all hosts only the lost cluster's are there.
+        // After all hosts were lost, only the lost cluster's backups exist.
         assert_eq!(name(&Until::Latest, &all[2..]), Some(30));
         assert_eq!(name(&Until::Latest, &all[3..]), None);
     }
@@ -119,7 +119,7 @@ mod tests {
     #[test]
     fn logs_of_clusters_with_one_name_are_not_mixed() {
         let own = Own { cluster: Some("new"), unproven: false };
-        // A cluster of an older version that goes on as this one, and a lost one whose host had the same name.
+        // This cluster with logs from before an upgrade, and then a lost cluster whose host had the same name.
         let taken_over = [log(None, 0, 100, 1), log(None, 100, 200, 2), log(Some("new"), 200, 300, 3)];
         let told = |logs: &[Binlog]| -> Vec<_> {
             own.spans(logs).into_iter().map(|s| (s.from_s, s.to_s, s.of_another)).collect()

@@ -1,9 +1,9 @@
-//! Which transactions of the binary logs a restored copy still lacks, up to a moment. Logs are read event by event as
-//! they come, so a transaction may be of any size.
+//! Filters binary logs to the transactions between a restored backup and the recovery target. Logs are streamed event
+//! by event, so a transaction may be of any size.
 //!
-//! What is handed on is a binary log again, and the server reads it as it reads what a source sent it. Of the format
-//! (MariaDB Knowledge Base, "Replication Protocol") only the frame of events is needed, and the event that begins a
-//! transaction. It has been the same since MariaDB 10.0.
+//! The output is a binary log too, which the server reads as a relay log. Of the format (MariaDB Knowledge Base,
+//! "Replication Protocol"), only the event header and the GTID event are needed. Neither has changed since MariaDB
+//! 10.0.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Write};
@@ -15,7 +15,7 @@ use crate::replay::Gap;
 pub(crate) const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
 /// Time, kind, server, length, position of the next one, flags.
 pub(crate) const HEADER: usize = 19;
-/// The header and what a transaction is called.
+/// The header and the GTID.
 const GTID_HEADER: usize = HEADER + 13;
 
 /// Kinds of events.
@@ -27,10 +27,10 @@ pub(crate) const GTID: u8 = 162;
 pub(crate) const GTID_LIST: u8 = 163;
 pub(crate) const ENCRYPTION: u8 = 164;
 
-/// Where the binary logs stand that a copy is as of, as `mariabackup` notes it in the copy.
+/// The binary log position of a backup, as `mariabackup` records it.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Position {
-    /// The number in the log's name, and the byte in it: in the logs of the host that was copied.
+    /// The log's sequence number and the byte offset, valid only in the logs of the host that was backed up.
     pub at: Option<(u32, u64)>,
     /// The last transaction of each domain; empty where nothing was logged before.
     pub gtid: String,
@@ -82,35 +82,36 @@ fn gtids(text: &str) -> impl Iterator<Item = Gtid> {
     })
 }
 
-/// What of the logs belongs into the copy, and how far one has got.
+/// The range of transactions to replay, and the progress within it.
 #[derive(Debug, Default)]
 pub struct Window {
-    /// By domain the last transaction that the copy has, until a later one was seen.
+    /// The backup's last transaction in each domain. An entry is removed when a later transaction is seen.
     has: BTreeMap<u32, u64>,
     before_s: Option<i64>,
-    /// By domain the last transaction that is wanted, until it was seen.
+    /// The target's last transaction in each domain. An entry is removed when it is reached.
     last: Option<BTreeMap<u32, u64>>,
     /// The whole GTID target. A domain keeps its limit while others have yet to reach theirs.
     limits: BTreeMap<u32, u64>,
     /// Whether the logs had a transaction beyond a limit.
     passed: bool,
-    /// The domains of the transactions that were handed on.
+    /// The domains of the replayed transactions.
     replayed: BTreeSet<u32>,
     reached: GtidPosition,
     ended: bool,
     /// Time of the last transaction, in seconds since 1970.
     pub reached_s: Option<i64>,
-    /// How many were handed on.
+    /// The number of replayed transactions.
     pub transactions: u64,
 }
 
 impl Window {
-    /// All that there is.
+    /// A window that includes every transaction.
     pub fn everything() -> Self {
         Self::default()
     }
 
-    /// From where a copy is to the moment. `own`: the logs are of the host that was copied, and begin at its position.
+    /// From a backup's position to the recovery target. `own` means that the logs are from the host that was backed up,
+    /// and start at that position.
     pub fn new(position: &Position, own: bool, until: &Until) -> Result<Self, Gap> {
         let has: BTreeMap<u32, u64> = gtids(&position.gtid).map(|g| (g.domain, g.number)).collect();
         let mut last = match until {
@@ -138,12 +139,12 @@ impl Window {
         })
     }
 
-    /// Whether nothing further belongs into the copy.
+    /// Whether the recovery target has been reached.
     pub fn ended(&self) -> bool {
         self.ended
     }
 
-    /// Whether a transaction was asked for that the logs did not hold.
+    /// Whether the target names a transaction that the logs did not contain.
     ///
     /// A position may name the local domain of a Galera member, which the logs of the others lack. Such a domain does not
     /// count once the logs have passed the target in another one.
@@ -152,7 +153,7 @@ impl Window {
         !self.ended && self.last.iter().flat_map(BTreeMap::keys).any(counts)
     }
 
-    /// The last transaction of each domain, the copy's own included.
+    /// The last transaction of each domain, including those in the backup.
     pub fn gtid(&self) -> String {
         position_text(&self.reached)
     }
@@ -166,7 +167,7 @@ impl Window {
         if self.has.get(&gtid.domain).is_some_and(|has| gtid.number <= *has) {
             return false;
         }
-        // From here on the log's order counts: members of a group may number a few transactions in another one.
+        // From here on the log's order decides: group members may number a few transactions in a different order.
         self.has.remove(&gtid.domain);
         let limit = self.limits.get(&gtid.domain).copied();
         if let Some(last) = &mut self.last
@@ -188,20 +189,20 @@ impl Window {
     }
 }
 
-/// Takes a binary log's bytes and writes on what belongs into the copy.
+/// Forwards the events of a binary log that are within a [`Window`].
 pub struct Sieve<'a, W> {
     to: W,
     window: &'a mut Window,
-    /// Transactions that begin before this byte are in the copy.
+    /// Transactions that start before this offset are already in the backup.
     from: u64,
     at: u64,
-    /// Beginning of an event, until one can tell what it is.
+    /// The start of the current event, buffered until it can be classified.
     head: Vec<u8>,
     needed: usize,
-    /// What is left of the event, and whether it is handed on.
+    /// The remaining bytes of the event, and whether they are forwarded.
     rest: u64,
     passes: bool,
-    /// Whether the present transaction is.
+    /// Whether the current transaction is forwarded.
     applies: bool,
 }
 
@@ -211,22 +212,22 @@ impl<'a, W: Write> Sieve<'a, W> {
         Self { to, window, from, at: 0, head, needed: MAGIC.len(), rest: 0, passes: false, applies: false }
     }
 
-    /// The log has come to its end.
+    /// Flushes the output. Fails if the log is truncated.
     pub fn finish(mut self) -> io::Result<W> {
         if self.at == 0 || !self.head.is_empty() || self.rest > 0 {
-            return Err(odd("the file is truncated"));
+            return Err(invalid_log("the file is truncated"));
         }
         self.to.flush()?;
         Ok(self.to)
     }
 
-    /// Looks at what was gathered of an event.
-    fn judge(&mut self) -> io::Result<()> {
+    /// Classifies the buffered start of an event, or asks for more of it.
+    fn classify(&mut self) -> io::Result<()> {
         if self.at == 0 {
             if self.head != MAGIC {
-                return Err(odd("the file is not a binary log"));
+                return Err(invalid_log("the file is not a binary log"));
             }
-            return self.hand_on(MAGIC.len() as u64, true);
+            return self.begin_event(MAGIC.len() as u64, true);
         }
         let number = |from: usize, bytes: usize| {
             let of = self.head.get(from..from + bytes).unwrap_or_default();
@@ -235,7 +236,7 @@ impl<'a, W: Write> Sieve<'a, W> {
         let part = |from| u32::try_from(number(from, 4)).unwrap_or_default();
         let (kind, length) = (self.head.get(4).copied(), number(9, 4));
         if length < self.head.len() as u64 {
-            return Err(odd("an event is shorter than its header"));
+            return Err(invalid_log("an event is shorter than its header"));
         }
         let passes = match kind {
             Some(GTID) if self.head.len() < GTID_HEADER => {
@@ -248,16 +249,16 @@ impl<'a, W: Write> Sieve<'a, W> {
                 self.applies
             }
             Some(FORMAT) => true,
-            // About the log itself.
+            // These describe the log itself.
             Some(STOP | ROTATE | CHECKPOINT | GTID_LIST) => false,
-            Some(ENCRYPTION) => return Err(odd("the server encrypted it (encrypt_binlog)")),
+            Some(ENCRYPTION) => return Err(invalid_log("the server encrypted it (encrypt_binlog)")),
             _ => self.applies,
         };
-        self.hand_on(length, passes)
+        self.begin_event(length, passes)
     }
 
-    /// Decides over an event of that length.
-    fn hand_on(&mut self, length: u64, passes: bool) -> io::Result<()> {
+    /// Starts to forward or skip an event of this length.
+    fn begin_event(&mut self, length: u64, passes: bool) -> io::Result<()> {
         if passes {
             self.to.write_all(&self.head)?;
         }
@@ -283,7 +284,7 @@ impl<W: Write> Write for Sieve<'_, W> {
         let taken = bytes.len().min(self.needed - self.head.len());
         self.head.extend_from_slice(&bytes[..taken]);
         if self.head.len() == self.needed {
-            self.judge()?;
+            self.classify()?;
         }
         Ok(taken)
     }
@@ -293,7 +294,7 @@ impl<W: Write> Write for Sieve<'_, W> {
     }
 }
 
-pub(crate) fn odd(what: &str) -> io::Error {
+pub(crate) fn invalid_log(what: &str) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, format!("the binary log cannot be read: {what}"))
 }
 
@@ -333,11 +334,11 @@ mod tests {
         events.concat()
     }
 
-    /// The names that came through, and what is said of them.
+    /// The forwarded transactions, the position reached, and the window.
     fn through(position: &str, own: bool, until: &Until, from: u64) -> (Vec<String>, String, Window) {
         let mut window = Window::new(&Position::parse(position), own, until).unwrap();
         let mut sieve = Sieve::new(Vec::new(), &mut window, from);
-        // In pieces that respect no border.
+        // The chunks do not align with events.
         for piece in log().chunks(7) {
             sieve.write_all(piece).unwrap();
         }
@@ -349,7 +350,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_copy_has_is_not_applied_again() {
+    fn transactions_in_the_backup_are_not_replayed() {
         let latest = Until::Latest;
         let (names, gtid, window) = through("mariadb-bin.000004\t500\t0-1-7", false, &latest, 0);
         assert_eq!((names.join(" "), gtid.as_str()), ("0-1-8 1-2-3 0-2-9".to_owned(), "0-2-9,1-2-3"));
@@ -361,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn the_moment_is_the_end() {
+    fn replay_stops_at_the_recovery_target() {
         let until = |until: Until| through("a.000004\t500\t0-1-7", false, &until, 0);
         let (names, gtid, window) = until(Until::Time(102));
         assert_eq!((names, gtid.as_str(), window.ended()), (vec!["0-1-8".to_owned()], "0-1-8", true));
@@ -392,7 +393,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_whole_log_is_refused() {
+    fn truncated_encrypted_and_invalid_logs_are_rejected() {
         let read = |bytes: &[u8]| {
             let mut window = Window::new(&Position::default(), false, &Until::Latest).unwrap();
             let mut sieve = Sieve::new(io::sink(), &mut window, 0);

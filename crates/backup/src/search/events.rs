@@ -9,7 +9,7 @@ use std::io::{self, Read, Write};
 use flate2::read::ZlibDecoder;
 
 use super::tokens::Quoting;
-use crate::window::{ENCRYPTION, FORMAT, GTID, GTID_LIST, Gtid, GtidPosition, HEADER, MAGIC, odd};
+use crate::window::{ENCRYPTION, FORMAT, GTID, GTID_LIST, Gtid, GtidPosition, HEADER, MAGIC, invalid_log};
 
 const QUERY: u8 = 2;
 /// With `log_bin_compress`.
@@ -70,7 +70,7 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
 
     pub fn finish(self) -> io::Result<()> {
         let complete = self.has_magic && self.event.is_empty() && self.skip == 0;
-        if complete { Ok(()) } else { Err(odd("the file is truncated")) }
+        if complete { Ok(()) } else { Err(invalid_log("the file is truncated")) }
     }
 
     /// Examines the gathered bytes, or asks for more of the event.
@@ -78,21 +78,22 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
         if self.has_magic {
             let length = number(&self.event, 9, 4).and_then(|length| usize::try_from(length).ok());
             let length = length.filter(|length| *length >= HEADER);
-            let (length, kind) =
-                length.zip(self.event.get(4).copied()).ok_or_else(|| odd("an event is shorter than its header"))?;
+            let (length, kind) = length
+                .zip(self.event.get(4).copied())
+                .ok_or_else(|| invalid_log("an event is shorter than its header"))?;
             let wanted = match kind {
                 FORMAT | GTID_LIST | GTID | QUERY | COMPRESSED_QUERY => length.min(KEPT),
-                ENCRYPTION => return Err(odd("the server encrypted it (encrypt_binlog)")),
+                ENCRYPTION => return Err(invalid_log("the server encrypted it (encrypt_binlog)")),
                 _ => HEADER,
             };
             if self.event.len() < wanted {
                 self.needed = wanted;
                 return Ok(());
             }
-            self.examine(kind, length).ok_or_else(|| odd("an event is malformed"))?;
+            self.examine(kind, length).ok_or_else(|| invalid_log("an event is malformed"))?;
             self.skip = length - wanted;
         } else if self.event != MAGIC {
-            return Err(odd("the file is not a binary log"));
+            return Err(invalid_log("the file is not a binary log"));
         }
         self.event.clear();
         (self.has_magic, self.needed) = (true, HEADER);

@@ -79,7 +79,8 @@ impl<'s> Search<'s> {
         ordered
     }
 
-    /// Whether a log can change the result. Its start says nothing: a server that catches up logs older transactions.
+    /// Whether a log can change the result. Its start time is no bound: a server that catches up logs older
+    /// transactions.
     pub fn needs(&self, log: &Binlog) -> bool {
         let oldest = self.matches.keys().next().filter(|_| self.matches.len() > self.limit()).map(|key| key.at_s);
         self.filter.since_s.max(oldest).is_none_or(|at_s| log.to_s >= at_s)
