@@ -1,5 +1,5 @@
-//! A backup has whatever was acknowledged before it was asked for. A replica may be hours behind, and its copy would pass
-//! every test restore: so it first applies all that the primary has.
+//! A backup must contain every write that was acknowledged before it was requested. A replica may be hours behind and
+//! its backup would still pass a test restore, so it first catches up with the primary.
 
 use std::collections::BTreeMap;
 use std::thread::sleep;
@@ -15,30 +15,30 @@ use wire::Note;
 
 use super::{live, others, progress};
 
-const PAUSE: Duration = Duration::from_millis(250);
-const ANSWER: Duration = Duration::from_secs(2);
-/// For a replica that is at work: one large transaction shows no progress until it ends.
-const LAGGING: Duration = Duration::from_secs(3600);
-/// For one that is not.
-const HALTED: Duration = Duration::from_secs(20);
-const FAILOVER: Duration = Duration::from_secs(8);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const SOURCE_TIMEOUT: Duration = Duration::from_secs(2);
+/// For a replica that is applying: one large transaction shows no progress until it ends.
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(3600);
+/// For a replica that is neither receiving nor applying.
+const STALL_TIMEOUT: Duration = Duration::from_secs(20);
+const FAILOVER_GRACE: Duration = Duration::from_secs(8);
 
 /// A row of `SHOW SLAVE STATUS`.
 type Source = BTreeMap<String, String>;
 
-/// What the local server has.
+/// How complete the local server's data is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Has {
+pub(super) enum Completeness {
     All,
-    /// It found no primary: it is the last host, or cut off from one that goes on.
-    WhatItReceived,
+    /// There is no reachable primary: this is the last host, or it is partitioned from one that still runs.
+    ReceivedOnly,
 }
 
-/// Returns when the local server has what the primary has now; where there is no primary, what it can still apply.
-/// That may take long, so callers take their turn afterwards where they can: a restore may be urgent.
-pub(super) fn catch_up() -> Result<Has, Error> {
+/// Waits until the local server has the primary's current data or, without a primary, has applied all that it can. This
+/// may take long, so callers take the backup lock afterwards if possible: a restore may be urgent.
+pub(super) fn catch_up() -> Result<Completeness, Error> {
     if others::is_replicated() {
-        return with_the_primary();
+        return catch_up_with_primary();
     }
     let mut session = live::session()?;
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? == Some(1) {
@@ -53,14 +53,14 @@ pub(super) fn catch_up() -> Result<Has, Error> {
             return Err(Error::Noted(Note::new("backup-member-diverged")));
         }
     }
-    Ok(Has::All)
+    Ok(Completeness::All)
 }
 
 fn is_galera_writer(session: &mut Session) -> Result<bool, Error> {
     Ok(writer::read(session)?.map(|row| row.host) == host_database::agent::host_name())
 }
 
-fn with_the_primary() -> Result<Has, Error> {
+fn catch_up_with_primary() -> Result<Completeness, Error> {
     let begun = Instant::now();
     let (mut goal, mut reached, mut halted) = (None, None, Duration::ZERO);
     loop {
@@ -71,14 +71,14 @@ fn with_the_primary() -> Result<Has, Error> {
             Ok((session.writable()?, source, applied))
         })?;
         if writable {
-            return Ok(Has::All);
+            return Ok(Completeness::All);
         }
         let runs = |thread: &str| source.get(thread).is_some_and(|state| state == "Yes");
         let has = |wanted: &Position| applied.as_ref().is_some_and(|applied| applied.covers(wanted));
         let primary = position_of(&source);
         let answers = primary.is_some();
         goal = goal.or(primary);
-        let alone = !answers && !another_leads();
+        let alone = !answers && !is_other_host_leader();
         // Without a primary this may be the last copy, and an imperfect backup is better than none.
         if !alone && divergence::is_known(DATA.as_ref()) {
             return Err(Error::Noted(Note::new("backup-replica-diverged")));
@@ -86,22 +86,22 @@ fn with_the_primary() -> Result<Has, Error> {
         let received = source.get("gtid_io_pos").and_then(|received| received.parse().ok());
         let applies = runs("slave_sql_running") && !received.as_ref().is_none_or(has);
         if goal.as_ref().is_some_and(has) {
-            return Ok(Has::All);
+            return Ok(Completeness::All);
         }
-        // Not at the first look: a failover has no primary either.
-        if alone && !applies && halted > FAILOVER {
-            return Ok(Has::WhatItReceived);
+        // Wait first, because there is no primary during a failover either.
+        if alone && !applies && halted > FAILOVER_GRACE {
+            return Ok(Completeness::ReceivedOnly);
         }
         progress::stage("catch-up");
-        sleep(PAUSE);
+        sleep(POLL_INTERVAL);
         if applied != reached && (goal.is_some() || alone) {
             halted = Duration::ZERO;
         } else if !(applies || (answers && runs("slave_io_running") && runs("slave_sql_running"))) {
-            // Summed up: the agent starts a failed thread again each second.
+            // Cumulative, because the agent restarts a failed thread every second.
             halted += looked.elapsed();
         }
         reached = applied;
-        if halted > HALTED || begun.elapsed() > LAGGING {
+        if halted > STALL_TIMEOUT || begun.elapsed() > CATCH_UP_TIMEOUT {
             return Err(Error::Noted(Note::new("backup-replica-behind")));
         }
     }
@@ -111,17 +111,17 @@ fn position(session: &mut Session, variable: &str) -> Option<Position> {
     session.first::<String>(&format!("SELECT @@GLOBAL.{variable}")).ok()??.parse().ok()
 }
 
-/// How far the source's log goes, asked the way the replica itself connects. What agents report is up to a second old.
+/// Queries the source's log position with the replica's own login. The agents' reports are up to a second old.
 fn position_of(source: &Source) -> Option<Position> {
     let way = source_login(source)?;
-    position(&mut Session::open_reserved(&way, ANSWER).ok()?, "gtid_binlog_pos")
+    position(&mut Session::open_reserved(&way, SOURCE_TIMEOUT).ok()?, "gtid_binlog_pos")
 }
 
 /// Whether this replica refuses backups because its data differs from the primary's.
 pub(crate) fn is_diverged() -> bool {
-    divergence::is_known(DATA.as_ref()) && another_leads()
+    divergence::is_known(DATA.as_ref()) && is_other_host_leader()
 }
 
-fn another_leads() -> bool {
+fn is_other_host_leader() -> bool {
     agent::status().is_ok_and(|seen| seen.coordinated && seen.leader.is_some_and(|leader| leader != seen.host))
 }

@@ -17,23 +17,23 @@ use wire::sql::quoted_string;
 use super::code::{Code, Kind, Place};
 use super::live;
 use super::script::OnRejection;
-use super::staged::{Left, Phase, Staged};
+use super::staged::{LoadRecord, Phase, Staged};
 
-/// How long one try waits for clients that use the tables; whoever comes meanwhile waits behind it.
-const TRY_S: u32 = 5;
-/// How long one step of the end waits for them.
-pub(super) const END_S: u32 = 60;
-const PAUSE: Duration = Duration::from_secs(2);
-/// How long it is tried.
-const PATIENCE: Duration = Duration::from_secs(90);
+/// How long one swap attempt waits for clients that use the tables. New queries queue behind it.
+const SWAP_LOCK_WAIT_S: u32 = 5;
+/// The lock wait timeout of the other steps.
+pub(super) const LOCK_WAIT_S: u32 = 60;
+const RETRY_INTERVAL: Duration = Duration::from_secs(2);
+/// How long the swap is retried.
+const SWAP_TIMEOUT: Duration = Duration::from_secs(90);
 
-/// A table's live name, and the one that it has among those that wait or have gone.
+/// A table's live name, and its name in a staging schema.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Move {
     pub schema: String,
     pub table: String,
     pub aside: String,
-    /// In which of the load's schemas.
+    /// The index of its staging schema.
     #[serde(default)]
     pub place: usize,
 }
@@ -47,22 +47,22 @@ impl Move {
 
 /// A live schema in which tables change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Home {
+pub(super) struct SchemaChange {
     pub schema: String,
-    /// It was not there, and gets this character set and collation; of one that is replaced they change.
+    /// The load creates the schema. `charset` is set on a new schema, and changed on a replaced one.
     pub made: bool,
     pub charset: Option<(String, String)>,
-    /// Its comment, where the schema comes as a whole.
+    /// Its comment, if the whole schema is loaded.
     #[serde(default)]
     pub comment: Option<String>,
-    /// Only these tables change, and of all else only their triggers.
+    /// If set, only these tables and their triggers change.
     pub tables: Option<Vec<String>>,
     pub before: Code,
     pub after: Code,
 }
 
-impl Home {
-    /// As they stand behind the schema's name.
+impl SchemaChange {
+    /// The options of `CREATE DATABASE` or `ALTER DATABASE`.
     fn options(&self) -> String {
         let charset = self.charset.as_ref().map(character_set).unwrap_or_default();
         let comment = self.comment.as_ref().map(|text| format!(" COMMENT {}", quoted_string(text))).unwrap_or_default();
@@ -75,17 +75,17 @@ impl Home {
     }
 }
 
-/// What somebody asked for: who asks the same again means the same.
+/// A restore request. An equal request is treated as a retry.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Asked {
+pub(super) struct LoadRequest {
     pub backup: String,
     pub until: Until,
     pub load: Load,
 }
 
-/// A column whose default takes a number of a sequence.
+/// A column whose default uses a sequence.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) struct Numbered {
+pub(super) struct SequenceDefault {
     pub schema: String,
     pub table: String,
     pub column: String,
@@ -93,7 +93,7 @@ pub(super) struct Numbered {
     pub default: String,
 }
 
-impl Numbered {
+impl SequenceDefault {
     fn ensure(&self, session: &mut Session) -> Result<(), Error> {
         let place = format!("{}.{}", quote(&self.schema), quote(&self.table));
         let column = quote(&self.column);
@@ -104,22 +104,23 @@ impl Numbered {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Change {
-    pub asked: Asked,
-    /// What is answered once it is done.
+    pub asked: LoadRequest,
+    /// The reply to send when the change is complete.
     pub restored: Restored,
     pub come: Vec<Move>,
     pub go: Vec<Move>,
-    pub homes: Vec<Home>,
-    /// Of tables that stay, into those that change.
+    pub homes: Vec<SchemaChange>,
+    /// Foreign keys from unchanged tables to replaced ones.
     pub keys: Vec<Key>,
-    /// Of the tables that come, which do not bring them along.
+    /// Foreign keys of the loaded tables that must be created after the swap.
     pub own_keys: Vec<Key>,
-    /// Of tables that go, into those that stay: there they would forbid clients to delete rows.
+    /// Foreign keys from replaced tables to unchanged ones. If left in place, they would stop clients from deleting
+    /// rows.
     #[serde(default)]
     pub gone_keys: Vec<Key>,
     #[serde(default)]
-    pub numbered: Vec<Numbered>,
-    /// Statements that let accounts into a schema that is new.
+    pub numbered: Vec<SequenceDefault>,
+    /// `GRANT` statements for a new schema.
     pub grants: Vec<String>,
     /// Empty in the records of releases up to 5afc82c0, which dropped the old triggers first.
     #[serde(default)]
@@ -144,7 +145,7 @@ pub(super) enum Outcome {
 }
 
 impl Change {
-    /// Whether clients may miss something between the change of places and its end.
+    /// Whether clients may find objects missing between the swap and the end of the change.
     fn disturbs(&self) -> bool {
         let keys = [&self.keys, &self.own_keys, &self.gone_keys].iter().any(|keys| !keys.is_empty());
         keys || !self.numbered.is_empty() || self.homes.iter().any(|h| h.before.differs(&h.after))
@@ -167,7 +168,7 @@ impl Change {
         for home in self.homes.iter().filter(|h| h.made) {
             session.change(&format!("CREATE DATABASE IF NOT EXISTS {}{}", quote(&home.schema), home.options()))?;
         }
-        session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {END_S}"))?;
+        session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {LOCK_WAIT_S}"))?;
         self.swap.prepare(session)?;
         if self.disturbs() {
             staged.enter(session, false, Phase::Changing)?;
@@ -187,7 +188,7 @@ impl Change {
     }
 
     /// Those of `tables` that have triggers in the code of their schema.
-    fn with_triggers(&self, tables: &[Move], code: impl Fn(&Home) -> &Code) -> Vec<Name> {
+    fn with_triggers(&self, tables: &[Move], code: impl Fn(&SchemaChange) -> &Code) -> Vec<Name> {
         let has_triggers = |table: &&Move| {
             self.homes.iter().any(|home| home.schema == table.schema && code(home).has_triggers_on(&table.table))
         };
@@ -196,20 +197,20 @@ impl Change {
 
     /// Creates what could not move with the tables. `now` is the present code of each schema.
     fn complete(&self, session: &mut Session, staged: &Staged, now: &[Code]) -> Result<(), Error> {
-        // A view may call a function as an account that must have its rights by then.
+        // A view may call a function as an account that needs its privileges by then.
         self.grants.iter().try_for_each(|grant| session.change(grant).map(drop))?;
         self.numbered.iter().try_for_each(|column| column.ensure(session))?;
         self.keys.iter().chain(&self.own_keys).try_for_each(|key| key.ensure(session))?;
         let nothing = Code::default();
-        // Views may look into other schemas, whose functions must be there by then.
+        // Views may refer to other schemas, whose functions must exist by then.
         for kinds in Code::ROUNDS {
             if kinds.contains(&Kind::Views) {
                 self.swap.release(session)?;
             }
             for (home, now) in self.homes.iter().zip(now) {
-                // Beside loaded tables everything stays that was there; in place of a schema comes the restored one.
+                // Existing objects are dropped only if the load replaces live data.
                 let given_up = if self.asked.load.replace { &home.before } else { &nothing };
-                now.become_in(session, (&home.schema, kinds), &home.after, given_up, OnRejection::Fail)?;
+                now.reconcile_in(session, (&home.schema, kinds), &home.after, given_up, OnRejection::Fail)?;
             }
         }
         for home in &self.homes {
@@ -223,7 +224,7 @@ impl Change {
 
     /// Settles a change that has failed because of `cause`. It uses a new session, because the old one may be gone.
     pub fn recover(&self, staged: &Staged, cause: Note) -> Outcome {
-        let settled = live::patient_session().and_then(|mut session| match staged.find(&mut session)? {
+        let settled = live::long_session().and_then(|mut session| match staged.find(&mut session)? {
             Some(left) => self.settle(&mut session, &left),
             None => Ok(false),
         });
@@ -236,12 +237,12 @@ impl Change {
 
     /// Ends a change that failed or was interrupted: it is completed if the tables were swapped and the rest can follow,
     /// and otherwise rolled back. Returns whether the restored tables are live.
-    pub fn settle(&self, session: &mut Session, left: &Left) -> Result<bool, Error> {
+    pub fn settle(&self, session: &mut Session, left: &LoadRecord) -> Result<bool, Error> {
         let staged = &left.staged;
         if left.changed && matches!(left.phase, Phase::Done | Phase::Kept) {
             return Ok(true);
         }
-        session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {END_S}"))?;
+        session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {LOCK_WAIT_S}"))?;
         match (left.changed, &self.rollback) {
             (true, None) => {
                 self.swap.clear(session)?;
@@ -296,7 +297,7 @@ impl Change {
     }
 
     /// Swaps the tables back, with everything that belongs to them.
-    fn roll_back(&self, session: &mut Session, left: &Left, rollback: &Swap) -> Result<(), Error> {
+    fn roll_back(&self, session: &mut Session, left: &LoadRecord, rollback: &Swap) -> Result<(), Error> {
         if left.changed {
             rollback.prepare(session)?;
             self.commit(session, rollback, (left.staged.mark(true), left.staged.mark(false)))?;
@@ -310,7 +311,7 @@ impl Change {
             for home in &self.homes {
                 // An old object that was already broken must not keep the tables guarded. The safety backup has it.
                 let now = home.code(session)?;
-                now.become_in(session, (&home.schema, kinds), &home.before, &home.after, OnRejection::Continue)?;
+                now.reconcile_in(session, (&home.schema, kinds), &home.before, &home.after, OnRejection::Continue)?;
             }
         }
         Ok(())
@@ -320,11 +321,11 @@ impl Change {
     fn commit(&self, session: &mut Session, swap: &Swap, marker: (String, String)) -> Result<(), Error> {
         let begun = Instant::now();
         loop {
-            match swap.commit(session, marker.clone(), &self.keys, TRY_S) {
-                Err(trouble) if trouble.is_lock_conflict() && begun.elapsed() > PATIENCE => {
-                    return Err(Error::Noted(Note::new("backup-load-held").with("seconds", PATIENCE.as_secs())));
+            match swap.commit(session, marker.clone(), &self.keys, SWAP_LOCK_WAIT_S) {
+                Err(trouble) if trouble.is_lock_conflict() && begun.elapsed() > SWAP_TIMEOUT => {
+                    return Err(Error::Noted(Note::new("backup-load-held").with("seconds", SWAP_TIMEOUT.as_secs())));
                 }
-                Err(trouble) if trouble.is_lock_conflict() => std::thread::sleep(PAUSE),
+                Err(trouble) if trouble.is_lock_conflict() => std::thread::sleep(RETRY_INTERVAL),
                 committed => return Ok(committed?),
             }
         }
@@ -335,7 +336,7 @@ fn ends(key: &Key) -> [Name; 2] {
     [Name::new(&key.schema, &key.table), Name::new(&key.to_schema, &key.to_table)]
 }
 
-/// As it stands behind a schema's name.
+/// The clause for `CREATE DATABASE` or `ALTER DATABASE`.
 pub(super) fn character_set((charset, collation): &(String, String)) -> String {
     format!(" CHARACTER SET {charset} COLLATE {collation}")
 }

@@ -1,4 +1,4 @@
-//! Looking at what was restored: every table is read and checked, every row counted.
+//! Verifies the restored data: checks every table and counts its rows.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use host_system::Error;
 use wire::backup::RestoredSchema;
 use wire::{Note, code};
 
-/// What a server makes up itself.
+/// Schemas that the server generates itself.
 const NOT_DATA: &str = "('information_schema', 'performance_schema', 'sys')";
 
 pub(super) struct Checked {
@@ -15,7 +15,7 @@ pub(super) struct Checked {
     pub tables: u64,
 }
 
-/// The row that was written before the backup is in it.
+/// Checks that the restored data has the canary row that was written before the backup.
 pub(super) fn canary(session: &mut Session, name: &str) -> Result<(), Error> {
     let query = format!("SELECT COUNT(*) FROM quorate.backup_canary WHERE name = {}", literal(name));
     match session.first::<u64>(&query) {
@@ -24,7 +24,7 @@ pub(super) fn canary(session: &mut Session, name: &str) -> Result<(), Error> {
     }
 }
 
-/// Checks every table; the first that is not whole is the error.
+/// Checks every table, and fails at the first damaged one.
 pub(super) fn check(session: &mut Session) -> Result<Checked, Error> {
     let tables: Vec<(String, String)> = session.rows(&format!(
         "SELECT table_schema, table_name FROM information_schema.tables \
@@ -47,7 +47,7 @@ pub(super) fn check(session: &mut Session) -> Result<Checked, Error> {
     Ok(Checked { schemas: schemas.into_iter().map(schema).collect(), tables: tables.len() as u64 })
 }
 
-/// Rows of a table, counted one by one.
+/// The exact row count.
 fn rows(session: &mut Session, quoted: &str) -> Result<u64, Error> {
     Ok(session.first(&format!("SELECT COUNT(*) FROM {quoted}"))?.unwrap_or(0))
 }

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use super::script::{self, OnRejection};
 
-/// In the order in which they are made: writes need triggers at once, views may call functions, and events begin to act.
+/// In order of creation: writes need triggers immediately, views may call functions, and events start to run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) enum Kind {
@@ -31,15 +31,15 @@ struct Part {
     /// The tables of the triggers. Releases up to 5afc82c0 did not record them.
     #[serde(default)]
     tables: BTreeSet<String>,
-    /// The script's bytes, each as the character of its number: texts of old clients need not be UTF-8.
+    /// The script's bytes, one character per byte: definitions from old clients may not be UTF-8.
     script: String,
 }
 
-/// Of one schema, or of some of its tables, whose triggers these are.
+/// The objects of one schema, or the triggers of some of its tables.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Code(Vec<(Kind, Part)>);
 
-/// Where it is read: a server by its socket, one schema there, of which all or the triggers of some tables.
+/// What to read: a schema on the server at `socket`. With `tables`, only the triggers of those tables.
 pub(super) struct Place<'a> {
     pub socket: &'a str,
     pub schema: &'a str,
@@ -50,7 +50,7 @@ impl Code {
     /// Each round is created in all schemas before the next begins. Writes need only the first.
     pub const ROUNDS: [&[Kind]; 2] = [&[Kind::Triggers, Kind::Routines], &[Kind::Views, Kind::Events]];
 
-    /// Reads it. The views that refer to what is not there cannot be recreated by anybody: their names.
+    /// Also returns the names of the views that refer to missing objects, and so cannot be recreated.
     pub fn read(session: &mut Session, place: &Place<'_>) -> Result<(Self, Vec<String>), Error> {
         let mut parts = Vec::new();
         let mut unsound = Vec::new();
@@ -120,16 +120,17 @@ impl Code {
         self.0.iter().any(|(_, part)| part.tables.contains(table))
     }
 
-    /// Whether a schema with the one lacks something of the other until that was made: always, where there are triggers,
-    /// for they go with their tables.
+    /// Whether objects must be created to get from `self` to `wanted`. Always true if there are triggers, because they
+    /// leave with their tables.
     pub fn differs(&self, wanted: &Self) -> bool {
         Kind::ALL.into_iter().any(|kind| self.part(kind) != wanted.part(kind))
             || !self.part(Kind::Triggers).names.is_empty()
     }
 
-    /// Makes a schema that has `self` have `wanted`, without what it had of `known` alone. What is the same in both stays
-    /// untouched, so nobody misses it for a moment; what somebody else made stays too. Only of these kinds.
-    pub fn become_in(
+    /// Changes a schema's objects of these kinds from `self` to `wanted`. An unwanted object is dropped only if it is
+    /// in `known`, so those that others created remain. An unchanged kind is not touched, so clients never miss its
+    /// objects.
+    pub fn reconcile_in(
         &self,
         session: &mut Session,
         (schema, kinds): (&str, &[Kind]),
@@ -152,7 +153,7 @@ impl Code {
         Ok(())
     }
 
-    /// Makes what a schema that has `self` lacks of `wanted`.
+    /// Creates the objects of `wanted` that a schema with `self` lacks.
     pub fn complete_in(&self, session: &mut Session, schema: &str, wanted: &Self) -> Result<(), Error> {
         let lacking = |kind: &Kind| !wanted.part(*kind).names.is_subset(&self.part(*kind).names);
         let scripts: Vec<String> = Kind::ALL.into_iter().filter(lacking).map(|k| wanted.part(k).script).collect();
@@ -166,7 +167,7 @@ impl Code {
     }
 }
 
-/// Packages are known only to a session that speaks as Oracle's.
+/// Packages exist only in a session with `sql_mode = 'ORACLE'`.
 fn drop_in(session: &mut Session, schema: &str, one: &(String, String)) -> Result<(), Error> {
     if !one.0.starts_with("PACKAGE") {
         session.change(&drop_statement(schema, one))?;

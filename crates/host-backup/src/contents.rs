@@ -1,5 +1,5 @@
-//! Which tables a backup has, beside it and closed like it: so it can be said which one has what another lacks, without
-//! restoring them all.
+//! The list of a backup's tables, encrypted and stored next to it. It shows which backup has a missing table without
+//! restoring any.
 
 use std::collections::BTreeSet;
 
@@ -15,10 +15,10 @@ use super::{live, sealing, whose};
 
 /// The kind of the object.
 pub(super) const KIND: &str = "tables";
-/// The backups that are asked at most, the latest first.
-const ASKED: usize = 60;
+/// The maximum number of backups to search, newest first.
+const SEARCH_LIMIT: usize = 60;
 
-/// Writes down what is about to be backed up.
+/// Stores the list of the tables that are about to be backed up.
 pub(super) fn write(context: &Context, name: &BackupName) -> Result<(), Error> {
     let tables = read_live(&mut live::session()?)?;
     let bytes = serde_json::to_vec(&tables).map_err(|e| Error::Damaged(e.to_string()))?;
@@ -33,19 +33,19 @@ fn read_live(session: &mut Session) -> Result<BTreeSet<(String, String)>, Error>
     Ok(tables.into_iter().collect())
 }
 
-/// Its tables; `None` where nobody wrote them down, or the keys do not open it.
+/// The backup's tables. `None` if there is no list, or the keys do not decrypt it.
 fn of(context: &Context, name: &BackupName, keys: &Secret) -> Option<BTreeSet<(String, String)>> {
     let object = name.object(KIND);
-    let identity = whose::opener_of(context, &object, keys).ok()??;
+    let identity = whose::find_object_key(context, &object, keys).ok()??;
     let mut bytes = Vec::new();
     seal::open(context.target.read(&object).ok()?, &object, &identity, &mut bytes).ok()?;
     serde_json::from_slice(&bytes).ok()
 }
 
-/// The schema or the first table that is wanted and lacking, as a person names it.
-fn lacking(load: &Load, tables: &BTreeSet<(String, String)>) -> Option<String> {
+/// The display name of the first requested schema or table that is missing.
+fn first_missing(load: &Load, tables: &BTreeSet<(String, String)>) -> Option<String> {
     match &load.piece {
-        // A schema without any table is not among these.
+        // A schema without tables is not in the list.
         Piece::Schema { .. } | Piece::Schemas(_) => {
             let schemas = load.piece.schemas().into_iter().map(|(schema, _)| schema.to_owned());
             schemas.into_iter().find(|schema| !tables.iter().any(|(s, _)| s == schema))
@@ -57,7 +57,8 @@ fn lacking(load: &Load, tables: &BTreeSet<(String, String)>) -> Option<String> {
     }
 }
 
-/// Refuses at once what a backup as such does not have, where another one does: that is known without restoring either.
+/// Fails early if the backup lacks a requested table or schema that another backup has. Applies only without log
+/// replay.
 pub(super) fn admit(
     context: &Context,
     name: &BackupName,
@@ -65,13 +66,15 @@ pub(super) fn admit(
     load: &Load,
     keys: &Secret,
 ) -> Result<(), Error> {
-    let Some(what) = of(context, name, keys).filter(|_| *until == Until::Backup).and_then(|t| lacking(load, &t)) else {
+    let Some(what) = of(context, name, keys).filter(|_| *until == Until::Backup).and_then(|t| first_missing(load, &t))
+    else {
         return Ok(());
     };
-    elsewhere(context, name, load, keys).map_or(Ok(()), |found| Err(in_another(&what, name, &found)))
+    find_other_backup(context, name, load, keys).map_or(Ok(()), |found| Err(in_another(&what, name, &found)))
 }
 
-/// Says of something that was not there at the moment where it is to be had, as far as that is known.
+/// Improves the error for a table or schema that is missing at the recovery target: it names a backup that has it, if
+/// one is known.
 pub(super) fn explain(context: &Context, name: &BackupName, load: &Load, keys: &Secret, error: Error) -> Error {
     let what = match &error {
         Error::Noted(note) if note.code == code::BACKUP_LOAD_NO_TABLE => note.args.get("table").cloned(),
@@ -79,10 +82,10 @@ pub(super) fn explain(context: &Context, name: &BackupName, load: &Load, keys: &
         _ => None,
     };
     let Some(what) = what else { return error };
-    if of(context, name, keys).is_some_and(|tables| lacking(load, &tables).is_none()) {
+    if of(context, name, keys).is_some_and(|tables| first_missing(load, &tables).is_none()) {
         return Error::Noted(Note::new("backup-load-gone-by-then").with("what", what).with("backup", name));
     }
-    elsewhere(context, name, load, keys).map_or(error, |found| in_another(&what, name, &found))
+    find_other_backup(context, name, load, keys).map_or(error, |found| in_another(&what, name, &found))
 }
 
 fn in_another(what: &str, name: &BackupName, found: &str) -> Error {
@@ -90,12 +93,13 @@ fn in_another(what: &str, name: &BackupName, found: &str) -> Error {
     Error::Noted(note.with("found", found))
 }
 
-/// The latest other backup that has all that is wanted.
-fn elsewhere(context: &Context, name: &BackupName, load: &Load, keys: &Secret) -> Option<String> {
+/// The latest other backup that has everything requested.
+fn find_other_backup(context: &Context, name: &BackupName, load: &Load, keys: &Secret) -> Option<String> {
     let backups = context.backups().ok()?;
     let others = backups.iter().rev().filter(|b| b.failed.is_none() && b.record.name != name.to_string());
-    let mut others = others.take(ASKED).filter_map(|b| BackupName::parse(&b.record.name));
-    let found = others.find(|other| of(context, other, keys).is_some_and(|tables| lacking(load, &tables).is_none()));
+    let mut others = others.take(SEARCH_LIMIT).filter_map(|b| BackupName::parse(&b.record.name));
+    let found =
+        others.find(|other| of(context, other, keys).is_some_and(|tables| first_missing(load, &tables).is_none()));
     found.map(|other| other.to_string())
 }
 
@@ -106,11 +110,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_lacking_is_named_as_it_was_asked_for() {
+    fn the_missing_schema_or_table_is_named_as_requested() {
         let tables: BTreeSet<_> = [("shop", "orders"), ("shop", "items")].map(|(s, t)| (s.into(), t.into())).into();
         let schema = |name: &str| Piece::Schema { schema: name.into(), under: "x".into() };
         let table = |name: &str| LoadTable { schema: "shop".into(), table: name.into(), under: "x".into() };
-        let lacks = |piece| lacking(&Load { piece, replace: false, accounts: vec![] }, &tables);
+        let lacks = |piece| first_missing(&Load { piece, replace: false, accounts: vec![] }, &tables);
         assert_eq!([lacks(schema("shop")), lacks(schema("web"))], [None, Some("web".into())]);
         let both = Piece::Tables(vec![table("items"), table("order")]);
         assert_eq!([lacks(Piece::Tables(vec![table("items")])), lacks(both)], [None, Some("shop.order".into())]);

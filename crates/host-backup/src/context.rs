@@ -1,4 +1,4 @@
-//! What this host was told about backups, and what lies at the target.
+//! This host's backup configuration, the listing of the target, and the host-local locks.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -18,7 +18,7 @@ use wire::backup::{
 use super::target::Target;
 
 /// Records are a few hundred bytes.
-const LONGEST_RECORD: u64 = 64 << 10;
+const MAX_RECORD_BYTES: u64 = 64 << 10;
 
 pub(super) struct Context {
     pub config: BackupConfig,
@@ -27,7 +27,7 @@ pub(super) struct Context {
 }
 
 impl Context {
-    /// What the component `backup` wrote here.
+    /// Reads the files that the `backup` component wrote.
     pub fn load() -> Result<Self, Error> {
         let config: BackupConfig = read(Path::new(CONFIG))?;
         let credentials: Credentials = read(Path::new(CREDENTIALS))?;
@@ -37,19 +37,19 @@ impl Context {
         Ok(Self { config, credentials, target })
     }
 
-    /// This cluster, among those that had its name. `proven`: a key has shown which older backups are its own.
+    /// This cluster's identity. `proven` means that a key has shown which older backups are its own.
     pub fn own(&self, proven: bool) -> Own<'_> {
         Own { cluster: self.credentials.cluster.as_deref(), unproven: !proven && !self.credentials.inherited }
     }
 
-    /// Every whole backup, oldest first.
+    /// Every complete backup, oldest first.
     pub fn backups(&self) -> Result<Vec<ListedBackup>, Error> {
         let objects = self.target.list("base/")?;
         let verified: BTreeSet<BackupName> = kind(&objects, "verified").collect();
         let failed: BTreeSet<BackupName> = kind(&objects, "failed").collect();
         let mut backups = Vec::new();
         for name in kind(&objects, "json") {
-            // Damaged by somebody: it is not a backup of ours.
+            // A damaged record is not treated as a backup.
             let Ok(record) = self.json::<BackupRecord>(&name.object("json")) else { continue };
             if record.name != name.to_string() {
                 continue;
@@ -64,13 +64,13 @@ impl Context {
         Ok(backups)
     }
 
-    /// When this cluster's backups that are whole or being made were begun.
+    /// The start times of this cluster's complete and running backups.
     pub fn begun(&self) -> Result<Vec<i64>, Error> {
         let whole = self.backups()?.into_iter().filter(|b| !b.of_another && !b.record.is_safety());
         let mut begun: Vec<i64> = whole.map(|b| b.record.begun_s).collect();
         for name in kind(&self.target.list("base/")?, "begun") {
-            // Ended in the meantime, it is no longer there.
-            let of = self.target.get(&name.object("begun"), LONGEST_RECORD).unwrap_or_default();
+            // The marker is gone if the backup has just ended.
+            let of = self.target.get(&name.object("begun"), MAX_RECORD_BYTES).unwrap_or_default();
             if of == self.mark() || of.is_empty() {
                 begun.push(name.begun_s);
             }
@@ -78,7 +78,7 @@ impl Context {
         Ok(begun)
     }
 
-    /// What says of a backup that is being made or removed whose it is.
+    /// The content of a `begun` marker: the cluster that is taking or removing the backup.
     pub fn mark(&self) -> &[u8] {
         self.credentials.cluster.as_deref().unwrap_or_default().as_bytes()
     }
@@ -98,7 +98,7 @@ impl Context {
     }
 
     fn json<T: DeserializeOwned>(&self, object: &str) -> Result<T, Error> {
-        let bytes = self.target.get(object, LONGEST_RECORD)?;
+        let bytes = self.target.get(object, MAX_RECORD_BYTES)?;
         serde_json::from_slice(&bytes).map_err(|e| Error::Damaged(format!("{object} is damaged: {e}")))
     }
 }
@@ -116,33 +116,33 @@ fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
     serde_json::from_slice(&bytes).map_err(|e| Error::Damaged(format!("{} is damaged: {e}", path.display())))
 }
 
-/// One backup or restoration at a time on a host; held for as long as the value lives, and no longer than the process.
-pub(super) fn turn() -> Result<OwnedFd, Error> {
+/// Takes the lock that allows one backup or restore per host. It is released on drop, or when the process exits.
+pub(super) fn try_lock_database() -> Result<OwnedFd, Error> {
     locked("backup.lock", FlockOperation::NonBlockingLockExclusive)?
         .ok_or_else(|| Note::new("backup-busy").into_error())
 }
 
-/// Like [`turn`], waited for: nobody would start a scheduled backup again.
-pub(super) fn awaited_turn() -> Result<OwnedFd, Error> {
-    awaited("backup.lock")
+/// Like [`try_lock_database`], but waits, because a scheduled backup is not retried.
+pub(super) fn lock_database() -> Result<OwnedFd, Error> {
+    wait_for_lock("backup.lock")
 }
 
-/// The same for the shared files, whose backup does not wait for the database's.
-pub(super) fn files_turn() -> Result<OwnedFd, Error> {
+/// The lock for the shared files, whose backup does not wait for the database's.
+pub(super) fn try_lock_files() -> Result<OwnedFd, Error> {
     locked("files.lock", FlockOperation::NonBlockingLockExclusive)?.ok_or_else(|| Note::new("backup-busy").into_error())
 }
 
-/// The same for shipping logs and snapshots, which takes a moment.
-pub(super) fn shipping() -> Result<OwnedFd, Error> {
-    awaited("ship.lock")
+/// Waits for the lock for archiving logs and snapshots, which is held only briefly.
+pub(super) fn lock_archiving() -> Result<OwnedFd, Error> {
+    wait_for_lock("ship.lock")
 }
 
-/// The same for the status: both timers go off in the same second.
-pub(super) fn noting() -> Result<OwnedFd, Error> {
-    awaited("backup-status.lock")
+/// Waits for the lock on the status file: both timers fire in the same second.
+pub(super) fn lock_status() -> Result<OwnedFd, Error> {
+    wait_for_lock("backup-status.lock")
 }
 
-fn awaited(name: &str) -> Result<OwnedFd, Error> {
+fn wait_for_lock(name: &str) -> Result<OwnedFd, Error> {
     locked(name, FlockOperation::LockExclusive)?.ok_or_else(|| Note::new("backup-busy").into_error())
 }
 

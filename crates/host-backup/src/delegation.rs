@@ -14,7 +14,7 @@ use wire::Note;
 use wire::backup::AWAITS_WRITER;
 
 use super::change::{Change, Outcome};
-use super::staged::{self, Alive, Left, SILENCE, Staged};
+use super::staged::{self, HEARTBEAT_TIMEOUT, HeartbeatGuard, LoadRecord, Staged};
 use super::{live, progress};
 
 // No owner is a host's name, because that host would take the load for its own abandoned one.
@@ -22,11 +22,11 @@ const OFFERED: &str = "(offered)";
 /// Offered after a writer has begun.
 const ORPHANED: &str = "(orphaned)";
 const RETURNED: &str = "(returned)";
-/// Shorter than [`SILENCE`], because an offered load has no heartbeat.
+/// Shorter than [`HEARTBEAT_TIMEOUT`], because an offered load has no heartbeat.
 const OFFER_LIMIT: Duration = Duration::from_secs(12);
 /// For how long the local member may fail queries. The swap aborts some, and so does the loss of the writer.
 const ERROR_LIMIT: Duration = Duration::from_secs(60);
-const PAUSE: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// `host` owns the load, and its heartbeat must not run meanwhile.
 pub(super) fn delegate(staged: &Staged, host: &str) -> Outcome {
@@ -37,11 +37,11 @@ pub(super) fn delegate(staged: &Staged, host: &str) -> Outcome {
         match live::session().and_then(|mut session| handover.advance(&mut session)) {
             Ok(Some(outcome)) => return outcome,
             Ok(None) => last_success = Instant::now(),
-            // The writer may still be at work, so nothing is rolled back.
+            // The writer may still be working, so nothing is rolled back.
             Err(error) if last_success.elapsed() > ERROR_LIMIT => return Outcome::Interrupted(error.note()),
             Err(_) => {}
         }
-        std::thread::sleep(PAUSE);
+        std::thread::sleep(POLL_INTERVAL);
     }
 }
 
@@ -69,21 +69,21 @@ impl Handover<'_> {
             OFFERED if waited > OFFER_LIMIT => Outcome::RolledBack(unavailable),
             ORPHANED if waited > OFFER_LIMIT => Outcome::Interrupted(unavailable),
             OFFERED | ORPHANED => return Ok(None),
-            _ if waited > SILENCE => return left.transfer(session, ORPHANED).map(|_| None),
+            _ if waited > HEARTBEAT_TIMEOUT => return left.transfer(session, ORPHANED).map(|_| None),
             _ => return Ok(None),
         };
         Ok(left.transfer(session, self.host)?.then_some(outcome))
     }
 }
 
-fn find(session: &mut Session, staged: &Staged) -> Result<Left, Error> {
+fn find(session: &mut Session, staged: &Staged) -> Result<LoadRecord, Error> {
     staged.find(session)?.ok_or_else(|| Error::Damaged("the record of the restore is missing".to_owned()))
 }
 
 /// Carries out the offered change, if this member is the writer.
 pub(super) fn publish() -> Result<(), Error> {
     let Some(host) = writer::local(&mut live::brief_session()?)? else { return Ok(()) };
-    let mut session = live::patient_session()?;
+    let mut session = live::long_session()?;
     // The offer may not have reached this member yet.
     writer::keep_up(&mut session)?;
     let offer = staged::left(&mut session)?.into_iter().find(|left| [OFFERED, ORPHANED].contains(&left.host.as_str()));
@@ -93,13 +93,13 @@ pub(super) fn publish() -> Result<(), Error> {
     if !offer.transfer(&mut session, &owner)? {
         return Ok(());
     }
-    let alive = Alive::new(staged);
+    let alive = HeartbeatGuard::new(staged);
     let result = match offer.host.as_str() {
         OFFERED => change.carry_out(&mut session, staged).map_err(|error| error.note()),
         _ => Err(Note::new("restore-writer-lost")),
     };
     // The next writer has taken over if this member was cut off.
-    let mut session = live::patient_session()?;
+    let mut session = live::long_session()?;
     if find(&mut session, staged)?.host != owner {
         return Ok(());
     }

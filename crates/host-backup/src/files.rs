@@ -1,5 +1,5 @@
-//! Backups of the shared files: GNU tar reads them through this host's mount, and its archive is sealed on its way to the
-//! target. A restore never writes over a file: it makes a new directory.
+//! Backups of the shared files. GNU tar reads them through this host's mount, and the archive is encrypted on its way
+//! to the target. A restore creates a new directory and never overwrites a file.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -25,15 +25,15 @@ use super::progress::{self, Counted};
 use super::sealing::broken;
 use super::{now_s, sets, tar, whose};
 
-/// With this host's name behind it, at the top of the storage.
+/// The prefix of a restore's temporary directory at the top of the storage. The host's name follows.
 const UNPACKING: &str = ".quorate.restoring-";
-/// Bytes that a file takes beside its content, about; and those that a restore leaves to the programs that run.
-const ENTRY: u64 = 4096;
-const SPARE: u64 = 32 << 20;
-/// Further ones at a file that could not be read.
-const ATTEMPTS: u32 = 4;
-/// With a storage that is slow for a moment, or goes on without a host.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// The approximate overhead per file, and the space that a restore leaves free for applications.
+const ENTRY_OVERHEAD_BYTES: u64 = 4096;
+const RESERVED_BYTES: u64 = 32 << 20;
+/// Retries of a file that could not be read.
+const RETRIES: u32 = 4;
+/// How long to wait for storage that is briefly slow, or is recovering from the loss of a host.
+const MOUNT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Fails if the mount at this path may return stale files. The storage driver provides it.
 pub type StalenessCheck = fn(&Path) -> Result<(), Note>;
@@ -59,14 +59,16 @@ fn one(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) ->
     ListedFiles { name: backup.name(), begun_s: backup.taken_s, of_another: backup.cluster != own(context), verified }
 }
 
-/// Not while it is unmounted: the empty directory beneath would pass for a backup.
+/// Fails if the storage is unmounted: the empty mount point would otherwise be backed up.
 pub(super) fn mount() -> Result<PathBuf, Error> {
     let (begun, mut seen) = (Instant::now(), shared_mount::probe());
-    while seen.note.as_ref().is_some_and(|note| note.code.ends_with(code::HANGS_SUFFIX)) && begun.elapsed() < PATIENCE {
+    while seen.note.as_ref().is_some_and(|note| note.code.ends_with(code::HANGS_SUFFIX))
+        && begun.elapsed() < MOUNT_TIMEOUT
+    {
         std::thread::sleep(ROUND);
         seen = shared_mount::probe();
     }
-    // A storage that is full can be read.
+    // Full storage is still readable.
     let readable = seen.ok
         || seen
             .note
@@ -88,21 +90,21 @@ fn current_mount(ensure_current: StalenessCheck) -> Result<PathBuf, Error> {
     Ok(mount)
 }
 
-/// Makes one; with the key, reads it back; then lets go what need not be kept any longer.
+/// Takes a backup, verifies it if the key is given, and applies retention.
 pub(super) fn take(
     context: &Context,
     identity: Option<&Secret>,
     ensure_current: StalenessCheck,
 ) -> Result<ListedFiles, Error> {
     let (mount, target) = (current_mount(ensure_current)?, &context.target);
-    // This host makes one at a time: what else it has begun was cut off.
+    // This host takes one backup at a time, so its other unfinished ones were interrupted.
     let present = present(context)?;
-    for wreck in present.begun.iter().filter(|it| it.host == context.config.host && it.cluster == own(context)) {
-        target.abandon(&object(wreck, ARCHIVE));
-        target.remove(&object(wreck, BEGUN))?;
+    for interrupted in present.begun.iter().filter(|it| it.host == context.config.host && it.cluster == own(context)) {
+        target.abandon(&object(interrupted, ARCHIVE));
+        target.remove(&object(interrupted, BEGUN))?;
     }
-    target.forget_lost(&context.config.host, now_s());
-    // Two of one second would have one name.
+    target.abort_stale_uploads(&context.config.host, now_s());
+    // Two backups in the same second would have the same name.
     let taken_s =
         present.whole.last().filter(|last| last.taken_s == now_s()).map_or_else(now_s, |last| last.taken_s + 1);
     let new = Snapshot { taken_s, host: context.config.host.clone(), cluster: own(context).to_owned() };
@@ -114,7 +116,7 @@ pub(super) fn take(
     let missed = made.and_then(|missed| unmarked.map(|()| missed))?;
 
     let read = identity.map(|identity| read_back(context, &new, identity, &[])).transpose()?;
-    let verified = read.map(|Read { entries, bytes, .. }| FilesVerified { entries, bytes, missed });
+    let verified = read.map(|ArchiveSummary { entries, bytes, .. }| FilesVerified { entries, bytes, missed });
     if let Some(verified) = &verified {
         target.put(&object(&new, VERIFIED), &serde_json::to_vec(verified).unwrap_or_default())?;
     }
@@ -128,8 +130,8 @@ pub(super) fn take(
     Ok(one(context, &new, verified))
 }
 
-/// Archives one behind the other: everything; again what changed under tar's hands, which takes the place of the
-/// first attempt when it is unpacked; and the list of what was gone by then. How long that list is.
+/// Writes concatenated archives: all files; the files that changed while tar read them, which replace the first copy on
+/// extraction; and the list of those that had disappeared. Returns the length of that list.
 fn archive(
     context: &Context,
     top: &Path,
@@ -153,7 +155,7 @@ fn archive(
         tar::created(tar)
     };
     let mut missed = add(top, [b".".to_vec()].into(), &["--anchored", "--exclude=./.quorate.*"])?;
-    for attempt in 0..ATTEMPTS {
+    for attempt in 0..RETRIES {
         let again: BTreeSet<_> = missed.iter().filter_map(|complaint| tar::path(complaint)).collect();
         if again.is_empty() {
             break;
@@ -163,7 +165,7 @@ fn archive(
         missed.extend(add(top, again, &[])?);
     }
     tar::only_moved(&missed)?;
-    // A storage that has gone as a whole looks like files that were removed.
+    // If the whole storage has disappeared, tar reports only removed files.
     current_mount(ensure_current)?;
     let runtime = Path::new(wire::RUNTIME_DIR);
     let list: String = missed.iter().flat_map(|line| [line, "\n"]).collect();
@@ -174,7 +176,7 @@ fn archive(
     Ok(missed.len() as u64)
 }
 
-/// Gives a backup to tar, and waits for that; how many bytes it had.
+/// Streams a backup into tar and waits for it. Returns the size of the archive.
 fn feed(context: &Context, backup: &Snapshot, identity: &Secret, mut tar: Running) -> Result<u64, Error> {
     let name = object(backup, ARCHIVE);
     let mut input = Counted(tar.stdin().ok_or_else(|| Error::Damaged("cannot open the stdin of tar".to_owned()))?);
@@ -182,22 +184,22 @@ fn feed(context: &Context, backup: &Snapshot, identity: &Secret, mut tar: Runnin
     let opened = opened.and_then(|bytes| input.flush().map(|()| bytes).map_err(Broken::Io));
     drop(input);
     match (opened, tar::read(tar)) {
-        // What tar complains of is the cause where it has stopped reading.
+        // If tar has stopped reading, its error is the cause.
         (Ok(_) | Err(Broken::Io(_)), Err(error)) => Err(error),
         (opened, _) => opened.map_err(|error| broken(context, &name, error)),
     }
 }
 
-/// Of a backup, or of some paths in it.
-struct Read {
+/// Describes a backup, or some paths in it.
+struct ArchiveSummary {
     entries: u64,
-    /// Of the whole archive, and about those that unpacking takes.
+    /// The size of the whole archive. `room` is the approximate space needed to extract it.
     bytes: u64,
     room: u64,
 }
 
-/// Starts tar on these paths of a backup that it is given, and on the list of what that lacks.
-fn reading(work: &[&str], paths: &[String], stdout: Stdio) -> Result<Running, Error> {
+/// Starts tar on these paths of the archive on its stdin, and on the list of missed paths.
+fn start_reader(work: &[&str], paths: &[String], stdout: Stdio) -> Result<Running, Error> {
     let list = (!paths.is_empty()).then_some(MISSED);
     let members: Vec<_> = paths.iter().map(String::as_str).chain(list).map(|path| format!("./{path}")).collect();
     let mut arguments = [work, &["--ignore-zeros", "--no-unquote", "--no-wildcards", "--"]].concat();
@@ -205,10 +207,15 @@ fn reading(work: &[&str], paths: &[String], stdout: Stdio) -> Result<Running, Er
     tar::start(&arguments, Stdio::piped(), stdout)
 }
 
-/// All of it is decrypted, proved to be the cluster's, and read by tar; nothing is written.
-fn read_back(context: &Context, backup: &Snapshot, identity: &Secret, paths: &[String]) -> Result<Read, Error> {
+/// Decrypts, authenticates and lists the whole archive. Nothing is written.
+fn read_back(
+    context: &Context,
+    backup: &Snapshot,
+    identity: &Secret,
+    paths: &[String],
+) -> Result<ArchiveSummary, Error> {
     progress::stage("unpack");
-    let mut tar = reading(&["--list", "--verbose"], paths, Stdio::piped())?;
+    let mut tar = start_reader(&["--list", "--verbose"], paths, Stdio::piped())?;
     let listed = tar.stdout();
     let counted = std::thread::spawn(|| {
         let lines = listed.into_iter().flat_map(|listed| BufReader::new(listed).lines().map_while(Result::ok));
@@ -217,11 +224,16 @@ fn read_back(context: &Context, backup: &Snapshot, identity: &Secret, paths: &[S
     });
     let bytes = feed(context, backup, identity, tar)?;
     let (entries, sizes) = counted.join().unwrap_or_default();
-    // The top itself and the list are nobody's files; a file with holes is listed larger than it is.
-    Ok(Read { entries: entries.saturating_sub(2), bytes, room: sizes.min(bytes) + entries * ENTRY })
+    // The top directory and the list are not user files. A sparse file is listed larger than it is.
+    Ok(ArchiveSummary {
+        entries: entries.saturating_sub(2),
+        bytes,
+        room: sizes.min(bytes) + entries * ENTRY_OVERHEAD_BYTES,
+    })
 }
 
-/// Where they are then, and how many paths the backup has missed. `paths` begin at the top of the storage; none means all.
+/// Returns the new directory, and the number of paths that the backup has missed. `paths` are relative to the top of
+/// the storage; empty means all.
 pub(super) fn restore(
     context: &Context,
     name: &str,
@@ -234,20 +246,20 @@ pub(super) fn restore(
     let backup =
         present(context)?.whole.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
     let identity =
-        whose::opener_of(context, &object(&backup, ARCHIVE), keys)?.ok_or_else(|| note("backup-other-key"))?;
+        whose::find_object_key(context, &object(&backup, ARCHIVE), keys)?.ok_or_else(|| note("backup-other-key"))?;
     let path = mount.join(under);
     if fs::symlink_metadata(&path).is_ok() {
         return Err(Error::Noted(Note::new("files-there").with("path", path.display())));
     }
-    // Its mark stands at its end, and root unpacks nothing that may be forged.
-    let Read { bytes, room, .. } = read_back(context, &backup, &identity, paths)?;
+    // Authenticate first: the MAC is at the end, and root must not extract anything that may be forged.
+    let ArchiveSummary { bytes, room, .. } = read_back(context, &backup, &identity, paths)?;
     let hidden = mount.join(format!("{UNPACKING}{}", context.config.host));
-    // Of a restore that was cut off.
+    // Left by an interrupted restore.
     let _ = fs::remove_dir_all(&hidden);
     let free = host_system::disk::room(&mount).filter(|disk| disk.size > 0).map(|disk| disk.free);
-    if let Some(free) = free.filter(|free| *free < room + SPARE) {
+    if let Some(free) = free.filter(|free| *free < room + RESERVED_BYTES) {
         return Err(Error::Noted(
-            Note::new("files-no-room").with("needed", (room + SPARE) >> 20).with("free", free >> 20),
+            Note::new("files-no-room").with("needed", (room + RESERVED_BYTES) >> 20).with("free", free >> 20),
         ));
     }
 
@@ -276,6 +288,6 @@ fn unpack(
     fs::DirBuilder::new().mode(0o700).create(hidden).map_err(Error::file("cannot create", hidden))?;
     fs::DirBuilder::new().mode(0o755).create(&files).map_err(Error::file("cannot create", &files))?;
     let into = format!("--directory={}", files.display());
-    feed(context, backup, identity, reading(&["--extract", &into], paths, Stdio::null())?)?;
+    feed(context, backup, identity, start_reader(&["--extract", &into], paths, Stdio::null())?)?;
     Ok(files)
 }

@@ -1,5 +1,5 @@
-//! What loads leave in the live database: the one that has just ended, and those that were cut off, by the loss of the host
-//! that loaded or of its server. Whoever loads next ends them first.
+//! Cleans up after loads into the live database: the one that has just ended, and those that were interrupted by the
+//! loss of their host or server. The next load settles those first.
 
 use host_database::galera::writer;
 use host_database::mariadb::Session;
@@ -7,26 +7,26 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::Restored;
 
-use super::change::{Asked, Change};
+use super::change::{Change, LoadRequest};
 use super::context::Context;
-use super::staged::{Left, Phase, Staged, left, sweep};
+use super::staged::{LoadRecord, Phase, Staged, left, sweep};
 use super::{grants, live, progress, ship};
 
-/// Whether the very same was asked for before, and has come so far that only its end is missing.
-pub(super) fn can_be_ended(session: &mut Session, asked: &Asked) -> Result<bool, Error> {
+/// Whether an earlier run of the same request has swapped the tables, and only needs to be completed.
+pub(super) fn can_be_completed(session: &mut Session, asked: &LoadRequest) -> Result<bool, Error> {
     let all = left(session)?;
     Ok(all.iter().any(|left| is_same(session, left, asked)))
 }
 
-fn is_same(session: &mut Session, left: &Left, asked: &Asked) -> bool {
-    let unheard = left.changed && left.phase != Phase::Kept;
-    unheard && left.noted::<Change>(session).is_ok_and(|change| change.asked == *asked)
+fn is_same(session: &mut Session, left: &LoadRecord, asked: &LoadRequest) -> bool {
+    let unreported = left.changed && left.phase != Phase::Kept;
+    unreported && left.noted::<Change>(session).is_ok_and(|change| change.asked == *asked)
 }
 
-/// Ends every load that was cut off: forwards where its tables serve, back where they do not. What came of the one that is
-/// asked for again, if it was brought to its end.
-pub(super) fn settle(context: &Context, asked: &Asked) -> Result<Option<Restored>, Error> {
-    let mut session = live::patient_session()?;
+/// Completes every interrupted load whose tables are live, and rolls back the others. Returns the result of the one
+/// that matches `asked`, if it was completed.
+pub(super) fn settle(context: &Context, asked: &LoadRequest) -> Result<Option<Restored>, Error> {
+    let mut session = live::long_session()?;
     let mut ended = None;
     for left in left(&mut session)? {
         progress::stage("settle");
@@ -37,7 +37,7 @@ pub(super) fn settle(context: &Context, asked: &Asked) -> Result<Option<Restored
         let same = is_same(&mut session, &left, asked);
         let change = match left.noted::<Change>(&mut session) {
             Ok(change) => Some(change),
-            // It was still loading, and nothing live was to change yet.
+            // It was still copying, and had not recorded a change to live data.
             Err(_) if !left.changed && left.phase == Phase::Loading => None,
             Err(error) => return Err(error),
         };
@@ -63,7 +63,7 @@ pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
     if !session.writable()? || writer::is_elsewhere(&mut session)? {
         return Ok(vec![]);
     }
-    let (mut session, mut notes) = (live::patient_session()?, Vec::new());
+    let (mut session, mut notes) = (live::long_session()?, Vec::new());
     for left in left(&mut session)?.into_iter().filter(|left| left.phase == Phase::Changing) {
         // No host name, because this process does not hold the lock that excludes a restore on this host.
         if !left.is_abandoned(&mut session, "")? {
@@ -80,9 +80,9 @@ pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
     Ok(notes)
 }
 
-/// What was loaded serves: tells what is to be known of it, and lets go what it replaced.
+/// Once the loaded tables are live, builds the result and drops the replaced data if it is recoverable.
 pub(super) fn finished(context: &Context, staged: &Staged, change: &Change) -> Result<Restored, Error> {
-    let mut session = live::patient_session()?;
+    let mut session = live::long_session()?;
     let mut restored = change.restored.clone();
     for key in change.keys.iter().chain(&change.own_keys) {
         restored.dangling.extend(key.dangling(&mut session)?);
@@ -98,7 +98,7 @@ pub(super) fn finished(context: &Context, staged: &Staged, change: &Change) -> R
     restored.open_to.sort();
     restored.open_to.dedup();
     progress::stage("remove");
-    match proved(context, change) {
+    match ensure_recoverable(context, change) {
         Ok(()) => staged.remove(&mut session)?,
         Err(error) => {
             tracing::warn!(%error, "verification failed; keeping the replaced data in the database");
@@ -110,8 +110,8 @@ pub(super) fn finished(context: &Context, staged: &Staged, change: &Change) -> R
     Ok(restored)
 }
 
-/// Proves that what was replaced can be had again: the backup from before is there, and so is what was written since.
-fn proved(context: &Context, change: &Change) -> Result<(), Error> {
+/// Ensures that the replaced data is recoverable: the safety backup exists, and the logs since then are archived.
+fn ensure_recoverable(context: &Context, change: &Change) -> Result<(), Error> {
     if change.go.is_empty() {
         return Ok(());
     }

@@ -1,8 +1,8 @@
-//! Backups of this host's database: made, shipped, restored for a trial. Run by the host's own timers, and by the helper
-//! when an operator asks.
+//! Takes, archives, verifies and restores the backups of this host's database. The host's timers run this code, and so
+//! does the helper on an operator's request.
 //!
-//! What is decided stands in the crate `backup`; here it is done. Nothing rests on a disk in between, and what fails
-//! leaves nothing half done: a backup counts once its record lies beside it, which is written last.
+//! The `backup` crate makes the decisions, and this one does the I/O. Backups are streamed without temporary files. A
+//! failure leaves no partial backup: a backup counts only once its record exists, which is written last.
 
 mod accounts;
 mod adjust;
@@ -56,7 +56,7 @@ pub use timers::{files_here, ship_here, snapshots_here, take_here};
 use wire::backup::{BackupReply, BackupRequest};
 use wire::etcd::snapshot::Of;
 
-/// Does what the operator's program asks; `alone` tells whether that has gone meanwhile.
+/// Handles a request from the CLI. `alone` reports whether the CLI has disconnected.
 pub fn answer(
     request: BackupRequest,
     alone: &dyn Fn() -> bool,
@@ -84,7 +84,7 @@ fn answer_with_backups(
         }
         BackupRequest::Take { identity, etcd } => {
             let has = catch_up::catch_up().or_else(|error| status::noted(&context, || Err(error)))?;
-            let _turn = context::turn()?;
+            let _lock = context::try_lock_database()?;
             if etcd {
                 snapshots::take(&context, Of::Cluster, true)?;
             }
@@ -107,25 +107,25 @@ fn answer_with_backups(
             BackupReply::Listed { backups, binlogs, snapshots, of_kubernetes, own_disk: context.target.own_disk() }
         }
         BackupRequest::Restore { backup, until, identity, load, lead } => {
-            let _turn = context::turn()?;
+            let _lock = context::try_lock_database()?;
             let wanted = load.as_ref().map(|l| (l, lead));
             let work = || restore::restore(&context, &backup, &until, &identity, wanted);
-            // What loads nothing is of no use without whoever asked for it.
+            // Only a load records its outcome: any other restore is useless once the CLI has disconnected.
             BackupReply::Restored(match &load {
                 Some(load) => outcome::noted(&load::name(load), alone, work)?,
                 None => work()?,
             })
         }
         BackupRequest::CheckRestore { backup, until, identity, load, lead } => {
-            let _turn = context::turn()?;
-            restore::precheck(&context, &change::Asked { backup, until, load }, &identity, lead)?;
+            let _lock = context::try_lock_database()?;
+            restore::precheck(&context, &change::LoadRequest { backup, until, load }, &identity, lead)?;
             BackupReply::RestoreChecked
         }
         BackupRequest::Search { filter, identity } => {
             BackupReply::Searched(search::search(&context, &filter, &identity, alone)?)
         }
         BackupRequest::TakeFiles { identity } => {
-            let _turn = context::files_turn()?;
+            let _lock = context::try_lock_files()?;
             let backups = vec![files::take(&context, Some(&identity), ensure_current)?];
             status::update(&context, |_| ())?;
             BackupReply::Files { backups, own_disk: context.target.own_disk() }
@@ -134,17 +134,17 @@ fn answer_with_backups(
             BackupReply::Files { backups: files::listed(&context)?, own_disk: context.target.own_disk() }
         }
         BackupRequest::RestoreFiles { backup, identity, paths, under } => {
-            let _turn = context::files_turn()?;
+            let _lock = context::try_lock_files()?;
             let (path, missed) = files::restore(&context, &backup, &identity, &paths, &under)?;
             BackupReply::FilesRestored { path, missed }
         }
         BackupRequest::StageVolumes { backup, identity } => {
-            let _turn = context::files_turn()?;
+            let _lock = context::try_lock_files()?;
             let (path, missed) = volumes::stage(&context, &backup, &identity)?;
             BackupReply::FilesRestored { path, missed }
         }
         BackupRequest::ReplaceVolumes => {
-            let _turn = context::files_turn()?;
+            let _lock = context::try_lock_files()?;
             BackupReply::VolumesReplaced { previous: volumes::replace()? }
         }
         BackupRequest::ListSchemas => BackupReply::Schemas(accounts::by_schema()?),

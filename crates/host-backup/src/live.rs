@@ -1,4 +1,4 @@
-//! The server that is backed up: the local one, over the root's socket.
+//! The local database server, accessed as root over its socket.
 
 use std::time::{Duration, Instant};
 
@@ -13,15 +13,15 @@ use wire::database::replication::{self, RELIEF};
 
 use super::progress;
 
-/// What a statement here may take.
-const LIMIT: Duration = Duration::from_secs(60);
-const PATIENCE: Duration = Duration::from_secs(3600);
-/// A host may first have to become synchronous before it gets the lead.
-const LEAD: Duration = Duration::from_secs(100);
-const PAUSE: Duration = Duration::from_millis(250);
+/// The default timeout of a statement.
+const STATEMENT_TIMEOUT: Duration = Duration::from_secs(60);
+const LONG_STATEMENT_TIMEOUT: Duration = Duration::from_secs(3600);
+/// A host may have to become a synchronous replica before it can be promoted.
+const PROMOTION_TIMEOUT: Duration = Duration::from_secs(100);
+const RETRY_INTERVAL: Duration = Duration::from_millis(250);
 
 pub(super) fn session() -> Result<Session, Error> {
-    Ok(Session::open(LIMIT)?)
+    Ok(Session::open(STATEMENT_TIMEOUT)?)
 }
 
 /// For a check that must not wait for a hung server.
@@ -29,35 +29,36 @@ pub(super) fn brief_session() -> Result<Session, Error> {
     Ok(Session::open(Duration::from_secs(10))?)
 }
 
-/// For statements that look at whole tables.
-pub(super) fn patient_session() -> Result<Session, Error> {
-    Ok(Session::open(PATIENCE)?)
+/// For statements that scan whole tables.
+pub(super) fn long_session() -> Result<Session, Error> {
+    Ok(Session::open(LONG_STATEMENT_TIMEOUT)?)
 }
 
-/// Reads over a new session, and again if that fails: a server that changes its role ends all sessions, root's too.
+/// Reads in a new session, with retries: a server that changes its role ends all sessions, including root's.
 pub(super) fn across_role_change<T>(read: impl Fn(&mut Session) -> Result<T, Trouble>) -> Result<T, Error> {
     let once = || Ok(read(&mut session()?)?);
     let again = |_: Error| {
-        std::thread::sleep(PAUSE);
+        std::thread::sleep(RETRY_INTERVAL);
         once()
     };
     once().or_else(again).or_else(again)
 }
 
-/// Waits for the lead of a replicated database, where it was promised: whoever asked sees the stage and hands it over.
+/// Waits until this host is the primary, if that was `promised`: the CLI sees the `lead` stage and switches over.
 pub(super) fn await_lead(promised: bool) -> Result<(), Error> {
     let begun = Instant::now();
     while !across_role_change(Session::writable)? {
-        if !promised || begun.elapsed() > LEAD {
+        if !promised || begun.elapsed() > PROMOTION_TIMEOUT {
             return Err(Error::Noted(Note::new("backup-load-not-writable")));
         }
         progress::stage("lead");
-        std::thread::sleep(PAUSE);
+        std::thread::sleep(RETRY_INTERVAL);
     }
-    // Behind a load no replica comes near enough to become synchronous, and nobody could take over for as long as it lasts.
+    // Wait for a synchronous replica. None could catch up during the load, so failover would be impossible until it
+    // ends.
     let led = Instant::now();
     while promised && led.elapsed() < RELIEF && !agent::status().is_ok_and(|s| has_successor(&s)) {
-        std::thread::sleep(PAUSE);
+        std::thread::sleep(RETRY_INTERVAL);
     }
     Ok(())
 }
@@ -66,7 +67,7 @@ fn has_successor(status: &replication::Status) -> bool {
     status.record.as_ref().is_some_and(|record| record.primary == status.host && !record.sync.is_empty())
 }
 
-/// Whether the local server has the data, and whether clients write to it. A server that does not answer has neither.
+/// Whether the local server has the data, and whether clients write to it. Both are false if it is unresponsive.
 pub(super) fn maker(host: &str) -> Maker {
     read_standing(host).unwrap_or_default()
 }
@@ -88,7 +89,7 @@ pub(super) fn version(session: &mut Session) -> Result<String, Error> {
     Ok(session.first::<String>("SELECT VERSION()")?.unwrap_or_default())
 }
 
-/// Writes the row that must be there after restoring; `false` where the server takes no writes.
+/// Writes the canary row that a restore must find. Returns `false` if the server is read-only.
 pub(super) fn write_canary(session: &mut Session, name: &str) -> Result<bool, Error> {
     if !session.writable()? {
         return Ok(false);

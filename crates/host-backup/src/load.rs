@@ -1,7 +1,7 @@
-//! Bringing a schema or single tables of a restored backup into the live database, under their names or beside them.
+//! Loads schemas or single tables of a restored backup into the live database, under their own or new names.
 //!
-//! What is live is never overwritten, and no client ever sees a part of what is loaded: it grows in a schema of its own
-//! ([`super::staged`]), is compared there, and changes places with what is live at the very end ([`super::change`]).
+//! Live data is never overwritten, and clients never see a partial load. The data is copied into a staging schema
+//! ([`super::staged`]), verified there, and swapped with the live tables at the very end ([`super::change`]).
 
 use host_database::galera::writer;
 use host_database::mariadb::keys::Key;
@@ -12,40 +12,39 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::{Load, Piece, Restored};
 
-use super::change::{Asked, Change, Home, Move, Numbered, Outcome};
+use super::change::{Change, LoadRequest, Move, Outcome, SchemaChange, SequenceDefault};
 use super::code::{Code, Place};
 use super::context::Context;
 use super::scratch::Scratch;
-use super::staged::{Alive, Staged};
+use super::staged::{HeartbeatGuard, Staged};
 use super::{adjust, copy, delegation, grants, leftovers, live, progress, tables};
 
-/// What is taken from the restored server, and what the change of places must know of it.
+/// What is copied from the restored server, and the metadata that the swap needs.
 #[derive(Default)]
-pub(super) struct Ready {
+pub(super) struct PreparedLoad {
     /// The schemas of the restored server whose tables are copied.
     pub schemas: Vec<String>,
     pub come: Vec<Move>,
-    pub homes: Vec<Home>,
+    pub homes: Vec<SchemaChange>,
     pub own_keys: Vec<Key>,
-    /// Defaults that come with the change.
-    pub numbered: Vec<Numbered>,
-    /// Views that nobody can make, for what they refer to is not there.
+    /// Column defaults that are set after the swap.
+    pub numbered: Vec<SequenceDefault>,
+    /// Views that cannot be created, because they refer to missing objects.
     pub left_out: Vec<String>,
-    /// Events of which nobody knows whether they were enabled.
+    /// Events that stay disabled, because it is unknown whether they were enabled.
     pub events_off: Vec<String>,
     pub warnings: Vec<Note>,
 }
 
-/// Refuses what cannot be done, before anything is restored. `lead`: this host gets the lead of a replicated database once
-/// there is something to load.
+/// Rejects an impossible load before anything is restored. `lead` means that this host becomes the primary once the
+/// data is ready to load.
 ///
-/// Where the very same was asked for before and cut off after the tables had changed places, it is only ended, and this is
-/// what came of it.
-pub(super) fn admit(context: &Context, asked: &Asked, lead: bool) -> Result<Option<Restored>, Error> {
-    if leftovers::can_be_ended(&mut live::session()?, asked)? {
+/// If an earlier run of the same request was interrupted after the swap, this completes it and returns its result.
+pub(super) fn admit(context: &Context, asked: &LoadRequest, lead: bool) -> Result<Option<Restored>, Error> {
+    if leftovers::can_be_completed(&mut live::session()?, asked)? {
         live::await_lead(lead)?;
     }
-    // Whoever gets the lead ends the sessions from before.
+    // A promotion ends the existing sessions.
     let mut session = live::session()?;
     require_writable(&mut session, lead)?;
     if session.writable()?
@@ -53,7 +52,7 @@ pub(super) fn admit(context: &Context, asked: &Asked, lead: bool) -> Result<Opti
     {
         return Ok(Some(ended));
     }
-    vacant(&mut session, &asked.load)?;
+    require_vacant(&mut session, &asked.load)?;
     Ok(None)
 }
 
@@ -62,18 +61,18 @@ pub(super) fn precheck(load: &Load, lead: bool) -> Result<(), Error> {
     let mut session = live::session()?;
     require_writable(&mut session, lead)?;
     // Undoing an interrupted load may free the destination.
-    if super::staged::left(&mut session)?.is_empty() { vacant(&mut session, load) } else { Ok(()) }
+    if super::staged::left(&mut session)?.is_empty() { require_vacant(&mut session, load) } else { Ok(()) }
 }
 
 fn require_writable(session: &mut Session, lead: bool) -> Result<(), Error> {
     if session.writable()? || lead { Ok(()) } else { Err(Error::Noted(Note::new("backup-load-not-writable"))) }
 }
 
-/// Loads what is wanted, and says in `restored` what came of it.
+/// Loads the requested data, and adds the result to `restored`.
 pub(super) fn load(
     context: &Context,
     (scratch, server): (&Scratch, &mut Session),
-    (asked, lead): (&Asked, bool),
+    (asked, lead): (&LoadRequest, bool),
     mut restored: Restored,
 ) -> Result<Restored, Error> {
     let what = name(&asked.load);
@@ -81,13 +80,13 @@ pub(super) fn load(
         Piece::Tables(list) => tables::ready(scratch, server, list, asked.load.replace)?,
         schemas => ready(scratch, server, &schemas.schemas())?,
     };
-    // Only now, when nothing more can be refused for the backup's sake.
+    // Switch over only now, when the backup's content can no longer cause a refusal.
     live::await_lead(lead)?;
     if let Some(ended) = leftovers::settle(context, asked)? {
         return Ok(ended);
     }
-    let mut session = live::patient_session()?;
-    vacant(&mut session, &asked.load)?;
+    let mut session = live::long_session()?;
+    require_vacant(&mut session, &asked.load)?;
     restored.loaded = Some(what.clone());
     restored.left_out.clone_from(&ready.left_out);
     restored.events_off.clone_from(&ready.events_off);
@@ -96,7 +95,7 @@ pub(super) fn load(
     change.restored = restored;
 
     let staged = Staged::begin(&mut session, &context.config.host, &what)?;
-    let mut alive = Alive::new(&staged);
+    let mut alive = HeartbeatGuard::new(&staged);
     let schemas: Vec<_> =
         ready.schemas.iter().enumerate().map(|(place, schema)| (schema.as_str(), staged.loading(place))).collect();
     let needs_writer = copy::copy(&context.config.host, scratch, &schemas).and_then(|recomputed| {
@@ -112,7 +111,7 @@ pub(super) fn load(
     let outcome = if matches!(needs_writer, Ok(true)) {
         drop(alive);
         let outcome = delegation::delegate(&staged, &context.config.host);
-        alive = Alive::new(&staged);
+        alive = HeartbeatGuard::new(&staged);
         outcome
     } else {
         let result = needs_writer.and_then(|_| change.carry_out(&mut session, &staged));
@@ -122,13 +121,13 @@ pub(super) fn load(
     match outcome {
         Outcome::Completed => {}
         Outcome::RolledBack(cause) => {
-            live::patient_session().and_then(|mut session| staged.remove(&mut session))?;
+            live::long_session().and_then(|mut session| staged.remove(&mut session))?;
             return Err(failure("backup-load-undone", cause));
         }
         Outcome::Interrupted(cause) => return Err(failure("backup-load-cut-off", cause)),
     }
     drop(alive);
-    // What was loaded serves: what fails now is no failure of that, and what was replaced is still there.
+    // The loaded tables are live. A cleanup error does not fail the load, and the replaced data still exists.
     leftovers::finished(context, &staged, &change).or_else(|error| {
         tracing::warn!(%error, "cannot remove the replaced data");
         let places = || (0..change.homes.len()).map(|place| staged.replaced(place)).collect::<Vec<_>>().join(", ");
@@ -136,7 +135,7 @@ pub(super) fn load(
     })
 }
 
-/// What is loaded, in words.
+/// The display name of what is loaded.
 pub(super) fn name(load: &Load) -> String {
     match &load.piece {
         Piece::Tables(list) => list.iter().map(|t| format!("{}.{}", t.schema, t.under)).collect::<Vec<_>>().join(", "),
@@ -144,14 +143,14 @@ pub(super) fn name(load: &Load) -> String {
     }
 }
 
-/// Whole schemas, each with the name that it gets: all their tables, and all else that they have.
-fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> Result<Ready, Error> {
-    let mut ready = Ready::default();
-    // All are looked at before the first is touched.
+/// Prepares whole schemas, each given with its new name: their tables and all other objects.
+fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> Result<PreparedLoad, Error> {
+    let mut ready = PreparedLoad::default();
+    // Check all schemas before changing any.
     let charsets: Vec<_> = schemas.iter().map(|(schema, _)| charset(server, schema)).collect::<Result<_, _>>()?;
     for (place, ((schema, under), charset)) in schemas.iter().copied().zip(charsets).enumerate() {
         swap::discard_remains(server, schema)?;
-        // Events act on their own: in a copy beside the live schema they would change what somebody wants to look at.
+        // Events run on their own, so in a renamed copy they would change the data that the operator wants to inspect.
         ready.events_off.extend(restore_events(server, schema, schema != under)?);
         let socket = scratch.socket();
         let whole = Place { socket: &socket, schema, tables: None };
@@ -164,7 +163,7 @@ fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> R
         if schema != under {
             ready.warnings.extend(adjust::detach(server, schema, &tables)?);
         }
-        // Keys from one schema into another are loaded as they are, and would follow what is replaced there.
+        // Foreign keys between loaded schemas are copied unchanged, and would follow the replaced tables in the swap.
         let comes = |k: &Key| k.to_schema != schema && schemas.iter().any(|(schema, _)| *schema == k.to_schema);
         let keys = if schemas.len() > 1 && !tables.is_empty() { Key::of(server, schema, &tables)? } else { vec![] };
         ready.own_keys.extend(keys.into_iter().filter(comes));
@@ -173,7 +172,7 @@ fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> R
         ready.numbered.extend(numbered(server, schema, &come, (schema, under))?);
         ready.come.extend(come);
         ready.schemas.push(schema.to_owned());
-        ready.homes.push(Home {
+        ready.homes.push(SchemaChange {
             schema: under.to_owned(),
             made: false,
             charset: Some(charset),
@@ -186,15 +185,15 @@ fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> R
     Ok(ready)
 }
 
-/// Defaults that take the next number of a sequence come last: they name it with its schema, a table that has one is made only
-/// where that sequence is, and rows are loaded while nothing but their table may be used. `renamed`: the schema's old and new
-/// name.
+/// Removes and returns the column defaults that use a sequence, which are set last. They name the sequence with its
+/// schema, such a table can be created only if the sequence exists, and no other table may be used while rows are
+/// loaded. `old` and `new` are the schema's names.
 pub(super) fn numbered(
     server: &mut Session,
     from: &str,
     come: &[Move],
     (old, new): (&str, &str),
-) -> Result<Vec<Numbered>, Error> {
+) -> Result<Vec<SequenceDefault>, Error> {
     let columns: Vec<(String, String, String)> = server.rows(&format!(
         "SELECT table_name, column_name, column_default FROM information_schema.columns \
          WHERE table_schema = {} AND column_default REGEXP '(next|last|set)val[(]'",
@@ -206,13 +205,13 @@ pub(super) fn numbered(
         let table = format!("{}.{}", quote(from), quote(&aside));
         server.change(&format!("ALTER TABLE {table} ALTER COLUMN {} DROP DEFAULT", quote(&column)))?;
         let default = default.replace(&format!("{}.", quote(old)), &format!("{}.", quote(new)));
-        taken.push(Numbered { schema: place.schema.clone(), table: place.table.clone(), column, default });
+        taken.push(SequenceDefault { schema: place.schema.clone(), table: place.table.clone(), column, default });
     }
     Ok(taken)
 }
 
-/// Completes the change by what is live: what goes, and what refers to it.
-fn against_live(session: &mut Session, asked: &Asked, ready: &Ready) -> Result<Change, Error> {
+/// Plans the change against the live database: the tables to replace, and what refers to them.
+fn against_live(session: &mut Session, asked: &LoadRequest, ready: &PreparedLoad) -> Result<Change, Error> {
     let mut change = Change {
         asked: asked.clone(),
         restored: Restored::default(),
@@ -241,8 +240,8 @@ fn against_live(session: &mut Session, asked: &Asked, ready: &Ready) -> Result<C
                 change.grants.extend(grants::like(session, schema, under)?);
             }
         }
-        // One that is there without a table was made for what comes now. Where the file names another character set, the next
-        // run puts that back.
+        // An existing schema without tables was created for this load. If the cluster file names another character set,
+        // the next run reverts it.
         let stays = home.tables.is_some() || charset == home.charset;
         home.charset.take_if(|_| !home.made && stays);
         let comment = comment_of(session, &home.schema)?;
@@ -263,7 +262,7 @@ fn against_live(session: &mut Session, asked: &Asked, ready: &Ready) -> Result<C
             change.go.push(Move { schema: home.schema.clone(), aside: table.clone(), table, place });
         }
     }
-    // Those of tables that go as well go along.
+    // The keys of tables that are replaced too leave with those tables.
     let goes = |k: &Key| change.go.iter().any(|m| m.schema == k.schema && m.table == k.table);
     change.keys.retain(|k| !goes(k));
     let stays = |k: &Key| !change.go.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
@@ -276,7 +275,7 @@ fn against_live(session: &mut Session, asked: &Asked, ready: &Ready) -> Result<C
     Ok(change)
 }
 
-/// The character set and the collation of a schema that is there.
+/// The character set and collation of a schema, if it exists.
 pub(super) fn charset_of(server: &mut Session, schema: &str) -> Result<Option<(String, String)>, Error> {
     Ok(server.first(&format!(
         "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata \
@@ -285,23 +284,23 @@ pub(super) fn charset_of(server: &mut Session, schema: &str) -> Result<Option<(S
     ))?)
 }
 
-/// The comment of a schema; that of one which is not there is empty.
+/// The comment of a schema; empty if the schema does not exist.
 fn comment_of(server: &mut Session, schema: &str) -> Result<String, Error> {
     let query =
         format!("SELECT schema_comment FROM information_schema.schemata WHERE schema_name = {}", literal(schema));
     Ok(server.first(&query)?.unwrap_or_default())
 }
 
-/// The character set and the collation of a restored one, which must be there.
+/// The character set and collation of a restored schema, which must exist.
 pub(super) fn charset(server: &mut Session, schema: &str) -> Result<(String, String), Error> {
     charset_of(server, schema)?
         .ok_or_else(|| Error::Noted(Note::new(wire::code::BACKUP_LOAD_NO_SCHEMA).with("schema", schema)))
 }
 
-/// Where there is something already, nothing is loaded over it.
-fn vacant(session: &mut Session, load: &Load) -> Result<(), Error> {
+/// Fails if the destination is occupied and may not be replaced.
+fn require_vacant(session: &mut Session, load: &Load) -> Result<(), Error> {
     if let Piece::Tables(list) = &load.piece {
-        return tables::vacant(session, list, load.replace);
+        return tables::require_vacant(session, list, load.replace);
     }
     for (_, under) in load.piece.schemas().into_iter().filter(|_| !load.replace) {
         let query = format!("SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = {}", literal(under));

@@ -1,5 +1,5 @@
-//! Binary logs of the other database hosts, for the one whose directory has the backups: while its own server is down, or
-//! was copied again, its own logs do not go on from the latest backup, and the moment that can be reached would stand still.
+//! Fetches the binary logs of other database hosts into this host's backup directory. While the local server is down,
+//! or after it was rebuilt, its logs do not continue from the latest backup, so the recovery point would not advance.
 
 use backup::{Binlog, Gap, replay};
 use host_database::agent;
@@ -18,8 +18,7 @@ pub(super) fn is_replicated() -> bool {
     agent::replication().is_some()
 }
 
-/// Whether this cluster's logs at the target go on from its latest backup up to this second. Without a backup there is
-/// nothing to go on from.
+/// Whether this cluster's archived logs continue from its latest backup up to `until_s`. True if there is no backup.
 pub(super) fn reach(context: &Context, until_s: i64) -> Result<bool, Error> {
     let Some(latest) = latest(context)? else { return Ok(true) };
     let logs = context.own(false).logs_for(&latest, context.binlogs()?);
@@ -30,16 +29,16 @@ fn latest(context: &Context) -> Result<Option<BackupRecord>, Error> {
     Ok(context.backups()?.into_iter().rfind(|b| !b.of_another).map(|b| b.record))
 }
 
-/// Brings what another host has written since the latest backup; until when. `None`: there is nobody to ask, or the others
-/// bring their logs to the store themselves.
-pub(super) fn bring(context: &Context) -> Result<Option<i64>, Error> {
+/// Archives another host's logs since the latest backup, and returns the time that they reach. `None` if there is no
+/// other host, or if the hosts upload their logs to S3 themselves.
+pub(super) fn archive_logs(context: &Context) -> Result<Option<i64>, Error> {
     let (Some(agents), Target::Directory(_)) = (agent::replication(), &context.target) else { return Ok(None) };
     let since_s = latest(context)?.map_or(0, |record| record.begun_s);
     let there: Vec<Binlog> =
         context.binlogs()?.into_iter().filter(|l| l.cluster == context.credentials.cluster).collect();
     let last = |host: &str| there.iter().filter(|l| l.host == host).max_by_key(|l| (l.from_s, l.sequence));
     let mut hosts: Vec<_> = agents.addresses.iter().filter(|(host, _)| **host != context.config.host).collect();
-    // One whose logs are here already is gone on with.
+    // Prefer the host whose archived logs reach furthest.
     hosts.sort_by_key(|(host, _)| std::cmp::Reverse(last(host).map(|l| l.to_s)));
     let Access { ca, certificate, key, .. } = agents.etcd;
     let trust = Trust { ca, certificate, key };

@@ -1,5 +1,5 @@
-//! What becomes of a restore into the live database whose operator has gone: noted on the host that works on it, for
-//! `quorate status`.
+//! Records the outcome of a restore into the live database on the host that runs it, so that `quorate status` can show
+//! it after the CLI has disconnected.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,7 +15,7 @@ const FILE: &str = "restore.json";
 #[derive(Serialize, Deserialize)]
 struct Noted {
     what: String,
-    /// Who works on it.
+    /// The process that runs the restore.
     pid: u32,
     failed: Option<Note>,
 }
@@ -25,14 +25,14 @@ fn file() -> PathBuf {
 }
 
 fn write(noted: &Noted) {
-    // Who asked for it is told in any case; a full disk must not end the restore that may be the way out.
+    // A connected CLI gets the result anyway. A full disk must not abort a restore that may be the fix.
     let text = serde_json::to_vec(noted).unwrap_or_default();
     if let Err(error) = store::replace(&file(), &text, 0o600) {
         tracing::warn!(%error, "cannot record the result of the restore");
     }
 }
 
-/// Does the work, and leaves a note while it lasts, and when it has failed with nobody there any more to be told.
+/// Runs `work`. The record exists while it runs, and remains if it fails after the CLI has disconnected.
 pub(super) fn noted<T>(
     what: &str,
     alone: &dyn Fn() -> bool,
@@ -48,8 +48,8 @@ pub(super) fn noted<T>(
     done
 }
 
-/// Adds what was noted to what was seen of the database.
-pub(super) fn told(seen: ProbeResult) -> ProbeResult {
+/// Adds the recorded outcome to the database's probe result.
+pub(super) fn add_readings(seen: ProbeResult) -> ProbeResult {
     match json_file::read(file()) {
         Some(Noted { what, failed: Some(error), .. }) => {
             let note = Note::new("restore-failed").with("what", what).with_note("error", &error);

@@ -1,4 +1,4 @@
-//! Whether backups are as fresh as the schedule promises, by what the host's timers noted last.
+//! Probes whether backups are as fresh as the schedule requires, based on the status that the host's timers last wrote.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -10,10 +10,10 @@ use wire::Note;
 use wire::backup::{BackupHistory, BackupStatus, STATUS};
 use wire::transfer::Kind;
 
-/// What the agent's unit hides from it: only the timers' word counts there.
+/// The agent's unit hides these directories, so only the timers' status counts for them.
 const HIDDEN: [&str; 5] = ["/home", "/root", "/run/user", "/tmp", "/var/tmp"];
-/// Where binary logs are transferred at least so often, one failure is not reported.
-const SOON_S: u64 = 600;
+/// If binary logs are archived at least this often, a single failure is not reported.
+const SHORT_INTERVAL_S: u64 = 600;
 
 pub fn fresh(path: &Path, interval_s: u64, directory: Option<&Path>, binlogs_every_s: Option<u64>) -> ProbeResult {
     let seen = by_status(path, directory, |status, now_s| judge(status, interval_s, binlogs_every_s, now_s));
@@ -37,26 +37,26 @@ fn by_status(path: &Path, directory: Option<&Path>, judge: impl Fn(&BackupStatus
     crate::inherit_status();
     let status: BackupStatus = match fs::read(path) {
         Ok(bytes) => serde_json::from_slice(&bytes).unwrap_or_default(),
-        // Deployed a moment ago: the timers have not looked yet. They are units that `apply` sees running.
+        // Just deployed: the timers have not run yet. `apply` checks that their units are running.
         Err(e) if e.kind() == ErrorKind::NotFound => {
-            let missing = directory.filter(|d| is_seen(d)).and_then(|d| crate::absent(d, false));
+            let missing = directory.filter(|d| is_visible(d)).and_then(|d| crate::absent(d, false));
             return missing.map_or_else(ProbeResult::good, ProbeResult::bad);
         }
         Err(e) => return ProbeResult::bad(Note::new("backup-status-unreadable").with("error", e)),
     };
-    let gone = match directory.filter(|d| is_seen(d)) {
+    let gone = match directory.filter(|d| is_visible(d)) {
         Some(directory) => crate::absent(directory, status.place.as_deref() == Some(directory)),
         None => status.gone.clone(),
     };
     let status = BackupStatus { gone, ..status };
     let seen = judge(&status, time::OffsetDateTime::now_utc().unix_timestamp());
     let seen = [Kind::DatabaseBackup, Kind::FilesBackup].into_iter().fold(seen, host_system::transfer::report);
-    let full = directory.filter(|d| is_seen(d) && host_system::disk::full(d));
+    let full = directory.filter(|d| is_visible(d) && host_system::disk::full(d));
     let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
     ProbeResult { note: full.or(seen.note.clone()), ..seen }
 }
 
-fn is_seen(directory: &Path) -> bool {
+fn is_visible(directory: &Path) -> bool {
     !HIDDEN.iter().any(|hidden| directory.starts_with(hidden))
 }
 
@@ -84,7 +84,7 @@ fn failed_files(status: &BackupStatus) -> Option<Note> {
 }
 
 fn judge_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeResult {
-    // A place that was never reached has no time from which a backup could be late.
+    // A target that was never reached has no time from which a backup could be late.
     let unreached = || failed_files(status).filter(|_| status.files_s.is_none());
     let seen = match status.gone.clone().or_else(|| late_files(status, interval_s, now_s)).or_else(unreached) {
         Some(note) => ProbeResult::bad(note),
@@ -136,8 +136,8 @@ fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, n
             let failed =
                 failed.map(|f| Note::new("backup-failed-last").with("at", stamp(f.at_s)).with_note("error", &f.why));
             let failed = failed.or_else(|| failed_files(status));
-            // A transfer that met a restart of the server is made up for by the next one.
-            let passing = status.first_trouble && binlogs_every_s.is_some_and(|every_s| every_s <= SOON_S);
+            // If a server restart interrupted the archiving, the next run makes up for it.
+            let passing = status.first_trouble && binlogs_every_s.is_some_and(|every_s| every_s <= SHORT_INTERVAL_S);
             ProbeResult { note: status.trouble.clone().filter(|_| !passing).or(failed), ..ProbeResult::good() }
         }
         Freshness::NeverVerified(since_s) => {
@@ -167,7 +167,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_alone_are_late_after_twice_their_schedule_and_at_once_where_their_place_was_never_reached() {
+    fn the_files_probe_fails_after_two_intervals_or_if_the_target_was_never_reached() {
         const DAY: i64 = 86_400;
         let said = |files_s: Option<i64>, failed: bool| {
             let files_failed = failed.then(|| wire::backup::FailedBackup { at_s: 9 * DAY, why: Note::new("x") });
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_never_restored_is_as_good_as_none() {
+    fn unverified_stale_and_late_backups_are_reported() {
         let code = |status: &BackupStatus| judge(status, 100, Some(60), 1000).note.map(|n| n.code).unwrap_or_default();
         let base = BackupStatus { since_s: 0, latest_s: Some(990), binlogs_s: Some(950), ..BackupStatus::default() };
         assert_eq!(code(&base), "backup-never-verified");

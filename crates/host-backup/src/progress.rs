@@ -1,4 +1,4 @@
-//! What a long work is doing, for whoever asks in between. One work at a time runs on a host, so there is one of these.
+//! The progress of the current operation, for polling. It is global, because a host runs one operation at a time.
 
 use std::io::{self, Write};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,15 +10,15 @@ use wire::transfer::Kind;
 
 static STAGE: Mutex<&'static str> = Mutex::new("");
 static BYTES: AtomicU64 = AtomicU64::new(0);
-/// About as many bytes as the stage will come to; zero where nobody knows.
+/// The estimated total bytes of the stage; zero if unknown.
 static TOTAL: AtomicU64 = AtomicU64::new(0);
 
-/// A new stage begins; its code.
+/// Starts a stage. `name` is its code.
 pub(super) fn stage(name: &'static str) {
     stage_of(name, 0);
 }
 
-/// The same with about as many bytes to come.
+/// Starts a stage with an estimated total in bytes.
 pub(super) fn stage_of(name: &'static str, total: u64) {
     *STAGE.lock().unwrap_or_else(PoisonError::into_inner) = name;
     BYTES.store(0, Ordering::Relaxed);
@@ -31,7 +31,7 @@ pub(super) fn upload(kind: Kind, estimate: Option<u64>) -> Meter {
     Meter::start(kind, estimate)
 }
 
-/// What is done by something else, which was asked how far it is.
+/// Sets the byte count, for work that another process does and reports.
 pub(super) fn set(bytes: u64) {
     BYTES.store(bytes, Ordering::Relaxed);
 }

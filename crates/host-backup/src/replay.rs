@@ -1,7 +1,7 @@
-//! Bringing a restored copy to a moment: its own server applies the binary logs as a replica applies what it received.
+//! Point-in-time recovery: the scratch server applies the binary logs as relay logs, like a replica.
 //!
-//! So there is no client in between, no text made of data, and no limit to what one statement may have changed. One log
-//! is applied while the next one is fetched: at most two are on the disk.
+//! No client is involved, data is not converted to text, and the size of a statement is unlimited. One log is applied
+//! while the next is fetched, so at most two are on disk.
 
 use std::fs;
 use std::io::{self, BufWriter, Write};
@@ -18,14 +18,14 @@ use wire::backup::{BackupRecord, Until};
 
 use super::context::Context;
 use super::progress::{self, Counted};
-use super::scratch::{RELAY, Scratch, spare_room};
+use super::scratch::{RELAY, Scratch, require_reserve};
 use super::{sealing, whose};
 
-const PAUSE: Duration = Duration::from_millis(50);
-/// For a log whose last event changed nothing that the server tells of.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// Detects the end of a log whose last event does not advance the reported position.
 const READ_ALL: &str = "has read all relay log";
 
-/// Applies what the copy lacks of these logs, all of one host; how many of them it took.
+/// Applies the transactions of one host's logs that the backup lacks. Also returns the number of logs read.
 pub(super) fn replay(
     context: &Context,
     (scratch, session): (&Scratch, &mut Session),
@@ -38,7 +38,7 @@ pub(super) fn replay(
     let begin = position.at.filter(|(sequence, _)| own && logs.iter().any(|l| l.sequence == *sequence));
     let before = || Error::Noted(Note::new("backup-before").with("backup", &record.name).with("ended", &position.gtid));
     let mut window = Window::new(&position, begin.is_some(), until).map_err(|_| before())?;
-    let (mut applying, mut taken): (Option<Applying>, _) = (None, 0);
+    let (mut applying, mut taken): (Option<RelayLog>, _) = (None, 0);
     for log in logs.iter().filter(|l| begin.is_none_or(|(first, _)| l.sequence >= first)) {
         if window.ended() {
             break;
@@ -46,21 +46,21 @@ pub(super) fn replay(
         let from = begin.filter(|(first, _)| *first == log.sequence).map_or(0, |(_, offset)| offset);
         taken += 1;
         let before = window.transactions;
-        let path = Applying::file(scratch, log);
+        let path = RelayLog::file(scratch, log);
         let file = fs::File::create(&path).map_err(Error::file("cannot write", &path))?;
         resources::set_owner(&file, "mysql", "mysql")?;
         let object = log.object();
-        let mut sieve = Sieve::new(BufWriter::new(Sparing { file, since: 0 }), &mut window, from);
-        let identity = whose::opener_of(context, &object, keys)?.unwrap_or_else(|| keys.clone());
+        let mut sieve = Sieve::new(BufWriter::new(SpaceCheckedFile { file, since: 0 }), &mut window, from);
+        let identity = whose::find_object_key(context, &object, keys)?.unwrap_or_else(|| keys.clone());
         let opened = seal::open(context.target.read(&object)?, &object, &identity, &mut sieve);
-        // The mark at the object's end is looked at before anything is applied.
-        opened.map_err(|e| spare_room().err().unwrap_or_else(|| sealing::broken(context, &object, e)))?;
+        // The MAC at the end of the object is verified before anything is applied.
+        opened.map_err(|e| require_reserve().err().unwrap_or_else(|| sealing::broken(context, &object, e)))?;
         sieve.finish().map_err(Error::file("cannot use", &path))?;
         if let Some(earlier) = applying.take() {
             earlier.end(session)?;
         }
         if window.transactions > before {
-            applying = Some(Applying::start(session, log, path)?);
+            applying = Some(RelayLog::start(session, log, path)?);
         } else {
             fs::remove_file(&path).map_err(Error::file("cannot remove", &path))?;
         }
@@ -74,11 +74,11 @@ pub(super) fn replay(
     Ok((window, taken))
 }
 
-/// Reads logs to their ends and applies nothing. What an earlier key of the cluster closed is left to whoever has that.
+/// Verifies logs by reading them, without applying anything. Skips logs that are encrypted with an earlier key.
 pub(super) fn read(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<(), Error> {
     for log in logs {
         let object = log.object();
-        let Some(identity) = whose::opener_of(context, &object, keys)? else { continue };
+        let Some(identity) = whose::find_object_key(context, &object, keys)? else { continue };
         let mut window = Window::everything();
         let mut sieve = Sieve::new(Counted(io::sink()), &mut window, 0);
         let opened = context.target.read(&object).map(|from| seal::open(from, &object, &identity, &mut sieve));
@@ -91,9 +91,9 @@ pub(super) fn read(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<
     Ok(())
 }
 
-/// The position that a copy is as of, by the copy itself or, failing that, by its record.
+/// The backup's binary log position, from its data directory or else from its record.
 fn position(scratch: &Scratch, record: &BackupRecord) -> Position {
-    // Named again in MariaDB 11.1.
+    // Renamed in MariaDB 11.1.
     let names = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
     let text = names.iter().find_map(|n| fs::read_to_string(scratch.data().join(n)).ok()).unwrap_or_default();
     let mut position = Position::parse(&text);
@@ -103,15 +103,15 @@ fn position(scratch: &Scratch, record: &BackupRecord) -> Position {
     position
 }
 
-/// A log that the scratch server is applying: as what it received from a source of its own, to which it never connects.
-struct Applying {
+/// A log that the scratch server applies as the relay log of a dummy source, to which it never connects.
+struct RelayLog {
     source: String,
     path: PathBuf,
     bytes: u64,
 }
 
-impl Applying {
-    /// Where the server looks for the first file of that source.
+impl RelayLog {
+    /// The path at which the server expects that source's first relay log.
     fn file(scratch: &Scratch, log: &Binlog) -> PathBuf {
         scratch.data().join(format!("{}-log{}.000001", RELAY, log.sequence))
     }
@@ -133,25 +133,25 @@ impl Applying {
         Ok(Self { source, path, bytes })
     }
 
-    /// Waits until everything is applied; then nothing of it is left.
+    /// Waits until the log is applied, and then removes the source and its files.
     fn end(self, session: &mut Session) -> Result<(), Error> {
         let source = literal(&self.source);
         let done = progress::bytes();
         loop {
             let status = session.named(&format!("SHOW SLAVE {source} STATUS"))?.pop().unwrap_or_default();
-            let told = |name: &str| status.get(name).map(String::as_str).unwrap_or_default();
-            if told("slave_sql_running") != "Yes" {
+            let field = |name: &str| status.get(name).map(String::as_str).unwrap_or_default();
+            if field("slave_sql_running") != "Yes" {
                 let note = Note::new("backup-replay-failed").with("log", &self.source);
-                return Err(Error::Noted(note.with("error", tame(told("last_sql_error")))));
+                return Err(Error::Noted(note.with("error", tame(field("last_sql_error")))));
             }
-            let at: u64 = told("relay_log_pos").parse().unwrap_or_default();
-            let here = self.path.file_name().is_some_and(|n| n.to_string_lossy() == told("relay_log_file"));
+            let at: u64 = field("relay_log_pos").parse().unwrap_or_default();
+            let here = self.path.file_name().is_some_and(|n| n.to_string_lossy() == field("relay_log_file"));
             progress::set(done + if here { at.min(self.bytes) } else { self.bytes });
-            spare_room()?;
-            if !here || at >= self.bytes || told("slave_sql_running_state").contains(READ_ALL) {
+            require_reserve()?;
+            if !here || at >= self.bytes || field("slave_sql_running_state").contains(READ_ALL) {
                 break;
             }
-            std::thread::sleep(PAUSE);
+            std::thread::sleep(POLL_INTERVAL);
         }
         session.change(&format!("STOP SLAVE {source}"))?;
         session.change(&format!("RESET SLAVE {source} ALL"))?;
@@ -159,17 +159,17 @@ impl Applying {
     }
 }
 
-/// A file that ends growing before the disk is full.
-struct Sparing {
+/// A file whose writes fail before the disk is full.
+struct SpaceCheckedFile {
     file: fs::File,
-    /// Bytes since the last look at the disk.
+    /// Bytes written since the last check of the free space.
     since: usize,
 }
 
-impl Write for Sparing {
+impl Write for SpaceCheckedFile {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         if self.since > 32 << 20 {
-            spare_room().map_err(|_| io::ErrorKind::StorageFull)?;
+            require_reserve().map_err(|_| io::ErrorKind::StorageFull)?;
             self.since = 0;
         }
         self.since += bytes.len();

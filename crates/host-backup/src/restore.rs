@@ -1,4 +1,4 @@
-//! Restoring into a scratch instance: opened, prepared, brought to the moment, looked at, taken away again.
+//! Restores a backup into a scratch instance: decrypt, prepare, replay the binary logs, check, and remove the instance.
 
 use std::time::Instant;
 
@@ -9,29 +9,29 @@ use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupRecord, Load, Restored, Until};
 
-use super::change::Asked;
+use super::change::LoadRequest;
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::scratch::Scratch;
 use super::{accounts, check, contents, leftovers, live, load, now_s, replay, safety, sealing, ship, whose};
 
-/// A trial applies what was logged since the backup began, but no more than so many logs, of 128 MiB each: it is there
-/// to see that they fit, and a backup that is tried late may have a long tail.
-const LOGS_OF_A_TRIAL: usize = 16;
+/// A test restore applies at most this many logs of 128 MiB. It only checks that they fit the backup, and a late test
+/// may find many.
+const MAX_TEST_RESTORE_LOGS: usize = 16;
 
-/// What is restored, and what for.
-struct Order<'a> {
+/// The parameters of one restore.
+struct RestoreJob<'a> {
     backup: &'a str,
     until: &'a Until,
     keys: &'a Secret,
-    /// What is loaded, and whether this host gets the lead for that.
+    /// What to load, and whether this host becomes the primary for that.
     load: Option<(&'a Load, bool)>,
     trial: bool,
 }
 
-/// Restores a backup as an operator would, with the binary logs that go on from it, and loads nothing.
+/// Runs a test restore, including the binary logs that follow the backup. Nothing is loaded.
 pub(super) fn trial(context: &Context, name: &str, identity: &Secret) -> Result<Restored, Error> {
-    run(context, &Order { backup: name, until: &Until::Latest, keys: identity, load: None, trial: true })
+    run(context, &RestoreJob { backup: name, until: &Until::Latest, keys: identity, load: None, trial: true })
 }
 
 /// Restores a backup; whatever happens, the scratch instance is gone afterwards.
@@ -42,16 +42,16 @@ pub(super) fn restore(
     identity: &Secret,
     load: Option<(&Load, bool)>,
 ) -> Result<Restored, Error> {
-    run(context, &Order { backup: name, until, keys: identity, load, trial: false })
+    run(context, &RestoreJob { backup: name, until, keys: identity, load, trial: false })
 }
 
 /// Runs every check that does not need the restored data. The restore repeats them, because the operator may take long
 /// to confirm it.
-pub(super) fn precheck(context: &Context, asked: &Asked, keys: &Secret, lead: bool) -> Result<(), Error> {
+pub(super) fn precheck(context: &Context, asked: &LoadRequest, keys: &Secret, lead: bool) -> Result<(), Error> {
     let (parsed, listed) = context.backup(&asked.backup)?;
-    whose::opener(context, &parsed, keys)?;
+    whose::find_backup_key(context, &parsed, keys)?;
     load::precheck(&asked.load, lead)?;
-    if leftovers::can_be_ended(&mut live::session()?, asked)? {
+    if leftovers::can_be_completed(&mut live::session()?, asked)? {
         return Ok(());
     }
     contents::admit(context, &parsed, &asked.until, &asked.load, keys)?;
@@ -62,7 +62,7 @@ pub(super) fn precheck(context: &Context, asked: &Asked, keys: &Secret, lead: bo
     if find_gap()?.is_some() {
         ship_current_log(context);
         if let Some(gap) = find_gap()? {
-            return Err(unreachable(&listed.record, &asked.until, gap));
+            return Err(gap_error(&listed.record, &asked.until, gap));
         }
     }
     Scratch::check_space(listed.record.raw_bytes).map(drop)
@@ -75,13 +75,13 @@ fn ship_current_log(context: &Context) {
     }
 }
 
-fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
+fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     let begun = Instant::now();
-    let Order { backup: name, until, keys, load: wanted, trial } = *order;
+    let RestoreJob { backup: name, until, keys, load: wanted, trial } = *job;
     let (parsed, listed) = context.backup(name)?;
-    let identity = &whose::opener(context, &parsed, keys)?;
-    let asked =
-        wanted.map(|(load, lead)| (Asked { backup: name.to_owned(), until: until.clone(), load: load.clone() }, lead));
+    let identity = &whose::find_backup_key(context, &parsed, keys)?;
+    let asked = wanted
+        .map(|(load, lead)| (LoadRequest { backup: name.to_owned(), until: until.clone(), load: load.clone() }, lead));
     let took = |restored: Restored| Restored {
         took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX),
         ..restored
@@ -96,7 +96,7 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
     if let Some((asked, _)) = &asked {
         contents::admit(context, &parsed, until, &asked.load, keys)?;
     }
-    // Restored for a trial as well, before anything is given up for which it is to stand.
+    // Take and verify the safety backup before any live data is replaced.
     let mut saved = match &asked {
         Some((asked, _)) if asked.load.replace => Some(safety::Safety::take(context, keys)?),
         _ => None,
@@ -107,10 +107,10 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
     }
     let binlogs = context.own(false).logs_for(&listed.record, context.binlogs()?);
     let logs = match backup::replay(&listed.record, until, &binlogs) {
-        // Where nothing is logged there is nothing to try.
+        // Without usable logs, only the backup is tested.
         Err(_) if trial => vec![],
-        Ok(logs) if trial => logs.into_iter().take(LOGS_OF_A_TRIAL).collect(),
-        logs => logs.map_err(|gap| unreachable(&listed.record, until, gap))?,
+        Ok(logs) if trial => logs.into_iter().take(MAX_TEST_RESTORE_LOGS).collect(),
+        logs => logs.map_err(|gap| gap_error(&listed.record, until, gap))?,
     };
 
     let scratch = Scratch::new(listed.record.raw_bytes)?;
@@ -121,7 +121,7 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
     let opened = seal::open(context.target.read(&object)?, &object, identity, &mut Counted(&mut input));
     drop(input);
     match (opened, unpacking.end()) {
-        // A program that gave up breaks the pipe: its own words are the cause.
+        // If mbstream fails, the pipe breaks, and its own error is the cause.
         (Err(seal::Broken::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => return Err(error),
         (Err(error), _) => return Err(sealing::broken(context, &object, error)),
         (Ok(_), ended) => ended?,
@@ -164,8 +164,8 @@ fn run(context: &Context, order: &Order<'_>) -> Result<Restored, Error> {
     Ok(took(restored))
 }
 
-/// Why the moment cannot be reached, in the operator's catalogue.
-fn unreachable(record: &BackupRecord, until: &Until, gap: Gap) -> Error {
+/// Explains why the recovery target cannot be reached.
+fn gap_error(record: &BackupRecord, until: &Until, gap: Gap) -> Error {
     let note = Note::new(match gap {
         Gap::Before => "backup-before",
         Gap::None => "backup-no-binlogs",
@@ -188,17 +188,17 @@ fn mark_future_target(note: Note, until: &Until, now_s: i64) -> Note {
     }
 }
 
-/// Opens and reads the logs between the backup before this one and this one, without a server: what is damaged, missing
-/// or locked up is told while the originals may still be there, and not when a moment between the two is needed.
+/// Verifies the logs between the previous backup and this one, without a server. An unreadable log is thus reported
+/// while the original may still exist, and not when a restore needs it.
 pub(super) fn read_logs_before(context: &Context, name: &BackupName, keys: &Secret) -> Result<(), Error> {
     let backups = context.backups()?;
     let Some(index) = backups.iter().position(|b| b.record.name == name.to_string()) else { return Ok(()) };
     let Some(earlier) = index.checked_sub(1).and_then(|i| backups.get(i)) else { return Ok(()) };
     let begun_s = backups.get(index).map_or(0, |b| b.record.begun_s);
-    // A gap has ordinary reasons, such as another server set up again; `db backup --list` shows from when the logs go on.
+    // A gap has ordinary causes, such as a rebuilt server. `db backup --list` shows where the logs resume.
     let binlogs = context.own(false).logs_for(&earlier.record, context.binlogs()?);
     let mut logs: Vec<Binlog> = backup::replay(&earlier.record, &Until::Time(begun_s), &binlogs).unwrap_or_default();
-    // Those after it are read with the next backup.
+    // Later logs are read with the next backup.
     logs.retain(|log| log.from_s <= begun_s);
     progress::stage("logs");
     replay::read(context, &logs, keys)

@@ -1,5 +1,5 @@
-//! The backup that is made before a live schema is given up. If nothing comes of that, it goes again: a failed try leaves
-//! nothing behind.
+//! The safety backup that is taken before live data is replaced. It is deleted if nothing was replaced, so a failed
+//! attempt leaves nothing behind.
 
 use backup::BackupName;
 use secret::Secret;
@@ -7,11 +7,11 @@ use secret::Secret;
 use host_system::Error;
 use wire::backup::Restored;
 
-use super::catch_up::{Has, catch_up};
+use super::catch_up::{Completeness, catch_up};
 use super::context::Context;
 use super::{live, now_s, staged, take};
 
-/// What was given up on purpose is missed within a month, or never.
+/// If deliberately replaced data is needed again at all, it is needed within a month.
 const HELD_S: i64 = 30 * 86_400;
 
 pub(super) struct Safety<'c> {
@@ -21,19 +21,19 @@ pub(super) struct Safety<'c> {
 }
 
 impl<'c> Safety<'c> {
-    /// Made, and restored for a trial with the key of its own cluster, which is among these.
+    /// Takes the backup and verifies it. `keys` must include this cluster's key.
     pub fn take(context: &'c Context, keys: &Secret) -> Result<Self, Error> {
-        if catch_up()? != Has::All {
+        if catch_up()? != Completeness::All {
             return Err(Error::Noted(wire::Note::new("backup-replica-behind")));
         }
-        let (name, _) = take::take_one(context, Has::All, Some(now_s() + HELD_S))?;
+        let (name, _) = take::take_one(context, Completeness::All, Some(now_s() + HELD_S))?;
         let safety = Self { context, name, held: false };
         take::verify(context, &safety.name.to_string(), keys)?;
         Ok(safety)
     }
 }
 
-/// Holds it where something was given up for which it stands, or may be: not where a load failed and took everything back.
+/// Keeps the backup if data was or may have been replaced, but not if the load failed and was fully rolled back.
 pub(super) fn settle(safety: Option<&mut Safety<'_>>, loaded: &Result<Restored, Error>) {
     if let Some(safety) = safety {
         safety.held = match loaded {

@@ -14,12 +14,12 @@ use wire::{Note, code};
 
 /// Its directory is in the state directory, and is as large as the data.
 const NAME: &str = "scratch";
-/// What the names of files begin with that are applied.
+/// The prefix of the relay log files.
 pub(super) const RELAY: &str = "relay";
-/// Below this much free space nothing more is written: the live server may have its data on the same disk.
-const SPARE: u64 = 256 << 20;
-const PREPARE: Duration = Duration::from_secs(6 * 3600);
-/// What one statement may take: a check of a large table is one.
+/// Nothing more is written below this much free space: the live server may use the same disk.
+const RESERVED_BYTES: u64 = 256 << 20;
+const PREPARE_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
+/// The timeout of one statement, such as the check of a large table.
 pub(super) const STATEMENT: Duration = Duration::from_secs(3600);
 
 pub(super) struct Scratch {
@@ -27,7 +27,7 @@ pub(super) struct Scratch {
 }
 
 impl Scratch {
-    /// An empty place with room for this many bytes. What an earlier one left when its host died goes first.
+    /// Creates an empty instance with room for this many bytes, after removing any that a crashed host left.
     pub fn new(bytes: u64) -> Result<Self, Error> {
         let scratch = Self::check_space(bytes)?;
         scratch.instance.create_directories()?;
@@ -38,7 +38,7 @@ impl Scratch {
     pub fn check_space(bytes: u64) -> Result<Self, Error> {
         let scratch = Self { instance: Instance::claim(NAME)? };
         // Preparing writes logs, and applying binary logs lets tables grow.
-        room(bytes + bytes / 4 + SPARE)?;
+        require_space(bytes + bytes / 4 + RESERVED_BYTES)?;
         Ok(scratch)
     }
 
@@ -54,7 +54,7 @@ impl Scratch {
         self.instance.socket()
     }
 
-    /// Takes the streamed copy: what is written to the program's input appears in the data directory.
+    /// Starts `mbstream`, which extracts its stdin into the data directory.
     pub fn unpack(&self) -> Result<Running, Error> {
         let data = self.data().display().to_string();
         Running::start("mbstream", &["-x", "-C", &data], &[], Stdio::piped(), Stdio::null())
@@ -63,17 +63,17 @@ impl Scratch {
     /// Makes the copy consistent and starts a server on it.
     pub fn start(&self) -> Result<Session, Error> {
         let data = self.data().display().to_string();
-        command::succeed("mariabackup", &["--prepare", &format!("--target-dir={data}")], PREPARE)?;
-        give(&self.data())?;
+        command::succeed("mariabackup", &["--prepare", &format!("--target-dir={data}")], PREPARE_TIMEOUT)?;
+        chown_to_mysql(&self.data())?;
         let mut options = vec![
             format!("--innodb-buffer-pool-size={}M", buffer_pool_mib()),
             "--key-buffer-size=8M".to_owned(),
             "--max-allowed-packet=1G".to_owned(),
-            // Applies what other servers logged; none of them has this number.
+            // It applies other servers' logs, so it needs an ID that none of them has.
             "--server-id=4294967295".to_owned(),
             format!("--relay-log={RELAY}"),
         ];
-        options.extend(of_data());
+        options.extend(data_options());
         self.instance.start(Launch {
             properties: &["Description=Restored backup, for a trial", "RuntimeMaxSec=12h"].map(str::to_owned),
             options: &options,
@@ -83,8 +83,8 @@ impl Scratch {
     }
 }
 
-/// Refuses to go on where there is less free space than this.
-fn room(needed: u64) -> Result<(), Error> {
+/// Fails if less than `needed` bytes are free.
+fn require_space(needed: u64) -> Result<(), Error> {
     let parent = Path::new(wire::STATE_DIR);
     let space = rustix::fs::statvfs(parent).map_err(|e| Error::file("cannot inspect", parent)(e.into()))?;
     let free = space.f_bavail.saturating_mul(space.f_frsize);
@@ -96,9 +96,9 @@ fn room(needed: u64) -> Result<(), Error> {
     Err(Error::Noted(note.with("free", mib(free)).with("needed", mib(needed))))
 }
 
-/// Refuses to go on where the live server could soon lack space.
-pub(super) fn spare_room() -> Result<(), Error> {
-    room(SPARE)
+/// Fails if the live server could soon run out of space.
+pub(super) fn require_reserve() -> Result<(), Error> {
+    require_space(RESERVED_BYTES)
 }
 
 /// A quarter of what the host has free, within the scratch server's limit.
@@ -110,13 +110,13 @@ fn buffer_pool_mib() -> u64 {
 }
 
 /// Settings of the live server without which its data or its logs cannot be read.
-fn of_data() -> Vec<String> {
+fn data_options() -> Vec<String> {
     let options = Options::read();
     OF_DATA.iter().filter_map(|name| Some(format!("--{name}={}", options.last(name)?))).collect()
 }
 
-/// Gives everything below a directory to the server's account.
-fn give(directory: &Path) -> Result<(), Error> {
+/// Makes the server's account the owner of a directory tree.
+fn chown_to_mysql(directory: &Path) -> Result<(), Error> {
     let mut open = vec![directory.to_owned()];
     while let Some(path) = open.pop() {
         for entry in fs::read_dir(&path).map_err(Error::file("cannot read", &path))?.flatten() {

@@ -13,7 +13,7 @@ use host_system::command::Running;
 use import::lexer::{self, Token};
 use wire::sql::quoted_string;
 
-use super::change::{END_S, character_set};
+use super::change::{LOCK_WAIT_S, character_set};
 use super::code::Place;
 use super::load::charset_of;
 
@@ -157,8 +157,8 @@ fn without_schema(statement: &[u8], sql_mode: &str) -> String {
     stripped.unwrap_or_else(|| as_script(statement))
 }
 
-/// A view's script without the name of its own schema before tables and columns. The server leaves that out by itself, but not
-/// where the account that made the view is gone; in another schema the view could not be made. Texts stay as they are.
+/// Removes the view's own schema from table and column names, except in string literals. The server omits it itself,
+/// unless the view's definer no longer exists. With it, the view could not be created in another schema.
 fn unqualified(script: &str, schema: &str) -> String {
     let own = format!("{}.`", in_script(schema));
     let mut shown = String::with_capacity(script.len());
@@ -177,8 +177,8 @@ fn unqualified(script: &str, schema: &str) -> String {
     shown
 }
 
-/// Makes the lines that change a schema name this one, and omits those that would change nothing. `options` are the
-/// schema's own. Lines within a definition are not the script's.
+/// Points the script's `ALTER DATABASE` lines at `schema`, and omits those that would change nothing. `options` are the
+/// schema's own. Lines within a definition are left unchanged.
 fn for_schema(script: &str, schema: &str, options: &str) -> String {
     let (mut within, mut current) = (false, options.to_owned());
     let line = |line: &str| {
@@ -265,7 +265,7 @@ fn run_client(socket: &str, schema: &str, script: &str, options: &[&str]) -> Res
     let bytes: Vec<u8> = script.chars().filter_map(|c| u8::try_from(u32::from(c)).ok()).collect();
     let address = format!("--socket={socket}");
     let usual = ["--no-defaults", "--user=root", "--default-character-set=utf8mb4", "--binary-mode", "--comments"];
-    let patience = format!("--init-command=SET SESSION lock_wait_timeout = {END_S}");
+    let patience = format!("--init-command=SET SESSION lock_wait_timeout = {LOCK_WAIT_S}");
     let arguments = [&usual, options, &[&address, &patience, "--", schema]].concat();
     let mut client = Running::start("mariadb", &arguments, &[], Stdio::piped(), Stdio::null())?;
     let written = client.stdin().map_or(Ok(0), |mut input| io::copy(&mut bytes.as_slice(), &mut input));
@@ -278,7 +278,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_view_names_its_own_schema_nowhere() {
+    fn a_view_is_stripped_of_its_own_schema() {
         let script =
             "select `商店`.`t`.`id` AS `id`,'`商店`.`t` isn\\'t `商店`.`x`' AS `s` from (`t` join `other`.`u`)";
         let script: String = script.bytes().map(char::from).collect();

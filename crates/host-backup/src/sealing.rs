@@ -19,7 +19,7 @@ pub(super) fn broken(context: &Context, object: &str, error: Broken) -> Error {
     }
 }
 
-/// Writes one sealed object from something that is read.
+/// Encrypts `source` into one object at the target.
 pub(super) fn seal_into(context: &Context, object_name: &str, source: &mut impl io::Read) -> Result<(), Error> {
     let credentials = &context.credentials;
     let object = context.target.write(object_name)?;

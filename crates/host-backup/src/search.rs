@@ -32,7 +32,7 @@ pub(super) fn search(
             break;
         }
         let object = log.object();
-        let Some(identity) = whose::opener_of(context, &object, keys)? else {
+        let Some(identity) = whose::find_object_key(context, &object, keys)? else {
             unreadable.push(Note::new("search-log-other-key").with("object", &object));
             continue;
         };

@@ -7,15 +7,15 @@ use wire::backup::BackupSet;
 use super::context::Context;
 use super::files::own;
 
-/// With the names of a few thousand schemas and accounts.
-const LONGEST_RECORD: u64 = 1 << 20;
+/// Enough for the names of a few thousand schemas and accounts.
+const MAX_RECORD_BYTES: u64 = 1 << 20;
 
 /// Oldest first.
 pub(super) fn list(context: &Context) -> Result<Vec<BackupSet>, Error> {
     let mut sets = Vec::new();
     for object in context.target.list(PREFIX)? {
         let Some((name, cluster)) = of_object(&object) else { continue };
-        match serde_json::from_slice::<BackupSet>(&context.target.get(&object, LONGEST_RECORD)?) {
+        match serde_json::from_slice::<BackupSet>(&context.target.get(&object, MAX_RECORD_BYTES)?) {
             Ok(set) => sets.push(BackupSet { name: name.to_owned(), of_another: cluster != own(context), ..set }),
             Err(error) => tracing::warn!(%error, object, "skipping a damaged record of a backup set"),
         }

@@ -1,4 +1,4 @@
-//! Bringing closed binary logs to the target: between two backups they are what is lost with the host otherwise.
+//! Archives closed binary logs. Otherwise the writes since the last backup would be lost with the host.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -14,17 +14,20 @@ use super::context::{self, Context};
 use super::{live, others, sealing};
 
 /// For a server that was just restarted.
-const CATCHES_UP: Duration = Duration::from_secs(20);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Closes the present log and brings over all closed ones that are not there yet; where this server's do not go on from the
-/// latest backup, another one's too. Until when the logs are there now; `None` where the server writes none.
+/// Closes the current log and archives all closed logs that the target lacks. If they do not continue from the latest
+/// backup, another host's logs are archived too. Returns the time that the archive reaches, or `None` if the server
+/// writes no logs.
 pub(super) fn ship(context: &Context) -> Result<Option<i64>, Error> {
-    let _turn = context::shipping()?;
+    let _lock = context::lock_archiving()?;
     match own(context) {
-        Ok(Some(until_s)) if !others::reach(context, until_s)? => Ok(Some(others::bring(context)?.unwrap_or(until_s))),
+        Ok(Some(until_s)) if !others::reach(context, until_s)? => {
+            Ok(Some(others::archive_logs(context)?.unwrap_or(until_s)))
+        }
         Ok(until) => Ok(until),
-        // What keeps this server from it is said where nobody else has them.
-        Err(error) => others::bring(context)?.map_or(Err(error), |until_s| Ok(Some(until_s))),
+        // The local error is reported only if no other host provides logs.
+        Err(error) => others::archive_logs(context)?.map_or(Err(error), |until_s| Ok(Some(until_s))),
     }
 }
 
@@ -32,10 +35,10 @@ fn own(context: &Context) -> Result<Option<i64>, Error> {
     let mut session = live::session()?;
     let begun = Instant::now();
     while !binlogs::is_current(&mut session)? {
-        if begun.elapsed() > CATCHES_UP {
+        if begun.elapsed() > CATCH_UP_TIMEOUT {
             return Err(Error::Noted(Note::new("backup-server-behind")));
         }
-        std::thread::sleep(CATCHES_UP / 20);
+        std::thread::sleep(CATCH_UP_TIMEOUT / 20);
     }
     let Some(logs) = closed(&mut session)? else { return Ok(None) };
     drop(session);
@@ -45,7 +48,7 @@ fn own(context: &Context) -> Result<Option<i64>, Error> {
     for (from_s, sequence, to_s, log) in logs {
         let unnamed = Binlog { host: context.config.host.clone(), from_s, sequence, to_s, cluster: None };
         let binlog = Binlog { cluster: context.credentials.cluster.clone(), ..unnamed.clone() };
-        // Retention let it go, or would.
+        // Skip a log that retention has deleted, or would delete.
         if !there.contains(&binlog) && !there.contains(&unnamed) && !binlog.is_useless(oldest) {
             let mut file = fs::File::open(&log).map_err(Error::file("cannot open", &log))?;
             sealing::seal_into(context, &binlog.object(), &mut file)?;

@@ -1,4 +1,4 @@
-//! Snapshots of etcd, which go to the cluster's place for backups.
+//! Takes and decrypts etcd snapshots, which are stored at the backup target.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -28,7 +28,7 @@ pub(super) fn listed(context: &Context, of: Of) -> Result<Vec<ListedSnapshot>, E
     Ok(all(context, of)?.into_iter().map(one).collect())
 }
 
-/// Takes one if it is this host's turn, and lets those go that need not be kept any longer.
+/// Takes a snapshot of each etcd cluster if it is this host's turn, and applies retention.
 pub(super) fn take_if_due(context: &Context) -> Result<(), Error> {
     let [own, of_kubernetes] = Of::ALL.map(|of| take(context, of, false));
     own.and(of_kubernetes)
@@ -41,7 +41,7 @@ fn latest(status: &mut BackupStatus, of: Of) -> &mut Option<i64> {
     }
 }
 
-/// The same, or `at_once` whosever turn it is.
+/// Takes a snapshot if it is this host's turn, or unconditionally with `at_once`.
 pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error> {
     let (makers, access) = match of {
         Of::Cluster => (&context.config.makers, components::etcd_access_of_agent(&context.config.etcd)),
@@ -50,8 +50,8 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     let has_kubernetes = (of == Of::Cluster) == context.config.shared_etcd;
     let asked = !makers.is_empty() && !access.endpoints.is_empty() && (of == Of::Cluster || has_kubernetes);
     let Some(cluster) = context.credentials.cluster.as_ref().filter(|_| asked) else { return Ok(()) };
-    // Two of the same second would be written into one file.
-    let _turn = context::shipping()?;
+    // Two snapshots in the same second would write to the same file.
+    let _lock = context::lock_archiving()?;
     let (config, now_s) = (&context.config, now_s());
     let present = all(context, of)?;
     let latest_s = present.iter().filter(|s| s.cluster == *cluster).map(|s| s.taken_s).max();
@@ -63,7 +63,7 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     host_etcd::snapshot::forget_old();
     // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
     let deployed = of == Of::Cluster || (access.certificate.exists() && is_bootstrapped());
-    // Only a master has the authorities that go with it.
+    // Control plane nodes go first, because only they have the CAs that belong to the snapshot.
     let first = config.masters.iter().filter(|_| has_kubernetes);
     let mut order = first.clone().chain(makers.iter().filter(|maker| !first.clone().any(|master| master == *maker)));
     let rank = order.position(|maker| *maker == config.host).filter(|_| deployed);
@@ -103,12 +103,12 @@ fn read_pki(name: &str) -> Option<String> {
     pki_file(name, |name| std::fs::read_to_string(format!("{PKI}/{name}")).ok())
 }
 
-/// An etcd runs before the Kubernetes in it has come.
+/// etcd runs before Kubernetes is bootstrapped on it.
 fn is_bootstrapped() -> bool {
     WITH_SNAPSHOTS.into_iter().all(|name| read_pki(name).is_some())
 }
 
-/// As this master has them.
+/// The Kubernetes CAs and the encryption keyring of this control plane node.
 fn authorities() -> Result<Secret, Error> {
     let read = |name| {
         let text = read_pki(name).map(|text| (name, text));
@@ -135,21 +135,21 @@ fn unseal(
     identity: &Secret,
     into: &mut impl Write,
 ) -> Result<(), Error> {
-    let identity = whose::opener_of(context, object, identity)?.ok_or_else(|| {
+    let identity = whose::find_object_key(context, object, identity)?.ok_or_else(|| {
         Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
     })?;
     let opened = backup::seal::open(context.target.read(object)?, object, &identity, into);
     opened.map(drop).map_err(|error| sealing::broken(context, object, error))
 }
 
-/// Opens one, and keeps it on this host until it was passed on.
+/// Decrypts a snapshot, and keeps it on this host until it has been transferred.
 pub fn open(of: Of, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let context = Context::load()?;
     let object = named(&context, of, name)?.object(of);
     host_etcd::snapshot::keep(|file| unseal(&context, (name, &object), identity, file))
 }
 
-/// Opens the authorities beside one of Kubernetes.
+/// Decrypts the CAs that are stored next to a Kubernetes snapshot.
 pub fn open_authorities(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let (context, mut text) = (Context::load()?, Vec::new());
     let snapshot = named(&context, if context.config.shared_etcd { Of::Cluster } else { Of::Kubernetes }, name)?;

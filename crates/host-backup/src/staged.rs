@@ -1,10 +1,10 @@
-//! The place where what is loaded grows until it is whole, out of clients' sight, and the one for what it replaces: two
-//! schemas of the live database, which every copy of it has, and two more for each further schema that is loaded. Whoever
-//! loads may be lost at any moment, and another host can see from them what was under way.
+//! The staging schemas of a load. One hides the loaded tables from clients until they are complete, and one receives
+//! the replaced tables. Each additional loaded schema has another pair. They are replicated with the live database, so
+//! if the loading host is lost, another host can see what was in progress.
 //!
-//! Both can have the mark, a table that says so. It moves from the one to the other in the very statement that puts the
-//! loaded tables in the place of the live ones: where it lies tells whether that has happened. What bears no mark is not
-//! ours, and stays.
+//! A marker table (the mark) identifies them. The statement that swaps the tables also moves the mark from the first
+//! schema to the second, so its location shows whether the swap has happened. A schema without a mark is not ours, and
+//! its data is kept.
 
 use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::thread::JoinHandle;
@@ -22,27 +22,27 @@ use super::{live, now_s, outcome};
 const LOADING: &str = "quorate_loading_";
 const REPLACED: &str = "quorate_replaced_";
 const MARK: &str = "quorate_restore";
-/// The schemas that are named like ours.
-const NAMED: &str = "(LEFT(schema_name, 16) = 'quorate_loading_' OR LEFT(schema_name, 17) = 'quorate_replaced_')";
-/// Between two signs of life.
-const BEAT: Duration = Duration::from_secs(5);
-/// Without a new one for so long, whoever loads is lost.
-pub(super) const SILENCE: Duration = Duration::from_secs(16);
-/// The same by the clocks of two hosts, for a look that cannot wait.
-const SILENCE_BY_CLOCK_S: i64 = 60;
-/// A piece of what the mark says, in characters: a statement takes a megabyte.
-const PIECE: usize = 100_000;
+/// An SQL condition that matches the names of staging schemas.
+const IS_STAGING_NAME: &str =
+    "(LEFT(schema_name, 16) = 'quorate_loading_' OR LEFT(schema_name, 17) = 'quorate_replaced_')";
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
+/// The loader counts as lost after this long without a heartbeat.
+pub(super) const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(16);
+/// The same limit for a probe, which cannot wait and so compares the clocks of two hosts.
+const HEARTBEAT_MAX_AGE_S: i64 = 60;
+/// The characters per row of the recorded change: a statement may have a megabyte.
+const CHUNK_CHARS: usize = 100_000;
 
-/// How far it has come.
+/// The progress of a load.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Phase {
     /// Nothing live has changed.
     Loading,
     /// The tables are being swapped. Some may reject writes, and views, routines or events may be missing.
     Changing,
-    /// What was loaded serves, and all that belongs to it. Only what was replaced is still to go.
+    /// The loaded tables and their objects are live. Only the replaced data remains to be dropped.
     Done,
-    /// The same, and whoever asked for it knows: what was replaced stays until a backup is proved to have it.
+    /// Like `Done`, and the result was reported. The replaced data is kept until a backup is proven to contain it.
     Kept,
 }
 
@@ -77,7 +77,7 @@ impl Staged {
         (!id.is_empty() && id.bytes().all(|b| b.is_ascii_digit())).then(|| Self { id: id.to_owned() })
     }
 
-    /// Makes the place; `what` is loaded, in words.
+    /// Creates the first staging schema and its mark. `what` is the display name of the load.
     pub fn begin(session: &mut Session, host: &str, what: &str) -> Result<Self, Error> {
         let staged = Self::at(now_s());
         session.change(&format!("CREATE DATABASE {}", quote(&staged.loading(0))))?;
@@ -96,12 +96,12 @@ impl Staged {
         Ok(staged)
     }
 
-    /// Where what is loaded waits. The first place has the mark.
+    /// The schema for the loaded tables. The one with index 0 has the mark.
     pub fn loading(&self, place: usize) -> String {
         self.named(LOADING, place)
     }
 
-    /// Where what is replaced goes.
+    /// The schema for the replaced tables.
     pub fn replaced(&self, place: usize) -> String {
         self.named(REPLACED, place)
     }
@@ -111,13 +111,13 @@ impl Staged {
         format!("{kind}{}{further}", self.id)
     }
 
-    /// Whether a schema is one of its places.
+    /// Whether a schema is one of this load's staging schemas.
     fn has(&self, schema: &str) -> bool {
         let rest = [LOADING, REPLACED].iter().find_map(|kind| schema.strip_prefix(kind)?.strip_prefix(&self.id));
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('_'))
     }
 
-    /// The mark's full name, before and after the tables have changed places.
+    /// The mark's qualified name, before or after the swap.
     pub fn mark(&self, changed: bool) -> String {
         let schema = if changed { self.replaced(0) } else { self.loading(0) };
         format!("{}.{}", quote(&schema), quote(MARK))
@@ -133,7 +133,7 @@ impl Staged {
             format!("INSERT INTO {mark} (part, text) VALUES ({}, {piece})", index + 1)
         };
         let begin = ["BEGIN".to_owned(), format!("DELETE FROM {mark} WHERE part > 0")];
-        let mut statements = begin.into_iter().chain(characters.chunks(PIECE).enumerate().map(insert));
+        let mut statements = begin.into_iter().chain(characters.chunks(CHUNK_CHARS).enumerate().map(insert));
         let written = statements.try_for_each(|statement| session.change(&statement).map(drop));
         // An open transaction would block the cleanup, which uses another session.
         let ended = session.change(if written.is_ok() { "COMMIT" } else { "ROLLBACK" });
@@ -146,19 +146,19 @@ impl Staged {
         Ok(())
     }
 
-    pub fn find(&self, session: &mut Session) -> Result<Option<Left>, Trouble> {
+    pub fn find(&self, session: &mut Session) -> Result<Option<LoadRecord>, Trouble> {
         Ok(left(session)?.into_iter().find(|left| left.staged == *self))
     }
 
-    /// Takes all its schemas away, with all that is in them.
+    /// Drops all its staging schemas with their content.
     pub fn remove(&self, session: &mut Session) -> Result<(), Error> {
         session.change("SET SESSION foreign_key_checks = 0")?;
         let schemas: Vec<String> =
-            session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {NAMED}"))?;
+            session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
         let (first, further): (Vec<_>, Vec<_>) =
             schemas.into_iter().filter(|s| self.has(s)).partition(|s| [self.loading(0), self.replaced(0)].contains(s));
         for schema in further.into_iter().chain(first) {
-            // The mark goes last: cut off in between, what is left is still known as ours.
+            // The mark is dropped last, so that the remains of an interrupted removal are still recognized.
             let tables: Vec<String> = session.column(&format!(
                 "SELECT table_name FROM information_schema.tables WHERE table_schema = {} AND table_name <> '{MARK}'",
                 literal(&schema)
@@ -172,22 +172,22 @@ impl Staged {
     }
 }
 
-/// Says for as long as it lives that somebody is at work.
-pub(super) struct Alive {
+/// Writes the load's heartbeat until it is dropped.
+pub(super) struct HeartbeatGuard {
     end: Option<Sender<()>>,
     thread: Option<JoinHandle<()>>,
 }
 
-impl Alive {
+impl HeartbeatGuard {
     pub fn new(staged: &Staged) -> Self {
         let (end, ended) = channel();
         let marks = [staged.mark(false), staged.mark(true)];
         // Opened at once, because clients that wait for the swap may use up the connections.
         let mut kept = live::session().ok();
         let beats = move || {
-            while ended.recv_timeout(BEAT) == Err(RecvTimeoutError::Timeout) {
+            while ended.recv_timeout(HEARTBEAT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
                 let Some(mut session) = kept.take().or_else(|| live::session().ok()) else { continue };
-                // It is in one of the two, or just moving.
+                // The mark is in one of the two schemas, or is being moved.
                 let beat = |mark| session.change(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
                 let is_lost = marks.each_ref().map(beat).iter().any(|it| matches!(it, Err(Trouble::Silent(_))));
                 kept = (!is_lost).then_some(session);
@@ -197,36 +197,37 @@ impl Alive {
     }
 }
 
-impl Drop for Alive {
+impl Drop for HeartbeatGuard {
     fn drop(&mut self) {
         drop(self.end.take());
         let _ = self.thread.take().map(JoinHandle::join);
     }
 }
 
-/// What a load has left, or one that is under way.
+/// A load that is running, or that has left its staging schemas behind.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Left {
+pub(super) struct LoadRecord {
     pub staged: Staged,
-    /// What is loaded, in words.
+    /// The display name of the load.
     pub what: String,
     pub host: String,
     pub phase: Phase,
-    /// Whether the tables have changed places.
+    /// Whether the tables have been swapped.
     pub changed: bool,
     pub beat: i64,
     /// Seconds since the last heartbeat, by this host's clock.
     silent_s: i64,
 }
 
-impl Left {
-    /// Whether nobody is at work on it any more. `own`: this host, where one load at a time runs, and it is the asker's.
+impl LoadRecord {
+    /// Whether its owner has stopped. A load of `own`, this host, always has: a host runs one load at a time, and that
+    /// is the caller's.
     pub fn is_abandoned(&self, session: &mut Session, own: &str) -> Result<bool, Error> {
         if self.host == own {
             return Ok(true);
         }
         let begun = std::time::Instant::now();
-        while begun.elapsed() < SILENCE {
+        while begun.elapsed() < HEARTBEAT_TIMEOUT {
             std::thread::sleep(Duration::from_secs(1));
             if self.staged.find(session)?.is_none_or(|now| now.beat != self.beat) {
                 return Ok(false);
@@ -245,7 +246,7 @@ impl Left {
         }
     }
 
-    /// What was written down with [`Staged::note`].
+    /// Reads what [`Staged::note`] recorded.
     pub fn noted<T: DeserializeOwned>(&self, session: &mut Session) -> Result<T, Error> {
         let mark = self.staged.mark(self.changed);
         let parts: Vec<String> = session.column(&format!("SELECT text FROM {mark} WHERE part > 0 ORDER BY part"))?;
@@ -254,10 +255,10 @@ impl Left {
     }
 }
 
-/// Every load that is under way or was cut off, oldest first.
-pub(super) fn left(session: &mut Session) -> Result<Vec<Left>, Trouble> {
+/// Every running or interrupted load, oldest first.
+pub(super) fn left(session: &mut Session) -> Result<Vec<LoadRecord>, Trouble> {
     let schemas: Vec<String> =
-        session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {NAMED}"))?;
+        session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
     let mut all: Vec<Staged> = schemas.iter().filter_map(|schema| Staged::of(schema)).collect();
     all.sort();
     all.dedup();
@@ -271,7 +272,7 @@ pub(super) fn left(session: &mut Session) -> Result<Vec<Left>, Trouble> {
             match session.first::<(String, String, String, i64, i64)>(&query) {
                 Ok(Some((what, host, phase, beat, silent_s))) => {
                     let phase = Phase::ALL.into_iter().find(|p| p.word() == phase).unwrap_or(Phase::Loading);
-                    found.push(Left { staged: staged.clone(), what, host, phase, changed, beat, silent_s });
+                    found.push(LoadRecord { staged: staged.clone(), what, host, phase, changed, beat, silent_s });
                 }
                 Ok(None) | Err(Trouble::Missing(_)) => {}
                 Err(trouble) => return Err(trouble),
@@ -285,7 +286,7 @@ pub(super) fn left(session: &mut Session) -> Result<Vec<Left>, Trouble> {
 /// statements, and a load can be interrupted after each.
 fn orphans(session: &mut Session) -> Result<Vec<String>, Trouble> {
     let schemas: Vec<String> =
-        session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {NAMED}"))?;
+        session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
     let marked = left(session)?;
     let mut found = Vec::new();
     for schema in schemas.into_iter().filter(|s| !marked.iter().any(|l| l.staged.has(s))) {
@@ -306,7 +307,7 @@ fn is_empty_staging(schema: &str, tables: &[String]) -> bool {
 
 /// Whether the schema is too old to belong to a load that is just starting.
 fn is_stale(schema: &str, time_s: i64) -> bool {
-    Staged::of(schema).is_some_and(|staged| staged < Staged::at(time_s - SILENCE_BY_CLOCK_S))
+    Staged::of(schema).is_some_and(|staged| staged < Staged::at(time_s - HEARTBEAT_MAX_AGE_S))
 }
 
 /// Drops the orphaned staging schemas.
@@ -320,24 +321,24 @@ pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
 /// What is being loaded into the live database right now.
 pub fn under_way() -> Option<String> {
     let loads = Session::open(net::probes::LIMIT).and_then(|mut session| left(&mut session)).unwrap_or_default();
-    let active = |l: &Left| l.phase != Phase::Kept && l.silent_s < SILENCE.as_secs().cast_signed();
+    let active = |l: &LoadRecord| l.phase != Phase::Kept && l.silent_s < HEARTBEAT_TIMEOUT.as_secs().cast_signed();
     loads.into_iter().find(active).map(|l| l.what)
 }
 
-/// What the live database shows of loads that were cut off. Never a failure: the server works.
+/// Reports interrupted loads in the live database. The probe never fails, because the server works.
 pub fn seen() -> ProbeResult {
     let found =
         Session::open(net::probes::LIMIT).and_then(|mut session| Ok((left(&mut session)?, orphans(&mut session)?)));
-    // What is wrong with a server that does not answer is said by those who look at the server.
+    // The server's own probes report an unresponsive server.
     let (loads, mut orphaned) = found.unwrap_or_default();
     orphaned.retain(|schema| is_stale(schema, now_s()));
     orphaned.sort();
-    let seen = outcome::told(judge(&loads));
+    let seen = outcome::add_readings(judge(&loads));
     if orphaned.is_empty() { seen } else { seen.reading(components::RESTORE_ORPHANS, orphaned.join(", ")) }
 }
 
-fn judge(found: &[Left]) -> ProbeResult {
-    let cut_off: Vec<&Left> = found.iter().filter(|l| l.silent_s > SILENCE_BY_CLOCK_S).collect();
+fn judge(found: &[LoadRecord]) -> ProbeResult {
+    let cut_off: Vec<&LoadRecord> = found.iter().filter(|l| l.silent_s > HEARTBEAT_MAX_AGE_S).collect();
     let mut seen = ProbeResult::good();
     if let Some(left) = cut_off.iter().find(|l| l.phase == Phase::Changing) {
         seen.note = Some(Note::new("restore-half-changed").with("what", &left.what));
@@ -359,8 +360,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_load_that_was_cut_off_is_told_and_only_one_half_changed_is_a_fault() {
-        let left = |phase, silent_s| Left {
+    fn only_interrupted_loads_are_reported_and_only_a_partial_swap_has_a_note() {
+        let left = |phase, silent_s| LoadRecord {
             staged: Staged { id: "7".into() },
             what: "shop".into(),
             host: "a".into(),

@@ -1,4 +1,4 @@
-//! What is remembered of the last look at the target, for the probe.
+//! The status file: the result of the last check of the target, which the probe reads.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -27,11 +27,11 @@ pub(crate) fn inherit() {
     }
 }
 
-/// Notes what a piece of work came to, with a fresh look at the target.
+/// Runs `work`, records its outcome, and refreshes the status.
 pub(super) fn noted<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
     let outcome = work();
     let trouble = outcome.as_ref().err().map(Error::note);
-    // What could not be noted is told by the probe's age; the work's own outcome is what counts here.
+    // If the status cannot be written, the probe reports its age. The outcome of `work` takes precedence.
     let _ = update(context, |status| {
         status.first_trouble = status.trouble.is_none();
         status.trouble = trouble;
@@ -39,7 +39,7 @@ pub(super) fn noted<T>(context: &Context, work: impl FnOnce() -> Result<T, Error
     outcome
 }
 
-/// The same for a scheduled backup. Nobody sees it fail, so that outlasts the binary logs that arrive a minute later.
+/// Like [`noted`], for a scheduled backup. Its failure is unattended, so the next log archiving must not clear it.
 pub(super) fn noted_backup<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
     let outcome = work();
     let _ = update(context, |status| {
@@ -50,9 +50,9 @@ pub(super) fn noted_backup<T>(context: &Context, work: impl FnOnce() -> Result<T
     outcome
 }
 
-/// Looks at the target and writes down what is there.
+/// Lists the target and writes the status file.
 pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) -> Result<(), Error> {
-    let _turn = context::noting()?;
+    let _lock = context::lock_status()?;
     let mut status = read().unwrap_or_else(|| BackupStatus { since_s: now_s(), ..BackupStatus::default() });
     if std::mem::replace(&mut status.snapshots_alone, context.config.interval_s == 0) {
         status.since_s = now_s();
@@ -68,7 +68,7 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     let mut latest = None;
     match context.backups() {
         Ok(mut backups) => {
-            // Of before backups were asked for here, another cluster's: they say nothing of this one's.
+            // A backup without an identity that predates this host's configuration is another cluster's.
             let ours = |r: &BackupRecord| r.cluster.is_some() || r.ended_s >= status.since_s;
             backups.retain(|b| !b.of_another && b.failed.is_none() && !b.record.without_primary && ours(&b.record));
             status.latest_s = backups.iter().map(|b| b.record.ended_s).max();

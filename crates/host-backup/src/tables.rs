@@ -1,8 +1,8 @@
 //! Single tables of a restored backup.
 //!
-//! Beside the live one a table comes with its rows, keys and defaults, for looking and for copying rows back. Names of
-//! foreign keys and triggers belong to the schema, where the live table has them, and a second trigger would fire: so
-//! those stay behind. In the live one's place a table comes whole, and what then refers to missing rows is told.
+//! A table that is loaded next to the live one has its rows, indexes and defaults, for inspection and for copying rows
+//! back. Its foreign keys and triggers are omitted: the live table uses their schema-wide names, and a second trigger
+//! would fire. A table that replaces the live one is complete, and rows that then refer to missing rows are reported.
 
 use std::collections::BTreeMap;
 
@@ -13,9 +13,9 @@ use host_system::Error;
 use wire::Note;
 use wire::backup::LoadTable;
 
-use super::change::{Home, Move};
+use super::change::{Move, SchemaChange};
 use super::code::{Code, Place};
-use super::load::{Ready, charset, numbered};
+use super::load::{PreparedLoad, charset, numbered};
 use super::scratch::Scratch;
 use super::{adjust, live};
 
@@ -34,7 +34,7 @@ fn kind(session: &mut Session, schema: &str, table: &str) -> Result<Option<Strin
     ))?)
 }
 
-/// What holds rows; a sequence holds one.
+/// Whether objects of this type hold rows. A sequence holds one.
 fn is_table(kind: &str) -> bool {
     ["BASE TABLE", "SYSTEM VERSIONED", "SEQUENCE"].contains(&kind)
 }
@@ -47,8 +47,8 @@ pub(super) fn names(session: &mut Session, schema: &str) -> Result<Vec<String>, 
     ))?)
 }
 
-/// Nothing of those names is there yet, or only tables that may be replaced: nothing else is given up.
-pub(super) fn vacant(session: &mut Session, wanted: &[LoadTable], replace: bool) -> Result<(), Error> {
+/// Fails if a destination name exists, unless it is a table and `replace` is set.
+pub(super) fn require_vacant(session: &mut Session, wanted: &[LoadTable], replace: bool) -> Result<(), Error> {
     for one in wanted {
         let code = match kind(session, &one.schema, &one.under)? {
             None => continue,
@@ -61,21 +61,21 @@ pub(super) fn vacant(session: &mut Session, wanted: &[LoadTable], replace: bool)
     Ok(())
 }
 
-/// A name under which a table can stand among others of several schemas: its own, where that is free.
+/// A name that is unique among tables from several schemas: the table's own name, if that is free.
 pub(super) fn free_name(table: &str, taken: &[Move]) -> String {
     let is_free = |name: &str| !taken.iter().any(|m| m.aside.to_lowercase() == name.to_lowercase());
     let numbered = (1..).map(|n| format!("{n}_{}", table.chars().take(50).collect::<String>()));
     std::iter::once(table.to_owned()).chain(numbered).find(|n| is_free(n)).unwrap_or_default()
 }
 
-/// Gathers the tables in a schema of the restored server, each without what cannot come along.
+/// Collects the tables in one schema of the restored server, without their foreign keys and triggers.
 pub(super) fn ready(
     scratch: &Scratch,
     server: &mut Session,
     wanted: &[LoadTable],
     replace: bool,
-) -> Result<Ready, Error> {
-    // All are looked at before the first is touched.
+) -> Result<PreparedLoad, Error> {
+    // Check all tables before changing any.
     for one in wanted {
         let note = match kind(server, &one.schema, &one.table)?.as_deref() {
             Some("VIEW") => Note::new("backup-load-view"),
@@ -84,7 +84,7 @@ pub(super) fn ready(
         };
         return Err(Error::Noted(note.with("table", named(&one.schema, &one.table))));
     }
-    let mut ready = Ready { schemas: vec![GATHERED.to_owned()], ..Ready::default() };
+    let mut ready = PreparedLoad { schemas: vec![GATHERED.to_owned()], ..PreparedLoad::default() };
     let mut schemas: BTreeMap<&str, Vec<&LoadTable>> = BTreeMap::new();
     for one in wanted {
         schemas.entry(&one.schema).or_default().push(one);
@@ -92,7 +92,7 @@ pub(super) fn ready(
     let socket = scratch.socket();
     for (schema, tables) in &schemas {
         swap::discard_remains(server, schema)?;
-        // In its own place alone a table has its triggers and foreign keys.
+        // A table keeps its triggers and foreign keys only if it replaces the table of the same name.
         let whole: Vec<String> =
             tables.iter().filter(|t| replace && t.table == t.under).map(|t| t.table.clone()).collect();
         let after = match whole.as_slice() {
@@ -105,7 +105,7 @@ pub(super) fn ready(
             }
         };
         ready.own_keys.extend(Key::of(server, schema, &whole)?);
-        ready.homes.push(Home {
+        ready.homes.push(SchemaChange {
             schema: (*schema).to_owned(),
             made: false,
             charset: Some(charset(server, schema)?),
@@ -141,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tables_of_several_schemas_find_room_beside_each_other() {
+    fn tables_from_several_schemas_get_unique_staging_names() {
         let mut taken = Vec::new();
         for name in ["orders", "Orders", "orders", "1_orders"] {
             let aside = free_name(name, &taken);

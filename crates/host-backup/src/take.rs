@@ -1,4 +1,4 @@
-//! Making a backup: mariabackup's stream, compressed and encrypted on its way, straight to the target.
+//! Takes a backup: the output of mariabackup is compressed, encrypted and streamed to the target.
 
 use std::path::Path;
 use std::process::Stdio;
@@ -14,20 +14,20 @@ use wire::Note;
 use wire::backup::{BackupRecord, FailedTrial, ListedBackup, Verification};
 use wire::transfer::Kind;
 
-use super::catch_up::Has;
+use super::catch_up::Completeness;
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::sealing::broken;
 use super::{contents, live, now_s, restore, sets, whose};
 
-/// The copy's own description lies here for a moment; nothing of the data does.
-const DESCRIPTION: &str = "/run/quorate/backup";
+/// A temporary directory for mariabackup's metadata. No data is written here.
+const METADATA_DIR: &str = "/run/quorate/backup";
 
-/// Makes a backup; with the key, restores it for a trial; then lets go what need not be kept any longer. What it is, and
-/// the names of those that went.
+/// Takes a backup, verifies it if the key is given, and applies retention. Also returns the names of the deleted
+/// backups.
 pub(super) fn take(
     context: &Context,
-    has: Has,
+    has: Completeness,
     identity: Option<&Secret>,
 ) -> Result<(ListedBackup, Vec<String>), Error> {
     let (name, record) = take_one(context, has, None)?;
@@ -43,12 +43,12 @@ pub(super) fn take(
 
 pub(super) fn take_one(
     context: &Context,
-    has: Has,
+    has: Completeness,
     held_until_s: Option<i64>,
 ) -> Result<(BackupName, BackupRecord), Error> {
     let name = BackupName { begun_s: now_s(), host: context.config.host.clone() };
     progress::stage("copy");
-    // Before anything is copied: says whether the target is there, and keeps other hosts from doing the same.
+    // Written first: it checks that the target is available, and stops other hosts from starting a backup too.
     context.target.put(&name.object("begun"), context.mark())?;
     let made = make(context, &name, has, held_until_s);
     if made.is_err() {
@@ -60,7 +60,7 @@ pub(super) fn take_one(
     Ok((name, record))
 }
 
-/// Restores a backup for a trial and notes beside it how that went.
+/// Runs a test restore, and stores the result next to the backup.
 pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result<Verification, Error> {
     let (parsed, _) = context.backup(name)?;
     let restored = match restore::trial(context, name, identity) {
@@ -85,7 +85,7 @@ pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result
     Ok(verification)
 }
 
-/// Whether a trial failed by the backup itself, and not for want of room or a host that was busy.
+/// Whether a test restore failed because of the backup itself, and not because of a full disk or a busy host.
 fn is_damage(error: &Error, object: &str) -> bool {
     let codes = [
         wire::code::BACKUP_TAMPERED,
@@ -98,39 +98,44 @@ fn is_damage(error: &Error, object: &str) -> bool {
     matches!(error, Error::Noted(note) if codes.contains(&note.code.as_str()) && its_own(note))
 }
 
-fn make(context: &Context, name: &BackupName, has: Has, held_until_s: Option<i64>) -> Result<BackupRecord, Error> {
+fn make(
+    context: &Context,
+    name: &BackupName,
+    has: Completeness,
+    held_until_s: Option<i64>,
+) -> Result<BackupRecord, Error> {
     let mut session = live::session()?;
     let server = live::version(&mut session)?;
     let canary = live::write_canary(&mut session, &name.to_string())?;
     drop(session);
-    // Worth having, and no reason to be without a backup.
+    // The table list is useful, but its failure must not prevent the backup.
     if let Err(error) = contents::write(context, name) {
         tracing::warn!(%error, "cannot record the backup's table list");
     }
-    let _ = fs::remove_dir_all(DESCRIPTION);
-    fs::create_dir_all(DESCRIPTION).map_err(Error::file("cannot create the directory", DESCRIPTION))?;
+    let _ = fs::remove_dir_all(METADATA_DIR);
+    fs::create_dir_all(METADATA_DIR).map_err(Error::file("cannot create the directory", METADATA_DIR))?;
     let object_name = name.object("age");
     let object = context.target.write(&object_name)?;
     let mut sealer = Sealer::new(object, &object_name, &context.credentials.recipient, &context.credentials.seal)
         .map_err(|e| broken(context, &object_name, e))?;
-    let description = format!("--extra-lsndir={DESCRIPTION}");
+    let description = format!("--extra-lsndir={METADATA_DIR}");
     let socket = format!("--socket={}", host_database::mariadb::SOCKET);
-    let target = format!("--target-dir={DESCRIPTION}");
+    let target = format!("--target-dir={METADATA_DIR}");
     let arguments = ["--backup", "--stream=mbstream", "--user=root", &socket, &description, &target];
     let mut copy = Running::start("mariabackup", &arguments, &[], Stdio::null(), Stdio::piped())?;
     let mut stream = copy.stdout().ok_or_else(|| Error::Damaged("cannot open the stdout of mariabackup".to_owned()))?;
     let mut meter = progress::upload(Kind::DatabaseBackup, data_size(Path::new(DATA)));
     let copied = io::copy(&mut stream, &mut meter.wrap(Counted(&mut sealer)));
-    // What it complains of is the cause, where it is the one that failed; a target that failed only breaks its pipe.
+    // If mariabackup failed, its error is the cause. If the target failed, mariabackup only reports a broken pipe.
     drop(stream);
     match (copied, copy.end()) {
         (Ok(_), ended) => ended?,
         (Err(error), _) => return Err(context.target.failed(&error)),
     }
-    // The first since MariaDB 11.1.
-    let read = |name| fs::read_to_string(Path::new(DESCRIPTION).join(name)).ok();
+    // MariaDB 11.1 and later use the first name.
+    let read = |name| fs::read_to_string(Path::new(METADATA_DIR).join(name)).ok();
     let described = ["mariadb_backup_info", "xtrabackup_info"].into_iter().find_map(read).unwrap_or_default();
-    let _ = fs::remove_dir_all(DESCRIPTION);
+    let _ = fs::remove_dir_all(METADATA_DIR);
     let (object, raw_bytes, stored_bytes) = sealer.finish().map_err(|e| broken(context, &object_name, e))?;
     object.finish().map_err(|e| context.target.failed(&e))?;
     let record = BackupRecord {
@@ -145,7 +150,7 @@ fn make(context: &Context, name: &BackupName, has: Has, held_until_s: Option<i64
         gtid: gtid(&described),
         canary,
         held_until_s,
-        without_primary: has == Has::WhatItReceived,
+        without_primary: has == Completeness::ReceivedOnly,
         diverged: host_database::galera::may_differ(),
         time_zone: host_database::mariadb::time_zone::pinned(),
     };
@@ -166,19 +171,19 @@ fn gtid(description: &str) -> String {
         .unwrap_or_default()
 }
 
-/// Removes a backup of this cluster's, so that what is left of an interrupted removal is known as such.
+/// Removes one of this cluster's backups. The marker identifies the remains of an interrupted removal.
 pub(super) fn remove(context: &Context, name: &BackupName) -> Result<(), Error> {
     context.target.put(&name.object("begun"), context.mark())?;
-    // The record first: without it, it is no backup any more.
+    // The record is removed first: without it, the rest no longer counts as a backup.
     ["json", "verified", "failed", contents::KIND, "age", "begun"]
         .iter()
         .try_for_each(|kind| context.target.remove(&name.object(kind)))
 }
 
-/// Lets go what retention says, and what this host left behind when it was cut off. `proven`: a key has shown whose the
-/// backups of older versions are.
+/// Applies retention, and removes the remains of this host's interrupted backups. `proven` means that a key has shown
+/// which backups of older versions are this cluster's.
 pub(super) fn tidy(context: &Context, proven: bool) -> Result<Vec<String>, Error> {
-    context.target.forget_lost(&context.config.host, now_s());
+    context.target.abort_stale_uploads(&context.config.host, now_s());
     let (backups, binlogs) = (context.backups()?, context.binlogs()?);
     let mut gone = backup::retention(context.config.keep, &backups, &binlogs, context.own(proven), now_s());
     // A set is restored without binary logs, so it keeps none.
@@ -192,7 +197,7 @@ pub(super) fn tidy(context: &Context, proven: bool) -> Result<Vec<String>, Error
     }
     let whole: Vec<_> = backups.iter().map(|b| b.record.name.as_str()).collect();
     for object in context.target.list("base/")? {
-        // This host makes one at a time, and this is it: what else bears its mark is a wreck.
+        // This host takes one backup at a time, so any other marker of its own is left from an interruption.
         if let Some((name, "begun")) = BackupName::of_object(&object)
             && name.host == context.config.host
             && context.target.get(&object, 1 << 10).unwrap_or_default() == context.mark()

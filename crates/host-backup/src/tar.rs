@@ -1,4 +1,5 @@
-//! GNU tar on a storage that is in use: which of its complaints only mean that a file was replaced, moved or removed meanwhile.
+//! Runs GNU tar on storage that is in use, and recognizes the messages that only mean that a file was replaced, moved
+//! or removed meanwhile.
 
 use std::io::{BufRead, BufReader};
 use std::process::Stdio;
@@ -8,8 +9,8 @@ use host_system::command::Running;
 use net::tame;
 use wire::Note;
 
-/// Owners by their numbers, and no attribute that is the storage's own.
-const EXACT: [&str; 6] = [
+/// Numeric owners, and none of the storage's internal attributes.
+const COMMON_OPTIONS: [&str; 6] = [
     "--file=-",
     "--numeric-owner",
     "--acls",
@@ -17,12 +18,12 @@ const EXACT: [&str; 6] = [
     "--xattrs-include=user.*",
     "--xattrs-include=security.capability",
 ];
-/// Then it lacks the file, or has zeros in the place of its content.
+/// After these messages, the archive lacks the file or has zeros instead of its content.
 const MOVED: [&str; 4] =
     ["File removed before we read it", "No such file or directory", "Stale file handle", "padding with zeros"];
 const HARMLESS: [&str; 4] =
     ["file changed as we read it", "socket ignored", "Operation not supported", "Exiting with failure status"];
-/// With more complaints than these something else is wrong.
+/// This many messages indicate a different problem.
 const MOST: usize = 100_000;
 
 pub(super) fn start(arguments: &[&str], stdin: Stdio, stdout: Stdio) -> Result<Running, Error> {
@@ -34,16 +35,16 @@ pub(super) fn start(arguments: &[&str], stdin: Stdio, stdout: Stdio) -> Result<R
         lines.for_each(drop);
         kept
     };
-    Running::heard_by(hear, "tar", &[&EXACT[..], arguments].concat(), &[], stdin, stdout)
+    Running::heard_by(hear, "tar", &[&COMMON_OPTIONS[..], arguments].concat(), &[], stdin, stdout)
 }
 
 fn has(complaint: &str, words: &[&str]) -> bool {
     let why = complaint.strip_prefix("tar: ").unwrap_or(complaint);
-    words.iter().any(|word| why[path_ends(why).unwrap_or(0)..].contains(word))
+    words.iter().any(|word| why[path_end(why).unwrap_or(0)..].contains(word))
 }
 
-/// At the first colon that has no backslash before it.
-fn path_ends(text: &str) -> Option<usize> {
+/// The offset of the first unescaped colon.
+fn path_end(text: &str) -> Option<usize> {
     let mut escaped = false;
     text.bytes().position(|byte| {
         let ends = byte == b':' && !escaped;
@@ -52,10 +53,10 @@ fn path_ends(text: &str) -> Option<usize> {
     })
 }
 
-/// The file that a complaint is about, which tar writes as C does.
+/// The path that a message is about. tar prints it with C escapes.
 pub(super) fn path(complaint: &str) -> Option<Vec<u8>> {
     let text = complaint.strip_prefix("tar: ")?;
-    let (mut rest, mut path) = (&text.as_bytes()[..path_ends(text)?], Vec::new());
+    let (mut rest, mut path) = (&text.as_bytes()[..path_end(text)?], Vec::new());
     while let Some((byte, after)) = match rest {
         [b'\\', a @ b'0'..=b'3', b @ b'0'..=b'7', c @ b'0'..=b'7', after @ ..] => {
             Some(((a - b'0') << 6 | (b - b'0') << 3 | (c - b'0'), after))
@@ -76,8 +77,8 @@ fn failed(outcome: String, complaints: &[&String]) -> Error {
     Error::Command { program: "tar".to_owned(), outcome, message: first.join("; ") }
 }
 
-/// Waits for one that makes an archive; its complaints of single files. GlusterFS answers with all sorts of errors for a file
-/// that is being replaced, so only a further attempt tells what they mean.
+/// Waits for `tar --create`, and returns its messages about single files. GlusterFS returns all kinds of errors for a
+/// file that is being replaced, so only a retry shows what they mean.
 pub(super) fn created(tar: Running) -> Result<Vec<String>, Error> {
     let (status, complaints) = tar.outcome();
     let status = status.map_err(|error| failed(error.to_string(), &[]))?;
@@ -91,13 +92,13 @@ pub(super) fn created(tar: Running) -> Result<Vec<String>, Error> {
     }
 }
 
-/// Of the complaints that are left in the end: a file that is there and cannot be read is a failure.
+/// Checks the messages that remain after the retries: an existing file that cannot be read is a failure.
 pub(super) fn only_moved(complaints: &[String]) -> Result<(), Error> {
     let unreadable: Vec<_> = complaints.iter().filter(|c| path(c).is_some() && !has(c, &MOVED)).collect();
     if unreadable.is_empty() { Ok(()) } else { Err(failed("cannot read all files".to_owned(), &unreadable)) }
 }
 
-/// Waits for one that reads an archive.
+/// Waits for a tar process that reads an archive.
 pub(super) fn read(tar: Running) -> Result<(), Error> {
     let (status, complaints) = tar.outcome();
     let status = status.map_err(|error| failed(error.to_string(), &[]))?;
@@ -120,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_that_is_gone_is_named_as_it_was_called_and_other_failures_count() {
+    fn the_path_of_a_missing_file_is_unescaped_and_other_errors_fail() {
         let directory = tempfile::tempdir().unwrap();
         let of = |top: &std::path::Path, name: &[u8]| {
             let top = format!("--directory={}", top.display());

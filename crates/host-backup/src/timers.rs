@@ -1,4 +1,4 @@
-//! What the host's timers start: `quorate backup take`, `ship`, `files` and `snapshots`.
+//! Entry points of the host's timers: `quorate backup take`, `ship`, `files` and `snapshots`.
 
 use std::io::{self, Write};
 use std::process::ExitCode;
@@ -14,16 +14,16 @@ use super::catch_up::catch_up;
 use super::context::{self, Context};
 use super::{files, live, now_s, ship, snapshots, status, take};
 
-/// A backup that nobody has restored for so long is restored by any host that has the key.
+/// A backup that is still unverified after this long is verified by any host that has the key.
 const UNVERIFIED_S: i64 = 30 * 60;
-/// For the host before this one to begin, and for a mount after a boot.
+/// Time for the previous host to start, and for the mount to appear after a boot.
 const FILES_WAIT: Duration = Duration::from_secs(120);
 const NOT_DUE: &str =
     "no backup is due: the latest started less than half an interval ago. To take one now, run `quorate db backup`";
 
-/// A scheduled backup: made by the first host whose turn it is.
+/// Takes a scheduled backup, unless a host with a shorter delay has started one.
 pub fn take_here() -> ExitCode {
-    told(|| {
+    run_and_report(|| {
         let context = Context::load()?;
         let maker = live::maker(&context.config.host);
         let Some(patience) = backup::patience(&context.config.makers, &context.config.host, maker) else {
@@ -36,7 +36,7 @@ pub fn take_here() -> ExitCode {
                 return Ok(NOT_DUE.to_owned());
             }
             let has = catch_up()?;
-            let _turn = context::awaited_turn()?;
+            let _lock = context::lock_database()?;
             if !due()? {
                 return Ok(NOT_DUE.to_owned());
             }
@@ -57,17 +57,17 @@ pub fn take_here() -> ExitCode {
     })
 }
 
-/// Brings over the binary logs, and sees to backups that nobody has restored.
+/// Archives the binary logs, and verifies the latest backup if that is overdue.
 pub fn ship_here() -> ExitCode {
-    told(|| {
+    run_and_report(|| {
         let context = Context::load()?;
-        // One that fails does not keep the other from its work.
+        // A failed snapshot does not prevent the archiving.
         let taken = snapshots::take_if_due(&context);
         let shipped = status::noted(&context, || ship::ship(&context).and_then(|until| taken.map(|()| until)))?;
         let last = context.backups()?.into_iter().rfind(|b| !b.of_another);
         let late =
             last.filter(|b| b.verified.is_none() && b.failed.is_none() && now_s() - b.record.ended_s > UNVERIFIED_S);
-        if let (Some(late), Some(identity), Ok(_turn)) = (late, identity()?, context::turn()) {
+        if let (Some(late), Some(identity), Ok(_lock)) = (late, identity()?, context::try_lock_database()) {
             status::noted_backup(&context, || take::verify(&context, &late.record.name, &identity))?;
         }
         Ok(shipped.map_or_else(
@@ -77,17 +77,17 @@ pub fn ship_here() -> ExitCode {
     })
 }
 
-/// Snapshots of etcd, where no binary logs are brought over.
+/// Takes etcd snapshots on a host that archives no binary logs.
 pub fn snapshots_here() -> ExitCode {
-    told(|| {
+    run_and_report(|| {
         let context = Context::load()?;
         status::noted(&context, || snapshots::take_if_due(&context)).map(|()| "no snapshot is due".to_owned())
     })
 }
 
-/// A scheduled backup of the shared files, likewise.
+/// Takes a scheduled backup of the shared files, unless an earlier host has started one.
 pub fn files_here(ensure_current: files::StalenessCheck) -> ExitCode {
-    told(|| {
+    run_and_report(|| {
         let context = Context::load()?;
         let before = context.config.files.iter().take_while(|host| **host != context.config.host);
         before.for_each(|_| std::thread::sleep(FILES_WAIT));
@@ -99,7 +99,7 @@ pub fn files_here(ensure_current: files::StalenessCheck) -> ExitCode {
             if !files::present(&context)?.is_due(files::own(&context), context.config.interval_s, now_s()) {
                 return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());
             }
-            let _turn = context::files_turn()?;
+            let _lock = context::try_lock_files()?;
             let made = files::take(&context, identity()?.as_ref(), ensure_current)?;
             Ok(format!("{} created, {}", made.name, if made.verified.is_some() { "verified" } else { "not verified" }))
         };
@@ -110,13 +110,13 @@ pub fn files_here(ensure_current: files::StalenessCheck) -> ExitCode {
     })
 }
 
-/// The key, where this host keeps the cluster's secrets anyway.
+/// The private key, if this host stores the cluster's secrets anyway.
 fn identity() -> Result<Option<Secret>, Error> {
     Ok(Store::new(STATE_DIR).state()?.and_then(|s| s.secrets.backup).map(|b| b.identity))
 }
 
-/// Tells systemd's journal how it went.
-fn told(work: impl FnOnce() -> Result<String, Error>) -> ExitCode {
+/// Runs `work`, and prints its outcome to the systemd journal.
+fn run_and_report(work: impl FnOnce() -> Result<String, Error>) -> ExitCode {
     match work() {
         Ok(said) => {
             let _ = writeln!(io::stdout(), "{said}");

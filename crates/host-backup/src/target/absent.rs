@@ -1,5 +1,5 @@
-//! Whether the directory that backups go to is the one that it was: not deleted, and with its filesystem mounted. What is
-//! written beneath a mount point is on the wrong disk, and hidden as soon as the right one is back.
+//! Checks that the backup directory still exists and that its filesystem is mounted. Files written under an unmounted
+//! mount point are on the wrong disk, and are hidden as soon as it is mounted again.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -8,10 +8,11 @@ use std::path::Path;
 use host_system::mounts::unmounted;
 use wire::Note;
 
-/// What to say where the directory is not there. `root`: the cluster's own directory in it; `known`: that has been used.
+/// Why the directory is unusable, if it is. `root` is the cluster's subdirectory, and `known` means that it was used
+/// before.
 pub(crate) fn absent(root: &Path, known: bool) -> Option<Note> {
     let directory = root.parent()?;
-    // What is mounted on demand is so after this.
+    // This access triggers an automount.
     let missing = is_missing(directory);
     let note = |code| Some(Note::new(code).with("directory", directory.display()));
     if let Some(mount) = unmounted(directory) {
@@ -33,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_directory_that_was_used_is_not_taken_for_a_new_one() {
+    fn a_missing_directory_that_was_used_before_is_reported() {
         let base = std::env::temp_dir().join(format!("quorate-absent-{}", std::process::id()));
         let root = base.join("demo");
         let code = |known| absent(&root, known).map(|n| n.code);

@@ -1,4 +1,4 @@
-//! A directory of this host, most likely another machine's disk mounted there.
+//! A local directory as the target, typically a mounted network share.
 
 use std::fmt;
 use std::fs;
@@ -10,12 +10,12 @@ use wire::Note;
 
 use super::{Object, absent};
 
-/// What is not yet whole has a name that no listing shows.
+/// The prefix of incomplete objects, which listings hide.
 const PARTIAL: &str = ".partial-";
 
 pub struct Directory {
     root: PathBuf,
-    /// It has been used: an empty one in its place is another one.
+    /// It was used before, so an empty directory at this path is a different one.
     known: bool,
 }
 
@@ -28,12 +28,12 @@ impl Directory {
         Self { root, known }
     }
 
-    /// Why it is not to be used now.
+    /// Why it is currently unusable.
     pub fn absent(&self) -> Option<Note> {
         absent(&self.root, self.known)
     }
 
-    fn there(&self) -> io::Result<()> {
+    fn require_present(&self) -> io::Result<()> {
         self.absent().map_or(Ok(()), |note| Err(io::Error::new(ErrorKind::NotFound, note.to_string())))
     }
 
@@ -42,8 +42,8 @@ impl Directory {
     }
 
     pub fn list(&self, prefix: &str) -> io::Result<Vec<String>> {
-        // Whoever unmounted it must not be told that there are no backups.
-        self.there()?;
+        // An unmounted target must not be reported as having no backups.
+        self.require_present()?;
         let mut names = Vec::new();
         let mut open = vec![self.root.join(prefix.trim_end_matches('/'))];
         while let Some(directory) = open.pop() {
@@ -72,15 +72,15 @@ impl Directory {
     pub fn write(&self, name: &str) -> io::Result<Box<dyn Object>> {
         let path = self.root.join(name);
         let parent = path.parent().unwrap_or(&self.root);
-        // The directory itself is the operator's or another resource's; only what is below it is made here.
-        self.there()?;
+        // The operator or another resource creates the directory itself. Only subdirectories are created here.
+        self.require_present()?;
         fs::DirBuilder::new().recursive(true).mode(0o700).create(parent)?;
         let partial = partial(&path);
         let file = fs::OpenOptions::new().create(true).truncate(true).write(true).mode(0o600).open(&partial)?;
-        Ok(Box::new(Writing { file, partial, path, finished: false }))
+        Ok(Box::new(PartialFile { file, partial, path, finished: false }))
     }
 
-    /// Of a writer that was killed.
+    /// Removes the partial file of a process that was killed.
     pub fn abandon(&self, name: &str) {
         let _ = fs::remove_file(partial(&self.root.join(name)));
     }
@@ -99,14 +99,14 @@ impl fmt::Display for Directory {
     }
 }
 
-struct Writing {
+struct PartialFile {
     file: fs::File,
     partial: PathBuf,
     path: PathBuf,
     finished: bool,
 }
 
-impl Write for Writing {
+impl Write for PartialFile {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         self.file.write(bytes)
     }
@@ -116,7 +116,7 @@ impl Write for Writing {
     }
 }
 
-impl Object for Writing {
+impl Object for PartialFile {
     fn finish(mut self: Box<Self>) -> io::Result<()> {
         self.file.sync_all()?;
         fs::rename(&self.partial, &self.path)?;
@@ -125,7 +125,7 @@ impl Object for Writing {
     }
 }
 
-impl Drop for Writing {
+impl Drop for PartialFile {
     fn drop(&mut self) {
         if !self.finished {
             let _ = fs::remove_file(&self.partial);
@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_object_is_there_whole_or_not_at_all() {
+    fn objects_are_written_atomically() {
         let root = std::env::temp_dir().join(format!("quorate-directory-{}", std::process::id()));
         fs::create_dir_all(&root).unwrap();
         let directory = Directory::new(root.join("demo"), false);

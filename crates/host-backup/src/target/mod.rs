@@ -1,4 +1,4 @@
-//! Where backups are kept: objects with names, written whole or not at all.
+//! The backup target: a store of named objects that are written atomically.
 
 mod absent;
 mod directory;
@@ -43,7 +43,7 @@ impl Target {
         })
     }
 
-    /// Names of the objects that begin like this.
+    /// The names of the objects with this prefix.
     pub fn list(&self, prefix: &str) -> Result<Vec<String>, Error> {
         match self {
             Self::Directory(d) => d.list(prefix),
@@ -81,7 +81,7 @@ impl Target {
         object.write_all(bytes).and_then(|()| object.finish()).map_err(|e| self.failed(&e))
     }
 
-    /// Fine when there is no such object.
+    /// Succeeds if the object does not exist.
     pub fn remove(&self, name: &str) -> Result<(), Error> {
         match self {
             Self::Directory(d) => d.remove(name),
@@ -90,15 +90,15 @@ impl Target {
         .map_err(|e| self.failed(&e))
     }
 
-    /// Takes back what was written of an object that will never be finished. A store's are [forgotten](Self::forget_lost).
+    /// Removes the partial data of an object that will never be finished. For S3, see [`Self::abort_stale_uploads`].
     pub fn abandon(&self, name: &str) {
         if let Self::Directory(d) = self {
             d.abandon(name);
         }
     }
 
-    /// Takes back what this host began to write long ago and never ended.
-    pub fn forget_lost(&self, host: &str, now_s: i64) {
+    /// Aborts this host's old unfinished uploads.
+    pub fn abort_stale_uploads(&self, host: &str, now_s: i64) {
         let own = |name: &str| {
             BackupName::of_object(name).is_some_and(|(backup, _)| backup.host == host)
                 || Binlog::of_object(name).is_some_and(|log| log.host == host)
@@ -106,9 +106,9 @@ impl Target {
         };
         let outcome = match self {
             Self::Directory(_) => Ok(()),
-            Self::S3(s) => s.forget_lost(&own, now_s),
+            Self::S3(s) => s.abort_stale_uploads(&own, now_s),
         };
-        // It costs money, not data, and not every key may look for them.
+        // They cost money, not data, and not every access key may list them.
         if let Err(error) = outcome {
             tracing::warn!(%error, "cannot check for interrupted uploads");
         }
@@ -122,7 +122,7 @@ impl Target {
         }
     }
 
-    /// Why a directory is not to be used now.
+    /// Why a directory target is currently unusable.
     pub fn absent(&self) -> Option<Note> {
         match self {
             Self::Directory(d) => d.absent(),
@@ -138,7 +138,7 @@ impl Target {
         }
     }
 
-    /// The target's failure in the operator's catalogue.
+    /// Converts an I/O error of the target into a note for the operator.
     pub fn failed(&self, error: &std::io::Error) -> Error {
         let note = Note::new("backup-target-failed").with("target", self.to_string());
         Error::Noted(match self.absent() {

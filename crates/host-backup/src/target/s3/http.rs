@@ -1,4 +1,4 @@
-//! Requests to a store: each tried again where that can help, and what the store said where it cannot.
+//! S3 requests: retries of transient failures, and parsing of error responses.
 
 use std::fmt;
 use std::io;
@@ -11,13 +11,13 @@ use net::web::{TlsFailure, explain, plain};
 
 use super::Store;
 
-pub(super) const ANSWER: Duration = Duration::from_secs(120);
+pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long the first request is retried. The endpoint may simply be wrong.
-const FIRST_CONTACT: Duration = Duration::from_secs(15);
+const FIRST_CONTACT_LIMIT: Duration = Duration::from_secs(15);
 /// How long later requests are retried: enough for a restart of the store, which must not discard a long upload.
-const OUTAGE: Duration = Duration::from_secs(120);
-/// Answers that are not objects.
-const LONGEST_ANSWER: u64 = 16 << 20;
+const OUTAGE_LIMIT: Duration = Duration::from_secs(120);
+/// For responses other than objects.
+const MAX_RESPONSE_BYTES: u64 = 16 << 20;
 const NAMESPACE: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
 
 pub(super) type Response = ureq::http::Response<ureq::Body>;
@@ -30,7 +30,7 @@ pub(super) struct RetryPolicy {
 
 impl Default for RetryPolicy {
     fn default() -> Self {
-        Self { outage: OUTAGE, limit: Mutex::new(FIRST_CONTACT) }
+        Self { outage: OUTAGE_LIMIT, limit: Mutex::new(FIRST_CONTACT_LIMIT) }
     }
 }
 
@@ -84,10 +84,10 @@ fn may_recover(error: &io::Error) -> bool {
 }
 
 pub(super) fn text(mut response: Response) -> io::Result<String> {
-    response.body_mut().with_config().limit(LONGEST_ANSWER).read_to_string().map_err(plain)
+    response.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string().map_err(plain)
 }
 
-/// What the store answered instead: the code and the message, without resources and signatures.
+/// An error response: its code and message, without resources and signatures.
 #[derive(Clone, Debug)]
 pub(super) struct Refused {
     pub status: u16,
@@ -125,13 +125,13 @@ impl From<Refused> for io::Error {
     }
 }
 
-/// The text of the first element of that name which holds nothing else.
+/// The text of the first element with this name, which must have no child elements.
 pub(super) fn element<'a>(body: &'a str, name: &str) -> Option<&'a str> {
     let (_, rest) = body.split_once(&format!("<{name}>"))?;
     rest.split_once("</").map(|(text, _)| text)
 }
 
-/// An answer in the namespace of Amazon's: others have their own, or none.
+/// Sets Amazon's XML namespace on a response: other stores use their own, or none.
 pub(super) fn in_one_namespace(body: &str) -> String {
     let root = body.match_indices('<').map(|(at, _)| at).find(|at| body[at + 1..].starts_with(char::is_alphabetic));
     let Some((before, rest)) = root.map(|at| body.split_at(at)) else { return body.to_owned() };

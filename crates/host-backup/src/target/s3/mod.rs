@@ -1,7 +1,7 @@
 //! An S3-compatible store, by signed requests over HTTP (Signature Version 4).
 //!
-//! Objects go up in parts and come down in ranges, so that no request lasts long and each can be tried again. Memory
-//! holds one part at a time. Where stores differ from Amazon's, the difference and its name stand beside the code.
+//! Objects are uploaded in parts and downloaded in ranges, so that every request is short and can be retried. One part
+//! at a time is in memory. Comments name the stores that differ from Amazon S3, and how.
 
 mod download;
 mod http;
@@ -22,20 +22,20 @@ use wire::backup::Credentials;
 
 use super::Object;
 use download::Download;
-use http::{ANSWER, Refused, Response, RetryPolicy, in_one_namespace, text};
-use upload::Writing;
+use http::{RESPONSE_TIMEOUT, Refused, Response, RetryPolicy, in_one_namespace, text};
+use upload::Upload;
 
 /// How long a signed request may be used; longer than any one takes.
 const SIGNED_FOR: Duration = Duration::from_secs(900);
-/// What stores answer that want the bucket's name in the host's: Alibaba's OSS; Tencent's COS for buckets since 2024.
-const WANTS_HOST: [&str; 2] = ["SecondLevelDomainForbidden", "PathStyleDomainForbidden"];
+/// The error codes of stores that require virtual-hosted URLs: Alibaba's OSS, and Tencent's COS for buckets since 2024.
+const VIRTUAL_HOST_REQUIRED: [&str; 2] = ["SecondLevelDomainForbidden", "PathStyleDomainForbidden"];
 
 pub struct Store {
-    /// The bucket in the address's path, and as a name of its own, where that is possible.
+    /// The bucket with path-style URLs and, if possible, with virtual-hosted ones.
     path: Bucket,
     hosted: Option<Bucket>,
-    /// Which of them the store takes, once it was asked.
-    takes: OnceLock<UrlStyle>,
+    /// The style that the store accepts, detected on first use.
+    url_style: OnceLock<UrlStyle>,
     credentials: rusty_s3::Credentials,
     /// With a slash at its end.
     prefix: String,
@@ -63,25 +63,29 @@ impl Store {
         Ok(Self {
             path: of(UrlStyle::Path)?,
             hosted: of(UrlStyle::VirtualHost).ok(),
-            takes: OnceLock::new(),
+            url_style: OnceLock::new(),
             credentials: rusty_s3::Credentials::new(access.expose(), secret.expose()),
             prefix,
-            agent: net::web::client(ANSWER, ANSWER * 4, proxy).map_err(|e| bad(&e))?,
+            agent: net::web::client(RESPONSE_TIMEOUT, RESPONSE_TIMEOUT * 4, proxy).map_err(|e| bad(&e))?,
             retries: RetryPolicy::default(),
         })
     }
 
-    /// The bucket as the store wants it addressed. Most take its name in the path, which needs no name of its own in DNS
-    /// and in certificates; some take nothing else than such a name, and say so.
+    /// The bucket in the URL style that the store accepts. Most accept path style, which needs no DNS name or
+    /// certificate for the bucket. The others reject it with a specific error code.
     fn bucket(&self) -> &Bucket {
-        let style = self.takes.get_or_init(|| {
+        let style = self.url_style.get_or_init(|| {
             let mut action = ListObjectsV2::new(&self.path, Some(&self.credentials));
             action.with_max_keys(1);
             let url = action.sign(SIGNED_FOR);
-            // Whatever else is wrong is told by the request that is wanted.
+            // The actual request reports any other error.
             let refused = self.attempt(|| self.agent.get(url.as_str()).call()).err();
             let code = refused.as_ref().and_then(Refused::of).map(|r| r.code.as_str());
-            if code.is_some_and(|c| WANTS_HOST.contains(&c)) { UrlStyle::VirtualHost } else { UrlStyle::Path }
+            if code.is_some_and(|c| VIRTUAL_HOST_REQUIRED.contains(&c)) {
+                UrlStyle::VirtualHost
+            } else {
+                UrlStyle::Path
+            }
         });
         match (style, &self.hosted) {
             (UrlStyle::VirtualHost, Some(hosted)) => hosted,
@@ -118,20 +122,20 @@ impl Store {
     }
 
     pub fn write(&self, name: &str) -> io::Result<Box<dyn Object + '_>> {
-        Ok(Box::new(Writing::new(self, self.key(name))))
+        Ok(Box::new(Upload::new(self, self.key(name))))
     }
 
     pub fn remove(&self, name: &str) -> io::Result<()> {
         let key = self.key(name);
         let url = self.bucket().delete_object(Some(&self.credentials), &key).sign(SIGNED_FOR);
         match self.answer(|| self.agent.delete(url.as_str()).call()) {
-            // Amazon is content when there is nothing to delete; Google says that there is not.
+            // Amazon succeeds if the object does not exist; Google returns 404.
             Err(e) if Refused::of(&e).is_some_and(|r| r.status == 404 && r.code != "NoSuchBucket") => Ok(()),
             outcome => outcome.map(|_| ()),
         }
     }
 
-    /// The body of a request's answer.
+    /// Sends a request with retries, and returns the response body.
     fn answer(&self, request: impl Fn() -> Result<Response, ureq::Error>) -> io::Result<String> {
         self.retry(|| text(self.check(request())?))
     }

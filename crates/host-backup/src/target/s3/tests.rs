@@ -1,4 +1,4 @@
-//! The client against small stores on this machine that answer as those do which differ from Amazon's.
+//! Tests the client against local mock stores that imitate how others differ from Amazon S3.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -57,7 +57,7 @@ impl Request {
     }
 }
 
-/// Status, further headers and body; `None` ends the connection without a word.
+/// Status, additional headers and body. `None` closes the connection without a response.
 type Answer = Option<(u16, String, String)>;
 
 fn said(status: u16, body: &str) -> Answer {
@@ -68,7 +68,7 @@ fn error(status: u16, code: &str, message: &str) -> Answer {
     said(status, &format!("<?xml version=\"1.0\"?>\n<Error><Code>{code}</Code><Message>{message}</Message></Error>"))
 }
 
-/// A store, and what it was asked.
+/// A client of a mock store, and the requests that the mock received.
 fn store(answer: impl Fn(&Request, usize) -> Answer + Send + 'static) -> (Store, Arc<Mutex<Vec<Request>>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
@@ -124,7 +124,7 @@ fn upload(store: &Store) -> std::io::Result<()> {
     object.finish()
 }
 
-/// What every store answers until the parts are put together.
+/// The responses that all stores give before an upload is completed.
 fn in_parts(request: &Request) -> Answer {
     match request.method.as_str() {
         "POST" if request.target.contains("uploads") => said(
@@ -143,7 +143,7 @@ fn in_parts(request: &Request) -> Answer {
 const COMPLETED: &str = "<CompleteMultipartUploadResult><ETag>x</ETag></CompleteMultipartUploadResult>";
 
 #[test]
-fn a_store_that_wants_the_buckets_name_in_the_hosts_gets_it() {
+fn virtual_hosted_urls_are_used_if_the_store_requires_them() {
     for code in ["SecondLevelDomainForbidden", "PathStyleDomainForbidden"] {
         let (store, asked) = store(move |request, _| {
             if request.host.starts_with("db.localhost") {
@@ -164,7 +164,7 @@ fn a_store_that_wants_the_buckets_name_in_the_hosts_gets_it() {
 }
 
 #[test]
-fn a_bucket_that_keeps_objects_gets_their_sums() {
+fn uploads_have_the_md5_that_object_lock_requires() {
     let (store, asked) = store(|request, _| {
         let sum = base64::engine::general_purpose::STANDARD.encode(Md5::digest(&request.body));
         match request.method.as_str() {
@@ -184,7 +184,7 @@ fn a_bucket_that_keeps_objects_gets_their_sums() {
 }
 
 #[test]
-fn googles_listings_are_read_and_what_is_gone_may_be_deleted() {
+fn googles_listings_are_parsed_and_deleting_a_missing_object_succeeds() {
     for namespace in ["http://doc.s3.amazonaws.com/2006-03-01", "", AMAZON] {
         let (store, _) = store(move |request, _| match request.method.as_str() {
             "DELETE" if request.target.contains("bucketless") => error(404, "NoSuchBucket", "no such bucket"),
@@ -198,7 +198,7 @@ fn googles_listings_are_read_and_what_is_gone_may_be_deleted() {
 }
 
 #[test]
-fn parts_are_put_together_in_spite_of_an_error_behind_a_200() {
+fn completion_is_retried_after_an_error_with_status_200() {
     let (store, _) = store(|request, earlier| match request.method.as_str() {
         "POST" if request.target.contains("uploadId") && earlier < 3 => {
             error(200, "InternalError", "We encountered an internal error. Please try again.")
@@ -210,7 +210,7 @@ fn parts_are_put_together_in_spite_of_an_error_behind_a_200() {
 }
 
 #[test]
-fn what_a_store_says_when_it_gives_up_is_shown_and_the_parts_are_taken_back() {
+fn a_failed_completion_reports_the_error_and_aborts_the_upload() {
     let (mut store, asked) = store(|request, _| match request.method.as_str() {
         "POST" if request.target.contains("uploadId") => error(200, "InternalError", "Try again."),
         _ => in_parts(request),
@@ -221,7 +221,7 @@ fn what_a_store_says_when_it_gives_up_is_shown_and_the_parts_are_taken_back() {
 }
 
 #[test]
-fn an_upload_whose_last_answer_was_lost_has_arrived() {
+fn an_upload_succeeds_if_only_the_completion_response_was_lost() {
     for whole in [true, false] {
         let (store, _) = store(move |request, earlier| match request.method.as_str() {
             "POST" if request.target.contains("uploadId") && earlier == 1 => None,
@@ -240,7 +240,7 @@ fn an_upload_whose_last_answer_was_lost_has_arrived() {
 }
 
 #[test]
-fn own_uploads_that_were_cut_off_long_ago_are_taken_back() {
+fn old_interrupted_uploads_of_this_host_are_aborted() {
     let (store, asked) = store(|request, _| {
         if !request.is("GET", "uploads=") {
             return in_parts(request);
@@ -255,7 +255,7 @@ fn own_uploads_that_were_cut_off_long_ago_are_taken_back() {
         said(200, &format!("<ListMultipartUploadsResult>{uploads}</ListMultipartUploadsResult>"))
     });
     // 2026-11-20 14:05 UTC.
-    store.forget_lost(&|name| name == "mine", 1_795_183_500).unwrap();
+    store.abort_stale_uploads(&|name| name == "mine", 1_795_183_500).unwrap();
     let asked = asked.lock().unwrap();
     let taken: Vec<_> = asked.iter().filter(|r| r.method == "DELETE").map(|r| r.target.as_str()).collect();
     assert!(taken.len() == 1 && taken[0].contains("uploadId=old"), "{taken:?}");

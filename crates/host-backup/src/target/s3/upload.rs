@@ -1,4 +1,4 @@
-//! An object on its way up, and what became of those that never arrived.
+//! Uploads an object, and aborts interrupted uploads.
 
 use std::io::{self, Write};
 
@@ -14,34 +14,34 @@ use super::super::Object;
 use super::http::{Refused, element, in_one_namespace, text};
 use super::{SIGNED_FOR, Store};
 
-/// The first parts; later ones grow, for a store takes 10,000 of them: so 880 GB fit.
+/// The size of the first parts. A store accepts 10,000 parts, so later ones grow, and 880 GB fit.
 const PART: usize = 16 << 20;
-/// After so many parts, parts are larger by another [`PART`].
-const PARTS_OF_A_SIZE: usize = 1000;
-/// No upload is under way for so long.
-const LOST_S: i64 = 2 * 86_400;
+/// The part size grows by [`PART`] after every this many parts.
+const PARTS_PER_SIZE: usize = 1000;
+/// An unfinished upload of this age is abandoned: none takes that long.
+const ABANDONED_AFTER_S: i64 = 2 * 86_400;
 
-pub(super) struct Writing<'a> {
+pub(super) struct Upload<'a> {
     store: &'a Store,
     key: String,
     buffer: Vec<u8>,
-    /// Once there is more than one part.
+    /// The multipart upload ID, once there is more than one part.
     upload: Option<String>,
     tags: Vec<String>,
     /// Bytes in the parts that were sent.
     sent: u64,
 }
 
-impl<'a> Writing<'a> {
+impl<'a> Upload<'a> {
     pub fn new(store: &'a Store, key: String) -> Self {
         Self { store, key, buffer: Vec::new(), upload: None, tags: Vec::new(), sent: 0 }
     }
 
     fn part_size(&self) -> usize {
-        PART * (1 + self.tags.len() / PARTS_OF_A_SIZE)
+        PART * (1 + self.tags.len() / PARTS_PER_SIZE)
     }
 
-    /// Sends what is gathered as the next part.
+    /// Sends the buffer as the next part.
     fn send(&mut self) -> io::Result<()> {
         let (store, credentials) = (self.store, Some(&self.store.credentials));
         let upload = match &self.upload {
@@ -63,8 +63,8 @@ impl<'a> Writing<'a> {
         Ok(())
     }
 
-    /// Has the parts put together. That takes a store a while: it may say "200" first and then that it failed, or do it
-    /// and its answer is lost; then the upload is gone, and the object is there.
+    /// Completes the multipart upload, which takes a while. The store may send status 200 and then an error. Or it may
+    /// succeed and the response is lost: a retry then finds no upload, but the object exists.
     fn complete(&self, upload: &str) -> io::Result<()> {
         let store = self.store;
         let tags = self.tags.iter().map(String::as_str);
@@ -94,7 +94,7 @@ impl<'a> Writing<'a> {
     }
 }
 
-impl Write for Writing<'_> {
+impl Write for Upload<'_> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         if self.buffer.len() >= self.part_size() {
             self.send()?;
@@ -109,7 +109,7 @@ impl Write for Writing<'_> {
     }
 }
 
-impl Object for Writing<'_> {
+impl Object for Upload<'_> {
     fn finish(mut self: Box<Self>) -> io::Result<()> {
         let Some(upload) = self.upload.clone() else {
             let (store, credentials) = (self.store, Some(&self.store.credentials));
@@ -124,7 +124,7 @@ impl Object for Writing<'_> {
     }
 }
 
-impl Drop for Writing<'_> {
+impl Drop for Upload<'_> {
     fn drop(&mut self) {
         if let Some(upload) = &self.upload {
             let _ = self.store.abort(&self.key, upload);
@@ -133,7 +133,7 @@ impl Drop for Writing<'_> {
 }
 
 impl Store {
-    /// Puts an object or a part, with its sum: a bucket that keeps objects from being deleted takes none without.
+    /// Puts an object or a part with its MD5 digest, which a bucket with Object Lock requires.
     fn put<'a>(&'a self, mut action: impl S3Action<'a>, bytes: &[u8]) -> io::Result<super::Response> {
         let sum = STANDARD.encode(Md5::digest(bytes));
         action.headers_mut().insert("content-md5", sum.clone());
@@ -147,9 +147,9 @@ impl Store {
         self.answer(|| self.agent.delete(url.as_str()).call()).map(|_| ())
     }
 
-    /// Takes back uploads that were cut off long ago: a store keeps their parts, unseen and paid for. `own` says whether an
-    /// object of that name is this host's to write.
-    pub fn forget_lost(&self, own: &dyn Fn(&str) -> bool, now_s: i64) -> io::Result<()> {
+    /// Aborts old interrupted uploads, whose parts are invisible but still billed. `own` reports whether this host
+    /// writes the object of that name.
+    pub fn abort_stale_uploads(&self, own: &dyn Fn(&str) -> bool, now_s: i64) -> io::Result<()> {
         // The bucket itself, as an object without a name.
         let mut action = self.bucket().get_object(Some(&self.credentials), "");
         action.query_mut().insert("uploads", "");
@@ -160,7 +160,7 @@ impl Store {
             let part = |name| element(upload, name);
             let (Some(key), Some(id)) = (part("Key"), part("UploadId")) else { continue };
             let begun = part("Initiated").and_then(|t| OffsetDateTime::parse(t, &Rfc3339).ok());
-            let lost = begun.is_some_and(|t| now_s - t.unix_timestamp() > LOST_S);
+            let lost = begun.is_some_and(|t| now_s - t.unix_timestamp() > ABANDONED_AFTER_S);
             if lost && key.strip_prefix(&self.prefix).is_some_and(own) {
                 self.abort(key, id)?;
             }
