@@ -140,7 +140,7 @@ impl Board {
 
     /// Sets the metrics that components derive from their probes' readings.
     #[must_use]
-    pub fn showing(self, metrics: &[Metric]) -> Self {
+    pub fn with_metrics(self, metrics: &[Metric]) -> Self {
         Self { metrics: metrics.to_vec(), ..self }
     }
 
@@ -195,7 +195,7 @@ impl Board {
     }
 
     /// Whether the agent has just started, and has no result yet or awaits its first heartbeat as the writer.
-    pub fn still_finds_out(&self, name: &str) -> bool {
+    pub fn awaits_first_verdict(&self, name: &str) -> bool {
         let unconfirmed = |verdict: Verdict| verdict.note.is_some_and(|note| note.code == UNCONFIRMED);
         clock::now() < self.started + FIRST_VERDICT_TIMEOUT && self.verdict(name).is_none_or(unconfirmed)
     }

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use components::agent_config::{Config, Writer as Candidate};
 use host_database::galera::writer::{self, Writer};
 use host_database::galera::{Membership, Status, delay_cause, safeguards};
-use host_database::mariadb::{Session, Trouble, UNIT};
+use host_database::mariadb::{Session, SessionError, UNIT};
 use net::probes::ProbeResult;
 use wire::{Note, Probe, ProbeKind};
 
@@ -51,7 +51,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         ProbeKind::Galera { members } => {
             start_standalone(probe, board, move |session| Status::read(session).map(|status| status.judge(members)))
         }
-        ProbeKind::Mariadb => start_standalone(probe, board, host_database::mariadb::writable_by),
+        ProbeKind::Mariadb => start_standalone(probe, board, host_database::mariadb::probe_writable_with),
         _ => checks::start(DATABASE, &config.database, checks::VERDICT, board),
     }
 }
@@ -60,7 +60,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
 fn start_standalone(
     probe: Probe,
     board: &Arc<Board>,
-    check: impl Fn(&mut Session) -> Result<ProbeResult, Trouble> + Send + 'static,
+    check: impl Fn(&mut Session) -> Result<ProbeResult, SessionError> + Send + 'static,
 ) -> Result<(), Error> {
     let board = Arc::clone(board);
     worker::start(DATABASE, move || {
@@ -145,7 +145,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
                 grants.ask_writer(row, now);
             }
             let invocation = host_system::systemd::invocation(UNIT);
-            if !matches!(&reading, Err(Trouble::Silent(error)) if error.starts_with(NO_SOCKET)) {
+            if !matches!(&reading, Err(SessionError::Silent(error)) if error.starts_with(NO_SOCKET)) {
                 last_listening.clone_from(&invocation);
             }
             let is_starting = invocation.is_some() && invocation != last_listening;
@@ -180,13 +180,13 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
 }
 
 /// The result of one probe: the member's status, and the election row or the error from reading it.
-type Reading = Result<(Status, Result<Option<Writer>, Trouble>), Trouble>;
+type Reading = Result<(Status, Result<Option<Writer>, SessionError>), SessionError>;
 
 fn read_member(session: &mut Session) -> Reading {
     let status = Status::read(session)?;
     match writer::read(session) {
         // Propagated so that the broken connection is dropped before the next probe.
-        Err(Trouble::Silent(why)) => Err(Trouble::Silent(why)),
+        Err(SessionError::Silent(why)) => Err(SessionError::Silent(why)),
         row => Ok((status, row)),
     }
 }
@@ -295,7 +295,7 @@ struct Activity {
 impl Activity {
     /// Whether this is a timeout so soon after an answer that the last verdict can stand. Its lease still bounds it.
     fn tolerates(&self, reading: &Reading, now: Duration) -> bool {
-        reading.as_ref().is_err_and(Trouble::is_timeout)
+        reading.as_ref().is_err_and(SessionError::is_timeout)
             && self.last.as_ref().is_some_and(|(_, at)| now < *at + STALL_TOLERANCE)
     }
 
@@ -373,7 +373,7 @@ fn execute_writes(me: &str, request_rx: &mpsc::Receiver<Action>, result_tx: &mps
         });
         let outcome = match written {
             Ok(true) => Outcome::Done,
-            Err(Trouble::Silent(_)) => Outcome::Unknown,
+            Err(SessionError::Silent(_)) => Outcome::Unknown,
             Ok(false) | Err(_) => Outcome::Refused,
         };
         if let (Action::Claim { seen, .. }, Outcome::Done) = (action, outcome) {
@@ -415,9 +415,12 @@ impl LazySession {
         Self { timeout, session: None }
     }
 
-    pub(crate) fn with<T>(&mut self, work: impl FnOnce(&mut Session) -> Result<T, Trouble>) -> Result<T, Trouble> {
+    pub(crate) fn with<T>(
+        &mut self,
+        work: impl FnOnce(&mut Session) -> Result<T, SessionError>,
+    ) -> Result<T, SessionError> {
         let done = work(Session::kept(&mut self.session, self.timeout)?);
-        if matches!(done, Err(Trouble::Silent(_))) {
+        if matches!(done, Err(SessionError::Silent(_))) {
             self.session = None;
         }
         done
@@ -454,11 +457,11 @@ mod tests {
 
     #[test]
     fn an_unresponsive_server_is_unfit_with_a_note() {
-        let reading: Reading = Err(Trouble::Silent("refused".into()));
+        let reading: Reading = Err(SessionError::Silent("refused".into()));
         let member = member(Duration::ZERO, &reading, &writers());
         assert_eq!(member.fitness, Fitness::Unfit);
         let decision = Election::new("a", vec!["a".into()]).look(&member);
-        let seen = ProbeResult::bad(Trouble::Silent("refused".into()).note());
+        let seen = ProbeResult::bad(SessionError::Silent("refused".into()).note());
         let answer = answer(&decision, &seen, &reading);
         assert!(!answer.ok);
         assert_eq!(answer.note.unwrap().code, "database-silent");

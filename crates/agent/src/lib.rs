@@ -59,10 +59,10 @@ pub enum Error {
 pub fn run(config_path: &Path) -> Result<(), Error> {
     let config = Arc::new(config::load::<Config>(config_path)?);
     let inherited = port::inherited(config.listen);
-    let board = Board::new(&config.host).of_cluster(&config.cluster).showing(&config.metrics);
+    let board = Board::new(&config.host).of_cluster(&config.cluster).with_metrics(&config.metrics);
     let board = Arc::new(board.asked(config.verdicts.keys().cloned()));
     if let Some(reserve) = config.reserve.clone() {
-        host_database::mariadb::keep_reserve(reserve);
+        host_database::mariadb::set_reserved_login(reserve);
     }
     let repairs = host_system::history::queue_repairs();
     maintenance::start(&board)?;

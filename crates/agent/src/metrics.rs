@@ -255,7 +255,7 @@ mod tests {
             help: "Number of cached entries.".into(),
             reading: "entries".into(),
         };
-        let board = Board::new("node1").showing(&[metric]);
+        let board = Board::new("node1").with_metrics(&[metric]);
         let report = |component: &str, entries: &str| ProbeReport {
             component: component.into(),
             name: "x".into(),

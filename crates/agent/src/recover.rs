@@ -16,7 +16,7 @@ use failover::galera::{Act, Position, Report, Shutdown, Since, SplitDetector, St
 use host_database::galera::{self, Blocker, Doing, QuarantineReport, preserve, safeguards};
 use host_database::mariadb;
 use host_database::mariadb::{Session, log_files, orphans, root_login};
-use host_etcd::{Change, Client, Compare, Entry, Swap, Trouble, Txn};
+use host_etcd::{Change, Client, Compare, Entry, EtcdError, Swap, Txn};
 use host_system::history::notice_repair;
 use host_system::pause;
 use wire::facts::GaleraPosition;
@@ -50,7 +50,7 @@ const LOCK: &str = "quorate/galera/lead";
 #[derive(Debug, thiserror::Error)]
 enum RoundError {
     #[error("etcd: {0}")]
-    Etcd(#[from] Trouble),
+    Etcd(#[from] EtcdError),
     #[error("{0}")]
     Host(#[from] host_system::Error),
 }
@@ -318,7 +318,7 @@ impl Recovery {
         ))
     }
 
-    fn client(&mut self) -> Result<&Client, Trouble> {
+    fn client(&mut self) -> Result<&Client, EtcdError> {
         Ok(match &mut self.client {
             Some(client) => client,
             none => none.insert(Client::new(&self.config.etcd)?),
@@ -327,7 +327,7 @@ impl Recovery {
 
     /// Keeps this member's report in etcd. It is written only when it changes, because the member that bootstraps
     /// compares the reports' revisions.
-    fn publish_report(&mut self, own: &Report, deadline: Instant) -> Result<(), Trouble> {
+    fn publish_report(&mut self, own: &Report, deadline: Instant) -> Result<(), EtcdError> {
         let (lease, is_unchanged) = (self.lease, self.published.as_ref() == Some(own));
         let client = self.client()?;
         let lease = match lease {
@@ -345,7 +345,7 @@ impl Recovery {
     }
 
     /// Takes the bootstrap lock, if it is free and no report has changed since it was read.
-    fn lock(&mut self, entries: &[Entry], deadline: Instant) -> Result<bool, Trouble> {
+    fn lock(&mut self, entries: &[Entry], deadline: Instant) -> Result<bool, EtcdError> {
         let host = self.config.host.clone();
         let client = self.client()?;
         let lease = client.grant(LOCK_TTL, deadline)?;

@@ -61,7 +61,7 @@ async fn healthz(State(board): State<Arc<Board>>) -> Response {
 /// 200 if the verdict passes. 503 with the reason if it fails or has no result yet. 404 for an unknown verdict.
 async fn verdict(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     // Hold the request after an agent restart: two quick failures would make HAProxy close the writer's sessions.
-    while name == DATABASE && board.still_finds_out(&name) {
+    while name == DATABASE && board.awaits_first_verdict(&name) {
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     match board.answer(&name) {

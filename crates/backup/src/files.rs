@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 
 use wire::backup::Keep;
 
-use crate::names::unstamp;
+use crate::names::parse_timestamp;
 use crate::snapshot::{self, Snapshot};
 
 pub const PREFIX: &str = "files/";
@@ -29,7 +29,7 @@ pub fn of_object(object: &str) -> Option<(Snapshot, &str)> {
     let (stem, kind) = object.strip_prefix(PREFIX)?.rsplit_once('.')?;
     let (name, cluster) = stem.rsplit_once('-')?;
     let (time, host) = name.split_once('-')?;
-    Some((Snapshot { taken_s: unstamp(time)?, host: host.to_owned(), cluster: cluster.to_owned() }, kind))
+    Some((Snapshot { taken_s: parse_timestamp(time)?, host: host.to_owned(), cluster: cluster.to_owned() }, kind))
 }
 
 /// The backups at the target, oldest first.

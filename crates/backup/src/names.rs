@@ -19,7 +19,7 @@ pub fn stamp(at_s: i64) -> String {
 }
 
 /// The inverse of [`stamp`].
-pub fn unstamp(text: &str) -> Option<i64> {
+pub fn parse_timestamp(text: &str) -> Option<i64> {
     let format = format_description!("[year][month][day]T[hour][minute][second]Z");
     PrimitiveDateTime::parse(text, format).ok().map(|t| t.assume_utc().unix_timestamp())
 }
@@ -35,7 +35,7 @@ impl BackupName {
     pub fn parse(text: &str) -> Option<Self> {
         let (time, host) = text.split_once('-')?;
         let fine = !host.is_empty() && host.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
-        Some(Self { begun_s: unstamp(time)?, host: fine.then(|| host.to_owned())? })
+        Some(Self { begun_s: parse_timestamp(time)?, host: fine.then(|| host.to_owned())? })
     }
 
     /// The object of that kind: `age`, `json`, `verified`, `failed` or `begun`.
@@ -82,7 +82,13 @@ impl Binlog {
         let (from, to, sequence) = (parts.next()?, parts.next()?, parts.next()?);
         let (sequence, cluster) = sequence.split_once('-').map_or((sequence, None), |(s, c)| (s, Some(c.to_owned())));
         let sequence = sequence.parse().ok()?;
-        Some(Self { host: host.to_owned(), from_s: unstamp(from)?, to_s: unstamp(to)?, sequence, cluster })
+        Some(Self {
+            host: host.to_owned(),
+            from_s: parse_timestamp(from)?,
+            to_s: parse_timestamp(to)?,
+            sequence,
+            cluster,
+        })
     }
 
     /// Whether it ends before the oldest backup started, so that no restore can use it. Without any backup, it may

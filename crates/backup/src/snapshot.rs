@@ -8,19 +8,19 @@
 
 use sha2::{Digest, Sha256};
 use wire::backup::Keep;
-use wire::etcd::snapshot::Of;
+use wire::etcd::snapshot::EtcdInstance;
 
 use crate::keep::{day, week};
-use crate::names::{stamp, unstamp};
+use crate::names::{parse_timestamp, stamp};
 
 /// Seconds between two snapshots.
-pub const EVERY_S: i64 = 3600;
+pub const INTERVAL_S: i64 = 3600;
 /// Each host waits this much longer than the previous one, and takes a snapshot only if none has appeared.
 const STAGGER_S: i64 = 600;
 /// Every snapshot is kept this long.
 const RECENT_S: i64 = 24 * 3600;
 /// The age at which snapshots are reported as late.
-const LATE_S: i64 = 3 * EVERY_S;
+const LATE_S: i64 = 3 * INTERVAL_S;
 
 /// One snapshot at the target.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -33,21 +33,21 @@ pub struct Snapshot {
 }
 
 /// The prefix of their object names.
-pub fn folder(of: Of) -> &'static str {
+pub fn folder(of: EtcdInstance) -> &'static str {
     match of {
-        Of::Cluster => "etcd/",
-        Of::Kubernetes => "kubernetes/",
+        EtcdInstance::Cluster => "etcd/",
+        EtcdInstance::Kubernetes => "kubernetes/",
     }
 }
 
 impl Snapshot {
-    pub fn object(&self, of: Of) -> String {
+    pub fn object(&self, of: EtcdInstance) -> String {
         format!("{}{}-{}.age", folder(of), self.name(), self.cluster)
     }
 
     /// The object with the Kubernetes CAs that belong to this snapshot.
     pub fn authorities(&self) -> String {
-        format!("{}{}-{}.pki", folder(Of::Kubernetes), self.name(), self.cluster)
+        format!("{}{}-{}.pki", folder(EtcdInstance::Kubernetes), self.name(), self.cluster)
     }
 
     /// The name that operators see.
@@ -55,10 +55,10 @@ impl Snapshot {
         format!("{}-{}", stamp(self.taken_s), self.host)
     }
 
-    pub fn of_object(of: Of, object: &str) -> Option<Self> {
+    pub fn of_object(of: EtcdInstance, object: &str) -> Option<Self> {
         let (name, cluster) = object.strip_prefix(folder(of))?.strip_suffix(".age")?.rsplit_once('-')?;
         let (time, host) = name.split_once('-')?;
-        Some(Self { taken_s: unstamp(time)?, host: host.to_owned(), cluster: cluster.to_owned() })
+        Some(Self { taken_s: parse_timestamp(time)?, host: host.to_owned(), cluster: cluster.to_owned() })
     }
 }
 
@@ -66,7 +66,7 @@ impl Snapshot {
 /// `asked_s` is when snapshots were configured, and applies until there is one.
 pub fn is_due(rank: usize, latest_s: Option<i64>, asked_s: i64, now_s: i64) -> bool {
     let turn = i64::try_from(rank).unwrap_or(i64::MAX).saturating_mul(STAGGER_S);
-    now_s - latest_s.map_or(asked_s, |latest| latest.saturating_add(EVERY_S)) >= turn
+    now_s - latest_s.map_or(asked_s, |latest| latest.saturating_add(INTERVAL_S)) >= turn
 }
 
 /// Returns `last_s` if the next snapshot is overdue. Snapshots are taken when binary logs are archived, which may be
@@ -92,7 +92,7 @@ pub fn outdated<'s>(keep: Keep, all: &'s [Snapshot], cluster: &str, now_s: i64) 
 
 /// Verifies that a snapshot is intact: etcd appends the SHA-256 digest of its content.
 #[derive(Clone, Default)]
-pub struct Proof {
+pub struct SnapshotVerifier {
     digest: Sha256,
     last: Vec<u8>,
     bytes: u64,
@@ -102,7 +102,7 @@ const DIGEST: usize = 32;
 /// etcd's database is written in pages, which are a multiple of this.
 const PAGE: u64 = 512;
 
-impl Proof {
+impl SnapshotVerifier {
     /// Hashes the next bytes.
     pub fn update(&mut self, bytes: &[u8]) {
         self.bytes += bytes.len() as u64;
@@ -130,12 +130,12 @@ mod tests {
     #[test]
     fn a_name_is_read_back() {
         let snapshot = at(0);
-        assert_eq!(snapshot.object(Of::Cluster), "etcd/20261116T000000Z-db-2-5f0c.age");
-        assert_eq!(Snapshot::of_object(Of::Cluster, &snapshot.object(Of::Cluster)), Some(snapshot));
-        assert_eq!(Snapshot::of_object(Of::Kubernetes, &at(0).object(Of::Cluster)), None);
-        assert_eq!(Snapshot::of_object(Of::Kubernetes, &at(0).authorities()), None);
+        assert_eq!(snapshot.object(EtcdInstance::Cluster), "etcd/20261116T000000Z-db-2-5f0c.age");
+        assert_eq!(Snapshot::of_object(EtcdInstance::Cluster, &snapshot.object(EtcdInstance::Cluster)), Some(snapshot));
+        assert_eq!(Snapshot::of_object(EtcdInstance::Kubernetes, &at(0).object(EtcdInstance::Cluster)), None);
+        assert_eq!(Snapshot::of_object(EtcdInstance::Kubernetes, &at(0).authorities()), None);
         for object in ["etcd/x.age", "etcd/20261116T000000Z-5f0c", "base/20261116T000000Z-db-2.age", "etcd/-a-b.age"] {
-            assert_eq!(Snapshot::of_object(Of::Cluster, object), None, "{object}");
+            assert_eq!(Snapshot::of_object(EtcdInstance::Cluster, object), None, "{object}");
         }
     }
 
@@ -165,7 +165,7 @@ mod tests {
         let data = vec![7; 1024];
         let whole = [data.clone(), Sha256::digest(&data).to_vec()].concat();
         let proved = |bytes: &[u8], pieces: usize| {
-            let mut proof = Proof::default();
+            let mut proof = SnapshotVerifier::default();
             bytes.chunks(pieces).for_each(|piece| proof.update(piece));
             proof.is_whole()
         };

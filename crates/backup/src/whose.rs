@@ -91,7 +91,8 @@ mod tests {
         let name = |until: &Until, all: &[ListedBackup]| latest(until, all).map(|b| b.record.begun_s);
         assert_eq!(name(&Until::Backup, &all), Some(50));
         all[4].record.held_until_s = Some(99);
-        all[3].failed = Some(wire::backup::FailedTrial { host: "a".into(), at_s: 41, why: wire::Note::new("x") });
+        all[3].failed =
+            Some(wire::backup::FailedVerification { host: "a".into(), at_s: 41, why: wire::Note::new("x") });
         all[2].of_another = true;
         assert_eq!(name(&Until::Backup, &all), Some(20));
         assert_eq!(name(&Until::Time(75), &all), Some(10));

@@ -190,7 +190,7 @@ impl Window {
 }
 
 /// Forwards the events of a binary log that are within a [`Window`].
-pub struct Sieve<'a, W> {
+pub struct BinlogFilter<'a, W> {
     to: W,
     window: &'a mut Window,
     /// Transactions that start before this offset are already in the backup.
@@ -206,7 +206,7 @@ pub struct Sieve<'a, W> {
     applies: bool,
 }
 
-impl<'a, W: Write> Sieve<'a, W> {
+impl<'a, W: Write> BinlogFilter<'a, W> {
     pub fn new(to: W, window: &'a mut Window, from: u64) -> Self {
         let head = Vec::with_capacity(GTID_HEADER);
         Self { to, window, from, at: 0, head, needed: MAGIC.len(), rest: 0, passes: false, applies: false }
@@ -271,7 +271,7 @@ impl<'a, W: Write> Sieve<'a, W> {
     }
 }
 
-impl<W: Write> Write for Sieve<'_, W> {
+impl<W: Write> Write for BinlogFilter<'_, W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         if self.rest > 0 {
             let taken = bytes.len().min(usize::try_from(self.rest).unwrap_or(usize::MAX));
@@ -337,7 +337,7 @@ mod tests {
     /// The forwarded transactions, the position reached, and the window.
     fn through(position: &str, own: bool, until: &Until, from: u64) -> (Vec<String>, String, Window) {
         let mut window = Window::new(&Position::parse(position), own, until).unwrap();
-        let mut sieve = Sieve::new(Vec::new(), &mut window, from);
+        let mut sieve = BinlogFilter::new(Vec::new(), &mut window, from);
         // The chunks do not align with events.
         for piece in log().chunks(7) {
             sieve.write_all(piece).unwrap();
@@ -396,7 +396,7 @@ mod tests {
     fn truncated_encrypted_and_invalid_logs_are_rejected() {
         let read = |bytes: &[u8]| {
             let mut window = Window::new(&Position::default(), false, &Until::Latest).unwrap();
-            let mut sieve = Sieve::new(io::sink(), &mut window, 0);
+            let mut sieve = BinlogFilter::new(io::sink(), &mut window, 0);
             sieve.write_all(bytes).and_then(|()| sieve.finish().map(|_| ()))
         };
         read(&log()).unwrap();

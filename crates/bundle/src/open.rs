@@ -9,7 +9,7 @@ use net::oci::{self, Descriptor, Manifest};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::registry::{CHARTS, Catalogue, Content, Digest, FILES, Image, PACKAGES, some_of};
+use wire::registry::{CHARTS, Catalogue, Content, Digest, FILES, Image, PACKAGES, abbreviated_list};
 
 use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, at_most};
 use crate::parts::Parts;
@@ -174,7 +174,7 @@ impl Bundle {
     /// If there are any.
     pub fn damaged(&self, blobs: &BTreeSet<Digest>) -> Result<(), Note> {
         let names = self.catalogue.needing(blobs);
-        if names.is_empty() { Ok(()) } else { Err(Note::new("bundle-damaged").with("names", some_of(&names))) }
+        if names.is_empty() { Ok(()) } else { Err(Note::new("bundle-damaged").with("names", abbreviated_list(&names))) }
     }
 
     /// Hashes every blob; their bytes together.

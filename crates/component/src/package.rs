@@ -1,7 +1,7 @@
 //! A distribution package that a component needs, with the effects of its install scripts.
 
 use model::Cluster;
-use wire::engines::{DECLARED, First, Setup};
+use wire::engines::{DECLARED, DataInitCommand, Setup};
 
 /// A package of the distribution, and what its scripts do on a host.
 #[derive(Clone, Copy, Debug)]
@@ -62,7 +62,7 @@ impl Package {
             accounts: self.accounts.to_owned(),
             directories: self.directories.to_owned(),
             configuration: words(self.configuration),
-            first: self.first.map(|(unless, run)| First { unless: unless.into(), run: words(run) }),
+            first: self.first.map(|(unless, run)| DataInitCommand { unless: unless.into(), run: words(run) }),
         }
     }
 }

@@ -111,7 +111,7 @@ fn the_key_of_a_site_certificate_is_readable_only_by_the_console() {
     assert_eq!(files.collect::<Vec<_>>(), expected);
     // Agents still need the certificate of the cluster's CA, but no external client gets it.
     assert!(resources.iter().any(|resource| matches!(resource, Resource::Certificate(_))));
-    assert!(!cluster.is_trusted_outside() && with("three-node", "{}").unwrap().is_trusted_outside());
+    assert!(!cluster.has_external_ca_clients() && with("three-node", "{}").unwrap().has_external_ca_clients());
 }
 
 #[test]

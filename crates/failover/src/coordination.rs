@@ -13,7 +13,7 @@ const LAG_LIMIT: u64 = 100;
 
 /// The status of an etcd member.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Coordinator {
+pub struct EtcdMemberStatus {
     pub id: String,
     /// The ID of the leader that it follows, or its own ID if it is the leader.
     pub leader: String,
@@ -29,13 +29,13 @@ pub struct Coordinator {
 /// primary with a synchronous replica. `others`: all other configured members, with `None` for an unreachable one.
 pub fn successor<'o>(
     primary_for: Option<Duration>,
-    own: &Coordinator,
-    others: &'o [Option<Coordinator>],
+    own: &EtcdMemberStatus,
+    others: &'o [Option<EtcdMemberStatus>],
 ) -> Option<&'o str> {
     if own.id != own.leader || primary_for.is_none_or(|since| since < SETTLE_DELAY) {
         return None;
     }
-    let others: Vec<&Coordinator> = others.iter().map(Option::as_ref).collect::<Option<_>>()?;
+    let others: Vec<&EtcdMemberStatus> = others.iter().map(Option::as_ref).collect::<Option<_>>()?;
     if others.iter().any(|other| other.leader != own.id) {
         return None;
     }
@@ -48,8 +48,8 @@ pub fn successor<'o>(
 mod tests {
     use super::*;
 
-    fn member(id: &str, index: u64, database: bool) -> Coordinator {
-        Coordinator { id: id.into(), leader: "1".into(), index, database, rests: false }
+    fn member(id: &str, index: u64, database: bool) -> EtcdMemberStatus {
+        EtcdMemberStatus { id: id.into(), leader: "1".into(), index, database, rests: false }
     }
 
     const LONG: Option<Duration> = Some(SETTLE_DELAY);
@@ -57,7 +57,7 @@ mod tests {
     #[test]
     fn etcd_leadership_moves_to_a_host_without_a_database() {
         let own = member("1", 500, true);
-        let of = |others: &[Option<Coordinator>]| successor(LONG, &own, others).map(str::to_owned);
+        let of = |others: &[Option<EtcdMemberStatus>]| successor(LONG, &own, others).map(str::to_owned);
         let (database, other) = (|| Some(member("2", 500, true)), || Some(member("3", 500, false)));
         assert_eq!(of(&[database(), other()]).as_deref(), Some("3"));
         assert_eq!(of(&[database(), Some(member("4", 500, true))]).as_deref(), Some("2"));
@@ -70,7 +70,7 @@ mod tests {
     #[test]
     fn etcd_leadership_never_moves_to_a_drained_host() {
         let own = member("1", 500, true);
-        let drained = || Some(Coordinator { rests: true, ..member("2", 500, false) });
+        let drained = || Some(EtcdMemberStatus { rests: true, ..member("2", 500, false) });
         assert_eq!(successor(LONG, &own, &[drained(), Some(member("3", 500, true))]), Some("3"));
         assert_eq!(successor(LONG, &own, &[drained()]), None);
     }
@@ -83,7 +83,7 @@ mod tests {
         assert_eq!(successor(Some(SETTLE_DELAY / 2), &own, &others), None);
         assert_eq!(successor(LONG, &own, &[others[0].clone(), None]), None);
         // In the middle of an election they do not agree.
-        let elsewhere = Coordinator { leader: "3".into(), ..member("3", 500, false) };
+        let elsewhere = EtcdMemberStatus { leader: "3".into(), ..member("3", 500, false) };
         assert_eq!(successor(LONG, &own, &[others[0].clone(), Some(elsewhere)]), None);
     }
 
@@ -91,6 +91,6 @@ mod tests {
     fn an_etcd_follower_transfers_nothing() {
         let others = [Some(member("1", 500, false)), Some(member("3", 500, false))];
         assert_eq!(successor(LONG, &member("2", 500, true), &others), None);
-        assert_eq!(successor(LONG, &Coordinator::default(), &[]), None);
+        assert_eq!(successor(LONG, &EtcdMemberStatus::default(), &[]), None);
     }
 }

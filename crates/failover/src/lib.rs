@@ -23,7 +23,7 @@ pub mod singleton;
 
 pub use action::{Action, Amendment, Ended, Event, Order, Role, Stored, Task};
 pub use local::{BinaryLog, LocalState, Server, Source, Up};
-pub use node::{Lease, Needed, Node, NodeState};
-pub use position::{Gtid, NoPosition, Position};
+pub use node::{Lease, Node, NodeState, StopBlocker};
+pub use position::{Gtid, ParsePositionError, Position};
 pub use record::{EtcdFacts, Leader, LeaseTerms, Member, Place, Record, Report};
 pub use settings::{OnReplicaLoss, Settings, Timing};

@@ -25,7 +25,7 @@ pub struct Position(BTreeMap<u32, Gtid>);
 /// The text is not a list of GTIDs.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("`{0}` is not a replication position: expected DOMAIN-SERVER-SEQUENCE, separated by commas")]
-pub struct NoPosition(String);
+pub struct ParsePositionError(String);
 
 impl Position {
     /// A position in the usual domain, 0.
@@ -40,7 +40,7 @@ impl Position {
 
     /// The later of the two positions in each domain.
     #[must_use]
-    pub fn or_further(mut self, other: &Self) -> Self {
+    pub fn max_per_domain(mut self, other: &Self) -> Self {
         for (domain, theirs) in &other.0 {
             let own = self.0.entry(*domain).or_insert(*theirs);
             if theirs.sequence > own.sequence {
@@ -83,10 +83,10 @@ impl fmt::Display for Position {
 }
 
 impl FromStr for Position {
-    type Err = NoPosition;
+    type Err = ParsePositionError;
 
-    fn from_str(text: &str) -> Result<Self, NoPosition> {
-        let wrong = || NoPosition(text.to_owned());
+    fn from_str(text: &str) -> Result<Self, ParsePositionError> {
+        let wrong = || ParsePositionError(text.to_owned());
         let mut domains = BTreeMap::new();
         for one in text.split(',').map(str::trim).filter(|t| !t.is_empty()) {
             let mut parts = one.split('-');
@@ -109,9 +109,9 @@ impl FromStr for Position {
 }
 
 impl TryFrom<String> for Position {
-    type Error = NoPosition;
+    type Error = ParsePositionError;
 
-    fn try_from(text: String) -> Result<Self, NoPosition> {
+    fn try_from(text: String) -> Result<Self, ParsePositionError> {
         text.parse()
     }
 }
@@ -147,7 +147,7 @@ mod tests {
         assert!(!position("0-1-9").covers(&position("0-1-10")));
         assert!(position("0-1-9").covers(&position("")));
         assert!(!position("0-1-9").covers(&position("1-1-1")));
-        assert_eq!(position("0-1-9").or_further(&position("0-2-11,1-1-1")), position("0-2-11,1-1-1"));
+        assert_eq!(position("0-1-9").max_per_domain(&position("0-2-11,1-1-1")), position("0-2-11,1-1-1"));
         assert_eq!(position("0-1-9").behind(&position("0-2-11,1-1-1")), 3);
     }
 }

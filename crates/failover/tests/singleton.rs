@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use failover::singleton::{Activity, Ending, Keeper, KeeperFacts, Key, LEASE, Order, Records, Server};
+use failover::singleton::{Activity, ControllerStop, Keeper, KeeperFacts, Key, LEASE, Order, Records, Server};
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use wire::singleton::ReplicaSet;
@@ -52,7 +52,7 @@ struct Host {
     maintenance: bool,
     isolated: bool,
     broken: bool,
-    ending: Option<Ending>,
+    ending: Option<ControllerStop>,
 }
 
 struct World {
@@ -187,8 +187,8 @@ impl World {
                 2 | 3 => host.cut ^= true,
                 4 => host.maintenance ^= true,
                 5 => host.server = None,
-                6 => host.ending = Some(Ending::Restart),
-                7 => host.ending = Some(Ending::Stop),
+                6 => host.ending = Some(ControllerStop::Restart),
+                7 => host.ending = Some(ControllerStop::Stop),
                 8 => {
                     (host.server, host.order, host.keeper) =
                         (None, None, Keeper::new(HOSTS[at], STOP, None, host.clock))
@@ -234,7 +234,7 @@ fn a_frozen_holder_is_replaced_within_its_lease_and_two_seconds() {
 fn a_restart_keeps_the_service_and_a_stop_moves_it_without_fencing() {
     let mut world = World::new(2);
     world.pass(2);
-    for (ending, then) in [(Ending::Restart, "a"), (Ending::Stop, "b")] {
+    for (ending, then) in [(ControllerStop::Restart, "a"), (ControllerStop::Stop, "b")] {
         world.hosts[0].ending = Some(ending);
         world.pass(3);
         assert_eq!((world.serving(), world.etcd.read().fenced.len()), (vec![then], 0));

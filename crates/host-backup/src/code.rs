@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use host_database::mariadb::{SOCKET, Session, Trouble, literal, quote};
+use host_database::mariadb::{SOCKET, Session, SessionError, literal, quote};
 use host_system::Error;
 use serde::{Deserialize, Serialize};
 
@@ -63,7 +63,7 @@ impl Code {
                 for view in names.clone() {
                     let query = format!("SHOW FIELDS FROM {}.{}", quote(place.schema), quote(&view.1));
                     match session.change(&query) {
-                        Err(silent @ Trouble::Silent(_)) => return Err(silent.into()),
+                        Err(silent @ SessionError::Silent(_)) => return Err(silent.into()),
                         Err(_) => {
                             names.retain(|name| *name != view);
                             unsound.push(view.1);

@@ -11,8 +11,8 @@ use rustix::fs::{FlockOperation, flock};
 use serde::de::DeserializeOwned;
 use wire::Note;
 use wire::backup::{
-    BackupConfig, BackupRecord, BackupStatus, CONFIG, CREDENTIALS, Credentials, FailedTrial, ListedBackup, STATUS,
-    Verification,
+    BackupConfig, BackupRecord, BackupStatus, CONFIG, CREDENTIALS, Credentials, FailedVerification, ListedBackup,
+    STATUS, Verification,
 };
 
 use super::target::Target;
@@ -55,7 +55,7 @@ impl Context {
                 continue;
             }
             let verified = verified.contains(&name).then(|| self.json::<Verification>(&name.object("verified")));
-            let failed = failed.contains(&name).then(|| self.json::<FailedTrial>(&name.object("failed")));
+            let failed = failed.contains(&name).then(|| self.json::<FailedVerification>(&name.object("failed")));
             let of_another = !self.own(false).may_have_made(&record);
             let (verified, failed) = (verified.and_then(Result::ok), failed.and_then(Result::ok));
             backups.push(ListedBackup { record, verified, failed, reaches_s: None, of_another });

@@ -48,13 +48,13 @@ pub(crate) use catch_up::is_diverged;
 use context::Context;
 pub use files::StalenessCheck;
 use host_system::Error;
-pub use snapshots::{open as open_snapshot, open_authorities};
+pub use snapshots::{open as open_snapshot, open_pki};
 pub use staged::{seen as loads_cut_off, under_way as load_under_way};
 pub(crate) use status::inherit as inherit_status;
 pub(crate) use target::absent;
-pub use timers::{files_here, ship_here, snapshots_here, take_here};
+pub use timers::{run_archive_timer, run_backup_timer, run_files_timer, run_snapshot_timer};
 use wire::backup::{BackupReply, BackupRequest};
-use wire::etcd::snapshot::Of;
+use wire::etcd::snapshot::EtcdInstance;
 
 /// Handles a request from the CLI. `alone` reports whether the CLI has disconnected.
 pub fn answer(
@@ -86,13 +86,13 @@ fn answer_with_backups(
             let has = catch_up::catch_up().or_else(|error| status::noted(&context, || Err(error)))?;
             let _lock = context::try_lock_database()?;
             if etcd {
-                snapshots::take(&context, Of::Cluster, true)?;
+                snapshots::take(&context, EtcdInstance::Cluster, true)?;
             }
             let (backup, removed) = status::noted(&context, || take::take(&context, has, identity.as_ref()))?;
             BackupReply::Taken { backup, removed, own_disk: context.target.own_disk() }
         }
         BackupRequest::TakeSnapshots => {
-            Of::ALL.into_iter().try_for_each(|of| snapshots::take(&context, of, true))?;
+            EtcdInstance::ALL.into_iter().try_for_each(|of| snapshots::take(&context, of, true))?;
             BackupReply::SnapshotsTaken
         }
         BackupRequest::List => {
@@ -102,7 +102,7 @@ fn answer_with_backups(
                     backup::reach(&backup.record, &context.own(false).logs_for(&backup.record, logs.clone()));
             }
             let binlogs = context.own(false).spans(&logs);
-            let [snapshots, of_kubernetes] = Of::ALL.map(|of| snapshots::listed(&context, of));
+            let [snapshots, of_kubernetes] = EtcdInstance::ALL.map(|of| snapshots::listed(&context, of));
             let (snapshots, of_kubernetes) = (snapshots?, of_kubernetes?);
             BackupReply::Listed { backups, binlogs, snapshots, of_kubernetes, own_disk: context.target.own_disk() }
         }

@@ -6,10 +6,10 @@ use backup::Maker;
 use host_database::agent;
 use host_database::binlogs::is_current;
 use host_database::galera::{self, Membership, Status, writer};
-use host_database::mariadb::{Session, Trouble, literal};
+use host_database::mariadb::{Session, SessionError, literal};
 use host_system::Error;
 use wire::Note;
-use wire::database::replication::{self, RELIEF};
+use wire::database::replication::{self, SYNC_HANDOVER_TIMEOUT};
 
 use super::progress;
 
@@ -35,7 +35,7 @@ pub(super) fn long_session() -> Result<Session, Error> {
 }
 
 /// Reads in a new session, with retries: a server that changes its role ends all sessions, including root's.
-pub(super) fn across_role_change<T>(read: impl Fn(&mut Session) -> Result<T, Trouble>) -> Result<T, Error> {
+pub(super) fn across_role_change<T>(read: impl Fn(&mut Session) -> Result<T, SessionError>) -> Result<T, Error> {
     let once = || Ok(read(&mut session()?)?);
     let again = |_: Error| {
         std::thread::sleep(RETRY_INTERVAL);
@@ -57,7 +57,7 @@ pub(super) fn await_lead(promised: bool) -> Result<(), Error> {
     // Wait for a synchronous replica. None could catch up during the load, so failover would be impossible until it
     // ends.
     let led = Instant::now();
-    while promised && led.elapsed() < RELIEF && !agent::status().is_ok_and(|s| has_successor(&s)) {
+    while promised && led.elapsed() < SYNC_HANDOVER_TIMEOUT && !agent::status().is_ok_and(|s| has_successor(&s)) {
         std::thread::sleep(RETRY_INTERVAL);
     }
     Ok(())
@@ -72,7 +72,7 @@ pub(super) fn maker(host: &str) -> Maker {
     read_standing(host).unwrap_or_default()
 }
 
-fn read_standing(host: &str) -> Result<Maker, Trouble> {
+fn read_standing(host: &str) -> Result<Maker, SessionError> {
     let mut session = Session::open(Duration::from_secs(2))?;
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? != Some(1) {
         let behind = !is_current(&mut session)? || super::is_diverged();

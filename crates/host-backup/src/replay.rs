@@ -8,7 +8,7 @@ use std::io::{self, BufWriter, Write};
 use std::path::PathBuf;
 use std::time::Duration;
 
-use backup::{Binlog, Position, Sieve, Window, seal};
+use backup::{Binlog, BinlogFilter, Position, Window, seal};
 use host_database::mariadb::{Session, literal};
 use host_system::{Error, resources};
 use net::tame;
@@ -50,7 +50,7 @@ pub(super) fn replay(
         let file = fs::File::create(&path).map_err(Error::file("cannot write", &path))?;
         resources::set_owner(&file, "mysql", "mysql")?;
         let object = log.object();
-        let mut sieve = Sieve::new(BufWriter::new(SpaceCheckedFile { file, since: 0 }), &mut window, from);
+        let mut sieve = BinlogFilter::new(BufWriter::new(SpaceCheckedFile { file, since: 0 }), &mut window, from);
         let identity = whose::find_object_key(context, &object, keys)?.unwrap_or_else(|| keys.clone());
         let opened = seal::open(context.target.read(&object)?, &object, &identity, &mut sieve);
         // The MAC at the end of the object is verified before anything is applied.
@@ -80,7 +80,7 @@ pub(super) fn read(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<
         let object = log.object();
         let Some(identity) = whose::find_object_key(context, &object, keys)? else { continue };
         let mut window = Window::everything();
-        let mut sieve = Sieve::new(Counted(io::sink()), &mut window, 0);
+        let mut sieve = BinlogFilter::new(Counted(io::sink()), &mut window, 0);
         let opened = context.target.read(&object).map(|from| seal::open(from, &object, &identity, &mut sieve));
         let read = match opened? {
             Ok(_) => sieve.finish().map(|_| ()).map_err(|e| Error::Damaged(e.to_string())),

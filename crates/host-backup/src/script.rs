@@ -6,7 +6,7 @@
 use std::io::{self, Read};
 use std::process::Stdio;
 
-use host_database::mariadb::{Session, Trouble, applier_zone, qualified, quote};
+use host_database::mariadb::{Session, SessionError, applier_zone, qualified, quote};
 use host_database::swap::stale_triggers;
 use host_system::Error;
 use host_system::command::Running;
@@ -42,7 +42,7 @@ struct Program {
 }
 
 impl Program {
-    fn read(session: &mut Session, schema: &str, (kind, name): &(String, String)) -> Result<Self, Trouble> {
+    fn read(session: &mut Session, schema: &str, (kind, name): &(String, String)) -> Result<Self, SessionError> {
         let query = format!("SHOW CREATE {kind} {}", qualified(schema, name));
         // Before MariaDB 11.4, only the Oracle mode knows packages.
         let mode = if kind.starts_with("PACKAGE") { "'ORACLE'" } else { "''" };
@@ -51,7 +51,7 @@ impl Program {
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
         let time_zone = (kind == "EVENT" && columns.len() > 2).then(|| text(&columns.remove(2)));
         let [_, sql_mode, statement, client, connection, of_schema, ..] = columns.as_slice() else {
-            return Err(Trouble::unexpected(format!("{query} returned no definition")));
+            return Err(SessionError::unexpected(format!("{query} returned no definition")));
         };
         Ok(Self {
             statement: statement.clone(),

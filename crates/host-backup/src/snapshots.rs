@@ -9,20 +9,20 @@ use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupStatus, ListedSnapshot};
 use wire::encryption::KEYRING;
-use wire::etcd::snapshot::{Of, SnapshotReply};
+use wire::etcd::snapshot::{EtcdInstance, SnapshotReply};
 use wire::kubernetes::{PKI, WITH_SNAPSHOTS, pki_file};
 
 use super::context::{self, Context};
 use super::{now_s, sealing, sets, status, whose};
 
 /// Every snapshot at the target, oldest first.
-fn all(context: &Context, of: Of) -> Result<Vec<Snapshot>, Error> {
+fn all(context: &Context, of: EtcdInstance) -> Result<Vec<Snapshot>, Error> {
     let mut all: Vec<_> = context.target.list(folder(of))?.iter().filter_map(|o| Snapshot::of_object(of, o)).collect();
     all.sort();
     Ok(all)
 }
 
-pub(super) fn listed(context: &Context, of: Of) -> Result<Vec<ListedSnapshot>, Error> {
+pub(super) fn listed(context: &Context, of: EtcdInstance) -> Result<Vec<ListedSnapshot>, Error> {
     let own = context.credentials.cluster.as_deref().unwrap_or_default();
     let one = |s: Snapshot| ListedSnapshot { name: s.name(), taken_s: s.taken_s, of_another: s.cluster != own };
     Ok(all(context, of)?.into_iter().map(one).collect())
@@ -30,25 +30,25 @@ pub(super) fn listed(context: &Context, of: Of) -> Result<Vec<ListedSnapshot>, E
 
 /// Takes a snapshot of each etcd cluster if it is this host's turn, and applies retention.
 pub(super) fn take_if_due(context: &Context) -> Result<(), Error> {
-    let [own, of_kubernetes] = Of::ALL.map(|of| take(context, of, false));
+    let [own, of_kubernetes] = EtcdInstance::ALL.map(|of| take(context, of, false));
     own.and(of_kubernetes)
 }
 
-fn latest(status: &mut BackupStatus, of: Of) -> &mut Option<i64> {
+fn latest(status: &mut BackupStatus, of: EtcdInstance) -> &mut Option<i64> {
     match of {
-        Of::Cluster => &mut status.etcd_s,
-        Of::Kubernetes => &mut status.kubernetes_s,
+        EtcdInstance::Cluster => &mut status.etcd_s,
+        EtcdInstance::Kubernetes => &mut status.kubernetes_s,
     }
 }
 
 /// Takes a snapshot if it is this host's turn, or unconditionally with `at_once`.
-pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error> {
+pub(super) fn take(context: &Context, of: EtcdInstance, at_once: bool) -> Result<(), Error> {
     let (makers, access) = match of {
-        Of::Cluster => (&context.config.makers, components::etcd_access_of_agent(&context.config.etcd)),
-        Of::Kubernetes => (&context.config.masters, host_etcd::of_kubernetes()),
+        EtcdInstance::Cluster => (&context.config.makers, components::etcd_access_of_agent(&context.config.etcd)),
+        EtcdInstance::Kubernetes => (&context.config.masters, host_etcd::of_kubernetes()),
     };
-    let has_kubernetes = (of == Of::Cluster) == context.config.shared_etcd;
-    let asked = !makers.is_empty() && !access.endpoints.is_empty() && (of == Of::Cluster || has_kubernetes);
+    let has_kubernetes = (of == EtcdInstance::Cluster) == context.config.shared_etcd;
+    let asked = !makers.is_empty() && !access.endpoints.is_empty() && (of == EtcdInstance::Cluster || has_kubernetes);
     let Some(cluster) = context.credentials.cluster.as_ref().filter(|_| asked) else { return Ok(()) };
     // Two snapshots in the same second would write to the same file.
     let _lock = context::lock_archiving()?;
@@ -60,9 +60,9 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
         asked_s = latest(status, of).unwrap_or(now_s);
         *latest(status, of) = Some(latest_s.unwrap_or(asked_s));
     })?;
-    host_etcd::snapshot::forget_old();
+    host_etcd::snapshot::remove_orphans();
     // Kubernetes may be deployed later than the backups. If it never is, its snapshots are late.
-    let deployed = of == Of::Cluster || (access.certificate.exists() && is_bootstrapped());
+    let deployed = of == EtcdInstance::Cluster || (access.certificate.exists() && is_bootstrapped());
     // Control plane nodes go first, because only they have the CAs that belong to the snapshot.
     let first = config.masters.iter().filter(|_| has_kubernetes);
     let mut order = first.clone().chain(makers.iter().filter(|maker| !first.clone().any(|master| master == *maker)));
@@ -70,15 +70,16 @@ pub(super) fn take(context: &Context, of: Of, at_once: bool) -> Result<(), Error
     if !at_once && !rank.is_some_and(|rank| is_due(rank, latest_s, asked_s, now_s)) {
         return Ok(());
     }
-    let code = if of == Of::Cluster { "snapshot-failed" } else { "kubernetes-snapshot-failed" };
+    let code = if of == EtcdInstance::Cluster { "snapshot-failed" } else { "kubernetes-snapshot-failed" };
     let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new(code).with("error", error));
     let client = host_etcd::Client::new(&access).map_err(|t| failed(&t))?;
     // A snapshot of damaged data would become `latest`, and push intact snapshots out of retention.
     if host_etcd::snapshot::is_suspect(&client).map_err(|t| failed(&t))? {
         return Err(Error::Noted(Note::new(code).with_note("error", &host_etcd::snapshot::corrupt_alarm())));
     }
-    let has_pki =
-        has_kubernetes && config.masters.contains(&config.host) && (of == Of::Kubernetes || is_bootstrapped());
+    let has_pki = has_kubernetes
+        && config.masters.contains(&config.host)
+        && (of == EtcdInstance::Kubernetes || is_bootstrapped());
     // Read first: a rotation may retire an encryption key while the snapshot is being uploaded.
     let pki = has_pki.then(authorities);
     let mut stream = client.snapshot().map_err(|t| failed(&t))?;
@@ -120,10 +121,10 @@ fn authorities() -> Result<Secret, Error> {
 }
 
 fn has_authorities(context: &Context, snapshot: &Snapshot) -> Result<bool, Error> {
-    Ok(context.target.list(folder(Of::Kubernetes))?.contains(&snapshot.authorities()))
+    Ok(context.target.list(folder(EtcdInstance::Kubernetes))?.contains(&snapshot.authorities()))
 }
 
-fn named(context: &Context, of: Of, name: &str) -> Result<Snapshot, Error> {
+fn named(context: &Context, of: EtcdInstance, name: &str) -> Result<Snapshot, Error> {
     all(context, of)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
         Error::Noted(Note::new("snapshot-unknown").with("snapshot", name).with("target", context.target.to_string()))
     })
@@ -143,16 +144,20 @@ fn unseal(
 }
 
 /// Decrypts a snapshot, and keeps it on this host until it has been transferred.
-pub fn open(of: Of, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
+pub fn open(of: EtcdInstance, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let context = Context::load()?;
     let object = named(&context, of, name)?.object(of);
     host_etcd::snapshot::keep(|file| unseal(&context, (name, &object), identity, file))
 }
 
 /// Decrypts the CAs that are stored next to a Kubernetes snapshot.
-pub fn open_authorities(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
+pub fn open_pki(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let (context, mut text) = (Context::load()?, Vec::new());
-    let snapshot = named(&context, if context.config.shared_etcd { Of::Cluster } else { Of::Kubernetes }, name)?;
+    let snapshot = named(
+        &context,
+        if context.config.shared_etcd { EtcdInstance::Cluster } else { EtcdInstance::Kubernetes },
+        name,
+    )?;
     if !has_authorities(&context, &snapshot)? {
         return Ok(SnapshotReply::Authorities(None));
     }

@@ -10,7 +10,7 @@ use std::sync::mpsc::{RecvTimeoutError, Sender, channel};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::mariadb::{Session, SessionError, literal, quote};
 use host_system::Error;
 use net::probes::ProbeResult;
 use serde::Serialize;
@@ -146,7 +146,7 @@ impl Staged {
         Ok(())
     }
 
-    pub fn find(&self, session: &mut Session) -> Result<Option<LoadRecord>, Trouble> {
+    pub fn find(&self, session: &mut Session) -> Result<Option<LoadRecord>, SessionError> {
         Ok(left(session)?.into_iter().find(|left| left.staged == *self))
     }
 
@@ -189,7 +189,7 @@ impl HeartbeatGuard {
                 let Some(mut session) = kept.take().or_else(|| live::session().ok()) else { continue };
                 // The mark is in one of the two schemas, or is being moved.
                 let beat = |mark| session.change(&format!("UPDATE {mark} SET beat = UNIX_TIMESTAMP() WHERE part = 0"));
-                let is_lost = marks.each_ref().map(beat).iter().any(|it| matches!(it, Err(Trouble::Silent(_))));
+                let is_lost = marks.each_ref().map(beat).iter().any(|it| matches!(it, Err(SessionError::Silent(_))));
                 kept = (!is_lost).then_some(session);
             }
         };
@@ -256,7 +256,7 @@ impl LoadRecord {
 }
 
 /// Every running or interrupted load, oldest first.
-pub(super) fn left(session: &mut Session) -> Result<Vec<LoadRecord>, Trouble> {
+pub(super) fn left(session: &mut Session) -> Result<Vec<LoadRecord>, SessionError> {
     let schemas: Vec<String> =
         session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
     let mut all: Vec<Staged> = schemas.iter().filter_map(|schema| Staged::of(schema)).collect();
@@ -274,7 +274,7 @@ pub(super) fn left(session: &mut Session) -> Result<Vec<LoadRecord>, Trouble> {
                     let phase = Phase::ALL.into_iter().find(|p| p.word() == phase).unwrap_or(Phase::Loading);
                     found.push(LoadRecord { staged: staged.clone(), what, host, phase, changed, beat, silent_s });
                 }
-                Ok(None) | Err(Trouble::Missing(_)) => {}
+                Ok(None) | Err(SessionError::Missing(_)) => {}
                 Err(trouble) => return Err(trouble),
             }
         }
@@ -284,7 +284,7 @@ pub(super) fn left(session: &mut Session) -> Result<Vec<LoadRecord>, Trouble> {
 
 /// Staging schemas without data that no mark accounts for. Creating the schema, the mark and its row takes three
 /// statements, and a load can be interrupted after each.
-fn orphans(session: &mut Session) -> Result<Vec<String>, Trouble> {
+fn orphans(session: &mut Session) -> Result<Vec<String>, SessionError> {
     let schemas: Vec<String> =
         session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
     let marked = left(session)?;
@@ -347,7 +347,7 @@ fn judge(found: &[LoadRecord]) -> ProbeResult {
         let these = cut_off.iter().filter(|l| l.phase != Phase::Changing && l.changed == done);
         these.map(|l| if done { l.staged.replaced(0) } else { l.what.clone() }).collect::<Vec<_>>().join(", ")
     };
-    for (name, what) in [(wire::backup::RESTORE_CUT_OFF, of(false)), (wire::backup::RESTORE_REPLACED, of(true))] {
+    for (name, what) in [(wire::backup::RESTORE_INTERRUPTED, of(false)), (wire::backup::RESTORE_REPLACED, of(true))] {
         if !what.is_empty() {
             seen = seen.reading(name, what);
         }
@@ -379,7 +379,7 @@ mod tests {
             assert_eq!(told(phase, 7), (None, None), "under way");
         }
         let reading = |name: &str, value: &str| Some((name.to_owned(), value.to_owned()));
-        assert_eq!(told(Phase::Loading, 99), (None, reading(wire::backup::RESTORE_CUT_OFF, "shop")));
+        assert_eq!(told(Phase::Loading, 99), (None, reading(wire::backup::RESTORE_INTERRUPTED, "shop")));
         assert_eq!(told(Phase::Changing, 99), (Some("restore-half-changed".into()), None));
         assert_eq!(told(Phase::Done, 99), (None, reading(wire::backup::RESTORE_REPLACED, "quorate_replaced_7")));
     }

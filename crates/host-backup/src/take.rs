@@ -11,7 +11,7 @@ use host_system::Error;
 use host_system::command::Running;
 use secret::Secret;
 use wire::Note;
-use wire::backup::{BackupRecord, FailedTrial, ListedBackup, Verification};
+use wire::backup::{BackupRecord, FailedVerification, ListedBackup, Verification};
 use wire::transfer::Kind;
 
 use super::catch_up::Completeness;
@@ -65,7 +65,7 @@ pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result
     let (parsed, _) = context.backup(name)?;
     let restored = match restore::trial(context, name, identity) {
         Err(error) if is_damage(&error, &parsed.object("age")) => {
-            let failed = FailedTrial { host: context.config.host.clone(), at_s: now_s(), why: error.note() };
+            let failed = FailedVerification { host: context.config.host.clone(), at_s: now_s(), why: error.note() };
             let bytes = serde_json::to_vec_pretty(&failed).map_err(|e| Error::Damaged(e.to_string()))?;
             context.target.put(&parsed.object("failed"), &bytes)?;
             return Err(error);

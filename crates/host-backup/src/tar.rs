@@ -35,7 +35,7 @@ pub(super) fn start(arguments: &[&str], stdin: Stdio, stdout: Stdio) -> Result<R
         lines.for_each(drop);
         kept
     };
-    Running::heard_by(hear, "tar", &[&COMMON_OPTIONS[..], arguments].concat(), &[], stdin, stdout)
+    Running::start_with_stderr_reader(hear, "tar", &[&COMMON_OPTIONS[..], arguments].concat(), &[], stdin, stdout)
 }
 
 fn has(complaint: &str, words: &[&str]) -> bool {

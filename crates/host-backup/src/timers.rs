@@ -22,7 +22,7 @@ const NOT_DUE: &str =
     "no backup is due: the latest started less than half an interval ago. To take one now, run `quorate db backup`";
 
 /// Takes a scheduled backup, unless a host with a shorter delay has started one.
-pub fn take_here() -> ExitCode {
+pub fn run_backup_timer() -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
         let maker = live::maker(&context.config.host);
@@ -58,7 +58,7 @@ pub fn take_here() -> ExitCode {
 }
 
 /// Archives the binary logs, and verifies the latest backup if that is overdue.
-pub fn ship_here() -> ExitCode {
+pub fn run_archive_timer() -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
         // A failed snapshot does not prevent the archiving.
@@ -78,7 +78,7 @@ pub fn ship_here() -> ExitCode {
 }
 
 /// Takes etcd snapshots on a host that archives no binary logs.
-pub fn snapshots_here() -> ExitCode {
+pub fn run_snapshot_timer() -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
         status::noted(&context, || snapshots::take_if_due(&context)).map(|()| "no snapshot is due".to_owned())
@@ -86,7 +86,7 @@ pub fn snapshots_here() -> ExitCode {
 }
 
 /// Takes a scheduled backup of the shared files, unless an earlier host has started one.
-pub fn files_here(ensure_current: files::StalenessCheck) -> ExitCode {
+pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
         let before = context.config.files.iter().take_while(|host| **host != context.config.host);

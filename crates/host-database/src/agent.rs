@@ -7,7 +7,7 @@ use std::time::Duration;
 use components::agent_config::{Config, Replication, Writer};
 use host_system::json_file;
 use serde::Deserialize;
-use wire::database::replication::{AGENT_SOCKET, Ask, Status, Told};
+use wire::database::replication::{AGENT_SOCKET, AgentReply, AgentRequest, Status};
 
 /// Short, because the agent replies from memory.
 const REPLY_TIMEOUT: Duration = Duration::from_millis(900);
@@ -42,8 +42,8 @@ pub fn galera_members() -> Vec<Writer> {
 }
 
 /// Sends a request to the agent, and waits for the reply.
-pub fn ask(ask: &Ask) -> Result<Told, Silent> {
-    let answer = || -> std::io::Result<Told> {
+pub fn ask(ask: &AgentRequest) -> Result<AgentReply, Silent> {
+    let answer = || -> std::io::Result<AgentReply> {
         let mut stream = UnixStream::connect(AGENT_SOCKET)?;
         stream.set_read_timeout(Some(REPLY_TIMEOUT))?;
         stream.set_write_timeout(Some(REPLY_TIMEOUT))?;
@@ -59,9 +59,9 @@ pub fn ask(ask: &Ask) -> Result<Told, Silent> {
 
 /// The agent's view of the database.
 pub fn status() -> Result<Status, Silent> {
-    match ask(&Ask::Status {})? {
-        Told::Status(status) => Ok(*status),
-        Told::Accepted => Err(Silent("unexpected response type".to_owned())),
-        Told::Refused(note) => Err(Silent(note.to_string())),
+    match ask(&AgentRequest::Status {})? {
+        AgentReply::Status(status) => Ok(*status),
+        AgentReply::Accepted => Err(Silent("unexpected response type".to_owned())),
+        AgentReply::Refused(note) => Err(Silent(note.to_string())),
     }
 }

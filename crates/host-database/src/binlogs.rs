@@ -10,7 +10,7 @@ use host_system::Error;
 use wire::Note;
 
 use crate::galera::{Membership, Status};
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, SessionError};
 
 /// The maximum lag in seconds. With more, a replica's closed logs would lack recent writes.
 const MAX_LAG_S: u64 = 60;
@@ -23,7 +23,7 @@ const ROTATE: u8 = 4;
 const ROTATE_NAME: usize = 27;
 
 /// Whether the server is up to date: a synced Galera member, a primary, or a replica with little lag.
-pub fn is_current(session: &mut Session) -> Result<bool, Trouble> {
+pub fn is_current(session: &mut Session) -> Result<bool, SessionError> {
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? == Some(1) {
         let status = Status::read(session)?;
         return Ok(status.primary && matches!(status.membership, Membership::Synced | Membership::Donor));

@@ -15,7 +15,7 @@ use ureq::BodyReader;
 use wire::facts::EtcdMember;
 
 use super::answer::{ErrorReply, GrantReply, KeepAliveReply, Members, Range, RangeReply, Status, TxnReply};
-use super::trouble::Trouble;
+use super::trouble::EtcdError;
 use super::txn::{Change, Swap, Txn, b64};
 
 /// The time for one of several endpoints to accept a connection, or to answer a request that can be retried.
@@ -29,17 +29,17 @@ const MAX_REPLY_BYTES: u64 = 8 << 20;
 pub struct Client {
     agent: ureq::Agent,
     endpoints: Vec<SocketAddr>,
-    preference: Answering,
+    preference: EndpointPreference,
 }
 
 /// The index of the endpoint to try first. Clients that share it need not each discover that an endpoint is down.
 #[derive(Clone, Debug, Default)]
-pub struct Answering {
+pub struct EndpointPreference {
     last: Arc<AtomicUsize>,
     avoided: Arc<RwLock<Vec<IpAddr>>>,
 }
 
-impl Answering {
+impl EndpointPreference {
     /// Tries the endpoints on these hosts last. An endpoint that answers slowly would otherwise stay first.
     pub fn avoid(&self, hosts: Vec<IpAddr>) {
         *self.avoided.write().unwrap_or_else(PoisonError::into_inner) = hosts;
@@ -64,30 +64,30 @@ enum Retry {
 
 impl Client {
     /// Reads the certificates. Connects on the first request.
-    pub fn new(access: &Access) -> Result<Self, Trouble> {
-        Self::beside(access, &Answering::default())
+    pub fn new(access: &Access) -> Result<Self, EtcdError> {
+        Self::beside(access, &EndpointPreference::default())
     }
 
     /// Like [`Self::new`], but shares the endpoint preference with other clients of the same endpoints.
-    pub fn beside(access: &Access, preference: &Answering) -> Result<Self, Trouble> {
+    pub fn beside(access: &Access, preference: &EndpointPreference) -> Result<Self, EtcdError> {
         let [ca, chain] = [&access.ca, &access.certificate].map(|path| read(path, mtls::certificates));
         let agent = mtls::connect(&ca?, &chain?, read(&access.key, mtls::private_key)?, ATTEMPT_TIMEOUT);
         Ok(Self { agent, endpoints: access.endpoints.clone(), preference: preference.clone() })
     }
 
     /// The answering member's own view, which needs no quorum.
-    pub fn status(&self, deadline: Instant) -> Result<Status, Trouble> {
+    pub fn status(&self, deadline: Instant) -> Result<Status, EtcdError> {
         self.request("/v3/maintenance/status", &json!({}), Retry::Safe, deadline)
     }
 
     /// Transfers leadership to another member, and waits until that is done. The endpoint must be the leader.
-    pub fn hand_on(&self, to: &str, deadline: Instant) -> Result<(), Trouble> {
+    pub fn transfer_leadership(&self, to: &str, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "targetID": to });
         self.request::<Value>("/v3/maintenance/transfer-leadership", &body, Retry::Never, deadline).map(drop)
     }
 
     /// Clears every CORRUPT alarm. Each is stored under a member ID, which may be that of a previous cluster.
-    pub fn disarm_corrupt(&self, deadline: Instant) -> Result<(), Trouble> {
+    pub fn disarm_corrupt(&self, deadline: Instant) -> Result<(), EtcdError> {
         let send = |body| self.request::<Value>("/v3/maintenance/alarm", &body, Retry::Safe, deadline);
         let listed = send(json!({ "action": "GET" }))?;
         let alarms = listed["alarms"].as_array().into_iter().flatten();
@@ -97,102 +97,102 @@ impl Client {
     }
 
     /// Discards the history before a revision, and waits until the answering member has removed it from its database.
-    pub(super) fn compact(&self, revision: u64, deadline: Instant) -> Result<(), Trouble> {
+    pub(super) fn compact(&self, revision: u64, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "revision": revision.to_string(), "physical": true });
         match self.request::<Value>("/v3/kv/compaction", &body, Retry::Safe, deadline) {
             // The member also waits for the earlier compaction before it reports this.
-            Err(Trouble::Refused { words, .. }) if words.contains("has been compacted") => Ok(()),
+            Err(EtcdError::Refused { words, .. }) if words.contains("has been compacted") => Ok(()),
             other => other.map(drop),
         }
     }
 
     /// Rewrites the answering member's database without its free pages.
-    pub(super) fn defragment(&self, deadline: Instant) -> Result<(), Trouble> {
+    pub(super) fn defragment(&self, deadline: Instant) -> Result<(), EtcdError> {
         self.request::<Value>("/v3/maintenance/defragment", &json!({}), Retry::Never, deadline).map(drop)
     }
 
-    pub fn members(&self, deadline: Instant) -> Result<Vec<EtcdMember>, Trouble> {
+    pub fn members(&self, deadline: Instant) -> Result<Vec<EtcdMember>, EtcdError> {
         self.request::<Members>("/v3/cluster/member/list", &json!({}), Retry::Safe, deadline).map(Into::into)
     }
 
     /// Adds a learner, which has no vote until it is promoted.
-    pub fn add_learner(&self, peer_url: &str, deadline: Instant) -> Result<(), Trouble> {
+    pub fn add_learner(&self, peer_url: &str, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "peerURLs": [peer_url], "isLearner": true });
         self.request::<Value>("/v3/cluster/member/add", &body, Retry::Never, deadline).map(drop)
     }
 
     /// Changes the address at which the other members reach a member.
-    pub fn update_member(&self, member: &str, peer_url: &str, deadline: Instant) -> Result<(), Trouble> {
+    pub fn update_member(&self, member: &str, peer_url: &str, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "ID": member, "peerURLs": [peer_url] });
         self.request::<Value>("/v3/cluster/member/update", &body, Retry::Never, deadline).map(drop)
     }
 
     /// Promotes a learner. etcd refuses until the learner has caught up.
-    pub fn promote(&self, member: &str, deadline: Instant) -> Result<(), Trouble> {
+    pub fn promote(&self, member: &str, deadline: Instant) -> Result<(), EtcdError> {
         self.request::<Value>("/v3/cluster/member/promote", &json!({ "ID": member }), Retry::Never, deadline).map(drop)
     }
 
     /// Removes a member permanently. It exits, and cannot rejoin with the same identity.
-    pub fn remove(&self, member: &str, deadline: Instant) -> Result<(), Trouble> {
+    pub fn remove(&self, member: &str, deadline: Instant) -> Result<(), EtcdError> {
         self.request::<Value>("/v3/cluster/member/remove", &json!({ "ID": member }), Retry::Never, deadline).map(drop)
     }
 
     /// A linearizable read of all keys that begin with `prefix`, at one revision.
-    pub fn range(&self, prefix: &str, deadline: Instant) -> Result<Range, Trouble> {
+    pub fn range(&self, prefix: &str, deadline: Instant) -> Result<Range, EtcdError> {
         let body = json!({ "key": b64(prefix), "rangeEnd": b64(prefix_end(prefix)) });
         let RangeReply { header, kvs } = self.request("/v3/kv/range", &body, Retry::Safe, deadline)?;
         Ok(Range { cluster: header.cluster_id, revision: header.revision, entries: kvs })
     }
 
-    /// Executes a transaction. Unless the error is [`Trouble::untouched`], it may have been applied, or may still be.
-    pub fn txn(&self, txn: &Txn, deadline: Instant) -> Result<Swap, Trouble> {
+    /// Executes a transaction. Unless the error is [`EtcdError::untouched`], it may have been applied, or may still be.
+    pub fn txn(&self, txn: &Txn, deadline: Instant) -> Result<Swap, EtcdError> {
         let TxnReply { header, succeeded } = self.request("/v3/kv/txn", &txn.body(), Retry::Never, deadline)?;
         Ok(if succeeded { Swap::Done(header.revision) } else { Swap::Changed })
     }
 
     /// Puts a value unconditionally, and returns the revision.
-    pub fn put(&self, key: &str, value: &[u8], deadline: Instant) -> Result<u64, Trouble> {
+    pub fn put(&self, key: &str, value: &[u8], deadline: Instant) -> Result<u64, EtcdError> {
         self.apply_unconditionally(Change::Put { key: key.to_owned(), value: value.to_owned(), lease: None }, deadline)
     }
 
     /// Deletes a key, and returns the revision.
-    pub fn delete(&self, key: &str, deadline: Instant) -> Result<u64, Trouble> {
+    pub fn delete(&self, key: &str, deadline: Instant) -> Result<u64, EtcdError> {
         self.apply_unconditionally(Change::Delete { key: key.to_owned() }, deadline)
     }
 
     /// Deletes every key that begins with `prefix`.
-    pub fn delete_all(&self, prefix: &str, deadline: Instant) -> Result<(), Trouble> {
+    pub fn delete_all(&self, prefix: &str, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "key": b64(prefix), "rangeEnd": b64(prefix_end(prefix)) });
         self.request::<Value>("/v3/kv/deleterange", &body, Retry::Safe, deadline).map(drop)
     }
 
-    fn apply_unconditionally(&self, change: Change, deadline: Instant) -> Result<u64, Trouble> {
+    fn apply_unconditionally(&self, change: Change, deadline: Instant) -> Result<u64, EtcdError> {
         match self.txn(&Txn { compares: vec![], changes: vec![change] }, deadline)? {
             Swap::Done(revision) => Ok(revision),
-            Swap::Changed => Err(Trouble::Silent("etcd rejected an unconditional transaction".to_owned())),
+            Swap::Changed => Err(EtcdError::Silent("etcd rejected an unconditional transaction".to_owned())),
         }
     }
 
     /// Grants a lease, and returns its ID. If the reply is lost, the unused lease expires.
-    pub fn grant(&self, seconds: u64, deadline: Instant) -> Result<u64, Trouble> {
+    pub fn grant(&self, seconds: u64, deadline: Instant) -> Result<u64, EtcdError> {
         let body = json!({ "TTL": seconds.to_string() });
         self.request::<GrantReply>("/v3/lease/grant", &body, Retry::Safe, deadline).map(|granted| granted.id)
     }
 
     /// Renews a lease. Returns `false` if it no longer exists.
-    pub fn keep(&self, lease: u64, deadline: Instant) -> Result<bool, Trouble> {
+    pub fn keep(&self, lease: u64, deadline: Instant) -> Result<bool, EtcdError> {
         self.keep_alive(lease, deadline).map(|ttl| !ttl.is_zero())
     }
 
     /// The same, returning the lease's TTL; zero when there is no such lease.
-    pub fn keep_alive(&self, lease: u64, deadline: Instant) -> Result<Duration, Trouble> {
+    pub fn keep_alive(&self, lease: u64, deadline: Instant) -> Result<Duration, EtcdError> {
         let body = json!({ "ID": lease.to_string() });
         let kept: KeepAliveReply = self.request("/v3/lease/keepalive", &body, Retry::Safe, deadline)?;
         Ok(Duration::from_secs(kept.result.ttl))
     }
 
     /// Revokes a lease, which deletes its keys. A lease that no longer exists is not an error.
-    pub fn revoke(&self, lease: u64, deadline: Instant) -> Result<(), Trouble> {
+    pub fn revoke(&self, lease: u64, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "ID": lease.to_string() });
         match self.request::<Value>("/v3/lease/revoke", &body, Retry::Safe, deadline) {
             Err(trouble) if trouble.missing() => Ok(()),
@@ -206,10 +206,10 @@ impl Client {
         body: &Value,
         retry: Retry,
         deadline: Instant,
-    ) -> Result<A, Trouble> {
+    ) -> Result<A, EtcdError> {
         let count = self.endpoints.len();
         let reason = if count == 0 { "no endpoint is known" } else { "timed out before the request was sent" };
-        let mut last = Trouble::Unsent(reason.to_owned());
+        let mut last = EtcdError::Unsent(reason.to_owned());
         for index in self.preference.order(&self.endpoints) {
             let left = deadline.saturating_duration_since(Instant::now());
             if left.is_zero() {
@@ -220,7 +220,7 @@ impl Client {
             let limit = if retry == Retry::Safe { connect } else { left };
             let mut outcome = self.attempt(index, path, body, (connect, limit));
             // This member can answer now, whereas the next one may be the lost leader.
-            if retry == Retry::Safe && outcome.as_ref().is_err_and(Trouble::leader_changed) {
+            if retry == Retry::Safe && outcome.as_ref().is_err_and(EtcdError::leader_changed) {
                 let limit = limit.min(deadline.saturating_duration_since(Instant::now()));
                 outcome = self.attempt(index, path, body, (limit, limit));
             }
@@ -233,7 +233,7 @@ impl Client {
                     let try_next = if retry == Retry::Safe {
                         trouble.may_succeed_elsewhere()
                     } else {
-                        matches!(trouble, Trouble::Unsent(_))
+                        matches!(trouble, EtcdError::Unsent(_))
                     };
                     // Whether or not this request is retried, the next one starts with another endpoint.
                     if trouble.may_succeed_elsewhere() {
@@ -250,8 +250,8 @@ impl Client {
     }
 
     /// Opens a stream from the first endpoint that has a quorum. Reading it has no timeout.
-    pub(super) fn stream(&self, path: &str) -> Result<BodyReader<'static>, Trouble> {
-        let mut last = Trouble::Unsent("no endpoint is known".to_owned());
+    pub(super) fn stream(&self, path: &str) -> Result<BodyReader<'static>, EtcdError> {
+        let mut last = EtcdError::Unsent("no endpoint is known".to_owned());
         for (index, endpoint) in self.endpoints.iter().enumerate() {
             // An isolated member would still answer, possibly with stale data.
             let read = json!({ "key": b64(b"quorate") });
@@ -266,7 +266,7 @@ impl Client {
                 request.config().timeout_global(None).timeout_recv_response(Some(STREAM_START_TIMEOUT)).build();
             match request.send_json(json!({})) {
                 Ok(response) if response.status().is_success() => return Ok(response.into_body().into_reader()),
-                Ok(response) => last = Trouble::Silent(format!("{endpoint} answers {}", response.status())),
+                Ok(response) => last = EtcdError::Silent(format!("{endpoint} answers {}", response.status())),
                 Err(error) => last = error.into(),
             }
         }
@@ -279,9 +279,9 @@ impl Client {
         path: &str,
         body: &Value,
         (connect, limit): (Duration, Duration),
-    ) -> Result<A, Trouble> {
+    ) -> Result<A, EtcdError> {
         let Some(endpoint) = self.endpoints.get(index) else {
-            return Err(Trouble::Unsent("no endpoint is known".to_owned()));
+            return Err(EtcdError::Unsent("no endpoint is known".to_owned()));
         };
         let request = self
             .agent
@@ -298,8 +298,8 @@ impl Client {
 }
 
 /// Parses only the first object of a reply, because keep-alives are answered with a stream.
-fn parse_reply<A: for<'de> Deserialize<'de>>(is_success: bool, text: &str) -> Result<A, Trouble> {
-    let damaged = |e: serde_json::Error| Trouble::Silent(format!("cannot parse the response from etcd: {e}"));
+fn parse_reply<A: for<'de> Deserialize<'de>>(is_success: bool, text: &str) -> Result<A, EtcdError> {
+    let damaged = |e: serde_json::Error| EtcdError::Silent(format!("cannot parse the response from etcd: {e}"));
     let first = serde_json::Deserializer::from_str(text).into_iter::<Value>().next();
     let answer = first.unwrap_or(Ok(Value::Null)).map_err(damaged)?;
     match (is_success, answer.get("error")) {
@@ -310,11 +310,11 @@ fn parse_reply<A: for<'de> Deserialize<'de>>(is_success: bool, text: &str) -> Re
     }
 }
 
-fn refusal(answer: &Value) -> Trouble {
+fn refusal(answer: &Value) -> EtcdError {
     let ErrorReply { code, message } = serde_json::from_value(answer.clone()).unwrap_or_default();
     let words =
         if message.is_empty() { "etcd rejected the request without an error message".to_owned() } else { message };
-    Trouble::Refused { code, words }
+    EtcdError::Refused { code, words }
 }
 
 /// The first key after all that begin with `prefix`.
@@ -331,11 +331,11 @@ fn prefix_end(prefix: &str) -> Vec<u8> {
 }
 
 /// Reads and parses a file. The error names the file.
-fn read<P>(path: &Path, parse: impl Fn(&[u8]) -> Result<P, String>) -> Result<P, Trouble> {
+fn read<P>(path: &Path, parse: impl Fn(&[u8]) -> Result<P, String>) -> Result<P, EtcdError> {
     fs::read(path)
         .map_err(|e| e.to_string())
         .and_then(|pem| parse(&pem))
-        .map_err(|error| Trouble::File { path: path.to_owned(), error })
+        .map_err(|error| EtcdError::File { path: path.to_owned(), error })
 }
 
 #[cfg(test)]
@@ -345,7 +345,7 @@ mod tests {
     #[test]
     fn an_avoided_endpoint_comes_last_even_if_it_answered() {
         let (endpoints, answering) =
-            ([1, 2, 3].map(|n| SocketAddr::from(([127, 0, 0, n], 2379))), Answering::default());
+            ([1, 2, 3].map(|n| SocketAddr::from(([127, 0, 0, n], 2379))), EndpointPreference::default());
         answering.last.store(1, Ordering::Relaxed);
         assert_eq!(answering.order(&endpoints), [1, 2, 0]);
         answering.avoid(vec![endpoints[1].ip()]);
@@ -365,7 +365,7 @@ mod tests {
         assert_eq!(kept.result.ttl, 5);
         let refused =
             parse_reply::<KeepAliveReply>(true, r#"{"error":{"grpc_code":14,"http_code":503,"message":"no leader"}}"#);
-        assert_eq!(refused.unwrap_err(), Trouble::Refused { code: 14, words: "no leader".into() });
+        assert_eq!(refused.unwrap_err(), EtcdError::Refused { code: 14, words: "no leader".into() });
         let plain = r#"{"error":"etcdserver: requested lease not found","code":5,"message":"etcdserver: requested lease not found"}"#;
         assert!(parse_reply::<Value>(false, plain).unwrap_err().missing());
         assert!(!parse_reply::<Value>(false, "<html>").unwrap_err().untouched());
@@ -378,7 +378,7 @@ mod tests {
         let client = Client {
             agent: net::http::client(net::http::straight(ATTEMPT_TIMEOUT).build()),
             endpoints: vec![closed, closed],
-            preference: Answering::default(),
+            preference: EndpointPreference::default(),
         };
         let since = Instant::now();
         assert!(client.put("a", b"b", since + Duration::from_secs(2)).unwrap_err().untouched());

@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use std::{env, fs, thread};
 
 use components::LocalEtcdMember;
-use host_system::processes::superseded;
+use host_system::processes::binary_was_replaced;
 use host_system::resources::{file, unit};
 use host_system::{Error, chroot, command, store};
 use serde_json::Value;
@@ -145,7 +145,7 @@ fn wait(member: &LocalEtcdMember, mut pause: Duration) -> Result<(), Error> {
 /// upgrade of Quorate leaves running.
 fn sleep_or_upgrade(pause: Duration) -> Result<(), Error> {
     let started = Instant::now();
-    while !superseded() {
+    while !binary_was_replaced() {
         let Some(remaining) = pause.checked_sub(started.elapsed()) else { return Ok(()) };
         thread::sleep(remaining.min(UPGRADE_POLL));
     }

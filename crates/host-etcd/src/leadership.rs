@@ -11,7 +11,7 @@ use wire::Note;
 use wire::facts::EtcdMember;
 use wire::network::NetworkReport;
 
-use super::{Access, Client, Trouble};
+use super::{Access, Client, EtcdError};
 
 const INTERVAL: Duration = Duration::from_secs(2);
 const QUERY: Duration = Duration::from_millis(500);
@@ -32,7 +32,7 @@ pub(super) fn watch(own: &Access) -> ! {
 }
 
 /// Each earlier failure selects the next candidate.
-fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), Trouble> {
+fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), EtcdError> {
     let local = network_quality::local();
     if local.as_ref().is_some_and(|report| report.own_impairment().is_none()) {
         return Ok(());
@@ -48,7 +48,7 @@ fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), Trouble> {
     // A status request would need a TLS handshake, which does not pass an MTU black hole.
     candidates.retain(|member| net::knock(&endpoints(member), QUERY).into_values().any(|open| open));
     let Some(successor) = candidates.iter().cycle().nth(failures) else { return Ok(()) };
-    client.hand_on(&successor.id, Instant::now() + TRANSFER)?;
+    client.transfer_leadership(&successor.id, Instant::now() + TRANSFER)?;
     tracing::info!(to = successor.name, "transferred etcd leadership away from this impaired host");
     let note = Note::new("network-etcd-leader").with("successor", &successor.name);
     history::notice_repair(None, note.with_note("fault", &impairment.note()));

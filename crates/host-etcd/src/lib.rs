@@ -19,12 +19,12 @@ mod trouble;
 mod txn;
 
 pub use answer::{Entry, Range, Status};
-pub use client::{Answering, Client};
+pub use client::{Client, EndpointPreference};
 pub use components::agent_config::Access;
 pub use membership::{change, change_of_kubernetes};
 pub use probe::{member, members};
 pub use purge::purge_history;
-pub use trouble::Trouble;
+pub use trouble::EtcdError;
 pub use txn::{Change, Compare, Swap, Txn};
 
 fn settings() -> String {

@@ -16,7 +16,7 @@ use wire::{EtcdChange, Note};
 
 use super::relocation::{rename_host, start_redirected, update_peers};
 use super::snapshot::{activate_restored, restore, set_aside};
-use super::{Access, Client, Trouble};
+use super::{Access, Client, EtcdError};
 
 /// For one request. A membership change waits for a quorum.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
@@ -38,7 +38,7 @@ pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result
 /// A new member notifies systemd only after it has caught up, which may exceed the usual start timeout.
 fn allow_for_catching_up(unit: &str, allowed: bool) -> Result<(), Error> {
     let path = Path::new("/run/systemd/system").join(format!("{unit}.d/zz-quorate-join.conf"));
-    unit::note_change()?;
+    unit::mark_reload_pending()?;
     let longer = format!("[Service]\nTimeoutStartSec={}\n", CATCH_UP_TIMEOUT.as_secs());
     if allowed { file::write_flag(&path, &longer) } else { remove_if_present(&path) }
 }
@@ -68,7 +68,7 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
             match members.iter().find(|m| m.name == name) {
                 Some(member) if member.learner => client.promote(&member.id, request_deadline()),
                 Some(_) => Ok(()),
-                None => Err(Trouble::Silent("the member has not started yet".to_owned())),
+                None => Err(EtcdError::Silent("the member has not started yet".to_owned())),
             }
         })
         .and_then(|()| allow_for_catching_up(unit, false)),
@@ -98,7 +98,11 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
 }
 
 /// Adds this host as a learner if necessary, and returns the resulting members.
-fn join(client: &Client, peer_url: &str, me: impl Fn(&&EtcdMember) -> bool + Copy) -> Result<Vec<EtcdMember>, Trouble> {
+fn join(
+    client: &Client,
+    peer_url: &str,
+    me: impl Fn(&&EtcdMember) -> bool + Copy,
+) -> Result<Vec<EtcdMember>, EtcdError> {
     let members = client.members(request_deadline())?;
     // A member that has started before had data on which its vote relied, so its identity cannot be reused.
     let former = members.iter().filter(me).filter(|m| !m.client_urls.is_empty());
@@ -120,7 +124,7 @@ pub(crate) fn request_deadline() -> Instant {
 }
 
 /// Retries until the attempt succeeds or `timeout` has passed.
-pub(crate) fn retry<T>(name: &str, timeout: Duration, attempt: impl Fn() -> Result<T, Trouble>) -> Result<T, Error> {
+pub(crate) fn retry<T>(name: &str, timeout: Duration, attempt: impl Fn() -> Result<T, EtcdError>) -> Result<T, Error> {
     let since = Instant::now();
     loop {
         match attempt() {
@@ -131,6 +135,6 @@ pub(crate) fn retry<T>(name: &str, timeout: Duration, attempt: impl Fn() -> Resu
     }
 }
 
-pub(crate) fn refused(name: &str, trouble: &Trouble) -> Error {
+pub(crate) fn refused(name: &str, trouble: &EtcdError) -> Error {
     Error::Noted(Note::new("etcd-members-unchanged").with("member", name).with("error", trouble))
 }

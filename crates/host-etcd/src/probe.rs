@@ -10,7 +10,7 @@ use net::probes::{LIMIT, ProbeResult};
 use wire::facts::EtcdMember;
 use wire::{NOT_JOINED, Note};
 
-use super::{Access, Change, Client, Compare, Trouble, Txn};
+use super::{Access, Change, Client, Compare, EtcdError, Txn};
 
 /// The key of the probe's transaction. It is never written.
 const KEY: &str = "quorate/probe";
@@ -25,7 +25,7 @@ const UNIT: &str = "unit";
 static CACHED_CLIENT: Mutex<Option<(Access, Client)>> = Mutex::new(None);
 
 /// The cached client if it has the same `access`, or a new one.
-fn client(access: &Access) -> Result<Client, Trouble> {
+fn client(access: &Access) -> Result<Client, EtcdError> {
     match CACHED_CLIENT.lock().unwrap_or_else(PoisonError::into_inner).take() {
         Some((kept, client)) if kept == *access => Ok(client),
         _ => Client::new(access),
@@ -83,7 +83,7 @@ fn probe_member(address: SocketAddr, access: &Access, expected: &[String]) -> Pr
             Err(trouble) => ProbeResult::bad(note(&trouble, address)),
         },
         Err(_) if status.leaderless() => ProbeResult::bad(Note::new("etcd-no-leader")),
-        Err(Trouble::Late) => ProbeResult::bad(Note::new("etcd-no-quorum")),
+        Err(EtcdError::Late) => ProbeResult::bad(Note::new("etcd-no-quorum")),
         Err(trouble) if trouble.full() => {
             alarm(Note::new("etcd-full").with("address", address)).reading(ETCD_FULL.reading, 1)
         }
@@ -125,13 +125,13 @@ fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
     seen.reading("members", names.join(" "))
 }
 
-fn note(trouble: &Trouble, address: SocketAddr) -> Note {
+fn note(trouble: &EtcdError, address: SocketAddr) -> Note {
     match trouble {
-        Trouble::File { .. } => Note::new("etcd-certificate").with("error", trouble),
-        Trouble::Unsent(_) | Trouble::Late | Trouble::Silent(_) => {
+        EtcdError::File { .. } => Note::new("etcd-certificate").with("error", trouble),
+        EtcdError::Unsent(_) | EtcdError::Late | EtcdError::Silent(_) => {
             Note::new("etcd-silent").with("address", address).with("error", trouble).with(UNIT, "etcd")
         }
-        Trouble::Refused { words, .. } => {
+        EtcdError::Refused { words, .. } => {
             Note::new("etcd-refuses").with("address", address).with("error", words).with(UNIT, "etcd")
         }
     }

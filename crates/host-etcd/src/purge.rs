@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use host_system::Error;
 use wire::Note;
 
-use super::{Access, Client, Trouble};
+use super::{Access, Client, EtcdError};
 
 const QUERY: Duration = Duration::from_secs(10);
 const MAINTENANCE: Duration = Duration::from_secs(300);
@@ -16,7 +16,7 @@ const LARGE_BYTES: u64 = 32 << 20;
 /// Compacts the history, then defragments one member at a time. Compaction alone leaves the values in free pages.
 pub fn purge_history(shared: bool) -> Result<(), Error> {
     let access = if shared { super::own() } else { super::of_kubernetes() };
-    let failed = |member: &str, trouble: Trouble| {
+    let failed = |member: &str, trouble: EtcdError| {
         Error::Noted(Note::new("kubernetes-purge-failed").with("member", member).with("error", trouble))
     };
     let survey = || {
@@ -40,11 +40,11 @@ pub fn purge_history(shared: bool) -> Result<(), Error> {
     Ok(())
 }
 
-fn purge(client: &Client, revision: u64, successor: Option<&str>) -> Result<(), Trouble> {
+fn purge(client: &Client, revision: u64, successor: Option<&str>) -> Result<(), EtcdError> {
     client.compact(revision, Instant::now() + MAINTENANCE)?;
     let status = client.status(Instant::now() + QUERY)?;
     if let Some(to) = successor.filter(|_| status.leader == status.member() && status.db_size_in_use >= LARGE_BYTES) {
-        client.hand_on(to, Instant::now() + QUERY)?;
+        client.transfer_leadership(to, Instant::now() + QUERY)?;
     }
     client.defragment(Instant::now() + MAINTENANCE)
 }

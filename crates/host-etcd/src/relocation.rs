@@ -9,7 +9,7 @@ use host_system::{Error, command};
 use serde_json::Value;
 
 use super::membership::{refused, request_deadline, retry};
-use super::{Access, Change, Client, Compare, Entry, Swap, Trouble, Txn, redirect};
+use super::{Access, Change, Client, Compare, Entry, EtcdError, Swap, Txn, redirect};
 
 /// For a member to replay its log and find a quorum.
 const START: Duration = Duration::from_secs(300);
@@ -23,7 +23,7 @@ pub(crate) fn start_redirected(
 ) -> Result<(), Error> {
     let client = Client::new(access).map_err(|trouble| refused(name, &trouble))?;
     let routes = peers.iter().map(|peer| (*peer, *peer)).chain(moved.iter().copied()).collect();
-    let proxy = redirect::start(routes).map_err(|error| refused(name, &Trouble::Unsent(error.to_string())))?;
+    let proxy = redirect::start(routes).map_err(|error| refused(name, &EtcdError::Unsent(error.to_string())))?;
     // etcd's JSON gateway connects to the member's own client port.
     let direct: Vec<_> = access.endpoints.iter().map(SocketAddr::to_string).collect();
     let environment = format!("HTTPS_PROXY=http://{proxy}\nNO_PROXY={}\n", direct.join(","));
@@ -31,7 +31,7 @@ pub(crate) fn start_redirected(
     command::succeed("systemctl", &["start", "--no-block", unit], command::SHORT)?;
     retry(name, START, || {
         let published = client.members(request_deadline()).and_then(|members| {
-            let unnamed = || Trouble::Silent("the member has not published its name yet".to_owned());
+            let unnamed = || EtcdError::Silent("the member has not published its name yet".to_owned());
             members.iter().any(|member| member.name == name).then_some(()).ok_or_else(unnamed)
         });
         if published.is_err() && !flag.exists() {
@@ -43,7 +43,7 @@ pub(crate) fn start_redirected(
 }
 
 /// Succeeds when the answering member lists none of the former peer addresses.
-pub(crate) fn update_peers(client: &Client, moved: &[(SocketAddr, SocketAddr)]) -> Result<(), Trouble> {
+pub(crate) fn update_peers(client: &Client, moved: &[(SocketAddr, SocketAddr)]) -> Result<(), EtcdError> {
     for member in client.members(request_deadline())? {
         let is_its = |(former, _): &&(SocketAddr, SocketAddr)| member.peer_urls.contains(&format!("https://{former}"));
         if let Some((_, address)) = moved.iter().find(is_its) {
@@ -59,8 +59,8 @@ pub(crate) fn rename_host(
     (former, name): (&str, &str),
     prefixes: &[String],
     fields: &[(String, String)],
-) -> Result<(), Trouble> {
-    let read = |key: &str| -> Result<Option<Entry>, Trouble> {
+) -> Result<(), EtcdError> {
+    let read = |key: &str| -> Result<Option<Entry>, EtcdError> {
         Ok(client.range(key, request_deadline())?.entries.into_iter().find(|entry| entry.key == key))
     };
     let mut txn = Txn::default();
@@ -79,7 +79,7 @@ pub(crate) fn rename_host(
     if txn.changes.is_empty() || matches!(client.txn(&txn, request_deadline())?, Swap::Done(_)) {
         return Ok(());
     }
-    Err(Trouble::Silent("the host's keys changed during the update".to_owned()))
+    Err(EtcdError::Silent("the host's keys changed during the update".to_owned()))
 }
 
 /// `None` unless the JSON document has the former name at this pointer.

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::{Duration, Instant, SystemTime};
 
-use backup::snapshot::Proof;
+use backup::snapshot::SnapshotVerifier;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use host_system::Error;
@@ -18,7 +18,7 @@ use ureq::BodyReader;
 use wire::etcd::snapshot::SnapshotReply;
 use wire::{Note, STATE_DIR};
 
-use super::{Client, Trouble};
+use super::{Client, EtcdError};
 
 /// The chunk size for transfers, in bytes.
 const CHUNK_BYTES: u64 = 4 << 20;
@@ -33,7 +33,7 @@ const MIN_REVISION_BUMP: u128 = 1_000_000;
 pub struct Stream {
     lines: BufReader<BodyReader<'static>>,
     piece: io::Cursor<Vec<u8>>,
-    proof: Proof,
+    proof: SnapshotVerifier,
 }
 
 /// One message of the stream, as etcd's gateway encodes it.
@@ -51,7 +51,7 @@ struct Piece {
 
 impl Stream {
     pub(super) fn new(body: BodyReader<'static>) -> Self {
-        Self { lines: BufReader::new(body), piece: io::Cursor::default(), proof: Proof::default() }
+        Self { lines: BufReader::new(body), piece: io::Cursor::default(), proof: SnapshotVerifier::default() }
     }
 
     fn next(&mut self) -> io::Result<Option<Vec<u8>>> {
@@ -96,9 +96,9 @@ fn staging_path() -> PathBuf {
     Path::new(STATE_DIR).join(format!("snapshot-{}.db", std::process::id()))
 }
 
-/// Stages a snapshot on this host until [`drop_kept`] is called.
+/// Stages a snapshot on this host until [`remove_staged`] is called.
 pub fn keep(write: impl FnOnce(&mut fs::File) -> Result<(), Error>) -> Result<SnapshotReply, Error> {
-    forget_old();
+    remove_orphans();
     let path = staging_path();
     let mut file = open(&path, true)?;
     write(&mut file)?;
@@ -118,7 +118,7 @@ pub fn take(client: &Client) -> Result<SnapshotReply, Error> {
 }
 
 /// Whether a snapshot could contain damaged data.
-pub fn is_suspect(client: &Client) -> Result<bool, Trouble> {
+pub fn is_suspect(client: &Client) -> Result<bool, EtcdError> {
     Ok(client.status(Instant::now() + STATUS_TIMEOUT)?.has_corrupt_alarm())
 }
 
@@ -140,7 +140,7 @@ pub fn read(at: u64) -> Result<SnapshotReply, Error> {
 /// Writes a chunk of the staged snapshot.
 pub fn write(at: u64, data: &str) -> Result<SnapshotReply, Error> {
     if at == 0 {
-        forget_old();
+        remove_orphans();
     }
     let path = staging_path();
     let data = STANDARD.decode(data).map_err(|e| Error::Damaged(e.to_string()))?;
@@ -149,7 +149,7 @@ pub fn write(at: u64, data: &str) -> Result<SnapshotReply, Error> {
     kept(&path)
 }
 
-pub fn drop_kept() -> Result<SnapshotReply, Error> {
+pub fn remove_staged() -> Result<SnapshotReply, Error> {
     host_system::store::remove_if_present(&staging_path())?;
     Ok(SnapshotReply::Dropped)
 }
@@ -171,7 +171,7 @@ fn kept(path: &Path) -> Result<SnapshotReply, Error> {
 }
 
 /// Removes old snapshots that interrupted processes left behind.
-pub fn forget_old() {
+pub fn remove_orphans() {
     let now = SystemTime::now();
     for entry in fs::read_dir(STATE_DIR).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
@@ -251,7 +251,7 @@ pub(crate) fn activate_restored(data: &Path) -> Result<(), Error> {
 
 impl Client {
     /// Streams a full snapshot from the first member that provides one.
-    pub fn snapshot(&self) -> Result<Stream, Trouble> {
+    pub fn snapshot(&self) -> Result<Stream, EtcdError> {
         self.stream("/v3/maintenance/snapshot").map(Stream::new)
     }
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 /// Why a request to etcd failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Trouble {
+pub enum EtcdError {
     #[error("{}: {error}", path.display())]
     File { path: PathBuf, error: String },
     /// There was no connection.
@@ -30,7 +30,7 @@ const NOT_FOUND: u64 = 5;
 /// gRPC's "resource exhausted", which etcd also returns for too many or too large requests.
 const EXHAUSTED: u64 = 8;
 
-impl Trouble {
+impl EtcdError {
     /// Whether a change certainly was not made.
     pub fn untouched(&self) -> bool {
         match self {
@@ -70,7 +70,7 @@ impl Trouble {
     }
 }
 
-impl From<ureq::Error> for Trouble {
+impl From<ureq::Error> for EtcdError {
     fn from(error: ureq::Error) -> Self {
         use ureq::Timeout::{Connect, Resolve};
         match error {
@@ -100,17 +100,17 @@ mod tests {
 
     #[test]
     fn only_definite_failures_count_as_not_applied() {
-        let refused = |code| Trouble::Refused { code, words: "no".into() };
-        assert!(Trouble::Unsent("refused".into()).untouched());
+        let refused = |code| EtcdError::Refused { code, words: "no".into() };
+        assert!(EtcdError::Unsent("refused".into()).untouched());
         assert!(refused(5).untouched() && refused(5).missing() && !refused(5).may_succeed_elsewhere());
-        for unknown in [Trouble::Late, Trouble::Silent("reset".into()), refused(14), refused(4), refused(2)] {
+        for unknown in [EtcdError::Late, EtcdError::Silent("reset".into()), refused(14), refused(4), refused(2)] {
             assert!(!unknown.untouched() && unknown.may_succeed_elsewhere(), "{unknown:?}");
         }
-        let exhausted = |words: &str| Trouble::Refused { code: 8, words: words.into() }.full();
+        let exhausted = |words: &str| EtcdError::Refused { code: 8, words: words.into() }.full();
         assert!(exhausted("etcdserver: mvcc: database space exceeded") && !exhausted("etcdserver: too many requests"));
-        let io = |kind: ErrorKind| Trouble::from(ureq::Error::Io(kind.into()));
+        let io = |kind: ErrorKind| EtcdError::from(ureq::Error::Io(kind.into()));
         assert!(io(ErrorKind::ConnectionRefused).untouched());
         assert!(!io(ErrorKind::ConnectionReset).untouched());
-        assert!(!Trouble::from(ureq::Error::Timeout(ureq::Timeout::Global)).untouched());
+        assert!(!EtcdError::from(ureq::Error::Timeout(ureq::Timeout::Global)).untouched());
     }
 }

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{BuildHasher, RandomState};
 use std::time::{Duration, Instant};
 
-use host_database::mariadb::Trouble;
+use host_database::mariadb::SessionError;
 use host_system::Error;
 use import::lexer;
 use mysql::binlog::EventType;
@@ -51,8 +51,8 @@ impl From<Error> for Setback {
     }
 }
 
-impl From<Trouble> for Setback {
-    fn from(trouble: Trouble) -> Self {
+impl From<SessionError> for Setback {
+    fn from(trouble: SessionError) -> Self {
         Self::Failed(trouble.into())
     }
 }
@@ -87,7 +87,7 @@ impl Follower {
                 Err(Setback::LogLost(error.message))
             }
             Some(Err(error)) => Err(source::error(error).into()),
-            None => Err(source::error(Trouble::Silent("the server closed the connection".to_owned())).into()),
+            None => Err(source::error(SessionError::Silent("the server closed the connection".to_owned())).into()),
         }
     }
 }
@@ -180,7 +180,7 @@ impl Run<'_> {
                 position.offset = position.offset.max(header.log_pos().into());
                 follower.has_format = true;
                 match self.session.change(&row_event::format_statement(event)?) {
-                    Err(Trouble::Refused(error)) => return Err(Setback::LogLost(error.to_string())),
+                    Err(SessionError::Refused(error)) => return Err(Setback::LogLost(error.to_string())),
                     result => result.map(drop)?,
                 }
             }
@@ -251,8 +251,8 @@ impl Run<'_> {
         match self.session.change(&row_event::rows_statement(map, event)?) {
             // A lock conflict says nothing about the event.
             Err(trouble) if trouble.is_lock_conflict() => Err(trouble.into()),
-            Err(Trouble::Refused(error)) => Err(Setback::Rejected(table.clone(), error.to_string())),
-            Err(Trouble::Missing(error)) => Err(Setback::Rejected(table.clone(), error)),
+            Err(SessionError::Refused(error)) => Err(Setback::Rejected(table.clone(), error.to_string())),
+            Err(SessionError::Missing(error)) => Err(Setback::Rejected(table.clone(), error)),
             result => Ok(result.map(drop)?),
         }
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use host_database::mariadb::{Session, Trouble, code};
+use host_database::mariadb::{Session, SessionError, code};
 use host_system::Error;
 use wire::Note;
 
@@ -66,9 +66,9 @@ impl Settings {
 }
 
 /// Names the privileges that the cutover needs, unless the source is unreachable.
-fn cannot_freeze(trouble: Trouble) -> Error {
+fn cannot_freeze(trouble: SessionError) -> Error {
     match trouble {
-        Trouble::Silent(_) => source::error(trouble),
+        SessionError::Silent(_) => source::error(trouble),
         trouble => Error::Noted(Note::new("import-job-cannot-freeze").with("error", trouble)),
     }
 }
@@ -117,7 +117,7 @@ pub(crate) fn oldest_uncommitted_seconds(session: &mut Session) -> Result<u64, E
     Ok(uncommitted_ages(&engine_report(session).map_err(source::error)?).max().unwrap_or(0))
 }
 
-fn engine_report(session: &mut Session) -> Result<String, Trouble> {
+fn engine_report(session: &mut Session) -> Result<String, SessionError> {
     // The report quotes statements, which need not be UTF-8.
     let reports: Vec<(Vec<u8>, Vec<u8>, Vec<u8>)> = session.rows("SHOW ENGINE INNODB STATUS")?;
     Ok(reports.iter().map(|(_, _, report)| String::from_utf8_lossy(report)).collect())
@@ -133,21 +133,21 @@ fn lists_prepared(report: &str) -> bool {
 }
 
 /// A session keeps the access mode that it started with.
-fn end_clients(session: &mut Session) -> Result<(), Trouble> {
+fn end_clients(session: &mut Session) -> Result<(), SessionError> {
     // Without the PROCESS privilege, which this needs too, the list would show only this account's sessions.
     session.change("SHOW ENGINE INNODB STATUS")?;
     let clients: Vec<u64> = session.column(CLIENTS)?;
     for id in &clients {
         match session.change(&format!("KILL CONNECTION {id}")) {
             // It has ended by itself.
-            Err(Trouble::Refused(error)) if error.code == code::UNKNOWN_CONNECTION => {}
+            Err(SessionError::Refused(error)) if error.code == code::UNKNOWN_CONNECTION => {}
             result => result.map(drop)?,
         }
     }
     let started = Instant::now();
     while session.column::<u64>(CLIENTS)?.iter().any(|id| clients.contains(id)) {
         if started.elapsed() > PATIENCE {
-            return Err(Trouble::unexpected("a client's transaction is still rolling back"));
+            return Err(SessionError::unexpected("a client's transaction is still rolling back"));
         }
         sleep(Duration::from_millis(10));
     }

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use host_database::mariadb::{Session, Trouble, literal};
+use host_database::mariadb::{Session, SessionError, literal};
 use host_system::Error;
 use import::Plan;
 use serde::Serialize;
@@ -49,7 +49,7 @@ fn select<T: DeserializeOwned>(session: &mut Session, name: &str, lock: &str) ->
     );
     let (text, token, version, age_seconds): (String, _, _, _) = match session.first(&query) {
         Ok(Some(row)) => row,
-        Ok(None) | Err(Trouble::Missing(_)) => return Ok(None),
+        Ok(None) | Err(SessionError::Missing(_)) => return Ok(None),
         Err(trouble) => return Err(trouble.into()),
     };
     let value = serde_json::from_str(&text)

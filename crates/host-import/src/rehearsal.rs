@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use host_database::mariadb::scratch::{Instance, Launch};
-use host_database::mariadb::{OF_DATA, Session, Trouble, code};
+use host_database::mariadb::{OF_DATA, Session, SessionError, code};
 use host_system::{Error, disk};
 use import::Plan;
 use wire::Note;
@@ -80,7 +80,7 @@ fn with_scratch_server(target: &Target, plan: &Plan) -> Result<Vec<Finding>, Err
 }
 
 /// The values of [`SETTINGS`], by their names as options.
-fn settings(session: &mut Session) -> Result<Vec<(String, String)>, Trouble> {
+fn settings(session: &mut Session) -> Result<Vec<(String, String)>, SessionError> {
     let names = SETTINGS.split_whitespace().collect::<Vec<_>>().join("', '");
     let rows: Vec<(String, String)> =
         session.rows(&format!("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('{names}')"))?;

@@ -7,11 +7,11 @@ mod snapshot;
 use std::time::Duration;
 
 use host_database::mariadb::external::{Limits, connect_within};
-use host_database::mariadb::{Session, Trouble, code};
+use host_database::mariadb::{Session, SessionError, code};
 use host_system::Error;
 use wire::database::external::ExternalServer;
 use wire::database::import::Position;
-use wire::{ExternalTrouble, Note};
+use wire::{ExternalError, Note};
 
 pub(crate) use self::channels::Channel;
 pub(crate) use self::snapshot::Snapshot;
@@ -52,35 +52,35 @@ fn open_within(server: &ExternalServer, io: Duration) -> Result<Session, Error> 
     session.change(SETTINGS).map_err(error)?;
     for setting in OPTIONAL_SETTINGS {
         match session.change(setting) {
-            Ok(_) | Err(Trouble::Refused(_)) => {}
+            Ok(_) | Err(SessionError::Refused(_)) => {}
             Err(trouble) => return Err(error(trouble)),
         }
     }
     Ok(session)
 }
 
-fn login_error(server: &ExternalServer, trouble: &ExternalTrouble) -> Error {
+fn login_error(server: &ExternalServer, trouble: &ExternalError) -> Error {
     let note = match trouble {
-        ExternalTrouble::Unreachable(why) => Note::new(UNREACHABLE).with("error", why),
-        ExternalTrouble::Denied(why) | ExternalTrouble::NotFromHere(why) | ExternalTrouble::Refused(why) => {
+        ExternalError::Unreachable(why) => Note::new(UNREACHABLE).with("error", why),
+        ExternalError::Denied(why) | ExternalError::NotFromHere(why) | ExternalError::Refused(why) => {
             Note::new("import-job-source-login").with("user", &server.user).with("error", why)
         }
-        ExternalTrouble::TlsHandshake(why) => Note::new("import-job-source-tls").with("error", why),
-        ExternalTrouble::Certificate { .. } => {
+        ExternalError::TlsHandshake(why) => Note::new("import-job-source-tls").with("error", why),
+        ExternalError::Certificate { .. } => {
             let note = trouble.note(&server.place(), &server.user);
             note.with("ca-file", "--ca-file").with("verify-ca", "--tls verify-ca")
         }
-        ExternalTrouble::TlsNotOffered if server.verify.is_some() => Note::new("import-source-unverifiable"),
-        ExternalTrouble::TlsNotOffered => Note::new("import-job-source-no-tls"),
-        ExternalTrouble::AuthPlugin(_) => trouble.note(&server.place(), &server.user),
+        ExternalError::TlsNotOffered if server.verify.is_some() => Note::new("import-source-unverifiable"),
+        ExternalError::TlsNotOffered => Note::new("import-job-source-no-tls"),
+        ExternalError::AuthPlugin(_) => trouble.note(&server.place(), &server.user),
     };
     Error::Noted(note)
 }
 
 /// Attributes a failed statement to the source. `?` alone would blame the local server.
-pub(crate) fn error(trouble: impl Into<Trouble>) -> Error {
+pub(crate) fn error(trouble: impl Into<SessionError>) -> Error {
     Error::Noted(match trouble.into() {
-        Trouble::Silent(why) => Note::new(UNREACHABLE).with("error", why),
+        SessionError::Silent(why) => Note::new(UNREACHABLE).with("error", why),
         trouble => Note::new("import-job-source-error").with("error", trouble),
     })
 }
@@ -99,7 +99,7 @@ pub(crate) fn cursor(session: &mut Session) -> Result<Option<Cursor>, Error> {
 fn position(session: &mut Session) -> Result<Option<Position>, Error> {
     // MySQL 8.4 knows only the second form.
     let rows = session.named("SHOW MASTER STATUS").or_else(|first| match first {
-        Trouble::Refused(why) if why.code == code::SYNTAX => session.named("SHOW BINARY LOG STATUS"),
+        SessionError::Refused(why) if why.code == code::SYNTAX => session.named("SHOW BINARY LOG STATUS"),
         first => Err(first),
     });
     Ok(rows

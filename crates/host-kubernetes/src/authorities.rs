@@ -8,7 +8,7 @@ use host_system::Error;
 use net::hash;
 use net::kubernetes::{Api, MAPS};
 use pki::Intermediate;
-use pki::kubernetes::{valid_until, with_key};
+use pki::kubernetes::{find_ca_by_key, valid_until};
 use secret::Secret;
 use serde_json::json;
 use time::OffsetDateTime;
@@ -34,7 +34,7 @@ pub(super) fn accepted(stem: &str) -> String {
 /// The one that this master can issue with.
 pub(super) fn issuer(stem: &str) -> Intermediate {
     let (certificate, key) = (accepted(stem), Secret::new(read(&format!("{stem}.key")).unwrap_or_default()));
-    with_key(&certificate, &key).unwrap_or(Intermediate { certificate, key })
+    find_ca_by_key(&certificate, &key).unwrap_or(Intermediate { certificate, key })
 }
 
 /// Until when a certificate is valid, if it is of the authority to have.

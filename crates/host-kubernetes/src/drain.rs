@@ -6,7 +6,7 @@ use host_system::Error;
 use net::kubernetes::Api;
 use serde_json::{Value, json};
 use wire::Note;
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 
 use super::api::{is_ready, items, name, node_path};
 use super::{api, patiently, settings};
@@ -64,7 +64,7 @@ pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error>
         if left.is_empty() {
             Ok(())
         } else {
-            Err(Note::new("kubernetes-undrained").with("node", node).with("pods", some_of(&left)))
+            Err(Note::new("kubernetes-undrained").with("node", node).with("pods", abbreviated_list(&left)))
         }
     })?;
     crate::fencing::node::await_release(api, node)
@@ -87,7 +87,7 @@ pub(super) fn forget(node: &str) -> Result<(), Error> {
             patiently(ANSWER, || pods(&api, node))?.iter().filter(alone).map(|pod| name(pod).join("/")).collect();
         if !lost.is_empty() {
             return Err(Error::Noted(
-                Note::new("kubernetes-bare-pods").with("node", node).with("pods", some_of(&lost)),
+                Note::new("kubernetes-bare-pods").with("node", node).with("pods", abbreviated_list(&lost)),
             ));
         }
         evict(&api, node, limit).inspect_err(|_| drop(cordon(&api, node, seen["spec"]["unschedulable"] == true)))?;

@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::{CA, CLIENT_CA, KUBELET, KUBELET_IDENTITY, Node, Roles, Taint};
-use wire::resource::Issued;
+use wire::resource::IssuedCertificate;
 
 use super::api::{is_ready, kubelet_version, node_path};
 use super::drain::{ANSWER, cordon, evict};
@@ -100,7 +100,7 @@ pub(super) fn is_enrolled() -> bool {
 }
 
 /// `issued`: the client certificate and the serving certificate.
-pub(super) fn enrol(issued: Option<(&Issued, &Issued)>, rolling: bool) -> Result<(), Error> {
+pub(super) fn enrol(issued: Option<(&IssuedCertificate, &IssuedCertificate)>, rolling: bool) -> Result<(), Error> {
     let (issued, server) =
         issued.ok_or_else(|| Error::Damaged("the step is missing the certificate to install".to_owned()))?;
     // The kubelet insists on a link, which it points to each certificate that it gets.

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use net::http;
 use net::probes::{LIMIT, ProbeResult};
 use wire::Note;
-use wire::kubernetes::{ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT};
+use wire::kubernetes::{ETCD_QUOTA, ETCD_QUOTA_WARNING_PERCENT, ETCD_SIZE};
 
 /// The page has more than a thousand lines, so the agent does not ask for it in every round.
 const KEPT: Duration = Duration::from_secs(20);
@@ -33,7 +33,8 @@ fn judge(page: &str) -> Option<ProbeResult> {
     };
     let (size, quota) = (metric("etcd_mvcc_db_total_size_in_bytes")?, metric("etcd_server_quota_backend_bytes")?);
     let note = || Note::new("kubernetes-quota").with("size", size >> 20).with("quota", quota >> 20);
-    let seen = ProbeResult { note: (size >= quota / 100 * ETCD_TIGHT).then(note), ..ProbeResult::good() };
+    let seen =
+        ProbeResult { note: (size >= quota / 100 * ETCD_QUOTA_WARNING_PERCENT).then(note), ..ProbeResult::good() };
     Some(seen.reading(ETCD_SIZE, size).reading(ETCD_QUOTA, quota))
 }
 

@@ -9,7 +9,9 @@ use std::time::{Duration, Instant};
 use host_system::{Error, command};
 use net::{hash, web};
 use wire::Note;
-use wire::kubernetes::{CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, lists_images, minor, program};
+use wire::kubernetes::{
+    CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, list_images_arguments, minor, program,
+};
 
 use super::{directory, link, put, read, write};
 
@@ -146,7 +148,8 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
         again(|| download(&from, &here.join(name))).map_err(unfetched(&from))?;
     }
     host_system::selinux::relabel(Path::new(RELEASES))?;
-    let listed = command::succeed(&kubeadm(version), &lists_images(version, repository), command::SHORT)?.stdout;
+    let listed =
+        command::succeed(&kubeadm(version), &list_images_arguments(version, repository), command::SHORT)?.stdout;
     super::images::pull_all(&images(&listed, repository, *master))?;
     if *master {
         // A kubelet that starts without it cannot watch it for the static pods.

@@ -10,7 +10,7 @@ use net::kubernetes::Api;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use wire::kubernetes::Work;
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 use wire::{Note, code};
 
 use super::api::{name, readiness};
@@ -158,7 +158,7 @@ impl Outdated {
 }
 
 fn named(pods: &[&Value]) -> String {
-    some_of(&pods.iter().map(|pod| name(pod).join("/")).collect::<Vec<_>>())
+    abbreviated_list(&pods.iter().map(|pod| name(pod).join("/")).collect::<Vec<_>>())
 }
 
 enum Came {
@@ -178,7 +178,7 @@ fn advance(api: &Api, outdated: &Outdated) -> Result<Came, Note> {
         return Ok(Came::Further);
     }
     if !round.awaited.is_empty() {
-        return Err(Note::new("kubernetes-restart-unready").with("controllers", some_of(&round.awaited)));
+        return Err(Note::new("kubernetes-restart-unready").with("controllers", abbreviated_list(&round.awaited)));
     }
     if !round.evict.is_empty() {
         gone.into_iter().try_for_each(|gone| gone.map(drop))?;

@@ -8,7 +8,7 @@ use host_system::Error;
 use serde_json::{Value, json};
 use wire::Note;
 use wire::kubernetes::{KUBELET_IDENTITY, Node};
-use wire::resource::Issued;
+use wire::resource::IssuedCertificate;
 
 use super::api::{items, name};
 use super::master::Written;
@@ -23,7 +23,7 @@ pub(super) fn is_self_signed() -> bool {
     Path::new(KUBELET_IDENTITY).exists() && !Path::new(CURRENT).exists()
 }
 
-pub(super) fn install(issued: &Issued) -> Result<(), Error> {
+pub(super) fn install(issued: &IssuedCertificate) -> Result<(), Error> {
     let current = Path::new(CURRENT);
     let file = current.with_file_name("kubelet-server-first.pem");
     put(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
@@ -42,7 +42,7 @@ fn is_legitimate(request: &Value, node: &Node) -> bool {
     let pem = STANDARD.decode(spec["request"].as_str().unwrap_or_default()).unwrap_or_default();
     spec["signerName"] == SIGNER
         && items(&spec["groups"]).any(|group| group == "system:nodes")
-        && requester.is_some_and(|(name, address)| pki::kubelet_request::names_only(&pem, name, *address))
+        && requester.is_some_and(|(name, address)| pki::kubelet_request::has_only_own_names(&pem, name, *address))
 }
 
 /// Other requests stay pending, for an administrator or another approver.

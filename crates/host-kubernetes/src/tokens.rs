@@ -12,8 +12,8 @@ use net::kubernetes::Api;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use wire::Note;
-use wire::kubernetes::{CA, FORMER, SIGNING};
-use wire::registry::some_of;
+use wire::kubernetes::{CA, FORMER_CAS, SIGNING};
+use wire::registry::abbreviated_list;
 
 use super::api::{file, items, name};
 use super::authorities::{accepted, read};
@@ -55,7 +55,7 @@ pub(super) fn is_due(told: Option<&Told>) -> bool {
 
 /// Whether the API servers' authority has ever been, or is being.
 pub(super) fn was_replaced() -> bool {
-    read(FORMER).is_some_and(|former| former.contains("-----BEGIN"))
+    read(FORMER_CAS).is_some_and(|former| former.contains("-----BEGIN"))
 }
 
 /// Whether a token names the first of these public keys as its own.
@@ -92,7 +92,7 @@ fn handed_out(api: &Api) -> Result<Vec<Value>, Note> {
     if behind.is_empty() {
         Ok(secrets)
     } else {
-        Err(Note::new("kubernetes-tokens-awaited").with("names", some_of(&behind)))
+        Err(Note::new("kubernetes-tokens-awaited").with("names", abbreviated_list(&behind)))
     }
 }
 
@@ -148,7 +148,7 @@ impl Entitled {
 pub(super) fn tell() -> Result<(), Error> {
     let api = api::any_master().map_err(Error::Noted)?;
     // A pod that would not come back is the operator's to end. That is asked once, before it would lose the API.
-    let announces = read(FORMER).is_some_and(|former| former.contains(pki::first(&accepted(CA)).trim()));
+    let announces = read(FORMER_CAS).is_some_and(|former| former.contains(pki::first(&accepted(CA)).trim()));
     patiently(LIMIT, || {
         if !is_due(Told::read(&api)?.as_ref()) {
             return Ok(());

@@ -17,7 +17,7 @@ use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 use wire::Note;
 use wire::kubernetes::{Node, PROVISIONER, VOLUMES};
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 
 use super::api::name;
 use super::fencing::{gate, lock};
@@ -239,7 +239,7 @@ fn trouble(api: &Api, class: &str) -> Result<Option<Note>, Note> {
         unsupported(claim).is_none() && made(claim).is_some_and(|at| at + LIMIT < OffsetDateTime::now_utc())
     };
     let claims: Vec<_> = waiting(api)?.into_iter().filter(late).map(|claim| name(&claim).join("/")).collect();
-    Ok((!claims.is_empty()).then(|| Note::new("kubernetes-unbound").with("claims", some_of(&claims))))
+    Ok((!claims.is_empty()).then(|| Note::new("kubernetes-unbound").with("claims", abbreviated_list(&claims))))
 }
 
 /// Not ok where no API server answers.

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use host_system::Error;
 use net::hash;
 use wire::Note;
-use wire::registry::{Catalogue, Content, Digest, GENERATION, Generation, Uploads, some_of};
+use wire::registry::{Catalogue, Content, Digest, GENERATION, Generation, Uploads, abbreviated_list};
 
 use super::blobs::{Depot, entries};
 use super::{publish, read, tree};
@@ -19,7 +19,7 @@ const CURRENT: &str = "current";
 const CATALOGUE: &str = "catalogue";
 
 pub(super) fn not_whole(names: &[String]) -> Error {
-    Error::Noted(Note::new("bootstrap-not-whole").with("names", some_of(names)))
+    Error::Noted(Note::new("bootstrap-not-whole").with("names", abbreviated_list(names)))
 }
 
 impl Depot {

@@ -17,7 +17,7 @@ use host_system::probes::holds;
 use net::probes::LIMIT;
 use net::registry::PeerFacts;
 use wire::registry::{
-    Choice, DIRECTORY, Digest, Front, Generation, KeeperStatus, Revision, SERVES, STATUS, Settings, UPLOADS,
+    Choice, DIRECTORY, DaemonStatus, Digest, Front, Generation, Revision, SERVES, STATUS, Settings, UPLOADS,
 };
 use wire::{Note, PROGRAM};
 
@@ -59,7 +59,7 @@ const NAMED: usize = 6;
 /// What the threads tell each other.
 #[derive(Default)]
 struct Board {
-    status: KeeperStatus,
+    status: DaemonStatus,
     /// The other host's generation, while it is the newer one.
     wanted: Option<Generation>,
     /// The digest of its uploads.
@@ -185,7 +185,7 @@ impl Keeper {
             let mut board = self.board();
             let (status, choice) = (board.status.clone(), Some(choice));
             *board = Board {
-                status: KeeperStatus {
+                status: DaemonStatus {
                     host,
                     newest,
                     behind,
@@ -234,7 +234,7 @@ impl Keeper {
 
     /// This host's revision, and the highest that both hosts have reached. Call it after the other hosts have responded,
     /// or their reports could be ahead of this host's reading.
-    fn revisions(&self, peer: Option<&KeeperStatus>, reports: &[witness::Report]) -> (Revision, Revision) {
+    fn revisions(&self, peer: Option<&DaemonStatus>, reports: &[witness::Report]) -> (Revision, Revision) {
         let (own, path) = (self.depot.revision(), self.depot.root.join(REQUIRED));
         let required: Revision = read(&path).unwrap_or_default();
         let known = required.max(self.board().status.replicated);

@@ -22,7 +22,9 @@ use std::time::Duration;
 use host_system::Error;
 use host_system::json_file::{publish, read};
 use net::registry::Client;
-use wire::registry::{AUTHORITY, Ask, DIRECTORY, KeeperStatus, RUNTIME, SETTINGS, STATUS, Service, Settings, Told};
+use wire::registry::{
+    AUTHORITY, BootstrapReply, BootstrapRequest, DIRECTORY, DaemonStatus, RUNTIME, SETTINGS, STATUS, Service, Settings,
+};
 use wire::{Note, STATE_DIR};
 
 pub use blobs::Depot;
@@ -50,7 +52,7 @@ fn connect(service: &Service, address: IpAddr, limit: Duration) -> Client {
     Client::new(service, address, &fs::read(AUTHORITY).unwrap_or_default(), limit)
 }
 
-fn status() -> Option<KeeperStatus> {
+fn status() -> Option<DaemonStatus> {
     read(runtime(STATUS))
 }
 
@@ -76,37 +78,37 @@ pub fn data() -> Option<&'static str> {
     Depot::at(DIRECTORY).held().next().map(|_| DIRECTORY)
 }
 
-pub fn answer(ask: Ask) -> Result<Told, Error> {
+pub fn answer(ask: BootstrapRequest) -> Result<BootstrapReply, Error> {
     let depot = Depot::at(DIRECTORY);
-    if !matches!(ask, Ask::Look | Ask::Pushed(_)) {
+    if !matches!(ask, BootstrapRequest::Look | BootstrapRequest::Pushed(_)) {
         settings()?;
     }
     match ask {
-        Ask::Look => {
+        BootstrapRequest::Look => {
             let uploads = depot.uploads().unwrap_or_default().catalogue();
             let manifests = uploads.images.keys().filter(|name| name.contains('@')).count();
             let uploaded = (manifests, uploads.sizes.values().sum());
             let withheld = status().and_then(|status| status.withheld);
             let misses_uploads = withheld.is_some_and(|why| why.code == revision::UPLOADS_MISSING);
             let generation = depot.current().map(Box::new);
-            return Ok(Told::Holding { generation, newest: newest(), uploaded, misses_uploads });
+            return Ok(BootstrapReply::Holding { generation, newest: newest(), uploaded, misses_uploads });
         }
-        Ask::Catalogue(digest) => return depot.catalogue(&digest).map(Told::Catalogue),
-        Ask::Uploads => return depot.whole_uploads().map(Told::Uploads),
-        Ask::Lacks(blobs) => return depot.make_room(&blobs).map(Told::Lacking),
-        Ask::Put { digest, size, at, data } => {
+        BootstrapRequest::Catalogue(digest) => return depot.catalogue(&digest).map(BootstrapReply::Catalogue),
+        BootstrapRequest::Uploads => return depot.whole_uploads().map(BootstrapReply::Uploads),
+        BootstrapRequest::Lacks(blobs) => return depot.make_room(&blobs).map(BootstrapReply::Lacking),
+        BootstrapRequest::Put { digest, size, at, data } => {
             let (bytes, whole) = depot.receive(&digest, size, at, &mut data.as_slice())?;
-            return Ok(Told::Has { bytes, whole });
+            return Ok(BootstrapReply::Has { bytes, whole });
         }
-        Ask::Verify => {
+        BootstrapRequest::Verify => {
             scrub::pass(&depot, None, |_| ()).map_err(|why| Error::Noted(withhold(why)))?;
-            return Ok(Told::Damaged(depot.damaged()));
+            return Ok(BootstrapReply::Damaged(depot.damaged()));
         }
-        Ask::Borrow(blobs) => repair::borrow(&depot, &settings()?, &blobs)?,
-        Ask::Stage(generation) => depot.stage(&generation)?,
-        Ask::Flip(generation) => depot.flip(&generation, |current| generation.number > current.number)?,
-        Ask::Pushed(number) => publish(Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
-        Ask::Order(host) => publish(runtime(ORDER), &host)?,
+        BootstrapRequest::Borrow(blobs) => repair::borrow(&depot, &settings()?, &blobs)?,
+        BootstrapRequest::Stage(generation) => depot.stage(&generation)?,
+        BootstrapRequest::Flip(generation) => depot.flip(&generation, |current| generation.number > current.number)?,
+        BootstrapRequest::Pushed(number) => publish(Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
+        BootstrapRequest::Order(host) => publish(runtime(ORDER), &host)?,
     }
-    Ok(Told::Done)
+    Ok(BootstrapReply::Done)
 }

@@ -9,7 +9,7 @@ use host_system::probes::names;
 use net::probes::{LIMIT, ProbeResult};
 use net::{dns, web};
 use wire::registry::{
-    ANSWERED_BY, Check, DAMAGED, KeeperStatus, NAMELESS, ON_STANDBY, PUSHED, SERVED, Service, some_of,
+    ANSWERED_BY, Check, DAMAGED, DaemonStatus, NO_REVERSE_DNS, ON_STANDBY, PUSHED, SERVED, Service, abbreviated_list,
 };
 use wire::transfer::Kind;
 use wire::{Note, code};
@@ -33,7 +33,7 @@ pub fn probe(check: &Check) -> ProbeResult {
         Check::ByName { service, by_dns, resolvers } => by_name(service, *by_dns, resolvers),
         Check::Whole => status().map_or_else(|| ProbeResult::bad(Note::new(code::BOOTSTRAP_NO_KEEPER)), |s| whole(&s)),
         Check::Stands => {
-            let told = |here: &KeeperStatus| here.peer_serves && order().is_some_and(|host| host != here.host);
+            let told = |here: &DaemonStatus| here.peer_serves && order().is_some_and(|host| host != here.host);
             let yields = status().is_some_and(|here| here.yields || told(&here));
             if yields { ProbeResult::bad(Note::new("bootstrap-yields")) } else { ProbeResult::good() }
         }
@@ -76,12 +76,13 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
     let servers: Vec<_> =
         direct(&resolv_conf).into_iter().map(|resolver| SocketAddr::new(resolver, dns::PORT)).collect();
     let nameless = seen.ok && by_dns && !servers.is_empty() && dns::name(&servers, found.ip(), REVERSE).is_none();
-    if nameless { seen.reading(NAMELESS, found.ip()) } else { seen }
+    if nameless { seen.reading(NO_REVERSE_DNS, found.ip()) } else { seen }
 }
 
-fn whole(status: &KeeperStatus) -> ProbeResult {
-    let damaged =
-        Note::new("bootstrap-damaged").with("count", status.damaged_count).with("names", some_of(&status.damaged));
+fn whole(status: &DaemonStatus) -> ProbeResult {
+    let damaged = Note::new("bootstrap-damaged")
+        .with("count", status.damaged_count)
+        .with("names", abbreviated_list(&status.damaged));
     let seen = match (status.damaged_count > 0, &status.unmended, &status.unpointed) {
         (true, Some(why), _) => {
             ProbeResult::bad(Note::new("bootstrap-unmended").with_note("what", &damaged).with_note("why", why))

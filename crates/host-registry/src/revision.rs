@@ -4,7 +4,7 @@
 //! held against either of them, so a crash in the middle of an upload does not look like a rollback.
 
 use wire::Note;
-use wire::registry::{KeeperStatus, Revision};
+use wire::registry::{DaemonStatus, Revision};
 
 /// The host lacks uploads, and copies them from its peer.
 pub(super) const UPLOADS_BEHIND: &str = wire::code::BOOTSTRAP_UPLOADS_BEHIND;
@@ -12,12 +12,12 @@ pub(super) const UPLOADS_BEHIND: &str = wire::code::BOOTSTRAP_UPLOADS_BEHIND;
 pub(super) const UPLOADS_MISSING: &str = "bootstrap-uploads-missing";
 
 /// The highest revision that both hosts have reached. `recorded` comes from earlier rounds and from witnesses.
-pub(super) fn replicated(own: Revision, peer: Option<&KeeperStatus>, recorded: Revision) -> Revision {
+pub(super) fn replicated(own: Revision, peer: Option<&DaemonStatus>, recorded: Revision) -> Revision {
     peer.map_or(recorded, |peer| recorded.max(peer.replicated).max(own.min(peer.revision)))
 }
 
 /// Why a host at revision `own` must not serve.
-pub(super) fn staleness(own: Revision, peer: Option<&KeeperStatus>, replicated: Revision) -> Option<Note> {
+pub(super) fn staleness(own: Revision, peer: Option<&DaemonStatus>, replicated: Revision) -> Option<Note> {
     let can_copy = peer.is_some_and(|peer| peer.revision >= replicated);
     (own < replicated).then(|| Note::new(if can_copy { UPLOADS_BEHIND } else { UPLOADS_MISSING }))
 }
@@ -50,10 +50,10 @@ mod tests {
             ("the lost peer returns", (2, 4), Some(((1, 5), (1, 5))), (1, 5), (1, 5), None),
         ];
         for (case, own, peer, recorded, expected, code) in cases {
-            let peer = peer.map(|(own, both)| KeeperStatus {
+            let peer = peer.map(|(own, both)| DaemonStatus {
                 revision: revision(own),
                 replicated: revision(both),
-                ..KeeperStatus::default()
+                ..DaemonStatus::default()
             });
             let both = replicated(revision(own), peer.as_ref(), revision(recorded));
             let note = staleness(revision(own), peer.as_ref(), both);

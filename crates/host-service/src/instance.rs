@@ -68,13 +68,13 @@ pub(crate) fn ready(check: &Check, published: &[SocketAddr]) -> Result<(), Note>
 }
 
 /// The unit of this unit's temporary instance, if the service has a spare port.
-pub fn unit_beside(unit: &str) -> Option<String> {
+pub fn spare_unit(unit: &str) -> Option<String> {
     read(&spec_file(&beside(of_unit(unit)?)))?.unit
 }
 
 /// The server unit that a lease controller's unit manages.
-pub fn kept_by(unit: &str) -> Option<String> {
-    read(&spec_file(wire::singleton::of_keeper(unit)?))?.unit
+pub fn server_unit_of_controller(unit: &str) -> Option<String> {
+    read(&spec_file(wire::singleton::service_of_lease_controller(unit)?))?.unit
 }
 
 /// Whether the running server passes its health check.

@@ -13,7 +13,7 @@ use net::probes::ProbeResult;
 use wire::service::{BESIDE, Check, beside, spec_file};
 use wire::{Note, code};
 
-pub use instance::{has_ended, kept_by, refuses, unit_beside};
+pub use instance::{has_ended, refuses, server_unit_of_controller, spare_unit};
 use instance::{probe_instance, read, runtime};
 
 pub fn probe(name: &str, notes: bool) -> ProbeResult {

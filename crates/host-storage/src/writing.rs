@@ -7,8 +7,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use host_system::json_file::publish;
-use host_system::processes::superseded;
-use host_system::shared_mount::{PATIENCE, ROUND, SEEN, WriteFacts, mounted, probe};
+use host_system::processes::binary_was_replaced;
+use host_system::shared_mount::{MountStatus, PATIENCE, ROUND, SEEN, mounted, probe};
 use host_system::{Error, clock, disk, shared_mount};
 use wire::Note;
 use wire::storage::{MOUNT_DIR, Watch};
@@ -33,16 +33,16 @@ fn write(mount: &Path, host: &str) -> io::Result<File> {
     file.sync_data().map(|()| file)
 }
 
-fn failed(note: Note) -> WriteFacts {
-    WriteFacts { at: clock::now(), failure: Some(note), ..WriteFacts::default() }
+fn failed(note: Note) -> MountStatus {
+    MountStatus { at: clock::now(), failure: Some(note), ..MountStatus::default() }
 }
 
-fn fails(code: &str, error: &io::Error) -> WriteFacts {
+fn fails(code: &str, error: &io::Error) -> MountStatus {
     failed(Note::new(code).with("error", net::tame(&error.to_string())))
 }
 
 /// `due`: whether it is time for a write.
-fn of_volume(watch: &Watch, due: bool) -> WriteFacts {
+fn of_volume(watch: &Watch, due: bool) -> MountStatus {
     let names = names::keep();
     let Some(mount) = mounted() else { return failed(Note::new("mount-missing")) };
     if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
@@ -50,7 +50,7 @@ fn of_volume(watch: &Watch, due: bool) -> WriteFacts {
     }
     let unreached = client::unreached(&mount, &watch.bricks);
     let lost_locks = client::lost_locks(&mount, &watch.bricks);
-    WriteFacts { at: clock::now(), failure: lost_set(watch, &unreached), unreached, lost_locks, names, disk: None }
+    MountStatus { at: clock::now(), failure: lost_set(watch, &unreached), unreached, lost_locks, names, disk: None }
 }
 
 fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
@@ -61,7 +61,7 @@ fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
     })
 }
 
-fn of_export(watch: &Watch, due: bool) -> WriteFacts {
+fn of_export(watch: &Watch, due: bool) -> MountStatus {
     let Some(mount) = mounted() else {
         let failure = shared_mount::attempt().and_then(|attempt| attempt.failure);
         return failed(failure.unwrap_or_else(|| Note::new("mount-missing")));
@@ -73,7 +73,7 @@ fn of_export(watch: &Watch, due: bool) -> WriteFacts {
         _ => {
             // Some servers do not tell their size.
             let disk = disk::room(&mount).filter(|disk| disk.size > 0);
-            WriteFacts { disk, at: clock::now(), ..WriteFacts::default() }
+            MountStatus { disk, at: clock::now(), ..MountStatus::default() }
         }
     }
 }
@@ -81,7 +81,7 @@ fn of_export(watch: &Watch, due: bool) -> WriteFacts {
 /// Runs until the program is replaced. Calls `lift_fence` while writes fail, because the bricks may be fencing this host.
 pub fn watch(lift_fence: fn()) -> Result<(), Error> {
     let (mut next, mut asked) = (Duration::ZERO, Duration::ZERO);
-    while !superseded() {
+    while !binary_was_replaced() {
         let watch = told(MOUNT_DIR)?;
         let due = clock::now() >= next;
         let seen = if watch.bricks.is_empty() { of_export(&watch, due) } else { of_volume(&watch, due) };

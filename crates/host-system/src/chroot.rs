@@ -18,7 +18,7 @@ const HOST_DIRECTORIES: [&str; 7] = ["/dev", "/etc", "/proc", "/run", "/sys", "/
 
 /// What a program needs from the host in addition to the standard directories.
 #[derive(Clone, Copy, Debug)]
-pub enum Needs<'a> {
+pub enum HostMount<'a> {
     Nothing,
     Directory(&'a Path),
     /// Mounts that the program creates here propagate to the host.
@@ -46,16 +46,16 @@ fn enter_host_mounts() -> io::Result<()> {
 }
 
 /// Replaces this process with a program of an image.
-pub fn exec(image: &Path, needs: Needs<'_>, program: &str, arguments: &[String]) -> Result<Infallible, Error> {
+pub fn exec(image: &Path, needs: HostMount<'_>, program: &str, arguments: &[String]) -> Result<Infallible, Error> {
     enter(image, needs).map_err(Error::file("cannot enter the image", image))?;
     command::exec(program, arguments)
 }
 
 /// The new root is not a directory of the image, because removing that directory would detach the mounts inside it.
-pub(crate) fn enter(image: &Path, needs: Needs<'_>) -> io::Result<()> {
+pub(crate) fn enter(image: &Path, needs: HostMount<'_>) -> io::Result<()> {
     let none = None::<&str>;
     let set = |path: &Path, propagation: MsFlags| mount(none, path, none, propagation, none);
-    // Every mount starts as a peer of the host's. Only the one for `Needs::MountPoint` stays shared.
+    // Every mount starts as a peer of the host's. Only the one for `HostMount::MountPoint` stays shared.
     unshare(CloneFlags::CLONE_NEWNS)?;
     set(Path::new("/dev"), MsFlags::MS_REC | MsFlags::MS_SLAVE)?;
     mount(Some("tmpfs"), ROOT, Some("tmpfs"), MsFlags::MS_NOSUID, Some("mode=755"))?;
@@ -89,9 +89,9 @@ pub(crate) fn enter(image: &Path, needs: Needs<'_>) -> io::Result<()> {
         if is_there { fs::canonicalize(path) } else { Ok(path.to_owned()) }
     };
     match needs {
-        Needs::Nothing => {}
-        Needs::Directory(path) => follow(path, &place(path)?)?,
-        Needs::MountPoint(path) => drop(bind(path, &place(path)?, MsFlags::empty())?),
+        HostMount::Nothing => {}
+        HostMount::Directory(path) => follow(path, &place(path)?)?,
+        HostMount::MountPoint(path) => drop(bind(path, &place(path)?, MsFlags::empty())?),
     }
     chroot(ROOT)?;
     std::env::set_current_dir("/")

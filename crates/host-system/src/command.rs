@@ -222,11 +222,11 @@ impl Running {
         stdin: Stdio,
         stdout: Stdio,
     ) -> Result<Self, Error> {
-        Self::heard_by(stderr_tail, program, args, environment, stdin, stdout)
+        Self::start_with_stderr_reader(stderr_tail, program, args, environment, stdin, stdout)
     }
 
     /// Like [`Running::start`], but `read_stderr` selects the lines to keep.
-    pub fn heard_by(
+    pub fn start_with_stderr_reader(
         read_stderr: fn(std::process::ChildStderr) -> Vec<String>,
         program: &str,
         args: &[&str],

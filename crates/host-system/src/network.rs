@@ -91,7 +91,7 @@ pub fn answers(address: IpAddr) -> Option<String> {
 }
 
 /// Closes the connections to a local address, so that their peers are notified.
-pub fn hang_up(address: IpAddr) -> Result<(), Error> {
+pub fn close_connections_to(address: IpAddr) -> Result<(), Error> {
     close_if_possible(&["src", &address.to_string()], |socket| socket.local.ip() == address)
 }
 

@@ -116,7 +116,7 @@ fn root() -> Option<&'static Path> {
 }
 
 /// Whether the binary was replaced since this process started. A watcher then exits, and its unit starts the new one.
-pub fn superseded() -> bool {
+pub fn binary_was_replaced() -> bool {
     // An upgrade changes the link, and the previous binary stays on the host.
     static STARTED_AS: std::sync::OnceLock<Option<std::path::PathBuf>> = std::sync::OnceLock::new();
     let current = fs::read_link(wire::PROGRAM).ok();

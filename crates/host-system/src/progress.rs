@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
-use wire::{ADDRESSES_FILE, Begun, GENERATION_FILE, Progress, STATE_DIR};
+use wire::{ADDRESSES_FILE, GENERATION_FILE, Progress, STATE_DIR, StartedRun};
 
 use crate::store::{Store, remove_if_present, replace};
 use crate::{Error, clock, journal, lock};
@@ -15,12 +15,12 @@ const BEGUN: &str = "begun.json";
 /// A run's pending steps, and when this host recorded them. The time is needed because a run may repeat steps later.
 #[derive(Serialize, Deserialize)]
 struct RunRecord {
-    begun: Begun,
+    begun: StartedRun,
     since_ms: i64,
 }
 
 /// Records the steps that a run is about to execute on this host.
-pub fn begin(store: &Store, begun: Begun) -> Result<(), Error> {
+pub fn begin(store: &Store, begun: StartedRun) -> Result<(), Error> {
     store.write(BEGUN, &RunRecord { begun, since_ms: clock::now_ms() })
 }
 
@@ -76,7 +76,7 @@ mod tests {
         let store = Store::new(&directory);
         assert_eq!(look(&store).unwrap(), Progress::default());
         let steps = ["names/a/configure", "agent/a/run", "vip/a/run"].map(str::to_owned).to_vec();
-        let begun = Begun { run: "one".into(), generation: 2, steps: steps.clone(), ..Begun::default() };
+        let begun = StartedRun { run: "one".into(), generation: 2, steps: steps.clone(), ..StartedRun::default() };
         begin(&store, begun.clone()).unwrap();
         for (run, step, outcome) in [
             ("one", "names/a/configure", Outcome::Done),

@@ -23,7 +23,7 @@ pub const SEEN: &str = "/run/quorate-mount/seen.json";
 pub const ATTEMPT: &str = "/run/quorate-mount/attempt.json";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct WriteFacts {
+pub struct MountStatus {
     /// When the probe round ended.
     pub at: Duration,
     /// Why nothing can be written.
@@ -92,7 +92,7 @@ pub fn probe() -> ProbeResult {
 }
 
 /// `export` is the source of an NFS mount.
-fn judge(seen: Option<WriteFacts>, now: Duration, export: Option<String>) -> ProbeResult {
+fn judge(seen: Option<MountStatus>, now: Duration, export: Option<String>) -> ProbeResult {
     let Some(seen) = seen else { return ProbeResult::bad(Note::new("mount-missing")) };
     let silent = now.saturating_sub(seen.at);
     if silent > ROUND + PATIENCE {
@@ -118,21 +118,21 @@ mod tests {
     #[test]
     fn only_a_recent_write_counts() {
         let well =
-            WriteFacts { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], ..WriteFacts::default() };
-        let judged = |seen: &WriteFacts, now: u64| {
+            MountStatus { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], ..MountStatus::default() };
+        let judged = |seen: &MountStatus, now: u64| {
             let result = judge(Some(seen.clone()), Duration::from_secs(now), None);
             result.note.map_or_else(|| result.readings[BEHIND].clone(), |note| note.to_string())
         };
         assert_eq!(judged(&well, 102), "b");
         assert_eq!(judged(&well, 104), "mount-hangs seconds=4");
-        assert_eq!(judged(&WriteFacts { failure: Some(Note::new("mount-fails")), ..well }, 100), "mount-fails");
+        assert_eq!(judged(&MountStatus { failure: Some(Note::new("mount-fails")), ..well }, 100), "mount-fails");
     }
 
     #[test]
     fn a_hung_or_filling_export_is_reported() {
         let said = |free: u64, now: u64| {
             let disk = Some(Disk { size: 100 << 30, free, ..Disk::default() });
-            let seen = WriteFacts { at: Duration::from_secs(100), disk, ..WriteFacts::default() };
+            let seen = MountStatus { at: Duration::from_secs(100), disk, ..MountStatus::default() };
             let result = judge(Some(seen), Duration::from_secs(now), Some("nas:/data".to_owned()));
             (result.ok, result.note.map(|note| note.code).unwrap_or_default())
         };

@@ -181,7 +181,7 @@ impl Store {
     }
 
     /// Records a pending restart or reload before a file changes. A restart takes precedence over a reload.
-    pub fn owe(&self, unit: &str, effect: UnitEffect) -> Result<(), Error> {
+    pub fn add_pending_effect(&self, unit: &str, effect: UnitEffect) -> Result<(), Error> {
         let _turn = self.turn();
         let mut debts = self.debts()?;
         let owed = debts.entry(unit.to_owned()).or_insert(effect);
@@ -338,8 +338,8 @@ mod tests {
     #[test]
     fn a_pending_restart_overrides_a_reload_until_cleared() {
         let (dir, store) = store();
-        store.owe("a.service", UnitEffect::Restart).unwrap();
-        store.owe("a.service", UnitEffect::Reload).unwrap();
+        store.add_pending_effect("a.service", UnitEffect::Restart).unwrap();
+        store.add_pending_effect("a.service", UnitEffect::Reload).unwrap();
         assert_eq!(store.debts().unwrap()["a.service"], UnitEffect::Restart);
         store.settle("a.service").unwrap();
         assert!(store.debts().unwrap().is_empty());

@@ -29,7 +29,7 @@ pub fn starting_for(name: &str) -> Duration {
 }
 
 /// Whether a unit has a stop job. It keeps running, unaware of the job, until the units ordered after it have stopped.
-pub fn told_to_stop(name: &str) -> bool {
+pub fn has_stop_job(name: &str) -> bool {
     let jobs = command::run("systemctl", &["list-jobs", "--no-legend", "--full", "--", name], command::SHORT);
     jobs.is_ok_and(|jobs| jobs.stdout.lines().any(|job| job.split_whitespace().nth(2) == Some("stop")))
 }

@@ -24,7 +24,7 @@ pub struct Trust {
 
 impl Trust {
     /// The server side, for the sending agent. The files are read on every call, because certificates are renewed.
-    pub fn giver(&self) -> Result<ServerConnection, Error> {
+    pub fn server_connection(&self) -> Result<ServerConnection, Error> {
         let provider = Arc::new(default_provider());
         let verifier = WebPkiClientVerifier::builder_with_provider(
             Arc::new(self.roots().map_err(damaged)?),

@@ -114,7 +114,7 @@ fn socket_owners() -> HashMap<String, (String, String)> {
                 let name = fs::read_to_string(process.path().join("comm")).unwrap_or_default().trim().to_owned();
                 // Without the PID, an unrelated server would be mistaken for the engine that a component adopts.
                 let pid = process.file_name().to_string_lossy().into_owned();
-                let name = if neighbours::is_another(&process.path()) { format!("{name}[{pid}]") } else { name };
+                let name = if neighbours::is_foreign_server(&process.path()) { format!("{name}[{pid}]") } else { name };
                 let groups = fs::read_to_string(process.path().join("cgroup")).unwrap_or_default();
                 let unit = groups.split(['/', '\n']).rfind(|group| group.ends_with(".service")).unwrap_or_default();
                 owners.insert(inode.to_owned(), (name, unit.to_owned()));

@@ -16,14 +16,14 @@ use host_database::agent;
 use host_system::store::Store;
 use host_system::{Error, history, image, journal, lock, progress, reboot};
 use nix::fcntl::{FcntlArg, fcntl};
-use wire::database::replication::{Ask, Told};
-use wire::etcd::snapshot::{Of, SnapshotReply, SnapshotRequest};
+use wire::database::replication::{AgentReply, AgentRequest};
+use wire::etcd::snapshot::{EtcdInstance, SnapshotReply, SnapshotRequest};
 use wire::history::Topic;
 use wire::maintenance::Drain;
 use wire::message::Hold;
 use wire::{
-    Act, ActResult, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource,
-    STATE_DIR, code, frame,
+    Act, Envelope, HostRecord, LockGrant, LockRequest, Note, Outcome, Probe, Reply, Request, Resource, STATE_DIR,
+    StepResult, code, frame,
 };
 
 use crate::{facts, faults, maintenance, probes, resources, revert, rollback, under_way, validation, withdraw};
@@ -277,7 +277,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         Request::EnginesExport { digest, at } => Reply::EnginesChunk(image::export(&digest, at)?),
         Request::Engines { digest, checksum, size, at, ahead, data } => {
             let (bytes, whole) = if ahead {
-                image::receive_ahead(&digest, &data)
+                image::buffer_chunk(&digest, &data)
             } else {
                 image::receive(store, &digest, &checksum, size, at, &data)
             }?;
@@ -289,7 +289,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         Request::Residue => Reply::Residue(faults::residue(store)?),
         Request::HangUp { token, address } => {
             lock::admit(store, token)?;
-            host_system::network::hang_up(address)?;
+            host_system::network::close_connections_to(address)?;
             Reply::Noted
         }
     })
@@ -298,25 +298,28 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
 fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
     match request {
         SnapshotRequest::Take(of) => {
-            let client =
-                host_etcd::Client::new(&if of == Of::Cluster { host_etcd::own() } else { host_etcd::of_kubernetes() });
+            let client = host_etcd::Client::new(&if of == EtcdInstance::Cluster {
+                host_etcd::own()
+            } else {
+                host_etcd::of_kubernetes()
+            });
             host_etcd::snapshot::take(&client.map_err(|t| Error::Noted(Note::new("snapshot-failed").with("error", t)))?)
         }
         SnapshotRequest::Open { of, name, identity } => host_backup::open_snapshot(of, &name, &identity),
-        SnapshotRequest::OpenAuthorities { name, identity } => host_backup::open_authorities(&name, &identity),
+        SnapshotRequest::OpenAuthorities { name, identity } => host_backup::open_pki(&name, &identity),
         SnapshotRequest::Read { at } => host_etcd::snapshot::read(at),
         SnapshotRequest::Write { at, data } => host_etcd::snapshot::write(at, &data),
-        SnapshotRequest::Drop => host_etcd::snapshot::drop_kept(),
+        SnapshotRequest::Drop => host_etcd::snapshot::remove_staged(),
     }
 }
 
 /// Forwards a query or command about the replicated database to the agent.
-fn database(ask: &Ask) -> Reply {
+fn database(ask: &AgentRequest) -> Reply {
     // A load in progress would lose the server that it writes to.
-    if matches!(ask, Ask::Switchover { .. })
+    if matches!(ask, AgentRequest::Switchover { .. })
         && let Some(what) = host_backup::load_under_way()
     {
-        return Reply::Database(Told::Refused(Note::new("switchover-while-loading").with("what", what)));
+        return Reply::Database(AgentReply::Refused(Note::new("switchover-while-loading").with("what", what)));
     }
     match agent::ask(ask) {
         Ok(reply) => Reply::Database(reply),
@@ -338,7 +341,7 @@ impl Progress {
     }
 }
 
-fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> ActResult {
+fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> StepResult {
     let begun = Instant::now();
     let limit = Duration::from_millis(act.timeout_ms);
     let progress = Arc::new(Progress {
@@ -362,7 +365,7 @@ fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> Ac
         (vec![], Some(Note::new(code::STEP_TIMEOUT).with("seconds", limit.as_secs()).with("doing", doing)))
     });
     let warnings = progress.warnings.lock().unwrap_or_else(PoisonError::into_inner).clone();
-    ActResult { changed, failure, warnings, took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX) }
+    StepResult { changed, failure, warnings, took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX) }
 }
 
 fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {

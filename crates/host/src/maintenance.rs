@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use host_etcd::{Access, Client, Trouble};
+use host_etcd::{Access, Client, EtcdError};
 use host_system::Error;
 use host_system::store::{Store, replace};
 use wire::facts::EtcdMember;
@@ -30,7 +30,7 @@ pub fn note(store: &Store, me: &str, list: &Maintenance) -> Result<(), Error> {
     Ok(())
 }
 
-fn transfer_etcd_leadership(own: &Access, list: &Maintenance) -> Result<(), Trouble> {
+fn transfer_etcd_leadership(own: &Access, list: &Maintenance) -> Result<(), EtcdError> {
     let Ok(client) = Client::new(own) else { return Ok(()) };
     let deadline = Instant::now() + TRANSFER_TIMEOUT;
     let status = client.status(deadline)?;
@@ -38,7 +38,7 @@ fn transfer_etcd_leadership(own: &Access, list: &Maintenance) -> Result<(), Trou
         return Ok(());
     }
     let candidate = candidates(client.members(deadline)?, list).find(|member| is_reachable(own, member));
-    candidate.map_or(Ok(()), |candidate| client.hand_on(&candidate.id, deadline))
+    candidate.map_or(Ok(()), |candidate| client.transfer_leadership(&candidate.id, deadline))
 }
 
 /// The members that may become the leader.

@@ -135,13 +135,13 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         return withdraw::leftover(store, key);
     }
     if let Resource::Touch(touch) = resource {
-        return store.owe(&touch.unit, touch.effect).map(|()| true);
+        return store.add_pending_effect(&touch.unit, touch.effect).map(|()| true);
     }
     // It belongs to the cluster, so this host's manifest does not list it. Its job compares again under its own lock.
     if let Resource::Platform(update) = resource {
         return host_platform::apply(update).map_err(Error::Noted);
     }
-    if resource.is_act() {
+    if resource.is_action() {
         act(resource)?;
         return Ok(true);
     }
@@ -181,15 +181,15 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
     let changes = if let Difference::Differs(changes) = &difference { changes.as_slice() } else { &[] };
     let touched = resource.touched_by(changes);
     for touch in touched {
-        store.owe(&touch.unit, touch.effect)?;
+        store.add_pending_effect(&touch.unit, touch.effect)?;
     }
     if let Resource::File { path, .. } = resource
         && path.starts_with(unit::DIRECTORY)
     {
-        unit::note_change()?;
+        unit::mark_reload_pending()?;
     }
     if matches!(resource, Resource::SqlSchema { .. } | Resource::SqlAccount { .. } | Resource::SqlWriterTable) {
-        piloted::only_primary()?;
+        piloted::require_primary()?;
     }
     match resource {
         Resource::Package { name, image: None, .. } => package::apply(store, cluster, name),
@@ -205,8 +205,8 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         }
         Resource::File { path, content, owner, group, mode, .. } => {
             file::apply(store, cluster, path, content.as_bytes(), owner, group, *mode)?;
-            // Another step may have reloaded systemd since the `note_change` above.
-            if path.starts_with(unit::DIRECTORY) { unit::note_change() } else { Ok(()) }
+            // Another step may have reloaded systemd since the `mark_reload_pending` above.
+            if path.starts_with(unit::DIRECTORY) { unit::mark_reload_pending() } else { Ok(()) }
         }
         Resource::ServerSettings { path, content, .. } => {
             file::apply(store, cluster, path, content.as_bytes(), "root", "root", 0o644)
@@ -313,7 +313,7 @@ fn act(resource: &Resource) -> Result<(), Error> {
             host_database::mariadb::wait_for_login((host, *port), user, password.as_ref())
         }
         Resource::GaleraLead { anew: false, .. } => galera::mark_leader(),
-        Resource::GaleraLead { anew: true, .. } => galera::lead_again(),
+        Resource::GaleraLead { anew: true, .. } => galera::reset_cluster_identity(),
         Resource::Growth(growth) => glusterfs::growth::perform(growth),
         Resource::NewBrick(brick) => glusterfs::brick::prepare(brick),
         Resource::EtcdMember { member, through, change, of_kubernetes: false } => {

@@ -102,7 +102,7 @@ impl Checkpoint {
             }
         }
         files().try_for_each(SavedFile::restore)?;
-        unit::note_change()?;
+        unit::mark_reload_pending()?;
         // Otherwise the next plan would report the restored files as drift.
         store.leave(self.files.keys().map(|key| (key.clone(), String::new())).collect())
     }
@@ -206,7 +206,7 @@ impl<'a> Transaction<'a> {
         let mut saved = save(store, &act.resources)?;
         // After a membership change the previous files no longer describe the group. A wait changes nothing.
         let is_wait = |resource: &Resource| matches!(resource, Resource::Kubernetes(Work::AwaitControlPlane));
-        if act.resources.iter().any(|resource| resource.is_act() && !is_wait(resource)) {
+        if act.resources.iter().any(|resource| resource.is_action() && !is_wait(resource)) {
             return Ok(transaction);
         }
         for resource in &act.resources {
@@ -273,9 +273,9 @@ impl<'a> Transaction<'a> {
         let effect = if restarted { UnitEffect::Restart } else { UnitEffect::Reload };
         // The agent keeps trying to start a piloted unit.
         let Resource::Unit { enabled, .. } = resource else {
-            return if running { store.owe(name, effect) } else { Ok(()) };
+            return if running { store.add_pending_effect(name, effect) } else { Ok(()) };
         };
-        store.owe(name, effect)?;
+        store.add_pending_effect(name, effect)?;
         if !running {
             // An automatic restart in progress has read the new files.
             units::apply(store, cluster, (name, None), *enabled, false)?;

@@ -54,12 +54,13 @@ pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<
     apply(&files).map_err(restore)?;
     let debts = store.debts()?;
     let replaced = former.running.iter().find(|unit| debts.contains_key(**unit));
-    let Some((old, beside)) = replaced.and_then(|unit| Some((*unit, host_service::unit_beside(unit)?))) else {
+    let Some((old, beside)) = replaced.and_then(|unit| Some((*unit, host_service::spare_unit(unit)?))) else {
         return apply(&units).map_err(restore);
     };
     let set = |active| units::apply(store, &part.cluster, (&beside, None), false, active);
     // A temporary instance left by an earlier run may be of another version, so force a restart.
-    let done = store.owe(&beside, UnitEffect::Restart).and_then(|()| set(true)).and_then(|()| apply(&units));
+    let done =
+        store.add_pending_effect(&beside, UnitEffect::Restart).and_then(|()| set(true)).and_then(|()| apply(&units));
     let done = match done {
         Err(error) if is_lock_lost(&error) => return Err(error),
         Err(error) if former.invocations.contains(&systemd::invocation(old)) => {
@@ -79,7 +80,7 @@ pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<
 /// Whether this is a running temporary instance whose main instance is down, so that it is the host's only one.
 fn is_only_instance(name: &str) -> bool {
     let runs = |name: &str| unit::runs(&systemd::unit(name).active);
-    wire::service::stood_in_for(name).is_some_and(|server| runs(name) && !runs(&server))
+    wire::service::main_unit_of_spare(name).is_some_and(|server| runs(name) && !runs(&server))
 }
 
 /// If so, nothing is rolled back: the new lock holder decides what runs.
@@ -93,7 +94,7 @@ fn explained(error: &Error) -> Note {
     match why
         .args
         .get("unit")
-        .and_then(|unit| last_log_lines(&host_service::kept_by(unit).unwrap_or_else(|| unit.clone())))
+        .and_then(|unit| last_log_lines(&host_service::server_unit_of_controller(unit).unwrap_or_else(|| unit.clone())))
     {
         Some(log) => why.with("log", log),
         None => why,
@@ -149,7 +150,7 @@ impl<'a> PreviousState<'a> {
 
     fn roll_back(&self, store: &Store, cluster: &str) -> Result<(), Error> {
         for name in &self.running {
-            store.owe(name, UnitEffect::Restart)?;
+            store.add_pending_effect(name, UnitEffect::Restart)?;
             if !unit::runs(&systemd::unit(name).active) {
                 mariadb::systemctl("stop", name)?;
             }
@@ -160,7 +161,7 @@ impl<'a> PreviousState<'a> {
 
     fn restore_files(&self) -> Result<(), Error> {
         self.files.iter().try_for_each(SavedFile::restore)?;
-        unit::note_change()
+        unit::mark_reload_pending()
     }
 }
 

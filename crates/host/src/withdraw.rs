@@ -24,7 +24,7 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
         let note = wire::Note::new("withdraw-other-cluster").with("cluster", &manifest.cluster).with("asked", cluster);
         return Err(Error::Noted(note));
     }
-    piloted::adopt_unnoted(store, cluster)?;
+    piloted::adopt_unrecorded(store, cluster)?;
     let manifest = store.manifest()?.unwrap_or(manifest);
     let (mut removed, mut kept) = (Vec::new(), Vec::new());
     let shared_files = brick::data().into_iter().chain(host_storage::ganesha::server::data());
@@ -85,7 +85,7 @@ pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
     let entry = store.manifest()?.and_then(|m| m.entries.into_iter().find(|e| e.key == key));
     let Some(entry) = entry else { return Ok(false) };
     if key.strip_prefix("file:").is_some_and(|path| path.starts_with(unit::DIRECTORY)) {
-        unit::note_change()?;
+        unit::mark_reload_pending()?;
     }
     // Without a local server, the worker would never learn that its import has ended.
     if key.strip_prefix("unit:") == Some(mariadb::UNIT) {

@@ -42,7 +42,7 @@ pub struct FilesBackup {
 
 impl Cluster {
     /// The destination that all backups and snapshots share.
-    pub fn backups_to(&self) -> Option<&BackupTo> {
+    pub fn backup_destination(&self) -> Option<&BackupTo> {
         let of_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.to));
         let of_kubernetes = || Some(&self.kubernetes.as_ref()?.backup.as_ref()?.to);
         of_database.or_else(of_kubernetes).or(self.files_backup.as_ref().map(|files| &files.to))
@@ -59,7 +59,7 @@ impl Cluster {
     }
 
     /// The hosts that back up the shared files, in order of preference.
-    pub fn files_makers(&self) -> &[HostName] {
+    pub fn files_backup_hosts(&self) -> &[HostName] {
         let with_database = self.database.as_ref().and_then(|database| Some(&database.backup.as_ref()?.files));
         with_database.or(self.files_backup.as_ref().map(|files| &files.hosts)).map_or(&[], Vec::as_slice)
     }

@@ -97,7 +97,12 @@ pub fn with_successor(text: &str, former: &str, name: &str, address: IpAddr) -> 
 
 /// Copies the successor's entry from `next`, without the role `without`, and inserts it after the host that it
 /// replaces. Returns `None` if the file must be edited manually.
-pub fn with_both(text: &str, next: &str, (former, successor): (&str, &str), without: Option<Role>) -> Option<String> {
+pub fn with_pending_successor(
+    text: &str,
+    next: &str,
+    (former, successor): (&str, &str),
+    without: Option<Role>,
+) -> Option<String> {
     let next = with_replaces_key(next, former, successor, without)?;
     let (named, theirs) = (names(text)?, names(&next)?);
     let place = |named: &[(String, Span)], host: &str| named.iter().position(|(name, _)| name == host);
@@ -289,7 +294,7 @@ spec:
             for (at, former) in ["node1", "node2", "node3"].into_iter().enumerate() {
                 let next = with_successor(&text, former, "node7", address).unwrap().replace("\n    ", "\n      ");
                 for (without, roles) in [(None, 2), (Some(Role::Build), 1)] {
-                    let both = with_both(&text, &next, (former, "node7"), without).unwrap();
+                    let both = with_pending_successor(&text, &next, (former, "node7"), without).unwrap();
                     let file: raw::File = yaml::read(&Source::new(&both).text).unwrap();
                     let new = &file.spec.hosts.value[at + 1];
                     assert_eq!((new.address.value.as_str(), new.roles.value.len()), ("10.88.0.17", roles), "{both}");
@@ -303,7 +308,7 @@ spec:
     fn only_a_replacement_allows_an_even_member_count() {
         let text = crate::preset(crate::Preset::ThreeNode);
         let next = with_successor(text, "node2", "node7", "10.88.0.17".parse().unwrap()).unwrap();
-        let both = with_both(text, &next, ("node2", "node7"), None).unwrap();
+        let both = with_pending_successor(text, &next, ("node2", "node7"), None).unwrap();
         assert_eq!(crate::parse(&both).unwrap().successor(&"node2".into()).unwrap().name.as_str(), "node7");
         for other in ["node7", "node9"] {
             assert_eq!(

@@ -122,7 +122,7 @@ impl Kubernetes {
 
     /// A node's pod subnet with the bridge plugin. It derives from the node's address, so adding or removing other
     /// hosts does not change it.
-    pub fn pods_of(&self, node: IpAddr) -> Option<Ipv4Net> {
+    pub fn pod_subnet(&self, node: IpAddr) -> Option<Ipv4Net> {
         let IpAddr::V4(node) = node else { return None };
         let place = node.to_bits() % (1 << 24u8.checked_sub(self.pods.prefix_len())?);
         Ipv4Net::new(Ipv4Addr::from_bits(self.pods.network().to_bits() + (place << 8)), 24).ok()

@@ -51,7 +51,7 @@ impl Bootstrap {
     /// The name of the TSIG key among the cluster's secrets.
     pub const DNS_KEY: &str = "bootstrap/dns-key";
     /// The name of the upload password among the cluster's secrets.
-    pub const UPLOAD: &str = "bootstrap/upload";
+    pub const UPLOAD_PASSWORD_SECRET: &str = "bootstrap/upload";
 
     pub fn dns_server(&self) -> Option<&DnsServer> {
         self.dns.as_ref()?.server.as_ref()

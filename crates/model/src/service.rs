@@ -263,7 +263,7 @@ impl Service {
     }
 
     /// Whether it is a singleton: one host runs it and the others stand by.
-    pub fn runs_once(&self) -> bool {
+    pub fn is_singleton(&self) -> bool {
         self.run.as_ref().is_some_and(|run| run.once)
     }
 

@@ -268,7 +268,7 @@ pub(crate) fn server_id(address: IpAddr) -> u32 {
 }
 
 /// The default SSH key.
-pub const USUAL_KEY: &str = "~/.ssh/id_ed25519";
+pub const DEFAULT_SSH_KEY: &str = "~/.ssh/id_ed25519";
 
 /// SSH login settings, with all defaults applied.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -308,7 +308,7 @@ impl Eq for OmittedLogin {}
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum SshAuth {
-    /// The default keys, as `ssh` would offer them: [`USUAL_KEY`] and the keys in ssh-agent.
+    /// The default keys, as `ssh` would offer them: [`DEFAULT_SSH_KEY`] and the keys in ssh-agent.
     UsualKeys,
     /// This key and no other; `~/` means the operator's home directory.
     KeyFile(PathBuf),
@@ -398,7 +398,7 @@ pub enum DatabaseMode {
 
 impl DatabaseMode {
     /// Whether a write to any member is replicated to all of them.
-    pub fn written_anywhere(&self) -> bool {
+    pub fn is_multi_primary(&self) -> bool {
         matches!(self, Self::Galera(_))
     }
 }
@@ -567,7 +567,7 @@ impl Cluster {
     /// Groups of failure domain kinds that never occur together on a host, each with an example host; empty unless
     /// there are several groups. `rack` on some hosts and `cabinet` on others may mean the same, so one rack would
     /// count as two.
-    pub fn kinds_apart(&self) -> Vec<(Vec<&str>, &HostName)> {
+    pub fn disjoint_domain_kinds(&self) -> Vec<(Vec<&str>, &HostName)> {
         let mut groups: Vec<(Vec<&str>, &HostName)> = Vec::new();
         for host in self.hosts.iter().filter(|host| !host.failure_domain.is_empty()) {
             let mut kinds: Vec<&str> = host.failure_domain.keys().map(String::as_str).collect();
@@ -623,7 +623,7 @@ impl Cluster {
 
     /// Whether external clients get certificates of the cluster's CA. Programs may then verify them with its root.
     /// Browsers must not trust that root, because it has no name constraints.
-    pub fn is_trusted_outside(&self) -> bool {
+    pub fn has_external_ca_clients(&self) -> bool {
         self.bootstrap.is_some()
             || self.console.as_ref().is_some_and(|console| console.tls.is_none())
             || self.endpoints.iter().any(|e| e.tls.as_ref().is_some_and(|tls| tls.files.is_none()))

@@ -7,7 +7,7 @@ use std::time::Duration;
 use serde::de::DeserializeOwned;
 use ureq::Body;
 use ureq::http::Response;
-use wire::registry::{ANONYMOUS, Digest, GENERATION, Generation, KeeperStatus, STATUS, Service, UPLOADS, Uploads};
+use wire::registry::{ANONYMOUS, DaemonStatus, Digest, GENERATION, Generation, STATUS, Service, UPLOADS, Uploads};
 use wire::{Note, code};
 
 use super::oci::{LONGEST, LONGEST_LIST};
@@ -30,7 +30,7 @@ pub struct Client {
 /// What a host says of itself.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PeerFacts {
-    pub status: KeeperStatus,
+    pub status: DaemonStatus,
     pub generation: Option<Generation>,
 }
 

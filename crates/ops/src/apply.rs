@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use runner::Report;
-use runner::registry::{Survey, Wish};
+use runner::registry::{PushRequest, Survey};
 use serde::Serialize;
 
 use crate::cluster_file::ClusterFile;
@@ -84,7 +84,7 @@ pub async fn apply_from_bundle(
         Some(report) if !report.complete() => return Ok(Outcome::Applied(Box::new(report))),
         Some(report) => report,
     };
-    let survey = registry::activate(session, file, Wish::Bundle { bundle: &bundle, older: false }, None).await?;
+    let survey = registry::activate(session, file, PushRequest::Bundle { bundle: &bundle, older: false }, None).await?;
     if first_part && !survey.is_lost() {
         return apply(session, file, options).await;
     }

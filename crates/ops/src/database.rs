@@ -17,7 +17,7 @@ use runner::transfers::{self, Reporter};
 use serde::Serialize;
 use ssh::Limits;
 use wire::Note;
-use wire::database::replication::{Ask, MemberState, Status};
+use wire::database::replication::{AgentRequest, MemberState, Status};
 
 use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::connect::Required;
@@ -85,7 +85,7 @@ async fn switch_primary(
 ) -> Result<RoleChange, Failure> {
     session.checkpoint()?;
     let (from, to) = session.cancellable(runner::database::successor(cluster, fleet, to)).await??;
-    order(fleet, &from, Ask::Switchover { to: Some(to.0.clone()) }).await?;
+    order(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
     let note = Note::new("db-switching").with("host", &to).with("primary", from);
     session.report(Level::Progress, note.with("seconds", SWITCHOVER_LIMIT.as_secs()));
     let change =
@@ -113,7 +113,7 @@ pub async fn force_failover(session: &Session, file: &ClusterFile, to: Option<&s
     }
     confirm(session, warning).await?;
     require_lost_primary(&cluster, &fleet).await?;
-    order(&fleet, &to, Ask::Force {}).await?;
+    order(&fleet, &to, AgentRequest::Force {}).await?;
     let change = await_primary(&cluster, &fleet, &to, FAILOVER_LIMIT).await?.reported(session, Note::new("db-forced"));
     if record.is_some_and(|record| record.paused) {
         pause::finish_resume(session, &cluster, &fleet).await;
@@ -146,8 +146,8 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     let host = Replicas::new(&cluster, &before).reinit(host)?;
     confirm(session, Note::new("db-reinit-warning").with("host", &host)).await?;
     // Writes would wait for a synchronous replica while it restarts. The clone is safe even if the role cannot move.
-    let _ = session.cancellable(runner::database::relieve(&cluster, &fleet, &host)).await?;
-    order(&fleet, &host, Ask::Rebuild {}).await?;
+    let _ = session.cancellable(runner::database::move_sync_replica(&cluster, &fleet, &host)).await?;
+    order(&fleet, &host, AgentRequest::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
     let copied = |now: &Statuses| Replicas::new(&cluster, now).receives(&host) && instance(now) != instance(&before);
     let (ordered, is_abandoned) = (Instant::now(), AtomicBool::new(false));
@@ -195,7 +195,7 @@ pub(crate) async fn order_switchover(
     to: Option<&str>,
 ) -> Result<(HostName, HostName), Note> {
     let (from, to) = runner::database::successor(cluster, fleet, to).await?;
-    order(fleet, &from, Ask::Switchover { to: Some(to.0.clone()) }).await?;
+    order(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
     Ok((from, to))
 }
 

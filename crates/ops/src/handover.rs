@@ -40,7 +40,7 @@ pub fn require_platform(cluster: &Cluster) -> Result<(), Failure> {
 /// Generates the installer's files and the operator's steps. Changes and writes nothing.
 pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<Prepared, Failure> {
     let (cluster, mut fleet) = (&file.cluster, connect_healthy(session, file).await?);
-    let passwords = runner::status::kept_secrets(&mut fleet).await?.passwords;
+    let passwords = runner::status::stored_secrets(&mut fleet).await?.passwords;
     let changed = secrets::changed_passwords(session, cluster, &passwords);
     if !changed.is_empty() {
         return Err(Failure::failed(Note::new("handover-password-changed").with("names", changed.join(", "))));
@@ -97,7 +97,7 @@ async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet,
 async fn steady_health(cluster: &Cluster, fleet: &mut Fleet) -> Health {
     let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(PATIENCE));
     loop {
-        let kept = runner::status::all_kept(fleet, status::PROBES).await;
+        let kept = runner::status::stored_records(fleet, status::PROBES).await;
         let (health, reports) =
             runner::status::status_with_reports(cluster, fleet, kept, &mut None, status::PROBES).await;
         let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && fleet.absent.is_empty();

@@ -61,7 +61,7 @@ async fn issue(
     group: &str,
     days: i64,
 ) -> Result<(Secret, String), Failure> {
-    let (secrets, user) = (runner::status::kept_secrets(fleet).await?, format!("quorate:{user}"));
+    let (secrets, user) = (runner::status::stored_secrets(fleet).await?, format!("quorate:{user}"));
     let holder = Holder { days, ..Holder::client(&user, Some(group)) };
     let (issued, ca) = authorities::client(&secrets, holder, OffsetDateTime::now_utc()).map_err(Failure::failed)?;
     let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem| STANDARD.encode(pem));

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use model::{Cluster, HostName};
 use runner::Fleet;
-use runner::lock::{Held, obtainable};
+use runner::lock::{RunLockGuard, require_reachable_majority};
 use wire::{Note, code};
 
 use crate::failure::Failure;
@@ -49,10 +49,16 @@ impl Session {
         }
     }
 
-    async fn take_lock(&self, cluster: &Cluster, fleet: Fleet, name: &'static str) -> Result<Option<Held>, Failure> {
+    async fn take_lock(
+        &self,
+        cluster: &Cluster,
+        fleet: Fleet,
+        name: &'static str,
+    ) -> Result<Option<RunLockGuard>, Failure> {
         let mut answering = fleet.clone();
         let mut facts = runner::observe::facts(cluster, &mut answering, FACTS_LIMIT, |_| vec![]).await.facts;
-        let needs_slow_hosts = obtainable(cluster, &answering).is_err() && obtainable(cluster, &fleet).is_ok();
+        let needs_slow_hosts = require_reachable_majority(cluster, &answering).is_err()
+            && require_reachable_majority(cluster, &fleet).is_ok();
         if needs_slow_hosts && self.if_locked != IfLocked::Proceed {
             self.checkpoint()?;
             let limit = runner::observe::FACTS_LIMIT;
@@ -61,7 +67,9 @@ impl Session {
             facts = runner::observe::facts(cluster, &mut answering, limit, |_| vec![]).await.facts;
         }
         self.checkpoint()?;
-        match Held::take(cluster, &answering, &facts, self.settings.lock_holder(), runner::unique::name(name)).await {
+        match RunLockGuard::take(cluster, &answering, &facts, self.settings.lock_holder(), runner::unique::name(name))
+            .await
+        {
             Ok(lock) => Ok(Some(lock)),
             Err(refusal) => {
                 self.report(Level::Warning, bypass(cluster, &answering.absent, refusal, self.if_locked)?);

@@ -149,7 +149,7 @@ fn preview(cluster: &Cluster, hosts: &[HostName], outage: &Outage) -> Preview {
         preview.add(Level::Caution, about(Note::new("maintenance-only-copy"), &only_copies));
     }
     // Its lease controller first gives the lease up, in case another host can take it.
-    let is_stranded = |s: &&Service| s.runs_once() && outage.strands(cluster, &wire::singleton::lead(&s.name));
+    let is_stranded = |s: &&Service| s.is_singleton() && outage.strands(cluster, &wire::singleton::lead(&s.name));
     let singletons = cluster.services.iter().filter(is_stranded);
     preview.add_cautions(singletons.map(|s| Note::new("maintenance-singleton-restarts").with("service", &s.name)));
     preview.add_cautions(backups_stop(cluster, hosts));
@@ -182,7 +182,7 @@ async fn hand_over(
         return Err(why.into());
     }
     if let Some((host, roles)) =
-        maintenance::until_free(cluster, fleet, hosts, &before, accepted, HANDOVER_LIMIT).await.pop_first()
+        maintenance::wait_for_handover(cluster, fleet, hosts, &before, accepted, HANDOVER_LIMIT).await.pop_first()
     {
         let note =
             Note::new("maintenance-still-leads").with("host", host).with("leads", Vec::from_iter(roles).join(", "));
@@ -303,7 +303,7 @@ fn warn_of_backups(session: &Session, cluster: &Cluster, stopped: &[HostName]) {
 
 /// No capability needs the backups, so no refusal mentions them.
 fn backups_stop(cluster: &Cluster, stopped: &[HostName]) -> Option<Note> {
-    let Some(BackupTo::Directory { host, .. }) = cluster.backups_to() else { return None };
+    let Some(BackupTo::Directory { host, .. }) = cluster.backup_destination() else { return None };
     stopped.contains(host).then(|| Note::new("stop-has-backups").with("host", host))
 }
 

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use model::{Cluster, Host, HostName};
-use planner::preflight::{self, Finding, Room, Severity};
+use planner::preflight::{self, Finding, ImageSpace, Severity};
 use runner::engines::{self, Source};
 use runner::{ApplyOptions, Fleet};
 use secret::Secret;
@@ -26,8 +26,11 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
     let (loaded, mut fleet) = inputs::load(session, file, &options, &Mode::default()).await?;
     let ApplyOptions { mut cluster, engines: source, passwords, .. } = loaded;
     let files = engines::files(source.as_ref());
-    let rooms =
-        files.iter().map(|it| Room { digest: &it.image.digest, bytes: it.bytes, architecture: it.image.architecture });
+    let rooms = files.iter().map(|it| ImageSpace {
+        digest: &it.image.digest,
+        bytes: it.bytes,
+        architecture: it.image.architecture,
+    });
     let rooms: Vec<_> = rooms.collect();
     if source.is_none() && runner::status::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
     {
@@ -35,7 +38,7 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
         cluster.engines = Some(model::Engines::Image { paths: vec![], signer: None });
     }
     let cluster = &cluster;
-    let besides = |_: &_| rooms.iter().copied().flat_map(Room::queries).collect();
+    let besides = |_: &_| rooms.iter().copied().flat_map(ImageSpace::queries).collect();
     let (facts, clocks) = ask_hosts(cluster, &mut fleet, &passwords, besides).await;
     let mut findings = preflight::preflight(cluster, &facts, &fleet.absent, &clocks);
     for note in engines::missing(source.as_ref()) {
@@ -50,7 +53,9 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
         state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
     let given: Vec<_> = files.iter().map(|it| &it.image).collect();
     match preflight::select_images(cluster, &facts, remembered, &given) {
-        Ok(images) => findings.extend(images.iter().flat_map(|images| preflight::unsupplied(cluster, &facts, images))),
+        Ok(images) => {
+            findings.extend(images.iter().flat_map(|images| preflight::image_refusals(cluster, &facts, images)))
+        }
         Err(note) => findings.push(Finding { severity: Severity::Error, host: None, note }),
     }
     findings.sort_by_key(|f| f.severity);

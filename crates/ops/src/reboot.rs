@@ -52,7 +52,7 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
         // A reboot ends the maintenance of its host.
         stoppable.retain(|other| other != host);
         let host = std::slice::from_ref(host);
-        runner::maintenance::spare_with(&applied.cluster, host, stoppable.clone(), &mut fleet).await?;
+        runner::maintenance::require_stoppable_with(&applied.cluster, host, stoppable.clone(), &mut fleet).await?;
         if let Some(network) = network.as_ref().filter(|_| !may_recover) {
             if let Some(refusal) = network.refusal(host, &stoppable) {
                 return Err(Failure::failed(Note::new("reboot-pod-network").with_note("why", &refusal)));

@@ -7,9 +7,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use bundle::Bundle;
 use model::Cluster;
 use runner::Fleet;
-use runner::registry::{self as pair, Prepared, Step, Survey, Wish};
+use runner::registry::{self as pair, Prepared, PushRequest, Step, Survey};
 use ssh::Limits;
-use wire::registry::{engine_image, some_of};
+use wire::registry::{abbreviated_list, engine_image};
 use wire::{Architecture, Note};
 
 use crate::cluster_file::ClusterFile;
@@ -30,12 +30,18 @@ pub struct PushOptions {
 /// Uploads a bundle to both hosts, and activates it when both copies are complete.
 pub async fn push(session: &Session, file: &ClusterFile, options: &PushOptions) -> Result<Survey, Failure> {
     let bundle = open_bundle(file, &options.bundle)?;
-    activate(session, file, Wish::Bundle { bundle: &bundle, older: options.allow_older }, options.only.as_deref()).await
+    activate(
+        session,
+        file,
+        PushRequest::Bundle { bundle: &bundle, older: options.allow_older },
+        options.only.as_deref(),
+    )
+    .await
 }
 
 /// Activates the previous bundle again.
 pub async fn roll_back(session: &Session, file: &ClusterFile, only: Option<&str>) -> Result<Survey, Failure> {
-    activate(session, file, Wish::Back, only).await
+    activate(session, file, PushRequest::Back, only).await
 }
 
 /// Moves the endpoint to the standby, or back to the primary.
@@ -66,7 +72,7 @@ fn signer(cluster: &Cluster) -> Option<&str> {
 pub(crate) async fn activate(
     session: &Session,
     file: &ClusterFile,
-    content: Wish<'_, Bundle>,
+    content: PushRequest<'_, Bundle>,
     only: Option<&str>,
 ) -> Result<Survey, Failure> {
     let (cluster, fleet) = connect(session, file, Limits::default()).await?;
@@ -74,7 +80,7 @@ pub(crate) async fn activate(
     if signer(&cluster) != signer(&file.cluster) {
         return Err(Failure::input(Note::new("bootstrap-not-applied")));
     }
-    if let Wish::Bundle { bundle, .. } = &content {
+    if let PushRequest::Bundle { bundle, .. } = &content {
         check_architectures(session, &cluster, &fleet, bundle).await?;
     }
     let prepared = pair::prepare(&cluster, &fleet, content, only).await?;
@@ -84,7 +90,7 @@ pub(crate) async fn activate(
             if let Some(warning) = builder::bundles::dropped_platform(&file.cluster, removed) {
                 session.warn_once(warning);
             }
-            let declined = Note::new("bootstrap-declined").with("names", some_of(removed));
+            let declined = Note::new("bootstrap-declined").with("names", abbreviated_list(removed));
             session.confirm(&preview(&prepared), Question::RemoveContent, declined).await?;
         }
     }
@@ -126,7 +132,7 @@ fn preview(push: &Prepared<'_>) -> Preview {
     let mut preview = Preview::of(Level::Info, note);
     preview.sections.extend(push.is_new.then(|| Section::Content(push.difference.clone())));
     if !push.hides.is_empty() {
-        preview.add(Level::Caution, Note::new("bootstrap-hides").with("names", some_of(&push.hides)));
+        preview.add(Level::Caution, Note::new("bootstrap-hides").with("names", abbreviated_list(&push.hides)));
     }
     preview.add_cautions(
         push.without_uploads.iter().map(|host| Note::new("bootstrap-without-uploads").with("host", host)),

@@ -148,7 +148,7 @@ pub(crate) async fn run(
         report
     };
     let mut report = session.phase(Phase::Run, locked).await?;
-    let explains_resumption = mode.explains_resumption || mode.renew.is_of_authorities();
+    let explains_resumption = mode.explains_resumption || mode.renew.is_ca_rotation();
     if report.declined && session.is_cancelled() {
         if !explains_resumption {
             session.report(Level::Progress, Note::new("apply-stopped-before"));

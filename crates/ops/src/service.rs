@@ -129,7 +129,7 @@ impl Request<'_> {
         self.session.confirm(&shown.preview, question, Note::new("restart-declined")).await?;
         // The answer can take any time, and a singleton may have failed over meanwhile.
         let current = self.plan(fleet).await?;
-        let is_new = |host: &HostName| !self.service.runs_once() && !shown.restart.hosts().contains(host);
+        let is_new = |host: &HostName| !self.service.is_singleton() && !shown.restart.hosts().contains(host);
         let needs_consent = current.restart.outage.is_some() && shown.restart.outage.is_none();
         if needs_consent || current.restart.hosts().iter().any(is_new) {
             return Err(Failure::failed(Note::new("restart-outdated")));

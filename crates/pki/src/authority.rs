@@ -50,7 +50,12 @@ pub fn new_intermediate(cluster: &str, root: &Root, now: OffsetDateTime) -> Resu
 ///
 /// # Errors
 /// As [`new_intermediate`].
-pub fn prolonged(cluster: &str, key: &Secret, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
+pub fn renew_intermediate(
+    cluster: &str,
+    key: &Secret,
+    root: &Root,
+    now: OffsetDateTime,
+) -> Result<Intermediate, Error> {
     intermediate_with(&key_of(key)?, cluster, root, now)
 }
 

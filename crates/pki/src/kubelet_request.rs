@@ -9,7 +9,7 @@ use x509_parser::pem::parse_x509_pem;
 use x509_parser::prelude::FromDer;
 
 /// Whether a PEM request has this node's subject, and no name or address but its own. The signer verifies the signature.
-pub fn names_only(request: &[u8], node: &str, address: IpAddr) -> bool {
+pub fn has_only_own_names(request: &[u8], node: &str, address: IpAddr) -> bool {
     // Other parsers may read text before the block, or further attributes, differently.
     if !request.starts_with(b"-----BEGIN CERTIFICATE REQUEST-----") {
         return false;
@@ -47,7 +47,7 @@ mod tests {
 
     #[test]
     fn a_node_may_request_only_its_own_name_and_address() {
-        let accepts = |request: &str| names_only(request.as_bytes(), "a", [10, 0, 0, 1].into());
+        let accepts = |request: &str| has_only_own_names(request.as_bytes(), "a", [10, 0, 0, 1].into());
         for (user, names, accepted) in [
             ("system:node:a", "a 10.0.0.1", true),
             ("system:node:a", "10.0.0.1", true),

@@ -7,7 +7,7 @@ use rcgen::{DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, KeyPair, K
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::encryption::{Keyring, NAME_DIGITS, NAME_PREFIX};
-use wire::resource::Issued;
+use wire::resource::IssuedCertificate;
 
 use crate::authority::{Intermediate, Signer, authority};
 use crate::error::Error;
@@ -72,7 +72,7 @@ pub fn issue(
     holder: Holder<'_>,
     key: Option<&Secret>,
     now: OffsetDateTime,
-) -> Result<Issued, Error> {
+) -> Result<IssuedCertificate, Error> {
     let mut usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
     usages.extend((!holder.subjects.is_empty()).then_some(ExtendedKeyUsagePurpose::ServerAuth));
     issue_with_usages(by, holder, usages, key, now)
@@ -82,7 +82,7 @@ pub fn issue(
 ///
 /// # Errors
 /// As [`issue`].
-pub fn issue_serving(by: &Intermediate, holder: Holder<'_>, now: OffsetDateTime) -> Result<Issued, Error> {
+pub fn issue_serving(by: &Intermediate, holder: Holder<'_>, now: OffsetDateTime) -> Result<IssuedCertificate, Error> {
     issue_with_usages(by, holder, vec![ExtendedKeyUsagePurpose::ServerAuth], None, now)
 }
 
@@ -92,7 +92,7 @@ fn issue_with_usages(
     usages: Vec<ExtendedKeyUsagePurpose>,
     key: Option<&Secret>,
     now: OffsetDateTime,
-) -> Result<Issued, Error> {
+) -> Result<IssuedCertificate, Error> {
     let signer = Signer::load("Kubernetes", &by.certificate, &by.key, now)?;
     let mut params = template::params(holder.user, now, holder.days, Some(signer.until))?;
     // Reset the subject, because Kubernetes treats each organisation in it as a group with permissions.
@@ -107,7 +107,10 @@ fn issue_with_usages(
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     let key = key.and_then(|key| KeyPair::from_pem(key.expose()).ok()).map_or_else(template::key, Ok)?;
-    Ok(Issued { chain: signer.sign("leaf certificate", &params, &key)?, key: Secret::new(key.serialize_pem()) })
+    Ok(IssuedCertificate {
+        chain: signer.sign("leaf certificate", &params, &key)?,
+        key: Secret::new(key.serialize_pem()),
+    })
 }
 
 /// Issues an etcd member's certificate, followed by its CA as [`crate::needs_renewal`] expects.
@@ -119,13 +122,13 @@ pub fn issue_member(
     (common_name, subjects): (&str, &[String]),
     key: Option<&Secret>,
     now: OffsetDateTime,
-) -> Result<Issued, Error> {
+) -> Result<IssuedCertificate, Error> {
     let issued = issue(by, Holder { subjects, ..Holder::client(name::truncate(common_name), None) }, key, now)?;
-    Ok(Issued { chain: issued.chain + crate::first(&by.certificate), ..issued })
+    Ok(IssuedCertificate { chain: issued.chain + crate::first(&by.certificate), ..issued })
 }
 
 /// Finds the CA with this key among the certificates of a PEM text.
-pub fn with_key(authorities: &str, key: &Secret) -> Option<Intermediate> {
+pub fn find_ca_by_key(authorities: &str, key: &Secret) -> Option<Intermediate> {
     let certificate = crate::each(authorities).find(|one| crate::fits(one, key))?;
     Some(Intermediate { certificate: certificate.to_owned(), key: key.clone() })
 }
@@ -150,7 +153,9 @@ mod tests {
         let first = issue(&ca, holder, None, now).unwrap();
         let second = issue(&ca, holder, Some(&first.key), now + time::Duration::days(358)).unwrap();
         assert!(crate::fits(&second.chain, &first.key));
-        let until = |issued: &Issued| valid_until(&format!("{}{}", issued.key.expose(), issued.chain), &ca.certificate);
+        let until = |issued: &IssuedCertificate| {
+            valid_until(&format!("{}{}", issued.key.expose(), issued.chain), &ca.certificate)
+        };
         assert_eq!((until(&second).unwrap() - until(&first).unwrap()).whole_days(), 358);
         assert_eq!(valid_until(&first.chain, &other.certificate), None);
         let blocks = crate::read::blocks(&first.chain).unwrap();

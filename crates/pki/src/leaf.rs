@@ -3,7 +3,7 @@
 use rcgen::{CertificateParams, ExtendedKeyUsagePurpose, IsCa, KeyUsagePurpose};
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
-use wire::resource::Issued;
+use wire::resource::IssuedCertificate;
 
 use crate::authority::{Intermediate, Signer};
 use crate::error::Error;
@@ -21,7 +21,7 @@ pub fn issue(
     common_name: &str,
     subjects: &[String],
     now: OffsetDateTime,
-) -> Result<Issued, Error> {
+) -> Result<IssuedCertificate, Error> {
     // Members of etcd and Galera are servers and clients of one another.
     let both = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
     issue_for(both, intermediate, common_name, subjects, now)
@@ -36,7 +36,7 @@ pub fn issue_server(
     common_name: &str,
     subjects: &[String],
     now: OffsetDateTime,
-) -> Result<Issued, Error> {
+) -> Result<IssuedCertificate, Error> {
     issue_for(vec![ExtendedKeyUsagePurpose::ServerAuth], intermediate, common_name, subjects, now)
 }
 
@@ -51,7 +51,7 @@ fn issue_for(
     common_name: &str,
     subjects: &[String],
     now: OffsetDateTime,
-) -> Result<Issued, Error> {
+) -> Result<IssuedCertificate, Error> {
     let signer = Signer::load("intermediate", &intermediate.certificate, &intermediate.key, now)?;
     let mut params = template::params(name::common_name(common_name)?, now, template::LEAF_DAYS, Some(signer.until))?;
     for subject in subjects {
@@ -77,7 +77,7 @@ pub fn issue_client(
     common_name: &str,
     life: Duration,
     now: OffsetDateTime,
-) -> Result<Issued, Error> {
+) -> Result<IssuedCertificate, Error> {
     let signer = Signer::load("intermediate", &intermediate.certificate, &intermediate.key, now)?;
     let until = now.checked_add(life).map_or(signer.until, |u| u.min(signer.until));
     let mut params = template::params(name::common_name(common_name)?, now, template::LEAF_DAYS, Some(until))?;
@@ -87,10 +87,14 @@ pub fn issue_client(
 }
 
 /// Signs a leaf's parameters for a fresh key.
-fn finish(signer: &Signer, intermediate: &Intermediate, mut params: CertificateParams) -> Result<Issued, Error> {
+fn finish(
+    signer: &Signer,
+    intermediate: &Intermediate,
+    mut params: CertificateParams,
+) -> Result<IssuedCertificate, Error> {
     params.is_ca = IsCa::ExplicitNoCa;
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     let key = template::key()?;
     let leaf = signer.sign("leaf certificate", &params, &key)?;
-    Ok(Issued { chain: leaf + &intermediate.certificate, key: Secret::new(key.serialize_pem()) })
+    Ok(IssuedCertificate { chain: leaf + &intermediate.certificate, key: Secret::new(key.serialize_pem()) })
 }

@@ -18,7 +18,7 @@ mod read;
 mod renewal;
 mod template;
 
-pub use authority::{Intermediate, Root, anchor, new_intermediate, new_root, prolonged};
+pub use authority::{Intermediate, Root, anchor, new_intermediate, new_root, renew_intermediate};
 pub use chain::{client_problems, valid_until};
 pub use error::Error;
 pub use given::{covers, given};

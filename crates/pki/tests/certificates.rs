@@ -16,7 +16,7 @@ use rustls::server::WebPkiClientVerifier;
 use rustls::{ClientConfig, ClientConnection, RootCertStore, ServerConfig, ServerConnection};
 use secret::Secret;
 use time::{Duration, OffsetDateTime};
-use wire::resource::Issued;
+use wire::resource::IssuedCertificate;
 
 const NAME: &str = "node1.demo";
 
@@ -184,13 +184,18 @@ fn a_ca_that_cannot_sign_reports_the_reason() {
     }
 }
 
-fn chain(issued: &Issued) -> (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>) {
+fn chain(issued: &IssuedCertificate) -> (Vec<CertificateDer<'static>>, PrivateKeyDer<'static>) {
     let certificates = CertificateDer::pem_slice_iter(issued.chain.as_bytes()).map(Result::unwrap).collect();
     (certificates, PrivateKeyDer::from_pem_slice(issued.key.expose().as_bytes()).unwrap())
 }
 
 /// Sends one word over mutual TLS, with both sides trusting only the root.
-fn handshake(trusted: &Root, server: &Issued, client: &Issued, name: &str) -> Result<(), Box<dyn std::error::Error>> {
+fn handshake(
+    trusted: &Root,
+    server: &IssuedCertificate,
+    client: &IssuedCertificate,
+    name: &str,
+) -> Result<(), Box<dyn std::error::Error>> {
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_slice(trusted.certificate.as_bytes())?)?;

@@ -15,7 +15,7 @@ pub(crate) const RELIES_ON_MAINTENANCE: &str = "guard-maintenance";
 const RESTORING: &str = "guard-restoring";
 
 /// Whether the cause of a refusal ends by itself, however long that takes.
-pub fn will_end(refusal: &Note) -> bool {
+pub fn clears_by_itself(refusal: &Note) -> bool {
     refusal.code == RESTORING
 }
 
@@ -128,7 +128,7 @@ pub fn witnesses(cluster: &Cluster, disturbed: &[&str]) -> BTreeSet<HostName> {
         }
     }
     let of_member = |probe: &Probe| at_stake(&probe.component) && data_unit(&probe.component).is_some();
-    let is_relevant = |probe: &Probe| of_member(probe) || probe.kind.tells_of_others();
+    let is_relevant = |probe: &Probe| of_member(probe) || probe.kind.affects_other_hosts();
     let relevant_hosts = cluster.hosts.iter().filter(|h| probes(cluster, h).iter().any(is_relevant));
     components::memoized(cluster, || hosts.extend(relevant_hosts.map(|h| h.name.clone())));
     hosts
@@ -165,7 +165,7 @@ pub fn doubts(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Opt
 }
 
 /// Refuses a restart that relies on hosts in maintenance, because the operator may stop those at any time.
-pub fn beside_maintenance(
+pub fn check_maintenance_reliance(
     cluster: &Cluster,
     resting: &[HostName],
     component: &str,
@@ -191,7 +191,7 @@ pub fn without(seen: ClusterReports<'_>, hosts: &[HostName]) -> Result<(), Note>
 }
 
 /// Refuses to shrink a cluster if something that works now would not work on the remaining hosts.
-pub fn shrinks(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
+pub fn check_shrink(seen: ClusterReports<'_>, after: &Cluster) -> Result<(), Note> {
     // Removing any host rotates the CAs, which restarts the members.
     crate::pause::guard(seen, &|_, _| true)?;
     let up = |c: &str, h: &HostName| seen.up(c, h);

@@ -7,8 +7,8 @@ use components::placement::Placement;
 use components::{Capability, Component, Losses, REDUCED_GROUP, Rule, Scope};
 use model::{Cluster, HostName};
 use serde::Serialize;
-use wire::backup::{RESTORE_CUT_OFF, RESTORE_FAILED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
-use wire::{AWAITED, BEHIND, COPY, HOLDS_UP, NOT_JOINED, Note, ProbeReport, code};
+use wire::backup::{RESTORE_FAILED, RESTORE_INTERRUPTED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
+use wire::{AWAITED, BEHIND, BLOCKS_CLUSTER, COPY, NOT_JOINED, Note, ProbeReport, code};
 
 use crate::outage::is_unconfirmed;
 use crate::reached::{Finding, findings};
@@ -222,7 +222,7 @@ pub struct HostHealth {
 
 impl HostHealth {
     /// Whether the host is reachable, and its only notes are about roles yielded for maintenance or a drain.
-    pub fn merely_rests(&self) -> bool {
+    pub fn only_yields_roles(&self) -> bool {
         self.reached && self.notes.iter().all(|note| note.code == MAINTENANCE)
     }
 }
@@ -427,7 +427,7 @@ fn capability(
     notes.extend(lost.map(|what| Note::new("outside-lost").with("what", what)));
     for (host, reports) in seen.reports {
         let counts = |r: &ProbeReport| leaves.iter().any(|(component, of)| *component == r.component && *of == host);
-        if reports.iter().any(|r| r.readings.contains_key(HOLDS_UP) && counts(r)) {
+        if reports.iter().any(|r| r.readings.contains_key(BLOCKS_CLUSTER) && counts(r)) {
             works = false;
             notes.push(Note::new("held-up").with("host", host));
         }
@@ -483,7 +483,7 @@ fn capability(
 /// clients, but use disk space.
 fn restore_remarks(report: &ProbeReport) -> Vec<Note> {
     let kinds = [
-        (RESTORE_CUT_OFF, "restore-left-loading"),
+        (RESTORE_INTERRUPTED, "restore-left-loading"),
         (components::RESTORE_ORPHANS, "restore-left-empty"),
         (RESTORE_REPLACED, "restore-left-replaced"),
         (RESTORE_UNDER_WAY, "restore-under-way"),

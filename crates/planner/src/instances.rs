@@ -104,7 +104,7 @@ pub fn instances(
     let listed = Maintenance::latest(facts.values().map(|facts| facts.maintenance.clone())).hosts;
     let instance = |service: &Service, host: &HostName| {
         let (facts, units) = (facts.get(host), units(seen.cluster, service));
-        let active = service.runs_once() && facts.and_then(|facts| facts.get(&holds_lease(service))) == Some(&true);
+        let active = service.is_singleton() && facts.and_then(|facts| facts.get(&holds_lease(service))) == Some(&true);
         let unit = units.as_ref().map(|units| if active { &units.server } else { &units.enabled });
         let status = facts.zip(unit).and_then(|(facts, unit)| status(facts, unit));
         let state = match status {
@@ -112,7 +112,7 @@ pub fn instances(
             None if unit.is_none() => UnitState::Unmanaged,
             None => UnitState::Unknown,
         };
-        let standby = service.runs_once() && state == UnitState::Running;
+        let standby = service.is_singleton() && state == UnitState::Running;
         let (health, note) = match report(seen, service, host) {
             Some(report) if report.readings.contains_key(AWAITED) => (InstanceHealth::Unknown, None),
             Some(report) if report.ok => (InstanceHealth::Healthy, None),
@@ -126,14 +126,14 @@ pub fn instances(
             health,
             role: if active { Some(SingletonRole::Active) } else { standby.then_some(SingletonRole::Standby) },
             since_ms: status.and_then(|status| status.since_ms),
-            restarts: status.and_then(|status| status.restarts).filter(|_| !service.runs_once()),
+            restarts: status.and_then(|status| status.restarts).filter(|_| !service.is_singleton()),
             maintenance: listed.iter().any(|entry| entry.quiet && entry.host == host.as_str()),
             note,
         }
     };
     let of_service = |service: &Service| {
         let mut all: Vec<_> = service.hosts().iter().map(|host| instance(service, host)).collect();
-        if service.runs_once() {
+        if service.is_singleton() {
             note_missing_active(&mut all);
         }
         all

@@ -10,7 +10,7 @@ use crate::health::ClusterReports;
 pub const NOT_IN_FILE: &str = "preflight-host-left";
 
 /// The note of an unfinished replacement; also the refusal of a file that omits the successor.
-pub const NOT_ENDED: &str = "replacement-not-ended";
+pub const REPLACEMENT_UNFINISHED: &str = "replacement-not-ended";
 
 /// The refusal to remove a host whose successor has not joined yet.
 pub const NOT_JOINED: &str = "node-not-joined";
@@ -99,7 +99,7 @@ pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
         let text = both.as_ref().map_or(applied, |(text, _): &(String, _)| text);
         // A replicated database has at most three hosts, so the successor may have to join it afterwards.
         let beside = |without| {
-            let text = model::edit::with_both(text, next, pair, without)?;
+            let text = model::edit::with_pending_successor(text, next, pair, without)?;
             let cluster = model::parse(&text).ok().filter(|cluster| grows(&before, cluster, &former.name))?;
             Some((text, cluster))
         };
@@ -117,9 +117,10 @@ fn grows(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
 }
 
 /// A note for each unfinished replacement.
-pub fn not_ended(cluster: &Cluster) -> impl Iterator<Item = Note> {
-    let note =
-        |host: &Host| Some(Note::new(NOT_ENDED).with("host", host.replaces.as_ref()?).with("successor", &host.name));
+pub fn unfinished_replacements(cluster: &Cluster) -> impl Iterator<Item = Note> {
+    let note = |host: &Host| {
+        Some(Note::new(REPLACEMENT_UNFINISHED).with("host", host.replaces.as_ref()?).with("successor", &host.name))
+    };
     cluster.hosts.iter().filter_map(note)
 }
 
@@ -165,7 +166,7 @@ mod tests {
         let next =
             GALERA.replace("node1", "node4").replace("0.11", "0.14").replace("node2", "node5").replace("0.12", "0.15");
         let (_, both) = with_successors(GALERA, &next).unwrap();
-        let notes: Vec<_> = not_ended(&both).map(|note| note.to_string()).collect();
+        let notes: Vec<_> = unfinished_replacements(&both).map(|note| note.to_string()).collect();
         let each = |old: u8, new: u8| format!("replacement-not-ended host=node{old} successor=node{new}");
         assert_eq!(notes, [each(1, 4), each(2, 5)]);
     }

@@ -10,7 +10,7 @@ use wire::{Probe, Progress};
 use crate::select::Selection;
 
 /// The previous cluster file, as long as no host has completed this generation.
-pub fn not_left<'p>(
+pub fn previous_if_unfinished<'p>(
     previous: Option<&str>,
     generation: u64,
     mut hosts: impl Iterator<Item = &'p Progress>,

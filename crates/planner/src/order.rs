@@ -24,7 +24,7 @@ fn finish_with_final_steps(steps: &mut [Step]) {
     let is_final = |step: &Step| step.resources.iter().any(|resource| resource.final_step_limit_s().is_some());
     let (last, others): (Vec<_>, Vec<_>) = steps.iter_mut().partition(|step| is_final(step));
     let stops = |step: &Step| step.changes.iter().any(|change| change.kind == ChangeKind::Stop);
-    let is_unfinished = others.iter().any(|it| it.suspends() || (it.clears_the_way() && stops(it)));
+    let is_unfinished = others.iter().any(|it| it.suspends() || (it.needs_replanning() && stops(it)));
     for step in last {
         step.blocked = is_unfinished.then(|| Note::new("platform-next-pass"));
         step.needs = others.iter().map(|other| other.id.clone()).collect();

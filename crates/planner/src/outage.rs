@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use components::{AFFECTED, Capability, Losses, Requirement, Rule, Subject, is_part, requirements};
 use model::{Cluster, HostName};
-use wire::{BY_WAY_OF, Note, code};
+use wire::{Note, TAKEOVER_REQUIRES, code};
 
 use crate::guard::with_dependents;
 use crate::health::ClusterReports;
@@ -136,6 +136,6 @@ pub(crate) fn is_unconfirmed(seen: ClusterReports<'_>, component: &str, host: &H
 /// An asynchronous replica cannot take over while the synchronous one does not work.
 fn can_take_over(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
     let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
-    let mut ways = reports.filter_map(|r| r.readings.get(BY_WAY_OF));
+    let mut ways = reports.filter_map(|r| r.readings.get(TAKEOVER_REQUIRES));
     ways.all(|hosts| hosts.split(',').any(|other| seen.up(component, &other.into())))
 }

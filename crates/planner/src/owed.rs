@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use model::HostName;
 use wire::note::INSTEAD_OF_APPLY;
 use wire::relocation::HostMove;
-use wire::{Begun, Note, Progress};
+use wire::{Note, Progress, StartedRun};
 
 use crate::health::{CapabilityHealth, Health, State};
 
@@ -48,7 +48,7 @@ pub fn instead_of_apply(moves: &[HostMove], hosts: &BTreeMap<HostName, Progress>
 }
 
 /// The note for the latest run, if it is in progress or has left steps unfinished.
-fn unfinished_run(run: &Begun, state_hosts: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Option<Note> {
+fn unfinished_run(run: &StartedRun, state_hosts: &[HostName], hosts: &BTreeMap<HostName, Progress>) -> Option<Note> {
     // A host that lost its helper keeps the lock of a dead run for a while.
     let has_lock = |host: &&HostName| {
         let begun = hosts.get(*host).and_then(|p| p.begun.as_ref());
@@ -73,7 +73,7 @@ fn unfinished_run(run: &Begun, state_hosts: &[HostName], hosts: &BTreeMap<HostNa
 impl Health {
     /// Adds the pending changes. A cluster that differs from its file is degraded even if everything works.
     #[must_use]
-    pub fn owing(mut self, owed: Vec<Note>) -> Self {
+    pub fn with_pending_changes(mut self, owed: Vec<Note>) -> Self {
         // A run in progress will apply them.
         let lacks = owed.iter().any(|n| n.code != UNDER_WAY);
         if lacks {
@@ -98,7 +98,7 @@ impl Health {
     /// During an unfinished change, a lost capability may still serve with the previous file's configuration. `before`
     /// is the health according to that file.
     #[must_use]
-    pub fn or_as_before(mut self, before: &Self) -> Self {
+    pub fn with_previous_file_fallback(mut self, before: &Self) -> Self {
         serve_as_before(&mut self.capabilities, &before.capabilities);
         self.state = self.capabilities.iter().map(|c| c.state).fold(State::Degraded, State::max);
         self
@@ -140,13 +140,13 @@ mod tests {
         assert_eq!((now[0].state, now[0].notes[0].code.as_str()), (State::Degraded, "serves-as-before"));
     }
 
-    fn begun(run: &str, generation: u64, steps: &[&str]) -> Option<Begun> {
+    fn begun(run: &str, generation: u64, steps: &[&str]) -> Option<StartedRun> {
         let steps = steps.iter().map(|s| (*s).to_owned()).collect();
-        Some(Begun { run: run.into(), holder: "root@desk".into(), generation, at_ms: 7, steps, under_way: false })
+        Some(StartedRun { run: run.into(), holder: "root@desk".into(), generation, at_ms: 7, steps, under_way: false })
     }
 
-    fn owed_lines(hosts: &[(&str, Option<u64>, Option<Begun>)]) -> Vec<String> {
-        let progress = |generation: &Option<u64>, begun: &Option<Begun>| Progress {
+    fn owed_lines(hosts: &[(&str, Option<u64>, Option<StartedRun>)]) -> Vec<String> {
+        let progress = |generation: &Option<u64>, begun: &Option<StartedRun>| Progress {
             generation: *generation,
             begun: begun.clone(),
         };
@@ -180,7 +180,7 @@ mod tests {
         let cut_off =
             [("a", Some(2), begun("r", 3, &["vip/a/run"])), ("b", Some(2), begun("r", 3, &[])), ("c", Some(2), None)];
         assert_eq!(owed_lines(&cut_off), ["run-not-ended vip/a/run", "host-older c"]);
-        let locked = |steps: &[&str]| begun("r", 3, steps).map(|b| Begun { under_way: true, ..b });
+        let locked = |steps: &[&str]| begun("r", 3, steps).map(|b| StartedRun { under_way: true, ..b });
         let at_work = [("a", Some(2), locked(&["x"])), ("b", Some(2), locked(&[])), ("untouched", Some(2), None)];
         assert_eq!(owed_lines(&at_work), ["run-under-way "]);
         let dead = [("a", Some(2), locked(&["x"])), ("b", Some(2), begun("r", 3, &["y"]))];

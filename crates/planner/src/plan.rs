@@ -140,23 +140,23 @@ impl Step {
     }
 
     /// Whether the step only prepares further work, which the next pass plans after observing the hosts again.
-    pub fn clears_the_way(&self) -> bool {
+    pub fn needs_replanning(&self) -> bool {
         // The previous version's files can be removed only after this step.
         if self.rolls_back() && self.disturbs {
             return true;
         }
-        if self.is_half() {
+        if self.requires_next_pass() {
             return true;
         }
         // A group reports facts about other components only once it works.
         self.stage == Stage::Run
             && !self.resources.is_empty()
-            && (self.resources.iter().all(Resource::is_act) || self.resources.iter().any(Resource::changes_members))
+            && (self.resources.iter().all(Resource::is_action) || self.resources.iter().any(Resource::changes_members))
     }
 
     /// Whether the step is only half of a change, so the run needs another pass.
-    pub fn is_half(&self) -> bool {
-        self.suspends() || self.resources.iter().any(Resource::is_taken_up_later)
+    pub fn requires_next_pass(&self) -> bool {
+        self.suspends() || self.resources.iter().any(Resource::restarts_in_next_pass)
     }
 
     /// Whether the step causes an outage that lasts until the next pass.

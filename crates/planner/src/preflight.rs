@@ -21,15 +21,15 @@ mod vips;
 mod whole;
 
 pub use backup::no_backups;
-pub use blocks::unended;
-pub use clocks::{outvoted, unsignable};
+pub use blocks::unterminated_blocks;
+pub use clocks::{certificate_clock_errors, outvoted};
 pub use components::Severity;
 pub use forecast::{after_removal, after_restore, needs_absent_hosts, project_removal};
 pub use image_set::{incompatible_images, select_images};
 pub use moved::{relocation_queries, relocation_refusals};
-pub use room::Room;
+pub use room::ImageSpace;
 pub use upgrade::{distrusted, judged as upgrade, of_plan as upgrades, outdated};
-pub use versions::{lacking, of_image, offered, queries as offer, uninstallable, unsupplied};
+pub use versions::{image_refusals, lacking, of_image, offered, queries as offer, uninstallable};
 pub use whole::{applied, refused_on};
 
 use std::collections::BTreeMap;

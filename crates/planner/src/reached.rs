@@ -67,7 +67,7 @@ fn of_sources(seen: ClusterReports<'_>) -> Option<Finding> {
 
 /// A singleton is lost without an active instance. A standby can take over from a lost host only if fencing works.
 fn of_singleton(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
-    if !service.runs_once() {
+    if !service.is_singleton() {
         return None;
     }
     if components::served_by(service, seen.reports).is_none() {

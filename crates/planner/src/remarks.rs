@@ -7,7 +7,7 @@ use model::{BackupTo, Cluster, Host, HostName, Owner};
 use wire::{Facts, Note};
 
 use crate::leave::added;
-use crate::moving::{between, not_left};
+use crate::moving::{between, previous_if_unfinished};
 
 const ADDRESS_MOVES: &str = "plan-address-moves";
 
@@ -51,7 +51,7 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         };
         remarks.push(note.with("service", &was.name));
     }
-    for was in before.services.iter().filter(|service| service.runs_once()) {
+    for was in before.services.iter().filter(|service| service.is_singleton()) {
         remarks.extend(
             after.services.iter().filter(|now| now.name == was.name).flat_map(|now| singleton_remarks(was, now)),
         );
@@ -126,7 +126,7 @@ pub fn backups_move(before: &Cluster, after: &Cluster) -> Option<Note> {
 pub fn still_served(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Note> {
     let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
     let progress = facts.values().map(|f| &f.progress);
-    let former = newest.and_then(|state| not_left(state.previous.as_deref(), state.generation, progress));
+    let former = newest.and_then(|state| previous_if_unfinished(state.previous.as_deref(), state.generation, progress));
     let Some(former) = former else { return vec![] };
     remarks(&former, cluster).into_iter().filter(|note| note.code == ADDRESS_MOVES).collect()
 }
@@ -142,7 +142,7 @@ fn new_members<'a>(before: &Cluster, after: &'a Cluster) -> Vec<&'a str> {
 /// Remarks about changes to a singleton service.
 fn singleton_remarks(was: &model::Service, now: &model::Service) -> Vec<Note> {
     let note = |code| Note::new(code).with("service", &was.name);
-    if !now.runs_once() {
+    if !now.is_singleton() {
         return vec![note("plan-once-ends")];
     }
     let left: Vec<_> = was.hosts().iter().filter(|host| !now.hosts().contains(host)).map(HostName::as_str).collect();
@@ -154,7 +154,7 @@ fn singleton_remarks(was: &model::Service, now: &model::Service) -> Vec<Note> {
 
 /// The host and the directory that backups are kept in.
 fn backups_in(cluster: &Cluster) -> Option<(&HostName, &Path)> {
-    match cluster.backups_to()? {
+    match cluster.backup_destination()? {
         BackupTo::Directory { host, path } => Some((host, path)),
         BackupTo::S3 { .. } => None,
     }

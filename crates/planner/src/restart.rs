@@ -8,7 +8,7 @@ use model::{HostName, Service};
 use wire::text::printable;
 use wire::{Note, Resource, Touch, UnitEffect};
 
-use crate::guard::{self, beside_maintenance};
+use crate::guard::{self, check_maintenance_reliance};
 use crate::health::{ClusterReports, probes};
 use crate::instances::{Instance, InstanceHealth, SingletonRole, UnitState, report, units};
 use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
@@ -122,7 +122,7 @@ fn check_guard(
     for instance in targets {
         guard::guard(ClusterReports { reports: &reports, ..seen }, &leaf, &instance.host)?;
         if is_healthy(instance) {
-            beside_maintenance(seen.cluster, &in_maintenance, &leaf, &instance.host)?;
+            check_maintenance_reliance(seen.cluster, &in_maintenance, &leaf, &instance.host)?;
         }
         for report in reports.get_mut(&instance.host).into_iter().flatten() {
             report.ok |= report.component == leaf;
@@ -139,7 +139,7 @@ fn outage(seen: ClusterReports<'_>, service: &Service, instance: &Instance) -> O
         return None;
     } else if instance.role == Some(SingletonRole::Active) {
         Note::new("restart-outage-singleton")
-    } else if service.runs_once()
+    } else if service.is_singleton()
         || service.spare_port().is_some()
         || requirements(seen.cluster).iter().all(|required| required.rule.holds(Losses::AtOnce, &others))
     {

@@ -49,7 +49,7 @@ pub fn parse_numbers(text: &str) -> Result<Vec<(usize, usize)>, SelectionError> 
 /// rolling change stays sequential when a host in the middle is excluded.
 pub fn select(mut plan: Plan, selection: &Selection) -> Plan {
     let mut inherited: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    let joint = |step: &Step| step.resources.iter().any(Resource::is_joint);
+    let joint = |step: &Step| step.resources.iter().any(Resource::requires_all_hosts);
     if plan.steps.iter().any(|step| joint(step) && !wants(selection, step)) {
         let rest = plan.steps.iter_mut().filter(|step| joint(step));
         rest.for_each(|step| step.blocked = Some(Note::new("growth-selected")));

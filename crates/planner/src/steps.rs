@@ -307,7 +307,7 @@ fn unit_change(changes: &[wire::Change]) -> ChangeKind {
 fn singleton_restarts(step: &Step, memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
     let units = memberships.get(step.component.as_str()).into_iter().flat_map(|m| order::restarted_first(step, m));
     let note = |service| Note::new("plan-once-restarts").with("service", service).with("host", &step.host);
-    units.filter_map(wire::singleton::of_keeper).map(note).collect()
+    units.filter_map(wire::singleton::service_of_lease_controller).map(note).collect()
 }
 
 /// Remarks for restarts of the member that clients are connected to.

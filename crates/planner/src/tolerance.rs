@@ -56,7 +56,7 @@ pub fn of_plan(before: &Cluster, after: &Cluster, plan: &Plan) -> Vec<Note> {
 }
 
 /// The permanent losses of tolerance that this change causes in a healthy cluster.
-pub fn lost_for_good(before: &Cluster, after: &Cluster) -> Vec<Note> {
+pub fn permanent_losses(before: &Cluster, after: &Cluster) -> Vec<Note> {
     // The additional hosts of a replacement were never meant to count.
     if before.hosts.iter().any(|host| host.replaces.as_ref().is_some_and(|former| after.host(former).is_none())) {
         return vec![];

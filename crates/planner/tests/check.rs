@@ -5,7 +5,7 @@ use model::Preset;
 use planner::Plan;
 use planner::check::{Flaw, check};
 use secret::Secret;
-use wire::resource::Issued;
+use wire::resource::IssuedCertificate;
 use wire::{ExternalServer, FactQuery, Probe, ProbeKind, Resource, SqlAuth};
 
 fn index(plan: &Plan, id: &str) -> usize {
@@ -73,7 +73,7 @@ fn secrets() {
     for resource in plan.steps.iter_mut().flat_map(|s| &mut s.resources) {
         match resource {
             Resource::Certificate(c) if c.name == "host" => {
-                c.issued = Some(Issued { chain: String::new(), key: Secret::new("key".to_owned()) });
+                c.issued = Some(IssuedCertificate { chain: String::new(), key: Secret::new("key".to_owned()) });
             }
             Resource::SqlAccount { auth: SqlAuth::Password { value, .. }, .. } => {
                 *value = Some(Secret::new("password".to_owned()));

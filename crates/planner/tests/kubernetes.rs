@@ -604,7 +604,7 @@ fn another_repository_counts_only_once_its_images_are_there() {
             .map(|text| text.contains("new.example.com"))
     };
     assert_eq!(told(&hosts), [false, false]);
-    assert!(plan(&moved, &hosts, &Difference::None).step("containerd/node1/run").unwrap().clears_the_way());
+    assert!(plan(&moved, &hosts, &Difference::None).step("containerd/node1/run").unwrap().needs_replanning());
     has(&mut hosts, "node1").releases[0].repository = "new.example.com/k8s".to_owned();
     assert_eq!(told(&hosts), [true, true]);
 }

@@ -62,7 +62,7 @@ fn differing(world: &World) -> BTreeSet<(String, String)> {
 /// The host and key of each planned resource, without one-time actions, which have no state.
 fn planned(plan: &Plan, units: bool) -> BTreeSet<(String, String)> {
     let all = plan.steps.iter().flat_map(|s| s.resources.iter().map(move |r| (s, r)));
-    all.filter(|(_, r)| !r.is_act() && r.is_unit() == units).map(|(s, r)| (s.host.to_string(), r.key())).collect()
+    all.filter(|(_, r)| !r.is_action() && r.is_unit() == units).map(|(s, r)| (s.host.to_string(), r.key())).collect()
 }
 
 /// The same cluster after every step was carried out.
@@ -107,7 +107,7 @@ proptest! {
     fn every_step_lists_its_changes(world in worlds()) {
         for step in world.plan().steps {
             let keys: Vec<_> = step.changes.iter().map(|c| c.key.clone()).collect();
-            let sent = step.resources.iter().filter(|r| !r.is_act());
+            let sent = step.resources.iter().filter(|r| !r.is_action());
             prop_assert_eq!(keys, sent.map(Resource::key).collect::<Vec<_>>());
             prop_assert!(!world.absent.contains_key(&step.host));
             prop_assert!(step.stage == Stage::Run || !step.disturbs);

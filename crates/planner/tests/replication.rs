@@ -2,7 +2,7 @@
 
 use crate::common::{World, follower, line, owes, stopped};
 use planner::Plan;
-use wire::database::replication::{FOUND_FLAG, Server, Status};
+use wire::database::replication::{BOOTSTRAP_FLAG, Server, Status};
 use wire::facts::ReplicaFacts;
 use wire::{Fact, FactQuery, Resource};
 
@@ -52,7 +52,7 @@ fn one_host_bootstraps_if_all_are_reachable() {
             "replication/node2/run replication-founding-needs-all absent=node3",
         ]
     );
-    assert!(FOUND_FLAG.ends_with("database-found"));
+    assert!(BOOTSTRAP_FLAG.ends_with("database-found"));
 }
 
 #[test]

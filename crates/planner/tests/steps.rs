@@ -532,12 +532,15 @@ fn certificates_are_issued_after_the_clock_is_set() {
 
     // No other host corrects the clock of a time source.
     let ahead = [("node1".into(), -86_400_000), ("node2".into(), 0)].into();
-    let refused = planner::preflight::unsignable(&cluster, &plan, &ahead);
+    let refused = planner::preflight::certificate_clock_errors(&cluster, &plan, &ahead);
     assert_eq!(
         refused.iter().map(|found| found.note.to_string()).collect::<Vec<_>>(),
         ["preflight-clock-behind seconds=86400"]
     );
-    assert_eq!(planner::preflight::unsignable(&cluster, &World::of(cluster.clone(), true).plan(), &ahead), []);
+    assert_eq!(
+        planner::preflight::certificate_clock_errors(&cluster, &World::of(cluster.clone(), true).plan(), &ahead),
+        []
+    );
 }
 
 #[test]

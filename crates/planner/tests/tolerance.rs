@@ -77,7 +77,7 @@ fn a_permanent_loss_of_tolerance_is_announced() {
     let one_gateway = text.replacen("[control, gateway, database]", "[control, database]", 2);
     let [three, one] = [text, &one_gateway].map(|text| model::parse(text).unwrap());
     let notes = |before, after| {
-        planner::tolerance::lost_for_good(before, after).iter().map(ToString::to_string).collect::<Vec<_>>()
+        planner::tolerance::permanent_losses(before, after).iter().map(ToString::to_string).collect::<Vec<_>>()
     };
     assert!(notes(&three, &one).contains(&"plan-tolerance-falls after=0 before=2 capability=ingress".to_owned()));
     assert_eq!([notes(&one, &three), notes(&three, &three)], [[""; 0]; 2]);

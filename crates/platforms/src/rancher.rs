@@ -20,7 +20,7 @@ const STRICT: u32 = 11;
 const NAME: &str = "cattledb";
 
 fn has_galera(cluster: &Cluster) -> bool {
-    cluster.database.as_ref().is_some_and(|database| database.mode.written_anywhere())
+    cluster.database.as_ref().is_some_and(|database| database.mode.is_multi_primary())
 }
 
 /// Why a service that runs Rancher's image is too old for the file's database: by its tag, or else the platform's version.

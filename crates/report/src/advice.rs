@@ -101,7 +101,8 @@ fn has_lost_quorum(group: &ComponentHealth) -> bool {
 
 /// The findings of components and of the platform, except on hosts that only give way to others for maintenance.
 fn findings(health: &Health, texts: &Texts) -> Vec<Advice> {
-    let resting: BTreeSet<_> = health.hosts.iter().filter(|host| host.merely_rests()).map(|host| &host.host).collect();
+    let resting: BTreeSet<_> =
+        health.hosts.iter().filter(|host| host.only_yields_roles()).map(|host| &host.host).collect();
     let of_components = health.components.iter().flat_map(|component| &component.notes);
     let of_platform = health.platform.iter().flat_map(|check| &check.notes);
     let mut listed = BTreeSet::new();

@@ -34,7 +34,7 @@ pub fn of_file(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     warnings
         .extend(cluster.kubernetes_lacks.iter().map(|why| texts.get("note-kubernetes-lacks", &[("why", why.clone())])));
     warnings.extend(doubts(&cluster.doubts, texts));
-    let apart = cluster.kinds_apart();
+    let apart = cluster.disjoint_domain_kinds();
     if !apart.is_empty() {
         let kinds = listed(apart.iter().map(|(kinds, host)| format!("{} ({host})", kinds.join(" + "))));
         warnings.push(texts.get("failure-domain-kinds", &[("kinds", kinds)]));

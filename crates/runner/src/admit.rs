@@ -158,7 +158,8 @@ pub fn require_reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap
         let added = preflight::applied(facts.values()).map(|applied| planner::leave::added(&applied, &options.cluster));
         added.into_iter().flatten().any(|host| fleet.absent.contains_key(&host.name))
     };
-    crate::lock::obtainable(&options.cluster, fleet).or_else(|note| if adds_absent_host() { Ok(()) } else { Err(note) })
+    crate::lock::require_reachable_majority(&options.cluster, fleet)
+        .or_else(|note| if adds_absent_host() { Ok(()) } else { Err(note) })
 }
 
 /// Warnings about faults that no step repairs. A run needs no round trip for them: its final probes report them.

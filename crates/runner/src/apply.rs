@@ -26,7 +26,7 @@ use crate::execute::{Event, Run, StepOutcome};
 use crate::fleet::Fleet;
 use crate::image_copy::ImageCopy;
 use crate::journal::Journal;
-use crate::lock::{Renewer, explain, fence, give_back, granted, next_token, release, require_free};
+use crate::lock::{Renewer, explain, fence, granted, next_token, release, release_partial_grants, require_free};
 use crate::moving::transition_cluster;
 use crate::observe::FACTS_LIMIT;
 pub use crate::options::{ApplyOptions, tell};
@@ -169,11 +169,11 @@ pub(crate) fn require_installable(
         (&kept.secrets.intermediate_certificate, &kept.secrets.next_authority)
             == (&state.secrets.intermediate_certificate, &state.secrets.next_authority)
     };
-    let mut clocks = preflight::unsignable(&options.cluster, plan, &seen.skew_ms);
+    let mut clocks = preflight::certificate_clock_errors(&options.cluster, plan, &seen.skew_ms);
     if clocks.is_empty() && !seen.facts.values().filter_map(|f| f.state.as_ref()).any(known) {
         clocks = preflight::outvoted(&options.cluster, &seen.skew_ms);
     }
-    match [preflight::uninstallable(plan, &seen.facts), preflight::unended(plan), clocks].concat() {
+    match [preflight::uninstallable(plan, &seen.facts), preflight::unterminated_blocks(plan), clocks].concat() {
         none if none.is_empty() => Ok(()),
         refusals => Err(Error::NotReady(refusals)),
     }
@@ -239,7 +239,7 @@ pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<Prepared
     )
     .await;
     if let Err(note) = granted(&keepers, &granted_by) {
-        give_back(&fleet.links, &granted_by, token).await;
+        release_partial_grants(&fleet.links, &granted_by, token).await;
         return Err(explain(&fleet, note).into());
     }
     // Only now: without the lock, an unfinished step could belong to a run that is still active.
@@ -328,7 +328,7 @@ async fn review_locked(
     add_tolerance_remarks(options, &mut plan, fleet_facts);
     // The `plan` command shows this in a table instead.
     if let Some(before) = preflight::applied(fleet_facts.facts.values()).filter(|_| !plan.is_empty()) {
-        plan.remarks.extend(tolerance::lost_for_good(&before, &options.cluster));
+        plan.remarks.extend(tolerance::permanent_losses(&before, &options.cluster));
     }
     let image_copies = review(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
     crate::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
@@ -429,7 +429,7 @@ async fn run_locked(
     let wanted = Settle { unchanged: outcomes.is_empty(), timeout, slow_hosts, touched, moving, untouched };
     let (mut health, settling_retries) = settle(options, fleet, token, wanted).await;
     // If this run is part of a CA rotation, the calling command continues the rotation, so it needs no reminder.
-    if Phase::of(&state.secrets) != Phase::Settled && !options.renew.is_of_authorities() {
+    if Phase::of(&state.secrets) != Phase::Settled && !options.renew.is_ca_rotation() {
         health.remarks.extend(owed(&state));
     }
     if health.state == State::Lost && options.stop.is_cancelled() {

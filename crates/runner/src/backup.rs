@@ -34,15 +34,15 @@ pub fn readers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
 }
 
 /// The hosts that can back up the shared files.
-pub fn makers_of_files(cluster: &Cluster) -> Result<&[HostName], Error> {
-    Some(cluster.files_makers())
+pub fn file_backup_hosts(cluster: &Cluster) -> Result<&[HostName], Error> {
+    Some(cluster.files_backup_hosts())
         .filter(|hosts| !hosts.is_empty())
         .ok_or_else(|| Note::new("files-not-asked-for").into())
 }
 
 /// The kind of work for which [`host_for`] selects a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum For {
+pub enum HostPurpose {
     /// Any reachable backup host.
     Reading,
     /// A host that has the data, preferably not the one that clients write to.
@@ -56,9 +56,9 @@ pub enum For {
 }
 
 /// The host for a piece of work.
-pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result<Link, Error> {
-    if work == For::Files {
-        let makers = makers_of_files(cluster)?;
+pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: HostPurpose) -> Result<Link, Error> {
+    if work == HostPurpose::Files {
+        let makers = file_backup_hosts(cluster)?;
         let hosts = comma_separated(makers.iter());
         let reached = makers.iter().find_map(|maker| fleet.links.get(maker));
         return reached
@@ -67,12 +67,12 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
     }
     let masters = components::backup_masters(cluster);
     let makers = match work {
-        For::Reading => readers(cluster)?,
-        For::Snapshots if !masters.is_empty() => masters.iter().map(|host| host.name.clone()).collect(),
+        HostPurpose::Reading => readers(cluster)?,
+        HostPurpose::Snapshots if !masters.is_empty() => masters.iter().map(|host| host.name.clone()).collect(),
         _ => makers(cluster)?,
     };
     let absent = |fleet: &Fleet| Error::from(no_backup_host_error(cluster, &makers, fleet));
-    if matches!(work, For::Reading | For::Snapshots) {
+    if matches!(work, HostPurpose::Reading | HostPurpose::Snapshots) {
         return makers.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| absent(fleet));
     }
     let answers = fleet.ask_all(QUERY_TIMEOUT, |h| makers.contains(h).then(call::backup_maker)).await;
@@ -90,15 +90,15 @@ pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: For) -> Result
     }
     let names: Vec<String> = makers.iter().map(ToString::to_string).collect();
     let served = choose(&names, &seen);
-    let any_member = cluster.database.as_ref().is_some_and(|d| d.mode.written_anywhere());
+    let any_member = cluster.database.as_ref().is_some_and(|d| d.mode.is_multi_primary());
     let chosen = match work {
-        For::Writing => writable_host(&names, &seen).or_else(|| served.clone().filter(|_| any_member)),
+        HostPurpose::Writing => writable_host(&names, &seen).or_else(|| served.clone().filter(|_| any_member)),
         _ => served.clone(),
     };
     match (chosen.and_then(|c| fleet.links.get(&HostName(c))), served) {
         (Some(link), _) => Ok(link.clone()),
         // A replica accepts no writes, and the primary cannot read the backups.
-        (None, Some(host)) if work == For::Writing => {
+        (None, Some(host)) if work == HostPurpose::Writing => {
             Err(Note::new(code::BACKUP_LOAD_ELSEWHERE).with("host", host).into())
         }
         _ => Err(absent(fleet)),

@@ -13,13 +13,13 @@ use wire::database::replication::{self, Status, Verification};
 use wire::history::{Event, HistoryReply, HistoryRequest, Index};
 use wire::logs::{LogPage, LogRequest};
 use wire::maintenance::{Drain, Maintenance};
-use wire::registry::{Ask, Catalogue, Digest, Generation, Told, Uploads};
+use wire::registry::{BootstrapReply, BootstrapRequest, Catalogue, Digest, Generation, Uploads};
 use wire::state::Revision;
 use wire::{AccessGrant, AccessRequest};
 use wire::{
-    Act, ActResult, BackupReply, BackupRequest, Begun, ClusterState, Comparison, FactQuery, Facts, HostRecord,
-    Injection, LockGrant, LockRequest, Note, Probe, ProbeReport, Reply, Request, Resource, SnapshotReply,
-    SnapshotRequest,
+    Act, BackupReply, BackupRequest, ClusterState, Comparison, FactQuery, Facts, HostRecord, Injection, LockGrant,
+    LockRequest, Note, Probe, ProbeReport, Reply, Request, Resource, SnapshotReply, SnapshotRequest, StartedRun,
+    StepResult,
 };
 
 /// A [`Request`] whose reply has the type `R`. [`Link::call`](crate::link::Link::call) sends it.
@@ -35,7 +35,7 @@ impl<R> Reader<R> {
     /// Fails if the host's agent refused the request, or if the reply is of another type.
     pub(crate) fn read(self, host: &HostName, reply: Reply) -> Result<R, Note> {
         match reply {
-            Reply::Database(replication::Told::Refused(note)) => Err(note),
+            Reply::Database(replication::AgentReply::Refused(note)) => Err(note),
             // The agent is updated by `apply`, whereas the helper is always this binary.
             Reply::Database(_) => self.0(reply).ok_or_else(|| Note::new("host-odd-answer").with("host", host)),
             reply => self.0(reply).ok_or_else(|| Note::new("host-answer").with("host", host)),
@@ -82,10 +82,10 @@ calls! {
 
     pub lock(request: LockRequest): Lock[request] => Lock(grant) -> LockGrant = grant;
     pub store(token: u64, state: Box<ClusterState>): Store { token, state } => Stored;
-    pub begin(token: u64, begun: Begun): Begin { token, begun } => Noted;
-    pub act(act: Act): Act[act] => Acted(result) -> ActResult = result;
+    pub begin(token: u64, begun: StartedRun): Begin { token, begun } => Noted;
+    pub act(act: Act): Act[act] => Acted(result) -> StepResult = result;
     pub revert(token: u64, cluster: String, units: Vec<String>): Revert { token, cluster, units } => Noted;
-    pub hang_up(token: u64, address: IpAddr): HangUp { token, address } => Noted;
+    pub close_connections_to(token: u64, address: IpAddr): HangUp { token, address } => Noted;
     pub addressed(token: u64, generation: u64): Addressed { token, generation } => Noted;
     pub end(token: u64, generation: Option<u64>): End { token, generation } => Noted;
     pub finish(probes: Vec<Probe>, token: u64, generation: Option<u64>): Finish { probes, token, generation }
@@ -110,9 +110,9 @@ calls! {
     pub history_append(event: Event): History[HistoryRequest::Append(event)] => Noted;
     pub history_configure(token: u64, text: Option<String>): History[HistoryRequest::Configure { token, text }] => Noted;
 
-    pub database_status(): Database[replication::Ask::Status {}]
-        => Database(replication::Told::Status(status)) -> Status = *status;
-    pub database_order(order: replication::Ask): Database[order] => Database(replication::Told::Accepted);
+    pub database_status(): Database[replication::AgentRequest::Status {}]
+        => Database(replication::AgentReply::Status(status)) -> Status = *status;
+    pub database_order(order: replication::AgentRequest): Database[order] => Database(replication::AgentReply::Accepted);
     pub pause(pause: Option<wire::database::pause::Pause>): Pause[pause] => Noted;
     pub verify_tables(): VerifyTables => Verified(verification) -> Verification = verification;
     pub inspect_tables(): InspectTables => Verified(verification) -> Verification = verification;
@@ -136,28 +136,28 @@ calls! {
     pub image_put(digest: String, checksum: String, size: u64, at: u64, ahead: bool, data: Vec<u8>):
         Engines { digest, checksum, size, at, ahead, data } => Engines { bytes, whole } -> Received = (bytes, whole);
 
-    pub upload_begin(token: u64, files: Vec<(PathBuf, Digest)>): Upload[wire::upload::Ask::Begin { token, files }]
-        => Upload(wire::upload::Told::Lacking(digests)) -> Vec<Digest> = digests;
+    pub upload_begin(token: u64, files: Vec<(PathBuf, Digest)>): Upload[wire::upload::UploadRequest::Begin { token, files }]
+        => Upload(wire::upload::UploadReply::Lacking(digests)) -> Vec<Digest> = digests;
     pub upload_put(token: u64, digest: Digest, size: u64, at: u64, data: String):
-        Upload[wire::upload::Ask::Put { token, digest, size, at, data }] => Upload(wire::upload::Told::Staged);
-    pub upload_read(path: PathBuf, at: u64): Upload[wire::upload::Ask::Read { path, at }]
-        => Upload(wire::upload::Told::Chunk(data)) -> String = data;
+        Upload[wire::upload::UploadRequest::Put { token, digest, size, at, data }] => Upload(wire::upload::UploadReply::Staged);
+    pub upload_read(path: PathBuf, at: u64): Upload[wire::upload::UploadRequest::Read { path, at }]
+        => Upload(wire::upload::UploadReply::Chunk(data)) -> String = data;
 
-    pub registry_state(): Bootstrap[Ask::Look]
-        => Bootstrap(Told::Holding { generation, newest, uploaded, misses_uploads })
+    pub registry_state(): Bootstrap[BootstrapRequest::Look]
+        => Bootstrap(BootstrapReply::Holding { generation, newest, uploaded, misses_uploads })
         -> RegistryState = RegistryState { generation: generation.map(|it| *it), newest, uploaded, misses_uploads };
-    pub registry_catalogue(digest: Digest): Bootstrap[Ask::Catalogue(digest)]
-        => Bootstrap(Told::Catalogue(catalogue)) -> Catalogue = catalogue;
-    pub registry_uploads(): Bootstrap[Ask::Uploads] => Bootstrap(Told::Uploads(uploads)) -> Uploads = uploads;
-    pub registry_lacks(blobs: Blobs): Bootstrap[Ask::Lacks(blobs)] => Bootstrap(Told::Lacking(blobs)) -> Blobs = blobs;
-    pub registry_put(digest: Digest, size: u64, at: u64, data: Vec<u8>): Bootstrap[Ask::Put { digest, size, at, data }]
-        => Bootstrap(Told::Has { bytes, whole }) -> Received = (bytes, whole);
-    pub registry_borrow(blobs: Blobs): Bootstrap[Ask::Borrow(blobs)] => Bootstrap(Told::Done);
-    pub registry_stage(generation: Generation): Bootstrap[Ask::Stage(generation)] => Bootstrap(Told::Done);
-    pub registry_flip(generation: Generation): Bootstrap[Ask::Flip(generation)] => Bootstrap(Told::Done);
-    pub registry_pushed(number: u64): Bootstrap[Ask::Pushed(number)] => Bootstrap(Told::Done);
-    pub registry_verify(): Bootstrap[Ask::Verify] => Bootstrap(Told::Damaged(names)) -> Vec<String> = names;
-    pub registry_order(host: Option<String>): Bootstrap[Ask::Order(host)] => Bootstrap(Told::Done);
+    pub registry_catalogue(digest: Digest): Bootstrap[BootstrapRequest::Catalogue(digest)]
+        => Bootstrap(BootstrapReply::Catalogue(catalogue)) -> Catalogue = catalogue;
+    pub registry_uploads(): Bootstrap[BootstrapRequest::Uploads] => Bootstrap(BootstrapReply::Uploads(uploads)) -> Uploads = uploads;
+    pub registry_lacks(blobs: Blobs): Bootstrap[BootstrapRequest::Lacks(blobs)] => Bootstrap(BootstrapReply::Lacking(blobs)) -> Blobs = blobs;
+    pub registry_put(digest: Digest, size: u64, at: u64, data: Vec<u8>): Bootstrap[BootstrapRequest::Put { digest, size, at, data }]
+        => Bootstrap(BootstrapReply::Has { bytes, whole }) -> Received = (bytes, whole);
+    pub registry_borrow(blobs: Blobs): Bootstrap[BootstrapRequest::Borrow(blobs)] => Bootstrap(BootstrapReply::Done);
+    pub registry_stage(generation: Generation): Bootstrap[BootstrapRequest::Stage(generation)] => Bootstrap(BootstrapReply::Done);
+    pub registry_flip(generation: Generation): Bootstrap[BootstrapRequest::Flip(generation)] => Bootstrap(BootstrapReply::Done);
+    pub registry_pushed(number: u64): Bootstrap[BootstrapRequest::Pushed(number)] => Bootstrap(BootstrapReply::Done);
+    pub registry_verify(): Bootstrap[BootstrapRequest::Verify] => Bootstrap(BootstrapReply::Damaged(names)) -> Vec<String> = names;
+    pub registry_order(host: Option<String>): Bootstrap[BootstrapRequest::Order(host)] => Bootstrap(BootstrapReply::Done);
 }
 
 /// See [`Request::Facts`]. A reply is accepted only if it answers every query, which [`Facts::get`] relies on.
@@ -178,7 +178,7 @@ pub type Received = (u64, bool);
 /// A number of bytes for each blob.
 pub type Blobs = BTreeMap<Digest, u64>;
 
-/// The fields of [`Told::Holding`].
+/// The fields of [`BootstrapReply::Holding`].
 #[derive(Default)]
 pub struct RegistryState {
     pub generation: Option<Generation>,
@@ -201,9 +201,9 @@ mod tests {
         assert_eq!(residue().request, Request::Residue);
         assert_eq!(read(residue(), Reply::Residue(vec![])), Ok(vec![]));
         assert_eq!(read(residue(), Reply::Noted).err(), unexpected);
-        assert_eq!(read(registry_verify(), Reply::Bootstrap(Told::Done)).err(), unexpected);
+        assert_eq!(read(registry_verify(), Reply::Bootstrap(BootstrapReply::Done)).err(), unexpected);
 
-        let refusal = Reply::Database(replication::Told::Refused(Note::new("agent-starting")));
+        let refusal = Reply::Database(replication::AgentReply::Refused(Note::new("agent-starting")));
         assert_eq!(read(database_status(), refusal), Err(Note::new("agent-starting")));
 
         assert!(read(facts(vec![]), Reply::Facts(Box::default())).is_ok());

@@ -28,7 +28,7 @@ impl Changes {
 
 /// The run lock, the history, caches, temporary files and routine log shipping do not count as changes.
 pub(crate) fn is_read_only(request: &Request) -> bool {
-    use registry::Ask::{Catalogue, Look, Uploads};
+    use registry::BootstrapRequest::{Catalogue, Look, Uploads};
     match request {
         Request::Facts { .. }
         | Request::Observe { .. }
@@ -49,7 +49,7 @@ pub(crate) fn is_read_only(request: &Request) -> bool {
         | Request::EnginesHeld { .. }
         | Request::EnginesExport { .. }
         | Request::Engines { ahead: true, .. }
-        | Request::Database(replication::Ask::Status {})
+        | Request::Database(replication::AgentRequest::Status {})
         | Request::Import(ImportRequest::Status | ImportRequest::Check { .. })
         | Request::Bootstrap(Look | Catalogue(_) | Uploads)
         | Request::Backup(

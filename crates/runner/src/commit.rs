@@ -5,7 +5,7 @@ use std::path::Path;
 
 use components::authorities;
 use model::{Cluster, HostName};
-use planner::leave::not_ended;
+use planner::leave::unfinished_replacements;
 use planner::preflight::applied;
 use time::OffsetDateTime;
 use wire::state::Author;
@@ -15,7 +15,7 @@ use crate::fleet::Fleet;
 use crate::journal::write_private;
 use crate::moving::names_at_former;
 use crate::options::{ApplyOptions, tell};
-use crate::renew::{Renew, owed, prolong, renew};
+use crate::renew::{Renew, owed, renew, renew_intermediates};
 use crate::state::{Memory, Relation, is_equivalent, latest, relate};
 use crate::{Error, image_choice, keyring, observe, outside, secrets};
 
@@ -65,7 +65,7 @@ pub fn based_on(
     said: Option<u64>,
 ) -> Result<Option<u64>, Error> {
     remember_if_current(directory, text, latest(facts).as_ref());
-    let replacing = applied(facts.values()).is_some_and(|applied| not_ended(&applied).next().is_some());
+    let replacing = applied(facts.values()).is_some_and(|applied| unfinished_replacements(&applied).next().is_some());
     let states = facts.values().filter_map(|f| f.state.as_ref());
     let before = states
         .max_by_key(|state| state.generation)
@@ -136,13 +136,13 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
         // The cluster's backup identity derives from the current CA, so it is recorded before that CA is replaced.
         secrets::complete(&options.cluster, &mut state.secrets, &options.passwords);
         let find_root = |certificate: &str| keyring::root(&options.directory, certificate);
-        notes.extend(prolong(&options.cluster.name, &mut state.secrets, find_root, now));
+        notes.extend(renew_intermediates(&options.cluster.name, &mut state.secrets, find_root, now));
         root = renew(&options.cluster, &mut state.secrets, &options.renew, find_root, now)?;
         // Only a root that is generated after their loss is unknown to the lost hosts.
         if root.is_some() {
             state.lost.clear();
         }
-        if !options.renew.is_of_authorities() {
+        if !options.renew.is_ca_rotation() {
             // A pending rotation replaces the root key anyway.
             let outdated = || keyring::outdated_root(&options.directory, &state.secrets.root_certificate);
             notes.extend(owed(&state).or_else(outdated));
@@ -175,7 +175,7 @@ pub async fn commit(
         // Save the key before any host trusts the root: without the key, the intermediate could not be renewed.
         let outside = state.secrets.outside.as_ref().filter(|outside| !outside.ends).map(|it| it.root.as_str());
         options.changes.record();
-        tell(options, keyring::keep_root(&options.directory, &root, outside, OffsetDateTime::now_utc())?);
+        tell(options, keyring::save_root(&options.directory, &root, outside, OffsetDateTime::now_utc())?);
     }
     let missing = keepers
         .iter()
@@ -185,7 +185,7 @@ pub async fn commit(
     }
     if let Some(backup) = &state.secrets.backup {
         // Backups survive the loss of all hosts only if their key does too.
-        tell(options, keyring::keep_backup_key(&options.directory, backup, OffsetDateTime::now_utc())?);
+        tell(options, keyring::save_backup_key(&options.directory, backup, OffsetDateTime::now_utc())?);
     }
     remember(&options.directory, state.generation)?;
     let outside_root = outside::issuer(&state.secrets).map(|outside| outside.root.as_str());

@@ -6,7 +6,9 @@ use std::time::{Duration, Instant};
 use components::{Capability, Replicas};
 use model::{Cluster, DatabaseMode, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth};
-use wire::database::replication::{Ask, MemberState, NEEDED, RELIEF, Status, Verification};
+use wire::database::replication::{
+    AgentRequest, MemberState, STOP_REFUSALS, SYNC_HANDOVER_TIMEOUT, Status, Verification,
+};
 use wire::transfer::{Kind, PROGRESS_PREFIX};
 use wire::{FactQuery, Facts, Note};
 
@@ -138,7 +140,9 @@ pub async fn successor(cluster: &Cluster, fleet: &Fleet, to: Option<&str>) -> Re
 /// Waits until the primary has a synchronous replica again, which takes a second after a switchover. Returns `false` on
 /// timeout.
 pub async fn until_synchronous(cluster: &Cluster, fleet: &Fleet) -> bool {
-    until(cluster, fleet, RELIEF, |replies| replies.values().any(|s| has_sync_replica(s) == Some(true))).await.is_some()
+    until(cluster, fleet, SYNC_HANDOVER_TIMEOUT, |replies| replies.values().any(|s| has_sync_replica(s) == Some(true)))
+        .await
+        .is_some()
 }
 
 /// Whether this primary has a synchronous replica. `None` if the member is not the primary.
@@ -153,21 +157,21 @@ pub(crate) async fn primary_lacks_sync_replica(cluster: &Cluster, fleet: &Fleet)
 }
 
 /// Sends an order to one host's agent. Returns when the order is accepted, not when it is complete.
-pub async fn order(fleet: &Fleet, host: &HostName, ask: Ask) -> Result<(), Note> {
+pub async fn order(fleet: &Fleet, host: &HostName, ask: AgentRequest) -> Result<(), Note> {
     let link = fleet.links.get(host).ok_or_else(|| Note::new("db-host-silent").with("host", host))?;
     link.call(call::database_order(ask), AGENT_TIMEOUT).await
 }
 
 /// If this host is the synchronous replica, moves that role to another replica, provided that there is one.
-pub async fn relieve(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Result<(), Note> {
+pub async fn move_sync_replica(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Result<(), Note> {
     let begun = Instant::now();
     let mut last = None;
     loop {
-        let Err(why) = order(fleet, host, Ask::Rest {}).await else { return Ok(()) };
-        last = Some(why).filter(|why| NEEDED.contains(&why.code.as_str())).or(last);
+        let Err(why) = order(fleet, host, AgentRequest::Rest {}).await else { return Ok(()) };
+        last = Some(why).filter(|why| STOP_REFUSALS.contains(&why.code.as_str())).or(last);
         // The host is lost, or has no replicated database.
         let Some(why) = &last else { return Ok(()) };
-        if begun.elapsed() >= RELIEF {
+        if begun.elapsed() >= SYNC_HANDOVER_TIMEOUT {
             let (replies, _) = statuses(cluster, fleet).await;
             let has_other_primary =
                 replies.iter().any(|(other, status)| other != host && status.state == MemberState::Primary);

@@ -6,7 +6,7 @@ use model::{Cluster, HostName};
 use wire::LockRequest;
 
 use crate::fleet::{Fleet, Replies, successes};
-use crate::lock::{Renewer, fence, give_back, granted, next_token, release, require_free};
+use crate::lock::{Renewer, fence, granted, next_token, release, release_partial_grants, require_free};
 use crate::state::keepers;
 use crate::{Error, call, observe};
 
@@ -48,7 +48,7 @@ pub async fn destroy(
         .await;
     let granted_by = successes(answers);
     if let Err(note) = granted(&keepers, &granted_by) {
-        give_back(&fleet.links, &granted_by, token).await;
+        release_partial_grants(&fleet.links, &granted_by, token).await;
         return Err(crate::lock::explain(fleet, note).into());
     }
     fence(&fleet.links, &granted_by, token).await;

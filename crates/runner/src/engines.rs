@@ -135,7 +135,7 @@ fn without_file<'a>(images: Option<&'a ImageSet>, source: Option<&Source>) -> Ve
 }
 
 /// Provides `hosts` with the cluster's engine image before anything depends on them.
-pub async fn equip(
+pub async fn provide_images(
     fleet: &mut Fleet,
     hosts: &[HostName],
     source: Option<&Source>,

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
-use planner::guard::{doubts, guard, while_waiting, will_end, witnesses};
+use planner::guard::{clears_by_itself, doubts, guard, while_waiting, witnesses};
 use planner::health::{ClusterReports, probes};
 use planner::slow::SlowHosts;
 use planner::{Plan, Step};
@@ -280,7 +280,7 @@ async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result
                 }
                 _ => return Ok(()),
             },
-            Err(note) if !will_end(&note) && (overdue || is_due_to_absent_hosts(&note, &absent)) => {
+            Err(note) if !clears_by_itself(&note) && (overdue || is_due_to_absent_hosts(&note, &absent)) => {
                 return Err(note);
             }
             Err(note) => run.report_waiting(step, while_waiting(note), &mut last_reason),

@@ -107,12 +107,12 @@ impl Fleet {
         call: impl Fn(&HostName) -> Option<Call<R>>,
     ) -> Replies<R> {
         let answers = ask(&self.links, limit, call).await;
-        self.miss(&answers);
+        self.mark_disconnected(&answers);
         answers
     }
 
     /// A host that did not answer is absent from now on.
-    pub fn miss<R>(&mut self, answers: &Replies<R>) {
+    pub fn mark_disconnected<R>(&mut self, answers: &Replies<R>) {
         for (host, answer) in answers {
             if let Err(note) = answer
                 && note.is_disconnect()
@@ -125,7 +125,7 @@ impl Fleet {
 
     /// Returns the successful results. A host with any error is absent from now on.
     pub(crate) fn require<R>(&mut self, replies: Replies<R>) -> BTreeMap<HostName, R> {
-        self.miss(&replies);
+        self.mark_disconnected(&replies);
         for (host, note) in replies.iter().filter_map(|(host, reply)| Some((host, reply.as_ref().err()?))) {
             self.links.remove(host);
             self.absent.entry(host.clone()).or_insert_with(|| note.clone());

@@ -40,7 +40,7 @@ fn keys(bytes: &[u8]) -> Option<Secret> {
 /// Adopts an existing local backup key when a cluster enables backups. The operator's copies of the key stay valid, and
 /// the backups of an earlier cluster of the same name can still be decrypted.
 pub fn take_over(cluster: &Cluster, directory: &Path, secrets: &mut ClusterSecrets) -> Result<(), Error> {
-    if secrets.backup.is_some() || cluster.backups_to().is_none() {
+    if secrets.backup.is_some() || cluster.backup_destination().is_none() {
         return Ok(());
     }
     if let Some(identity) = read(&directory.join(BACKUP_KEY))?.as_deref().and_then(keys) {
@@ -52,7 +52,7 @@ pub fn take_over(cluster: &Cluster, directory: &Path, secrets: &mut ClusterSecre
 }
 
 /// Saves the cluster's backup key on this machine. Returns notes about a first key, a rotated key or a renamed file.
-pub fn keep_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDateTime) -> Result<Vec<Note>, Error> {
+pub fn save_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDateTime) -> Result<Vec<Note>, Error> {
     let path = directory.join(BACKUP_KEY);
     let present = read(&path)?;
     let recipient = |key: &Secret| backup::seal::recipient(key).ok();
@@ -77,7 +77,7 @@ pub fn keep_backup_key(directory: &Path, backup: &BackupSecrets, now: OffsetDate
 ///
 /// Clients receive the certificate file, so the root for external clients (`outside`) stays in it. That root comes
 /// first, because some clients read only one certificate.
-pub fn keep_root(
+pub fn save_root(
     directory: &Path,
     root: &pki::Root,
     outside: Option<&str>,
@@ -205,7 +205,7 @@ mod tests {
         crate::secrets::complete(&cluster(), &mut fresh, &Default::default());
         let taken = fresh.backup.unwrap();
         assert!(taken.inherited && taken.identity.expose() == old.expose() && taken.cluster.is_some());
-        assert!(keep_backup_key(directory.path(), &taken, NOW).unwrap().is_empty());
+        assert!(save_backup_key(directory.path(), &taken, NOW).unwrap().is_empty());
         assert_eq!(fs::read(&path).unwrap(), saved, "not even its words are changed");
     }
 
@@ -213,8 +213,8 @@ mod tests {
     fn the_external_root_stays_in_the_certificate_file_and_its_key_is_found() {
         let directory = tempfile::tempdir().unwrap();
         let [old, new, other] = [(); 3].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
-        keep_root(directory.path(), &old, None, NOW).unwrap();
-        keep_root(directory.path(), &new, Some(&old.certificate), NOW).unwrap();
+        save_root(directory.path(), &old, None, NOW).unwrap();
+        save_root(directory.path(), &new, Some(&old.certificate), NOW).unwrap();
         let given = fs::read_to_string(directory.path().join(ROOT_CERTIFICATE)).unwrap();
         assert_eq!(given, old.certificate.clone() + &new.certificate);
         let found = [&old, &new, &other].map(|wanted| root(directory.path(), &wanted.certificate));
@@ -233,11 +233,11 @@ mod tests {
             let mut secrets = secrets();
             crate::secrets::complete(&cluster(), &mut secrets, &Default::default());
             let backup = secrets.backup.unwrap();
-            let said = keep_backup_key(directory.path(), &backup, NOW).unwrap();
+            let said = save_backup_key(directory.path(), &backup, NOW).unwrap();
             assert_eq!(said[0].code, if identities.is_empty() { "key-made-backup" } else { "key-kept-backup" });
             identities.push(backup.identity.expose().to_owned());
             let (_, root) = crate::secrets::generate(&cluster(), OffsetDateTime::now_utc()).unwrap();
-            let told = keep_root(directory.path(), &root, None, NOW).unwrap();
+            let told = save_root(directory.path(), &root, None, NOW).unwrap();
             identities.push(root.key.expose().to_owned());
             assert_eq!(told.len(), 1 + usize::from(identities.len() > 2));
             assert_eq!(told.last().unwrap().code, "key-made-root");
@@ -245,7 +245,7 @@ mod tests {
         fs::write(directory.path().join(BACKUP_KEY), "no key").unwrap();
         let mut last = secrets();
         crate::secrets::complete(&cluster(), &mut last, &Default::default());
-        assert_eq!(keep_backup_key(directory.path(), &last.backup.unwrap(), NOW).unwrap().len(), 1);
+        assert_eq!(save_backup_key(directory.path(), &last.backup.unwrap(), NOW).unwrap().len(), 1);
         let files: Vec<String> =
             fs::read_dir(directory.path()).unwrap().map(|e| fs::read_to_string(e.unwrap().path()).unwrap()).collect();
         // The test itself has overwritten the third backup key.
@@ -259,7 +259,7 @@ mod tests {
         let (directory, mut secrets) = (tempfile::tempdir().unwrap(), secrets());
         crate::secrets::complete(&cluster(), &mut secrets, &Default::default());
         for expected in ["key-made-backup", "key-rotated-backup", "key-rotated-backup"] {
-            let notes = keep_backup_key(directory.path(), secrets.backup.as_ref().unwrap(), NOW).unwrap();
+            let notes = save_backup_key(directory.path(), secrets.backup.as_ref().unwrap(), NOW).unwrap();
             assert_eq!(notes.iter().map(|note| &note.code).collect::<Vec<_>>(), [expected]);
             crate::renew::renew(&cluster(), &mut secrets, &crate::renew::Renew::BackupKey, |_| None, NOW).unwrap();
         }
@@ -271,10 +271,10 @@ mod tests {
         let [old, new] = [(); 2].map(|()| pki::new_root("demo", OffsetDateTime::now_utc()).unwrap());
         let warns = |trusted: &str| outdated_root(directory.path(), trusted).is_some();
         assert!(!warns(&new.certificate), "this machine never had a key");
-        keep_root(directory.path(), &old, None, NOW).unwrap();
+        save_root(directory.path(), &old, None, NOW).unwrap();
         assert!(!warns(&old.certificate) && !warns(&(new.certificate.clone() + &old.certificate)));
         assert!(warns(&new.certificate));
-        keep_root(directory.path(), &new, None, NOW).unwrap();
+        save_root(directory.path(), &new, None, NOW).unwrap();
         assert!(!warns(&new.certificate));
     }
 
@@ -291,7 +291,7 @@ mod tests {
         };
         check(&old, CURRENT_ROOT);
         check(&new, CURRENT_ROOT);
-        keep_root(directory, &old, None, NOW).unwrap();
+        save_root(directory, &old, None, NOW).unwrap();
         check(&old, ROOT_CERTIFICATE);
         // Another operator has rotated the CAs.
         check(&new, CURRENT_ROOT);

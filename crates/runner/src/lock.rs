@@ -48,7 +48,7 @@ pub fn explain(fleet: &crate::Fleet, refusal: Note) -> Note {
 }
 
 /// Fails if too few hosts are connected to grant the lock.
-pub fn obtainable(cluster: &model::Cluster, fleet: &crate::Fleet) -> Result<(), Note> {
+pub fn require_reachable_majority(cluster: &model::Cluster, fleet: &crate::Fleet) -> Result<(), Note> {
     let at_best = fleet.links.keys().map(|host| (host.clone(), LockGrant::Granted)).collect();
     granted(&crate::state::keepers(cluster), &at_best).map_err(|note| fleet.explain(note))
 }
@@ -123,7 +123,11 @@ impl Drop for Renewer {
 
 /// Releases a minority of grants, and only on the hosts that gave them: another run may have started with the same
 /// token, and the hosts that refused this run may have granted the lock to that one.
-pub async fn give_back(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName, LockGrant>, token: u64) {
+pub async fn release_partial_grants(
+    links: &BTreeMap<HostName, Link>,
+    grants: &BTreeMap<HostName, LockGrant>,
+    token: u64,
+) {
     let here = |host: &HostName| matches!(grants.get(host), Some(LockGrant::Granted));
     ask(links, Duration::from_secs(5), |host| here(host).then(|| call::lock(LockRequest::Release { token }))).await;
 }
@@ -136,13 +140,13 @@ pub async fn fence(links: &BTreeMap<HostName, Link>, grants: &BTreeMap<HostName,
 }
 
 /// The run lock of an operation that commits no cluster file, such as a drill or a switchover.
-pub struct Held {
+pub struct RunLockGuard {
     pub token: u64,
     links: BTreeMap<HostName, Link>,
     renewer: Renewer,
 }
 
-impl Held {
+impl RunLockGuard {
     /// Takes the lock on a majority of the state hosts, and renews it until it is released or dropped.
     ///
     /// # Errors
@@ -163,7 +167,7 @@ impl Held {
         };
         let grants = successes(ask(&links, Duration::from_secs(10), acquire).await);
         if let Err(note) = granted(&keepers, &grants) {
-            give_back(&links, &grants, token).await;
+            release_partial_grants(&links, &grants, token).await;
             return Err(explain(fleet, note));
         }
         fence(&links, &grants, token).await;
@@ -214,7 +218,8 @@ mod tests {
             absent: [("node1".into(), stalled), ("node2".into(), refused)].into(),
             ..Default::default()
         };
-        let note = obtainable(&model::parse(model::preset(model::Preset::ThreeNode)).unwrap(), &fleet).unwrap_err();
+        let note = require_reachable_majority(&model::parse(model::preset(model::Preset::ThreeNode)).unwrap(), &fleet)
+            .unwrap_err();
         let causes: Vec<_> = note.causes().map(|cause| cause.to_string()).collect();
         assert_eq!(causes, ["host-silent host=node1", "ssh-connection-refused host=node2"]);
         assert_eq!(fleet.no_state().code, "state-unreachable");

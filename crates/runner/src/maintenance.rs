@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName, Owner};
 use planner::Plan;
-use planner::guard::{beside_maintenance, no_restore};
+use planner::guard::{check_maintenance_reliance, no_restore};
 use planner::health::{ClusterReports, leads, probes};
 use planner::outage::{self, Outage, Refusal};
-use wire::database::replication::RELIEF;
+use wire::database::replication::SYNC_HANDOVER_TIMEOUT;
 use wire::maintenance::{Maintained, Maintenance};
 use wire::{Facts, Note, ProbeKind, RELIEVABLE};
 
@@ -27,7 +27,7 @@ pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> 
 }
 
 /// Like [`spare`], for a time at which `others` are in maintenance.
-pub async fn spare_with(
+pub async fn require_stoppable_with(
     cluster: &Cluster,
     hosts: &[HostName],
     others: Vec<HostName>,
@@ -72,7 +72,7 @@ pub(crate) fn check_plan(cluster: &Cluster, plan: &Plan, facts: &BTreeMap<HostNa
     plan.steps.iter().filter(|step| step.disturbs).try_for_each(|step| {
         step.disturbed_parts(cluster)
             .iter()
-            .try_for_each(|component| beside_maintenance(cluster, &in_maintenance, component, &step.host))
+            .try_for_each(|component| check_maintenance_reliance(cluster, &in_maintenance, component, &step.host))
     })
 }
 
@@ -115,7 +115,8 @@ pub async fn still_serving(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fl
 
 /// `drained` has all hosts that are drained or in maintenance, including `hosts`.
 fn last_instances(seen: ClusterReports<'_>, hosts: &[HostName], drained: &[HostName]) -> Vec<Note> {
-    let published = seen.cluster.services.iter().filter(|service| !service.routes.is_empty() && !service.runs_once());
+    let published =
+        seen.cluster.services.iter().filter(|service| !service.routes.is_empty() && !service.is_singleton());
     let notes = published.filter_map(|service| {
         let leaf = components::service_leaf(&service.name);
         let healthy: Vec<_> = service.hosts().iter().filter(|host| seen.up(&leaf, host)).collect();
@@ -127,32 +128,34 @@ fn last_instances(seen: ClusterReports<'_>, hosts: &[HostName], drained: &[HostN
 }
 
 /// The active roles of each host.
-pub type Led = BTreeMap<HostName, BTreeSet<String>>;
+pub type ActiveRoles = BTreeMap<HostName, BTreeSet<String>>;
 
 /// Waits until other hosts have all active roles that `hosts` had `before`. Returns the roles that remain on them at
 /// the timeout. The roles of an `accepted` outage may stay.
-pub async fn until_free(
+pub async fn wait_for_handover(
     cluster: &Cluster,
     fleet: &mut Fleet,
     hosts: &[HostName],
-    before: &Led,
+    before: &ActiveRoles,
     accepted: &Outage,
     limit: Duration,
-) -> Led {
-    let theirs = |led: &Led| {
+) -> ActiveRoles {
+    let theirs = |led: &ActiveRoles| {
         let mut theirs = led.clone();
         theirs.values_mut().for_each(|roles| roles.retain(|role| !accepted.strands(cluster, role)));
         theirs.retain(|host, roles| hosts.contains(host) && !roles.is_empty());
         theirs
     };
-    let all = |led: &Led| led.values().flatten().cloned().collect::<BTreeSet<String>>();
+    let all = |led: &ActiveRoles| led.values().flatten().cloned().collect::<BTreeSet<String>>();
     let wanted = all(&theirs(before));
     let begun = Instant::now();
     loop {
         let now = led(cluster, fleet).await;
         let left = theirs(&now);
         let moved = left.is_empty() && all(&now).is_superset(&wanted);
-        if begun.elapsed() >= limit || (moved && (begun.elapsed() >= RELIEF || relieved(cluster, fleet, hosts).await)) {
+        if begun.elapsed() >= limit
+            || (moved && (begun.elapsed() >= SYNC_HANDOVER_TIMEOUT || relieved(cluster, fleet, hosts).await))
+        {
             return left;
         }
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -162,7 +165,7 @@ pub async fn until_free(
 
 /// Sends the maintenance list again to the hosts that still have roles. A host hands its roles over when it receives
 /// the list, but a role may have been moving to it just then, or may have found no successor.
-async fn resend_list(fleet: &mut Fleet, left: &Led) {
+async fn resend_list(fleet: &mut Fleet, left: &ActiveRoles) {
     if left.is_empty() {
         return;
     }
@@ -191,11 +194,11 @@ pub fn of_platform(cluster: &Cluster) -> impl Iterator<Item = IpAddr> {
 }
 
 /// The current active roles of each host. Hosts without any are omitted.
-pub async fn led(cluster: &Cluster, fleet: &mut Fleet) -> Led {
+pub async fn led(cluster: &Cluster, fleet: &mut Fleet) -> ActiveRoles {
     let asked = |name: &HostName| {
         let told = |probe: &wire::Probe| match probe.kind {
             ProbeKind::Holds { address } if of_platform(cluster).any(|theirs| theirs == address) => false,
-            _ => probe.kind.tells_who_leads(),
+            _ => probe.kind.reports_roles(),
         };
         Some(call::probe(probes(cluster, cluster.host(name)?).into_iter().filter(told).collect()))
     };

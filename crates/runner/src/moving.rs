@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use model::Cluster;
-use planner::moving::{between, first, last, not_left};
+use planner::moving::{between, first, last, previous_if_unfinished};
 use planner::select::select;
 use planner::{Plan, check};
 use wire::{ClusterState, Note, Probe, Progress, code};
@@ -27,7 +27,7 @@ pub fn transition_cluster<'p>(
     state: &ClusterState,
     hosts: impl Iterator<Item = &'p Progress>,
 ) -> Option<Cluster> {
-    between(&not_left(state.previous.as_deref(), state.generation, hosts)?, cluster)
+    between(&previous_if_unfinished(state.previous.as_deref(), state.generation, hosts)?, cluster)
 }
 
 /// Whether names still point to the addresses of the `previous` file, and `cluster` changes those addresses. This
@@ -39,7 +39,7 @@ pub fn names_at_former<'p>(
     generation: u64,
     hosts: impl Iterator<Item = &'p Progress>,
 ) -> bool {
-    not_left(previous, generation, hosts).is_some_and(|previous| between(&previous, cluster).is_some())
+    previous_if_unfinished(previous, generation, hosts).is_some_and(|previous| between(&previous, cluster).is_some())
 }
 
 /// Executes the steps that serve both addresses, and waits until the new ones answer. `full` is the plan for `between`.
@@ -70,7 +70,7 @@ pub async fn leave_former_addresses(run: &Arc<Run>, between: &Cluster, full: Pla
     if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. })) {
         for (_, vip) in between.vips().filter(|(endpoint, _)| endpoint.former) {
             // Failures are ignored: the host releases the address anyway.
-            ask(&run.links, HANG_UP_TIMEOUT, |_| Some(call::hang_up(run.token, vip.address))).await;
+            ask(&run.links, HANG_UP_TIMEOUT, |_| Some(call::close_connections_to(run.token, vip.address))).await;
         }
     }
     outcomes

@@ -92,7 +92,7 @@ pub fn missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf
 }
 
 /// Like [`missing_key`], but only if the key is required: the root stays, and its intermediate must be replaced.
-pub fn lacks_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
+pub fn required_missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
     secrets.outside.as_ref().filter(|outside| outside.exposed && !outside.ends)?;
     missing_key(secrets, directory)
 }
@@ -102,7 +102,7 @@ fn is_due(state: &ClusterState) -> bool {
 }
 
 /// Whether the pending or running CA rotation keeps the external root. `None` if there is no such rotation.
-pub fn stays_in_what_is_due(state: &ClusterState) -> Option<bool> {
+pub fn pending_rotation_keeps_root(state: &ClusterState) -> Option<bool> {
     is_due(state).then(|| state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends && !outside.lost))
 }
 
@@ -120,7 +120,8 @@ pub fn trusted_with_keys<'h>(cluster: &Cluster, hosts: &'h [HostName]) -> Vec<&'
 /// has them, so external clients must not trust it either.
 pub fn shut_out(state: &mut ClusterState, before: &Cluster, hosts: &[HostName], lost: bool) {
     let had_keys = !trusted_with_keys(before, hosts).is_empty();
-    let stays = before.is_trusted_outside() && stays_in_what_is_due(state) != Some(false) && !(lost && had_keys);
+    let stays =
+        before.has_external_ca_clients() && pending_rotation_keeps_root(state) != Some(false) && !(lost && had_keys);
     decide(&mut state.secrets, stays);
     if let Some(outside) = &mut state.secrets.outside {
         outside.exposed |= had_keys;
@@ -211,7 +212,7 @@ mod tests {
         let stays = |state: &ClusterState, host: &str, lost| {
             let mut state = state.clone();
             shut_out(&mut state, &cluster(), &[host.into()], lost);
-            stays_in_what_is_due(&state).unwrap()
+            pending_rotation_keeps_root(&state).unwrap()
         };
         let mut state = state().0;
         for (host, when_lost) in [("node1", false), ("node2", false), ("worker", true)] {
@@ -233,13 +234,13 @@ mod tests {
             (state.secrets, state.lost) = (secrets, vec![]);
             shut_out(&mut state, &cluster(), &["node1".into()], true);
             for _ in done..3 {
-                assert_eq!(stays_in_what_is_due(&state), Some(false));
+                assert_eq!(pending_rotation_keeps_root(&state), Some(false));
                 let (wanted, now) =
                     (Renew::Authorities { outside: true, of_engines: false }, OffsetDateTime::now_utc());
                 renew(&cluster(), &mut state.secrets, &wanted, |_| None, now).unwrap();
                 assert!(accepts(("host", &first), ("server", &state.secrets)));
             }
-            assert_eq!((Phase::of(&state.secrets), stays_in_what_is_due(&state)), (Phase::Settled, Some(false)));
+            assert_eq!((Phase::of(&state.secrets), pending_rotation_keeps_root(&state)), (Phase::Settled, Some(false)));
         }
     }
 
@@ -248,11 +249,11 @@ mod tests {
         let (directory, (mut state, root)) = (tempfile::tempdir().unwrap(), state());
         for (host, lacks) in [("worker", false), ("node1", true), ("worker", true)] {
             shut_out(&mut state, &cluster(), &[host.into()], false);
-            assert_eq!(lacks_key(&state.secrets, directory.path()).is_some(), lacks, "{host}");
+            assert_eq!(required_missing_key(&state.secrets, directory.path()).is_some(), lacks, "{host}");
         }
         let replaced = &steps(&state.secrets, false, Some(&root))[3];
-        assert_eq!(lacks_key(replaced, directory.path()), None);
-        keyring::keep_root(directory.path(), &root, None, OffsetDateTime::now_utc()).unwrap();
-        assert_eq!(lacks_key(&state.secrets, directory.path()), None);
+        assert_eq!(required_missing_key(replaced, directory.path()), None);
+        keyring::save_root(directory.path(), &root, None, OffsetDateTime::now_utc()).unwrap();
+        assert_eq!(required_missing_key(&state.secrets, directory.path()), None);
     }
 }

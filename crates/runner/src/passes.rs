@@ -55,8 +55,8 @@ impl Passes<'_> {
             let done = execute(Arc::clone(run), &self.plan).await;
             let progress = done.values().any(is_done);
             // Work also remains if a step only prepared for a decision that needs a new observation.
-            let open = !done.values().all(is_done) || self.plan.steps.iter().any(Step::clears_the_way);
-            let half = self.plan.steps.iter().any(|s| s.is_half() && done.get(&s.id).is_some_and(is_done));
+            let open = !done.values().all(is_done) || self.plan.steps.iter().any(Step::needs_replanning);
+            let half = self.plan.steps.iter().any(|s| s.requires_next_pass() && done.get(&s.id).is_some_and(is_done));
             self.outcomes.extend(done);
             let passes_on = self.failed(&Note::is_elsewhere);
             let waited = self.failed(&|note| note.code == code::STEP_TIMEOUT) || passes_on;

@@ -10,7 +10,7 @@ use wire::Note;
 use wire::database::external::{ExternalServer, Rows, Statement};
 
 use crate::fleet::Fleet;
-use crate::status::kept_secrets;
+use crate::status::stored_secrets;
 use crate::{Error, call, maintenance, observe};
 
 /// The platform's commands have a limit of three seconds, and so does each wait for its database.
@@ -62,7 +62,7 @@ pub struct Regions {
 
 impl Regions {
     async fn read(cluster: &Cluster, fleet: &mut Fleet) -> Option<(Self, Result<Option<Rows>, Note>)> {
-        let listing = region::listing(cluster, &kept_secrets(fleet).await.ok()?.passwords)?;
+        let listing = region::listing(cluster, &stored_secrets(fleet).await.ok()?.passwords)?;
         let through = cluster.with_role(Role::Control).into_iter().find(|host| fleet.links.contains_key(&host.name))?;
         let regions = Self { through: through.name.clone(), server: listing.server.clone() };
         let listed = regions.ask(fleet, listing).await;

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use model::{Cluster, HostName};
 use planner::Plan;
-use wire::{Begun, Facts, Progress};
+use wire::{Facts, Progress, StartedRun};
 
 use crate::call;
 use crate::execute::StepOutcome;
@@ -31,7 +31,7 @@ impl RunProgress {
     pub async fn begin(&self, links: &BTreeMap<HostName, Link>, plan: &Plan) {
         let mut steps: BTreeMap<&HostName, Vec<String>> = BTreeMap::new();
         plan.steps.iter().for_each(|step| steps.entry(&step.host).or_default().push(step.id.clone()));
-        let begun = |host: &HostName| Begun {
+        let begun = |host: &HostName| StartedRun {
             run: self.run.clone(),
             holder: self.holder.clone(),
             generation: self.generation,

@@ -18,7 +18,7 @@ use crate::commit::{Intended, based_on, commit, intended};
 use crate::execute::{Run, StepOutcome, execute};
 use crate::fleet::Fleet;
 use crate::journal::Journal;
-use crate::lock::{self, Held};
+use crate::lock::{self, RunLockGuard};
 use crate::observe::{self, FACTS_LIMIT, FleetFacts};
 use crate::options::{ApplyOptions, tell};
 use crate::remove::{self, Removal};
@@ -44,7 +44,7 @@ pub struct Relocation {
     /// The cluster before the move, unless an earlier attempt has committed the new file.
     before: Option<Cluster>,
     journal: Arc<Journal>,
-    held: Held,
+    held: RunLockGuard,
     plan: Plan,
 }
 
@@ -61,7 +61,7 @@ pub async fn prepare(
         queries.map(|query| secrets::fill_query(query, &options.passwords)).collect()
     };
     let seen = observe::facts(&options.cluster, &mut fleet, FACTS_LIMIT, queries).await;
-    lock::obtainable(&options.cluster, &fleet)?;
+    lock::require_reachable_majority(&options.cluster, &fleet)?;
     // An interrupted update leaves copies of one version with and without the moves.
     let states = seen.facts.values().filter_map(|facts| facts.state.as_ref());
     let stored = states.max_by_key(|state| (state.version(), state.moves.len())).ok_or_else(|| fleet.no_state())?;
@@ -103,7 +103,8 @@ pub async fn prepare(
 
     let journal = Arc::new(Journal::begin(&options.directory, OffsetDateTime::now_utc())?);
     journal.keep("plan.json", &plan)?;
-    let held = Held::take(&options.cluster, &fleet, &seen.facts, options.holder.clone(), journal.run.clone()).await?;
+    let held =
+        RunLockGuard::take(&options.cluster, &fleet, &seen.facts, options.holder.clone(), journal.run.clone()).await?;
     Ok(Some(Relocation { options, fleet, seen, state, before, journal, held, plan }))
 }
 
@@ -227,7 +228,7 @@ async fn hand_over(options: &ApplyOptions, before: &Cluster, fleet: &Fleet, host
         Removal { before, after: &options.cluster, hosts, lost: false, distrusted: false, delete_data: false };
     for host in hosts {
         if remove::hand_over(&removal, fleet, host, |note| tell(options, vec![note])).await.is_ok() {
-            let _ = database::relieve(before, fleet, host).await;
+            let _ = database::move_sync_replica(before, fleet, host).await;
         }
     }
 }

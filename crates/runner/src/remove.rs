@@ -12,11 +12,11 @@ use planner::health::{ClusterReports, probes};
 use planner::leave::{Move, joined, moves};
 use planner::slow::SlowHosts;
 use tokio_util::sync::CancellationToken;
-use wire::database::replication::Ask;
+use wire::database::replication::AgentRequest;
 use wire::{Facts, Note, ProbeReport, Resource};
 
 use crate::fleet::{Fleet, comma_separated, successes};
-use crate::lock::Held;
+use crate::lock::RunLockGuard;
 use crate::observe::FACTS_LIMIT;
 use crate::settle::SLOW_ROUND_INTERVAL;
 use crate::state::{keepers, newest};
@@ -51,7 +51,7 @@ pub struct Removal<'a> {
 pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeMap<HostName, Facts>, Error> {
     let Removal { before, after, hosts, lost, .. } = removal;
     let facts = observe::facts(before, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
-    crate::lock::obtainable(before, fleet)?;
+    crate::lock::require_reachable_majority(before, fleet)?;
     let unreachable: Vec<_> = hosts.iter().filter(|host| !fleet.links.contains_key(host)).collect();
     match unreachable.first() {
         Some(host) if !lost => return Err(fleet.explain(Note::new("remove-host-silent").with("host", host)).into()),
@@ -74,7 +74,7 @@ pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeM
     {
         return Err(note.into());
     }
-    keeps_its_group(before, after.database_members().len())?;
+    refuse_single_database_member(before, after.database_members().len())?;
     drainable(before, hosts, fleet).await?;
     Ok(facts)
 }
@@ -85,13 +85,13 @@ pub async fn harmless(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Er
     if !removal.lost && removal.hosts.iter().any(|host| removal.after.host(host).is_some()) {
         spare(removal.before, removal.hosts, fleet).await?;
     }
-    Ok(confirmed_verdict(removal.before, fleet, |seen| guard::shrinks(seen, removal.after)).await?)
+    Ok(confirmed_verdict(removal.before, fleet, |seen| guard::check_shrink(seen, removal.after)).await?)
 }
 
 /// Like [`harmless`], and also refuses while a successor is unhealthy.
 pub async fn succeeded(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
     let judge =
-        |seen: ClusterReports<'_>| joined(seen, removal.hosts).and_then(|()| guard::shrinks(seen, removal.after));
+        |seen: ClusterReports<'_>| joined(seen, removal.hosts).and_then(|()| guard::check_shrink(seen, removal.after));
     let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SUCCESSOR_TIMEOUT));
     // As in `confirmed_verdict`, a refusal needs two rounds.
     let mut is_first = true;
@@ -109,7 +109,7 @@ pub async fn succeeded(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), E
 }
 
 /// Refuses to shrink a database of several servers to one, which would not serve by itself.
-pub fn keeps_its_group(before: &Cluster, stay: usize) -> Result<(), Note> {
+pub fn refuse_single_database_member(before: &Cluster, stay: usize) -> Result<(), Note> {
     if before.database_members().len() > 1 && stay == 1 { Err(Note::new("remove-to-single")) } else { Ok(()) }
 }
 
@@ -149,7 +149,7 @@ pub async fn drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet)
     if cluster.database_members().iter().any(|member| hosts.contains(&member.name)) {
         crate::pause::require_failover(cluster, fleet).await?;
     }
-    if cluster.backups_to().is_none() {
+    if cluster.backup_destination().is_none() {
         return Ok(());
     }
     Ok(confirmed_verdict(cluster, fleet, |seen| guard::no_restore(seen, hosts)).await?)
@@ -186,7 +186,7 @@ pub async fn remove(
     tell: impl Fn(Note),
 ) -> Result<(), Error> {
     let run = crate::unique::name("remove");
-    let held = Held::take(removal.before, fleet, facts, holder, run.clone()).await?;
+    let held = RunLockGuard::take(removal.before, fleet, facts, holder, run.clone()).await?;
     let outcome = remove_locked(removal, fleet, facts, (held.token, &run), stop, tell).await;
     held.release().await;
     outcome?;
@@ -220,7 +220,7 @@ async fn remove_locked(
                 }
                 Move::HandOver => {
                     hand_over(removal, fleet, host, &tell).await?;
-                    database::relieve(removal.before, fleet, host).await?;
+                    database::move_sync_replica(removal.before, fleet, host).await?;
                 }
                 Move::Withdraw => {
                     let Some(link) = fleet.links.get(host) else { continue };
@@ -258,7 +258,7 @@ pub(crate) async fn hand_over(
     let heir = replicas.heir(host, removal.hosts)?;
     let Some(heir) = heir else { return Ok(()) };
     tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
-    database::order(fleet, host, Ask::Switchover { to: Some(heir.to_string()) }).await?;
+    database::order(fleet, host, AgentRequest::Switchover { to: Some(heir.to_string()) }).await?;
     let led = |replies: &BTreeMap<_, _>| Replicas::new(removal.before, replies).primary() == Some(&heir);
     match database::until(removal.before, fleet, SWITCHOVER_TIMEOUT, led).await {
         Some(_) => Ok(()),

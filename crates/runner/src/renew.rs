@@ -40,16 +40,16 @@ pub enum Renew {
 
 impl Renew {
     /// Whether the run is one of the three phases of a CA rotation.
-    pub fn is_of_authorities(&self) -> bool {
+    pub fn is_ca_rotation(&self) -> bool {
         matches!(self, Self::Authorities { .. } | Self::AsBegun)
     }
 }
 
 /// The reminder of a CA rotation that is pending or in progress.
 pub fn owed(state: &ClusterState) -> Option<Note> {
-    let outside = match outside::stays_in_what_is_due(state)? {
+    let outside = match outside::pending_rotation_keeps_root(state)? {
         true => "stays",
-        false if model::parse(&state.file).is_ok_and(|cluster| cluster.is_trusted_outside()) => "goes",
+        false if model::parse(&state.file).is_ok_and(|cluster| cluster.has_external_ca_clients()) => "goes",
         false => "other",
     };
     let note = match Phase::of(&state.secrets) {
@@ -117,7 +117,7 @@ pub fn renew(
         Renew::Authorities { outside, of_engines } => {
             let phase = Phase::of(secrets);
             if phase == Phase::Settled {
-                outside::decide(secrets, !outside && cluster.is_trusted_outside());
+                outside::decide(secrets, !outside && cluster.has_external_ca_clients());
                 authorities::expose(secrets, |own| if *of_engines { own.names } else { &[] });
             }
             if let Some(outside) = &mut secrets.outside {
@@ -159,7 +159,7 @@ fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> 
 
 /// Renews expiring intermediate CAs if `root` finds the key of their root. The hosts' trust needs no change. Returns a
 /// warning for an intermediate that cannot be renewed.
-pub fn prolong(
+pub fn renew_intermediates(
     cluster: &str,
     secrets: &mut ClusterSecrets,
     root: impl Fn(&str) -> Option<pki::Root>,
@@ -174,7 +174,7 @@ pub fn prolong(
             return true;
         }
         let next = root(above).and_then(|root| match keeps_key {
-            true => pki::prolonged(cluster, key, &root, now).ok(),
+            true => pki::renew_intermediate(cluster, key, &root, now).ok(),
             false => pki::new_intermediate(cluster, &root, now).ok(),
         });
         // Renewal does not help if the root expires just as soon.
@@ -250,7 +250,7 @@ mod tests {
         let (secrets, root) = generate(&cluster, begun).unwrap();
         let after = |years: i64, root: Option<pki::Root>| {
             let mut later = secrets.clone();
-            let told = prolong("demo", &mut later, |_| root.clone(), begun + Duration::days(365 * years));
+            let told = renew_intermediates("demo", &mut later, |_| root.clone(), begun + Duration::days(365 * years));
             (told.map(|note| note.code), later.intermediate_certificate != secrets.intermediate_certificate)
         };
         assert_eq!(after(3, Some(root.clone())), (None, false));
@@ -266,9 +266,12 @@ mod tests {
         outside::decide(&mut former, true);
         let later = begun + Duration::days(365 * 4);
         let mut secrets = ClusterSecrets { outside: former.outside.clone(), ..generate(&cluster, later).unwrap().0 };
-        assert_eq!(prolong("demo", &mut secrets, |_| None, later).unwrap().code, "authority-outside-expiring");
+        assert_eq!(
+            renew_intermediates("demo", &mut secrets, |_| None, later).unwrap().code,
+            "authority-outside-expiring"
+        );
         let find_root = |certificate: &str| (certificate == root.certificate).then(|| root.clone());
-        assert_eq!(prolong("demo", &mut secrets, find_root, later), None);
+        assert_eq!(renew_intermediates("demo", &mut secrets, find_root, later), None);
         let [before, after] = [former, secrets].map(|secrets| secrets.outside.unwrap().intermediate);
         assert!(before.certificate != after.certificate && pki::fits(&after.certificate, &before.key));
     }

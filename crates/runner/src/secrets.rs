@@ -144,7 +144,7 @@ pub fn deployed<'s>(secrets: &'s ClusterSecrets, name: &str) -> Option<&'s Secre
 
 /// The backup key is generated once. It stays when backups are disabled, because old backups may still exist.
 fn complete_backup(cluster: &Cluster, secrets: &mut ClusterSecrets, given: &BTreeMap<String, Secret>) {
-    if cluster.backups_to().is_none() {
+    if cluster.backup_destination().is_none() {
         return;
     }
     let new = || BackupSecrets {

@@ -20,7 +20,7 @@ use wire::{FactQuery, Facts, Note, ProbeReport, Query};
 use crate::execute::{Event, Run, StepOutcome, execute};
 use crate::fleet::{Fleet, ask};
 use crate::journal::Journal;
-use crate::lock::{self, Held};
+use crate::lock::{self, RunLockGuard};
 use crate::observe::FACTS_LIMIT;
 use crate::{Error, call, state};
 
@@ -54,7 +54,7 @@ fn queries(cluster: &Cluster, host: &HostName) -> Vec<FactQuery> {
     for service in cluster.services.iter().filter(|service| service.hosts().contains(host)) {
         let Some(units) = units(cluster, service) else { continue };
         queries.push(show(&units.enabled).into());
-        if service.runs_once() {
+        if service.is_singleton() {
             queries.push(show(&units.server).into());
             queries.push(holds_lease(service).into());
         }
@@ -91,7 +91,7 @@ fn parse_status(shown: &str) -> UnitStatus {
 /// A run that holds the lock and commits no cluster file. Dropping it makes the hosts release the lock.
 pub struct LockedRun {
     pub fleet: Fleet,
-    lock: Held,
+    lock: RunLockGuard,
     journal: Journal,
 }
 
@@ -100,10 +100,10 @@ impl LockedRun {
     pub async fn begin(cluster: &Cluster, mut fleet: Fleet, directory: &Path, holder: String) -> Result<Self, Error> {
         let replies = ask(&fleet.links, FACTS_LIMIT, |_| Some(call::facts(vec![]))).await;
         let facts = fleet.require(replies);
-        lock::obtainable(cluster, &fleet)?;
+        lock::require_reachable_majority(cluster, &fleet)?;
         state::newest(&facts).ok_or_else(|| fleet.no_state())?;
         let journal = Journal::begin(directory, OffsetDateTime::now_utc())?;
-        let lock = Held::take(cluster, &fleet, &facts, holder, journal.run.clone()).await?;
+        let lock = RunLockGuard::take(cluster, &fleet, &facts, holder, journal.run.clone()).await?;
         Ok(Self { fleet, lock, journal })
     }
 

@@ -115,7 +115,7 @@ pub async fn settle(
         if begun.elapsed() >= EAGER_PERIOD {
             known.clear();
         }
-        fleet.miss(&answers);
+        fleet.mark_disconnected(&answers);
         released |= unchanged && answers.values().flatten().any(|(_, released)| *released);
         let answers: Replies<Vec<ProbeReport>> =
             answers.into_iter().map(|(host, answer)| (host, answer.map(|(reports, _)| reports))).collect();

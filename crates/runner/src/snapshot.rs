@@ -16,7 +16,7 @@ use wire::{Facts, Note, Resource, SnapshotRequest};
 use crate::call::{self, Call};
 use crate::fleet::{Fleet, comma_separated};
 use crate::link::Link;
-use crate::lock::Held;
+use crate::lock::RunLockGuard;
 use crate::observe::FACTS_LIMIT;
 use crate::{Error, observe};
 
@@ -35,16 +35,16 @@ async fn ask<R>(link: &Link, call: Call<R>, limit: Duration) -> Result<R, Error>
 }
 
 /// The ID of the component whose snapshots are used. `None` selects the first that supports snapshots.
-pub type Which = Option<&'static str>;
+pub type ComponentChoice = Option<&'static str>;
 
-fn group(which: Which) -> Result<(&'static dyn Component, Snapshots), Note> {
+fn group(which: ComponentChoice) -> Result<(&'static dyn Component, Snapshots), Note> {
     let mut meant = components::all().iter().filter(|component| which.is_none_or(|id| component.id() == id));
     let found = meant.find_map(|component| Some((*component, component.membership().snapshots()?)));
     found.ok_or_else(|| Note::new("snapshot-no-member").with("hosts", "-"))
 }
 
 /// The first member that was reached.
-pub fn member(which: Which, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
+pub fn member(which: ComponentChoice, cluster: &Cluster, fleet: &Fleet) -> Result<Link, Error> {
     let members = group(which)?.0.hosts(cluster);
     let reached = members.iter().find_map(|host| fleet.links.get(&host.name)).cloned();
     let names = || comma_separated(members.iter().map(|host| &host.name));
@@ -97,7 +97,7 @@ pub struct Members {
     pub unheard: Vec<HostName>,
 }
 
-pub async fn members(which: Which, cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
+pub async fn members(which: ComponentChoice, cluster: &Cluster, fleet: &mut Fleet) -> Result<Members, Error> {
     let (component, snapshots) = group(which)?;
     let facts = observe::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
     let (with_data, works) = (snapshots.members)(ClusterFacts { cluster, facts: &facts, recover_with: None });
@@ -121,7 +121,7 @@ pub type Steps = Vec<(HostName, Vec<Resource>)>;
 /// If another component stored state in the group, returns the host with which that run must recover. The state is
 /// rebuilt from all of that component's hosts, so this requires all of them to be reachable.
 pub async fn restore(
-    which: Which,
+    which: ComponentChoice,
     cluster: &Cluster,
     fleet: &mut Fleet,
     facts: &BTreeMap<HostName, Facts>,
@@ -130,7 +130,7 @@ pub async fn restore(
 ) -> Result<Option<HostName>, Error> {
     let link = member(which, cluster, fleet)?;
     let run = crate::unique::name("snapshot");
-    let held = Held::take(cluster, fleet, facts, holder, run.clone()).await?;
+    let held = RunLockGuard::take(cluster, fleet, facts, holder, run.clone()).await?;
     let outcome = restore_locked(which, cluster, fleet, &link, (from, then), (held.token, &run)).await;
     let _ = ask(&link, call::snapshot_drop(), CHUNK_TIMEOUT).await;
     held.release().await;
@@ -145,7 +145,7 @@ pub async fn restore(
 }
 
 async fn restore_locked(
-    which: Which,
+    which: ComponentChoice,
     cluster: &Cluster,
     fleet: &Fleet,
     link: &Link,

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use model::{Cluster, Host, HostName};
 use planner::health::{ClusterReports, Health, State, health_from, probes};
-use planner::leave::not_ended;
-use planner::moving::{not_left, probes_of_former};
+use planner::leave::unfinished_replacements;
+use planner::moving::{previous_if_unfinished, probes_of_former};
 use planner::owed::{UNDER_WAY, instead_of_apply, owed};
 use planner::slow::SlowHosts;
 use wire::engines::{Condition, Image, ImageSet};
@@ -33,7 +33,7 @@ type Probed = Replies<Vec<ProbeReport>>;
 
 /// The newest cluster state on any host, and each host's progress in applying it.
 pub async fn kept(fleet: &mut Fleet, limit: Duration) -> (Option<ClusterState>, BTreeMap<HostName, Progress>) {
-    let Kept { state, progress, .. } = all_kept(fleet, limit).await;
+    let Kept { state, progress, .. } = stored_records(fleet, limit).await;
     (state, progress)
 }
 
@@ -48,7 +48,7 @@ pub struct Kept {
 }
 
 /// Reads the stored state of all connected hosts.
-pub async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
+pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> Kept {
     let answers = fleet.ask_all(limit, |_| Some(call::kept())).await;
     let (mut maintained, mut images) = (Vec::new(), BTreeMap::new());
     let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
@@ -71,7 +71,7 @@ pub async fn all_kept(fleet: &mut Fleet, limit: Duration) -> Kept {
 /// Probes every connected host, probes the client endpoints from this machine, and reports which hosts have not
 /// completed the last applied file.
 pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Health {
-    let kept = all_kept(fleet, limit).await;
+    let kept = stored_records(fleet, limit).await;
     status_with_reports(cluster, fleet, kept, &mut None, limit).await.0
 }
 
@@ -90,8 +90,9 @@ pub async fn status_with_reports(
         (!hosts.is_empty()).then(|| note.with("hosts", hosts.join(", ")))
     };
     let moving = state.as_ref().and_then(|state| transition_cluster(cluster, state, progress.values()));
-    let before =
-        state.as_ref().and_then(|state| not_left(state.previous.as_deref(), state.generation, progress.values()));
+    let before = state
+        .as_ref()
+        .and_then(|state| previous_if_unfinished(state.previous.as_deref(), state.generation, progress.values()));
     let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(describe).unwrap_or_default();
     let remedy = state.as_ref().and_then(|state| instead_of_apply(&state.moves, &progress));
     let rotating = state.as_ref().and_then(renew::owed);
@@ -106,7 +107,8 @@ pub async fn status_with_reports(
                 let hosts = crate::fleet::comma_separated(&old_passwords);
                 lacks.push(Note::new("status-old-passwords").with("hosts", hosts));
             }
-            let replacing = not_ended(cluster).filter(|_| state.leaving.is_empty() && state.left.is_empty());
+            let replacing =
+                unfinished_replacements(cluster).filter(|_| state.leaving.is_empty() && state.left.is_empty());
             let replacing: Vec<_> = replacing.collect();
             // These notes advise a plain `apply`, which completes neither a host replacement nor a CA rotation.
             let plain = replacing.is_empty()
@@ -142,12 +144,12 @@ pub async fn status_with_reports(
     }
     let holders = before.as_ref().map(|before| new_holders(before, &answers)).unwrap_or_default();
     let reports = successes(answers.clone());
-    let mut health = probing.health(fleet, answers, &here).owing(owed);
+    let mut health = probing.health(fleet, answers, &here).with_pending_changes(owed);
     if let Some(before) = before.filter(|_| health.state == State::Lost) {
         let probing = Probing { cluster: &before, moving: None };
         let (mut answers, here) = probing.probe_round(fleet, limit).await;
         answers.extend(holders);
-        health = health.or_as_before(&probing.health(fleet, answers, &here));
+        health = health.with_previous_file_fallback(&probing.health(fleet, answers, &here));
     }
     if let Some(command) = remedy {
         health.advise(command);
@@ -218,7 +220,7 @@ impl Probing<'_> {
             Some(call::probe(probes))
         };
         let answers = ask_hosts(self.cluster, &fleet.links, limit, request).await;
-        fleet.miss(&answers);
+        fleet.mark_disconnected(&answers);
         answers
     }
 
@@ -262,12 +264,12 @@ impl Probing<'_> {
 }
 
 /// The secrets that the control hosts keep, for an operator who must hand out an account.
-pub async fn kept_secrets(fleet: &mut Fleet) -> Result<ClusterSecrets, Error> {
-    Ok(kept_state(fleet).await?.secrets)
+pub async fn stored_secrets(fleet: &mut Fleet) -> Result<ClusterSecrets, Error> {
+    Ok(stored_state(fleet).await?.secrets)
 }
 
 /// The cluster state that the control hosts store.
-pub async fn kept_state(fleet: &mut Fleet) -> Result<wire::ClusterState, Error> {
+pub async fn stored_state(fleet: &mut Fleet) -> Result<wire::ClusterState, Error> {
     kept(fleet, FACTS_LIMIT).await.0.ok_or_else(|| fleet.no_state().into())
 }
 

@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
-use model::{Host, SecretSource, SshAuth, USUAL_KEY};
+use model::{DEFAULT_SSH_KEY, Host, SecretSource, SshAuth};
 use secret::Secret;
 use ssh::{Auth, Keys, Routing, Sudo, Target};
 use wire::{Note, code};
@@ -102,7 +102,7 @@ impl Reading<'_> {
         let mut ask_passphrase = |key: &Path, wrong: usize| passphrase(operator, source, key, wrong);
         Ok(Auth::Keys(match auth {
             SshAuth::KeyFile(path) => self.keys.named(&expand(path, self.home), &mut ask_passphrase)?,
-            _ => self.keys.usual(&expand(Path::new(USUAL_KEY), self.home), &mut ask_passphrase)?,
+            _ => self.keys.usual(&expand(Path::new(DEFAULT_SSH_KEY), self.home), &mut ask_passphrase)?,
         }))
     }
 }

@@ -47,7 +47,7 @@ pub const STATUS: &str = "/var/lib/quorate/backup/status.json";
 pub const AWAITS_WRITER: &str = "writer";
 
 /// The reading that names what an interrupted restore was loading. No live data has changed.
-pub const RESTORE_CUT_OFF: &str = "restoreCutOff";
+pub const RESTORE_INTERRUPTED: &str = "restoreCutOff";
 /// The reading that names the schemas in which an interrupted restore has left the replaced data.
 pub const RESTORE_REPLACED: &str = "restoreReplaced";
 /// The reading with what is being restored into the live database.
@@ -149,7 +149,7 @@ impl BackupRecord {
 /// A test restore that found the backup damaged.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct FailedTrial {
+pub struct FailedVerification {
     pub host: String,
     /// Seconds since 1970.
     pub at_s: i64,
@@ -177,7 +177,7 @@ pub struct ListedBackup {
     pub verified: Option<Verification>,
     /// A test restore found it damaged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub failed: Option<FailedTrial>,
+    pub failed: Option<FailedVerification>,
     /// The last second that the archived binary logs can recover from it. `None` if only the backup can be restored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reaches_s: Option<i64>,

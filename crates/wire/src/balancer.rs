@@ -44,7 +44,7 @@ impl fmt::Display for Address {
 /// The response that shows that a balancer serves a port.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Sign {
+pub enum ExpectedResponse {
     Connection,
     /// A connection that stays open. A balancer without backends closes it immediately.
     KeptConnection,

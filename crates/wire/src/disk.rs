@@ -8,16 +8,16 @@ const MIB: u64 = 1 << 20;
 const GIB: u64 = 1 << 30;
 
 /// With fewer free bytes, a disk counts as full: a page or a log segment needs more.
-pub const ROOM: u64 = MIB;
+pub const MIN_FREE_BYTES: u64 = MIB;
 /// A disk is nearly full once less than this percentage is free, ...
-pub const TIGHT_PERCENT: u64 = 15;
+pub const LOW_SPACE_PERCENT: u64 = 15;
 /// ... unless more than this many bytes are free, which is enough on any disk.
-pub const TIGHT: u64 = 50 * GIB;
+pub const LOW_SPACE_BYTES: u64 = 50 * GIB;
 
 /// Fewer free inodes count as none: a log rotation or a table rebuild needs several.
-pub const INODE_ROOM: u64 = 16;
-/// The counterpart of [`TIGHT`] for inodes.
-pub const INODES_TIGHT: u64 = 100_000;
+pub const MIN_FREE_INODES: u64 = 16;
+/// The counterpart of [`LOW_SPACE_BYTES`] for inodes.
+pub const LOW_INODES: u64 = 100_000;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Inodes {
@@ -27,11 +27,11 @@ pub struct Inodes {
 
 impl Inodes {
     pub fn exhausted(self) -> bool {
-        self.free < INODE_ROOM
+        self.free < MIN_FREE_INODES
     }
 
     pub fn scarce(self) -> bool {
-        self.free < INODES_TIGHT && self.free * 100 < self.total.saturating_mul(TIGHT_PERCENT)
+        self.free < LOW_INODES && self.free * 100 < self.total.saturating_mul(LOW_SPACE_PERCENT)
     }
 }
 
@@ -58,12 +58,12 @@ pub struct Disk {
 impl Disk {
     /// Whether nothing more can be written.
     pub fn full(&self) -> bool {
-        self.free < ROOM
+        self.free < MIN_FREE_BYTES
     }
 
     /// Whether it will soon be full.
     pub fn tight(&self) -> bool {
-        self.free < TIGHT && self.free.saturating_mul(100) < self.size.saturating_mul(TIGHT_PERCENT)
+        self.free < LOW_SPACE_BYTES && self.free.saturating_mul(100) < self.size.saturating_mul(LOW_SPACE_PERCENT)
     }
 
     pub fn used_percent(&self) -> u64 {

@@ -171,12 +171,12 @@ pub struct Setup {
     pub configuration: Vec<String>,
     /// The command that creates the initial data, if the path `unless` is missing.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub first: Option<First>,
+    pub first: Option<DataInitCommand>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct First {
+pub struct DataInitCommand {
     pub unless: PathBuf,
     pub run: Vec<String>,
 }

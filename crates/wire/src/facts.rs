@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use crate::database::external::{ExternalFacts, ExternalServer, ExternalTrouble};
+use crate::database::external::{ExternalError, ExternalFacts, ExternalServer};
 use crate::database::replication::Status;
 use crate::disk::Disk;
 use crate::firewall::{Opening, Refusal};
@@ -270,7 +270,7 @@ pub enum Fact {
     Printed(Result<String, String>),
     /// The status and the beginning of the body; `Err`: why there is no answer.
     Page(Result<(u16, String), String>),
-    External(Result<Box<ExternalFacts>, ExternalTrouble>),
+    External(Result<Box<ExternalFacts>, ExternalError>),
     /// Why the server rejects the settings. `None` if it accepts them, or is not installed yet.
     ServerSettings(Option<Note>),
     /// Why the querying component cannot be deployed on this host.

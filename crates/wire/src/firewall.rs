@@ -70,7 +70,7 @@ impl Refusal {
     }
 
     /// Whether it blocks traffic between cluster hosts, and not only from clients.
-    pub fn parts_hosts(&self) -> bool {
+    pub fn blocks_cluster_traffic(&self) -> bool {
         self.refused.iter().any(|o| !o.from.is_empty() && !o.optional)
     }
 }

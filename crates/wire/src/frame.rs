@@ -5,7 +5,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 
 use crate::database::import::ImportRequest;
-use crate::registry::Ask;
+use crate::registry::BootstrapRequest;
 use crate::{Envelope, Request};
 
 /// The largest frame either side accepts, in bytes. A plan of a hundred hosts stays below a megabyte per host.
@@ -58,7 +58,7 @@ pub fn decode_request(head: &[u8], tail: Vec<u8>) -> Result<Envelope<Request>, F
 
 fn payload(request: &mut Envelope<Request>) -> Option<&mut Vec<u8>> {
     match &mut request.body {
-        Request::Engines { data, .. } | Request::Bootstrap(Ask::Put { data, .. }) => Some(data),
+        Request::Engines { data, .. } | Request::Bootstrap(BootstrapRequest::Put { data, .. }) => Some(data),
         Request::Import(ImportRequest::Dump(request)) => request.payload(),
         _ => None,
     }

@@ -48,7 +48,7 @@ pub mod watchdog;
 
 pub use architecture::{Architecture, ParseArchitectureError};
 pub use backup::{BackupReply, BackupRequest};
-pub use database::external::{ExternalFacts, ExternalServer, ExternalTrouble, SchemaFacts, Verification};
+pub use database::external::{ExternalError, ExternalFacts, ExternalServer, SchemaFacts, Verification};
 pub use disk::Disk;
 pub use etcd::snapshot::{SnapshotReply, SnapshotRequest};
 pub use facts::{DirectoryFacts, Fact, FactQuery, Facts, Interface, UnitFacts};
@@ -56,17 +56,18 @@ pub use fault::{Fault, Injection};
 pub use firewall::{Opening, Refusal, Traffic};
 pub use kubernetes::{AccessGrant, AccessRequest};
 pub use lock::{LockGrant, LockHolder, LockRequest};
-pub use message::{Act, ActResult, Envelope, Reply, Request};
+pub use message::{Act, Envelope, Reply, Request, StepResult};
 pub use note::Note;
 pub use probe::{
-    AWAITED, BEHIND, BY_WAY_OF, COPY, COPYING, EMPTY, FAILSAFE, FOREIGN_MEMBER, HEALING, HOLDS_UP, HOSTS_ONLY, LEADS,
-    NO_FAILOVER, NOT_INSTALLED, NOT_JOINED, Probe, ProbeKind, ProbeReport, READ_ONLY, RELIEVABLE, STRANGER,
+    AWAITED, BEHIND, BLOCKS_CLUSTER, COPY, COPYING, EMPTY, FAILSAFE, FOREIGN_MEMBER, FOREIGN_MEMBER_AT_ADDRESS,
+    HEALING, HOSTS_ONLY, LEADS, NO_FAILOVER, NOT_INSTALLED, NOT_JOINED, Probe, ProbeKind, ProbeReport, READ_ONLY,
+    RELIEVABLE, TAKEOVER_REQUIRES,
 };
 pub use query::Query;
 pub use resource::{
     Change, Comparison, Difference, EtcdChange, GaleraSeed, Grant, Resource, SqlAuth, Touch, UnitEffect,
 };
-pub use state::{Begun, ClusterState, HostRecord, JournalEntry, Outcome, Progress};
+pub use state::{ClusterState, HostRecord, JournalEntry, Outcome, Progress, StartedRun};
 
 /// The protocol version. It changes whenever a message changes its meaning. The CLI and the helper are the same binary,
 /// so a mismatch means a stale agent or an unrelated program on the pipe.

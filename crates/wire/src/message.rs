@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::backup::{BackupReply, BackupRequest};
 use crate::database::import::{ImportReply, ImportRequest};
 use crate::database::pause::Pause;
-use crate::database::replication::{Ask, Told, Verification};
+use crate::database::replication::{AgentReply, AgentRequest, Verification};
 use crate::etcd::snapshot::{SnapshotReply, SnapshotRequest};
 use crate::facts::{FactQuery, Facts};
 use crate::fault::Injection;
@@ -18,7 +18,7 @@ use crate::maintenance::{Drain, Maintenance};
 use crate::note::Note;
 use crate::probe::{Probe, ProbeReport};
 use crate::resource::{Comparison, Resource};
-use crate::state::{Begun, ClusterState, HostRecord, Revision};
+use crate::state::{ClusterState, HostRecord, Revision, StartedRun};
 
 /// A message with the ID that matches a reply to its request. Several requests may be in flight at once.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -75,7 +75,7 @@ pub enum Request {
     /// Record a run's pending steps on this host, before its first step starts.
     Begin {
         token: u64,
-        begun: Begun,
+        begun: StartedRun,
     },
     /// Record that the run has completed its steps on this host. With `generation`, that generation is fully applied.
     End {
@@ -107,7 +107,7 @@ pub enum Request {
         address: IpAddr,
     },
     /// Forward a request about the replicated database to this host's agent.
-    Database(Ask),
+    Database(AgentRequest),
     /// Set or clear this host's pause marker, and pin or release its load balancer.
     Pause(Option<Pause>),
     /// Compare this Galera member's tables with the other members'.
@@ -145,9 +145,9 @@ pub enum Request {
         data: Vec<u8>,
     },
     /// Read or change the content of the bootstrap pair.
-    Bootstrap(crate::registry::Ask),
+    Bootstrap(crate::registry::BootstrapRequest),
     /// Transfer a service's files before the step that installs them.
-    Upload(crate::upload::Ask),
+    Upload(crate::upload::UploadRequest),
     /// Set the list of hosts in maintenance. `me` is the name of the receiving host.
     Maintenance {
         me: String,
@@ -213,7 +213,7 @@ pub enum Reply {
         observed: Vec<Comparison>,
         lock: Option<LockGrant>,
     },
-    Acted(ActResult),
+    Acted(StepResult),
     /// No file was rejected. Holds a warning for each validator that could not run.
     Validated(Vec<Note>),
     Probed(Vec<ProbeReport>),
@@ -235,7 +235,7 @@ pub enum Reply {
     Undone,
     /// Empty if drills have left nothing behind.
     Residue(Vec<Note>),
-    Database(Told),
+    Database(AgentReply),
     Verified(Verification),
     Backup(Box<BackupReply>),
     Import(Box<ImportReply>),
@@ -247,8 +247,8 @@ pub enum Reply {
     },
     /// In Base64; empty at the end of the archive.
     EnginesChunk(String),
-    Bootstrap(crate::registry::Told),
-    Upload(crate::upload::Told),
+    Bootstrap(crate::registry::BootstrapReply),
+    Upload(crate::upload::UploadReply),
     /// `None`: there is no such table.
     Rows(Option<crate::database::external::Rows>),
     /// The valid kubeconfigs; empty unless they were asked for.
@@ -263,7 +263,7 @@ pub enum Reply {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct ActResult {
+pub struct StepResult {
     /// Keys of the resources that were changed, in order.
     pub changed: Vec<String>,
     /// `None` if the step succeeded and its probes passed.

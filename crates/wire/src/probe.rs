@@ -78,7 +78,7 @@ pub enum ProbeKind {
     /// every attempt.
     Balancer {
         address: crate::balancer::Address,
-        sign: crate::balancer::Sign,
+        sign: crate::balancer::ExpectedResponse,
         seldom: bool,
     },
     /// Reports which of these addresses are reachable ([`crate::balancer::OPEN`]). Never fails, because they belong to
@@ -262,7 +262,7 @@ pub enum ProbeKind {
 
 impl ProbeKind {
     /// Whether its readings report the host's roles or addresses.
-    pub fn tells_who_leads(&self) -> bool {
+    pub fn reports_roles(&self) -> bool {
         matches!(
             self,
             Self::Reached { .. } | Self::Holds { .. } | Self::Etcd { .. } | Self::Service { .. } | Self::Prints { .. }
@@ -270,7 +270,7 @@ impl ProbeKind {
     }
 
     /// Whether its readings decide if a component counts on other hosts: by [`BEHIND`], or for lack of [`AWAITED`].
-    pub fn tells_of_others(&self) -> bool {
+    pub fn affects_other_hosts(&self) -> bool {
         matches!(self, Self::Brick | Self::Mount | Self::Expected { .. } | Self::Service { .. })
     }
 }
@@ -281,7 +281,7 @@ pub const NOT_JOINED: &str = "notJoined";
 /// The note of a member whose cluster has a member that is not in the cluster file. `addresses` lists all members.
 pub const FOREIGN_MEMBER: &str = "galera-cluster-large";
 /// Like [`FOREIGN_MEMBER`], if the unexpected member's address is known.
-pub const STRANGER: &str = "galera-stranger";
+pub const FOREIGN_MEMBER_AT_ADDRESS: &str = "galera-stranger";
 
 /// The note of a member that is being cloned. A run waits for it without a time limit.
 pub const COPYING: &str = "replication-copying";
@@ -312,7 +312,7 @@ pub const BEHIND: &str = "behind";
 
 /// The reading of a member that blocks all others. Capabilities that depend on it are down, however many members are
 /// healthy.
-pub const HOLDS_UP: &str = "holdsUp";
+pub const BLOCKS_CLUSTER: &str = "holdsUp";
 /// The reading of a coordination member that rejects writes, but still serves reads and renews leases.
 pub const READ_ONLY: &str = "rejectsWrites";
 /// The note of a capability that works, but cannot fail over because coordination is [`READ_ONLY`].
@@ -320,7 +320,7 @@ pub const NO_FAILOVER: &str = "no-failover";
 /// The reading of a member that keeps serving without coordination, and the code of the capability's note.
 pub const FAILSAFE: &str = "failsafe";
 /// The reading of a member that can take over only while one of these hosts works. They are separated by commas.
-pub const BY_WAY_OF: &str = "byWayOf";
+pub const TAKEOVER_REQUIRES: &str = "byWayOf";
 /// The reading of a member that is not a leader, but has a task that another takes over when its host is drained.
 pub const RELIEVABLE: &str = "relievable";
 

@@ -5,7 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 
 use crate::facts::{DirectoryFacts, EtcdMember, GaleraPosition, ReplicaFacts};
-use crate::{Disk, ExternalFacts, ExternalServer, ExternalTrouble, Fact, FactQuery, Facts, Note, Opening, Refusal};
+use crate::{Disk, ExternalError, ExternalFacts, ExternalServer, Fact, FactQuery, Facts, Note, Opening, Refusal};
 use crate::{UnitFacts, database, kubernetes, service, storage};
 
 /// A [`FactQuery`] whose answer has the type `A`. `into()` returns the form that is sent to a host.
@@ -100,7 +100,7 @@ queries! {
     other_server(from_image: bool): OtherServer { from_image } => Obstacle(Option<Note>);
     inherited_options(): InheritedOptions => Obstacle(Option<Note>);
     external(server: ExternalServer, schemas: Vec<String>):
-        External { server, schemas } => External(Result<Box<ExternalFacts>, ExternalTrouble>);
+        External { server, schemas } => External(Result<Box<ExternalFacts>, ExternalError>);
 
     brick(path: impl Into<PathBuf>): Brick[path.into()] => Brick(storage::BrickFacts);
     mount_point(path: impl Into<PathBuf>): MountPoint[path.into()] => Obstacle(Option<Note>);

@@ -278,7 +278,7 @@ pub struct Certificate {
     pub touches: Vec<Touch>,
     /// Filled in by the CLI when the plan is executed; never part of a plan.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub issued: Option<Issued>,
+    pub issued: Option<IssuedCertificate>,
     /// The root that the chain must end in, PEM.
     #[serde(default)]
     pub root: String,
@@ -358,7 +358,7 @@ pub enum EtcdChange {
 
 /// A certificate on its way to a host.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Issued {
+pub struct IssuedCertificate {
     /// Leaf first, then the intermediate, PEM.
     pub chain: String,
     pub key: Secret,
@@ -408,7 +408,7 @@ pub struct Grant {
 
 impl Grant {
     /// Privileges for an account that creates schemas and accounts itself. With these, the schema in `on` is a pattern.
-    pub const HANDS_ON: &str = "ALL PRIVILEGES, GRANT OPTION";
+    pub const ALL_WITH_GRANT_OPTION: &str = "ALL PRIVILEGES, GRANT OPTION";
 }
 
 /// The placeholder for the secret in [`Resource::SecretFile`].
@@ -550,13 +550,13 @@ impl Resource {
     }
 
     /// Whether the restarts that it requires are known only after it is written, in the run's next pass.
-    pub fn is_taken_up_later(&self) -> bool {
+    pub fn restarts_in_next_pass(&self) -> bool {
         matches!(self, Self::SecretFile { path, .. } if path.starts_with(crate::kubernetes::PKI))
     }
 
     /// Whether it is a one-time action that leaves no state to compare. Actions occur in steps, never in a host's
     /// desired state.
-    pub fn is_act(&self) -> bool {
+    pub fn is_action(&self) -> bool {
         matches!(
             self,
             Self::Flag { .. }
@@ -594,7 +594,7 @@ impl Resource {
     }
 
     /// Whether the action is safe only in a run that includes all other actions of its kind.
-    pub fn is_joint(&self) -> bool {
+    pub fn requires_all_hosts(&self) -> bool {
         matches!(self, Self::Growth(_))
     }
 

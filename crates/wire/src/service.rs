@@ -35,7 +35,7 @@ pub fn of_unit(unit: &str) -> Option<&str> {
 }
 
 /// Maps the unit of a server at a spare port to the unit of the main server.
-pub fn stood_in_for(name: &str) -> Option<String> {
+pub fn main_unit_of_spare(name: &str) -> Option<String> {
     Some(unit(of_unit(name)?.strip_suffix(BESIDE)?.strip_suffix('.')?))
 }
 

@@ -27,7 +27,7 @@ pub fn keeper(service: &str) -> String {
 }
 
 /// The inverse of [`keeper`].
-pub fn of_keeper(unit: &str) -> Option<&str> {
+pub fn service_of_lease_controller(unit: &str) -> Option<&str> {
     unit.strip_prefix(UNIT.0)?.strip_suffix(UNIT.1)
 }
 

@@ -210,13 +210,13 @@ pub struct Progress {
     pub generation: Option<u64>,
     /// A run that started on this host and has not completed its steps.
     #[serde(default)]
-    pub begun: Option<Begun>,
+    pub begun: Option<StartedRun>,
 }
 
 /// A started run, as each host records it before the first step.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Begun {
+pub struct StartedRun {
     pub run: String,
     /// Such as `root@operator (pid 4711)`.
     pub holder: String,

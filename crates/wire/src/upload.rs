@@ -43,7 +43,7 @@ pub enum Entry {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Ask {
+pub enum UploadRequest {
     /// Empties the staging directory. Answered with the digests of those `files` whose paths have other contents.
     Begin { token: u64, files: Vec<(PathBuf, Digest)> },
     /// The next chunk of a staged file, in Base64. The digest is verified with the last one.
@@ -54,7 +54,7 @@ pub enum Ask {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Told {
+pub enum UploadReply {
     Lacking(Vec<Digest>),
     Staged,
     /// In Base64.

@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use components::agent_config::Config;
-use host_etcd::Answering;
+use host_etcd::EndpointPreference;
 use host_storage::glusterfs::healing::STALLING;
 use host_system::{clock, network_quality};
 use wire::ProbeReport;
@@ -36,7 +36,7 @@ const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 #[derive(Default)]
 pub(crate) struct Network {
     state: Mutex<State>,
-    etcd: Answering,
+    etcd: EndpointPreference,
 }
 
 #[derive(Default)]
@@ -88,7 +88,7 @@ impl Network {
     }
 
     /// The endpoint order for this agent's etcd clients, in which impaired peers come last.
-    pub(crate) fn etcd_endpoints(&self) -> Answering {
+    pub(crate) fn etcd_endpoints(&self) -> EndpointPreference {
         self.etcd.clone()
     }
 }

@@ -6,9 +6,9 @@ use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use failover::coordination::{Coordinator, successor};
+use failover::coordination::{EtcdMemberStatus, successor};
 use host_database::replication::Site;
-use host_etcd::{Access, Client, Trouble};
+use host_etcd::{Access, Client, EtcdError};
 use host_system::clock;
 
 use crate::board::Board;
@@ -61,7 +61,7 @@ struct Members {
 
 impl Members {
     /// Transfers the etcd leadership if necessary, and returns whether it did.
-    fn transfer_if_needed(&mut self, primary_for: Duration, avoided: &BTreeSet<String>) -> Result<bool, Trouble> {
+    fn transfer_if_needed(&mut self, primary_for: Duration, avoided: &BTreeSet<String>) -> Result<bool, EtcdError> {
         let Some(endpoint) = self.access.endpoints.get(self.own_index).copied() else { return Ok(false) };
         let client = match self.own.take() {
             Some(client) => client,
@@ -74,24 +74,26 @@ impl Members {
             self.own = Some(client);
             return Ok(false);
         };
-        client.hand_on(to, Instant::now() + TRANSFER_TIMEOUT)?;
+        client.transfer_leadership(to, Instant::now() + TRANSFER_TIMEOUT)?;
         tracing::info!(to, "transferred etcd leadership away from the database primary's host");
         Ok(true)
     }
 
-    fn others(&self, avoided_ids: &[String]) -> Vec<Option<Coordinator>> {
+    fn others(&self, avoided_ids: &[String]) -> Vec<Option<EtcdMemberStatus>> {
         let elsewhere = self.access.endpoints.iter().enumerate().filter(|(index, _)| *index != self.own_index);
         let others = elsewhere.map(|(_, e)| self.client(*e).and_then(|client| self.query(&client, *e)).ok());
-        others.map(|other| other.map(|other| Coordinator { rests: avoided_ids.contains(&other.id), ..other })).collect()
+        others
+            .map(|other| other.map(|other| EtcdMemberStatus { rests: avoided_ids.contains(&other.id), ..other }))
+            .collect()
     }
 
-    fn client(&self, endpoint: SocketAddr) -> Result<Client, Trouble> {
+    fn client(&self, endpoint: SocketAddr) -> Result<Client, EtcdError> {
         Client::new(&Access { endpoints: vec![endpoint], ..self.access.clone() })
     }
 
-    fn query(&self, client: &Client, endpoint: SocketAddr) -> Result<Coordinator, Trouble> {
+    fn query(&self, client: &Client, endpoint: SocketAddr) -> Result<EtcdMemberStatus, EtcdError> {
         let status = client.status(Instant::now() + REQUEST_TIMEOUT)?;
-        Ok(Coordinator {
+        Ok(EtcdMemberStatus {
             id: status.member().to_owned(),
             leader: status.leader.clone(),
             index: status.raft_index.parse().unwrap_or(0),
@@ -102,7 +104,7 @@ impl Members {
 }
 
 /// The members on hosts that are drained, in maintenance or impaired.
-fn avoided_members(client: &Client, avoided: &BTreeSet<String>) -> Result<Vec<String>, Trouble> {
+fn avoided_members(client: &Client, avoided: &BTreeSet<String>) -> Result<Vec<String>, EtcdError> {
     if avoided.is_empty() {
         return Ok(vec![]);
     }

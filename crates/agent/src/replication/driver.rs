@@ -5,12 +5,12 @@ use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, SyncSender, channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use failover::{Action, EtcdFacts, Event, Needed, Node, NodeState, Order, Role, Server, Task};
+use failover::{Action, EtcdFacts, Event, Node, NodeState, Order, Role, Server, StopBlocker, Task};
 use host_database::replication::{Gate, Inspector, Site};
 use host_system::clock;
 use sd_notify::NotifyState;
 use wire::Note;
-use wire::database::replication::{AWAITS_RELIEF, Ask, LEADS, MAY_TAKE_OVER, Told};
+use wire::database::replication::{AWAITS_RELIEF, AgentReply, AgentRequest, LEADS, MAY_TAKE_OVER};
 
 use super::canary::{self, Canary};
 use super::coordination::{self, SettledSince};
@@ -83,8 +83,8 @@ impl Driver {
     pub fn start(parts: Parts<'_>, node: Node, held: Option<HeldLease>) -> Result<Self, Error> {
         let Parts { config, site, gate, inbox, board } = parts;
         let canary = Arc::new(Mutex::new(Canary::default()));
-        let (etcd_pace, etcd_wakeups) = Pace::new(node.read_again());
-        let (probe_pace, probe_wakeups) = Pace::new(node.look_again());
+        let (etcd_pace, etcd_wakeups) = Pace::new(node.etcd_read_interval());
+        let (probe_pace, probe_wakeups) = Pace::new(node.probe_interval());
         let (door, commands) = channel();
         let lane = door::ClientPort {
             gate,
@@ -304,49 +304,49 @@ impl Driver {
         }
     }
 
-    fn handle_request(&mut self, request: Ask) -> Told {
+    fn handle_request(&mut self, request: AgentRequest) -> AgentReply {
         let leads = !matches!(self.node.state(), NodeState::Starting | NodeState::Following { .. });
         let order = match request {
-            Ask::Status {} => {
+            AgentRequest::Status {} => {
                 let status = show::status(&self.node, &self.me, &self.observations, clock::now());
-                return Told::Status(Box::new(self.verifier.add_to(status)));
+                return AgentReply::Status(Box::new(self.verifier.add_to(status)));
             }
-            Ask::Verify {} => {
+            AgentRequest::Verify {} => {
                 self.verifier.request();
-                return Told::Accepted;
+                return AgentReply::Accepted;
             }
-            Ask::Pause {} | Ask::Resume {} if !self.observations.reads_etcd(clock::now()) => {
-                return Told::Refused(Note::new("replication-no-etcd"));
+            AgentRequest::Pause {} | AgentRequest::Resume {} if !self.observations.reads_etcd(clock::now()) => {
+                return AgentReply::Refused(Note::new("replication-no-etcd"));
             }
-            Ask::Pause {} if matches!(self.node.state(), NodeState::Primary { .. }) => Order::Pause(true),
-            Ask::Resume {} if self.is_last_primary() => Order::Pause(false),
-            Ask::Switchover { to } if matches!(self.node.state(), NodeState::Primary { .. }) => {
+            AgentRequest::Pause {} if matches!(self.node.state(), NodeState::Primary { .. }) => Order::Pause(true),
+            AgentRequest::Resume {} if self.is_last_primary() => Order::Pause(false),
+            AgentRequest::Switchover { to } if matches!(self.node.state(), NodeState::Primary { .. }) => {
                 Order::Switchover { to }
             }
-            Ask::Switchover { .. } | Ask::Pause {} | Ask::Resume {} => {
-                return Told::Refused(Note::new("database-not-primary").with("host", &self.me));
+            AgentRequest::Switchover { .. } | AgentRequest::Pause {} | AgentRequest::Resume {} => {
+                return AgentReply::Refused(Note::new("database-not-primary").with("host", &self.me));
             }
-            Ask::Force {} | Ask::Rebuild {} if leads => {
-                return Told::Refused(Note::new(LEADS).with("host", &self.me));
+            AgentRequest::Force {} | AgentRequest::Rebuild {} if leads => {
+                return AgentReply::Refused(Note::new(LEADS).with("host", &self.me));
             }
-            Ask::Rest {} => return self.prepare_to_stop(),
-            Ask::Force {} => Order::Force,
-            Ask::Rebuild {} => Order::Rebuild,
+            AgentRequest::Rest {} => return self.prepare_to_stop(),
+            AgentRequest::Force {} => Order::Force,
+            AgentRequest::Rebuild {} => Order::Rebuild,
         };
         tracing::warn!(?order, "received an operator command");
         self.step(Event::Ordered(order));
-        Told::Accepted
+        AgentReply::Accepted
     }
 
-    fn prepare_to_stop(&mut self) -> Told {
+    fn prepare_to_stop(&mut self) -> AgentReply {
         self.step(Event::Ordered(Order::Rest));
         let why = match self.node.needed(clock::now()) {
-            None => return Told::Accepted,
-            Some(Needed::Leads) => LEADS,
-            Some(Needed::UntilRelieved) => AWAITS_RELIEF,
-            Some(Needed::ToTakeOver) => MAY_TAKE_OVER,
+            None => return AgentReply::Accepted,
+            Some(StopBlocker::Leads) => LEADS,
+            Some(StopBlocker::UntilRelieved) => AWAITS_RELIEF,
+            Some(StopBlocker::ToTakeOver) => MAY_TAKE_OVER,
         };
-        Told::Refused(Note::new(why).with("host", &self.me))
+        AgentReply::Refused(Note::new(why).with("host", &self.me))
     }
 
     fn is_last_primary(&self) -> bool {
@@ -437,8 +437,8 @@ impl Driver {
             tracing::warn!("{why}; starting a switchover");
             self.step(Event::Ordered(Order::Switchover { to: self.connected_successor() }));
         }
-        self.etcd_pace.set(self.node.read_again());
-        self.probe_pace.set(self.node.look_again());
+        self.etcd_pace.set(self.node.etcd_read_interval());
+        self.probe_pace.set(self.node.probe_interval());
         self.probe_pace.set_commit_wait(self.node.in_vain(now));
         if now.saturating_sub(self.last_watchdog_ping) >= WATCHDOG_INTERVAL {
             self.last_watchdog_ping = now;

@@ -4,8 +4,8 @@
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
-use host_database::mariadb::{Session, Trouble};
-use host_database::replication::{Scheduled, lead};
+use host_database::mariadb::{Session, SessionError};
+use host_database::replication::{EventSyncState, lead};
 
 use crate::{Error, worker};
 
@@ -18,9 +18,9 @@ const SQL_TIMEOUT: Duration = Duration::from_secs(5);
 pub type WriterEpoch = Arc<Mutex<Option<u64>>>;
 
 /// `on_standby` runs instead of the reconciliation while this host has no such epoch.
-pub fn start(writer_epoch: WriterEpoch, on_standby: fn(&mut Session) -> Result<(), Trouble>) -> Result<(), Error> {
+pub fn start(writer_epoch: WriterEpoch, on_standby: fn(&mut Session) -> Result<(), SessionError>) -> Result<(), Error> {
     worker::start("events", move || {
-        let (mut session, mut known): (Option<Session>, _) = (None, Scheduled::default());
+        let (mut session, mut known): (Option<Session>, _) = (None, EventSyncState::default());
         loop {
             let since = Instant::now();
             let epoch = *writer_epoch.lock().unwrap_or_else(PoisonError::into_inner);

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use failover::{Amendment, Ended, Event, Report, Role, Task};
 use host_database::replication::{Tasks, allow_start};
-use host_etcd::Answering;
+use host_etcd::EndpointPreference;
 use host_system::clock;
 use wire::Note;
 use wire::database::replication::ROLE_FILE;
@@ -40,7 +40,7 @@ pub struct ReportUpdate {
 
 pub fn store_lane(
     config: &Replication,
-    answering: &Answering,
+    answering: &EndpointPreference,
     inbox: &Inbox,
     etcd_pace: &Pace,
 ) -> Result<Sender<StoreWork>, Error> {
@@ -76,7 +76,11 @@ pub fn store_lane(
     Ok(sender)
 }
 
-pub fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<HeldLease>, Error> {
+pub fn renewal_lane(
+    config: &Replication,
+    answering: &EndpointPreference,
+    inbox: &Inbox,
+) -> Result<Sender<HeldLease>, Error> {
     let (sender, leases) = channel::<HeldLease>();
     let (mut store, inbox) = (Store::new(config.etcd.clone(), answering), inbox.clone());
     // One renewal must leave enough time for another before the fence deadline.
@@ -106,7 +110,11 @@ pub fn renewal_lane(config: &Replication, answering: &Answering, inbox: &Inbox) 
     Ok(sender)
 }
 
-pub fn report_lane(config: &Replication, answering: &Answering, inbox: &Inbox) -> Result<Sender<ReportUpdate>, Error> {
+pub fn report_lane(
+    config: &Replication,
+    answering: &EndpointPreference,
+    inbox: &Inbox,
+) -> Result<Sender<ReportUpdate>, Error> {
     let (sender, reports) = channel::<ReportUpdate>();
     let (mut store, inbox, me) =
         (Store::new(config.etcd.clone(), answering), inbox.clone(), config.settings.me.clone());

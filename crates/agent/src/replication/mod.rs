@@ -31,7 +31,7 @@ use std::time::Duration;
 use components::agent_config::{Replication, Vip};
 use failover::{Event, Node};
 use wire::Note;
-use wire::database::replication::{Ask, Told};
+use wire::database::replication::{AgentReply, AgentRequest};
 
 pub use crate::board::Board;
 use crate::{Error, worker};
@@ -75,8 +75,8 @@ enum Input {
     /// A primary asks for a failsafe confirmation.
     Confirm(SyncSender<Option<Duration>>),
     Request {
-        request: Ask,
-        reply: SyncSender<Told>,
+        request: AgentRequest,
+        reply: SyncSender<AgentReply>,
     },
 }
 

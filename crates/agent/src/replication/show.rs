@@ -246,7 +246,7 @@ fn owner(view: &EtcdFacts) -> Option<&str> {
 pub fn positions(node: &Node) -> Option<(&Position, Position)> {
     let (view, Server::Up(up)) = (node.view()?, &node.local()?.server) else { return None };
     let source = up.source.as_ref().filter(|_| follows(node))?;
-    Some((&view.report(&source.host)?.applied, source.received.clone().or_further(&up.written)))
+    Some((&view.report(&source.host)?.applied, source.received.clone().max_per_domain(&up.written)))
 }
 
 /// This host's lag behind the current primary; `None` if it does not follow it, or not yet for long enough. A briefly
@@ -305,7 +305,7 @@ pub fn status(node: &Node, me: &str, observations: &Observations, now: Duration)
         pausable: true,
         pinned: node.is_pinned(),
         lease_overdue: node.lease_overdue(now),
-        relievable: node.needed(now) == Some(failover::Needed::UntilRelieved),
+        relievable: node.needed(now) == Some(failover::StopBlocker::UntilRelieved),
         leader: view.and_then(|v| v.leader.as_ref()).map(|l| l.host.clone()),
         record: view.and_then(EtcdFacts::known).map(|r| wire_db::RecordSummary {
             paused: r.paused,

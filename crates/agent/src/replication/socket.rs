@@ -9,7 +9,7 @@ use std::sync::mpsc::sync_channel;
 use std::time::Duration;
 
 use wire::Note;
-use wire::database::replication::{AGENT_SOCKET, Ask, Told};
+use wire::database::replication::{AGENT_SOCKET, AgentReply, AgentRequest};
 
 use super::{Inbox, Input};
 use crate::{Error, worker};
@@ -57,13 +57,13 @@ fn handle_request(stream: UnixStream, inbox: &Inbox) -> io::Result<()> {
     stream.set_write_timeout(Some(IO_TIMEOUT))?;
     let mut line = String::new();
     BufReader::new((&stream).take(MAX_REQUEST_BYTES)).read_line(&mut line)?;
-    let response = match serde_json::from_str::<Ask>(&line) {
+    let response = match serde_json::from_str::<AgentRequest>(&line) {
         Ok(request) => {
             let (reply, replies) = sync_channel(1);
             inbox.put(Input::Request { request, reply });
-            replies.recv_timeout(REPLY_TIMEOUT).unwrap_or_else(|_| Told::Refused(Note::new("agent-starting")))
+            replies.recv_timeout(REPLY_TIMEOUT).unwrap_or_else(|_| AgentReply::Refused(Note::new("agent-starting")))
         }
-        Err(error) => Told::Refused(Note::new("agent-question").with("error", error)),
+        Err(error) => AgentReply::Refused(Note::new("agent-question").with("error", error)),
     };
     let mut bytes = serde_json::to_vec(&response)?;
     bytes.push(b'\n');
@@ -84,8 +84,8 @@ mod tests {
         let (sender, inputs) = channel();
         std::thread::spawn(move || {
             while let Ok(Input::Request { request, reply }) = inputs.recv() {
-                assert_eq!(request, Ask::Switchover { to: None });
-                reply.send(Told::Accepted).unwrap();
+                assert_eq!(request, AgentRequest::Switchover { to: None });
+                reply.send(AgentReply::Accepted).unwrap();
             }
         });
         std::thread::spawn(move || {

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use failover::{Amendment, EtcdFacts, Leader, Report, Stored};
-use host_etcd::{Access, Answering, Change, Client, Compare, Range, Swap, Trouble, Txn};
+use host_etcd::{Access, Change, Client, Compare, EndpointPreference, EtcdError, Range, Swap, Txn};
 use serde::{Deserialize, Serialize};
 
 const PREFIX: &str = wire::database::replication::KEYS;
@@ -29,7 +29,7 @@ struct LeaderValue {
 /// A connection to etcd for one kind of work. Certificates are read when they are first needed.
 pub struct Store {
     access: Access,
-    answering: Answering,
+    answering: EndpointPreference,
     client: Option<Client>,
     /// The ID of the etcd cluster that last replied. A restored etcd has a different one.
     cluster: String,
@@ -47,7 +47,7 @@ pub struct Claim {
 
 impl Store {
     /// Does not connect yet.
-    pub fn new(access: Access, answering: &Answering) -> Self {
+    pub fn new(access: Access, answering: &EndpointPreference) -> Self {
         Self {
             access,
             answering: answering.clone(),
@@ -57,7 +57,7 @@ impl Store {
         }
     }
 
-    fn client(&mut self) -> Result<&Client, Trouble> {
+    fn client(&mut self) -> Result<&Client, EtcdError> {
         match &mut self.client {
             Some(client) => Ok(client),
             none => Ok(none.insert(Client::beside(&self.access, &self.answering)?)),
@@ -70,10 +70,10 @@ impl Store {
     }
 
     /// Reads the whole state at one revision.
-    pub fn view(&mut self) -> Result<EtcdFacts, Trouble> {
+    pub fn view(&mut self) -> Result<EtcdFacts, EtcdError> {
         let range = self.client()?.range(PREFIX, Instant::now() + READ_TIMEOUT)?;
         self.cluster.clone_from(&range.cluster);
-        parse(&range).map_err(|key| Trouble::Silent(format!("cannot parse the value of etcd key {key}")))
+        parse(&range).map_err(|key| EtcdError::Silent(format!("cannot parse the value of etcd key {key}")))
     }
 
     /// Creates the leader key, if none exists and the record is still at revision `seen`. The lease's TTL starts before
@@ -151,7 +151,7 @@ impl Store {
     }
 
     /// Renews a lease, and returns its TTL; zero if the lease no longer exists.
-    pub fn renew(&mut self, lease: u64, limit: Duration) -> Result<Duration, Trouble> {
+    pub fn renew(&mut self, lease: u64, limit: Duration) -> Result<Duration, EtcdError> {
         self.client()?.keep_alive(lease, Instant::now() + limit)
     }
 

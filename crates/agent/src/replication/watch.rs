@@ -8,11 +8,13 @@ use std::time::{Duration, SystemTime};
 
 use failover::{Event, Order, Server};
 use host_database::mariadb::{Session, orphans};
-use host_database::replication::{COMPONENT, Inspection, Inspector, Site, end_dead, end_stale};
+use host_database::replication::{
+    COMPONENT, Inspection, Inspector, Site, close_dead_connections, close_stale_connections,
+};
 use host_system::clock;
 use host_system::processes::{bytes_written, observe};
 use wire::Note;
-use wire::database::replication::FOUND_FLAG;
+use wire::database::replication::BOOTSTRAP_FLAG;
 
 use super::canary::{self, Canary};
 use super::progress::Progress;
@@ -123,7 +125,7 @@ fn restart_if_restored(last: Option<&(String, u64)>, seen: &(String, u64)) {
 
 /// Passes the plan's bootstrap flag to the protocol once, and deletes the flag when the record exists.
 fn check_bootstrap_flag(exists: bool, flag_seen: &mut Option<SystemTime>, inbox: &Inbox) {
-    let flag = Path::new(FOUND_FLAG);
+    let flag = Path::new(BOOTSTRAP_FLAG);
     let Ok(written) = std::fs::metadata(flag).and_then(|m| m.modified()) else { return };
     if exists {
         let _ = std::fs::remove_file(flag);
@@ -167,7 +169,7 @@ pub fn server(
         let mut failing = false;
         loop {
             std::thread::sleep(SWEEP_INTERVAL);
-            let ended = end_dead(port);
+            let ended = close_dead_connections(port);
             match &ended {
                 Ok(count @ 1..) => tracing::info!(count, "closed stale replica connections"),
                 Err(error) if !failing => {
@@ -230,7 +232,7 @@ fn commits_while_silent(server: &Server, asked: Duration, last_commit: Option<Du
 /// Commits may be waiting for a replica that vanished without closing its connection. When it reconnects, MariaDB would
 /// block all new connections until the old one ends.
 fn close_stale_replicas(port: u16) {
-    match end_stale(port) {
+    match close_stale_connections(port) {
         Ok(0) => {}
         Ok(count) => tracing::warn!(count, "writes are blocked; closed stale replica connections"),
         Err(error) => {

@@ -5,7 +5,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::window::{FORMAT, GTID, GTID_LIST, HEADER, MAGIC};
-use crate::{Position, Sieve, Window, latest, parse_until};
+use crate::{BinlogFilter, Position, Window, latest, parse_until};
 
 const OWN: Own<'static> = Own { cluster: Some("this"), unproven: false };
 const ALL: SearchFilter = SearchFilter { schema: None, table: None, since_s: None, before_s: None, limit: 100 };
@@ -94,7 +94,7 @@ fn the_recovery_target_keeps_the_earlier_transactions_of_the_same_second() {
     let found = search(&ALL, &[(log("a", 100, 200), example())], &[]).statements.remove(0);
     let position = Position { at: None, gtid: "0-1-6".into() };
     let mut window = Window::new(&position, false, &parse_until(&found.until).unwrap()).unwrap();
-    Sieve::new(io::sink(), &mut window, 0).write_all(&example()).unwrap();
+    BinlogFilter::new(io::sink(), &mut window, 0).write_all(&example()).unwrap();
     assert_eq!((window.gtid().as_str(), window.transactions, window.missed()), ("0-1-8", 2, false));
 }
 
@@ -126,7 +126,7 @@ fn the_recovery_target_has_the_last_transaction_of_every_domain() {
         assert_eq!(search(&ALL, &[(log("a", 100, 200), bytes.clone())], &[]).statements[0].until, until);
         let position = Position { at: None, gtid: "100-2-5".into() };
         let mut window = Window::new(&position, false, &parse_until(until).unwrap()).unwrap();
-        Sieve::new(io::sink(), &mut window, 0).write_all(&bytes).unwrap();
+        BinlogFilter::new(io::sink(), &mut window, 0).write_all(&bytes).unwrap();
         assert_eq!((window.transactions, window.missed()), (replayed, false), "{until}");
     }
 }

@@ -138,7 +138,7 @@ fn from_index(into: &mut Collector<'_>, repository: &str, name: &str, version: &
     let (listed, place) = listed.and_then(|listed| Some((listed, listed.urls.first()?))).ok_or_else(|| {
         let there: Vec<_> = versions.iter().map(|listed| listed.version.escape_debug().to_string()).collect();
         Note::new("bundle-chart-unlisted")
-            .with("versions", if there.is_empty() { "none".into() } else { wire::registry::some_of(&there) })
+            .with("versions", if there.is_empty() { "none".into() } else { wire::registry::abbreviated_list(&there) })
     })?;
     let url = match place.strip_prefix("oci://") {
         Some(reference) => return from_registry(into, reference),

@@ -195,7 +195,7 @@ fn collect_packages(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(),
         );
     }
     for architecture in host_architectures(&into.platforms).into_iter().filter(|_| !wanted.names.is_empty()) {
-        let what = format!("{} ({architecture})", wire::registry::some_of(&wanted.names));
+        let what = format!("{} ({architecture})", wire::registry::abbreviated_list(&wanted.names));
         begins(&what);
         let fetched = of_debian(into, &wanted, architecture, failed);
         listed.extend(failed.of(&what, fetched)?.into_iter().flatten());

@@ -124,7 +124,7 @@ pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
         top.filter(|top| reference.digest.as_ref().is_none_or(|digest| *digest == top.digest)).ok_or_else(|| {
             let names =
                 all.iter().map(|image| image.says(WHOLE_NAME).or(image.says(oci::NAME)).unwrap_or("-").to_owned());
-            Note::new("bundle-which-image").with("names", wire::registry::some_of(&names.collect::<Vec<_>>()))
+            Note::new("bundle-which-image").with("names", wire::registry::abbreviated_list(&names.collect::<Vec<_>>()))
         })?;
     let (_, blobs) = oci::walk(top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
         let name = archive::name_of(digest);

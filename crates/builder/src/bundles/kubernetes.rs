@@ -8,7 +8,7 @@ use std::process::Command;
 
 use bundle::unreadable;
 use wire::Note;
-use wire::kubernetes::{FOLDER, PROGRAMS, images, lists_images, program};
+use wire::kubernetes::{FOLDER, PROGRAMS, images, list_images_arguments, program};
 use wire::registry::{Digest, FILES};
 
 use crate::bundles::collector::Collector;
@@ -82,7 +82,7 @@ fn ask(into: &Collector<'_>, source: &str, version: &str, repository: &str) -> R
     let failed = |said: &dyn std::fmt::Display| Note::new("bundle-kubeadm").with("said", said.to_string().trim());
     let run = |path: &Path| {
         fs::set_permissions(path, fs::Permissions::from_mode(0o700))?;
-        Command::new(path).args(lists_images(version, repository)).output()
+        Command::new(path).args(list_images_arguments(version, repository)).output()
     };
     let output = run(&kubeadm).map_err(|error| failed(&error))?;
     if !output.status.success() {

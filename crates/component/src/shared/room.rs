@@ -1,6 +1,6 @@
 //! What an engine has left on a host: room on its disk, connections for clients. Both are seen while there still is some.
 
-use wire::disk::{INODE_ROOM, INODES_TIGHT, ROOM, TIGHT, TIGHT_PERCENT};
+use wire::disk::{LOW_INODES, LOW_SPACE_BYTES, LOW_SPACE_PERCENT, MIN_FREE_BYTES, MIN_FREE_INODES};
 use wire::{Probe, ProbeKind};
 
 use crate::{AlertRule, Messages};
@@ -24,10 +24,10 @@ pub fn disk_watches(component: &str) -> Vec<AlertRule> {
     let [free, size, free_inodes, inodes] = ["free_bytes", "size_bytes", "free_inodes", "inodes"]
         .map(|metric| format!("quorate_disk_{metric}{{component=\"{component}\"}}"));
     let tight = format!(
-        "({free} < {TIGHT} and {free} * 100 < {size} * {TIGHT_PERCENT}) or \
-         ({free_inodes} < {INODES_TIGHT} and {free_inodes} * 100 < {inodes} * {TIGHT_PERCENT})"
+        "({free} < {LOW_SPACE_BYTES} and {free} * 100 < {size} * {LOW_SPACE_PERCENT}) or \
+         ({free_inodes} < {LOW_INODES} and {free_inodes} * 100 < {inodes} * {LOW_SPACE_PERCENT})"
     );
-    let full = format!("{free} < {ROOM} or {free_inodes} < {INODE_ROOM}");
+    let full = format!("{free} < {MIN_FREE_BYTES} or {free_inodes} < {MIN_FREE_INODES}");
     vec![
         AlertRule { name: "disk-filling", expression: tight, hold_s: 300, critical: false },
         AlertRule { name: "disk-full", expression: full, hold_s: 5, critical: true },

@@ -32,5 +32,5 @@ pub fn unit(service: &Service) -> Option<String> {
 
 /// The unit that runs on each of its hosts: the server's own, or its keeper.
 pub fn enabled(service: &Service) -> Option<String> {
-    if service.runs_once() { Some(wire::singleton::keeper(&service.name)) } else { unit(service) }
+    if service.is_singleton() { Some(wire::singleton::keeper(&service.name)) } else { unit(service) }
 }

@@ -87,7 +87,7 @@ fn configuration(at: At<'_>) -> Option<String> {
     let config = BackupConfig {
         cluster: at.cluster.name.clone(),
         host: at.host.name.to_string(),
-        target: match cluster.backups_to()? {
+        target: match cluster.backup_destination()? {
             BackupTo::Directory { path, .. } => BackupTarget::Directory { path: path.clone() },
             BackupTo::S3 { endpoint, bucket, prefix, region, proxy, .. } => BackupTarget::S3 {
                 endpoint: endpoint.clone(),
@@ -102,7 +102,7 @@ fn configuration(at: At<'_>) -> Option<String> {
         etcd: credentials::etcd_access(cluster).endpoints,
         masters: masters(at.cluster).iter().map(|h| h.name.to_string()).collect(),
         shared_etcd: cluster.shares_etcd(),
-        files: cluster.files_makers().iter().map(ToString::to_string).collect(),
+        files: cluster.files_backup_hosts().iter().map(ToString::to_string).collect(),
         makers: makers.iter().map(|h| h.name.to_string()).collect(),
     };
     let text = serde_json::to_string_pretty(&config);
@@ -111,7 +111,7 @@ fn configuration(at: At<'_>) -> Option<String> {
 
 /// The cluster's own in the directory.
 pub(super) fn folder(cluster: &Cluster) -> Option<PathBuf> {
-    match cluster.backups_to()? {
+    match cluster.backup_destination()? {
         BackupTo::Directory { path, .. } => Some(path.join(&cluster.name)),
         BackupTo::S3 { .. } => None,
     }

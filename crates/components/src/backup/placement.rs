@@ -17,7 +17,7 @@ pub(crate) fn wants_binlogs(cluster: &Cluster) -> bool {
 
 /// The directory that backups go to, on the host that has it.
 pub fn kept_in<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Path> {
-    match cluster.backups_to()? {
+    match cluster.backup_destination()? {
         BackupTo::Directory { host: of, path } if *of == host.name => Some(path),
         _ => None,
     }
@@ -37,7 +37,7 @@ pub(crate) fn snapshot_hosts(cluster: &Cluster) -> Vec<&Host> {
     let (mut masters, makers) = (cluster.masters(), database_hosts(cluster));
     // Those of the cluster's etcd are taken by the database's hosts.
     let taken = masters.iter().any(|master| makers.contains(master)) || (cluster.shares_etcd() && !makers.is_empty());
-    masters.retain(|master| match cluster.backups_to().filter(|_| !taken) {
+    masters.retain(|master| match cluster.backup_destination().filter(|_| !taken) {
         Some(BackupTo::Directory { host, .. }) => *host == master.name,
         Some(BackupTo::S3 { .. }) => true,
         None => false,
@@ -58,7 +58,7 @@ pub fn masters(cluster: &Cluster) -> Vec<&Host> {
 
 /// Why Kubernetes, or a part of it, is in no backups.
 pub fn unsaved(cluster: &Cluster) -> Option<Note> {
-    let why = match cluster.backups_to() {
+    let why = match cluster.backup_destination() {
         None => "none",
         Some(_) if cluster.shares_etcd() => "shared",
         Some(_) => "apart",

@@ -3,7 +3,7 @@
 use model::Kubernetes;
 use wire::Note;
 use wire::kubernetes::{EVICTION_WITHHELD, FailoverTiming, UNFENCED_CLAIMS};
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 
 use super::nodes::seen;
 use crate::component::{ClusterFacts, SurveyReports};
@@ -41,7 +41,8 @@ pub(super) fn remark(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<N
 /// Names the volumes to which a faster failover could add a second writer.
 pub(super) fn unfenced_in_plan(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
     let api = seen(view, view.cluster.masters()).find_map(|(_, facts)| facts.cluster.as_ref())?;
-    (wanted.seconds.is_some() && !api.unfenced_claims.is_empty()).then(|| unfenced(&some_of(&api.unfenced_claims)))
+    (wanted.seconds.is_some() && !api.unfenced_claims.is_empty())
+        .then(|| unfenced(&abbreviated_list(&api.unfenced_claims)))
 }
 
 pub(super) fn unfenced_in_status(reports: &SurveyReports) -> Option<Note> {

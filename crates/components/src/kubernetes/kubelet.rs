@@ -9,7 +9,7 @@ use wire::engines::Image;
 use wire::kubernetes::{
     CLIENT_CA, CURRENT, Check, KUBELET, KUBELET_CONFIG, KUBELET_IDENTITY, KUBELET_VERSION, PKI, RELEASES, Work, minor,
 };
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 use wire::relocation::HostMove;
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
@@ -240,9 +240,9 @@ impl Monitoring for Kubelet {
         }
         // A list of versions must not suggest that the other nodes run no kubelet.
         let unknown = (!versions.is_empty() && !unknown.is_empty())
-            .then(|| Note::new("kubernetes-kubelets-unknown").with("hosts", some_of(&unknown)));
+            .then(|| Note::new("kubernetes-kubelets-unknown").with("hosts", abbreviated_list(&unknown)));
         let told = |(version, hosts): (&String, Vec<String>)| {
-            Note::new("kubernetes-kubelets").with("version", version).with("hosts", some_of(&hosts))
+            Note::new("kubernetes-kubelets").with("version", version).with("hosts", abbreviated_list(&hosts))
         };
         versions.into_iter().map(told).chain(unknown).collect()
     }

@@ -5,7 +5,7 @@
 use model::Host;
 use wire::Note;
 use wire::kubernetes::{NodeFacts, Work};
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 
 use super::nodes::seen;
 use crate::component::ClusterFacts;
@@ -35,7 +35,8 @@ pub(super) fn are_verified(view: ClusterFacts<'_>) -> bool {
 pub(super) fn remarks(view: ClusterFacts<'_>) -> impl Iterator<Item = Note> {
     let self_signed = seen(view, view.cluster.nodes()).filter(|(_, has)| has.self_signed);
     let self_signed: Vec<_> = self_signed.map(|(host, _)| host.name.to_string()).collect();
-    let note = |code, hosts: Vec<String>| (!hosts.is_empty()).then(|| Note::new(code).with("hosts", some_of(&hosts)));
+    let note =
+        |code, hosts: Vec<String>| (!hosts.is_empty()).then(|| Note::new(code).with("hosts", abbreviated_list(&hosts)));
     let migration = note("plan-kubelet-certificates", self_signed);
     migration.into_iter().chain(note("plan-kubelet-verification-postponed", awaited(view)))
 }

@@ -5,8 +5,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use model::{Cluster, EndpointKind, Host, HostName};
 use wire::encryption::KEYRING;
 use wire::kubernetes::{
-    AUTHORITIES, Check, ETCD_CA, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, FORMER, FRONT_PROXY_CA, KUBELET, PAUSE, PKI,
-    SIGNING, Work, minor, secret,
+    AUTHORITIES, Check, ETCD_CA, ETCD_QUOTA, ETCD_QUOTA_WARNING_PERCENT, ETCD_SIZE, FORMER_CAS, FRONT_PROXY_CA,
+    KUBELET, PAUSE, PKI, SIGNING, Work, minor, secret,
 };
 use wire::maintenance::Drain;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code};
@@ -93,7 +93,7 @@ impl Component for Masters {
         let keys = AUTHORITIES.map(|stem| format!("{stem}.key"));
         // Every node has the other two certificates.
         let certificates = [FRONT_PROXY_CA, ETCD_CA].map(|stem| format!("{stem}.crt"));
-        let of_pods = SIGNING.into_iter().chain([FORMER, KEYRING]).map(str::to_owned);
+        let of_pods = SIGNING.into_iter().chain([FORMER_CAS, KEYRING]).map(str::to_owned);
         let files = certificates.into_iter().chain(keys).chain(of_pods).map(|name| pki_file(&name));
         ["/etc/kubernetes", PKI].map(|path| directory(path, "root", "root", 0o755)).into_iter().chain(files).collect()
     }
@@ -116,7 +116,7 @@ impl Preflight for Masters {
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
-        let severity = if cluster.backups_to().is_some() { Severity::Warning } else { Severity::Info };
+        let severity = if cluster.backup_destination().is_some() { Severity::Warning } else { Severity::Info };
         placement::unsaved(cluster).map(|note| (severity, note)).into_iter().collect()
     }
 }
@@ -248,7 +248,7 @@ impl Monitoring for Masters {
         let watch = |name, expression, hold_s| AlertRule { name, expression, hold_s, critical: false };
         let watches = [
             watch("certificate", format!("{SECONDS_LEFT} < {}", 60 * 86_400), 3600),
-            watch("quota", format!("{SIZE} * 100 >= {QUOTA} * {ETCD_TIGHT}"), 60),
+            watch("quota", format!("{SIZE} * 100 >= {QUOTA} * {ETCD_QUOTA_WARNING_PERCENT}"), 60),
         ];
         watches.into_iter().filter(|_| cluster.kubernetes.is_some()).collect()
     }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Capability, Cluster, HostName, Kubernetes, NetworkPlugin};
 use wire::kubernetes::{Check, DNS_UNANSWERED, NO_PROBE_POD, PAUSE, PEERS_REACHED, PEERS_UNREACHED, Work};
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 use wire::{Note, Opening, Probe, ProbeKind, Traffic};
 
 use crate::component::{Survey, SurveyReports, SurveyResult};
@@ -68,7 +68,7 @@ pub(super) fn survey(cluster: &Cluster) -> Option<Survey> {
 pub(super) fn unchecked(reports: &SurveyReports) -> Option<Note> {
     let without_pod = reports.iter().filter(|(_, report)| report.readings.contains_key(NO_PROBE_POD));
     let nodes: Vec<_> = without_pod.map(|(host, _)| host.to_string()).collect();
-    (!nodes.is_empty()).then(|| Note::new("kubernetes-pods-unchecked").with("nodes", some_of(&nodes)))
+    (!nodes.is_empty()).then(|| Note::new("kubernetes-pods-unchecked").with("nodes", abbreviated_list(&nodes)))
 }
 
 /// One attempt to reach a pod on another node.
@@ -112,7 +112,7 @@ fn evaluate(reports: &SurveyReports) -> SurveyResult {
             Some(Note::new("kubernetes-pods-isolated"))
         } else if !unreached.is_empty() {
             result.suspects.extend(unreached.iter().map(String::as_str).chain([node]).map(HostName::from));
-            Some(Note::new("kubernetes-pods-unreachable").with("peers", some_of(&unreached)))
+            Some(Note::new("kubernetes-pods-unreachable").with("peers", abbreviated_list(&unreached)))
         } else {
             // If all DNS servers are on failed nodes, those nodes are the cause.
             (!connected(DNS_UNANSWERED).is_empty()).then(|| Note::new("kubernetes-pods-no-dns"))

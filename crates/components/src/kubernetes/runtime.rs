@@ -45,7 +45,8 @@ fn programs(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
 fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
     let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
     let other = |other: &&Host| other.name != host.name;
-    let route = |other: &Host| Some((kubernetes.pods_of(other.address).filter(|_| bridge)?.to_string(), other.address));
+    let route =
+        |other: &Host| Some((kubernetes.pod_subnet(other.address).filter(|_| bridge)?.to_string(), other.address));
     let masters = cluster.masters().into_iter().filter(|_| roles(cluster, host).master).filter(other);
     let mut other_masters: Vec<_> = masters.map(|master| configuration::server(cluster, master)).collect();
     other_masters.sort();
@@ -88,7 +89,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
     let of_upstream = kubernetes.upstream.runtime.map(|it| upstream::directory(Project::CniPlugins, it.cni_plugins));
     let plugins = of_upstream.as_deref().unwrap_or(plugins);
-    let subnet = kubernetes.pods_of(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
+    let subnet = kubernetes.pod_subnet(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
     // No pod starts without this image, so another repository counts only once the host has it from there.
     let repository = pulled_from(at.facts).unwrap_or(&kubernetes.image_repository);
     let values = context! {

@@ -4,7 +4,7 @@
 use model::Cluster;
 use wire::Note;
 use wire::kubernetes::{ApiFacts, PROVISIONER, Work};
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 
 use crate::storage::export;
 
@@ -33,7 +33,9 @@ pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
 /// What is to be done about classes, or why the file cannot be applied.
 pub(super) fn classes(cluster: &Cluster, has: Option<&ApiFacts>) -> Result<Vec<Work>, Note> {
     if let Some((path, volumes)) = has.iter().flat_map(|has| &has.volumes).find(|(path, _)| !all_mount(cluster, path)) {
-        return Err(Note::new("kubernetes-volumes-there").with("path", path).with("volumes", some_of(volumes)));
+        return Err(Note::new("kubernetes-volumes-there")
+            .with("path", path)
+            .with("volumes", abbreviated_list(volumes)));
     }
     // A class of a former name is served as long as there is any: a StatefulSet cannot be told of another one.
     let Some(name) = cluster.kubernetes.as_ref().and_then(|kubernetes| kubernetes.storage_class.clone()) else {

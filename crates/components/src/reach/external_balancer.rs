@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use model::{Capability, Cluster, Endpoint, EndpointKind, Host, Owner, PlatformKind, Role};
-use wire::balancer::{Address, Sign};
+use wire::balancer::{Address, ExpectedResponse};
 use wire::{Probe, ProbeKind};
 
 use crate::gateway::{page, placement, proxy};
@@ -28,9 +28,9 @@ fn site(cluster: &Cluster, endpoint: &Endpoint) -> String {
 }
 
 /// What must answer at a port; `None` where that is not known.
-fn sign(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<Sign> {
+fn sign(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<ExpectedResponse> {
     let gateways = hosts(catalog, cluster, endpoint).len();
-    let page = |path: &str, tls| Sign::Page {
+    let page = |path: &str, tls| ExpectedResponse::Page {
         site: site(cluster, endpoint),
         path: path.to_owned(),
         tls,
@@ -39,15 +39,15 @@ fn sign(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, port: u16) -> 
     };
     let dce = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Dce);
     Some(match catalog.behind(endpoint) {
-        _ if endpoint.ports_by == Owner::Platform => Sign::KeptConnection,
+        _ if endpoint.ports_by == Owner::Platform => ExpectedResponse::KeptConnection,
         // DCE's MetalLB takes such an address for itself.
         _ if gateways == 0 || (dce && endpoint.name == model::PLATFORM && !endpoint.proxied) => return None,
-        Capability::Database | Capability::Reads => Sign::SqlGreeting,
+        Capability::Database | Capability::Reads => ExpectedResponse::SqlGreeting,
         _ if placement::serves(cluster, endpoint) => match proxy::speaks(cluster, endpoint, port) {
-            proxy::Speaks::Tcp => Sign::Connection,
+            proxy::Speaks::Tcp => ExpectedResponse::Connection,
             speaks => page(proxy::HEALTH, speaks == proxy::Speaks::Https),
         },
-        Capability::Control if cluster.kubernetes.is_some() => Sign::Connection,
+        Capability::Control if cluster.kubernetes.is_some() => ExpectedResponse::Connection,
         _ if endpoint.name == model::PLATFORM => page(page::HEALTH, false),
         _ => return None,
     })
@@ -69,7 +69,7 @@ pub(crate) fn function(
 /// Tries every port of an endpoint on each host behind its balancer. Database servers are tried by the agents.
 pub fn doors(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
     let EndpointKind::External { .. } = endpoint.kind else { return None };
-    sign(catalog, cluster, endpoint, *endpoint.ports.first()?).filter(|sign| *sign != Sign::SqlGreeting)?;
+    sign(catalog, cluster, endpoint, *endpoint.ports.first()?).filter(|sign| *sign != ExpectedResponse::SqlGreeting)?;
     let addresses = hosts(catalog, cluster, endpoint).into_iter().map(|host| host.address);
     let doors = addresses.flat_map(|at| endpoint.ports.iter().map(move |port| SocketAddr::new(at, *port))).collect();
     Some(probe(ENDPOINT, &format!("behind-{}", endpoint.name), ProbeKind::Doors { doors }))

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, HostName};
-use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES, some_of};
+use wire::registry::{CHARTS, Catalogue, FILES, PACKAGES, abbreviated_list};
 use wire::{Architecture, Note};
 
 /// For each kind of content, the error if a bundle has it only for other architectures than a host's.
@@ -51,7 +51,7 @@ fn gap<'h>(
     let lacking: Vec<_> = hosts.filter(|(_, architecture)| !present.contains(architecture)).collect();
     let (other, (_, needed)) = present.first().zip(lacking.first())?;
     let names: Vec<_> = lacking.iter().map(|(host, _)| host.to_string()).collect();
-    let note = Note::new("bundle-lacks-architecture").with("content", content).with("hosts", some_of(&names));
+    let note = Note::new("bundle-lacks-architecture").with("content", content).with("hosts", abbreviated_list(&names));
     Some(note.with("needs", needed).with("has", other))
 }
 

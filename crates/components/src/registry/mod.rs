@@ -13,7 +13,7 @@ use std::net::IpAddr;
 
 use model::{Cluster, EndpointKind, Host};
 use wire::engines::Image;
-use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NAMELESS, ON_STANDBY, SERVED, some_of};
+use wire::registry::{ANSWERED_BY, Check, DAMAGED, DIRECTORY, NO_REVERSE_DNS, ON_STANDBY, SERVED, abbreviated_list};
 use wire::{FactQuery, Facts, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, code};
 
 pub(crate) use self::servers::REGISTRY_UNIT;
@@ -69,13 +69,12 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let note = Note::new(code::BOOTSTRAP_ON_STANDBY).with("standby", &standby.name).with("primary", &primary.name);
         notes.push(note.with("minutes", minutes).with("seconds", seconds.unwrap_or(0)));
     }
-    let lacks = |(_, told): &(_, &Vec<ProbeReport>)| told.iter().any(|report| report.readings.contains_key(NAMELESS));
+    let lacks =
+        |(_, told): &(_, &Vec<ProbeReport>)| told.iter().any(|report| report.readings.contains_key(NO_REVERSE_DNS));
     let hosts: Vec<_> = reports.iter().filter(lacks).map(|(host, _)| host.to_string()).collect();
-    notes.extend(
-        reading(NAMELESS)
-            .next()
-            .map(|address| Note::new("bootstrap-nameless").with("address", address).with("hosts", some_of(&hosts))),
-    );
+    notes.extend(reading(NO_REVERSE_DNS).next().map(|address| {
+        Note::new("bootstrap-nameless").with("address", address).with("hosts", abbreviated_list(&hosts))
+    }));
     notes
 }
 
@@ -208,7 +207,7 @@ impl Component for Pair {
     }
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
-        let upload = takes_uploads(cluster).then_some(model::Bootstrap::UPLOAD);
+        let upload = takes_uploads(cluster).then_some(model::Bootstrap::UPLOAD_PASSWORD_SECRET);
         dns::asked(cluster).map(|_| model::Bootstrap::DNS_KEY).into_iter().chain(upload).collect()
     }
 }

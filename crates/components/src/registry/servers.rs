@@ -77,8 +77,8 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
             UPLOAD_PASSWORD,
             "root",
             0o600,
-            model::Bootstrap::UPLOAD,
-            vec![Piece::Secret(model::Bootstrap::UPLOAD.to_owned(), Escape::None)],
+            model::Bootstrap::UPLOAD_PASSWORD_SECRET,
+            vec![Piece::Secret(model::Bootstrap::UPLOAD_PASSWORD_SECRET.to_owned(), Escape::None)],
             vec![],
         )
     }));

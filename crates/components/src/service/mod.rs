@@ -289,7 +289,7 @@ impl Disruption for Services {
 
     fn drains(&self, cluster: &Cluster, hosts: &[HostName]) -> Vec<(HostName, Drain)> {
         // A singleton is moved by its lease controller, and the last instances keep serving until they are stopped.
-        let moves = |it: &&Service| !it.runs_once() && it.hosts().iter().any(|other| !hosts.contains(other));
+        let moves = |it: &&Service| !it.is_singleton() && it.hosts().iter().any(|other| !hosts.contains(other));
         let drain = |host: &Host| {
             let published = || services::published(cluster, host).filter(moves);
             let limit_s = published().map(|it| it.run.as_ref().map_or(UNMANAGED_DRAIN_S, |run| run.drain_s)).max()?;
@@ -331,7 +331,8 @@ impl FailureModel for Services {
             .filter_map(|(s, route)| Some((s.capability, self.0.behind(cluster.endpoint(&route.endpoint)?))));
         let data = cluster.services.iter().filter(|s| s.uses_database()).map(|s| (s.capability, Capability::Database));
         let files = cluster.services.iter().filter(|s| s.uses_storage()).map(|s| (s.capability, Capability::Storage));
-        let lease = cluster.services.iter().filter(|s| s.runs_once()).map(|s| (s.capability, Capability::Coordination));
+        let lease =
+            cluster.services.iter().filter(|s| s.is_singleton()).map(|s| (s.capability, Capability::Coordination));
         ways.chain(data).chain(files).chain(lease).collect()
     }
 
@@ -339,7 +340,7 @@ impl FailureModel for Services {
         let Some(service) = checked(cluster, host).find(|service| leaf(&service.name) == part) else { return vec![] };
         let mut failures = services::enabled(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
         // Docker's container would go on without its client, and systemd ends a keeper that is frozen.
-        if service.runs_once() || service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker) {
+        if service.is_singleton() || service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker) {
             failures.retain(|fault| !matches!(fault, Fault::Freeze { .. }));
         }
         failures
@@ -364,7 +365,7 @@ impl Monitoring for Services {
         // Standbys pass their probes, so counting members does not show that none of them serves.
         let expression = "max by (component) (quorate_service_active) == 0".to_owned();
         let watch = AlertRule { name: "inactive", expression, hold_s: 60, critical: true };
-        cluster.services.iter().any(Service::runs_once).then_some(watch).into_iter().collect()
+        cluster.services.iter().any(Service::is_singleton).then_some(watch).into_iter().collect()
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
@@ -391,7 +392,7 @@ impl Monitoring for Services {
             Some(Note::new("once-runs-on").with("service", &s.name).with("host", keeper::served_by(s, reports)?))
         };
         awaited
-            .chain(cluster.services.iter().filter(|s| s.runs_once()).filter_map(place))
+            .chain(cluster.services.iter().filter(|s| s.is_singleton()).filter_map(place))
             .chain(accounts::remarks(cluster, reports))
             .collect()
     }

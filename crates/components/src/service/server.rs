@@ -53,7 +53,7 @@ fn server(at: At<'_>, of: Values<'_>, restart: &[Touch]) -> Vec<Resource> {
         database: values::database(of.cluster).filter(|_| service.uses_database()).as_ref().map(values::authority),
         files: files.collect(),
         docker: (service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker)).then(|| container::name(name)),
-        once: service.runs_once(),
+        once: service.is_singleton(),
     };
     let mut resources = Vec::new();
     if let (Some(run), Some(unit)) = (&service.run, &spec.unit) {

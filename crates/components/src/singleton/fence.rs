@@ -63,7 +63,7 @@ impl Membership for Fence {
 
     /// Only a host itself removes its `runs` key. Under a former name, the bricks would refuse its address for good.
     fn relocation(&self, view: ClusterFacts<'_>, moves: &[HostMove]) -> Result<Relocation, Note> {
-        let singletons = view.cluster.services.iter().filter(|service| service.runs_once());
+        let singletons = view.cluster.services.iter().filter(|service| service.is_singleton());
         let prefixes: Vec<_> =
             singletons.flat_map(|service| [Key::Runs(""), Key::Fenced("")].map(|key| key.of(&service.name))).collect();
         Ok(Relocation { update: rename_in_keys(view, moves, &prefixes, &[]), ..Relocation::default() })

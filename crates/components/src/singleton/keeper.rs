@@ -22,7 +22,7 @@ fn packaged(service: &Service) -> Option<&String> {
 
 pub(crate) fn queries(service: &Service) -> impl Iterator<Item = FactQuery> {
     service
-        .runs_once()
+        .is_singleton()
         .then(|| query(service).into())
         .into_iter()
         .chain(packaged(service).cloned().map(FactQuery::Unit))
@@ -34,7 +34,7 @@ fn query(service: &Service) -> Query<bool> {
 
 /// Whether its server may run on this host now.
 pub(crate) fn holds(view: ClusterFacts<'_>, host: &Host, service: &Service) -> bool {
-    service.runs_once() && view.fact(&host.name, &query(service)) == Some(&true)
+    service.is_singleton() && view.fact(&host.name, &query(service)) == Some(&true)
 }
 
 /// The host on which it works, by that host's own word or, where that was not asked, by the others'.
@@ -69,7 +69,8 @@ pub(crate) fn found_running(at: At<'_>, service: &Service) -> Option<Note> {
 
 /// A host that is away would bring its server back.
 pub(crate) fn made_once(before: &Cluster, after: &Cluster) -> Option<Note> {
-    let ran = |name: &str| before.services.iter().any(|was| was.name == name && was.run.is_some() && !was.runs_once());
-    let service = after.services.iter().find(|service| service.runs_once() && ran(&service.name))?;
+    let ran =
+        |name: &str| before.services.iter().any(|was| was.name == name && was.run.is_some() && !was.is_singleton());
+    let service = after.services.iter().find(|service| service.is_singleton() && ran(&service.name))?;
     Some(Note::new("once-was-several").with("service", &service.name))
 }

@@ -24,14 +24,14 @@ pub struct Site {
 }
 
 pub(crate) fn has_singletons(cluster: &Cluster) -> bool {
-    cluster.services.iter().any(model::Service::runs_once)
+    cluster.services.iter().any(model::Service::is_singleton)
 }
 
 pub(crate) fn configuration(At { cluster, host, .. }: At<'_>) -> String {
     agent_config::text(&Site {
         host: host.name.to_string(),
         etcd: credentials::etcd_access(cluster),
-        services: cluster.services.iter().filter(|s| s.runs_once()).map(|s| s.name.clone()).collect(),
+        services: cluster.services.iter().filter(|s| s.is_singleton()).map(|s| s.name.clone()).collect(),
         sets: cluster.glusterfs().map(placement::replica_sets).unwrap_or_default(),
         addresses: cluster.hosts.iter().map(|host| (host.name.to_string(), host.address)).collect(),
         service_addresses: links::service_addresses(cluster, host, cluster.service_vips().map(|(_, vip)| vip)),

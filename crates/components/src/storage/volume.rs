@@ -4,7 +4,7 @@ use minijinja::{Value, context};
 use model::{Cluster, Glusterfs, HostName, ReplicaSet};
 use wire::engines::Image;
 use wire::query::{self, Query};
-use wire::storage::{CERTIFICATE, CLIENT_PROGRAM, INSIDE, PORT, VOLUME, VOLUME_ID, name, subvolume};
+use wire::storage::{CERTIFICATE, CLIENT_PROGRAM, IMAGE_COMMAND_PREFIX, PORT, VOLUME, VOLUME_ID, name, subvolume};
 use wire::{FactQuery, Note, Resource, Touch};
 
 use super::watcher;
@@ -38,8 +38,10 @@ pub(super) fn in_image(resources: Vec<Resource>, image: &Image, packages: &[Pack
     if !resources.contains(&Resource::package(PACKAGE.name)) {
         return resources;
     }
-    let (own, inside) =
-        (format!("ExecStart={CLIENT_PROGRAM}"), format!("ExecStart={} {CLIENT_PROGRAM}", INSIDE.join(" ")));
+    let (own, inside) = (
+        format!("ExecStart={CLIENT_PROGRAM}"),
+        format!("ExecStart={} {CLIENT_PROGRAM}", IMAGE_COMMAND_PREFIX.join(" ")),
+    );
     // These programs enter the image themselves, and bind the host's files then.
     let mut resources = images::inside(resources, image, &wire::engines::HostLinks::default(), packages);
     for resource in &mut resources {

@@ -206,7 +206,8 @@ impl Conductor<'_> {
         let mut fleet = self.all_hosts()?;
         let facts = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
         let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
-        let held = self.runtime.block_on(runner::lock::Held::take(self.cluster, &fleet, &facts, holder, run))?;
+        let held =
+            self.runtime.block_on(runner::lock::RunLockGuard::take(self.cluster, &fleet, &facts, holder, run))?;
         let hosts = self.steady(&mut fleet)?.hosts;
         prediction
             .narrow(self.cluster, |host, role| hosts.iter().any(|it| it.host == *host && it.leads.contains(role)));
@@ -215,7 +216,7 @@ impl Conductor<'_> {
 
         let secrets = self
             .runtime
-            .block_on(runner::status::kept_secrets(&mut fleet))
+            .block_on(runner::status::stored_secrets(&mut fleet))
             .map_err(|e| Note::new("drill-no-clients").with("error", e))?;
         let no_clients = |e: crate::workload::Error| Note::new("drill-no-clients").with("error", e);
         let resolve = |name: &str| net::web::resolve(name, 0).first().map(|found| found.ip());

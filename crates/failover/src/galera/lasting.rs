@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use super::{LASTING, State};
+use super::{STUCK_TIMEOUT, State};
 
 /// A member's progress in applying the writes that it has missed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -18,12 +18,12 @@ pub struct CatchUp {
 pub struct Since(Option<((State, Option<CatchUp>), Duration)>);
 
 impl Since {
-    /// Records an observation, and returns whether there has been no progress for [`LASTING`].
+    /// Records an observation, and returns whether there has been no progress for [`STUCK_TIMEOUT`].
     pub fn lasts(&mut self, state: State, catching_up: Option<CatchUp>, now: Duration) -> bool {
         let (seen, works) = ((state, catching_up), catching_up.is_some_and(|c| c.applying));
         let since = self.0.filter(|(before, _)| *before == seen && !works).map_or(now, |(_, since)| since);
         self.0 = Some((seen, since));
-        now.saturating_sub(since) >= LASTING
+        now.saturating_sub(since) >= STUCK_TIMEOUT
     }
 }
 

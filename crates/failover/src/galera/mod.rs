@@ -29,7 +29,7 @@ pub use split::{Split, SplitDetector, SplitResponse, rival_size};
 
 /// Members that have waited for each other this long are stuck. A cluster that can form by itself does so within
 /// seconds of its last member's start.
-pub const LASTING: Duration = Duration::from_secs(20);
+pub const STUCK_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The cluster identity and position of a member's data.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

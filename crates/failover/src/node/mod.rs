@@ -35,7 +35,7 @@ use serde::{Deserialize, Serialize};
 
 use self::failsafe::Failsafe;
 use self::renewal::Renewal;
-pub use self::rest::Needed;
+pub use self::rest::StopBlocker;
 use self::takeover::Heartbeat;
 use self::unsteady::Strikes;
 use crate::{Action, Amendment, EtcdFacts, Event, LocalState, Record, Report, Server, Settings, Task, Up};
@@ -407,7 +407,7 @@ impl Node {
     }
 
     /// The delay until the next probe of the server. An exit of the server is noticed without a probe.
-    pub fn look_again(&self) -> Duration {
+    pub fn probe_interval(&self) -> Duration {
         Duration::from_millis(match self.urgency() {
             Urgency::Urgent => 50,
             Urgency::Busy => 200,
@@ -417,7 +417,7 @@ impl Node {
 
     /// The delay until the next read of etcd. A replica learns from it that the lease is free, and the holder renews
     /// the lease only after a recent read.
-    pub fn read_again(&self) -> Duration {
+    pub fn etcd_read_interval(&self) -> Duration {
         let (urgent, busy, idle) = (Duration::from_millis(50), Duration::from_millis(200), Duration::from_millis(250));
         match self.urgency() {
             Urgency::Urgent => urgent,

@@ -168,7 +168,7 @@ impl Node {
             return Some("look");
         }
         let received =
-            up.source.as_ref().map_or_else(Position::default, |s| s.received.clone()).or_further(&up.written);
+            up.source.as_ref().map_or_else(Position::default, |s| s.received.clone()).max_per_domain(&up.written);
         match self.other_is_ahead(&received, view) {
             Some(false) => {}
             Some(true) => {

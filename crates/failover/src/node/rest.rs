@@ -13,7 +13,7 @@ const REPORT_DELAY: Duration = Duration::from_millis(500);
 
 /// Why a host's server should not be stopped yet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Needed {
+pub enum StopBlocker {
     /// It holds the lease, or is acquiring it.
     Leads,
     /// It is synchronous, and another replica can take its place.
@@ -25,14 +25,14 @@ pub enum Needed {
 
 impl Node {
     /// Why this host's server must keep running, if it must.
-    pub fn needed(&self, now: Duration) -> Option<Needed> {
+    pub fn needed(&self, now: Duration) -> Option<StopBlocker> {
         if !matches!(self.phase, Phase::Follow { .. }) {
-            return Some(Needed::Leads);
+            return Some(StopBlocker::Leads);
         }
         if self.local().is_some_and(|local| local.server == Server::Stopped) {
             return None;
         }
-        let Some(view) = self.view() else { return Some(Needed::ToTakeOver) };
+        let Some(view) = self.view() else { return Some(StopBlocker::ToTakeOver) };
         let record = view.known()?;
         let named = record.member(self.me());
         if named.is_none() && record.wanted.as_deref() != Some(self.me()) {
@@ -40,11 +40,11 @@ impl Node {
         }
         if let Some(named) = named.filter(|_| !self.is_primary_alive(now, record, view)) {
             // A server that misses one probe is still the same instance at the next.
-            return self.up().is_none_or(|up| up.instance == named.instance).then_some(Needed::ToTakeOver);
+            return self.up().is_none_or(|up| up.instance == named.instance).then_some(StopBlocker::ToTakeOver);
         }
         // The primary may have added this host to the record since the last read.
         if view.leader.is_some() && !self.is_primary_alive(now, record, view) {
-            return Some(Needed::ToTakeOver);
+            return Some(StopBlocker::ToTakeOver);
         }
         // Right after a switchover the others do not follow the new primary yet.
         let follows = |report: &Report| report.source.is_some() && report.sql;
@@ -54,7 +54,7 @@ impl Node {
                 && view.report(host).is_some_and(follows)
         };
         let mut others = self.settings.hosts.iter().filter(|host| *host != self.me() && **host != record.primary.host);
-        others.any(relieves).then_some(Needed::UntilRelieved)
+        others.any(relieves).then_some(StopBlocker::UntilRelieved)
     }
 
     /// A failed primary's lease outlives it by seconds, so it must have reported since this host's `Order::Rest`.

@@ -86,7 +86,7 @@ impl Node {
             io: source.is_some_and(|s| s.io),
             sql: source.is_some_and(|s| s.sql),
             semi,
-            received: source.map(|s| s.received.clone()).unwrap_or_default().or_further(&up.written),
+            received: source.map(|s| s.received.clone()).unwrap_or_default().max_per_domain(&up.written),
             applied: up.written.clone(),
             rows_differ: source.is_some_and(|s| s.rows_differ),
             out_of_space: up.out_of_space,

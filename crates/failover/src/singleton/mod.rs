@@ -54,7 +54,7 @@ pub enum Server {
 
 /// Why the lease controller's own unit is stopping.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Ending {
+pub enum ControllerStop {
     /// The next controller keeps the lease, so that a new version is tried on a host where it can be rolled back.
     Restart,
     Stop,
@@ -73,7 +73,7 @@ pub struct KeeperFacts<'a> {
     pub maintenance: bool,
     /// Clients cannot reach the virtual IP on this host, but could on another one.
     pub isolated: bool,
-    pub ending: Option<Ending>,
+    pub ending: Option<ControllerStop>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -223,7 +223,7 @@ impl Keeper {
         let leaves = facts.ending.is_some() || facts.isolated || (facts.maintenance && !self.last_resort);
         let fenced = facts.records.is_some_and(|records| records.awaited(facts.sets).is_empty());
         match (phase, server) {
-            (Phase::Stopping { .. }, Server::Gone) if facts.ending == Some(Ending::Restart) => {
+            (Phase::Stopping { .. }, Server::Gone) if facts.ending == Some(ControllerStop::Restart) => {
                 (Some(phase), Some(Order::End))
             }
             (Phase::Stopping { failed, .. }, Server::Gone) => self.give_up(now, failed),

@@ -177,7 +177,7 @@ fn misreads_server(broken: Breakage, node: &Node, up: &mut Up) {
     let Some(LocalState { server: Server::Up(before), .. }) = node.local() else { return };
     match broken {
         Breakage::IgnoresFailedLog => up.log = BinaryLog::Complete,
-        Breakage::IgnoresResetLog if up.writable => up.written = before.written.clone().or_further(&up.written),
+        Breakage::IgnoresResetLog if up.writable => up.written = before.written.clone().max_per_domain(&up.written),
         Breakage::IgnoresChangedSettings => up.settings_changed = false,
         Breakage::IgnoresFallback => (up.semi_primary, up.fallbacks) = (up.semi_primary || before.semi_primary, 0),
         Breakage::IgnoresPastFallback => up.fallbacks = 0,

@@ -5,7 +5,7 @@
 
 use std::time::Duration;
 
-use failover::{Needed, OnReplicaLoss, Order, Timing};
+use failover::{OnReplicaLoss, Order, StopBlocker, Timing};
 
 use crate::simulation::{Failure, Plan, Run, Simulation, bootstrapped, explain_failure, run};
 use crate::world::fault::Fault::{self, *};
@@ -373,7 +373,7 @@ fn a_replica_without_its_agent_is_replaced_if_possible() {
     }
 }
 
-fn needed(world: &World, host: usize) -> Option<Needed> {
+fn needed(world: &World, host: usize) -> Option<StopBlocker> {
     world.hosts[host].agent.node.needed(world.now)
 }
 
@@ -383,7 +383,7 @@ fn the_primary_may_die_as_soon_as_a_replica_may_be_restarted() {
     for seed in 0..30 {
         let mut simulation = Simulation::new(bootstrapped(setup), seed, false);
         let all = [0, 1, 2].map(|host| needed(&simulation.world, host));
-        assert_eq!(all, [Some(Needed::Leads), Some(Needed::UntilRelieved), None]);
+        assert_eq!(all, [Some(StopBlocker::Leads), Some(StopBlocker::UntilRelieved), None]);
         let mut after = |faults: Vec<Fault>, done: &dyn Fn(&World) -> bool| {
             let now = simulation.world.now;
             let plan = faults.into_iter().map(|fault| (now, fault)).collect();

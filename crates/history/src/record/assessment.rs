@@ -149,14 +149,14 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
         // The standbys' mounts do not help the active instance.
         let lacks_mount = |host| health.components.iter().any(|it| it.component == MOUNT && it.failed.contains(host));
         let mut active = health.hosts.iter().filter(|host| host.leads.contains(&role));
-        service.runs_once()
+        service.is_singleton()
             && active.all(|host| service.uses_storage() && lacks_mount(&host.host))
             && !agentless::serves_singleton(evidence, &service.name)
     };
     let inactive: Vec<_> = cluster.services.iter().filter(is_inactive).collect();
 
     // Without etcd, an active singleton keeps serving until its lease ends.
-    let is_singleton = |name: &String| cluster.services.iter().any(|it| it.name == *name && it.runs_once());
+    let is_singleton = |name: &String| cluster.services.iter().any(|it| it.name == *name && it.is_singleton());
     let lost = health.capabilities.iter().filter(|it| it.state == State::Lost && it.parts.is_empty());
     let mut lost = lost.map(|it| it.capability).filter(|it| ![Capability::Database, Capability::Reads].contains(it));
     let lacks_only_etcd = lost.next() == Some(Capability::Coordination) && lost.next().is_none();

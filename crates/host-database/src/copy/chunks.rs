@@ -6,7 +6,7 @@ use super::definition::Definition;
 use super::error::CopyError;
 use super::workers::Worker;
 use crate::mariadb::checksum::{Key, Table};
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, SessionError};
 
 /// A row count and a checksum.
 pub(super) type Sum = (u64, u128);
@@ -23,9 +23,9 @@ impl Range {
         table.range(self.after.as_ref(), self.through.as_ref())
     }
 
-    pub fn sum(&self, session: &mut Session, table: &Table) -> Result<Sum, Trouble> {
+    pub fn sum(&self, session: &mut Session, table: &Table) -> Result<Sum, SessionError> {
         let query = table.checksum_query(self.after.as_ref(), self.through.as_ref());
-        session.first(&query)?.ok_or_else(|| Trouble::unexpected("the checksum query returned no row"))
+        session.first(&query)?.ok_or_else(|| SessionError::unexpected("the checksum query returned no row"))
     }
 }
 

@@ -7,7 +7,7 @@ use super::{Pair, Policy};
 use crate::mariadb::checksum::Table;
 use crate::mariadb::columns::{Column, Origin};
 use crate::mariadb::zoned::ZonedTable;
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, SessionError};
 
 /// One changed row makes the cutover copy a whole chunk.
 const MAX_CHUNK_ROWS: u64 = 10_000;
@@ -119,7 +119,7 @@ impl Definition {
 }
 
 /// Also returns the average size of a row.
-fn describe(session: &mut Session, schema: &str, name: &str) -> Result<(Table, Kind, u64), Trouble> {
+fn describe(session: &mut Session, schema: &str, name: &str) -> Result<(Table, Kind, u64), SessionError> {
     let mut table = Table::describe_all(session, schema, name)?;
     let query = format!("SELECT TABLE_TYPE, AVG_ROW_LENGTH FROM information_schema.TABLES WHERE {}", table.filter);
     let (table_type, row_bytes) = session.first::<(String, Option<u64>)>(&query)?.unwrap_or_default();

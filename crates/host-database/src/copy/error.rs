@@ -3,12 +3,12 @@
 use host_system::Error;
 use wire::database::import::TableId;
 
-use crate::mariadb::{ServerError, Trouble};
+use crate::mariadb::{ServerError, SessionError};
 
 #[derive(Debug)]
 pub enum CopyError {
     /// A query on the source failed.
-    Source(Trouble),
+    Source(SessionError),
     /// The table cannot be copied, or its copy differs from the source.
     Table(TableId, Fault),
     /// The target is unavailable, or the copy was cancelled.
@@ -38,14 +38,14 @@ pub enum Fault {
 
 impl CopyError {
     /// Names the table if the target rejected a statement.
-    pub(super) fn target(table: &TableId, trouble: Trouble) -> Self {
+    pub(super) fn target(table: &TableId, trouble: SessionError) -> Self {
         match trouble {
-            Trouble::Refused(why) => Self::Table(table.clone(), Fault::Rejected(why)),
+            SessionError::Refused(why) => Self::Table(table.clone(), Fault::Rejected(why)),
             trouble => Self::Other(trouble.into()),
         }
     }
 
-    pub(super) fn source(trouble: impl Into<Trouble>) -> Self {
+    pub(super) fn source(trouble: impl Into<SessionError>) -> Self {
         Self::Source(trouble.into())
     }
 }

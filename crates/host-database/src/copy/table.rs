@@ -9,7 +9,7 @@ use super::error::{CopyError, Fault};
 use super::transfer::transfer;
 use super::workers::{Worker, lock};
 use super::{Pair, Report};
-use crate::mariadb::Trouble;
+use crate::mariadb::SessionError;
 use crate::mariadb::checksum::Table;
 use crate::mariadb::columns::{Column, Origin};
 use crate::mariadb::zoned::in_server_zone;
@@ -212,7 +212,7 @@ impl<'p> TableSync<'p> {
         CopyError::Table(self.pair.id.clone(), fault)
     }
 
-    fn error(&self, trouble: Trouble) -> CopyError {
+    fn error(&self, trouble: SessionError) -> CopyError {
         CopyError::target(&self.pair.id, trouble)
     }
 }

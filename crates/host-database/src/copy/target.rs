@@ -8,7 +8,7 @@ use wire::Note;
 
 use crate::agent;
 use crate::galera::writer;
-use crate::mariadb::{SOCKET, Session, Trouble};
+use crate::mariadb::{SOCKET, Session, SessionError};
 
 /// The largest statement that a server accepts.
 pub const PACKET: usize = 1 << 30;
@@ -62,11 +62,11 @@ impl Target {
     }
 
     /// Whether clients write to this server.
-    pub fn is_writer(&self, session: &mut Session) -> Result<bool, Trouble> {
+    pub fn is_writer(&self, session: &mut Session) -> Result<bool, SessionError> {
         if is_galera(session)? {
             // A Galera cluster without an agreed writer has no such table.
             return match writer::read(session) {
-                Err(Trouble::Missing(_)) => Ok(false),
+                Err(SessionError::Missing(_)) => Ok(false),
                 row => Ok(row?.is_some_and(|row| row.host == self.host)),
             };
         }
@@ -89,6 +89,6 @@ impl Target {
     }
 }
 
-pub fn is_galera(session: &mut Session) -> Result<bool, Trouble> {
+pub fn is_galera(session: &mut Session) -> Result<bool, SessionError> {
     Ok(session.first("SELECT @@GLOBAL.wsrep_on")? == Some(true))
 }

@@ -12,7 +12,7 @@ use super::definition::{Definition, Kind};
 use super::error::CopyError;
 use super::workers::Worker;
 use crate::mariadb::columns::{Column, Origin};
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, SessionError};
 
 /// Larger transactions delay all commits in Galera and with a synchronous replica. A larger row has its own.
 pub(super) const TRANSACTION_BYTES: usize = 4 << 20;
@@ -66,7 +66,7 @@ fn size(value: &Value) -> usize {
     size_of::<Value>() + if let Value::Bytes(bytes) = value { bytes.len() } else { 0 }
 }
 
-fn insert(target: &mut Session, tables: &Definition, rows: &[Vec<Value>]) -> Result<Option<String>, Trouble> {
+fn insert(target: &mut Session, tables: &Definition, rows: &[Vec<Value>]) -> Result<Option<String>, SessionError> {
     let names: Vec<_> = tables.copied.iter().map(|column| column.name.clone()).collect();
     let buffer = tables.zoned.as_ref().map(|zoned| zoned.create_buffer(target, &names)).transpose()?;
     let statement = insert_statement(buffer.as_ref().unwrap_or(&tables.target.name), &names.join(", "), &tables.copied);
@@ -77,7 +77,7 @@ fn insert(target: &mut Session, tables: &Definition, rows: &[Vec<Value>]) -> Res
     Ok(warning.or(first_warning(target)?))
 }
 
-fn first_warning(target: &mut Session) -> Result<Option<String>, Trouble> {
+fn first_warning(target: &mut Session) -> Result<Option<String>, SessionError> {
     if target.connection().warnings() == 0 {
         return Ok(None);
     }

@@ -12,7 +12,7 @@ use super::error::CopyError;
 use super::target::Target;
 use super::throttle::Throttle;
 use super::{Monitor, Policy};
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, SessionError};
 
 /// `unique_checks` stays on: without it, InnoDB may accept a duplicate.
 const SETTINGS: [&str; 2] = [
@@ -54,7 +54,7 @@ impl<'a> Shared<'a> {
         &self,
         target: &mut Session,
         table: &TableId,
-        transaction: impl Fn(&mut Session) -> Result<T, Trouble>,
+        transaction: impl Fn(&mut Session) -> Result<T, SessionError>,
     ) -> Result<T, CopyError> {
         self.throttle.wait(|| self.monitor.checkpoint().is_err());
         let mut attempt = 1;

@@ -40,7 +40,7 @@ pub fn lead() -> Result<(), Error> {
 
 /// Like [`lead`], but with a new cluster identity. With the old one, new writes would reuse sequence numbers that other
 /// members have for different writes. Such a member would receive only later writes, and be synced with different rows.
-pub fn lead_again() -> Result<(), Error> {
+pub fn reset_cluster_identity() -> Result<(), Error> {
     const RANDOM_UUID: &str = "/proc/sys/kernel/random/uuid";
     PositionLock::of_host().wait();
     if runs(&systemd::unit(UNIT).active) {

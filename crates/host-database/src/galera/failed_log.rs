@@ -15,7 +15,7 @@ use wire::Note;
 use super::safeguards::has_binlog;
 use super::writer;
 use crate::agent;
-use crate::mariadb::{DATA, Session, Trouble};
+use crate::mariadb::{DATA, Session, SessionError};
 
 const SERVES: &str = "SELECT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_reject_queries = 'NONE'";
 
@@ -32,7 +32,7 @@ pub fn note() -> Note {
 }
 
 /// `log_bin` stays on after the error. Root only.
-pub fn has_failed(session: &mut Session) -> Result<bool, Trouble> {
+pub fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
     Ok(has_binlog(session)? && session.named("SHOW MASTER STATUS")?.is_empty())
 }
 
@@ -46,7 +46,7 @@ pub struct LogGuard {
 
 impl LogGuard {
     /// If the log has failed, closes all sessions and rejects queries until the server restarts, which repairs its log.
-    pub fn check(&mut self, session: &mut Session) -> Result<(), Trouble> {
+    pub fn check(&mut self, session: &mut Session) -> Result<(), SessionError> {
         if !has_binlog(session)? {
             return Ok(());
         }

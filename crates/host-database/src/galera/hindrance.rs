@@ -59,7 +59,7 @@ pub fn note_switched_off(session: &mut Session) -> Result<(), Error> {
 
 /// Probes whether this member could be the writer. An unresponsive server passes, because the member's probe reports
 /// it.
-pub fn could_write() -> ProbeResult {
+pub fn probe_writer_eligibility() -> ProbeResult {
     let query = "SELECT @@GLOBAL.wsrep_on, @@GLOBAL.read_only, @@GLOBAL.wsrep_reject_queries";
     let Ok(mut session) = Session::open(LIMIT) else { return ProbeResult::good() };
     let Ok(Some((on, read_only, rejects))) = session.first::<(String, String, String)>(query) else {

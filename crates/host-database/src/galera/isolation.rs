@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use wire::Note;
 
 use super::GROUP_PORT;
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, SessionError};
 
 const PATH: &str = "/run/quorate/galera-quarantine.json";
 /// An older report is from a stopped daemon, or one that waits for a hung server.
@@ -56,13 +56,13 @@ pub fn is_disconnected() -> bool {
 }
 
 /// Whether a replicated write waits for a client's lock. A long statement is different: it delays all members.
-pub fn is_applier_locked(session: &mut Session) -> Result<bool, Trouble> {
+pub fn is_applier_locked(session: &mut Session) -> Result<bool, SessionError> {
     // MariaDB 10.11 calls this state "Waiting to execute in isolation".
     let query = "SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting%'";
     Ok(session.first::<u64>(query)?.is_some())
 }
 
 /// The server keeps running, so it can be observed and keeps its buffer pool. A restart ends the isolation.
-pub fn set_isolated(session: &mut Session, isolated: bool) -> Result<(), Trouble> {
+pub fn set_isolated(session: &mut Session, isolated: bool) -> Result<(), SessionError> {
     session.change(&format!("SET GLOBAL wsrep_provider_options = 'gmcast.isolate={}'", u8::from(isolated))).map(drop)
 }

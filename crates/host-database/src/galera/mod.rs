@@ -21,10 +21,12 @@ pub mod writer;
 
 pub use arbitrator::counted;
 pub use blocker::Blocker;
-pub use bootstrap::{lead as mark_leader, lead_again, seed};
+pub use bootstrap::{lead as mark_leader, reset_cluster_identity, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
-pub use hindrance::{could_write, delay_cause, is_doubtful, may_differ, note_switched_off, was_switched_off};
+pub use hindrance::{
+    delay_cause, is_doubtful, may_differ, note_switched_off, probe_writer_eligibility, was_switched_off,
+};
 pub use isolation::{MemberReport, QuarantineReport, is_applier_locked, is_disconnected, set_isolated};
 pub use recovery::{
     Doing, comes_back, doing, facts, force_stop, group, hold, is_held, join, lead, position, rejoin, say, starting,

@@ -17,7 +17,7 @@ use super::position_lock::PositionLock;
 use super::status::{self, Status, is_uuid};
 use super::{GROUP_PORT, backoff, bootstrap, donors, preserve, writer};
 use crate::mariadb;
-use crate::mariadb::{DATA, Session, Trouble, UNIT, foreign_schemas, log_files};
+use crate::mariadb::{DATA, Session, SessionError, UNIT, foreign_schemas, log_files};
 
 /// Marks a member that was stopped for a recovery, and stores its position. Any start of the unit removes it.
 const HELD: &str = "/run/quorate/galera-held.json";
@@ -84,7 +84,7 @@ pub fn doing() -> Doing {
     }
 }
 
-fn runs() -> Result<Doing, Trouble> {
+fn runs() -> Result<Doing, SessionError> {
     let mut session = Session::open(QUERY_TIMEOUT)?;
     let status = Status::read(&mut session)?;
     let uuid = Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_uuid(u));

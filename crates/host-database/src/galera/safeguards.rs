@@ -8,7 +8,7 @@ use wire::Note;
 
 use super::{failed_log, preserve};
 use crate::mariadb::guarded::{self, Guarded};
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, SessionError};
 
 const HAZARD: &str = "/run/quorate/galera-hazard.json";
 const SPLIT: &str = "/run/quorate/galera-split";
@@ -30,7 +30,7 @@ const PROVIDER_OPTIONS: [(&str, &str); 3] =
     [("pc.ignore_quorum", "false"), ("pc.ignore_sb", "false"), ("pc.weight", "1")];
 
 /// Reverts the settings that were changed at runtime, and records each one.
-pub fn restore_settings(session: &mut Session) -> Result<(), Trouble> {
+pub fn restore_settings(session: &mut Session) -> Result<(), SessionError> {
     let options = session.first::<Option<String>>("SELECT @@GLOBAL.wsrep_provider_options")?.flatten();
     // The distribution's server runs without a provider until the first deployment restarts it.
     let Some(options) = options.filter(|options| !options.is_empty()) else { return Ok(()) };
@@ -43,7 +43,7 @@ pub fn restore_settings(session: &mut Session) -> Result<(), Trouble> {
     Ok(())
 }
 
-pub(super) fn has_binlog(session: &mut Session) -> Result<bool, Trouble> {
+pub(super) fn has_binlog(session: &mut Session) -> Result<bool, SessionError> {
     Ok(session.first("SELECT @@GLOBAL.log_bin")? == Some(true))
 }
 
@@ -72,7 +72,7 @@ pub fn publish_hazard(session: &mut Session) -> Result<bool, Error> {
 }
 
 /// Galera obeys the filters of ordinary replication, both when it sends a write and when it applies one.
-fn find_filter(session: &mut Session) -> Result<Option<String>, Trouble> {
+fn find_filter(session: &mut Session) -> Result<Option<String>, SessionError> {
     let mut values: Vec<(String, String)> = session.rows("SHOW GLOBAL VARIABLES LIKE 'replicate%'")?;
     values.extend(session.named("SHOW MASTER STATUS")?.into_iter().flatten());
     let is_filter = |name: &str| name.contains("_do_") || name.contains("_ignore_");

@@ -10,14 +10,14 @@ use host_system::probes::unit;
 use host_system::{command, disk, systemd};
 use net::probes::{LIMIT, ProbeResult};
 use wire::facts::GaleraPosition;
-use wire::{HOLDS_UP, Note};
+use wire::{BLOCKS_CLUSTER, Note};
 
 use super::backoff::starting_note;
 use super::bootstrap::formed;
 use super::position_lock::PositionLock;
 use super::preserve::{self, ONLY_COPY};
 use super::{Blocker, QuarantineReport, hindrance, recovery, transfer, writer};
-use crate::mariadb::{DATA, Session, Trouble, UNIT, neighbours, not_started};
+use crate::mariadb::{DATA, Session, SessionError, UNIT, neighbours, not_started};
 
 /// The UUID that Galera saves for a member that has never joined, or whose data it no longer trusts.
 const NO_UUID: &str = "00000000-0000-0000-0000-000000000000";
@@ -55,7 +55,7 @@ pub struct Status {
 }
 
 impl Status {
-    pub fn read(session: &mut Session) -> Result<Self, Trouble> {
+    pub fn read(session: &mut Session) -> Result<Self, SessionError> {
         let values = session.status("wsrep\\_%")?;
         Ok(Self { full: disk::full(Path::new(DATA)), ..Self::new(values) })
     }
@@ -195,7 +195,7 @@ impl Status {
 }
 
 /// The probe result for an unresponsive server. Prefers the recovery daemon's note, which is more informative.
-pub fn silent(trouble: &Trouble, is_starting: bool) -> ProbeResult {
+pub fn silent(trouble: &SessionError, is_starting: bool) -> ProbeResult {
     ProbeResult::bad(
         recovery::blocked_note().unwrap_or_else(|| if is_starting { starting_note() } else { trouble.note() }),
     )
@@ -220,10 +220,10 @@ pub fn member(members: usize) -> ProbeResult {
                 seen.note = None;
             }
             if let Some(note) = hindrance::holds_all_up(&status, &mut session) {
-                seen = ProbeResult { note: Some(note), ..seen.reading(HOLDS_UP, "yes") };
+                seen = ProbeResult { note: Some(note), ..seen.reading(BLOCKS_CLUSTER, "yes") };
             } else if let Some(blocker) = seen.ok.then(|| Blocker::find(&mut session)).flatten() {
                 seen.note = Some(blocker.note);
-                seen = if blocker.blocks_cluster { seen.reading(HOLDS_UP, "yes") } else { seen };
+                seen = if blocker.blocks_cluster { seen.reading(BLOCKS_CLUSTER, "yes") } else { seen };
             }
             // Only readings: the member is healthy even before the table exists.
             if let Ok(Some(row)) = writer::read(&mut session) {

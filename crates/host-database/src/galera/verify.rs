@@ -24,7 +24,7 @@ use super::divergence::{Divergence, Outcome, is_majority, vote};
 use super::{Membership, Status, writer};
 use crate::agent;
 use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, Chunk, MAX_LOCKED_ROWS, TIMEOUT, Table};
-use crate::mariadb::{Session, Trouble, damage};
+use crate::mariadb::{Session, SessionError, damage};
 
 /// Clients would wait for the lock about as long as the comparison without locks took.
 const MAX_LOCK_TIME: Duration = Duration::from_millis(500);
@@ -62,7 +62,7 @@ impl Member {
     }
 }
 
-fn open(address: IpAddr) -> Result<Session, Trouble> {
+fn open(address: IpAddr) -> Result<Session, SessionError> {
     let directory = Path::new(CERTIFICATES);
     let mut session = Session::open_reserved(
         &Reserve {
@@ -131,7 +131,7 @@ impl<'c> Comparison<'c> {
                 .and_then(|outcome| self.inspect(table, result).map(|()| outcome))
             {
                 Ok(outcome) => outcome,
-                Err(error @ (Trouble::Refused(_) | Trouble::Missing(_))) => {
+                Err(error @ (SessionError::Refused(_) | SessionError::Missing(_))) => {
                     tracing::warn!(table = name, %error, "cannot compare the table");
                     Outcome::Skipped
                 }
@@ -155,7 +155,7 @@ impl<'c> Comparison<'c> {
         Divergence::update(|known| known.retain(|name| tables.keys().any(|table| qualified(table) == name)))
     }
 
-    fn inspect(&mut self, (schema, table): &TableName, result: &mut Verification) -> Result<(), Trouble> {
+    fn inspect(&mut self, (schema, table): &TableName, result: &mut Verification) -> Result<(), SessionError> {
         damage::compare_defaults(self.members.iter_mut().map(|member| &mut member.session), schema, table, result)?;
         damage::check_sequences(&mut self.members[0].session, schema, table, result)?;
         damage::check_generated(&mut self.members[0].session, schema, table, result)
@@ -163,7 +163,7 @@ impl<'c> Comparison<'c> {
 
     /// The tables of all members, each with the members that have it and their estimated row counts. Galera replicates
     /// only InnoDB.
-    fn tables(&mut self) -> Result<BTreeMap<TableName, BTreeMap<usize, u64>>, Trouble> {
+    fn tables(&mut self) -> Result<BTreeMap<TableName, BTreeMap<usize, u64>>, SessionError> {
         let query = checksum::list_tables("IFNULL(TABLE_ROWS, 0)", "'InnoDB'");
         let mut tables = BTreeMap::<_, BTreeMap<_, _>>::new();
         for (index, member) in self.members.iter_mut().enumerate() {
@@ -174,7 +174,7 @@ impl<'c> Comparison<'c> {
         Ok(tables)
     }
 
-    fn compare_table(&mut self, name: &TableName, holders: &BTreeMap<usize, u64>) -> Result<Outcome, Trouble> {
+    fn compare_table(&mut self, name: &TableName, holders: &BTreeMap<usize, u64>) -> Result<Outcome, SessionError> {
         let mut copies = Vec::new();
         for (&index, &rows) in holders {
             copies.push((Table::describe(&mut self.members[index].session, &name.0, &name.1)?, rows, index));
@@ -185,7 +185,7 @@ impl<'c> Comparison<'c> {
         let (mut after, mut outcome) = (None, Outcome::Identical);
         loop {
             if (self.is_cancelled)() {
-                return Err(Trouble::Silent("the comparison was cancelled".to_owned()));
+                return Err(SessionError::Silent("the comparison was cancelled".to_owned()));
             }
             let started = Instant::now();
             let through = table.chunk_end(&mut self.members[reference].session, after.as_ref(), CHUNK_ROWS)?;
@@ -202,7 +202,7 @@ impl<'c> Comparison<'c> {
         }
     }
 
-    fn compare_chunk(&mut self, table: &Table, chunk: Chunk<'_>) -> Result<Outcome, Trouble> {
+    fn compare_chunk(&mut self, table: &Table, chunk: Chunk<'_>) -> Result<Outcome, SessionError> {
         let query = &table.checksum_query(chunk.0, chunk.1);
         let writer = writer::read(&mut self.members[0].session)?.unwrap_or_default().host;
         self.writer = self.members.iter().position(|member| member.name == writer);
@@ -227,7 +227,7 @@ impl<'c> Comparison<'c> {
             let _ = lock.change("ROLLBACK");
             match outcome {
                 // A client holds a lock, or another member wrote to the chunk.
-                Ok(Outcome::Skipped) | Err(Trouble::Refused(_)) => sleep(RETRY),
+                Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(RETRY),
                 decided => return decided,
             }
         }
@@ -235,7 +235,7 @@ impl<'c> Comparison<'c> {
     }
 
     /// Reads the members in order, until a majority and the writer agree with this one.
-    fn checksums(&mut self, query: &str) -> Result<Vec<Checksum>, Trouble> {
+    fn checksums(&mut self, query: &str) -> Result<Vec<Checksum>, SessionError> {
         let mut checksums = Vec::new();
         for member in &mut self.members {
             checksums.push(checksum::read(&mut member.session, query)?);
@@ -258,7 +258,7 @@ impl<'c> Comparison<'c> {
         anchor: usize,
         table: &Table,
         query: &str,
-    ) -> Result<Outcome, Trouble> {
+    ) -> Result<Outcome, SessionError> {
         let query = checksum::with_time_limit(query);
         lock.change("BEGIN")?;
         let locked: Checksum = lock.first(&format!("{query} LOCK IN SHARE MODE"))?;

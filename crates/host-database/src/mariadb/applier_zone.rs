@@ -3,13 +3,13 @@
 
 use components::server::OWN_SCHEMA;
 
-use super::{Session, Trouble, qualified, quote};
+use super::{Session, SessionError, qualified, quote};
 
 /// With `event_scheduler = DISABLED`, no event can have changed the zone either.
 const EVENTS_DISABLED: u16 = 1577;
 
 /// Replicates a harmless statement that uses the server's own zone.
-pub fn reset(session: &mut Session) -> Result<(), Trouble> {
+pub fn reset(session: &mut Session) -> Result<(), SessionError> {
     let event = qualified(OWN_SCHEMA, "quorate_reset_zone");
     let statements = [
         format!("CREATE DATABASE IF NOT EXISTS {}", quote(OWN_SCHEMA)),

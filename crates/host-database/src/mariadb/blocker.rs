@@ -3,7 +3,7 @@
 use components::server::AGENT_ACCOUNT;
 use wire::Note;
 
-use super::{Session, Trouble};
+use super::{Session, SessionError};
 
 /// Needs the `metadata_lock_info` plugin. The holder of a global read lock is often idle.
 const HOLDS_LOCK: &str = "ID IN (SELECT THREAD_ID FROM information_schema.METADATA_LOCK_INFO \
@@ -17,7 +17,7 @@ pub(crate) const RUNS_LONG: &str =
 const COMMITS: &str = "STATE IN ('Commit', 'Commit implicit', 'Writing to binlog')";
 
 /// The holder of a lock on all writes, or else the oldest commit, or else the oldest statement. Needs `PROCESS`.
-pub fn find(session: &mut Session) -> Result<Option<Note>, Trouble> {
+pub fn find(session: &mut Session) -> Result<Option<Note>, SessionError> {
     match lock_holder(session, "database-locked-by") {
         Ok(Some(note)) => Ok(Some(note)),
         _ => statement(session, RUNS_LONG),
@@ -25,28 +25,28 @@ pub fn find(session: &mut Session) -> Result<Option<Note>, Trouble> {
 }
 
 /// The holder of a lock on all writes, as the arguments of this message.
-pub(crate) fn lock_holder(session: &mut Session, code: &str) -> Result<Option<Note>, Trouble> {
+pub(crate) fn lock_holder(session: &mut Session, code: &str) -> Result<Option<Note>, SessionError> {
     Ok(oldest(session, code, HOLDS_LOCK)?.map(|(note, _)| note))
 }
 
 /// The client that has locked the row of Galera's writer.
-pub(crate) fn writer_row_holder(session: &mut Session) -> Result<Option<Note>, Trouble> {
+pub(crate) fn writer_row_holder(session: &mut Session) -> Result<Option<Note>, SessionError> {
     let condition = format!("USER <> '{AGENT_ACCOUNT}' AND {HOLDS_WRITER_ROW}");
     Ok(oldest(session, "galera-heartbeat-locked-by", &condition)?.map(|(note, _)| note))
 }
 
 /// The oldest commit that meets the condition, or else the oldest such statement.
-pub(crate) fn statement(session: &mut Session, condition: &str) -> Result<Option<Note>, Trouble> {
+pub(crate) fn statement(session: &mut Session, condition: &str) -> Result<Option<Note>, SessionError> {
     Ok(oldest(session, "database-busy-with", condition)?.map(|(note, state)| note.with("state", state)))
 }
 
 /// Whether a commit has been running for seconds. Lock waits may then be mere symptoms of a hung disk.
-pub fn has_slow_commit(session: &mut Session) -> Result<bool, Trouble> {
+pub fn has_slow_commit(session: &mut Session) -> Result<bool, SessionError> {
     let query = format!("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE {COMMITS} AND TIME >= 2");
     Ok(session.first::<u64>(&query)? > Some(0))
 }
 
-fn oldest(session: &mut Session, code: &str, condition: &str) -> Result<Option<(Note, String)>, Trouble> {
+fn oldest(session: &mut Session, code: &str, condition: &str) -> Result<Option<(Note, String)>, SessionError> {
     let found: Option<(u64, String, String, String)> = session.first(&format!(
         "SELECT ID, USER, HOST, IFNULL(STATE, '') FROM information_schema.PROCESSLIST \
          WHERE ID <> CONNECTION_ID() AND USER <> 'system user' AND {condition} \

@@ -9,7 +9,7 @@ use components::server::OWN_SCHEMA;
 use wire::database::import::STAGING_PREFIX;
 
 use super::columns::{Column, Origin};
-use super::{SYSTEM_SCHEMAS, Session, Trouble, code, literal, quote};
+use super::{SYSTEM_SCHEMAS, Session, SessionError, code, literal, quote};
 
 pub(crate) const CHUNK_ROWS: u64 = 2000;
 pub(crate) const TIMEOUT: Duration = Duration::from_secs(40);
@@ -26,7 +26,7 @@ pub(crate) const MAX_LOCKED_ROWS: u64 = 50_000;
 /// Row count and checksum; `None` if the table or a column is missing.
 pub(crate) type Checksum = Option<(u64, u128)>;
 
-pub(crate) fn prepare(session: &mut Session) -> Result<(), Trouble> {
+pub(crate) fn prepare(session: &mut Session) -> Result<(), SessionError> {
     session.change(SETTINGS)?;
     // For gap locks, which keep new rows out of a locked chunk.
     session.change("SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ").map(drop)
@@ -45,10 +45,10 @@ pub(crate) fn list_tables(column: &str, engines: &str) -> String {
 }
 
 /// Runs a [`Table::checksum_query`].
-pub(crate) fn read(session: &mut Session, query: &str) -> Result<Checksum, Trouble> {
+pub(crate) fn read(session: &mut Session, query: &str) -> Result<Checksum, SessionError> {
     match session.first(query) {
-        Err(Trouble::Missing(_)) => Ok(None),
-        Err(Trouble::Refused(error)) if error.code == code::UNKNOWN_COLUMN => Ok(None),
+        Err(SessionError::Missing(_)) => Ok(None),
+        Err(SessionError::Refused(error)) if error.code == code::UNKNOWN_COLUMN => Ok(None),
         checksum => checksum,
     }
 }
@@ -77,14 +77,14 @@ pub struct Table {
 
 impl Table {
     /// Without generated columns, which need not be deterministic.
-    pub(crate) fn describe(session: &mut Session, schema: &str, table: &str) -> Result<Self, Trouble> {
+    pub(crate) fn describe(session: &mut Session, schema: &str, table: &str) -> Result<Self, SessionError> {
         let mut table = Self::describe_all(session, schema, table)?;
         table.columns.retain(|column| column.origin == Origin::Written);
         Ok(table)
     }
 
     /// A missing table has no columns.
-    pub fn describe_all(session: &mut Session, schema: &str, table: &str) -> Result<Self, Trouble> {
+    pub fn describe_all(session: &mut Session, schema: &str, table: &str) -> Result<Self, SessionError> {
         let filter = format!("TABLE_SCHEMA = {} AND TABLE_NAME = {}", literal(schema), literal(table));
         let columns = Column::list(session, &filter)?;
         let parts: Vec<KeyPart> = session.rows(&format!(
@@ -111,7 +111,12 @@ impl Table {
     }
 
     /// The last key of the chunk of about `rows` rows that follows `after`; `None` for the final chunk.
-    pub fn chunk_end(&self, session: &mut Session, after: Option<&Key>, rows: u64) -> Result<Option<Key>, Trouble> {
+    pub fn chunk_end(
+        &self,
+        session: &mut Session,
+        after: Option<&Key>,
+        rows: u64,
+    ) -> Result<Option<Key>, SessionError> {
         if self.key.is_empty() {
             return Ok(None);
         }
@@ -129,7 +134,7 @@ impl Table {
     }
 
     /// Whether `second` follows `first` in this table's order. Keys from a copy with other collations need not.
-    pub fn is_ascending(&self, session: &mut Session, first: &Key, second: &Key) -> Result<bool, Trouble> {
+    pub fn is_ascending(&self, session: &mut Session, first: &Key, second: &Key) -> Result<bool, SessionError> {
         let row = self.key.iter().zip(second).map(|(column, it)| format!("{} AS {}", column.sortable(it), column.name));
         let query =
             format!("SELECT {} FROM (SELECT {}) AS k", self.greater_than(first), Vec::from_iter(row).join(", "));

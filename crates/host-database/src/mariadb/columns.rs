@@ -1,6 +1,6 @@
 //! A table's columns, and SQL expressions for their values that give the same result on MySQL and MariaDB.
 
-use super::{Session, Trouble, quote};
+use super::{Session, SessionError, quote};
 
 /// The end of a current row version, before and since MariaDB 11.5.
 const END_OF_TIME: [&str; 2] = ["2038-01-19 03:14:07.999999", "2106-02-07 06:28:15.999999"];
@@ -31,7 +31,7 @@ type Described = (String, String, Option<String>, Option<String>, String, String
 
 impl Column {
     /// The columns of the table that `filter` selects in `information_schema`, including invisible ones.
-    pub(super) fn list(session: &mut Session, filter: &str) -> Result<Vec<Self>, Trouble> {
+    pub(super) fn list(session: &mut Session, filter: &str) -> Result<Vec<Self>, SessionError> {
         let rows: Vec<Described> = session.rows(&format!(
             "SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME, COLLATION_NAME, IS_NULLABLE, EXTRA, \
              GENERATION_EXPRESSION FROM information_schema.COLUMNS WHERE {filter} ORDER BY ORDINAL_POSITION"

@@ -4,7 +4,7 @@
 use net::probes::{LIMIT, ProbeResult};
 use wire::Note;
 
-use super::{Session, Trouble};
+use super::{Session, SessionError};
 
 /// The probe warns from this percentage of the limit.
 const WARNING_PERCENT: u64 = 90;
@@ -13,7 +13,7 @@ pub fn taken() -> ProbeResult {
     let counted = Session::open(LIMIT).and_then(|mut session| session.connections());
     match counted {
         Ok((taken, limit)) => judge(taken, limit),
-        Err(Trouble::TooMany) => {
+        Err(SessionError::TooMany) => {
             ProbeResult { note: Some(Note::new("database-connections-used-up")), ..ProbeResult::good() }
         }
         // Other probes report an unresponsive server.

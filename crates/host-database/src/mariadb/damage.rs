@@ -4,7 +4,7 @@ use wire::Note;
 use wire::database::replication::Verification;
 
 use super::zoned::ZonedTable;
-use super::{Session, Trouble, checksum, code, literal, quote, sequences};
+use super::{Session, SessionError, checksum, code, literal, quote, sequences};
 
 /// Checks all application tables of a server that has no copies.
 pub fn inspect(is_cancelled: &dyn Fn() -> bool) -> Verification {
@@ -13,14 +13,16 @@ pub fn inspect(is_cancelled: &dyn Fn() -> bool) -> Verification {
     result
 }
 
-fn inspect_tables(is_cancelled: &dyn Fn() -> bool, result: &mut Verification) -> Result<(), Trouble> {
+fn inspect_tables(is_cancelled: &dyn Fn() -> bool, result: &mut Verification) -> Result<(), SessionError> {
     let mut session = Session::open(checksum::TIMEOUT)?;
     checksum::prepare(&mut session)?;
     let tables: Vec<(String, String, u8)> = session.rows(&checksum::list_tables("0", "'InnoDB', 'Aria', 'MyISAM'"))?;
     for (schema, table, _) in tables.into_iter().take_while(|_| !is_cancelled()) {
         match check_generated(&mut session, &schema, &table, result) {
             Ok(()) => result.identical += 1,
-            Err(Trouble::Refused(_) | Trouble::Missing(_)) => result.skipped.push(format!("{schema}.{table}")),
+            Err(SessionError::Refused(_) | SessionError::Missing(_)) => {
+                result.skipped.push(format!("{schema}.{table}"))
+            }
             Err(trouble) => return Err(trouble),
         }
     }
@@ -34,7 +36,7 @@ pub fn check_generated(
     schema: &str,
     table: &str,
     result: &mut Verification,
-) -> Result<(), Trouble> {
+) -> Result<(), SessionError> {
     let Some(zoned) = ZonedTable::read(session, schema, table)? else { return Ok(()) };
     let name = format!("{}.{}", quote(schema), quote(table));
     let report = |notes: &mut Vec<Note>, note: Note, names: &[String]| {
@@ -49,7 +51,7 @@ pub fn check_generated(
             // Clients whose sessions use another zone have the same effect.
             report(&mut result.warnings, Note::new("db-verify-stored-zone"), &columns);
         }
-        Err(Trouble::Refused(why)) if why.code == code::STATEMENT_TIMEOUT => {
+        Err(SessionError::Refused(why)) if why.code == code::STATEMENT_TIMEOUT => {
             result.warnings.push(Note::new("db-verify-zone-too-large").with("table", &name));
         }
         Err(trouble) => return Err(trouble),
@@ -63,7 +65,7 @@ pub(crate) fn check_sequences(
     schema: &str,
     table: &str,
     result: &mut Verification,
-) -> Result<(), Trouble> {
+) -> Result<(), SessionError> {
     for lagging in sequences::lagging(session, schema, table)? {
         let note = Note::new("db-verify-sequence").with("table", format!("{}.{}", quote(schema), quote(table)));
         result.warnings.push(note.with("sequence", &lagging.sequence).with("sql", lagging.repair()));
@@ -78,7 +80,7 @@ pub(crate) fn compare_defaults<'s>(
     schema: &str,
     table: &str,
     result: &mut Verification,
-) -> Result<(), Trouble> {
+) -> Result<(), SessionError> {
     let query = format!(
         "SELECT COLUMN_NAME, COLUMN_DEFAULT FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = {} AND TABLE_NAME = {} \
          AND DATA_TYPE = 'timestamp' AND COLUMN_DEFAULT LIKE '''%'",

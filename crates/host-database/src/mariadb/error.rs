@@ -37,7 +37,7 @@ pub(super) const TIMED_OUT: &str = "no answer in time";
 
 /// Why a statement failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Trouble {
+pub enum SessionError {
     /// The server is unreachable, or did not answer in time. The session has ended.
     #[error("the server is not responding: {0}")]
     Silent(String),
@@ -74,7 +74,7 @@ impl fmt::Display for ServerError {
     }
 }
 
-impl Trouble {
+impl SessionError {
     pub fn refused(code: u16, message: impl Into<String>) -> Self {
         Self::Refused(ServerError { code, message: message.into() })
     }
@@ -114,7 +114,7 @@ impl Trouble {
     }
 }
 
-impl From<mysql::Error> for Trouble {
+impl From<mysql::Error> for SessionError {
     fn from(error: mysql::Error) -> Self {
         match error {
             mysql::Error::MySqlError(e) if DENIED.contains(&e.code) => Self::Denied(e.message),
@@ -142,8 +142,8 @@ pub(super) fn is_timeout(error: &mysql::Error) -> bool {
     cause.is_some_and(|e| matches!(e.kind(), ErrorKind::WouldBlock | ErrorKind::TimedOut))
 }
 
-impl From<Trouble> for host_system::Error {
-    fn from(trouble: Trouble) -> Self {
+impl From<SessionError> for host_system::Error {
+    fn from(trouble: SessionError) -> Self {
         Self::Noted(trouble.note())
     }
 }
@@ -152,21 +152,21 @@ impl From<Trouble> for host_system::Error {
 mod tests {
     use super::*;
 
-    fn error(code: u16) -> Trouble {
+    fn error(code: u16) -> SessionError {
         mysql::Error::MySqlError(mysql::MySqlError { state: "HY000".into(), message: "no".into(), code }).into()
     }
 
     #[test]
     fn server_errors_are_classified_by_code() {
-        assert_eq!(error(1698), Trouble::Denied("no".into()));
-        assert_eq!(error(1047), Trouble::NotPrepared);
-        assert_eq!(error(1040), Trouble::TooMany);
-        assert_eq!(error(1146), Trouble::Missing("no".into()));
-        assert_eq!(error(1213), Trouble::refused(code::DEADLOCK, "no"));
+        assert_eq!(error(1698), SessionError::Denied("no".into()));
+        assert_eq!(error(1047), SessionError::NotPrepared);
+        assert_eq!(error(1040), SessionError::TooMany);
+        assert_eq!(error(1146), SessionError::Missing("no".into()));
+        assert_eq!(error(1213), SessionError::refused(code::DEADLOCK, "no"));
         assert_eq!(error(1213).to_string(), "the server returned an error: 1213 no");
         let timeout = || std::io::Error::from(std::io::ErrorKind::WouldBlock);
         for timed_out in [mysql::Error::IoError(timeout()), mysql::Error::CodecError(timeout().into())] {
-            assert_eq!(Trouble::from(timed_out), Trouble::Silent("no answer in time".into()));
+            assert_eq!(SessionError::from(timed_out), SessionError::Silent("no answer in time".into()));
         }
     }
 }

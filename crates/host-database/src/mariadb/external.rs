@@ -14,7 +14,7 @@ use mysql::{Conn, DriverError, OptsBuilder, SslOpts};
 use net::web::TlsFailure;
 use secret::Secret;
 use wire::database::external::{Rows, Statement};
-use wire::{Difference, ExternalFacts, ExternalServer, ExternalTrouble, Grant, SchemaFacts, Verification};
+use wire::{Difference, ExternalError, ExternalFacts, ExternalServer, Grant, SchemaFacts, Verification};
 
 use super::{first, found, rows, sql, takes_writes, verified};
 
@@ -48,7 +48,7 @@ type Handshake = (SocketAddr, String, Option<Verification>);
 struct FailedHandshake {
     first: Instant,
     retry_at: Instant,
-    trouble: ExternalTrouble,
+    trouble: ExternalError,
 }
 
 /// Grows with the duration of the failure, so a quick repair is still noticed quickly.
@@ -67,18 +67,18 @@ pub struct Limits {
 }
 
 /// Logs in, with `limit` as the timeout of every operation. Also returns whether the session is encrypted.
-pub(crate) fn connect(server: &ExternalServer, limit: Duration) -> Result<(Conn, bool), ExternalTrouble> {
+pub(crate) fn connect(server: &ExternalServer, limit: Duration) -> Result<(Conn, bool), ExternalError> {
     connect_within(server, Limits { connect: limit, io: limit, packet: 1 << 20 })
 }
 
-pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, bool), ExternalTrouble> {
-    let mut failure = ExternalTrouble::Unreachable(format!("{} has no address", server.host));
+pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, bool), ExternalError> {
+    let mut failure = ExternalError::Unreachable(format!("{} has no address", server.host));
     // A name may resolve to several addresses. The first reachable one is used.
     for address in net::web::look_up(&server.host, command::SHORT).unwrap_or_default() {
         let address = SocketAddr::new(address, server.port);
         let handshake = (address, server.host.clone(), server.verify.clone());
         match with_handshake_backoff(&handshake, Instant::now(), || log_in(server, address, limits)) {
-            Err(ExternalTrouble::Unreachable(why)) => failure = ExternalTrouble::Unreachable(why),
+            Err(ExternalError::Unreachable(why)) => failure = ExternalError::Unreachable(why),
             decided => return decided,
         }
     }
@@ -88,8 +88,8 @@ pub fn connect_within(server: &ExternalServer, limits: Limits) -> Result<(Conn, 
 fn with_handshake_backoff<T>(
     handshake: &Handshake,
     now: Instant,
-    attempt: impl FnOnce() -> Result<T, ExternalTrouble>,
-) -> Result<T, ExternalTrouble> {
+    attempt: impl FnOnce() -> Result<T, ExternalError>,
+) -> Result<T, ExternalError> {
     let failures = || FAILED_HANDSHAKES.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(failure) = failures().get(handshake).filter(|failure| now < failure.retry_at) {
         return Err(failure.trouble.clone());
@@ -97,9 +97,7 @@ fn with_handshake_backoff<T>(
     let result = attempt();
     let first = failures().remove(handshake).map_or(now, |failure| failure.first);
     if let Err(
-        trouble @ (ExternalTrouble::TlsNotOffered
-        | ExternalTrouble::TlsHandshake(_)
-        | ExternalTrouble::Certificate { .. }),
+        trouble @ (ExternalError::TlsNotOffered | ExternalError::TlsHandshake(_) | ExternalError::Certificate { .. }),
     ) = &result
     {
         let retry_at = now + handshake_pause(now.saturating_duration_since(first));
@@ -108,7 +106,7 @@ fn with_handshake_backoff<T>(
     result
 }
 
-fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Result<(Conn, bool), ExternalTrouble> {
+fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Result<(Conn, bool), ExternalError> {
     let options = || {
         OptsBuilder::new()
             .ip_or_hostname(Some(address.ip().to_string()))
@@ -153,50 +151,48 @@ fn describe(error: &rustls::CertificateError) -> String {
     }
 }
 
-fn io_trouble(error: &std::io::Error) -> ExternalTrouble {
+fn io_trouble(error: &std::io::Error) -> ExternalError {
     match error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>()) {
-        Some(tls @ rustls::Error::InvalidCertificate(why)) => ExternalTrouble::Certificate {
+        Some(tls @ rustls::Error::InvalidCertificate(why)) => ExternalError::Certificate {
             cause: TlsFailure(tls.clone()).cause().to_owned(),
             // It quotes the names in the certificate, which the server chooses.
             error: net::tame(&describe(why)),
         },
-        Some(tls) => ExternalTrouble::TlsHandshake(tls.to_string()),
-        None if error.kind() == std::io::ErrorKind::WouldBlock => ExternalTrouble::Unreachable("timed out".to_owned()),
-        None => ExternalTrouble::Unreachable(error.to_string()),
+        Some(tls) => ExternalError::TlsHandshake(tls.to_string()),
+        None if error.kind() == std::io::ErrorKind::WouldBlock => ExternalError::Unreachable("timed out".to_owned()),
+        None => ExternalError::Unreachable(error.to_string()),
     }
 }
 
-fn trouble(error: mysql::Error) -> ExternalTrouble {
+fn trouble(error: mysql::Error) -> ExternalError {
     match error {
-        mysql::Error::MySqlError(e) if DENIED.contains(&e.code) => ExternalTrouble::Denied(e.message),
-        mysql::Error::MySqlError(e) if NOT_FROM_HERE.contains(&e.code) => ExternalTrouble::NotFromHere(e.message),
-        mysql::Error::MySqlError(e) => ExternalTrouble::Refused(format!("{} {}", e.code, e.message)),
+        mysql::Error::MySqlError(e) if DENIED.contains(&e.code) => ExternalError::Denied(e.message),
+        mysql::Error::MySqlError(e) if NOT_FROM_HERE.contains(&e.code) => ExternalError::NotFromHere(e.message),
+        mysql::Error::MySqlError(e) => ExternalError::Refused(format!("{} {}", e.code, e.message)),
         mysql::Error::IoError(e) => io_trouble(&e),
         mysql::Error::CodecError(e) => match std::error::Error::source(&e).and_then(|source| source.downcast_ref()) {
             Some(source) => io_trouble(source),
-            None => ExternalTrouble::Refused(e.to_string()),
+            None => ExternalError::Refused(e.to_string()),
         },
-        mysql::Error::DriverError(DriverError::TlsNotSupported) => ExternalTrouble::TlsNotOffered,
-        mysql::Error::DriverError(DriverError::UnknownAuthPlugin(name)) => {
-            ExternalTrouble::AuthPlugin(net::tame(&name))
-        }
+        mysql::Error::DriverError(DriverError::TlsNotSupported) => ExternalError::TlsNotOffered,
+        mysql::Error::DriverError(DriverError::UnknownAuthPlugin(name)) => ExternalError::AuthPlugin(net::tame(&name)),
         mysql::Error::DriverError(DriverError::CleartextPluginDisabled) => {
-            ExternalTrouble::AuthPlugin("mysql_clear_password".to_owned())
+            ExternalError::AuthPlugin("mysql_clear_password".to_owned())
         }
         mysql::Error::DriverError(DriverError::OldMysqlPasswordDisabled) => {
-            ExternalTrouble::AuthPlugin("mysql_old_password".to_owned())
+            ExternalError::AuthPlugin("mysql_old_password".to_owned())
         }
         mysql::Error::DriverError(DriverError::ConnectTimeout | DriverError::Timeout) => {
-            ExternalTrouble::Unreachable("no answer in time".to_owned())
+            ExternalError::Unreachable("no answer in time".to_owned())
         }
-        mysql::Error::DriverError(DriverError::CouldNotConnect(Some((_, why, _)))) => ExternalTrouble::Unreachable(why),
-        mysql::Error::DriverError(e) => ExternalTrouble::Refused(e.to_string()),
-        other => ExternalTrouble::Refused(other.to_string()),
+        mysql::Error::DriverError(DriverError::CouldNotConnect(Some((_, why, _)))) => ExternalError::Unreachable(why),
+        mysql::Error::DriverError(e) => ExternalError::Refused(e.to_string()),
+        other => ExternalError::Refused(other.to_string()),
     }
 }
 
 /// Collects the facts for preflight. Changes nothing.
-pub fn look(server: &ExternalServer, schemas: &[String]) -> Result<Box<ExternalFacts>, ExternalTrouble> {
+pub fn look(server: &ExternalServer, schemas: &[String]) -> Result<Box<ExternalFacts>, ExternalError> {
     let (mut connection, encrypted) = connect(server, LIMIT)?;
     gather(&mut connection, schemas).map(|facts| Box::new(ExternalFacts { encrypted, ..facts })).map_err(trouble)
 }
@@ -271,7 +267,7 @@ pub fn statement(Statement { server, text, values }: &Statement) -> Result<Optio
     }
 }
 
-fn refused(server: &ExternalServer, trouble: &ExternalTrouble) -> Error {
+fn refused(server: &ExternalServer, trouble: &ExternalError) -> Error {
     Error::Noted(trouble.note(&server.place(), &server.user))
 }
 
@@ -284,11 +280,11 @@ mod tests {
         let error = |code| {
             trouble(mysql::Error::MySqlError(mysql::MySqlError { state: "HY000".into(), message: "no".into(), code }))
         };
-        assert_eq!(error(1045), ExternalTrouble::Denied("no".into()));
-        assert_eq!(error(1130), ExternalTrouble::NotFromHere("no".into()));
-        assert_eq!(error(1040), ExternalTrouble::Refused("1040 no".into()));
+        assert_eq!(error(1045), ExternalError::Denied("no".into()));
+        assert_eq!(error(1130), ExternalError::NotFromHere("no".into()));
+        assert_eq!(error(1040), ExternalError::Refused("1040 no".into()));
         let timed_out = mysql::Error::IoError(std::io::ErrorKind::WouldBlock.into());
-        assert!(matches!(trouble(timed_out), ExternalTrouble::Unreachable(_)));
+        assert!(matches!(trouble(timed_out), ExternalError::Unreachable(_)));
     }
 
     #[test]
@@ -302,7 +298,7 @@ mod tests {
             verify: None,
             password: None,
         };
-        assert!(matches!(look(&server, &[]), Err(ExternalTrouble::Unreachable(_))));
+        assert!(matches!(look(&server, &[]), Err(ExternalError::Unreachable(_))));
     }
 
     #[test]
@@ -314,9 +310,9 @@ mod tests {
         for second in (0..week).step_by(2) {
             let result: Result<(), _> = with_handshake_backoff(&handshake, at(second), || {
                 attempts += 1;
-                Err(ExternalTrouble::TlsNotOffered)
+                Err(ExternalError::TlsNotOffered)
             });
-            assert_eq!(result, Err(ExternalTrouble::TlsNotOffered));
+            assert_eq!(result, Err(ExternalError::TlsNotOffered));
         }
         assert!((2..100).contains(&attempts), "{attempts}");
         let repaired = at(week) + MAX_HANDSHAKE_PAUSE;

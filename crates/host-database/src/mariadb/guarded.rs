@@ -3,7 +3,7 @@
 use host_system::history::notice_repair;
 use wire::Note;
 
-use super::{Session, Trouble};
+use super::{Session, SessionError};
 
 /// A variable and its required value, as `SELECT` returns it: booleans are `0` and `1`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,7 +21,10 @@ pub const COMMON: &[Guarded<'_>] = &[
 ];
 
 /// The variables that differ, with their current values.
-pub fn changed<'v>(session: &mut Session, variables: &[Guarded<'v>]) -> Result<Vec<(Guarded<'v>, String)>, Trouble> {
+pub fn changed<'v>(
+    session: &mut Session,
+    variables: &[Guarded<'v>],
+) -> Result<Vec<(Guarded<'v>, String)>, SessionError> {
     let columns: Vec<_> = variables.iter().map(|Guarded { name, .. }| format!("@@GLOBAL.{name} AS {name}")).collect();
     let mut values = session.named(&format!("SELECT {}", columns.join(", ")))?.pop().unwrap_or_default();
     let current =
@@ -30,7 +33,11 @@ pub fn changed<'v>(session: &mut Session, variables: &[Guarded<'v>]) -> Result<V
 }
 
 /// Restores the variables that differ, records each in the history, and returns their number.
-pub fn restore(session: &mut Session, component: &'static str, variables: &[Guarded<'_>]) -> Result<usize, Trouble> {
+pub fn restore(
+    session: &mut Session,
+    component: &'static str,
+    variables: &[Guarded<'_>],
+) -> Result<usize, SessionError> {
     let changed = changed(session, variables)?;
     for (Guarded { name, value }, found) in &changed {
         let quote = if value.parse::<u64>().is_ok() { "" } else { "'" };

@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use wire::backup::Dangling;
 
-use super::{Session, Trouble, literal, qualified, quote};
+use super::{Session, SessionError, literal, qualified, quote};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -27,7 +27,7 @@ type Column = (String, String, String, String, String, String, String, String, S
 
 impl Key {
     /// The keys that fulfil a condition on `k`, which is `information_schema.key_column_usage`.
-    pub fn read(session: &mut Session, condition: &str) -> Result<Vec<Self>, Trouble> {
+    pub fn read(session: &mut Session, condition: &str) -> Result<Vec<Self>, SessionError> {
         let columns: Vec<Column> = session.rows(&format!(
             "SELECT k.table_schema, k.table_name, k.constraint_name, k.column_name, k.referenced_table_schema, \
              k.referenced_table_name, k.referenced_column_name, r.update_rule, r.delete_rule \
@@ -40,7 +40,7 @@ impl Key {
     }
 
     /// The keys of these tables of a schema.
-    pub fn of(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, Trouble> {
+    pub fn of(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, SessionError> {
         let (schema, tables) = (literal(schema), list(tables));
         // Without a condition on `r` too, the server opens every table of every schema.
         let condition = format!("k.table_schema = {schema} AND r.constraint_schema = {schema}");
@@ -48,13 +48,13 @@ impl Key {
     }
 
     /// The keys that refer to these tables of a schema.
-    pub fn into(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, Trouble> {
+    pub fn into(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, SessionError> {
         let (schema, tables) = (literal(schema), list(tables));
         Self::read(session, &format!("k.referenced_table_schema = {schema} AND k.referenced_table_name IN ({tables})"))
     }
 
     /// Creates the key, or recreates it if its definition differs. Existing rows are not checked.
-    pub fn ensure(&self, session: &mut Session) -> Result<(), Trouble> {
+    pub fn ensure(&self, session: &mut Session) -> Result<(), SessionError> {
         let present = Self::of(session, &self.schema, std::slice::from_ref(&self.table))?;
         let present = present.into_iter().find(|k| k.name == self.name);
         if present.as_ref() == Some(self) {
@@ -87,7 +87,7 @@ impl Key {
         Ok(())
     }
 
-    fn indexes(&self, session: &mut Session) -> Result<BTreeSet<String>, Trouble> {
+    fn indexes(&self, session: &mut Session) -> Result<BTreeSet<String>, SessionError> {
         let (schema, table) = (literal(&self.schema), literal(&self.table));
         let query = "SELECT index_name FROM information_schema.statistics";
         Ok(session
@@ -102,14 +102,14 @@ impl Key {
         joined(vec![column.into()]).remove(0)
     }
 
-    pub fn drop_from(&self, session: &mut Session) -> Result<(), Trouble> {
+    pub fn drop_from(&self, session: &mut Session) -> Result<(), SessionError> {
         let (table, name) = (format!("{}.{}", quote(&self.schema), quote(&self.table)), quote(&self.name));
         session.change(&format!("ALTER TABLE {table} DROP FOREIGN KEY {name}"))?;
         Ok(())
     }
 
     /// Counts the rows whose parent row is missing.
-    pub fn dangling(&self, session: &mut Session) -> Result<Option<Dangling>, Trouble> {
+    pub fn dangling(&self, session: &mut Session) -> Result<Option<Dangling>, SessionError> {
         let pairs = self.columns.iter().zip(&self.to_columns);
         let pairs: Vec<_> = pairs.map(|(c, p)| format!("c.{} = p.{}", quote(c), quote(p))).collect();
         let given: Vec<_> = self.columns.iter().map(|c| format!("c.{} IS NOT NULL", quote(c))).collect();

@@ -9,7 +9,7 @@ use std::{fs, io};
 use host_system::history::notice_repair;
 use wire::Note;
 
-use super::{Session, Trouble, literal};
+use super::{Session, SessionError, literal};
 
 const INDEX: &str = "mariadb-bin.index";
 const RELAY_INDEX: &str = "mariadb-relay.index";
@@ -48,7 +48,7 @@ pub fn lacks_relay_log(data: &Path) -> bool {
 }
 
 /// Purges no file that still exists, because a backup may need it.
-pub fn repair(session: &mut Session, data: &Path, component: &'static str) -> Result<(), Trouble> {
+pub fn repair(session: &mut Session, data: &Path, component: &'static str) -> Result<(), SessionError> {
     let lacks_current = || listed(data).last().is_some_and(|current| is_missing(data, current));
     if lacks_current() {
         session.change("FLUSH LOCAL BINARY LOGS")?;

@@ -9,7 +9,7 @@ use mysql::{Conn, OptsBuilder};
 use secret::Secret;
 use wire::{Note, Verification};
 
-use super::{Trouble, verified};
+use super::{SessionError, verified};
 
 const TIMEOUT: Duration = Duration::from_secs(180);
 const ATTEMPT_TIMEOUT: Option<Duration> = Some(Duration::from_secs(5));
@@ -36,12 +36,12 @@ pub fn wait_for_login((host, port): (&str, u16), user: &str, password: Option<&S
     let log_in_at = |address: IpAddr| {
         Conn::new(options.clone().ip_or_hostname(Some(address.to_string())))
             .or_else(|error| with_tls(address).map_err(|_| error))
-            .map_err(Trouble::from)
+            .map_err(SessionError::from)
     };
     // Given a name, the client would use the C library's resolver, which can crash a static binary.
     let log_in = || {
         let addresses = net::web::look_up(host, command::SHORT).unwrap_or_default();
-        let mut outcome = Err(Trouble::Silent(format!("{host} has no address")));
+        let mut outcome = Err(SessionError::Silent(format!("{host} has no address")));
         for address in addresses {
             outcome = outcome.or_else(|_| log_in_at(address));
         }

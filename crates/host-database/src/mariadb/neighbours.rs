@@ -99,7 +99,7 @@ pub(crate) fn data_in_use() -> bool {
 }
 
 /// Whether a process, by its directory in /proc, is a server that will never be ours.
-pub fn is_another(process: &Path) -> bool {
+pub fn is_foreign_server(process: &Path) -> bool {
     Server::at(process).is_some_and(|server| !server.in_our_unit)
 }
 

@@ -11,7 +11,7 @@ use host_system::history::notice_repair;
 use host_system::network::{self, ESTABLISHED};
 use wire::Note;
 
-use super::{Session, Trouble};
+use super::{Session, SessionError};
 
 /// Retransmissions or keepalive probes. Either takes about six seconds.
 const MAX_UNANSWERED: u32 = 5;
@@ -20,7 +20,7 @@ const SESSIONS: &str =
 
 /// Kills the sessions whose peer no longer acknowledges packets, and records that. An idle session is detected only if
 /// the server has a short `tcp_keepalive_time`.
-pub fn close(session: &mut Session, component: &'static str) -> Result<(), Trouble> {
+pub fn close(session: &mut Session, component: &'static str) -> Result<(), SessionError> {
     let sockets = network::sockets(ESTABLISHED).into_iter();
     let dead = sockets.filter(|socket| socket.local.port() == PORT && socket.unanswered >= MAX_UNANSWERED);
     let dead: Vec<_> = dead.map(|socket| socket.peer).collect();

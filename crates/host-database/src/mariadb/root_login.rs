@@ -8,7 +8,7 @@ use mysql::{Conn, OptsBuilder};
 use rustix::process::{Uid, geteuid};
 use wire::Note;
 
-use super::{Session, Trouble, literal};
+use super::{Session, SessionError, literal};
 
 /// MariaDB creates this account for its own operating system user, with all privileges.
 const SERVER_ACCOUNT: &str = "mysql";
@@ -37,12 +37,14 @@ fn connect_as_server(options: OptsBuilder, socket: &str) -> Option<Conn> {
 }
 
 /// Adds socket authentication to root's password again. The statement is replicated, so only the writer runs it.
-pub fn restore(session: &mut Session, component: &'static str) -> Result<(), Trouble> {
+pub fn restore(session: &mut Session, component: &'static str) -> Result<(), SessionError> {
     let query = format!("SET STATEMENT lock_wait_timeout = 0 FOR {WITHOUT_SOCKET}");
     let (plugin, hash): (String, String) = match session.first(&query) {
         Ok(Some(authentication)) => authentication,
         // A dump that is being loaded locks the table.
-        Ok(None) | Err(Trouble::Refused(_) | Trouble::Missing(_) | Trouble::NotPrepared) => return Ok(()),
+        Ok(None) | Err(SessionError::Refused(_) | SessionError::Missing(_) | SessionError::NotPrepared) => {
+            return Ok(());
+        }
         Err(trouble) => return Err(trouble),
     };
     let (plugin, hash) = (literal(&plugin), literal(&hash));

@@ -84,7 +84,7 @@ impl Instance {
         // The unit already runs as the server's user.
         let usual = INSTALL_DB[1..].iter().filter(|option| !option.starts_with("--user="));
         let options: Vec<&str> = usual.copied().chain(options.iter().map(String::as_str)).collect();
-        let program = format!("{} {} --no-defaults", image::BY_NAME, INSTALL_DB[0]);
+        let program = format!("{} {} --no-defaults", image::ENV_PROGRAM, INSTALL_DB[0]);
         format!("ExecStartPre={program} --datadir={} {}", self.data().display(), options.join(" "))
     }
 
@@ -97,7 +97,7 @@ impl Instance {
         arguments.extend(properties.map(|property| format!("--property={property}")));
         arguments.extend(image::properties());
         arguments.extend(time_zone::pinned().map(|zone| format!("--setenv=TZ={zone}")));
-        arguments.extend([image::BY_NAME, "/usr/sbin/mariadbd", "--no-defaults"].map(str::to_owned));
+        arguments.extend([image::ENV_PROGRAM, "/usr/sbin/mariadbd", "--no-defaults"].map(str::to_owned));
         arguments.extend([
             format!("--datadir={}", self.data().display()),
             format!("--socket={}", self.socket()),

@@ -3,7 +3,7 @@
 //! MariaDB does not always log a sequence's advance, for example if the table has a trigger. On another member, or after a
 //! replay of the log, the sequence then repeats values.
 
-use super::{Session, Trouble, literal, qualified, quote};
+use super::{Session, SessionError, literal, qualified, quote};
 
 pub struct Lagging {
     /// The quoted name, with its schema.
@@ -20,14 +20,14 @@ impl Lagging {
 }
 
 /// The lagging sequences among the defaults of a table. There are none if a sequence cannot be read, as after it was dropped.
-pub fn lagging(session: &mut Session, schema: &str, table: &str) -> Result<Vec<Lagging>, Trouble> {
+pub fn lagging(session: &mut Session, schema: &str, table: &str) -> Result<Vec<Lagging>, SessionError> {
     match find(session, schema, table) {
-        Err(Trouble::Missing(_) | Trouble::Refused(_) | Trouble::Denied(_)) => Ok(Vec::new()),
+        Err(SessionError::Missing(_) | SessionError::Refused(_) | SessionError::Denied(_)) => Ok(Vec::new()),
         found => found,
     }
 }
 
-fn find(session: &mut Session, schema: &str, table: &str) -> Result<Vec<Lagging>, Trouble> {
+fn find(session: &mut Session, schema: &str, table: &str) -> Result<Vec<Lagging>, SessionError> {
     let defaults: Vec<(String, String)> = session.rows(&format!(
         "SELECT column_name, column_default FROM information_schema.columns WHERE table_schema = {} AND table_name = {} \
          AND data_type LIKE '%int' AND column_default REGEXP '^nextval[(](`[^`]+`)+[.](`[^`]+`)+[)]$'",
@@ -38,7 +38,7 @@ fn find(session: &mut Session, schema: &str, table: &str) -> Result<Vec<Lagging>
     for (column, default) in defaults {
         let sequence = default["nextval(".len()..default.len() - 1].to_owned();
         let state = "next_not_cached_value, minimum_value, maximum_value, increment < 0";
-        let read = |session: &mut Session| -> Result<Option<(i64, i64, i64, bool)>, Trouble> {
+        let read = |session: &mut Session| -> Result<Option<(i64, i64, i64, bool)>, SessionError> {
             session.first(&format!("SELECT {state} FROM {sequence} WHERE NOT cycle_option"))
         };
         let Some((next, minimum, maximum, descends)) = read(session)? else { continue };

@@ -14,7 +14,7 @@ use mysql::{ClientIdentity, Conn, FromRowError, OptsBuilder, SslOpts};
 use net::probes::{LIMIT, ProbeResult};
 use wire::Note;
 
-use super::error::{TIMED_OUT, Trouble, is_timeout};
+use super::error::{SessionError, TIMED_OUT, is_timeout};
 use super::{SOCKET, not_started, root_login};
 
 /// A persistent connection is replaced after this many uses. The library advances through a 4 MiB read buffer, which
@@ -39,25 +39,25 @@ impl From<Conn> for Session {
 impl Session {
     /// Connects as this process's operating system user. If clients have taken all connections, uses the [`Reserve`],
     /// if there is one.
-    pub fn open(limit: Duration) -> Result<Self, Trouble> {
+    pub fn open(limit: Duration) -> Result<Self, SessionError> {
         match (Self::open_at(SOCKET, limit), RESERVE.get()) {
-            (Err(Trouble::TooMany), Some(reserve)) => Self::open_reserved(reserve, limit),
+            (Err(SessionError::TooMany), Some(reserve)) => Self::open_reserved(reserve, limit),
             (opened, _) => opened,
         }
     }
 
     /// Connects to the server at this socket.
-    pub fn open_at(socket: &str, limit: Duration) -> Result<Self, Trouble> {
+    pub fn open_at(socket: &str, limit: Duration) -> Result<Self, SessionError> {
         Self::open_with_packet(socket, limit, 1 << 20)
     }
 
     /// A local session that accepts rows of any size that the server can send.
-    pub fn open_for_large_rows(limit: Duration) -> Result<Self, Trouble> {
+    pub fn open_for_large_rows(limit: Duration) -> Result<Self, SessionError> {
         Self::open_with_packet(SOCKET, limit, 1 << 30)
     }
 
     /// Connects to the server at this socket, for statements and rows of up to `packet` bytes.
-    pub fn open_with_packet(socket: &str, limit: Duration, packet: usize) -> Result<Self, Trouble> {
+    pub fn open_with_packet(socket: &str, limit: Duration, packet: usize) -> Result<Self, SessionError> {
         let options = OptsBuilder::new()
             .socket(Some(socket))
             .user(account())
@@ -82,7 +82,7 @@ impl Session {
 
     /// Returns the persistent session in `place`, which is opened if necessary and replaced periodically. Callers must
     /// not leave state in it.
-    pub fn kept(place: &mut Option<Self>, limit: Duration) -> Result<&mut Self, Trouble> {
+    pub fn kept(place: &mut Option<Self>, limit: Duration) -> Result<&mut Self, SessionError> {
         place.take_if(|session| session.has_timed_out);
         let session = match place {
             Some(session) => session,
@@ -97,37 +97,37 @@ impl Session {
 
     /// Reconnects. Keeps this connection if the server refuses a new one. Fails if the server does not respond to the
     /// new connection: it is then hung, even if it still serves existing sessions.
-    pub fn renew(&mut self, limit: Duration) -> Result<(), Trouble> {
+    pub fn renew(&mut self, limit: Duration) -> Result<(), SessionError> {
         match Self::open(limit) {
             Ok(next) => *self = next,
-            Err(Trouble::Silent(why)) => return Err(Trouble::Silent(why)),
+            Err(SessionError::Silent(why)) => return Err(SessionError::Silent(why)),
             Err(_) => self.uses = 0,
         }
         Ok(())
     }
 
     /// Runs `SHOW GLOBAL STATUS LIKE …`, and returns the names in lower case.
-    pub fn status(&mut self, like: &str) -> Result<BTreeMap<String, String>, Trouble> {
+    pub fn status(&mut self, like: &str) -> Result<BTreeMap<String, String>, SessionError> {
         let rows: Vec<(String, String)> = self.rows(&format!("SHOW GLOBAL STATUS LIKE '{like}'"))?;
         Ok(rows.into_iter().map(|(name, value)| (name.to_ascii_lowercase(), value)).collect())
     }
 
-    pub fn rows<R: FromRow>(&mut self, query: &str) -> Result<Vec<R>, Trouble> {
+    pub fn rows<R: FromRow>(&mut self, query: &str) -> Result<Vec<R>, SessionError> {
         self.run(|connection| rows(connection, query))
     }
 
-    pub fn first<R: FromRow>(&mut self, query: &str) -> Result<Option<R>, Trouble> {
+    pub fn first<R: FromRow>(&mut self, query: &str) -> Result<Option<R>, SessionError> {
         self.run(|connection| first(connection, query))
     }
 
     /// Runs a statement, and returns the number of affected rows.
-    pub fn change(&mut self, statement: &str) -> Result<u64, Trouble> {
+    pub fn change(&mut self, statement: &str) -> Result<u64, SessionError> {
         self.run(|connection| connection.query_drop(statement))?;
         Ok(self.connection.affected_rows())
     }
 
     /// Sets session variables to SQL values for the duration of `work`. Nested calls must name other variables.
-    pub fn with_settings<T, E: From<Trouble>>(
+    pub fn with_settings<T, E: From<SessionError>>(
         &mut self,
         settings: &[(&str, &str)],
         work: impl FnOnce(&mut Self) -> Result<T, E>,
@@ -145,9 +145,9 @@ impl Session {
         Ok(value)
     }
 
-    fn run<T>(&mut self, query: impl FnOnce(&mut Conn) -> mysql::Result<T>) -> Result<T, Trouble> {
+    fn run<T>(&mut self, query: impl FnOnce(&mut Conn) -> mysql::Result<T>) -> Result<T, SessionError> {
         if self.has_timed_out {
-            return Err(Trouble::Silent(TIMED_OUT.to_owned()));
+            return Err(SessionError::Silent(TIMED_OUT.to_owned()));
         }
         let result = query(&mut self.connection);
         self.has_timed_out = result.as_ref().is_err_and(is_timeout);
@@ -155,7 +155,7 @@ impl Session {
     }
 
     /// Rows with named columns, names in lower case; NULL is left out.
-    pub fn named(&mut self, query: &str) -> Result<Vec<BTreeMap<String, String>>, Trouble> {
+    pub fn named(&mut self, query: &str) -> Result<Vec<BTreeMap<String, String>>, SessionError> {
         let rows: Vec<mysql::Row> = self.rows(query)?;
         let named = |row: mysql::Row| {
             let columns = row.columns();
@@ -168,26 +168,26 @@ impl Session {
     }
 
     /// The columns of the first row, in which NULL is empty. There are none if the query has no rows.
-    pub fn first_as_bytes(&mut self, query: &str) -> Result<Vec<Vec<u8>>, Trouble> {
+    pub fn first_as_bytes(&mut self, query: &str) -> Result<Vec<Vec<u8>>, SessionError> {
         let values = self.first::<mysql::Row>(query)?.map(mysql::Row::unwrap_raw).unwrap_or_default();
         let bytes = |value: Option<mysql::Value>| value.and_then(|value| mysql::from_value_opt(value).ok());
         Ok(values.into_iter().map(|value| bytes(value).unwrap_or_default()).collect())
     }
 
     /// All values of one column.
-    pub fn column<T: FromValue>(&mut self, query: &str) -> Result<Vec<T>, Trouble> {
+    pub fn column<T: FromValue>(&mut self, query: &str) -> Result<Vec<T>, SessionError> {
         Ok(self.rows(query)?.into_iter().map(|(value,)| value).collect())
     }
 
     /// The number of open connections, and `max_connections`.
-    pub fn connections(&mut self) -> Result<(u64, u64), Trouble> {
+    pub fn connections(&mut self) -> Result<(u64, u64), SessionError> {
         let limit = self.first("SELECT @@GLOBAL.max_connections")?.unwrap_or(0);
         let taken = self.status("Threads\\_connected")?.into_values().find_map(|v| v.parse().ok());
         Ok((taken.unwrap_or(0), limit))
     }
 
     /// Whether `read_only` is off.
-    pub fn writable(&mut self) -> Result<bool, Trouble> {
+    pub fn writable(&mut self) -> Result<bool, SessionError> {
         Ok(self.first::<String>("SELECT @@GLOBAL.read_only")?.is_some_and(|read_only| takes_writes(&read_only)))
     }
 }
@@ -195,13 +195,13 @@ impl Session {
 static RESERVE: OnceLock<Reserve> = OnceLock::new();
 
 /// Sets the reserved login that every session of this process falls back to if clients have taken all connections.
-pub fn keep_reserve(reserve: Reserve) {
+pub fn set_reserved_login(reserve: Reserve) {
     let _ = RESERVE.set(reserve);
 }
 
 impl Session {
     /// Connects to a server's extra port, with a certificate.
-    pub fn open_reserved(reserve: &Reserve, limit: Duration) -> Result<Self, Trouble> {
+    pub fn open_reserved(reserve: &Reserve, limit: Duration) -> Result<Self, SessionError> {
         let identity = ClientIdentity::new(reserve.certificate.clone(), reserve.key.clone());
         let tls = SslOpts::default().with_root_cert_path(Some(reserve.ca.clone())).with_client_identity(Some(identity));
         let options = OptsBuilder::new()
@@ -260,7 +260,7 @@ pub fn writable() -> ProbeResult {
     }
 }
 
-fn judge(answer: Result<bool, Trouble>) -> ProbeResult {
+fn judge(answer: Result<bool, SessionError>) -> ProbeResult {
     match answer {
         Ok(true) => ProbeResult::good(),
         Ok(false) => ProbeResult::bad(Note::new("database-read-only")),
@@ -269,7 +269,7 @@ fn judge(answer: Result<bool, Trouble>) -> ProbeResult {
 }
 
 /// The [`writable`] probe on an open session.
-pub fn writable_by(session: &mut Session) -> Result<ProbeResult, Trouble> {
+pub fn probe_writable_with(session: &mut Session) -> Result<ProbeResult, SessionError> {
     session.writable().map(|w| judge(Ok(w)))
 }
 
@@ -287,6 +287,6 @@ mod tests {
     fn a_read_only_server_fails_the_probe() {
         assert_eq!(judge(Ok(true)), ProbeResult::good());
         assert_eq!(judge(Ok(false)).note.unwrap().code, "database-read-only");
-        assert_eq!(judge(Err(Trouble::NotPrepared)).note.unwrap().code, "galera-not-primary");
+        assert_eq!(judge(Err(SessionError::NotPrepared)).note.unwrap().code, "galera-not-primary");
     }
 }

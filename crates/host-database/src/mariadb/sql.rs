@@ -311,7 +311,7 @@ pub fn apply_account(
 
 /// An application or a restore may not have created the table yet. The server then accepts a grant only with `CREATE`.
 fn apply_grant(connection: &mut Conn, grant: &Grant, account: &str) -> Result<(), mysql::Error> {
-    if let Some(pattern) = grant.on.strip_suffix(".*").filter(|_| grant.privileges == Grant::HANDS_ON) {
+    if let Some(pattern) = grant.on.strip_suffix(".*").filter(|_| grant.privileges == Grant::ALL_WITH_GRANT_OPTION) {
         return connection
             .query_drop(format!("GRANT ALL PRIVILEGES ON {}.* TO {account} WITH GRANT OPTION", quote(pattern)));
     }

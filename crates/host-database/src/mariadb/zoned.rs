@@ -4,7 +4,7 @@
 //! daylight saving time ends. Rows therefore go into a temporary table first, from which the server copies TIMESTAMP values
 //! without a conversion.
 
-use super::{Session, Trouble, literal, quote};
+use super::{Session, SessionError, literal, quote};
 
 /// These functions convert from or to the session's zone, whatever their arguments are.
 const FUNCTIONS: [&str; 3] = ["unix_timestamp(", "from_unixtime(", "convert_tz("];
@@ -39,7 +39,7 @@ pub struct ZonedTable {
 
 impl ZonedTable {
     /// `None` if nothing in the table depends on the zone.
-    pub fn read(session: &mut Session, schema: &str, table: &str) -> Result<Option<Self>, Trouble> {
+    pub fn read(session: &mut Session, schema: &str, table: &str) -> Result<Option<Self>, SessionError> {
         let (schema_literal, table_literal) = (literal(schema), literal(table));
         let filter = format!("TABLE_SCHEMA = {schema_literal} AND TABLE_NAME = {table_literal}");
         let columns: Vec<(String, bool, Option<Vec<u8>>, bool)> = session.rows(&format!(
@@ -76,7 +76,7 @@ impl ZonedTable {
 
     /// Creates an empty temporary table with these quoted columns, and returns its name. All of them accept NULL, so that it
     /// keeps its meaning for a counter or a TIMESTAMP.
-    pub fn create_buffer(&self, session: &mut Session, columns: &[String]) -> Result<String, Trouble> {
+    pub fn create_buffer(&self, session: &mut Session, columns: &[String]) -> Result<String, SessionError> {
         let (buffer, columns) = (format!("{}.{BUFFER}", self.schema), columns.join(", "));
         session.change(&format!("DROP TEMPORARY TABLE IF EXISTS {buffer}"))?;
         session.change(&format!(
@@ -88,7 +88,7 @@ impl ZonedTable {
     }
 
     /// Makes the keyword `DEFAULT` mean in the temporary table what it means in this one. The server copies only constants.
-    pub fn copy_defaults(&self, session: &mut Session, columns: &[String]) -> Result<(), Trouble> {
+    pub fn copy_defaults(&self, session: &mut Session, columns: &[String]) -> Result<(), SessionError> {
         let defaults: Vec<(String, String)> = session.rows(&format!(
             "SELECT COLUMN_NAME, IFNULL(COLUMN_DEFAULT, 'NULL') FROM information_schema.COLUMNS WHERE {} \
              AND (EXTRA LIKE '%auto_increment%' OR COLUMN_DEFAULT REGEXP '^[a-z0-9_]*[(]')",
@@ -112,7 +112,7 @@ impl ZonedTable {
 
     /// The indexes whose entries differ from the virtual columns that they cover. `CHECK TABLE` would find them too, but it
     /// marks them as corrupt, which fails the queries that use them.
-    pub fn wrong_indexes(&self, session: &mut Session) -> Result<Vec<String>, Trouble> {
+    pub fn wrong_indexes(&self, session: &mut Session) -> Result<Vec<String>, SessionError> {
         let parts: Vec<(String, String)> = session.rows(&format!(
             "SELECT INDEX_NAME, COLUMN_NAME FROM information_schema.STATISTICS WHERE {} ORDER BY INDEX_NAME",
             self.filter
@@ -134,7 +134,7 @@ impl ZonedTable {
     }
 
     /// The stored columns that were computed in another zone for some rows. The session's zone must be UTC.
-    pub(super) fn foreign_columns(&self, session: &mut Session) -> Result<Vec<String>, Trouble> {
+    pub(super) fn foreign_columns(&self, session: &mut Session) -> Result<Vec<String>, SessionError> {
         let mut foreign = Vec::new();
         for Generated { name, expression, .. } in self.generated.iter().filter(|generated| generated.is_stored) {
             let query = format!("SELECT COUNT(*) FROM {} WHERE NOT ({name} <=> ({expression}))", self.name);

@@ -10,7 +10,7 @@ use components::agent_config::Reserve;
 use wire::database::replication::AGENT_ACCOUNT;
 
 use super::{Site, binary_log};
-use crate::mariadb::{Session, Trouble, foreign_schemas, literal};
+use crate::mariadb::{Session, SessionError, foreign_schemas, literal};
 
 /// The replication account's user name. There is one account for each host's address.
 pub(super) const REPLICA: &str = "quorate_replica";
@@ -28,7 +28,7 @@ const CANARY: &str =
     "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME = 'canary'";
 
 /// Creates the missing accounts and the heartbeat table. Only for the primary, because the statements are logged.
-pub fn provide(site: &Site) -> Result<(), Trouble> {
+pub fn provide(site: &Site) -> Result<(), SessionError> {
     let mut session = Session::open(LIMIT)?;
     let known: Vec<String> = session
         .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA)))?;
@@ -59,7 +59,7 @@ pub fn provide(site: &Site) -> Result<(), Trouble> {
 
 /// The first primary may have been a standalone server, with data that is not in its log. Its log therefore restarts
 /// after a transaction that it does not contain, which makes every replica clone the data.
-fn begin_log(session: &mut Session) -> Result<(), Trouble> {
+fn begin_log(session: &mut Session) -> Result<(), SessionError> {
     if session.first::<u64>(CANARY)? != Some(0) || foreign_schemas().is_empty() {
         return Ok(());
     }

@@ -14,7 +14,7 @@ pub fn end_move(wanted: &[Vip], gate: &Gate) -> Result<(), Error> {
     let before: Vec<Vip> = json_file::read(MOVING).unwrap_or_default();
     for vip in before.iter().filter(|vip| wanted.iter().all(|w| w.address != vip.address) && vip.held()) {
         gate.refuse_at(vip.address)?;
-        host_system::network::hang_up(vip.address)?;
+        host_system::network::close_connections_to(vip.address)?;
         vip.leave()?;
     }
     let moving = if wanted.len() > 1 { wanted } else { &[] };

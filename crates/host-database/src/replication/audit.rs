@@ -13,7 +13,7 @@ use wire::Note;
 
 use super::relay::{Event, gtid_of};
 use super::{COMPONENT, binary_log, divergence, instance, source_login};
-use crate::mariadb::{Session, Trouble, literal};
+use crate::mariadb::{Session, SessionError, literal};
 
 const LIMIT: Duration = Duration::from_secs(60);
 /// The error for an event larger than `max_allowed_packet`, or a damaged one. A retry would fail too.
@@ -83,7 +83,7 @@ fn scan(
     session: &mut Session,
     irrelevant: impl Fn(&Position) -> bool,
     mut visit: impl FnMut(&Position, &str, &str),
-) -> Result<bool, Trouble> {
+) -> Result<bool, SessionError> {
     let files = session.named("SHOW BINARY LOGS")?;
     for file in files.iter().rev().filter_map(|file| file.get("log_name")) {
         let (mut is_last, mut transaction) = (false, None);
@@ -111,7 +111,7 @@ fn scan(
 }
 
 /// Whether the same schemas, tables and accounts exist on the primary.
-fn has_primarys_objects(replica: &mut Session) -> Result<bool, Trouble> {
+fn has_primarys_objects(replica: &mut Session) -> Result<bool, SessionError> {
     let Some(source) = replica.named("SHOW SLAVE STATUS")?.first().and_then(source_login) else { return Ok(false) };
     let objects = |session: &mut Session| session.rows::<(u8, Vec<u8>, Vec<u8>)>(OBJECTS).map(BTreeSet::from_iter);
     // Otherwise an unreachable primary would keep this replica from following the next one.

@@ -2,24 +2,24 @@
 
 use failover::Position;
 
-use crate::mariadb::{Session, Trouble, literal};
+use crate::mariadb::{Session, SessionError, literal};
 
 /// Whether MariaDB has turned the log off after an error. `log_bin` stays on in that state.
 ///
 /// `SHOW MASTER STATUS` would block while commits wait for a replica. This query fails if the log is open, and otherwise
 /// returns no rows.
-pub(super) fn has_failed(session: &mut Session) -> Result<bool, Trouble> {
+pub(super) fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
     // The error follows the column definitions, so only reading the rows shows it.
     match session.named("SHOW BINLOG EVENTS IN 'no-such-log' LIMIT 0") {
         // The repair restarts the server, so it needs a second proof.
         Ok(_) => Ok(session.named("SHOW MASTER STATUS")?.is_empty()),
-        Err(Trouble::Refused(_)) => Ok(false),
+        Err(SessionError::Refused(_)) => Ok(false),
         Err(trouble) => Err(trouble),
     }
 }
 
 /// Whether an option file keeps commits out of the log. Blocks while commits wait for a replica.
-pub(super) fn is_filtered(session: &mut Session) -> Result<bool, Trouble> {
+pub(super) fn is_filtered(session: &mut Session) -> Result<bool, SessionError> {
     let status = session.named("SHOW MASTER STATUS")?.pop().unwrap_or_default();
     let by_schema =
         ["binlog_do_db", "binlog_ignore_db"].iter().any(|name| status.get(*name).is_some_and(|it| !it.is_empty()));
@@ -27,22 +27,22 @@ pub(super) fn is_filtered(session: &mut Session) -> Result<bool, Trouble> {
 }
 
 /// Deletes the log. The new one continues from this position, and refuses replicas that are behind it.
-pub(super) fn restart_at(session: &mut Session, position: &Position) -> Result<(), Trouble> {
+pub(super) fn restart_at(session: &mut Session, position: &Position) -> Result<(), SessionError> {
     session.change("RESET MASTER")?;
     // A system variable as the value would deadlock the server.
     session.change(&format!("SET GLOBAL gtid_binlog_state = {}", literal(&position.to_string()))).map(drop)
 }
 
-pub(super) fn restart_after(session: &mut Session, sequence: u64) -> Result<(), Trouble> {
+pub(super) fn restart_after(session: &mut Session, sequence: u64) -> Result<(), SessionError> {
     let server = session.first("SELECT @@GLOBAL.server_id")?.unwrap_or(1);
     let (logged, applied) = positions(session)?;
-    restart_at(session, &Position::at(server, sequence).or_further(&logged).or_further(&applied))
+    restart_at(session, &Position::at(server, sequence).max_per_domain(&logged).max_per_domain(&applied))
 }
 
 /// How far the log goes, and how far the server has applied a source's transactions.
-pub(super) fn positions(session: &mut Session) -> Result<(Position, Position), Trouble> {
+pub(super) fn positions(session: &mut Session) -> Result<(Position, Position), SessionError> {
     let (logged, applied): (String, String) =
         session.first("SELECT @@GLOBAL.gtid_binlog_pos, @@GLOBAL.gtid_slave_pos")?.unwrap_or_default();
-    let parse = |text: String| text.parse::<Position>().map_err(|error| Trouble::unexpected(error.to_string()));
+    let parse = |text: String| text.parse::<Position>().map_err(|error| SessionError::unexpected(error.to_string()));
     Ok((parse(logged)?, parse(applied)?))
 }

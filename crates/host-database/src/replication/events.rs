@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use host_system::store::hex;
 
-use crate::mariadb::{Options, Session, Trouble, literal, quote};
+use crate::mariadb::{Options, Session, SessionError, literal, quote};
 
 const TABLES: [&str; 2] = [
     "CREATE TABLE IF NOT EXISTS quorate.events (of_schema VARCHAR(64) NOT NULL, name VARCHAR(64) NOT NULL, \
@@ -24,7 +24,7 @@ type Name = (String, String);
 
 /// In-memory state for one epoch as the primary.
 #[derive(Debug, Default)]
-pub struct Scheduled {
+pub struct EventSyncState {
     /// The epoch in which the state tables were found or created.
     epoch: Option<u64>,
     /// Events whose state could not be restored. They are not retried.
@@ -75,9 +75,9 @@ fn compare<'e>(events: &'e [Event], kept: &'e BTreeMap<Name, String>) -> Changes
 }
 
 /// On a writable primary, restores the event states of the previous primary, and stores them for the next one.
-pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<(), Trouble> {
+pub fn lead(session: &mut Session, epoch: u64, known: &mut EventSyncState) -> Result<(), SessionError> {
     if known.epoch != Some(epoch) {
-        *known = Scheduled::default();
+        *known = EventSyncState::default();
         let there = "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'quorate' AND TABLE_NAME IN \
             ('events', 'event_scheduler')";
         if session.first::<u64>(there)? != Some(2) {
@@ -97,7 +97,7 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<
             Ok(()) => {
                 tracing::info!(event = ?event.name, status, "restored a scheduled event to its state on the previous primary")
             }
-            Err(Trouble::Refused(why)) => {
+            Err(SessionError::Refused(why)) => {
                 known.failed.insert(event.name.clone());
                 tracing::warn!(event = ?event.name, status, %why, "cannot restore the state of a scheduled event");
             }
@@ -117,7 +117,7 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut Scheduled) -> Result<
     scheduler(session, epoch)
 }
 
-fn all(session: &mut Session) -> Result<Vec<Event>, Trouble> {
+fn all(session: &mut Session) -> Result<Vec<Event>, SessionError> {
     let rows = session.rows::<(String, String, String, bool, String, String, String)>(
         // Galera members may share one server ID. There, the status shows that another member created the event.
         "SELECT db, name, CAST(status AS CHAR), \
@@ -136,7 +136,7 @@ fn all(session: &mut Session) -> Result<Vec<Event>, Trouble> {
 }
 
 /// The stored states in `quorate.events`.
-fn kept(session: &mut Session) -> Result<BTreeMap<Name, String>, Trouble> {
+fn kept(session: &mut Session) -> Result<BTreeMap<Name, String>, SessionError> {
     let rows = session.rows::<(String, String, String)>("SELECT of_schema, name, status FROM quorate.events")?;
     Ok(rows.into_iter().map(|(schema, name, status)| ((schema, name), status)).collect())
 }
@@ -144,9 +144,9 @@ fn kept(session: &mut Session) -> Result<BTreeMap<Name, String>, Trouble> {
 /// Gives the events of a restored schema the states that they had on the primary, because the backup may be from a
 /// replica, where none is enabled. With `off`, disables all of them. Returns the events whose state is unknown, which
 /// stay disabled.
-pub fn restore(session: &mut Session, schema: &str, off: bool) -> Result<Vec<String>, Trouble> {
+pub fn restore(session: &mut Session, schema: &str, off: bool) -> Result<Vec<String>, SessionError> {
     let kept = match kept(session) {
-        Err(Trouble::Missing(_)) => BTreeMap::new(),
+        Err(SessionError::Missing(_)) => BTreeMap::new(),
         other => other?,
     };
     let mut unknown = Vec::new();
@@ -168,7 +168,7 @@ pub fn restore(session: &mut Session, schema: &str, off: bool) -> Result<Vec<Str
 }
 
 /// Changes an event's state and nothing else of it.
-fn put(session: &mut Session, event: &Event, status: &str) -> Result<(), Trouble> {
+fn put(session: &mut Session, event: &Event, status: &str) -> Result<(), SessionError> {
     session.change(&format!(
         "SET SESSION character_set_client = {}, collation_connection = {}",
         literal(&event.charset),
@@ -181,7 +181,7 @@ fn put(session: &mut Session, event: &Event, status: &str) -> Result<(), Trouble
 }
 
 /// Sets `event_scheduler` as on the previous primary if it was changed manually there, and otherwise as configured.
-fn scheduler(session: &mut Session, epoch: u64) -> Result<(), Trouble> {
+fn scheduler(session: &mut Session, epoch: u64) -> Result<(), SessionError> {
     let runs = session.first::<String>("SELECT @@GLOBAL.event_scheduler")?.is_some_and(|s| s == "ON");
     let last = "SELECT epoch, configured, runs FROM quorate.event_scheduler WHERE id = 1";
     let last = session.first::<(u64, bool, bool)>(last)?;
@@ -218,7 +218,7 @@ fn scheduler(session: &mut Session, epoch: u64) -> Result<(), Trouble> {
         .map(drop)
 }
 
-fn keep(session: &mut Session, event: &Event) -> Result<(), Trouble> {
+fn keep(session: &mut Session, event: &Event) -> Result<(), SessionError> {
     let (schema, name) = &event.name;
     let row = [schema, name, &event.status].map(|text| literal(text)).join(", ");
     session.change(&format!("REPLACE INTO quorate.events (of_schema, name, status) VALUES ({row})")).map(drop)
@@ -226,15 +226,15 @@ fn keep(session: &mut Session, event: &Event) -> Result<(), Trouble> {
 
 /// On a Galera member that is not the writer, stops the scheduler, and stores the states of the events that were
 /// created here so that the writer takes them over.
-pub fn hand_over(session: &mut Session) -> Result<(), Trouble> {
+pub fn hand_over(session: &mut Session) -> Result<(), SessionError> {
     // Until a writer has created the state table, the events keep running here.
     if remember(session)? { rest(session) } else { Ok(()) }
 }
 
 /// Stores the states of this server's own events for the next primary. Returns whether the state table exists.
-pub fn remember(session: &mut Session) -> Result<bool, Trouble> {
+pub fn remember(session: &mut Session) -> Result<bool, SessionError> {
     let kept = match kept(session) {
-        Err(Trouble::Missing(_)) => return Ok(false),
+        Err(SessionError::Missing(_)) => return Ok(false),
         other => other?,
     };
     let events = all(session)?;
@@ -243,7 +243,7 @@ pub fn remember(session: &mut Session) -> Result<bool, Trouble> {
 }
 
 /// Stops the event scheduler, on a server that is not the primary.
-pub fn rest(session: &mut Session) -> Result<(), Trouble> {
+pub fn rest(session: &mut Session) -> Result<(), SessionError> {
     if session.first::<String>("SELECT @@GLOBAL.event_scheduler")?.is_some_and(|s| s == "ON") {
         session.change("SET GLOBAL event_scheduler = OFF")?;
     }

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::{fs, io};
 
-use backup::{Sieve, Window};
+use backup::{BinlogFilter, Window};
 use wire::database::replication::DATA_FILE;
 use wire::facts::ReplicaFacts;
 
@@ -29,7 +29,7 @@ fn logged() -> Option<u64> {
     let logs: Vec<_> = index.lines().map(|log| Path::new(DATA).join(log)).collect();
     logs.iter().rev().find_map(|log| {
         let mut window = Window::everything();
-        let mut sieve = Sieve::new(io::sink(), &mut window, 0);
+        let mut sieve = BinlogFilter::new(io::sink(), &mut window, 0);
         // A crash can truncate the last event. The events before it still count.
         let _ = io::copy(&mut fs::File::open(log).ok()?, &mut sieve);
         drop(sieve);

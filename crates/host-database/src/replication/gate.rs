@@ -94,7 +94,7 @@ impl Gate {
     /// take seconds to stop, because it reconnects in order to end its old connection.
     ///
     /// The close of the old connection must still reach the source, or the source hangs when the replica reconnects
-    /// (see [`end_stale`](super::end_stale)).
+    /// (see [`close_stale_connections`](super::end_stale)).
     pub fn block_source(&self, source: IpAddr) -> Result<(), Error> {
         change(&[Change::Put { set: set_of("forsaken", source), key: key(source), life: Some(SOURCE_REFUSED) }])
     }

@@ -8,7 +8,7 @@ use std::time::Duration;
 use host_system::pause;
 
 use super::{COMPONENT, Site, accounts};
-use crate::mariadb::{Session, Trouble, blocker, code, literal, root_login};
+use crate::mariadb::{Session, SessionError, blocker, code, literal, root_login};
 
 /// A heartbeat is not abandoned, because the next one would wait for its row lock, and mistake it for a client.
 const LIMIT: Duration = Duration::from_secs(3600);
@@ -29,7 +29,7 @@ pub enum Beat {
 pub fn beat(site: &Site, kept: &mut Option<Session>) -> Beat {
     let outcome = Session::kept(kept, LIMIT).and_then(|session| {
         let written = match write(session, &site.me) {
-            Err(Trouble::Missing(_)) => create_tables(session, site).and_then(|()| write(session, &site.me)),
+            Err(SessionError::Missing(_)) => create_tables(session, site).and_then(|()| write(session, &site.me)),
             written => written,
         };
         let outcome = written.map_or_else(classify, |()| Beat::Committed);
@@ -49,7 +49,7 @@ pub fn beat(site: &Site, kept: &mut Option<Session>) -> Beat {
     outcome
 }
 
-fn write(session: &mut Session, host: &str) -> Result<(), Trouble> {
+fn write(session: &mut Session, host: &str) -> Result<(), SessionError> {
     session.change(
         "SET SESSION innodb_lock_wait_timeout = 1, lock_wait_timeout = 1, max_statement_time = 0, sql_safe_updates = 0",
     )?;
@@ -65,7 +65,7 @@ fn write(session: &mut Session, host: &str) -> Result<(), Trouble> {
     session.change("COMMIT").map(drop)
 }
 
-fn create_tables(session: &mut Session, site: &Site) -> Result<(), Trouble> {
+fn create_tables(session: &mut Session, site: &Site) -> Result<(), SessionError> {
     session.change("ROLLBACK")?;
     accounts::provide(site)?;
     session
@@ -73,11 +73,11 @@ fn create_tables(session: &mut Session, site: &Site) -> Result<(), Trouble> {
         .map(drop)
 }
 
-fn classify(trouble: Trouble) -> Beat {
+fn classify(trouble: SessionError) -> Beat {
     match trouble {
-        Trouble::Silent(_) => Beat::Failed,
-        Trouble::Refused(error) if error.code == code::LOCK_WAIT_TIMEOUT => Beat::Locked,
-        Trouble::Refused(error) if STORAGE_ERRORS.contains(&error.code) => Beat::Failed,
+        SessionError::Silent(_) => Beat::Failed,
+        SessionError::Refused(error) if error.code == code::LOCK_WAIT_TIMEOUT => Beat::Locked,
+        SessionError::Refused(error) if STORAGE_ERRORS.contains(&error.code) => Beat::Failed,
         other => Beat::Rejected(net::tame(&other.to_string())),
     }
 }
@@ -88,11 +88,11 @@ mod tests {
 
     #[test]
     fn only_a_storage_error_or_silence_is_a_failure() {
-        let refused = |code, message: &str| classify(Trouble::refused(code, message));
+        let refused = |code, message: &str| classify(SessionError::refused(code, message));
         assert_eq!(refused(1205, "Lock wait timeout exceeded"), Beat::Locked);
         assert_eq!(refused(1030, "Got error 5 from storage engine"), Beat::Failed);
-        assert_eq!(classify(Trouble::Silent("no answer in time".into())), Beat::Failed);
+        assert_eq!(classify(SessionError::Silent("no answer in time".into())), Beat::Failed);
         assert!(matches!(refused(1792, "Cannot execute statement in a READ ONLY transaction"), Beat::Rejected(_)));
-        assert!(matches!(classify(Trouble::TooMany), Beat::Rejected(_)));
+        assert!(matches!(classify(SessionError::TooMany), Beat::Rejected(_)));
     }
 }

@@ -13,7 +13,7 @@ use wire::database::replication::{FILTERED, WAS_FILTERED};
 use super::applier::{self, Applier};
 use super::settings::{Role, Settings};
 use super::{Site, accounts, binary_log, divergence, filter, instance, place};
-use crate::mariadb::{Session, Trouble, blocker, log_files, takes_writes};
+use crate::mariadb::{Session, SessionError, blocker, log_files, takes_writes};
 
 /// The timeout of each query.
 const LIMIT: Duration = Duration::from_millis(500);
@@ -81,8 +81,8 @@ impl Inspector {
         blocker::find(self.session.as_mut()?).inspect_err(|_| self.session = None).ok()?
     }
 
-    fn query(&mut self) -> Result<(Read, Up), Trouble> {
-        let restarted = || Trouble::Silent("the server restarted during the health check".to_owned());
+    fn query(&mut self) -> Result<(Read, Up), SessionError> {
+        let restarted = || SessionError::Silent("the server restarted during the health check".to_owned());
         // Restored only on success, because a response may still be on its way after an error.
         let mut kept = self.session.take();
         let session = Session::kept(&mut kept, LIMIT)?;
@@ -91,7 +91,7 @@ impl Inspector {
         if let Err(error) = read.record_suspicions(&self.site.data_dir) {
             tracing::warn!(%error, "cannot record that the replica may have diverged");
         }
-        let unparsed = || Trouble::Silent("cannot parse the server's responses".to_owned());
+        let unparsed = || SessionError::Silent("cannot parse the server's responses".to_owned());
         let mut up = read.judge(&self.site, instance).ok_or_else(unparsed)?;
         // Following the primary again starts a new relay log, and fetches what the deleted one held.
         if let Some(source) = up.source.as_mut().filter(|source| source.sql && source.io) {
@@ -138,7 +138,7 @@ impl Inspector {
         self.relay_failed.is_some()
     }
 
-    fn log(&mut self, session: &mut Session, up: &Up) -> Result<BinaryLog, Trouble> {
+    fn log(&mut self, session: &mut Session, up: &Up) -> Result<BinaryLog, SessionError> {
         self.filtered.take_if(|(instance, _)| *instance != up.instance);
         if self.filtered.is_none() && up.waiting == 0 {
             self.filtered = Some((up.instance.clone(), binary_log::is_filtered(session)?));
@@ -174,7 +174,7 @@ const VARIABLES: &str = "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_b
     @@GLOBAL.rpl_semi_sync_master_wait_no_slave AS waits_alone";
 const THREADS: &str = "SELECT ID, COMMAND = 'Slave_SQL', USER FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Slave_SQL', 'Binlog Dump')";
 
-fn read(session: &mut Session) -> Result<Read, Trouble> {
+fn read(session: &mut Session) -> Result<Read, SessionError> {
     // The replica status is read first, so that the log position is at least as recent as the received position.
     let mut source = session.named("SHOW ALL SLAVES STATUS")?.into_iter().next();
     let variables = session.named(VARIABLES)?.into_iter().next().unwrap_or_default();
@@ -186,7 +186,7 @@ fn read(session: &mut Session) -> Result<Read, Trouble> {
     }
     let threads: Vec<(u64, bool, String)> = match session.rows(THREADS) {
         // The query needs a temporary table.
-        Err(Trouble::Refused(_)) => vec![],
+        Err(SessionError::Refused(_)) => vec![],
         threads => threads?,
     };
     let applier = threads.iter().find(|(_, applies, _)| *applies).map(|(id, ..)| *id);
@@ -194,7 +194,7 @@ fn read(session: &mut Session) -> Result<Read, Trouble> {
     Ok(Read { variables, status, source, applier, foreign_replica })
 }
 
-pub(super) fn role(session: &mut Session) -> Result<Role, Trouble> {
+pub(super) fn role(session: &mut Session) -> Result<Role, SessionError> {
     Ok(read(session)?.role())
 }
 
@@ -286,7 +286,7 @@ impl Read {
         let count = |name: &str| status(name).and_then(|v| v.parse::<u64>().ok()).unwrap_or(0);
         let on = |value: Option<&str>| value == Some("1") || value == Some("ON");
         // A clone's binary log is empty until it applies a transaction. Until then, `gtid_slave_pos` has its position.
-        let written = position(variable("gtid_binlog_pos"))?.or_further(&position(variable("gtid_slave_pos"))?);
+        let written = position(variable("gtid_binlog_pos"))?.max_per_domain(&position(variable("gtid_slave_pos"))?);
         // Commits then skip the wait, although the status can stay on.
         let bypasses = variable("waits_alone") == Some("0") && count("master_clients") == 0;
         Some(Up {

@@ -36,7 +36,7 @@ pub use accounts::source_login;
 pub use address::{end_move, withdraw};
 pub use copy::{Donor, give};
 pub use copy::{Wanted, fetch_logs};
-pub use events::{Scheduled, hand_over, lead, rest};
+pub use events::{EventSyncState, hand_over, lead, rest};
 pub use events::{remember as remember_events, restore as restore_events};
 pub use facts::facts;
 pub use facts::opened;
@@ -47,7 +47,7 @@ pub use probe::member;
 pub use relief::before_shutdown;
 pub use server::allow_start;
 pub use settings::Settings;
-pub use stale::{end_dead, end_stale};
+pub use stale::{close_dead_connections, close_stale_connections};
 pub use tasks::Tasks;
 pub use verify::verify;
 

@@ -9,7 +9,7 @@ use host_system::procfs::Process;
 use host_system::resources::{change, differs, unit};
 use host_system::store::{Before, Store};
 use host_system::{Error, procfs, systemd};
-use wire::database::replication::{Ask, DATA_FILE, MemberState, Told};
+use wire::database::replication::{AgentReply, AgentRequest, DATA_FILE, MemberState};
 use wire::{Difference, Note, UnitEffect};
 
 use crate::mariadb::{DATA, UNIT};
@@ -54,7 +54,7 @@ pub fn adopt(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
 
 /// Records ownership of what the agent has created outside any step: virtual IPs that were configured later without a
 /// change to the server, and a server that the agent started as soon as it ran.
-pub fn adopt_unnoted(store: &Store, cluster: &str) -> Result<(), Error> {
+pub fn adopt_unrecorded(store: &Store, cluster: &str) -> Result<(), Error> {
     if !store.owns(&format!("unit:{}", components::AGENT_UNIT))? {
         return Ok(());
     }
@@ -102,7 +102,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
             mariadb::systemctl("reload", name)?;
         }
     } else if has_new_disk(store, name)?
-        && let Ok(Told::Refused(why)) = agent::ask(&Ask::Rebuild {})
+        && let Ok(AgentReply::Refused(why)) = agent::ask(&AgentRequest::Rebuild {})
     {
         return Err(Error::Noted(why));
     }
@@ -121,7 +121,7 @@ fn stop(name: &str) -> Result<(), Error> {
 
 /// Fails if the local server is replicated and is not the writable primary. Root bypasses `read_only`, and an errant
 /// transaction would break the replica's replication.
-pub fn only_primary() -> Result<(), Error> {
+pub fn require_primary() -> Result<(), Error> {
     if !is_piloted(UNIT) {
         return Ok(());
     }

@@ -4,7 +4,7 @@ use host_system::transfer;
 use net::probes::ProbeResult;
 use wire::database::replication::{MemberState, Status};
 use wire::transfer::Kind;
-use wire::{BY_WAY_OF, Note, RELIEVABLE};
+use wire::{Note, RELIEVABLE, TAKEOVER_REQUIRES};
 
 use crate::agent;
 
@@ -60,10 +60,10 @@ fn judge(status: &Status) -> ProbeResult {
         ("leader", status.leader.clone()),
         ("epoch", record.map(|r| r.epoch.to_string())),
         ("synchronous", Some(if synchronous { "yes" } else { "no" }.to_owned())),
-        (wire::HOLDS_UP, blocks_writes.then(|| "yes".to_owned())),
+        (wire::BLOCKS_CLUSTER, blocks_writes.then(|| "yes".to_owned())),
         (wire::FAILSAFE, status.failsafe.then(|| "yes".to_owned())),
         (RELIEVABLE, status.relievable.then(|| "yes".to_owned())),
-        (BY_WAY_OF, record.filter(|_| role == "replica" && !synchronous).map(|r| r.sync.join(","))),
+        (TAKEOVER_REQUIRES, record.filter(|_| role == "replica" && !synchronous).map(|r| r.sync.join(","))),
         ("syncSet", record.map(|r| r.sync.join(","))),
         ("source", server.source.clone()),
         ("position", Some(server.position.clone())),

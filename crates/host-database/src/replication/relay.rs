@@ -14,7 +14,7 @@ use host_system::{Error, clock, store};
 use wire::Note;
 
 use super::{COMPONENT, binary_log, copy, filter};
-use crate::mariadb::{Session, Trouble, literal};
+use crate::mariadb::{Session, SessionError, literal};
 
 /// In the data directory, so that it survives a power loss and disappears when the data is replaced.
 const MARKER: &str = "quorate-relay-acknowledged";
@@ -42,13 +42,13 @@ pub(super) const LIMIT_SIZE: &str = "SET GLOBAL max_relay_log_size = 67108864";
 pub(super) type Event = (String, u64, String, u64, u64, Option<Vec<u8>>);
 
 /// Whether a [`replay`] has failed or was interrupted, and replication has not resumed since.
-pub(super) fn has_unfinished_replay(session: &mut Session, data: &Path) -> Result<bool, Trouble> {
+pub(super) fn has_unfinished_replay(session: &mut Session, data: &Path) -> Result<bool, SessionError> {
     let is_replay = |host: &String| host.is_empty() || host == NO_SOURCE;
     Ok(is_marked(data) && replica_status(session)?.get("master_host").is_none_or(is_replay) && !session.writable()?)
 }
 
 /// Whether an error stopped ordinary replication while the relay log could hold acknowledged writes.
-pub(super) fn has_failed_applier(session: &mut Session, data: &Path) -> Result<bool, Trouble> {
+pub(super) fn has_failed_applier(session: &mut Session, data: &Path) -> Result<bool, SessionError> {
     let has_error = is_marked(data) && replica_status(session)?.get("last_sql_errno").is_some_and(|errno| errno != "0");
     Ok(has_error && !has_unfinished_replay(session, data)?)
 }
@@ -154,7 +154,7 @@ fn first_unapplied<'f>(
     session: &mut Session,
     files: &'f [String],
     committed: &Position,
-) -> Result<Option<(&'f str, u64)>, Trouble> {
+) -> Result<Option<(&'f str, u64)>, SessionError> {
     let is_unapplied = |(_, _, kind, _, _, description): &&Event| {
         kind == "Gtid" && description.as_deref().and_then(gtid_of).is_some_and(|gtid| !committed.covers(&gtid))
     };
@@ -165,7 +165,7 @@ fn first_unapplied<'f>(
             let query = format!("SHOW RELAYLOG EVENTS IN {} FROM {from} LIMIT {page}", literal(file));
             let events: Vec<Event> = match session.rows(&query) {
                 // A damaged event fails its whole page, so smaller pages approach it.
-                Err(Trouble::Refused(_)) => {
+                Err(SessionError::Refused(_)) => {
                     page /= 2;
                     continue;
                 }
@@ -187,7 +187,7 @@ pub(super) fn gtid_of(description: &[u8]) -> Option<Position> {
 }
 
 /// Positions the applier. Only a replica without GTID positioning keeps its relay log when it starts.
-fn seek(session: &mut Session, file: &str, offset: u64) -> Result<(), Trouble> {
+fn seek(session: &mut Session, file: &str, offset: u64) -> Result<(), SessionError> {
     let statement = format!(
         "CHANGE MASTER TO MASTER_HOST = '{NO_SOURCE}', MASTER_USE_GTID = no, RELAY_LOG_FILE = {}, RELAY_LOG_POS = {offset}",
         literal(file)
@@ -197,10 +197,10 @@ fn seek(session: &mut Session, file: &str, offset: u64) -> Result<(), Trouble> {
 
 fn committed(session: &mut Session) -> Result<Position, Error> {
     let (logged, applied) = binary_log::positions(session)?;
-    Ok(logged.or_further(&applied))
+    Ok(logged.max_per_domain(&applied))
 }
 
-fn replica_status(session: &mut Session) -> Result<BTreeMap<String, String>, Trouble> {
+fn replica_status(session: &mut Session) -> Result<BTreeMap<String, String>, SessionError> {
     Ok(session.named("SHOW SLAVE STATUS")?.into_iter().next().unwrap_or_default())
 }
 

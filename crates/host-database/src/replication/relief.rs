@@ -5,7 +5,9 @@ use std::time::{Duration, Instant};
 
 use host_system::{Error, command};
 use wire::Note;
-use wire::database::replication::{Ask, LEADS, MAY_TAKE_OVER, MemberState, NEEDED, RELIEF, Told};
+use wire::database::replication::{
+    AgentReply, AgentRequest, LEADS, MAY_TAKE_OVER, MemberState, STOP_REFUSALS, SYNC_HANDOVER_TIMEOUT,
+};
 
 use crate::agent;
 
@@ -28,9 +30,9 @@ pub(super) fn wait() -> Result<(), Error> {
     let mut handed_over = false;
     let mut last: Option<Note> = None;
     loop {
-        match agent::ask(&Ask::Rest {}) {
-            Ok(Told::Accepted) => return Ok(()),
-            Ok(Told::Refused(why)) if NEEDED.contains(&why.code.as_str()) => last = Some(why),
+        match agent::ask(&AgentRequest::Rest {}) {
+            Ok(AgentReply::Accepted) => return Ok(()),
+            Ok(AgentReply::Refused(why)) if STOP_REFUSALS.contains(&why.code.as_str()) => last = Some(why),
             // A missed reply does not cancel an earlier refusal.
             _ => {}
         }
@@ -42,7 +44,7 @@ pub(super) fn wait() -> Result<(), Error> {
             (handed_over, begun) = (true, Instant::now());
             continue;
         }
-        if begun.elapsed() >= RELIEF {
+        if begun.elapsed() >= SYNC_HANDOVER_TIMEOUT {
             return match why.code.as_str() {
                 LEADS => hand_over(),
                 MAY_TAKE_OVER => Err(Error::Noted(why.clone())),
@@ -61,8 +63,8 @@ fn hand_over() -> Result<(), Error> {
         return Ok(());
     }
     let refused = |note: Note| Error::Noted(note.with("host", &status.host));
-    match agent::ask(&Ask::Switchover { to: None }) {
-        Ok(Told::Refused(why)) => {
+    match agent::ask(&AgentRequest::Switchover { to: None }) {
+        Ok(AgentReply::Refused(why)) => {
             return Err(refused(Note::new("replication-handover-refused").with_note("why", &why)));
         }
         Ok(_) => {}

@@ -25,7 +25,7 @@ const SYSTEMCTL_TIMEOUT: Duration = Duration::from_secs(20);
 pub fn start(unit: &str, role: Role) -> Result<(), Error> {
     until_stopped(unit);
     // An operator who stops both units with one command assumes that the server is down, and may then change its files.
-    if systemd::told_to_stop(components::AGENT_UNIT) {
+    if systemd::has_stop_job(components::AGENT_UNIT) {
         return Err(Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", "the agent is being stopped")));
     }
     allow_start(role)?;

@@ -2,7 +2,7 @@
 
 use super::COMPONENT;
 use crate::mariadb::guarded::{self, COMMON, Guarded};
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, SessionError};
 
 const REQUIRED: &[Guarded<'_>] = &[
     // Commits wait for the replica, indefinitely, and before other sessions can see them.
@@ -45,11 +45,11 @@ impl Settings {
         self.server_id ^ (1 << 31)
     }
 
-    pub(super) fn have_changed(self, session: &mut Session, role: Role) -> Result<bool, Trouble> {
+    pub(super) fn have_changed(self, session: &mut Session, role: Role) -> Result<bool, SessionError> {
         self.with_required(role, |required| Ok(!guarded::changed(session, required)?.is_empty()))
     }
 
-    pub(super) fn restore(self, session: &mut Session, role: Role) -> Result<(), Trouble> {
+    pub(super) fn restore(self, session: &mut Session, role: Role) -> Result<(), SessionError> {
         self.with_required(role, |required| guarded::restore(session, COMPONENT, required).map(drop))
     }
 

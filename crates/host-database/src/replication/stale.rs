@@ -17,14 +17,14 @@ const DEAD_TIMEOUT: Duration = Duration::from_secs(5);
 const LIMIT: Duration = Duration::from_secs(2);
 
 /// Closes the connections to this port that have had no recent TCP acknowledgement. Returns their number.
-pub fn end_stale(port: u16) -> Result<usize, Error> {
+pub fn close_stale_connections(port: u16) -> Result<usize, Error> {
     end(port, stale)
 }
 
-/// Like [`end_stale`], for when no commit waits: closes only connections that are certainly dead. A dump thread that is
+/// Like [`close_stale_connections`], for when no commit waits: closes only connections that are certainly dead. A dump thread that is
 /// blocked on a full send buffer cannot be killed for up to `net_write_timeout`. Until then, its replica receives
 /// nothing on a new connection.
-pub fn end_dead(port: u16) -> Result<usize, Error> {
+pub fn close_dead_connections(port: u16) -> Result<usize, Error> {
     end(port, dead)
 }
 

@@ -15,7 +15,7 @@ use super::{
     COMPONENT, Donor, Gate, Settings, Site, accounts, audit, binary_log, copy, divergence, events, filter, inspect,
     instance, place, relay, server, upgrade,
 };
-use crate::mariadb::{Session, Trouble, blocker, guarded, literal, log_files, quote};
+use crate::mariadb::{Session, SessionError, blocker, guarded, literal, log_files, quote};
 
 /// For statements that wait for threads to end.
 const LIMIT: Duration = Duration::from_secs(20);
@@ -185,12 +185,12 @@ impl Tasks {
         }
         if applied.sequence() > log.sequence() && !binary_log::has_failed(session)? {
             // The log was off for a while. After a promotion, a lagging replica would read across the gap.
-            binary_log::restart_at(session, &applied.clone().or_further(&log))?;
+            binary_log::restart_at(session, &applied.clone().max_per_domain(&log))?;
         }
         if applied.covers(&log) {
             return Ok(());
         }
-        let all = literal(&applied.or_further(&log).to_string());
+        let all = literal(&applied.max_per_domain(&log).to_string());
         sql(session, &format!("SET GLOBAL gtid_slave_pos = {all}"))
     }
 
@@ -300,7 +300,7 @@ impl Tasks {
     }
 }
 
-fn acknowledges(session: &mut Session) -> Result<bool, Trouble> {
+fn acknowledges(session: &mut Session) -> Result<bool, SessionError> {
     Ok(session.first("SELECT @@GLOBAL.rpl_semi_sync_slave_enabled")? == Some(true))
 }
 
@@ -408,7 +408,7 @@ fn open_memory_tables() -> Result<(), Error> {
     for (schema, table) in session.rows::<(String, String)>(tables).map_err(sql_error)? {
         // If the table cannot be read, no client can open it either.
         match session.change(&format!("DO (SELECT COUNT(*) FROM {}.{})", quote(&schema), quote(&table))) {
-            Ok(_) | Err(Trouble::Refused(_)) => {}
+            Ok(_) | Err(SessionError::Refused(_)) => {}
             Err(trouble) => return Err(sql_error(trouble)),
         }
     }
@@ -445,7 +445,7 @@ fn kill_sessions(session: &mut Session, condition: &str) -> Result<(), Error> {
     for id in session.column::<u64>(&format!("SELECT ID FROM information_schema.PROCESSLIST WHERE {condition}"))? {
         match session.change(&format!("KILL HARD CONNECTION {id}")) {
             // It has ended by itself.
-            Ok(_) | Err(Trouble::Refused(_)) => {}
+            Ok(_) | Err(SessionError::Refused(_)) => {}
             Err(trouble) => return Err(sql_error(trouble)),
         }
     }
@@ -461,7 +461,7 @@ fn sql(session: &mut Session, statement: &str) -> Result<(), Error> {
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "it is given to map_err")]
-fn sql_error(trouble: Trouble) -> Error {
+fn sql_error(trouble: SessionError) -> Error {
     Error::Sql(trouble.to_string())
 }
 

@@ -14,7 +14,7 @@ use wire::database::replication::Verification;
 
 use super::{divergence, source_login};
 use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, Chunk, MAX_LOCKED_ROWS, TIMEOUT, Table};
-use crate::mariadb::{Session, Trouble, damage, literal};
+use crate::mariadb::{Session, SessionError, damage, literal};
 
 const CATCH_UP: Duration = Duration::from_secs(20);
 const CATCH_UP_LOCKED: Duration = Duration::from_millis(300);
@@ -51,7 +51,7 @@ struct Comparison {
 }
 
 impl Comparison {
-    fn connect(mut replica: Session, source: &Reserve) -> Result<Self, Trouble> {
+    fn connect(mut replica: Session, source: &Reserve) -> Result<Self, SessionError> {
         let mut primary = Session::open_reserved(source, TIMEOUT)?;
         checksum::prepare(&mut primary)?;
         checksum::prepare(&mut replica)?;
@@ -77,7 +77,7 @@ impl Comparison {
                     divergence::record_tables(data, &recorded)?;
                 }
                 Ok(Outcome::Skipped) => result.skipped.push(name),
-                Err(error @ (Trouble::Refused(_) | Trouble::Missing(_))) => {
+                Err(error @ (SessionError::Refused(_) | SessionError::Missing(_))) => {
                     tracing::warn!(table = name, %error, "cannot compare the table");
                     result.skipped.push(name);
                 }
@@ -89,14 +89,14 @@ impl Comparison {
     }
 
     /// The primary runs no comparison of its own, so its generated columns are checked from here.
-    fn inspect(&mut self, schema: &str, table: &str, result: &mut Verification) -> Result<(), Trouble> {
+    fn inspect(&mut self, schema: &str, table: &str, result: &mut Verification) -> Result<(), SessionError> {
         damage::compare_defaults([&mut self.replica, &mut self.primary], schema, table, result)?;
         damage::check_sequences(&mut self.replica, schema, table, result)?;
         damage::check_generated(&mut self.replica, schema, table, result)?;
         damage::check_generated(&mut self.primary, schema, table, result)
     }
 
-    fn compare_table(&mut self, schema: &str, name: &str, has_row_locks: bool) -> Result<Outcome, Trouble> {
+    fn compare_table(&mut self, schema: &str, name: &str, has_row_locks: bool) -> Result<Outcome, SessionError> {
         let table = Table::describe(&mut self.primary, schema, name)?;
         let (mut after, mut outcome) = (None, Outcome::Identical);
         loop {
@@ -112,12 +112,12 @@ impl Comparison {
         }
     }
 
-    fn compare_chunk(&mut self, table: &Table, chunk: Chunk<'_>, has_row_locks: bool) -> Result<Outcome, Trouble> {
+    fn compare_chunk(&mut self, table: &Table, chunk: Chunk<'_>, has_row_locks: bool) -> Result<Outcome, SessionError> {
         let query = &table.checksum_query(chunk.0, chunk.1);
         for attempt in 0..ATTEMPTS {
             let expected: Checksum = self.primary.first(query)?;
             if !self.catch_up(CATCH_UP)? {
-                return Err(Trouble::Silent("the replica did not catch up with the primary".to_owned()));
+                return Err(SessionError::Silent("the replica did not catch up with the primary".to_owned()));
             }
             if checksum::read(&mut self.replica, query)? == expected {
                 return Ok(Outcome::Identical);
@@ -131,7 +131,7 @@ impl Comparison {
                 self.primary.change("ROLLBACK AND NO CHAIN NO RELEASE")?;
                 match outcome {
                     // A client holds a lock, or the replica lags.
-                    Ok(Outcome::Skipped) | Err(Trouble::Refused(_)) => sleep(CATCH_UP_LOCKED),
+                    Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(CATCH_UP_LOCKED),
                     decided => return decided,
                 }
             }
@@ -139,7 +139,7 @@ impl Comparison {
         Ok(Outcome::Skipped)
     }
 
-    fn compare_locked(&mut self, query: &str) -> Result<Outcome, Trouble> {
+    fn compare_locked(&mut self, query: &str) -> Result<Outcome, SessionError> {
         let query = checksum::with_time_limit(query);
         let expected: Checksum = self.primary.first(&format!("{query} LOCK IN SHARE MODE"))?;
         if !self.catch_up(CATCH_UP_LOCKED)? {
@@ -154,7 +154,7 @@ impl Comparison {
     }
 
     /// Returns whether the replica reached the primary's current position in time.
-    fn catch_up(&mut self, timeout: Duration) -> Result<bool, Trouble> {
+    fn catch_up(&mut self, timeout: Duration) -> Result<bool, SessionError> {
         let position: String = self.primary.first("SELECT @@GLOBAL.gtid_binlog_pos")?.unwrap_or_default();
         let wait = format!("SELECT MASTER_GTID_WAIT({}, {})", literal(&position), timeout.as_secs_f32());
         Ok(self.replica.first::<i8>(&wait)? == Some(0))

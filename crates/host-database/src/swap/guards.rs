@@ -1,7 +1,7 @@
 //! The triggers that reject writes to a new table until it is complete.
 
 use super::{Move, NEW, Name, OLD, digest, existing, triggers};
-use crate::mariadb::{Session, Trouble, code, qualified};
+use crate::mariadb::{Session, SessionError, code, qualified};
 
 const PREFIX: &str = "quorate_guard_";
 const EVENTS: [&str; 3] = ["insert", "update", "delete"];
@@ -22,7 +22,7 @@ pub(super) fn is_of(table: &Move, trigger: &str) -> bool {
 
 /// The table still has its hidden name. Clients get the error of a locked table, which rolls back only their statement, and
 /// which many of them retry.
-pub(super) fn create(session: &mut Session, table: &Move) -> Result<(), Trouble> {
+pub(super) fn create(session: &mut Session, table: &Move) -> Result<(), SessionError> {
     for event in EVENTS {
         session.change(&format!(
             "CREATE TRIGGER IF NOT EXISTS {} BEFORE {event} ON {} FOR EACH ROW \
@@ -35,11 +35,11 @@ pub(super) fn create(session: &mut Session, table: &Move) -> Result<(), Trouble>
     Ok(())
 }
 
-pub(super) fn remove(session: &mut Session, table: &Move) -> Result<(), Trouble> {
+pub(super) fn remove(session: &mut Session, table: &Move) -> Result<(), SessionError> {
     for event in EVENTS {
         match session.change(&format!("DROP TRIGGER IF EXISTS {}", name(table, event))) {
             // The swap was interrupted before its schema was created.
-            Ok(_) | Err(Trouble::Missing(_)) => {}
+            Ok(_) | Err(SessionError::Missing(_)) => {}
             Err(trouble) => return Err(trouble),
         }
     }
@@ -47,7 +47,7 @@ pub(super) fn remove(session: &mut Session, table: &Move) -> Result<(), Trouble>
 }
 
 /// Drops the guards and hidden tables that a backup contains if it was taken during a swap. Only for a scratch server.
-pub fn discard_remains(session: &mut Session, schema: &str) -> Result<(), Trouble> {
+pub fn discard_remains(session: &mut Session, schema: &str) -> Result<(), SessionError> {
     let schema = [Name::new(schema, "")];
     for (table, trigger) in triggers(session, schema.iter())? {
         if trigger.starts_with(PREFIX) {

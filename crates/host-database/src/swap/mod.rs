@@ -25,7 +25,7 @@ use sha2::{Digest, Sha256};
 pub use self::guards::discard_remains;
 pub use self::plan::Move;
 use crate::mariadb::keys::Key;
-use crate::mariadb::{Session, Trouble, literal, qualified};
+use crate::mariadb::{Session, SessionError, literal, qualified};
 
 const NEW: &str = "quorate_new_";
 const OLD: &str = "quorate_old_";
@@ -67,7 +67,7 @@ pub struct Swap {
 
 impl Swap {
     /// The destination schemas must exist.
-    pub fn prepare(&self, session: &mut Session) -> Result<(), Trouble> {
+    pub fn prepare(&self, session: &mut Session) -> Result<(), SessionError> {
         let tables = existing(session, self.guarded.iter())?;
         let waiting = self.guarded_moves().filter(|table| !tables.contains(&table.live.hidden(NEW)));
         let moves: Vec<_> = waiting.map(|table| (table.aside.sql(), table.live.hidden(NEW).sql())).collect();
@@ -80,7 +80,7 @@ impl Swap {
     }
 
     /// Returns the tables of an uncommitted swap to their staging schemas, as they were.
-    pub fn cancel(&self, session: &mut Session) -> Result<(), Trouble> {
+    pub fn cancel(&self, session: &mut Session) -> Result<(), SessionError> {
         self.release(session)?;
         let tables = existing(session, self.guarded.iter())?;
         let hidden = self.guarded_moves().filter(|table| tables.contains(&table.live.hidden(NEW)));
@@ -97,7 +97,7 @@ impl Swap {
         marker: (String, String),
         referencing: &[Key],
         wait_seconds: u32,
-    ) -> Result<(), Trouble> {
+    ) -> Result<(), SessionError> {
         let views = self.views.iter().map(|view| (view.sql(), view.hidden(OLD).sql()));
         let outgoing = self.outgoing.iter().map(|Move { live, aside }| {
             (live.sql(), if self.with_triggers.contains(live) { live.hidden(OLD).sql() } else { aside.sql() })
@@ -118,7 +118,7 @@ impl Swap {
     }
 
     /// Removes the rest of the old tables from the live schemas, and adds the deferred foreign keys.
-    pub fn clear(&self, session: &mut Session) -> Result<(), Trouble> {
+    pub fn clear(&self, session: &mut Session) -> Result<(), SessionError> {
         for view in &self.views {
             session.change(&format!("DROP VIEW IF EXISTS {}", view.hidden(OLD).sql()))?;
         }
@@ -142,7 +142,7 @@ impl Swap {
     }
 
     /// Lets clients write to the new tables.
-    pub fn release(&self, session: &mut Session) -> Result<(), Trouble> {
+    pub fn release(&self, session: &mut Session) -> Result<(), SessionError> {
         let mut guarded: Vec<_> = self.guarded_moves().collect();
         for attempt in 1..=stale_triggers::ATTEMPTS {
             guarded.iter().try_for_each(|table| guards::remove(session, table))?;
@@ -154,7 +154,7 @@ impl Swap {
             guarded.iter().try_for_each(|table| stale_triggers::make_droppable(session, &table.live))?;
             stale_triggers::pause_after(attempt);
         }
-        Err(Trouble::unexpected("DROP TRIGGER did not remove the triggers that reject writes during a swap"))
+        Err(SessionError::unexpected("DROP TRIGGER did not remove the triggers that reject writes during a swap"))
     }
 
     /// Whether the swap or its rollback creates or drops triggers on tables that clients use.
@@ -186,7 +186,7 @@ pub fn digest(text: &str) -> String {
 }
 
 /// Renames tables by their qualified names, all or none.
-pub fn rename(session: &mut Session, moves: &[(String, String)]) -> Result<(), Trouble> {
+pub fn rename(session: &mut Session, moves: &[(String, String)]) -> Result<(), SessionError> {
     let moves: Vec<_> = moves.iter().map(|(from, to)| format!("{from} TO {to}")).collect();
     if !moves.is_empty() {
         session.change(&format!("RENAME TABLE {}", moves.join(", ")))?;
@@ -199,7 +199,7 @@ fn in_schemas<'n>(
     session: &mut Session,
     names: impl Iterator<Item = &'n Name>,
     query: &str,
-) -> Result<Vec<(Name, String)>, Trouble> {
+) -> Result<Vec<(Name, String)>, SessionError> {
     let mut found = Vec::new();
     for schema in names.map(|name| &name.schema).collect::<BTreeSet<_>>() {
         let rows: Vec<(String, String)> = session.rows(&format!("{query} = {}", literal(schema)))?;
@@ -209,18 +209,21 @@ fn in_schemas<'n>(
 }
 
 /// All tables and views in the schemas of `names`.
-fn existing<'n>(session: &mut Session, names: impl Iterator<Item = &'n Name>) -> Result<BTreeSet<Name>, Trouble> {
+fn existing<'n>(session: &mut Session, names: impl Iterator<Item = &'n Name>) -> Result<BTreeSet<Name>, SessionError> {
     let query = "SELECT table_name, '' FROM information_schema.tables WHERE table_schema";
     Ok(in_schemas(session, names, query)?.into_iter().map(|(table, _)| table).collect())
 }
 
 /// All triggers in the schemas of `names`, each with its table.
-fn triggers<'n>(session: &mut Session, names: impl Iterator<Item = &'n Name>) -> Result<Vec<(Name, String)>, Trouble> {
+fn triggers<'n>(
+    session: &mut Session,
+    names: impl Iterator<Item = &'n Name>,
+) -> Result<Vec<(Name, String)>, SessionError> {
     let query = "SELECT event_object_table, trigger_name FROM information_schema.triggers WHERE event_object_schema";
     in_schemas(session, names, query)
 }
 
-fn keys_of(session: &mut Session, tables: impl Iterator<Item = Name>) -> Result<Vec<Key>, Trouble> {
+fn keys_of(session: &mut Session, tables: impl Iterator<Item = Name>) -> Result<Vec<Key>, SessionError> {
     let mut by_schema = BTreeMap::<_, Vec<_>>::new();
     tables.for_each(|name| by_schema.entry(name.schema).or_default().push(name.table));
     let mut keys = Vec::new();

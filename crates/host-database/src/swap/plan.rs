@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Name, Swap, in_schemas, keys_of, triggers};
 use crate::mariadb::keys::Key;
-use crate::mariadb::{Session, Trouble};
+use crate::mariadb::{Session, SessionError};
 
 /// The two names of a table that enters or leaves a live schema.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -23,7 +23,7 @@ impl Swap {
         incoming: Vec<Move>,
         outgoing: Vec<Move>,
         incomplete: impl IntoIterator<Item = Name>,
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, SessionError> {
         let ignores_case = session.first("SELECT @@GLOBAL.lower_case_table_names <> 0")? == Some(true);
         let fold = |name: Name| {
             if ignores_case {

@@ -9,7 +9,7 @@
 use std::time::Duration;
 
 use super::{NEW, Name, rename};
-use crate::mariadb::{Session, Trouble, code};
+use crate::mariadb::{Session, SessionError, code};
 
 pub const ATTEMPTS: u32 = 10;
 
@@ -24,7 +24,7 @@ pub fn blames_other_trigger(error: &str) -> bool {
 }
 
 /// Runs a statement that may be `CREATE TRIGGER`. Members that already have the trigger ignore a repetition.
-pub fn create(session: &mut Session, statement: &str) -> Result<(), Trouble> {
+pub fn create(session: &mut Session, statement: &str) -> Result<(), SessionError> {
     for attempt in 1..ATTEMPTS {
         match session.change(statement) {
             Err(error) if error.code() == Some(code::SYNTAX) && blames_other_trigger(&error.to_string()) => {
@@ -38,7 +38,7 @@ pub fn create(session: &mut Session, statement: &str) -> Result<(), Trouble> {
 
 /// A failed `DROP TRIGGER` deletes the file by which the server finds the trigger's table. A rename writes it again, and
 /// quotes the table's name in the definitions of its triggers.
-pub(super) fn make_droppable(session: &mut Session, table: &Name) -> Result<(), Trouble> {
+pub(super) fn make_droppable(session: &mut Session, table: &Name) -> Result<(), SessionError> {
     let (live, hidden) = (table.sql(), table.hidden(NEW).sql());
     rename(session, &[(live.clone(), hidden.clone()), (hidden, live)])
 }

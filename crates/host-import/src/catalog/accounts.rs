@@ -1,7 +1,7 @@
 //! Reads the source's accounts and roles.
 
 use host_database::mariadb::sql::native_hash;
-use host_database::mariadb::{Session, Trouble, code, quote};
+use host_database::mariadb::{Session, SessionError, code, quote};
 use secret::Secret;
 use wire::database::external::ExternalServer;
 use wire::database::import::{Account, Flavor, SourceServer};
@@ -31,7 +31,7 @@ pub(super) fn read(
     session: &mut Session,
     server: &SourceServer,
     login: &ExternalServer,
-) -> Result<Vec<Account>, Trouble> {
+) -> Result<Vec<Account>, SessionError> {
     let users = session.named("SELECT * FROM mysql.user ORDER BY user, host")?;
     let locked = optional(session, &[LOCKED])?;
     let roles = optional(session, &[ROLES])?;
@@ -73,8 +73,8 @@ pub(super) fn read(
 }
 
 /// A server with `skip_name_resolve` lists the accounts with host names, but ignores them and knows no grants for them.
-fn grants(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, Trouble> {
-    let is_ignored = |trouble: &Trouble| trouble.code() == Some(code::NO_SUCH_GRANT);
+fn grants(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, SessionError> {
+    let is_ignored = |trouble: &SessionError| trouble.code() == Some(code::NO_SUCH_GRANT);
     match batch(session, statements) {
         Err(trouble) if is_ignored(&trouble) => {}
         result => return result,

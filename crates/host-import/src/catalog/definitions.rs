@@ -1,6 +1,6 @@
 //! Reads the source's schemas, tables, views and stored programs.
 
-use host_database::mariadb::{Session, Trouble, quote};
+use host_database::mariadb::{Session, SessionError, quote};
 use host_system::Error;
 use wire::Note;
 use wire::database::import::{Object, ObjectKind, Options, Schema, Table};
@@ -34,7 +34,7 @@ const KINDS: [Kind; 8] = [
 ];
 
 /// The selected schemas, without their contents.
-pub(super) fn schemas(session: &mut Session, options: &Options) -> Result<Vec<Schema>, Trouble> {
+pub(super) fn schemas(session: &mut Session, options: &Options) -> Result<Vec<Schema>, SessionError> {
     let mut rows: Vec<(String, String, String)> = session.rows(
         "SELECT schema_name, default_character_set_name, default_collation_name FROM information_schema.SCHEMATA",
     )?;

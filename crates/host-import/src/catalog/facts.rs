@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::{Session, SessionError};
 use import::TargetFacts;
 use wire::database::import::{Catalog, Options, TableId};
 
@@ -18,7 +18,7 @@ pub(super) fn read(
     catalog: &Catalog,
     options: &Options,
     is_staged: bool,
-) -> Result<TargetFacts, Trouble> {
+) -> Result<TargetFacts, SessionError> {
     let variables = server::variables(session)?;
     let disk =
         variables.get("datadir").filter(|_| !is_staged).and_then(|path| host_system::disk::room(Path::new(path)));
@@ -34,7 +34,7 @@ pub(super) fn read(
     })
 }
 
-fn occupied(session: &mut Session, catalog: &Catalog) -> Result<BTreeSet<String>, Trouble> {
+fn occupied(session: &mut Session, catalog: &Catalog) -> Result<BTreeSet<String>, SessionError> {
     let selected = || catalog.schemas.iter().map(|schema| &schema.name);
     let names = list(selected());
     let mut found = BTreeSet::new();
@@ -46,7 +46,7 @@ fn occupied(session: &mut Session, catalog: &Catalog) -> Result<BTreeSet<String>
     Ok(selected().filter(|name| found.contains(*name)).cloned().collect())
 }
 
-fn dependent_tables(session: &mut Session, replaced: &BTreeSet<String>) -> Result<Vec<TableId>, Trouble> {
+fn dependent_tables(session: &mut Session, replaced: &BTreeSet<String>) -> Result<Vec<TableId>, SessionError> {
     let keys: Vec<(String, String, String)> = session.rows(&format!(
         "SELECT constraint_schema, table_name, unique_constraint_schema FROM information_schema.REFERENTIAL_CONSTRAINTS \
          WHERE constraint_schema NOT LIKE 'quorate\\_%' AND unique_constraint_schema IN ({})",

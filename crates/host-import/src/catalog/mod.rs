@@ -8,7 +8,7 @@ mod server;
 
 use std::collections::BTreeMap;
 
-use host_database::mariadb::{Session, Trouble, literal};
+use host_database::mariadb::{Session, SessionError, literal};
 use host_system::Error;
 use import::Plan;
 use mysql::Value;
@@ -66,10 +66,10 @@ fn list<'n>(names: impl Iterator<Item = &'n String>) -> String {
 }
 
 /// The rows of the first form that this server knows and permits; none if there is no such form.
-fn optional(session: &mut Session, forms: &[&str]) -> Result<Vec<Row>, Trouble> {
+fn optional(session: &mut Session, forms: &[&str]) -> Result<Vec<Row>, SessionError> {
     for form in forms {
         match session.named(form) {
-            Err(Trouble::Refused(_) | Trouble::Denied(_) | Trouble::Missing(_)) => {}
+            Err(SessionError::Refused(_) | SessionError::Denied(_) | SessionError::Missing(_)) => {}
             result => return result,
         }
     }
@@ -77,7 +77,7 @@ fn optional(session: &mut Session, forms: &[&str]) -> Result<Vec<Row>, Trouble> 
 }
 
 /// The rows of each statement. Bytes that are not UTF-8 become replacement characters.
-fn batch(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, Trouble> {
+fn batch(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, SessionError> {
     let mut answers = Vec::new();
     for chunk in statements.chunks(BATCH) {
         let mut result = session.connection().query_iter(chunk.join(";"))?;
@@ -88,7 +88,7 @@ fn batch(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, 
     if answers.len() == statements.len() {
         Ok(answers)
     } else {
-        Err(Trouble::unexpected(format!("{} results for {} statements", answers.len(), statements.len())))
+        Err(SessionError::unexpected(format!("{} results for {} statements", answers.len(), statements.len())))
     }
 }
 

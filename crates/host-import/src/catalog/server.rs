@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::{Session, SessionError};
 use import::{NAMED_TIME_ZONES, UTC_OFFSETS};
 use wire::database::import::{Flavor, SourceServer, Upstream};
 
@@ -12,7 +12,7 @@ use super::{Row, field, optional};
 const ALIASES: [(&str, &str); 2] =
     [("tx_isolation", "transaction_isolation"), ("log_replica_updates", "log_slave_updates")];
 
-pub(super) fn variables(session: &mut Session) -> Result<BTreeMap<String, String>, Trouble> {
+pub(super) fn variables(session: &mut Session) -> Result<BTreeMap<String, String>, SessionError> {
     let names = import::variable_names().collect::<Vec<_>>().join("', '");
     let rows = session.named(&format!("SHOW GLOBAL VARIABLES WHERE Variable_name IN ('{names}')"))?;
     let entry = |row: &Row| {
@@ -34,13 +34,13 @@ pub(super) fn variables(session: &mut Session) -> Result<BTreeMap<String, String
     Ok(variables)
 }
 
-pub(super) fn identify(session: &mut Session) -> Result<SourceServer, Trouble> {
+pub(super) fn identify(session: &mut Session) -> Result<SourceServer, SessionError> {
     let (version, account): (String, String) = session.first("SELECT VERSION(), CURRENT_USER()")?.unwrap_or_default();
     let flavor = if version.contains("MariaDB") { Flavor::MariaDb } else { Flavor::MySql };
     Ok(SourceServer { flavor, version, account, is_live: true, ..SourceServer::default() })
 }
 
-pub(super) fn inspect(session: &mut Session, server: &mut SourceServer) -> Result<(), Trouble> {
+pub(super) fn inspect(session: &mut Session, server: &mut SourceServer) -> Result<(), SessionError> {
     server.variables = variables(session)?;
     let cipher = optional(session, &["SHOW SESSION STATUS LIKE 'Ssl\\_cipher'"])?;
     server.is_encrypted = cipher.iter().any(|row| !field(row, "value").is_empty());

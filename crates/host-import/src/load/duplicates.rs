@@ -3,7 +3,7 @@
 //! Neither is passed on: `IGNORE` also hides invalid values, and both would drop a row whose key equals another only in a
 //! converted collation. A repeated key counts only if its bytes are identical, which makes it equal in every collation.
 
-use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::mariadb::{Session, SessionError, literal, quote};
 use wire::database::import::OnDuplicate;
 
 /// The session variable that counts the skipped or replaced rows. It turns NULL at the first key that is not identical.
@@ -15,7 +15,7 @@ pub(super) fn clause(
     schema: &str,
     table: &str,
     rule: &OnDuplicate,
-) -> Result<Option<String>, Trouble> {
+) -> Result<Option<String>, SessionError> {
     let Some(first) = rule.keys.iter().flatten().next() else { return Ok(None) };
     let (schema_literal, table_literal) = (literal(schema), literal(table));
     // REPLACE deletes the earlier row, which cascades to other rows or is refused.

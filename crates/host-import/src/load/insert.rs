@@ -1,7 +1,7 @@
 //! Inserts one batch, and proves that the server has stored its values without a warning.
 
 use host_database::mariadb::zoned::ZonedTable;
-use host_database::mariadb::{Session, Trouble, code, literal, quote};
+use host_database::mariadb::{Session, SessionError, code, literal, quote};
 use host_system::Error;
 use wire::Note;
 use wire::database::import::{Batch, InsertHead};
@@ -19,8 +19,8 @@ pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable
     let failure = |note: Note, error: &str| {
         Error::Noted(note.with("table", &head.table).with("line", line).with("error", printable(error)))
     };
-    let rejected = |trouble: Trouble| match trouble {
-        Trouble::Refused(error) => failure(Note::new("import-dump-rows-rejected"), &error.to_string()),
+    let rejected = |trouble: SessionError| match trouble {
+        SessionError::Refused(error) => failure(Note::new("import-dump-rows-rejected"), &error.to_string()),
         trouble => trouble.into(),
     };
     let columns: Vec<_> = head.columns.iter().map(|column| quote(column)).collect();
@@ -31,20 +31,20 @@ pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable
         zoned.copy_defaults(session, &columns).map_err(rejected)?;
     }
     let statement = statement(buffer.as_deref().unwrap_or(&table), &head, values)
-        .map_err(|error| rejected(Trouble::unexpected(error.to_string())))?;
+        .map_err(|error| rejected(SessionError::unexpected(error.to_string())))?;
     let time_zone = head.time_zone.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
     session.change(&format!("SET SESSION time_zone = {time_zone}")).map_err(rejected)?;
     let mut if_unproven = None;
     for mut statement in [statement].into_iter().chain(zoned.map(|zoned| zoned.flush_buffer(&columns))) {
         match execute(session, &statement, None) {
-            Err(Trouble::Refused(error)) if error.code == code::DUPLICATE_KEY => {
+            Err(SessionError::Refused(error)) if error.code == code::DUPLICATE_KEY => {
                 let Some(rule) = &head.on_duplicate else {
                     return Err(failure(Note::new("import-dump-duplicate-key"), &error.to_string()));
                 };
                 let unproven = || failure(Note::new("import-dump-duplicate-unproven"), &error.to_string());
                 statement += &duplicates::clause(session, schema, &head.table.table, rule)?.ok_or_else(unproven)?;
                 match execute(session, &statement, Some(&format!("SET {COUNTER} = 0"))) {
-                    Err(Trouble::Refused(error)) if error.code == code::DUPLICATE_KEY => return Err(unproven()),
+                    Err(SessionError::Refused(error)) if error.code == code::DUPLICATE_KEY => return Err(unproven()),
                     outcome => outcome.map_err(rejected)?,
                 }
                 if_unproven = Some(unproven());
@@ -64,7 +64,7 @@ fn unexpected_warning(
     session: &mut Session,
     expected: u64,
     enum_columns: &[String],
-) -> Result<Option<String>, Trouble> {
+) -> Result<Option<String>, SessionError> {
     // The count in the server's reply stops at 65535.
     let warnings: u64 = match session.connection().warnings() {
         0 => 0,
@@ -86,11 +86,11 @@ fn statement(table: &str, head: &InsertHead, mut values: Vec<u8>) -> Result<Stri
 }
 
 /// `reset` runs before each attempt, because a rollback does not restore variables.
-fn execute(session: &mut Session, statement: &str, reset: Option<&str>) -> Result<(), Trouble> {
+fn execute(session: &mut Session, statement: &str, reset: Option<&str>) -> Result<(), SessionError> {
     let mut attempt = || reset.into_iter().chain([statement]).try_for_each(|sql| session.change(sql).map(drop));
     for _ in 1..ATTEMPTS {
         match attempt() {
-            Err(Trouble::Refused(error)) if error.code == code::DEADLOCK => {}
+            Err(SessionError::Refused(error)) if error.code == code::DEADLOCK => {}
             outcome => return outcome,
         }
     }

@@ -8,7 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use host_database::mariadb::zoned::ZonedTable;
-use host_database::mariadb::{Session, Trouble, code, literal, quote};
+use host_database::mariadb::{Session, SessionError, code, literal, quote};
 use host_system::Error;
 use import::Plan;
 use wire::Note;
@@ -183,12 +183,12 @@ fn require_single_statements(session: &mut Session, staging: &Staging, plan: &Pl
             let sql_mode = object.sql_mode.as_deref().map_or_else(|| "DEFAULT".to_owned(), literal);
             session.change(&format!("SET @definition = {}, SESSION sql_mode = {sql_mode}", literal(&object.create)))?;
             match session.change("PREPARE definition FROM @definition") {
-                Err(Trouble::Refused(error)) if error.code == code::SYNTAX => {
+                Err(SessionError::Refused(error)) if error.code == code::SYNTAX => {
                     let note = Note::new("import-dump-object-syntax").with("error", error);
                     return Err(Error::Noted(note.with("name", format!("{}.{}", schema.name, object.name))));
                 }
                 // The rehearsal reports other faults of the definition.
-                Ok(_) | Err(Trouble::Refused(_) | Trouble::Missing(_) | Trouble::Denied(_)) => {}
+                Ok(_) | Err(SessionError::Refused(_) | SessionError::Missing(_) | SessionError::Denied(_)) => {}
                 Err(trouble) => return Err(trouble.into()),
             }
         }

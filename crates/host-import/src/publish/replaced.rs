@@ -2,7 +2,7 @@
 //! holds the definitions of the views, routines, triggers and events. Only the operator ever drops that schema.
 
 use host_database::mariadb::keys::Key;
-use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::mariadb::{Session, SessionError, literal, quote};
 use host_database::swap::digest;
 use host_system::Error;
 use import::PlannedSchema;
@@ -95,11 +95,11 @@ fn save_definitions(session: &mut Session, schema: &ReplacedSchema) -> Result<()
 }
 
 /// The object's values for the table of definitions.
-fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Result<String, Trouble> {
+fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Result<String, SessionError> {
     let query = format!("SHOW CREATE {} {}", object.kind, qualified(schema, &object.name));
     let shown = match object.in_dialect(session, |session| session.named(&query)) {
         // The server cannot open a broken view, but still has its text.
-        Err(Trouble::Refused(_) | Trouble::Missing(_)) if object.kind == "VIEW" => session.named(&format!(
+        Err(SessionError::Refused(_) | SessionError::Missing(_)) if object.kind == "VIEW" => session.named(&format!(
             "SELECT CONCAT({}, view_definition) AS `create view`, collation_connection FROM information_schema.views \
              WHERE table_schema = {} AND table_name = {} AND view_definition <> ''",
             literal(&format!("CREATE VIEW {} AS ", quote(&object.name))),
@@ -112,7 +112,7 @@ fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Res
     let statement = shown
         .get(&format!("create {}", object.kind.to_ascii_lowercase()))
         .or_else(|| shown.get("sql original statement"))
-        .ok_or_else(|| Trouble::unexpected("the definition is not valid UTF-8"))?;
+        .ok_or_else(|| SessionError::unexpected("the definition is not valid UTF-8"))?;
     let settings = ["sql_mode", "time_zone", "collation_connection"]
         .map(|name| shown.get(name).map_or_else(|| "NULL".to_owned(), |value| literal(value)));
     Ok(format!("{}, {}, {}, {}", literal(&object.kind), literal(&object.name), literal(statement), settings.join(", ")))

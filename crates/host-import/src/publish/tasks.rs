@@ -1,7 +1,7 @@
 //! The statements of a publication whose rejection is reported without stopping it.
 
 use host_database::mariadb::keys::Key;
-use host_database::mariadb::{Session, Trouble, quote};
+use host_database::mariadb::{Session, SessionError, quote};
 use host_system::Error;
 use import::PlannedAccount;
 use secret::Secret;
@@ -38,7 +38,7 @@ pub(super) fn run(session: &mut Session, tasks: Vec<Task<'_>>) -> Result<Vec<Not
 }
 
 impl Task<'_> {
-    fn attempt(&self, session: &mut Session) -> Result<(), Trouble> {
+    fn attempt(&self, session: &mut Session) -> Result<(), SessionError> {
         match self {
             // In any other mode, a grant to an account that could not be created would create it without a password.
             Self::Account { statement, .. } => session

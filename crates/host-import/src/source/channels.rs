@@ -2,18 +2,19 @@
 
 use std::collections::BTreeMap;
 
-use host_database::mariadb::{Session, Trouble, code};
+use host_database::mariadb::{Session, SessionError, code};
 use wire::database::import::Position;
 
 /// A row of `SHOW REPLICA STATUS`, with the column names of MySQL 8.4.
 pub(crate) struct Channel(BTreeMap<String, String>);
 
 impl Channel {
-    pub fn read_all(session: &mut Session) -> Result<Vec<Self>, Trouble> {
+    pub fn read_all(session: &mut Session) -> Result<Vec<Self>, SessionError> {
         let forms = ["SHOW ALL SLAVES STATUS", "SHOW REPLICA STATUS", "SHOW SLAVE STATUS"];
         // Only a form that this server does not know is skipped. A missing privilege must not hide a channel.
         let mut answers = forms.iter().map(|form| session.named(form));
-        let answer = answers.find(|answer| !matches!(answer, Err(Trouble::Refused(why)) if why.code == code::SYNTAX));
+        let answer =
+            answers.find(|answer| !matches!(answer, Err(SessionError::Refused(why)) if why.code == code::SYNTAX));
         Ok(answer.transpose()?.unwrap_or_default().into_iter().map(Self::new).collect())
     }
 

@@ -4,7 +4,7 @@ use std::sync::mpsc;
 use std::thread::{scope, sleep};
 use std::time::Duration;
 
-use host_database::mariadb::{Session, Trouble, code, quote};
+use host_database::mariadb::{Session, SessionError, code, quote};
 use host_system::Error;
 use wire::database::external::ExternalServer;
 use wire::database::import::Options;
@@ -28,7 +28,7 @@ pub(super) enum Attempt<T> {
     /// Other sessions were in the way.
     Blocked,
     /// The account may not take this lock.
-    Refused(Trouble),
+    Refused(SessionError),
 }
 
 /// Runs `work` under the global read lock.
@@ -44,7 +44,7 @@ pub(super) fn globally<T>(
     match await_short_statements(monitor) {
         Ok(true) => hold(holder, monitor, "FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK", work),
         Ok(false) => Ok(Attempt::Blocked),
-        Err(trouble @ Trouble::Silent(_)) => Err(error(trouble)),
+        Err(trouble @ SessionError::Silent(_)) => Err(error(trouble)),
         Err(trouble) => Ok(Attempt::Refused(trouble)),
     }
 }
@@ -89,8 +89,8 @@ fn hold<T>(
     });
     match locked {
         Some(Ok(_)) => {}
-        None | Some(Err(Trouble::Silent(_) | Trouble::Missing(_))) => return Ok(Attempt::Blocked),
-        Some(Err(Trouble::Refused(why))) if CONTENTION.contains(&why.code) => {
+        None | Some(Err(SessionError::Silent(_) | SessionError::Missing(_))) => return Ok(Attempt::Blocked),
+        Some(Err(SessionError::Refused(why))) if CONTENTION.contains(&why.code) => {
             return Ok(Attempt::Blocked);
         }
         Some(Err(trouble)) => return Ok(Attempt::Refused(trouble)),
@@ -105,7 +105,7 @@ fn hold<T>(
 }
 
 /// Returns true at a moment when all running statements have only just begun.
-fn await_short_statements(session: &mut Session) -> Result<bool, Trouble> {
+fn await_short_statements(session: &mut Session) -> Result<bool, SessionError> {
     // Without the PROCESS privilege, which this needs too, the list would show only this account's sessions.
     session.change("SHOW ENGINE INNODB STATUS")?;
     let mut earlier = Activity::read(session)?;
@@ -128,7 +128,7 @@ struct Activity {
 }
 
 impl Activity {
-    fn read(session: &mut Session) -> Result<Self, Trouble> {
+    fn read(session: &mut Session) -> Result<Self, SessionError> {
         let tables = session.named("SHOW OPEN TABLES WHERE In_use > 0")?;
         let statements: Vec<(u64, i64, Vec<u8>)> = session.rows(STATEMENTS)?;
         let decode =

@@ -4,7 +4,7 @@ use std::panic::resume_unwind;
 use std::thread::{scope, sleep};
 use std::time::{Duration, Instant};
 
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::{Session, SessionError};
 use host_system::Error;
 use wire::Note;
 use wire::database::external::ExternalServer;
@@ -105,7 +105,7 @@ fn snapshot_position(session: &mut Session) -> Result<Position, Error> {
     let file = value("binlog_snapshot_file").and_then(|path| path.rsplit('/').next()).filter(|file| !file.is_empty());
     let offset = value("binlog_snapshot_position").and_then(|offset| offset.parse().ok());
     let position = file.zip(offset).map(|(file, offset)| Position { file: file.to_owned(), offset });
-    position.ok_or_else(|| error(Trouble::unexpected("the snapshot has no position in the binary log")))
+    position.ok_or_else(|| error(SessionError::unexpected("the snapshot has no position in the binary log")))
 }
 
 fn begin_on_mysql(
@@ -147,7 +147,7 @@ fn begin_on_mysql(
 }
 
 /// A transaction owns a GTID, or counts as anonymous, from before it is logged until it is committed.
-fn is_committing(session: &mut Session) -> Result<bool, Trouble> {
+fn is_committing(session: &mut Session) -> Result<bool, SessionError> {
     let owned: Option<String> = session.first("SELECT @@GLOBAL.gtid_owned")?;
     let anonymous: Option<(String, String)> =
         session.first("SHOW SESSION STATUS LIKE 'Ongoing\\_anonymous\\_transaction\\_count'")?;

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use host_database::mariadb::{Session, Trouble, literal};
+use host_database::mariadb::{Session, SessionError, literal};
 use serde::{Deserialize, Serialize};
 use wire::database::import::Object;
 
@@ -20,7 +20,7 @@ pub(crate) struct StoredObject {
 }
 
 impl StoredObject {
-    pub fn drop_from(&self, session: &mut Session, schema: &str) -> Result<(), Trouble> {
+    pub fn drop_from(&self, session: &mut Session, schema: &str) -> Result<(), SessionError> {
         let statement = format!("DROP {} IF EXISTS {}", self.kind, qualified(schema, &self.name));
         self.in_dialect(session, |session| session.change(&statement).map(drop))
     }
@@ -29,8 +29,8 @@ impl StoredObject {
     pub fn in_dialect<T>(
         &self,
         session: &mut Session,
-        work: impl FnOnce(&mut Session) -> Result<T, Trouble>,
-    ) -> Result<T, Trouble> {
+        work: impl FnOnce(&mut Session) -> Result<T, SessionError>,
+    ) -> Result<T, SessionError> {
         if self.kind.starts_with("PACKAGE") {
             session.with_settings(&[("sql_mode", "'ORACLE'")], work)
         } else {
@@ -52,7 +52,7 @@ pub(crate) struct Contents {
 
 impl Contents {
     /// Without routines, triggers and events.
-    pub fn tables_of(session: &mut Session, schema: &str) -> Result<Self, Trouble> {
+    pub fn tables_of(session: &mut Session, schema: &str) -> Result<Self, SessionError> {
         let ignores_case = session.first("SELECT @@GLOBAL.lower_case_table_names <> 0")? == Some(true);
         let mut contents = Self { tables: BTreeSet::new(), objects: vec![], replicated_events: vec![], ignores_case };
         let tables: Vec<(String, String)> = session.rows(&format!(
@@ -69,7 +69,7 @@ impl Contents {
         Ok(contents)
     }
 
-    pub fn of(session: &mut Session, schema: &str) -> Result<Self, Trouble> {
+    pub fn of(session: &mut Session, schema: &str) -> Result<Self, SessionError> {
         let mut contents = Self::tables_of(session, schema)?;
         let schema = literal(&contents.fold(schema));
         let routines = format!("SELECT type, name, NULL FROM mysql.proc WHERE db = {schema}");
@@ -111,6 +111,6 @@ impl Contents {
     }
 }
 
-pub(crate) fn schemas_with_prefix(session: &mut Session, prefix: &str) -> Result<BTreeSet<String>, Trouble> {
+pub(crate) fn schemas_with_prefix(session: &mut Session, prefix: &str) -> Result<BTreeSet<String>, SessionError> {
     Ok(session.column::<String>("SHOW DATABASES")?.into_iter().filter(|name| name.starts_with(prefix)).collect())
 }

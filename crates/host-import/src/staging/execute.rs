@@ -1,7 +1,7 @@
 //! Runs the DDL of staging and publication.
 
 pub(crate) use host_database::mariadb::qualified;
-use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::mariadb::{Session, SessionError, literal, quote};
 use host_database::swap::stale_triggers;
 use host_system::Error;
 use wire::database::import::{Object, ObjectKind};
@@ -11,10 +11,10 @@ use wire::database::import::{Object, ObjectKind};
 const TRANSIENT: [u16; 11] = [1021, 1037, 1041, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927];
 
 /// The server's reason for rejecting a statement, or the error if another attempt might succeed.
-pub(crate) fn rejection(trouble: Trouble) -> Result<String, Error> {
+pub(crate) fn rejection(trouble: SessionError) -> Result<String, Error> {
     match trouble {
-        Trouble::Denied(reason) | Trouble::Missing(reason) => Ok(reason),
-        Trouble::Refused(reason) if !TRANSIENT.contains(&reason.code) => Ok(reason.to_string()),
+        SessionError::Denied(reason) | SessionError::Missing(reason) => Ok(reason),
+        SessionError::Refused(reason) if !TRANSIENT.contains(&reason.code) => Ok(reason.to_string()),
         trouble => Err(trouble.into()),
     }
 }
@@ -33,8 +33,8 @@ pub(crate) fn create_object(
     schema: &str,
     object: &Object,
     statement: Option<&str>,
-) -> Result<(), Trouble> {
-    let statement = statement.ok_or_else(|| Trouble::unexpected("unrecognized CREATE statement"))?;
+) -> Result<(), SessionError> {
+    let statement = statement.ok_or_else(|| SessionError::unexpected("unrecognized CREATE statement"))?;
     let value = |setting: Option<&str>| setting.map_or_else(|| "DEFAULT".to_owned(), literal);
     let (sql_mode, time_zone) = (value(object.sql_mode.as_deref()), value(object.time_zone.as_deref()));
     let collation = object.collation_connection.as_deref().map(literal);
@@ -53,8 +53,8 @@ pub(crate) fn create_object(
 pub(crate) fn run_until_stable<T>(
     session: &mut Session,
     mut tasks: Vec<T>,
-    attempt: impl Fn(&mut Session, &T) -> Result<(), Trouble>,
-) -> Result<Vec<(T, Trouble)>, Error> {
+    attempt: impl Fn(&mut Session, &T) -> Result<(), SessionError>,
+) -> Result<Vec<(T, SessionError)>, Error> {
     loop {
         let (count, mut rejected) = (tasks.len(), Vec::new());
         for task in tasks {
@@ -74,7 +74,7 @@ pub(crate) fn drop_tables<'t>(
     session: &mut Session,
     schema: &str,
     tables: impl IntoIterator<Item = &'t String>,
-) -> Result<(), Trouble> {
+) -> Result<(), SessionError> {
     let tables: Vec<_> = tables.into_iter().map(|table| qualified(schema, table)).collect();
     if !tables.is_empty() {
         session.change(&format!("DROP TABLE IF EXISTS {}", tables.join(", ")))?;
@@ -89,13 +89,13 @@ mod tests {
     #[test]
     fn only_a_fault_of_the_statement_is_a_rejection() {
         for (trouble, is_rejection) in [
-            (Trouble::refused(1064, "syntax"), true),
-            (Trouble::Missing("no table".into()), true),
-            (Trouble::Denied("the definer may not".into()), true),
-            (Trouble::refused(1205, "lock wait"), false),
-            (Trouble::refused(1927, "killed"), false),
-            (Trouble::Silent("reset".into()), false),
-            (Trouble::NotPrepared, false),
+            (SessionError::refused(1064, "syntax"), true),
+            (SessionError::Missing("no table".into()), true),
+            (SessionError::Denied("the definer may not".into()), true),
+            (SessionError::refused(1205, "lock wait"), false),
+            (SessionError::refused(1927, "killed"), false),
+            (SessionError::Silent("reset".into()), false),
+            (SessionError::NotPrepared, false),
         ] {
             assert_eq!(rejection(trouble.clone()).is_ok(), is_rejection, "{trouble}");
         }

@@ -9,7 +9,7 @@ mod timestamps;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use host_database::mariadb::{Session, Trouble, applier_zone, literal, quote};
+use host_database::mariadb::{Session, SessionError, applier_zone, literal, quote};
 use host_database::swap::digest;
 use host_system::Error;
 use import::lexer::rename_schemas;
@@ -158,13 +158,13 @@ impl Staging {
 }
 
 enum TableError {
-    Server(Trouble),
+    Server(SessionError),
     /// A default's time occurs twice in the server's zone.
     Ambiguous(Note),
 }
 
-impl From<Trouble> for TableError {
-    fn from(trouble: Trouble) -> Self {
+impl From<SessionError> for TableError {
+    fn from(trouble: SessionError) -> Self {
         Self::Server(trouble)
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use host_database::mariadb::{Session, Trouble, applier_zone, code};
+use host_database::mariadb::{Session, SessionError, applier_zone, code};
 use host_system::Error;
 use import::lexer::{self, Kind};
 use import::{Plan, PlannedSchema};
@@ -69,7 +69,7 @@ impl Staging {
             let error = readable(&rejection(trouble.clone())?);
             let cause = match trouble {
                 _ if is_dangling_view(object, &trouble) => Cause::Dangling(error),
-                Trouble::Missing(_) => Cause::Missing(error),
+                SessionError::Missing(_) => Cause::Missing(error),
                 _ => Cause::Invalid { code: trouble.code(), error },
             };
             let name = format!("{}.{}", schema.name, object.name);
@@ -95,7 +95,7 @@ impl Staging {
     }
 
     /// Returns the rejected ones.
-    fn try_objects<'p>(&self, session: &mut Session, plan: &'p Plan) -> Result<Vec<(Placed<'p>, Trouble)>, Error> {
+    fn try_objects<'p>(&self, session: &mut Session, plan: &'p Plan) -> Result<Vec<(Placed<'p>, SessionError)>, Error> {
         let mut objects: Vec<_> =
             plan.schemas.iter().flat_map(|schema| schema.objects.iter().map(move |object| (schema, object))).collect();
         objects.sort_by_key(|(_, object)| object.kind);
@@ -109,7 +109,7 @@ impl Staging {
         names: &Names<'_>,
         schema: &PlannedSchema,
         object: &Object,
-    ) -> Result<(), Trouble> {
+    ) -> Result<(), SessionError> {
         let staged = self.name_of(&schema.name);
         let table = rewrite::trigger_table(schema, object).map(|table| (&table.name, hidden_name(&table.name)));
         if let Some((table, copy)) = &table {
@@ -147,7 +147,7 @@ fn names_in(schema: &PlannedSchema) -> BTreeSet<&str> {
 }
 
 /// Whether a view refers to something that is gone or not imported. Publication reports those, and continues.
-fn is_dangling_view(object: &Object, trouble: &Trouble) -> bool {
+fn is_dangling_view(object: &Object, trouble: &SessionError) -> bool {
     // A server prints a stored function's name in backticks. A bare one is a built-in function that MariaDB lacks.
     let names_stored_function = |reason: &str| {
         lexer::code(&object.create).windows(2).any(|pair| {
@@ -157,9 +157,11 @@ fn is_dangling_view(object: &Object, trouble: &Trouble) -> bool {
     };
     object.kind == ObjectKind::View
         && match trouble {
-            Trouble::Missing(_) | Trouble::Denied(_) => true,
-            Trouble::Refused(reason) if reason.code == code::UNKNOWN_ROUTINE => names_stored_function(&reason.message),
-            Trouble::Refused(reason) => DANGLING.contains(&reason.code),
+            SessionError::Missing(_) | SessionError::Denied(_) => true,
+            SessionError::Refused(reason) if reason.code == code::UNKNOWN_ROUTINE => {
+                names_stored_function(&reason.message)
+            }
+            SessionError::Refused(reason) => DANGLING.contains(&reason.code),
             _ => false,
         }
 }
@@ -170,9 +172,9 @@ mod tests {
 
     #[test]
     fn a_broken_view_is_tolerated_and_an_incompatible_one_is_not() {
-        let refused = |code, message: &str| Trouble::refused(code, message);
+        let refused = |code, message: &str| SessionError::refused(code, message);
         for (kind, trouble, is_tolerated) in [
-            (ObjectKind::View, Trouble::Missing("Table 'other.t' doesn't exist".into()), true),
+            (ObjectKind::View, SessionError::Missing("Table 'other.t' doesn't exist".into()), true),
             (ObjectKind::View, refused(1054, "Unknown column 'a'"), true),
             (ObjectKind::View, refused(1305, "FUNCTION shop.gone does not exist"), true),
             (ObjectKind::View, refused(1305, "FUNCTION shop.regexp_like does not exist"), false),

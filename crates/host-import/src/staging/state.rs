@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use components::server::OWN_SCHEMA;
-use host_database::mariadb::{Session, Trouble, literal, quote};
+use host_database::mariadb::{Session, SessionError, literal, quote};
 
 use super::contents::Contents;
 use super::execute::{drop_tables, qualified};
@@ -31,16 +31,16 @@ impl State {
         qualified(OWN_SCHEMA, &self.table)
     }
 
-    pub fn exists(&self, session: &mut Session) -> Result<bool, Trouble> {
+    pub fn exists(&self, session: &mut Session) -> Result<bool, SessionError> {
         // Unlike a look into `information_schema`, this waits for a RENAME whose client has died.
         match session.change(&format!("SELECT 1 FROM {} LIMIT 0", self.name())) {
             Ok(_) => Ok(true),
-            Err(Trouble::Missing(_)) => Ok(false),
+            Err(SessionError::Missing(_)) => Ok(false),
             Err(trouble) => Err(trouble),
         }
     }
 
-    pub fn create(&self, session: &mut Session) -> Result<(), Trouble> {
+    pub fn create(&self, session: &mut Session) -> Result<(), SessionError> {
         if self.exists(session)? {
             return Ok(());
         }
@@ -53,14 +53,14 @@ impl State {
         session.change(&format!("CREATE TABLE {} ({columns}) {options}", self.name())).map(drop)
     }
 
-    pub fn remove(&self, session: &mut Session) -> Result<(), Trouble> {
+    pub fn remove(&self, session: &mut Session) -> Result<(), SessionError> {
         drop_tables(session, OWN_SCHEMA, [&self.table])
     }
 
     /// Empty if the table does not exist.
-    pub fn read(&self, session: &mut Session) -> Result<BTreeMap<String, String>, Trouble> {
+    pub fn read(&self, session: &mut Session) -> Result<BTreeMap<String, String>, SessionError> {
         match session.rows::<(String, String)>(&format!("SELECT name, value FROM {}", self.name())) {
-            Err(Trouble::Missing(_)) => Ok(BTreeMap::new()),
+            Err(SessionError::Missing(_)) => Ok(BTreeMap::new()),
             rows => Ok(rows?.into_iter().collect()),
         }
     }
@@ -69,7 +69,7 @@ impl State {
         &self,
         session: &mut Session,
         rows: impl IntoIterator<Item = (String, String)>,
-    ) -> Result<(), Trouble> {
+    ) -> Result<(), SessionError> {
         let rows: Vec<_> =
             rows.into_iter().map(|(name, value)| format!("({}, {})", literal(&name), literal(&value))).collect();
         if !rows.is_empty() {
@@ -78,7 +78,7 @@ impl State {
         Ok(())
     }
 
-    pub fn delete(&self, session: &mut Session, names: impl IntoIterator<Item = String>) -> Result<(), Trouble> {
+    pub fn delete(&self, session: &mut Session, names: impl IntoIterator<Item = String>) -> Result<(), SessionError> {
         let names: Vec<_> = names.into_iter().map(|name| literal(&name)).collect();
         if !names.is_empty() {
             session.change(&format!("DELETE FROM {} WHERE name IN ({})", self.name(), names.join(", ")))?;

@@ -4,7 +4,7 @@
 
 use std::ops::Range;
 
-use host_database::mariadb::{Session, Trouble, literal};
+use host_database::mariadb::{Session, SessionError, literal};
 use import::lexer::{Kind, Token, code};
 
 /// A moment that the server's zone cannot express, because it lies in the hour that repeats when daylight saving time ends.
@@ -15,7 +15,7 @@ pub(super) fn in_server_zone(
     session: &mut Session,
     create: &str,
     zone: &str,
-) -> Result<Result<String, Ambiguous>, Trouble> {
+) -> Result<Result<String, Ambiguous>, SessionError> {
     let (mut result, mut copied) = (String::new(), 0);
     for range in literals(create) {
         let text = &create[range.clone()];

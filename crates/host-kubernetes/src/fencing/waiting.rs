@@ -10,7 +10,7 @@ use time::format_description::well_known::Rfc3339;
 use time::{Duration, OffsetDateTime};
 use wire::Note;
 use wire::kubernetes::{EVICTION_WITHHELD, UNFENCED_CLAIMS};
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 
 use super::lock::{self, Lock};
 use super::{claims, is_terminating, pods_on};
@@ -26,13 +26,14 @@ pub(crate) fn probe() -> ProbeResult {
     let found = api::admin(BALANCER, LIMIT).and_then(|api| {
         let nodes = api.list("/api/v1/nodes?resourceVersion=0")?;
         let Untainted { stalled, withheld } = eviction::untainted(&api, &nodes)?;
-        let not_evicted =
-            (!stalled.is_empty()).then(|| Note::new("kubernetes-eviction-stalled").with("nodes", some_of(&stalled)));
+        let not_evicted = (!stalled.is_empty())
+            .then(|| Note::new("kubernetes-eviction-stalled").with("nodes", abbreviated_list(&stalled)));
         let result = ProbeResult { note: inspect(&api, &nodes)?.or(not_evicted), ..ProbeResult::good() };
-        let result = if withheld.is_empty() { result } else { result.reading(EVICTION_WITHHELD, some_of(&withheld)) };
+        let result =
+            if withheld.is_empty() { result } else { result.reading(EVICTION_WITHHELD, abbreviated_list(&withheld)) };
         // A failure must not hide the waiting pods.
         let unfenced = crate::volumes::unfenced_claims(&api).unwrap_or_default();
-        Ok(if unfenced.is_empty() { result } else { result.reading(UNFENCED_CLAIMS, some_of(&unfenced)) })
+        Ok(if unfenced.is_empty() { result } else { result.reading(UNFENCED_CLAIMS, abbreviated_list(&unfenced)) })
     });
     found.unwrap_or_else(ProbeResult::bad)
 }
@@ -80,7 +81,7 @@ fn explain(pods: &[Value], locks: &[Lock], ready: &BTreeSet<&str>, now: OffsetDa
     let pods: Vec<_> = waiting.into_iter().filter(|(other, _)| *other == node).map(|(_, pod)| pod).collect();
     let note =
         if ready.contains(node) { Note::new("kubernetes-volume-busy") } else { Note::new("kubernetes-unfenced") };
-    Some(note.with("node", node).with("pods", some_of(&pods)))
+    Some(note.with("node", node).with("pods", abbreviated_list(&pods)))
 }
 
 #[cfg(test)]

@@ -141,7 +141,7 @@ impl Depot {
             self.hold(&former)?;
             // The blobs' names are on the disk before a list counts on them.
             rustix::fs::syncfs(turn).map_err(|errno| Error::file("cannot write", &path)(errno.into()))?;
-            let list = serde_json::to_vec(&uploads.worth_keeping()).unwrap_or_default();
+            let list = serde_json::to_vec(&uploads.without_old_tombstones()).unwrap_or_default();
             replace(&path, &[hash::of(&list).hex().as_bytes(), b"\n", &list].concat(), 0o644)?;
         }
         // Also those that were known: an earlier try may have ended before their links.

@@ -10,7 +10,7 @@ use components::OnceSite;
 use failover::singleton::{Key, Records};
 use host_system::json_file::{publish, read};
 use host_system::probes::unit;
-use host_system::processes::superseded;
+use host_system::processes::binary_was_replaced;
 use host_system::{Error, clock, command, store};
 use net::probes::ProbeResult;
 use serde::{Deserialize, Serialize};
@@ -93,7 +93,7 @@ pub fn watch() -> Result<(), Error> {
     let mut link = Link::new(FENCE.into())?;
     let mut seen = FenceFacts { at: clock::now(), error: None, refused: read(saved_path()).unwrap_or_default() };
     let mut loaded = clock::now();
-    while !superseded() {
+    while !binary_was_replaced() {
         link.refresh();
         seen.error = follow(&mut link, &mut seen.refused).err().map(|error| net::tame(&error.to_string()));
         if seen.error.is_none() {

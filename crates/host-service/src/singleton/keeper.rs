@@ -6,7 +6,7 @@ use std::thread;
 use std::time::Duration;
 
 use failover::singleton::{Keeper, KeeperFacts, Key, LEASE, Order, Records};
-use host_etcd::{Change, Compare, Swap, Trouble, Txn};
+use host_etcd::{Change, Compare, EtcdError, Swap, Txn};
 use host_system::maintenance::maintained;
 use host_system::{Error, clock, shared_mount};
 use ipnet::IpNet;
@@ -73,7 +73,7 @@ pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> 
 
 impl Driver<'_> {
     /// Renews the lease, and reads the service's keys.
-    fn read(&mut self) -> Result<Records, Trouble> {
+    fn read(&mut self) -> Result<Records, EtcdError> {
         self.link.refresh();
         let sent_at = clock::now();
         let keep =
@@ -129,7 +129,7 @@ impl Driver<'_> {
         Ok(())
     }
 
-    fn claim(&mut self) -> Result<(), Trouble> {
+    fn claim(&mut self) -> Result<(), EtcdError> {
         let (sent_at, site) = (clock::now(), &self.link.site);
         let addresses: Vec<_> = address::towards_bricks(site).iter().map(ToString::to_string).collect();
         let value = format!("{} {}", self.unit.name, addresses.join(" ")).into();
@@ -146,7 +146,7 @@ impl Driver<'_> {
         Ok(())
     }
 
-    fn publish_serving(&mut self) -> Result<(), Trouble> {
+    fn publish_serving(&mut self) -> Result<(), EtcdError> {
         let Some(term) = self.keeper.term() else { return Ok(()) };
         let txn = Txn {
             compares: vec![Compare::Modified { key: Key::Lease.of(self.service), revision: term.revision }],
@@ -155,7 +155,7 @@ impl Driver<'_> {
         self.link.request(|etcd, deadline| etcd.txn(&txn, deadline)).map(drop)
     }
 
-    fn release(&mut self, seen: &Records) -> Result<(), Trouble> {
+    fn release(&mut self, seen: &Records) -> Result<(), EtcdError> {
         // The server must not start again once other hosts consider it stopped.
         self.unit.stop();
         if self.unit.is_gone() { release(&mut self.link, self.service, seen) } else { Ok(()) }

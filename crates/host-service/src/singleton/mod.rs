@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 
 use components::OnceSite;
 use failover::singleton::Records;
-use host_etcd::{Answering, Client, Range, Trouble};
+use host_etcd::{Client, EndpointPreference, EtcdError, Range};
 use host_system::Error;
 use host_system::json_file::{configured, read};
 
@@ -28,12 +28,12 @@ struct Link {
     path: PathBuf,
     site: OnceSite,
     client: Option<Client>,
-    answering: Answering,
+    answering: EndpointPreference,
 }
 
 impl Link {
     fn new(path: PathBuf) -> Result<Self, Error> {
-        Ok(Self { site: configured(&path)?, path, client: None, answering: Answering::default() })
+        Ok(Self { site: configured(&path)?, path, client: None, answering: EndpointPreference::default() })
     }
 
     /// Reloads the configuration. A missing file is ignored, because removing a service deletes it before the unit.
@@ -46,7 +46,7 @@ impl Link {
         }
     }
 
-    fn request<A>(&mut self, operation: impl FnOnce(&Client, Instant) -> Result<A, Trouble>) -> Result<A, Trouble> {
+    fn request<A>(&mut self, operation: impl FnOnce(&Client, Instant) -> Result<A, EtcdError>) -> Result<A, EtcdError> {
         let client = self.client.take().map_or_else(|| Client::beside(&self.site.etcd, &self.answering), Ok)?;
         let answer = operation(&client, Instant::now() + REQUEST_TIMEOUT)?;
         // After a failure the certificates are read again.
@@ -54,7 +54,7 @@ impl Link {
         Ok(answer)
     }
 
-    fn range(&mut self) -> Result<Range, Trouble> {
+    fn range(&mut self) -> Result<Range, EtcdError> {
         self.request(|etcd, deadline| etcd.range(wire::singleton::PREFIX, deadline))
     }
 }

@@ -2,7 +2,7 @@
 //! reinstalled host, the fence daemon or the mount watcher does.
 
 use failover::singleton::{Key, Records};
-use host_etcd::{Change, Compare, Range, Trouble, Txn};
+use host_etcd::{Change, Compare, EtcdError, Range, Txn};
 use host_system::processes;
 use wire::singleton::{SITE, keeper};
 
@@ -10,7 +10,7 @@ use super::server::Unit;
 use super::{Link, records};
 
 /// Call this only after verifying that the server has stopped.
-pub(super) fn release(link: &mut Link, service: &str, seen: &Records) -> Result<(), Trouble> {
+pub(super) fn release(link: &mut Link, service: &str, seen: &Records) -> Result<(), EtcdError> {
     let host = &link.site.host;
     let mut keys = vec![(Key::Runs(host), Some(seen.runs.get(host).map_or(0, |runs| runs.revision)))];
     if let Some(holder) = seen.holder.as_ref().filter(|holder| holder.host == *host) {
@@ -28,7 +28,7 @@ pub(super) fn release(link: &mut Link, service: &str, seen: &Records) -> Result<
 }
 
 /// Releases the services that have no lease, lease controller or server on this host.
-pub(super) fn release_abandoned(link: &mut Link, range: &Range) -> Result<(), Trouble> {
+pub(super) fn release_abandoned(link: &mut Link, range: &Range) -> Result<(), EtcdError> {
     let host = link.site.host.clone();
     for service in link.site.services.clone() {
         let seen = records(&service, range);

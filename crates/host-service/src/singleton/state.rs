@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fs, thread};
 
-use failover::singleton::{Activity, Ending, Term};
+use failover::singleton::{Activity, ControllerStop, Term};
 use host_system::probes::unit;
 use host_system::resources::file::write_flag;
 use host_system::{Error, clock, json_file, shared_mount, systemd};
@@ -52,9 +52,9 @@ fn ending_file(service: &str) -> PathBuf {
 }
 
 /// Whether the lease controller's unit is being stopped or restarted.
-pub(super) fn ending(service: &str) -> Option<Ending> {
+pub(super) fn ending(service: &str) -> Option<ControllerStop> {
     let request = fs::read_to_string(ending_file(service)).ok()?;
-    Some(if request == "restart" { Ending::Restart } else { Ending::Stop })
+    Some(if request == "restart" { ControllerStop::Restart } else { ControllerStop::Stop })
 }
 
 fn main_process() -> Option<u32> {
@@ -89,7 +89,7 @@ pub fn started(service: &str) -> Result<(), Error> {
 /// # Errors
 /// When the request cannot be written.
 pub fn stopping(service: &str) -> Result<(), Error> {
-    write_flag(&ending_file(service), if systemd::told_to_stop(&keeper(service)) { "stop" } else { "restart" })?;
+    write_flag(&ending_file(service), if systemd::has_stop_job(&keeper(service)) { "stop" } else { "restart" })?;
     while main_process().is_some() {
         thread::sleep(POLL_INTERVAL);
     }
@@ -109,7 +109,7 @@ pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Er
     }
     let left = vip.map_or(Ok(()), address::leave);
     // systemd runs no `ExecStop` for a unit that is still starting.
-    if State::read(service).is_some_and(|state| state.term.is_some()) && systemd::told_to_stop(&keeper(service)) {
+    if State::read(service).is_some_and(|state| state.term.is_some()) && systemd::has_stop_job(&keeper(service)) {
         let begun = clock::now();
         while !unit.is_gone() && clock::now() < begun + STALE_AGE {
             thread::sleep(POLL_INTERVAL);

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use host_system::json_file::{publish, read};
 use host_system::probes::unit;
-use host_system::processes::superseded;
+use host_system::processes::binary_was_replaced;
 use host_system::shared_mount::ROUND;
 use host_system::{Error, clock, command};
 use net::probes::ProbeResult;
@@ -136,7 +136,7 @@ pub fn watch() -> Result<(), Error> {
         }
     });
     let mut generations = brick::generations(&data);
-    while !superseded() {
+    while !binary_was_replaced() {
         handles::note_if_full(&data);
         restart_for_a_new_brick(&mut generations, brick::generations(&data));
         let now = look(&told(BRICK_DIR)?);

@@ -3,9 +3,9 @@
 use std::convert::Infallible;
 use std::path::Path;
 
-use host_system::chroot::{self, Needs};
+use host_system::chroot::{self, HostMount};
 use host_system::{Error, command, image};
-use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, INSIDE, PACKAGE};
+use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, IMAGE_COMMAND_PREFIX, PACKAGE};
 
 use crate::told;
 
@@ -16,7 +16,7 @@ pub(super) fn words(paths: &[&'static str]) -> Vec<&'static str> {
     let image = image::of(PACKAGE);
     let root = image.as_deref().unwrap_or(Path::new("/"));
     let found = paths.iter().find(|path| root.join(path.trim_start_matches('/')).exists()).or(paths.first());
-    INSIDE.iter().filter(|_| image.is_some()).chain(found).copied().collect()
+    IMAGE_COMMAND_PREFIX.iter().filter(|_| image.is_some()).chain(found).copied().collect()
 }
 
 /// Becomes one of the image.
@@ -28,6 +28,6 @@ pub fn inside(program: &str, arguments: &[String]) -> Result<Infallible, Error> 
     let Some(image) = image::of(PACKAGE) else { return command::exec(program, arguments) };
     let brick = (program == BRICK_PROGRAM).then(|| told(BRICK_DIR)).transpose()?;
     let point = arguments.last().map(Path::new).filter(|last| program == CLIENT_PROGRAM && last.is_absolute());
-    let needs = brick.as_ref().map(|brick| Needs::Directory(&brick.directory)).or(point.map(Needs::MountPoint));
-    chroot::exec(&image, needs.unwrap_or(Needs::Nothing), program, arguments)
+    let needs = brick.as_ref().map(|brick| HostMount::Directory(&brick.directory)).or(point.map(HostMount::MountPoint));
+    chroot::exec(&image, needs.unwrap_or(HostMount::Nothing), program, arguments)
 }

@@ -37,14 +37,14 @@ use crate::{Error, command};
 use programs::{install_wrappers, remove_wrappers};
 
 pub use export::export;
-pub use receive::{held, receive, receive_ahead};
+pub use receive::{buffer_chunk, held, receive};
 
 /// Maps each package to the digest of the image that provides it.
 const PACKAGE_IMAGES_FILE: &str = "engines.json";
 /// At the top of a root, these are links into `/usr`.
 pub(crate) const INTO_USR: [&str; 4] = ["bin", "lib", "lib64", "sbin"];
 /// Starts a program of an image in a transient unit. Before version 247, systemd-run wants to find it on the host too.
-pub const BY_NAME: &str = "/usr/bin/env";
+pub const ENV_PROGRAM: &str = "/usr/bin/env";
 /// Makes account lookups bypass systemd, which does not respond while it reloads for another step.
 const WITHOUT_DYNAMIC_USERS: &str = "SYSTEMD_NSS_DYNAMIC_BYPASS=1";
 /// Initial data may be written to a slow disk.
@@ -183,7 +183,7 @@ pub fn of(package: &str) -> Option<PathBuf> {
 pub(crate) fn leave(store: &Store, package: &str) -> Result<(), Error> {
     let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     let Some(digest) = taken.remove(package) else { return Ok(()) };
-    unit::note_change()?;
+    unit::mark_reload_pending()?;
     for (name, text) in packaged(package, &digest).units {
         let own = text.map(|_| format!("{}/{name}", unit::DIRECTORY));
         let settings = format!("{}/{name}.d/{SETTINGS}", unit::DIRECTORY);
@@ -245,7 +245,7 @@ fn run_in(digest: &str, program: &[String]) -> Result<(), Error> {
     // `systemd-run` waits for a oneshot without D-Bus, which `--wait` would need.
     let mut run = vec!["--collect", "--service-type=oneshot", "--property=BindPaths=-/tmp"];
     run.extend(settings.iter().map(String::as_str));
-    run.extend(["--", BY_NAME].into_iter().chain(program.iter().map(String::as_str)));
+    run.extend(["--", ENV_PROGRAM].into_iter().chain(program.iter().map(String::as_str)));
     command::succeed("systemd-run", &run, SETUP_TIMEOUT).map(drop)
 }
 

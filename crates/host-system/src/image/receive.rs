@@ -27,7 +27,7 @@ fn ahead() -> MutexGuard<'static, BTreeMap<String, Vec<u8>>> {
 }
 
 /// Buffers the next chunk of an image in memory.
-pub fn receive_ahead(digest: &str, data: &[u8]) -> Result<(u64, bool), Error> {
+pub fn buffer_chunk(digest: &str, data: &[u8]) -> Result<(u64, bool), Error> {
     ahead().entry(digest.to_owned()).or_default().extend_from_slice(data);
     held(digest)
 }

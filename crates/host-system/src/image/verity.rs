@@ -14,7 +14,7 @@ use std::path::{Path, PathBuf};
 use wire::engines::{Condition, ENGINES};
 
 use super::programs::loader_command;
-use super::{BY_NAME, SETUP_TIMEOUT, create_public_dir, flush, images};
+use super::{ENV_PROGRAM, SETUP_TIMEOUT, create_public_dir, flush, images};
 use crate::command::{self, SHORT};
 use crate::resources::unit;
 use crate::{Error, mounts, selinux, store};
@@ -155,8 +155,10 @@ pub(super) fn mount(unpacked: &Path, root: &Path, free: u64, throttle: bool) -> 
 /// disabled has no labels, and being read-only it never gets any.
 fn for_selinux(unit: &str) -> String {
     let adapt = |line: &str| match line.split_once('/') {
-        Some((key, command)) if key.starts_with("Exec") && line.contains("veritysetup") && !line.contains(BY_NAME) => {
-            format!("{key}{BY_NAME} DM_DISABLE_UDEV=1 /{command}\n")
+        Some((key, command))
+            if key.starts_with("Exec") && line.contains("veritysetup") && !line.contains(ENV_PROGRAM) =>
+        {
+            format!("{key}{ENV_PROGRAM} DM_DISABLE_UDEV=1 /{command}\n")
         }
         _ => line.replace(" -o ro,nodev ", " -o ro,nodev,defcontext=system_u:object_r:bin_t:s0 ") + "\n",
     };

@@ -74,7 +74,7 @@ pub fn apply(store: &Store, cluster: &str, wanted: &Certificate) -> Result<(), E
     let [chain, key, root] = wanted.paths();
     let group = "root";
     for path in [&chain, &key, &root] {
-        file::note_before(store, cluster, &format!("file:{}", path.display()), path)?;
+        file::record_original(store, cluster, &format!("file:{}", path.display()), path)?;
     }
     // The key last: a crash before it leaves a pair that does not match and is recreated.
     file::apply(store, cluster, &root, wanted.root.as_bytes(), "root", group, 0o644)?;

@@ -135,7 +135,7 @@ pub fn apply(
     group: &str,
     mode: u32,
 ) -> Result<(), Error> {
-    note_before(store, cluster, &format!("file:{}", path.display()), path)?;
+    record_original(store, cluster, &format!("file:{}", path.display()), path)?;
     if let Some(parent) = path.parent() {
         fs::create_dir_all(parent).map_err(Error::file("cannot create the directory", parent))?;
     }
@@ -143,7 +143,7 @@ pub fn apply(
 }
 
 /// Records the original state of a path in the manifest, and saves its content.
-pub(crate) fn note_before(store: &Store, cluster: &str, key: &str, path: &Path) -> Result<(), Error> {
+pub(crate) fn record_original(store: &Store, cluster: &str, key: &str, path: &Path) -> Result<(), Error> {
     store.own(cluster, key, || {
         let Some(metadata) = metadata(path)? else { return Ok(Before::Nothing) };
         let (owner, group) = owner_of(&metadata);

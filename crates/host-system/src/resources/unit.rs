@@ -105,7 +105,7 @@ const RELOAD_IN_PROGRESS: &str = "/run/quorate/units-being-read";
 
 /// Records a pending systemd reload before a unit file is written. `NeedDaemonReload` misses the first drop-in
 /// directory of a unit that is already loaded.
-pub fn note_change() -> Result<(), Error> {
+pub fn mark_reload_pending() -> Result<(), Error> {
     super::file::write_flag(Path::new(RELOAD_PENDING), "")
 }
 

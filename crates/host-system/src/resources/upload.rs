@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use wire::registry::Digest;
-use wire::upload::{Ask, CHUNK, Entry, Told, Upload};
+use wire::upload::{CHUNK, Entry, Upload, UploadReply, UploadRequest};
 use wire::{Difference, Note};
 
 use super::{change, differs, file};
@@ -40,25 +40,25 @@ fn has(path: &Path, digest: &Digest) -> bool {
     hash(path).is_ok_and(|(present, _)| present == *digest)
 }
 
-pub fn answer(store: &Store, ask: Ask) -> Result<Told, Error> {
+pub fn answer(store: &Store, ask: UploadRequest) -> Result<UploadReply, Error> {
     match ask {
-        Ask::Begin { token, files } => {
+        UploadRequest::Begin { token, files } => {
             lock::admit(store, token)?;
-            begin(store, files).map(Told::Lacking)
+            begin(store, files).map(UploadReply::Lacking)
         }
-        Ask::Put { token, digest, size, at, data } => {
+        UploadRequest::Put { token, digest, size, at, data } => {
             lock::admit(store, token)?;
             let data = STANDARD.decode(data).map_err(|error| Error::Damaged(error.to_string()))?;
-            put(store, &digest, size, at, &data).map(|()| Told::Staged)
+            put(store, &digest, size, at, &data).map(|()| UploadReply::Staged)
         }
-        Ask::Read { path, at } => {
+        UploadRequest::Read { path, at } => {
             let mut data = Vec::new();
             let read = open(&path).and_then(|mut file| {
                 file.seek(SeekFrom::Start(at))?;
                 file.take(CHUNK).read_to_end(&mut data)
             });
             read.map_err(Error::file("cannot read", &path))?;
-            Ok(Told::Chunk(STANDARD.encode(data)))
+            Ok(UploadReply::Chunk(STANDARD.encode(data)))
         }
     }
 }

@@ -12,7 +12,7 @@ use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
 
 use super::Candidate;
-use crate::chroot::{self, Needs};
+use crate::chroot::{self, HostMount};
 
 const SCRATCH: &str = "/tmp";
 const NONE: Option<&str> = None;
@@ -29,7 +29,7 @@ pub(super) fn with_files<T: Send>(
         }
         if let Some(image) = image {
             // keepalived checks that its script, the Quorate binary, exists.
-            chroot::enter(image, Needs::Directory(Path::new("/usr/local")))?;
+            chroot::enter(image, HostMount::Directory(Path::new("/usr/local")))?;
         }
         Ok(work())
     };

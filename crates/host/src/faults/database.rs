@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use host_database::mariadb::{Session, Trouble, UNIT, quote};
+use host_database::mariadb::{Session, SessionError, UNIT, quote};
 use host_system::{Error, procfs};
 use wire::Note;
 
@@ -37,6 +37,6 @@ pub fn restore(variable: &str, injected: u64, original: u64) -> Result<(), Error
     Err(Error::Noted(Note::new("fault-setting-kept").with("variable", variable)))
 }
 
-fn failed(trouble: Trouble) -> Error {
+fn failed(trouble: SessionError) -> Error {
     Error::Noted(trouble.note())
 }

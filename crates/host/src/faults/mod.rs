@@ -105,7 +105,7 @@ pub(crate) fn undo_all(store: &Store) -> Result<(), Error> {
 }
 
 /// `quorate undo-fault ID`, which the undo service runs.
-pub fn undo_here(id: &str) -> ExitCode {
+pub fn run_undo_command(id: &str) -> ExitCode {
     match undo(&Store::new(STATE_DIR), id) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {

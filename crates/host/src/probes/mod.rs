@@ -37,7 +37,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
             host_etcd::member(*address, &host_etcd::Access::one(*address, ca, certificate, key), members)
         }
         ProbeKind::Galera { members } => galera::member(*members),
-        ProbeKind::GaleraWritable => galera::could_write(),
+        ProbeKind::GaleraWritable => galera::probe_writer_eligibility(),
         ProbeKind::Arbitrator { unit, agents } => galera::counted(unit, agents),
         ProbeKind::Replication => replication::member(),
         ProbeKind::FailoverPause => pause::probe(),

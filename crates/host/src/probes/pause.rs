@@ -1,7 +1,7 @@
 //! Reports a pause of database failover. The agents may be stopped, so the writer's server is queried directly.
 
 use host_database::agent;
-use host_database::mariadb::{Session, Trouble};
+use host_database::mariadb::{Session, SessionError};
 use net::probes::{LIMIT, ProbeResult};
 use wire::database::pause::{PAUSED, UNAVAILABLE, WRITER};
 
@@ -29,7 +29,7 @@ fn report(writer: Option<String>) -> ProbeResult {
     }
 }
 
-fn can_commit() -> Result<bool, Trouble> {
+fn can_commit() -> Result<bool, SessionError> {
     let mut session = Session::open(LIMIT)?;
     let status = session.status("Rpl_semi_sync_master_%")?;
     let is = |name: &str, value: &str| status.iter().any(|(key, it)| key.eq_ignore_ascii_case(name) && it == value);

@@ -270,7 +270,7 @@ fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Conte
     let (pods, services) = (IpNet::V4(kubernetes.pods), IpNet::V4(kubernetes.services));
     let overlap = |a: IpNet, b: IpNet| a.contains(&b) || b.contains(&a);
     let bridge = kubernetes.plugin == NetworkPlugin::Bridge;
-    let subnets: BTreeSet<_> = nodes.iter().map(|node| kubernetes.pods_of(*node)).collect();
+    let subnets: BTreeSet<_> = nodes.iter().map(|node| kubernetes.pod_subnet(*node)).collect();
     let has = |role, other: &[Role]| context.hosts.iter().any(|host| host.has_any(&[role]) && !host.has_any(other));
     let reasons = [
         ("version", !Kubernetes::MINORS.contains(&kubernetes.minor)),

@@ -44,7 +44,7 @@ pub(super) fn etcd_owner(spec: &raw::Spec, hosts: &[Checked<'_>], services: &[Se
     let against = [
         ("installer", has_kubernetes(spec) || !kind(spec).is_some_and(PlatformKind::uses_etcd)),
         ("database", spec.database.as_ref().is_some_and(|database| database.value.external.is_none())),
-        ("once", services.iter().any(Service::runs_once)),
+        ("once", services.iter().any(Service::is_singleton)),
         ("own", ports || hosts.iter().any(|host| host.roles.contains(&Role::Etcd))),
     ];
     if let Some((why, _)) = against.into_iter().find(|(_, holds)| *holds && owner == Owner::Platform) {

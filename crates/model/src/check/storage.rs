@@ -273,7 +273,7 @@ pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Opt
     let mounted: BTreeSet<&HostName> = mounts.iter().flat_map(|mount| &mount.hosts).collect();
     for service in services {
         // The singleton check reports a singleton service without GlusterFS.
-        let is_reported_elsewhere = service.runs_once() && !matches!(storage, Some(Storage::Glusterfs(_)));
+        let is_reported_elsewhere = service.is_singleton() && !matches!(storage, Some(Storage::Glusterfs(_)));
         let lacking = service.hosts().iter().find(|host| !mounted.contains(host)).cloned();
         let Some(run) = &mut service.run else { continue };
         if let Program::Image { volumes, .. } = &run.program {

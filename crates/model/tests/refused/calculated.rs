@@ -51,7 +51,7 @@ fn the_database_backup_host_needs_a_mount_for_file_backups() {
 fn shared_files_are_backed_up_without_a_database_backup() {
     let place = |more: &str| format!("{{ to: {{ directory: {{ path: /mnt/backup{more} }} }} }}");
     let made = |text: String| match model::parse(&text) {
-        Ok(cluster) => cluster.files_makers().iter().map(ToString::to_string).collect::<Vec<_>>().join(" "),
+        Ok(cluster) => cluster.files_backup_hosts().iter().map(ToString::to_string).collect::<Vec<_>>().join(" "),
         Err(_) => findings(&text).iter().map(|finding| finding.split_once(' ').unwrap().1).collect(),
     };
     let rainbond = |backup: &str| {

@@ -230,7 +230,7 @@ fn an_undeployable_file_is_refused_only_if_it_sets_kubernetes_keys() {
 fn a_pod_subnet_derives_from_the_node_address() {
     let pods = |network: &str, node: [u8; 4]| {
         let cluster = model::parse(&EXAMPLE.replace("1.29.4", &format!("1.29.4, podNetwork: {network}"))).unwrap();
-        cluster.kubernetes.unwrap().pods_of(node.into()).unwrap().to_string()
+        cluster.kubernetes.unwrap().pod_subnet(node.into()).unwrap().to_string()
     };
     assert_eq!(pods("10.244.0.0/16", [10, 88, 3, 255]), "10.244.255.0/24");
     assert_eq!(pods("172.16.0.0/12", [10, 88, 3, 7]), "172.19.7.0/24");

@@ -221,7 +221,7 @@ fn disjoint_failure_domain_kinds_are_reported() {
             text.replace(&host, &format!("{host} failureDomain: {{ {domains} }},"))
         };
         let text = [(1, first), (2, second), (3, third)].into_iter().fold(BASE.to_owned(), on);
-        model::parse(&text).unwrap().kinds_apart().len()
+        model::parse(&text).unwrap().disjoint_domain_kinds().len()
     };
     assert_eq!(apart("rack: a", "机柜: a", "rack: b"), 2);
     assert_eq!(apart("rack: a", "room: a", "rack: b, room: c"), 0);

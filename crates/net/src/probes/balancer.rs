@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use ureq::tls::{TlsConfig, TlsProvider};
 use wire::Note;
-use wire::balancer::{ANSWERED, Address, OPEN, Sign, UNRESOLVED};
+use wire::balancer::{ANSWERED, Address, ExpectedResponse, OPEN, UNRESOLVED};
 
 use super::{LIMIT, ProbeResult, http, listens};
 use crate::probes::greeting;
@@ -20,7 +20,7 @@ const BRIEF: Duration = Duration::from_millis(400);
 /// Requests for each gateway. Other clients take turns between ours.
 const TURNS: usize = 6;
 
-pub(super) fn serves(address: &Address, sign: &Sign) -> ProbeResult {
+pub(super) fn serves(address: &Address, sign: &ExpectedResponse) -> ProbeResult {
     let found = address.literal().map_or_else(|| looked_up(&address.host), |at| vec![at.ip()]);
     let found: BTreeSet<_> = found.into_iter().map(|ip| SocketAddr::new(ip, address.port)).collect();
     let Some(first) = found.first().copied() else {
@@ -30,17 +30,17 @@ pub(super) fn serves(address: &Address, sign: &Sign) -> ProbeResult {
     let tried = (found.len() > 1).then(|| crate::knock(&found, BRIEF));
     let at = tried.into_iter().flatten().find_map(|(at, open)| open.then_some(at)).unwrap_or(first);
     match sign {
-        Sign::Connection => listens(at),
-        Sign::KeptConnection => keeps(at),
-        Sign::SqlGreeting => greeting::greets(at),
-        Sign::Page { site, path, tls, cluster, gateways } => {
+        ExpectedResponse::Connection => listens(at),
+        ExpectedResponse::KeptConnection => keeps(at),
+        ExpectedResponse::SqlGreeting => greeting::greets(at),
+        ExpectedResponse::Page { site, path, tls, cluster, gateways } => {
             let address = &Address { host: site.clone(), port: address.port };
             Page { address, at, path, cluster }.asked(*tls, *gateways)
         }
     }
 }
 
-pub(super) fn served_lately(address: &Address, sign: &Sign) -> ProbeResult {
+pub(super) fn served_lately(address: &Address, sign: &ExpectedResponse) -> ProbeResult {
     static SERVED: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
     let served = || SERVED.lock().unwrap_or_else(PoisonError::into_inner);
     if served().get(&address.to_string()).is_some_and(|at| at.elapsed() < FRESH) {
@@ -187,8 +187,13 @@ mod tests {
             }
         });
         let _ = rustls::crypto::ring::default_provider().install_default();
-        let page =
-            Sign::Page { site: "a".to_owned(), path: "/".to_owned(), tls, cluster: "demo".to_owned(), gateways: 2 };
+        let page = ExpectedResponse::Page {
+            site: "a".to_owned(),
+            path: "/".to_owned(),
+            tls,
+            cluster: "demo".to_owned(),
+            gateways: 2,
+        };
         let mut seen = serves(&address, &page);
         seen.note.map(|note| note.code).or(seen.readings.remove(ANSWERED)).unwrap_or_default()
     }

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use model::HostName;
-use runner::backup::{For, host_for};
+use runner::backup::{HostPurpose, host_for};
 use runner::link::Link;
 use runner::{Fleet, keyring};
 use secret::Secret;
@@ -52,13 +52,13 @@ impl<'a> Client<'a> {
 
     /// The same for backups of the shared storage.
     pub async fn for_files(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
-        runner::backup::makers_of_files(&file.cluster).map_err(not_configured)?;
+        runner::backup::file_backup_hosts(&file.cluster).map_err(not_configured)?;
         Ok(Self { session, file, fleet: session.connect(file).await? })
     }
 
     /// The cluster's backup key, from the control hosts.
     pub async fn key(&mut self) -> Result<Secret, Failure> {
-        let secrets = runner::status::kept_secrets(&mut self.fleet).await?;
+        let secrets = runner::status::stored_secrets(&mut self.fleet).await?;
         secrets.backup.map(|backup| backup.identity).ok_or_else(|| Note::new("backup-no-key").into())
     }
 
@@ -76,12 +76,16 @@ impl<'a> Client<'a> {
         Ok(Secret::new(keys.iter().map(Secret::expose).collect::<Vec<_>>().join("\n")))
     }
 
-    pub async fn host_for(&mut self, work: For) -> Result<Link, runner::Error> {
+    pub async fn host_for(&mut self, work: HostPurpose) -> Result<Link, runner::Error> {
         host_for(&self.file.cluster, &mut self.fleet, work).await
     }
 
     /// Sends a request to a suitable host, and reports its progress.
-    pub async fn request(&mut self, work: For, request: BackupRequest) -> Result<(HostName, BackupReply), Failure> {
+    pub async fn request(
+        &mut self,
+        work: HostPurpose,
+        request: BackupRequest,
+    ) -> Result<(HostName, BackupReply), Failure> {
         let link = self.host_for(work).await?;
         self.request_on(link, request).await
     }
@@ -104,7 +108,7 @@ impl<'a> Client<'a> {
     }
 
     pub async fn list(&mut self) -> Result<Listing, Failure> {
-        let (host, reply) = self.request(For::Reading, BackupRequest::List).await?;
+        let (host, reply) = self.request(HostPurpose::Reading, BackupRequest::List).await?;
         let BackupReply::Listed { backups, binlogs, snapshots, of_kubernetes, own_disk } = reply else {
             return Err(unexpected_reply(&host));
         };

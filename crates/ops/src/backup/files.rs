@@ -3,7 +3,7 @@
 use std::path::{Component, Path, PathBuf};
 
 use model::{HostName, Storage};
-use runner::backup::For;
+use runner::backup::HostPurpose;
 use serde::Serialize;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedFiles};
@@ -51,7 +51,7 @@ pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFil
 
 /// Restores a backup into a new directory. No existing file is changed.
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
-    runner::backup::makers_of_files(&file.cluster).map_err(not_configured)?;
+    runner::backup::file_backup_hosts(&file.cluster).map_err(not_configured)?;
     let mounts: Vec<_> =
         file.cluster.storage.iter().flat_map(Storage::mounts).map(|mount| mount.path.as_str()).collect();
     let relative =
@@ -74,7 +74,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     }
     let under = options.directory.clone().unwrap_or_else(|| format!("restored-{backup}"));
     let request = BackupRequest::RestoreFiles { backup: backup.clone(), identity, paths, under };
-    match client.request(For::Files, request).await? {
+    match client.request(HostPurpose::Files, request).await? {
         (host, BackupReply::FilesRestored { path, missed }) => Ok(Restored { backup, host, path, missed }),
         (host, _) => Err(unexpected_reply(&host)),
     }
@@ -84,7 +84,7 @@ pub(crate) async fn request_listing(
     client: &mut Client<'_>,
     request: BackupRequest,
 ) -> Result<Vec<ListedFiles>, Failure> {
-    let answer = client.request(For::Files, request).await;
+    let answer = client.request(HostPurpose::Files, request).await;
     let (host, reply) = answer.map_err(|failure| failure.on_disconnect(Note::new("backup-cut-off")))?;
     let BackupReply::Files { backups, own_disk } = reply else { return Err(unexpected_reply(&host)) };
     client.warn_of_shared_disk(own_disk, &host);

@@ -8,7 +8,7 @@ mod restore;
 mod search;
 mod selection;
 
-use runner::backup::For;
+use runner::backup::HostPurpose;
 use serde::Serialize;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedBackup};
@@ -45,7 +45,7 @@ pub async fn take(session: &Session, file: &ClusterFile, options: BackupOptions)
     let mut client = Client::for_database(session, file).await?;
     let identity = if options.no_verify { None } else { Some(client.key().await?) };
     session.checkpoint()?;
-    let taken = client.request(For::Copying, BackupRequest::Take { identity, etcd: options.etcd }).await;
+    let taken = client.request(HostPurpose::Copying, BackupRequest::Take { identity, etcd: options.etcd }).await;
     let (host, reply) = taken.map_err(|failure| failure.on_disconnect(Note::new("backup-cut-off")))?;
     let BackupReply::Taken { backup, removed, own_disk } = reply else { return Err(unexpected_reply(&host)) };
     client.warn_of_shared_disk(own_disk, &host);
@@ -71,7 +71,11 @@ pub async fn take_snapshots(session: &Session, file: &ClusterFile) -> Result<(),
 }
 
 pub(crate) async fn request_snapshots(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
-    Client::for_snapshots(session, file).await?.request(For::Snapshots, BackupRequest::TakeSnapshots).await.map(drop)
+    Client::for_snapshots(session, file)
+        .await?
+        .request(HostPurpose::Snapshots, BackupRequest::TakeSnapshots)
+        .await
+        .map(drop)
 }
 
 /// Backs up the database and every etcd, as far as the file configures backups for them.

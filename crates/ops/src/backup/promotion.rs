@@ -4,7 +4,7 @@
 use std::time::{Duration, Instant};
 
 use model::HostName;
-use runner::backup::For;
+use runner::backup::HostPurpose;
 use tokio::sync::watch;
 use wire::backup::{BackupReply, BackupRequest};
 use wire::{Note, code};
@@ -21,7 +21,7 @@ const AWAITS_PROMOTION: &str = "lead";
 
 /// The host that must be promoted for a load, if any. Fails if it cannot be promoted now.
 pub(super) async fn candidate(client: &mut Client<'_>) -> Result<Option<HostName>, Failure> {
-    let host = match client.host_for(For::Writing).await {
+    let host = match client.host_for(HostPurpose::Writing).await {
         Ok(_) => return Ok(None),
         Err(runner::Error::Noted(note)) if note.code == code::BACKUP_LOAD_ELSEWHERE => note.args.get("host").cloned(),
         Err(error) => return Err(error.into()),

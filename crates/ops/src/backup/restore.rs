@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use model::HostName;
-use runner::backup::For;
+use runner::backup::HostPurpose;
 use secret::Secret;
 use ssh::Limits;
 use wire::Note;
@@ -68,7 +68,10 @@ impl Source {
     /// Restores into a scratch instance only, which spares the host that takes writes.
     pub async fn test(&self, client: &mut Client<'_>) -> Result<Restored, Failure> {
         client.session.checkpoint()?;
-        restored(client.request(For::Copying, self.request(None, false)).await, Note::new("restore-trial-cut-off"))
+        restored(
+            client.request(HostPurpose::Copying, self.request(None, false)).await,
+            Note::new("restore-trial-cut-off"),
+        )
     }
 
     /// Has the host that will restore check the request. Returns that host if it must be promoted for the load.
@@ -76,7 +79,7 @@ impl Source {
         let promoted = promotion::candidate(client).await?;
         let link = match &promoted {
             Some(host) => client.fleet.links.get(host).cloned().ok_or_else(|| unexpected_reply(host))?,
-            None => client.host_for(For::Writing).await?,
+            None => client.host_for(HostPurpose::Writing).await?,
         };
         let (backup, until, identity) = (self.backup.clone(), self.until.clone(), self.identity.clone());
         let request =
@@ -99,13 +102,13 @@ impl Source {
         let request = self.request(Some(load), promoted.is_some());
         let answer = match promoted {
             Some(host) => promotion::restore_as_primary(client, &host, request).await.map(|reply| (host, reply)),
-            None if client.file.cluster.database.as_ref().is_some_and(|it| it.mode.written_anywhere()) => {
+            None if client.file.cluster.database.as_ref().is_some_and(|it| it.mode.is_multi_primary()) => {
                 // The restoring member would do that too, but it may not be the writer.
                 settle(client).await;
-                let link = client.host_for(For::Writing).await?;
+                let link = client.host_for(HostPurpose::Writing).await?;
                 delegation::restore_on_member(client, link, request).await
             }
-            None => client.request(For::Writing, request).await,
+            None => client.request(HostPurpose::Writing, request).await,
         };
         restored(answer, if_disconnected)
     }

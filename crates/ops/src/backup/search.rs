@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use backup::search::MAX_MATCHES;
-use runner::backup::For;
+use runner::backup::HostPurpose;
 use ssh::Limits;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, SearchFilter, SearchResult};
@@ -42,8 +42,8 @@ pub async fn search(session: &Session, file: &ClusterFile, options: &SearchOptio
     let mut client = Client { session, file, fleet };
     let identity = client.keys(options.key_file.as_deref()).await?;
     // The writer has the latest statements in its current log. The archive can be read without any running server.
-    let mut link = client.host_for(For::Writing).await;
-    for fallback in [For::Copying, For::Reading] {
+    let mut link = client.host_for(HostPurpose::Writing).await;
+    for fallback in [HostPurpose::Copying, HostPurpose::Reading] {
         if link.is_err() {
             link = client.host_for(fallback).await;
         }

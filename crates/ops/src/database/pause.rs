@@ -12,7 +12,7 @@ use model::{Cluster, DatabaseMode, HostName};
 use runner::database::{order, statuses, until};
 use runner::{Fleet, call, fleet};
 use wire::database::pause::{METRIC, Pause};
-use wire::database::replication::{Ask, Status};
+use wire::database::replication::{AgentRequest, Status};
 use wire::{AGENT_PORT, Note};
 
 use super::FAILOVER_LIMIT;
@@ -67,7 +67,7 @@ async fn pin(cluster: &Cluster, fleet: &Fleet, writer: &HostName) -> Result<(), 
         if let Some((host, _)) = statuses(cluster, fleet).await.0.into_iter().find(|(_, status)| !status.pausable) {
             return Err(Note::new("pause-needs-agents").with("hosts", host));
         }
-        order(fleet, writer, Ask::Pause {}).await?;
+        order(fleet, writer, AgentRequest::Pause {}).await?;
         until(cluster, fleet, LIMIT, |all| all.get(writer).is_some_and(|it| it.pinned))
             .await
             .ok_or_else(unconfirmed)?;
@@ -117,7 +117,7 @@ async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> R
     let record = Replicas::new(cluster, &members).record().ok_or_else(|| failed(Note::new("db-no-primary")))?;
     let primary = HostName::from(record.primary.as_str());
     // The order also cancels a pause that is not in the record yet.
-    match order(fleet, &primary, Ask::Resume {}).await {
+    match order(fleet, &primary, AgentRequest::Resume {}).await {
         Err(why) if record.paused => return Err(failed(fleet.absent.get(&primary).cloned().unwrap_or(why))),
         _ => {}
     }

@@ -10,7 +10,7 @@ use runner::Fleet;
 use runner::database::{order, statuses, verify_members};
 use serde::Serialize;
 use wire::Note;
-use wire::database::replication::{Ask, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, Verification};
+use wire::database::replication::{AgentRequest, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, Verification};
 
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
@@ -112,7 +112,7 @@ async fn verify_replicas(cluster: &Cluster, fleet: &Fleet) -> Result<Comparison,
     let hosts: Vec<_> = members.all().map(|(host, _)| host).filter(|host| *host != primary).collect();
     for &host in &hosts {
         if statuses.contains_key(host) {
-            order(fleet, host, Ask::Verify {}).await?;
+            order(fleet, host, AgentRequest::Verify {}).await?;
         }
     }
     let mut replicas = BTreeMap::new();

@@ -60,7 +60,7 @@ impl Survey {
         let request =
             |host: &model::Host| members.contains(&host.name).then(|| runner::call::import(ImportRequest::Status));
         let replies = ask_hosts(cluster, &fleet.links, limit, request).await;
-        fleet.miss(&replies);
+        fleet.mark_disconnected(&replies);
         let mut survey = Self::default();
         for (host, note) in fleet.absent.iter().filter(|(host, _)| members.contains(host)) {
             survey.errors.insert(host.clone(), note.clone());

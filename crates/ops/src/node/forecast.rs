@@ -40,7 +40,7 @@ pub(super) async fn check(removal: &Removal<'_>) -> Result<Option<Plan>, Failure
 /// The deferred check: the successors have the cluster state now, and no host has been removed yet.
 pub(super) async fn after_join(removal: &Removal<'_>) -> Result<(), Failure> {
     let Err(why) = check(removal).await else { return Ok(()) };
-    Err(match planner::leave::not_ended(&removal.applied.cluster).next() {
+    Err(match planner::leave::unfinished_replacements(&removal.applied.cluster).next() {
         Some(incomplete) => Failure::new(why.kind, incomplete).after(why),
         None => why,
     })

@@ -10,7 +10,7 @@ mod removal;
 mod request;
 
 use model::{DatabaseMode, HostName, Role};
-use planner::leave::{NOT_ENDED, NOT_IN_FILE, added, dropped};
+use planner::leave::{NOT_IN_FILE, REPLACEMENT_UNFINISHED, added, dropped};
 use runner::Fleet;
 use wire::Note;
 
@@ -80,7 +80,7 @@ pub async fn remove(
     let next = file.edited(model::edit::without_hosts(&file.text, &names));
     if matches!(next, Err(Failure { reason: Reason::InvalidFile(_), .. })) {
         let staying = file.cluster.database_members().into_iter().filter(|host| !hosts.contains(&host.name));
-        runner::remove::keeps_its_group(&file.cluster, staying.count()).map_err(Failure::input)?;
+        runner::remove::refuse_single_database_member(&file.cluster, staying.count()).map_err(Failure::input)?;
         session.report(Level::Notice, Note::new("node-remove-refused").with("hosts", as_argument(hosts)));
     }
     let request = RemovalRequest { session, saved: file, next: next?, options };
@@ -158,7 +158,7 @@ async fn remove_named(
 /// Whether a file was refused only because it no longer names some hosts.
 pub fn only_drops_hosts(refusal: &Failure) -> bool {
     let Reason::Findings(findings) = &refusal.reason else { return false };
-    findings.iter().all(|finding| [NOT_IN_FILE, NOT_ENDED].contains(&finding.note.code.as_str()))
+    findings.iter().all(|finding| [NOT_IN_FILE, REPLACEMENT_UNFINISHED].contains(&finding.note.code.as_str()))
 }
 
 /// The preview of applying such a file; see [`check_dropped`] for `None`.

@@ -95,8 +95,8 @@ fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
     let (mut missing_key, mut external_root_stays) = (None, false);
     if let Some(mut state) = state.cloned() {
         outside::shut_out(&mut state, before, hosts, lost);
-        missing_key = outside::lacks_key(&state.secrets, &applied.directory);
-        external_root_stays = outside::stays_in_what_is_due(&state) == Some(true) && missing_key.is_none();
+        missing_key = outside::required_missing_key(&state.secrets, &applied.directory);
+        external_root_stays = outside::pending_rotation_keeps_root(&state) == Some(true) && missing_key.is_none();
     }
     rotate::describe_impact(preview, &request.next.cluster, missing_key.as_deref(), external_root_stays);
     let had_keys = comma_separated(outside::trusted_with_keys(before, hosts));

@@ -76,7 +76,8 @@ async fn copy_image(removal: &Removal<'_>) -> Result<(), Failure> {
     }
     let source = engines::source(session, &options.run.engines, &next.path, &mut next.cluster.clone())?;
     let mut fleet = session.connect(next).await?;
-    Ok(runner::engines::equip(&mut fleet, &new, source.as_ref(), next.cluster.signer(), &next.directory).await?)
+    Ok(runner::engines::provide_images(&mut fleet, &new, source.as_ref(), next.cluster.signer(), &next.directory)
+        .await?)
 }
 
 /// Deploys the successors, then repeats the checks of the removal.
@@ -127,7 +128,7 @@ async fn reconfigure(request: &RemovalRequest<'_>, hosts: &[HostName], approval:
 async fn back_up(RemovalRequest { session, next, .. }: &RemovalRequest<'_>) -> Result<(), Failure> {
     session.report(Level::Paragraph, Note::new("node-backup"));
     backup::database_and_etcd(session, next).await?;
-    if !next.cluster.files_makers().is_empty() {
+    if !next.cluster.files_backup_hosts().is_empty() {
         session.checkpoint()?;
         backup::files::take(session, next).await?;
     }

@@ -26,7 +26,7 @@ pub async fn administrator(session: &Session, file: &ClusterFile) -> Result<Admi
     let (definition, _) = super::managed(&file.cluster)?;
     let (profile, url) = (definition.profile(), definition.url(&file.cluster).map_err(Failure::input)?);
     let mut fleet = session.connect_with(file, Required::AnyHost, ssh::Limits::default()).await?;
-    let password = runner::status::kept_secrets(&mut fleet).await?.passwords.remove(profile.administrator_secret);
+    let password = runner::status::stored_secrets(&mut fleet).await?.passwords.remove(profile.administrator_secret);
     let password = password.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
     Ok(Administrator { user: profile.administrator, url, password })
 }

@@ -30,11 +30,11 @@ impl Parts {
         }
         let key = if database.is_some_and(|database| database.backup.is_none()) {
             "database.backup"
-        } else if cluster.backups_to().is_none() {
+        } else if cluster.backup_destination().is_none() {
             "platform.backup"
         } else if components::backup_masters(cluster).is_empty() {
             return Err(Note::new("platform-set-no-control-host"));
-        } else if files && cluster.files_makers().is_empty() {
+        } else if files && cluster.files_backup_hosts().is_empty() {
             "storage.backup"
         } else {
             return Ok(Self { database: database.is_some(), files });

@@ -6,8 +6,8 @@ use std::fs;
 use std::path::PathBuf;
 
 use model::{Cluster, HostName};
-use runner::backup::For;
-use runner::lock::Held;
+use runner::backup::HostPurpose;
+use runner::lock::RunLockGuard;
 use runner::{FACTS_LIMIT, Report};
 use secret::Secret;
 use serde::Serialize;
@@ -65,7 +65,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
         choose(&sets::listed(&mut client).await?, name.as_deref(), definition.profile().id).map_err(Failure::input)?;
 
     // The snapshot has the passwords of its time. Only a release of the set's version can replace them.
-    let passwords = runner::status::kept_secrets(&mut client.fleet).await?.passwords;
+    let passwords = runner::status::stored_secrets(&mut client.fleet).await?.passwords;
     let needs_release = set.credentials.is_none() || set.credentials != parts::credentials(cluster, &passwords);
     let file_version = version.to_string();
     if needs_release && file_version != set.version {
@@ -199,7 +199,8 @@ impl Data<'_> {
         let (session, cluster) = (self.client.session, &self.client.file.cluster);
         let facts = runner::observe::facts(cluster, &mut self.client.fleet, FACTS_LIMIT, |_| vec![]).await.facts;
         let run = runner::unique::name("platform-restore");
-        let held = Held::take(cluster, &self.client.fleet, &facts, session.settings.lock_holder(), run.clone()).await?;
+        let held = RunLockGuard::take(cluster, &self.client.fleet, &facts, session.settings.lock_holder(), run.clone())
+            .await?;
         let outcome = boxed(|| self.restore_locked((held.token, &run), cautions)).await;
         held.release().await;
         outcome
@@ -274,7 +275,7 @@ impl Data<'_> {
         let Some(backup) = &self.restored.set.files else { return Ok(()) };
         session.checkpoint()?;
         let request = BackupRequest::StageVolumes { backup: backup.clone(), identity: self.keys.clone() };
-        let (host, reply) = self.client.request(For::Files, request).await?;
+        let (host, reply) = self.client.request(HostPurpose::Files, request).await?;
         let BackupReply::FilesRestored { missed, .. } = reply else { return Err(unexpected_reply(&host)) };
         sets::warn_of_missed(session, backup, missed);
         Ok(())
@@ -294,7 +295,7 @@ impl Data<'_> {
         }
         if self.restored.set.files.is_some() {
             session.checkpoint()?;
-            let (host, reply) = self.client.request(For::Files, BackupRequest::ReplaceVolumes).await?;
+            let (host, reply) = self.client.request(HostPurpose::Files, BackupRequest::ReplaceVolumes).await?;
             let BackupReply::VolumesReplaced { previous } = reply else { return Err(unexpected_reply(&host)) };
             if let Some(path) = &previous {
                 session.report(Level::Info, Note::new("platform-restore-volumes-kept").with("path", path.display()));

@@ -3,7 +3,7 @@
 //! The platform keeps running, so the parts are from different moments. Their order follows the references: etcd names
 //! schemas, accounts and volumes, and rows name files. Each part is older than those that it refers to.
 
-use runner::backup::For;
+use runner::backup::HostPurpose;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, BackupSet, ListedSnapshot, SchemaUsers, SetDatabase, SetReason};
 
@@ -29,14 +29,14 @@ pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<BackupSet
 }
 
 pub(super) async fn listed(client: &mut Client<'_>) -> Result<Vec<BackupSet>, Failure> {
-    match client.request(For::Reading, BackupRequest::ListSets).await? {
+    match client.request(HostPurpose::Reading, BackupRequest::ListSets).await? {
         (_, BackupReply::Sets(sets)) => Ok(sets),
         (host, _) => Err(unexpected_reply(&host)),
     }
 }
 
 pub(super) async fn live_schemas(client: &mut Client<'_>) -> Result<SchemaUsers, Failure> {
-    match client.request(For::Copying, BackupRequest::ListSchemas).await? {
+    match client.request(HostPurpose::Copying, BackupRequest::ListSchemas).await? {
         (_, BackupReply::Schemas(schemas)) => Ok(schemas),
         (host, _) => Err(unexpected_reply(&host)),
     }
@@ -54,7 +54,8 @@ pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetR
     let installed = super::installed(&file.cluster, &fleet).await?;
     super::require_idle(&installed)?;
     let version = installed.version.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
-    let credentials = parts::credentials(&applied.cluster, &runner::status::kept_secrets(&mut fleet).await?.passwords);
+    let credentials =
+        parts::credentials(&applied.cluster, &runner::status::stored_secrets(&mut fleet).await?.passwords);
     let client = &mut Client { session, file: &applied, fleet };
 
     session.report(Level::Progress, Note::new("platform-set-taking").with_note("parts", &parts.note()));
@@ -74,7 +75,7 @@ pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetR
         credentials,
         of_another: false,
     };
-    client.request(For::Snapshots, BackupRequest::StoreSet(set.clone())).await?;
+    client.request(HostPurpose::Snapshots, BackupRequest::StoreSet(set.clone())).await?;
     let note = Note::new("platform-set-taken").with("set", &set.name).with("title", profile.title);
     session.report(Level::Info, note.with("version", &set.version));
     Ok(set)
@@ -89,7 +90,7 @@ async fn own_snapshots(client: &mut Client<'_>) -> Result<Vec<ListedSnapshot>, F
 async fn take_snapshot(client: &mut Client<'_>) -> Result<ListedSnapshot, Failure> {
     let before = own_snapshots(client).await?;
     client.session.checkpoint()?;
-    let (host, _) = client.request(For::Snapshots, BackupRequest::TakeSnapshots).await?;
+    let (host, _) = client.request(HostPurpose::Snapshots, BackupRequest::TakeSnapshots).await?;
     // A scheduled snapshot of another host may lack the CAs.
     let is_new = |it: &ListedSnapshot| !before.contains(it) && it.name.ends_with(&format!("Z-{host}"));
     own_snapshots(client).await?.into_iter().rfind(is_new).ok_or_else(|| unexpected_reply(&host))
@@ -98,7 +99,7 @@ async fn take_snapshot(client: &mut Client<'_>) -> Result<ListedSnapshot, Failur
 async fn take_database(client: &mut Client<'_>) -> Result<SetDatabase, Failure> {
     let (identity, schemas) = (Some(client.key().await?), live_schemas(client).await?);
     client.session.checkpoint()?;
-    let (host, reply) = client.request(For::Copying, BackupRequest::Take { identity, etcd: false }).await?;
+    let (host, reply) = client.request(HostPurpose::Copying, BackupRequest::Take { identity, etcd: false }).await?;
     let BackupReply::Taken { backup, .. } = reply else { return Err(unexpected_reply(&host)) };
     if backup.record.without_primary || backup.record.diverged {
         return Err(Note::new("platform-set-database-stale").with("host", host).into());
@@ -110,7 +111,7 @@ async fn take_files(client: &mut Client<'_>) -> Result<String, Failure> {
     let identity = client.key().await?;
     client.session.checkpoint()?;
     let Some(backup) = files::request_listing(client, BackupRequest::TakeFiles { identity }).await?.pop() else {
-        return Err(unexpected_reply(&client.host_for(For::Files).await?.host));
+        return Err(unexpected_reply(&client.host_for(HostPurpose::Files).await?.host));
     };
     warn_of_missed(client.session, &backup.name, backup.verified.map_or(0, |verified| verified.missed));
     Ok(backup.name)

@@ -51,9 +51,9 @@ impl<'a> CaRotation<'a> {
     /// A pending rotation keeps the scope with which it was announced.
     pub async fn inspect(session: &'a Session, file: &'a ClusterFile, cause: Cause) -> Result<Self, Failure> {
         let keep_outside = cause == Cause::Request { keep_outside: true };
-        let state = runner::status::kept_state(&mut session.connect(file).await?).await?;
+        let state = runner::status::stored_state(&mut session.connect(file).await?).await?;
         let phase = Some(Phase::of(&state.secrets)).filter(|_| !(state.secrets.forgetting && state.lost.is_empty()));
-        let (due, trusted) = (outside::stays_in_what_is_due(&state), file.cluster.is_trusted_outside());
+        let (due, trusted) = (outside::pending_rotation_keeps_root(&state), file.cluster.has_external_ca_clients());
         if keep_outside && trusted && due == Some(false) {
             return Err(Failure::input(Note::new("authority-outside-due")));
         }
@@ -63,7 +63,7 @@ impl<'a> CaRotation<'a> {
         {
             return Err(Failure::input(Note::new("authority-outside-needs-key").with("path", path.display())));
         }
-        let missing_key = outside::lacks_key(&state.secrets, &file.directory).filter(|_| begins);
+        let missing_key = outside::required_missing_key(&state.secrets, &file.directory).filter(|_| begins);
         let stays = match begins {
             true => due.unwrap_or(keep_outside) && missing_key.is_none(),
             false => state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends),
@@ -176,7 +176,10 @@ pub(super) async fn refuse_foreign_members(session: &Session, file: &ClusterFile
     let health = status::health(session, file).await?;
     let notes = || health.components.iter().flat_map(|component| &component.notes).map(|(_, note)| note);
     let reported = |(code, argument): (&str, &str)| notes().find(|note| note.code == code)?.args.get(argument);
-    match [(wire::STRANGER, "address"), (wire::FOREIGN_MEMBER, "addresses")].into_iter().find_map(reported) {
+    match [(wire::FOREIGN_MEMBER_AT_ADDRESS, "address"), (wire::FOREIGN_MEMBER, "addresses")]
+        .into_iter()
+        .find_map(reported)
+    {
         Some(addresses) => Err(Failure::failed(Note::new("authority-foreign-member").with("addresses", addresses))),
         None => Ok(()),
     }
@@ -194,7 +197,7 @@ pub(crate) fn describe_impact(
     let effects = [
         has_single_member.then(|| Note::new("authority-pauses")),
         cluster.glusterfs().filter(|volume| volume.tls).map(|_| Note::new("authority-locks")),
-        (cluster.is_trusted_outside() && !external_root_stays).then(|| Note::new("authority-outside")),
+        (cluster.has_external_ca_clients() && !external_root_stays).then(|| Note::new("authority-outside")),
     ];
     preview.add_cautions(effects.into_iter().flatten());
     if external_root_stays {

@@ -56,7 +56,7 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
     let all = options.all;
     let scope = Rotated {
         accounts: if all { runner::renew::generated(&file.cluster, &supplied) } else { options.accounts.clone() },
-        backup_key: options.backup_key || (all && file.cluster.backups_to().is_some()),
+        backup_key: options.backup_key || (all && file.cluster.backup_destination().is_some()),
         encryption_key: options.encryption_key || (all && file.cluster.kubernetes.is_some()),
         authorities: all || options.authorities,
     };

@@ -70,7 +70,7 @@ fn references(cluster: &Cluster) -> Vec<Reference<'_>> {
             add(format!("database.{parent}.passwordFrom"), user, source);
         }
     }
-    if let Some(BackupTo::S3 { access_key_from, secret_key_from, .. }) = cluster.backups_to() {
+    if let Some(BackupTo::S3 { access_key_from, secret_key_from, .. }) = cluster.backup_destination() {
         add("backup.to.s3.accessKeyFrom".to_owned(), S3_ACCESS_KEY, access_key_from);
         add("backup.to.s3.secretKeyFrom".to_owned(), S3_SECRET_KEY, secret_key_from);
     }
@@ -311,7 +311,7 @@ impl<'c> LocalSecrets<'c> {
         }
         let state = runner::status::kept(fleet, runner::FACTS_LIMIT).await.0;
         // Only a majority of the control hosts can show that there is no deployed value.
-        if state.is_none() && runner::lock::obtainable(self.cluster, fleet).is_err() {
+        if state.is_none() && runner::lock::require_reachable_majority(self.cluster, fleet).is_err() {
             return Err(fleet.no_state().into());
         }
         self.complete_from(state.as_ref())

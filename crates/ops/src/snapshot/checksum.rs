@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Read;
 use std::path::Path;
 
-use backup::snapshot::Proof;
+use backup::snapshot::SnapshotVerifier;
 use wire::Note;
 
 use crate::failure::Failure;
@@ -14,7 +14,7 @@ pub(super) fn is_whole(path: &Path) -> Result<bool, Failure> {
         Failure::input(Note::new("snapshot-unreadable").with("path", path.display()).with("error", error))
     };
     let mut file = File::open(path).map_err(unreadable)?;
-    let (mut proof, mut buffer) = (Proof::default(), vec![0; 1 << 20]);
+    let (mut proof, mut buffer) = (SnapshotVerifier::default(), vec![0; 1 << 20]);
     loop {
         match file.read(&mut buffer).map_err(unreadable)? {
             0 => break,

@@ -1,15 +1,15 @@
 //! Selects the etcd that a snapshot belongs to.
 
 use model::Cluster;
-use runner::snapshot::Which;
+use runner::snapshot::ComponentChoice;
 use wire::Note;
-use wire::etcd::snapshot::Of;
+use wire::etcd::snapshot::EtcdInstance;
 
 use crate::failure::Failure;
 
 #[derive(Clone, Copy)]
 pub(super) struct Etcd {
-    pub of: Of,
+    pub of: EtcdInstance,
     /// Kubernetes stores its data there: in its own etcd, or in the cluster's if they share one.
     pub has_kubernetes: bool,
 }
@@ -24,12 +24,12 @@ impl Etcd {
         }
         let shared = cluster.shares_etcd();
         Ok(Self {
-            of: if kubernetes && !shared { Of::Kubernetes } else { Of::Cluster },
+            of: if kubernetes && !shared { EtcdInstance::Kubernetes } else { EtcdInstance::Cluster },
             has_kubernetes: kubernetes || shared,
         })
     }
 
-    pub fn component(self) -> Which {
-        (self.of == Of::Kubernetes).then_some(components::kubernetes::ETCD)
+    pub fn component(self) -> ComponentChoice {
+        (self.of == EtcdInstance::Kubernetes).then_some(components::kubernetes::ETCD)
     }
 }

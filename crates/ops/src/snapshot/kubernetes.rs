@@ -57,7 +57,7 @@ pub(super) fn beside(snapshot: &Path) -> PathBuf {
 
 /// The cluster's CAs with the marks of its former ones, and its encryption keys.
 pub(super) async fn present(fleet: &mut Fleet) -> Result<((Authorities, Vec<String>), Keyring), runner::Error> {
-    let secrets = runner::status::kept_secrets(fleet).await?;
+    let secrets = runner::status::stored_secrets(fleet).await?;
     let authorities = Authorities::of(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;
     Ok(((authorities, former_marks(&secrets)), components::kubernetes::encryption::keyring(&secrets)))
 }

@@ -6,7 +6,7 @@ use components::kubernetes::authorities::unenrol;
 use runner::snapshot::{self, Members, Steps};
 use runner::{Fleet, Report};
 use wire::Note;
-use wire::etcd::snapshot::Of;
+use wire::etcd::snapshot::EtcdInstance;
 
 use super::checksum::is_whole;
 use super::etcd::Etcd;
@@ -70,7 +70,7 @@ impl Prepared {
         let (cluster, from) = (&file.cluster, options.snapshot.as_path());
         let mut fleet = session.connect(file).await?;
         let members = snapshot::members(etcd.component(), cluster, &mut fleet).await?;
-        runner::lock::obtainable(cluster, &fleet)?;
+        runner::lock::require_reachable_majority(cluster, &fleet)?;
         if members.facts.values().all(|facts| facts.state.is_none()) {
             return Err(Failure::input(Note::new("snapshot-nothing-there")));
         }
@@ -149,7 +149,7 @@ async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Res
 fn preview(file: &ClusterFile, prepared: &Prepared) -> Preview {
     let Prepared { options, etcd, fleet, members, ca_warning, .. } = prepared;
     let (mut preview, from) = (Preview::default(), &options.snapshot);
-    if etcd.of == Of::Cluster {
+    if etcd.of == EtcdInstance::Cluster {
         preview.add(Level::Info, Note::new("snapshot-restore").with("path", from.display()));
     }
     if etcd.has_kubernetes {

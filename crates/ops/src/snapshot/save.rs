@@ -4,7 +4,7 @@ use std::fs::{File, OpenOptions};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-use runner::backup::For;
+use runner::backup::HostPurpose;
 use runner::link::Link;
 use runner::snapshot::{self, Download};
 use secret::Secret;
@@ -12,7 +12,7 @@ use serde::Serialize;
 use ssh::Limits;
 use wire::Note;
 use wire::backup::ListedSnapshot;
-use wire::etcd::snapshot::{Of, SnapshotRequest};
+use wire::etcd::snapshot::{EtcdInstance, SnapshotRequest};
 
 use super::checksum::{is_whole, unwritable};
 use super::etcd::Etcd;
@@ -39,12 +39,12 @@ pub async fn list(session: &Session, file: &ClusterFile, kubernetes: bool) -> Re
     listed(&mut Client::for_snapshots(session, file).await?, etcd.of).await
 }
 
-async fn listed(client: &mut Client<'_>, of: Of) -> Result<Vec<ListedSnapshot>, Failure> {
+async fn listed(client: &mut Client<'_>, of: EtcdInstance) -> Result<Vec<ListedSnapshot>, Failure> {
     let listing = client.list().await?;
     match (of, components::kubernetes_unsaved(&client.file.cluster)) {
-        (Of::Cluster, _) => Ok(listing.snapshots),
-        (Of::Kubernetes, Some(note)) if listing.kubernetes_snapshots.is_empty() => Err(Failure::input(note)),
-        (Of::Kubernetes, _) => Ok(listing.kubernetes_snapshots),
+        (EtcdInstance::Cluster, _) => Ok(listing.snapshots),
+        (EtcdInstance::Kubernetes, Some(note)) if listing.kubernetes_snapshots.is_empty() => Err(Failure::input(note)),
+        (EtcdInstance::Kubernetes, _) => Ok(listing.kubernetes_snapshots),
     }
 }
 
@@ -104,7 +104,7 @@ async fn open(
     identity: Secret,
     partial: PartialFile<'_>,
 ) -> Result<Saved, Failure> {
-    let (link, mut authorities) = (client.host_for(For::Reading).await?, None);
+    let (link, mut authorities) = (client.host_for(HostPurpose::Reading).await?, None);
     if etcd.has_kubernetes {
         authorities = snapshot::authorities(&link, name.clone(), identity.clone()).await?;
         if authorities.is_none() {

@@ -97,7 +97,10 @@ impl LocalSources {
         let facts = answers.into_iter().filter_map(|(host, facts)| Some((host, facts.ok()?))).collect();
         let state = runner::state::newest(&facts).filter(|state| state.cluster == cluster.name);
         // Only a majority of the control hosts can show that a source was never deployed.
-        if self.missing().next().is_some() && state.is_none() && runner::lock::obtainable(cluster, fleet).is_err() {
+        if self.missing().next().is_some()
+            && state.is_none()
+            && runner::lock::require_reachable_majority(cluster, fleet).is_err()
+        {
             return Err(fleet.no_state().into());
         }
         let applied = state.and_then(|state| model::parse(&state.file).ok());

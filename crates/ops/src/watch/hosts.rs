@@ -58,7 +58,7 @@ impl Hosts {
         if !components::backup_keepers(cluster).is_empty() {
             listing = client.list().await?;
         }
-        if !cluster.files_makers().is_empty() {
+        if !cluster.files_backup_hosts().is_empty() {
             listing.files = backup::files::request_listing(&mut client, BackupRequest::ListFiles).await?;
         }
         Ok(listing)

@@ -14,7 +14,7 @@ use model::HostName;
 use planner::health::{Health, State};
 use runner::call;
 use runner::observe::now_ms;
-use runner::status::{Kept, all_kept, status_with_reports};
+use runner::status::{Kept, status_with_reports, stored_records};
 use tokio::task::JoinSet;
 use wire::{ClusterState, Note, ProbeReport};
 
@@ -155,7 +155,7 @@ impl Watcher {
     async fn read_state(&mut self) -> Result<(Kept, bool), Unwatched> {
         let file = self.applied.as_ref().map_or(&self.file, |applied| &applied.file);
         self.connections.maintain(&self.session, file, self.applied.is_some()).await?;
-        let kept = all_kept(&mut self.connections.fleet, PROBES).await;
+        let kept = stored_records(&mut self.connections.fleet, PROBES).await;
         let is_known = |state: &&ClusterState| self.applied.as_ref().is_some_and(|applied| applied.text == state.file);
         let revision = kept.state.as_ref().filter(|state| !is_known(state)).map(|state| self.revision(state));
         let is_settled = revision.is_none() && !self.connections.has_broken();

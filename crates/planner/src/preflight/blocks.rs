@@ -6,7 +6,7 @@ use super::{Finding, Severity};
 use crate::{Plan, Step};
 
 /// Errors for the blocks that a plan must change but that have no end marker.
-pub fn unended(plan: &Plan) -> Vec<Finding> {
+pub fn unterminated_blocks(plan: &Plan) -> Vec<Finding> {
     plan.steps.iter().flat_map(|step| step.resources.iter().filter_map(|resource| finding(step, resource))).collect()
 }
 

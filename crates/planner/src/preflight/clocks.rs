@@ -67,7 +67,7 @@ fn offset_error(host: &HostName, ahead: i64) -> Option<Finding> {
 }
 
 /// Errors for the hosts whose clocks would reject the certificates that this plan issues.
-pub fn unsignable(cluster: &Cluster, plan: &Plan, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
+pub fn certificate_clock_errors(cluster: &Cluster, plan: &Plan, ahead: &BTreeMap<HostName, i64>) -> Vec<Finding> {
     let sets_clock = |step: &&Step| step.component == components::TIME && step.stage == Stage::Run;
     let set: BTreeSet<_> = plan.steps.iter().filter(sets_clock).map(|step| &step.host).collect();
     let signed: BTreeSet<_> = plan.steps.iter().filter(|step| step.signs()).map(|step| &step.host).collect();

@@ -4,7 +4,7 @@
 
 use components::{At, external_facts};
 use model::{Cluster, DatabaseMode, DatabaseTls, Host, PlatformKind, Schema};
-use wire::{ExternalFacts, ExternalTrouble, Grant, Note, SchemaFacts};
+use wire::{ExternalError, ExternalFacts, Grant, Note, SchemaFacts};
 
 use super::{Check, Severity};
 use components::external_version::{Family, Server, Support, verdict};
@@ -42,16 +42,16 @@ fn about(cluster: &Cluster, code: &str) -> Note {
     Note::new(code).with("database", address).with("user", user)
 }
 
-fn connection_note(cluster: &Cluster, trouble: &ExternalTrouble) -> Note {
+fn connection_note(cluster: &Cluster, trouble: &ExternalError) -> Note {
     let (code, error) = match trouble {
-        ExternalTrouble::Unreachable(error) => ("preflight-external-unreachable", error),
-        ExternalTrouble::Denied(error) => (super::EXTERNAL_DENIED, error),
-        ExternalTrouble::NotFromHere(error) => ("preflight-external-not-from-here", error),
-        ExternalTrouble::Refused(error) => ("preflight-external-refuses", error),
-        ExternalTrouble::TlsHandshake(_)
-        | ExternalTrouble::Certificate { .. }
-        | ExternalTrouble::TlsNotOffered
-        | ExternalTrouble::AuthPlugin(_) => {
+        ExternalError::Unreachable(error) => ("preflight-external-unreachable", error),
+        ExternalError::Denied(error) => (super::EXTERNAL_DENIED, error),
+        ExternalError::NotFromHere(error) => ("preflight-external-not-from-here", error),
+        ExternalError::Refused(error) => ("preflight-external-refuses", error),
+        ExternalError::TlsHandshake(_)
+        | ExternalError::Certificate { .. }
+        | ExternalError::TlsNotOffered
+        | ExternalError::AuthPlugin(_) => {
             let (address, user) = address_and_user(cluster);
             return trouble.note(&address, user);
         }

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Cluster, HostName};
 use wire::engines::{Image, ImageSet, file_name};
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 use wire::{Facts, Note};
 
 use super::versions::numbers;
@@ -25,7 +25,7 @@ pub fn select_images(
     if let Some(architecture) = used.iter().copied().find(|architecture| all.get(*architecture).is_none()) {
         let hosts = facts.iter().filter(|(_, facts)| facts.architecture == architecture);
         let hosts: Vec<_> = hosts.map(|(host, _)| host.to_string()).collect();
-        let note = Note::new("engines-no-architecture").with("hosts", some_of(&hosts));
+        let note = Note::new("engines-no-architecture").with("hosts", abbreviated_list(&hosts));
         return Err(note.with("architecture", architecture).with("file", file_name(architecture)));
     }
     // An unused image would block the next upgrade. An unreachable host may be of any architecture.

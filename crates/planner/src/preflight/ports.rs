@@ -119,7 +119,8 @@ fn firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     // Blocked traffic between hosts prevents groups from forming. If only clients are blocked, they still form.
     let is_managed = check.cluster.firewall == model::Firewall::Managed;
     let step_would_fail = is_managed && refusal.refused.iter().any(|opening| !opening.optional);
-    let severity = if refusal.parts_hosts() || step_would_fail { Severity::Error } else { Severity::Warning };
+    let severity =
+        if refusal.blocks_cluster_traffic() || step_would_fail { Severity::Error } else { Severity::Warning };
     let finding = match refusal.plugin_traffic() {
         _ if is_managed => note("preflight-firewall-unmanaged"),
         Some(traffic) => note("preflight-firewall-plugin").with("traffic", traffic),

@@ -12,13 +12,13 @@ use super::{Finding, Severity};
 
 /// An engine image that will be copied to the hosts.
 #[derive(Clone, Copy)]
-pub struct Room<'a> {
+pub struct ImageSpace<'a> {
     pub digest: &'a str,
     pub bytes: u64,
     pub architecture: Architecture,
 }
 
-impl Room<'_> {
+impl ImageSpace<'_> {
     /// What every host must answer for [`Self::findings`].
     pub fn queries(self) -> impl Iterator<Item = FactQuery> {
         disks().map(Into::into).chain([self.image_exists().into()])
@@ -53,7 +53,7 @@ mod tests {
 
     #[test]
     fn free_space_is_checked_on_the_disk_of_the_image() {
-        let room = Room { digest: "0123", bytes: 60 << 20, architecture: Architecture::X86_64 };
+        let room = ImageSpace { digest: "0123", bytes: 60 << 20, architecture: Architecture::X86_64 };
         let disk = |path: &str, mib: u64| {
             (FactQuery::Disk(path.into()).key(), Fact::Disk(Some(Disk { free: mib << 20, ..Disk::default() })))
         };

@@ -64,7 +64,7 @@ pub fn lacking(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &Im
 }
 
 /// The refusals of a run with these images, as far as they can be found without a plan.
-pub fn unsupplied(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &ImageSet) -> Vec<Finding> {
+pub fn image_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, images: &ImageSet) -> Vec<Finding> {
     let of_host = |host: &Host| {
         let at = At { cluster, host, facts: facts.get(&host.name).filter(|facts| lacks_package_manager(facts))? };
         let image = images.nearest(at.facts.architecture);

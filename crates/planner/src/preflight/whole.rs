@@ -62,7 +62,7 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     }
     // Recovering from one host declares the others permanently lost, so new machines may have any names.
     if !strangers.is_empty() && recover_with.is_none() {
-        let successors = applied.iter().flat_map(leave::not_ended);
+        let successors = applied.iter().flat_map(leave::unfinished_replacements);
         let begun: Vec<_> =
             successors.filter(|note| note.args.get("successor").is_some_and(|new| strangers.remove(new))).collect();
         let hosts: Vec<_> = strangers.into_iter().collect();

@@ -122,7 +122,7 @@ pub fn line(step: &planner::Step) -> String {
         line += if change.drift { " (drift)" } else { "" };
     }
     for resource in &step.resources {
-        if resource.is_act() {
+        if resource.is_action() {
             line += &format!(" [{}]", resource.key());
         }
     }

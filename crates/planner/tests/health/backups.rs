@@ -28,7 +28,7 @@ fn a_failed_backup_is_reported_but_not_waited_for() {
 fn an_interrupted_restore_is_a_remark() {
     let mut probed = Probed::well(Preset::ThreeNode);
     for report in probed.reports.values_mut().flatten().filter(|r| r.component == "galera") {
-        report.readings.insert(wire::backup::RESTORE_CUT_OFF.to_owned(), "shop".to_owned());
+        report.readings.insert(wire::backup::RESTORE_INTERRUPTED.to_owned(), "shop".to_owned());
     }
     let health = probed.health();
     assert_eq!(health.state, State::Healthy);

@@ -53,7 +53,7 @@ fn listed_with_active(probed: &Probed, in_maintenance: &str, active: &str) -> Ve
     };
     let facts = probed.reports.keys().map(|host| (host.clone(), facts(host))).collect();
     let status = |_: &Facts, unit: &str| {
-        let since_ms = Some(if wire::singleton::of_keeper(unit).is_some() { 1 } else { 2 });
+        let since_ms = Some(if wire::singleton::service_of_lease_controller(unit).is_some() { 1 } else { 2 });
         Some(UnitStatus { state: UnitState::Running, since_ms, restarts: Some(3) })
     };
     instances(probed.seen(), &facts, &status)

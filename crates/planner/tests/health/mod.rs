@@ -20,7 +20,7 @@ use std::collections::BTreeMap;
 
 use crate::common::{cluster, well};
 use model::{Cluster, HostName, Preset};
-use planner::guard::{beside_maintenance, doubts, guard, hosts_to_probe};
+use planner::guard::{check_maintenance_reliance, doubts, guard, hosts_to_probe};
 use planner::health::{ClusterReports, Health, State, health};
 use wire::{Note, ProbeReport};
 

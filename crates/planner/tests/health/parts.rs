@@ -23,7 +23,8 @@ fn a_service_that_is_down_does_not_disable_the_guard_for_the_others() {
         "stop-loses affected=service/t capabilities=control down=none"
     );
     assert_eq!([stop(&broken, "node1"), stop(&broken, "node3")], [Ok(()), Ok(())]);
-    let refusal = beside_maintenance(&broken.cluster, &["node1".into()], "service", &"node2".into()).unwrap_err();
+    let refusal =
+        check_maintenance_reliance(&broken.cluster, &["node1".into()], "service", &"node2".into()).unwrap_err();
     assert_eq!(refusal.args["affected"], "service/web");
 
     let broken = broken.failing("service/web", "node1");
@@ -31,7 +32,7 @@ fn a_service_that_is_down_does_not_disable_the_guard_for_the_others() {
     assert_eq!(broken.guard("service/t", "node2"), "go on");
     let mut after = broken.cluster.clone();
     after.services[2].place = model::ServicePlace::Hosts { hosts: vec!["node1".into()], needs: 1 };
-    assert_eq!(planner::guard::shrinks(broken.seen(), &after).unwrap_err().args["affected"], "service/web");
+    assert_eq!(planner::guard::check_shrink(broken.seen(), &after).unwrap_err().args["affected"], "service/web");
 }
 
 #[test]
@@ -97,7 +98,7 @@ fn a_refusal_lists_everything_that_depends_on_the_lost_quorum() {
         let refusals = [
             planner::guard::without(broken.seen(), std::slice::from_ref(&host)),
             guard(broken.seen(), "etcd", &host),
-            beside_maintenance(&broken.cluster, &["node3".into()], "etcd", &host),
+            check_maintenance_reliance(&broken.cluster, &["node3".into()], "etcd", &host),
         ];
         for refusal in refusals {
             assert_eq!(refusal.unwrap_err().args["affected"], expected);

@@ -36,7 +36,7 @@ fn health_with(faults: &str) -> Health {
             _ => probed.without(fault.strip_prefix('-').unwrap()),
         };
     }
-    probed.health().owing(owed)
+    probed.health().with_pending_changes(owed)
 }
 
 fn worse(before: &str, now: &str) -> Vec<String> {

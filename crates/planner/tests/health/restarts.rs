@@ -139,7 +139,8 @@ fn a_server_does_not_restart_during_a_restore() {
 fn no_restart_relies_on_a_host_in_maintenance() {
     let cluster = cluster(Preset::ThreeNode);
     let judge = |component, host: &str| {
-        beside_maintenance(&cluster, &["node3".into()], component, &host.into()).map_err(|note| note.to_string())
+        check_maintenance_reliance(&cluster, &["node3".into()], component, &host.into())
+            .map_err(|note| note.to_string())
     };
     let refused = "guard-maintenance capability=coordination component=etcd host=node1 resting=node3";
     assert_eq!(judge("etcd", "node1").unwrap_err(), refused);

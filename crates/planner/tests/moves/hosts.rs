@@ -119,7 +119,7 @@ impl Site {
             }
             _ => {}
         }
-        if !resource.is_act() {
+        if !resource.is_action() {
             let package = matches!(resource, Resource::Package { .. }).then(|| self.offered.to_string());
             let made = &mut self.world.machines.get_mut(host).unwrap().made;
             made.insert(resource.key(), package.unwrap_or_else(|| content(resource)));

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use model::{Cluster, HostName, Preset};
 use planner::preflight::{Finding, Severity, external_refusals, preflight, queries};
 use wire::facts::Listening;
-use wire::{ExternalFacts, ExternalTrouble, Fact, FactQuery, Facts, Grant, Interface, Note, SchemaFacts};
+use wire::{ExternalError, ExternalFacts, Fact, FactQuery, Facts, Grant, Interface, Note, SchemaFacts};
 
 fn cluster() -> Cluster {
     model::parse(model::preset(Preset::ThreeNode)).unwrap()

@@ -2,7 +2,7 @@
 
 use super::*;
 
-type Answered = Result<Box<ExternalFacts>, ExternalTrouble>;
+type Answered = Result<Box<ExternalFacts>, ExternalError>;
 
 /// The findings, and the refusals for a deployed cluster, after `wrong` has changed what these hosts observe.
 fn outside(hosts: &[&str], wrong: impl Fn(&mut Answered)) -> (Vec<String>, Vec<String>) {
@@ -131,11 +131,11 @@ fn an_external_database_is_judged_from_each_host() {
         far(31_000),
         ["Error node2 preflight-external-far database=mysql.example.com:3306 limit=20 took=31.0 user=rainbond"]
     );
-    let troubles: [(ExternalTrouble, &str, usize); 4] = [
-        (ExternalTrouble::Unreachable("no".into()), "preflight-external-unreachable", 0),
-        (ExternalTrouble::Denied("no".into()), "preflight-external-denied", 1),
-        (ExternalTrouble::NotFromHere("no".into()), "preflight-external-not-from-here", 0),
-        (ExternalTrouble::Refused("no".into()), "preflight-external-refuses", 0),
+    let troubles: [(ExternalError, &str, usize); 4] = [
+        (ExternalError::Unreachable("no".into()), "preflight-external-unreachable", 0),
+        (ExternalError::Denied("no".into()), "preflight-external-denied", 1),
+        (ExternalError::NotFromHere("no".into()), "preflight-external-not-from-here", 0),
+        (ExternalError::Refused("no".into()), "preflight-external-refuses", 0),
     ];
     for (trouble, code, refused) in troubles {
         let (found, stands) = outside(&["node3"], |seen| *seen = Err(trouble.clone()));

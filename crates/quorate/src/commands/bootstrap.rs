@@ -8,7 +8,7 @@ use messages::Texts;
 use ops::Failure;
 use ops::registry::{self, PushOptions};
 use wire::Note;
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 
 use crate::args::FileArgs;
 use crate::terminal::{self, View, block_on};
@@ -97,7 +97,7 @@ async fn status(args: &FileArgs, verify: bool, json: bool, texts: &Texts) -> Res
     let mut found = Vec::new();
     for host in cluster.pair().into_iter().filter(|host| verify && fleet.links.contains_key(&host.name)) {
         let names = runner::registry::verify(&fleet, host).await?;
-        let note = Note::new("bootstrap-damaged").with("count", names.len()).with("names", some_of(&names));
+        let note = Note::new("bootstrap-damaged").with("count", names.len()).with("names", abbreviated_list(&names));
         found.extend((!names.is_empty()).then(|| (vec![host.name.clone()], note)));
     }
     let mut seen = runner::registry::survey(&cluster, &fleet).await?;

@@ -118,18 +118,18 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
             println!("{}", program.map_err(|e| Failure::failed(e.to_string()))?.sha256());
             Ok(ExitCode::SUCCESS)
         }
-        HostCommand::UndoFault { id } => Ok(host::faults::undo_here(&id)),
+        HostCommand::UndoFault { id } => Ok(host::faults::run_undo_command(&id)),
         HostCommand::Agent { config } => {
             log();
             agent::run(&config).map_err(|e| Failure::failed(e.to_string()))?;
             Ok(ExitCode::SUCCESS)
         }
-        HostCommand::Backup { work: BackupWork::Take } => Ok(host_backup::take_here()),
+        HostCommand::Backup { work: BackupWork::Take } => Ok(host_backup::run_backup_timer()),
         HostCommand::Backup { work: BackupWork::Files } => {
-            Ok(host_backup::files_here(host_storage::glusterfs::peers::ensure_current))
+            Ok(host_backup::run_files_timer(host_storage::glusterfs::peers::ensure_current))
         }
-        HostCommand::Backup { work: BackupWork::Snapshots } => Ok(host_backup::snapshots_here()),
-        HostCommand::Backup { work: BackupWork::Ship } => Ok(host_backup::ship_here()),
+        HostCommand::Backup { work: BackupWork::Snapshots } => Ok(host_backup::run_snapshot_timer()),
+        HostCommand::Backup { work: BackupWork::Ship } => Ok(host_backup::run_archive_timer()),
         HostCommand::ImportWorker => {
             log();
             host_import::run_worker().map_err(|e| Failure::failed(e.to_string()))?;

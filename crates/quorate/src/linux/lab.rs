@@ -12,7 +12,7 @@ use clap::{Args, Subcommand};
 use lab::{
     Architecture, Cut, Error, Filesystem, Hosts, IpNet, Ipv4Net, Lab, NetworkSpec, Options, Profile, Release, Site,
 };
-use model::{Cluster, EndpointKind, SshAuth, USUAL_KEY};
+use model::{Cluster, DEFAULT_SSH_KEY, EndpointKind, SshAuth};
 
 use super::{lab_inject, lab_networks};
 use crate::render;
@@ -281,7 +281,7 @@ fn public_keys(cluster: &Cluster) -> Vec<String> {
     for host in &cluster.hosts {
         let path = match &host.ssh.auth {
             SshAuth::KeyFile(path) => path.clone(),
-            SshAuth::UsualKeys => USUAL_KEY.into(),
+            SshAuth::UsualKeys => DEFAULT_SSH_KEY.into(),
             SshAuth::Password(_) => continue,
         };
         let home = std::env::var_os("HOME").map(PathBuf::from).unwrap_or_default();

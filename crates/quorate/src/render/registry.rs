@@ -3,7 +3,7 @@
 use bundle::Difference;
 use messages::{Texts, clock};
 use runner::registry::{Member, Survey};
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 
 use super::backup::size;
 use super::{BAD, GOOD, WARN, table};
@@ -34,7 +34,7 @@ pub fn survey(seen: &Survey, texts: &Texts) {
     println!("{style}{sign}{style:#} {}", texts.get("bootstrap-served", &counts));
     for (hosts, note) in &seen.faults {
         let hosts: Vec<_> = hosts.iter().map(ToString::to_string).collect();
-        println!("{WARN}!{WARN:#} {}: {}", some_of(&hosts), texts.note(note));
+        println!("{WARN}!{WARN:#} {}: {}", abbreviated_list(&hosts), texts.note(note));
     }
     seen.remarks.iter().for_each(|note| println!("{}", texts.note(note)));
 }

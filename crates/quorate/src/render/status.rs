@@ -224,7 +224,7 @@ pub fn hosts(health: &Health, texts: &Texts) {
     let maintained = maintenance(health);
     for h in &health.hosts {
         let roles: Vec<_> = h.roles.iter().map(|r| r.word()).collect();
-        let state = match maintained.clone().find(|n| h.merely_rests() && n.args.get("host") == Some(&h.host.0)) {
+        let state = match maintained.clone().find(|n| h.only_yields_roles() && n.args.get("host") == Some(&h.host.0)) {
             Some(note) if note.code == code::HOST_DRAINED => texts.plain("state-drained"),
             Some(_) => texts.plain("state-maintenance"),
             None if h.reached => word(h.state, texts),

@@ -3,7 +3,7 @@
 use components::MOUNT;
 use messages::Texts;
 use wire::ProbeKind;
-use wire::disk::TIGHT_PERCENT;
+use wire::disk::LOW_SPACE_PERCENT;
 
 use super::layout::{Layout, height_of_bars, height_of_tiles};
 use super::overview::component_name;
@@ -30,7 +30,7 @@ pub(super) fn disks(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Text
     if disks.is_empty() {
         return;
     }
-    let steps = [(1.0, Tone::Warning), (TIGHT_PERCENT as f64, Tone::Good)];
+    let steps = [(1.0, Tone::Warning), (LOW_SPACE_PERCENT as f64, Tone::Good)];
     let mut now =
         Panel::bars("dashboard-disk-free", texts).with("thresholds", thresholds(Tone::Bad, &steps)).with("decimals", 0);
     let mut history = Panel::graph("dashboard-disk-history", "bytes", None, texts);

@@ -153,7 +153,7 @@ fn conditions(queries: &Queries<'_>, rule: &Rule, scope: &Cluster, foundation: &
         found.no_failover.push("quorate_storage_unhealed_files > 0 or quorate_storage_stale_bricks > 0".to_owned());
     }
     let leaves = rule.leaves();
-    for service in scope.services.iter().filter(|service| service.runs_once()) {
+    for service in scope.services.iter().filter(|service| service.is_singleton()) {
         let leaf = components::service_leaf(&service.name);
         if leaves.iter().any(|(component, _)| *component == leaf) {
             found.outage.push(format!("max(quorate_service_active{{component=\"{leaf}\"}}) == 0"));

@@ -5,7 +5,7 @@ use wire::registry::{Content, Generation};
 
 /// The operator's request: push a bundle, or roll back.
 #[derive(Clone, Copy, Debug)]
-pub enum Wish<'b, B> {
+pub enum PushRequest<'b, B> {
     /// `older` allows a bundle that was created before the served one.
     Bundle {
         bundle: &'b B,
@@ -20,7 +20,7 @@ pub(super) fn next(
     served: Option<&Generation>,
     newest: u64,
     misses_uploads: bool,
-    wish: Wish<'_, Content>,
+    wish: PushRequest<'_, Content>,
     now_ms: i64,
 ) -> Result<Generation, Note> {
     let missed = served.map_or(0, |served| served.number) < newest;
@@ -29,23 +29,25 @@ pub(super) fn next(
         Ok(Generation { number, pushed_ms: now_ms, content: content.clone(), previous: previous.cloned() })
     };
     match (wish, served) {
-        (Wish::Bundle { bundle, .. }, None) => new(bundle, None),
+        (PushRequest::Bundle { bundle, .. }, None) => new(bundle, None),
         // The same generation again: completes an interrupted push, or repairs later damage.
-        (Wish::Bundle { bundle, .. }, Some(served)) if *bundle == served.content && !missed => Ok(served.clone()),
+        (PushRequest::Bundle { bundle, .. }, Some(served)) if *bundle == served.content && !missed => {
+            Ok(served.clone())
+        }
         // This would silently revert a newer generation that none of these hosts has.
-        (Wish::Bundle { bundle, older: false }, Some(served))
+        (PushRequest::Bundle { bundle, older: false }, Some(served))
             if missed && bundle.created_s <= served.content.created_s =>
         {
             Err(Note::new("bootstrap-not-newest").with("newest", newest))
         }
-        (Wish::Bundle { bundle, older: false }, Some(served)) if bundle.created_s < served.content.created_s => {
+        (PushRequest::Bundle { bundle, older: false }, Some(served)) if bundle.created_s < served.content.created_s => {
             Err(Note::new("bootstrap-older").with("bundle", &bundle.bundle).with("served", &served.content.bundle))
         }
-        (Wish::Bundle { bundle, .. }, Some(served)) => new(bundle, Some(&served.content)),
+        (PushRequest::Bundle { bundle, .. }, Some(served)) => new(bundle, Some(&served.content)),
         // The content on these hosts already is the rollback target.
-        (Wish::Back, Some(served)) if missed || misses_uploads => new(&served.content, served.previous.as_ref()),
-        (Wish::Back, Some(Generation { content, previous: Some(previous), .. })) => new(previous, Some(content)),
-        (Wish::Back, _) => Err(Note::new("bootstrap-no-way-back")),
+        (PushRequest::Back, Some(served)) if missed || misses_uploads => new(&served.content, served.previous.as_ref()),
+        (PushRequest::Back, Some(Generation { content, previous: Some(previous), .. })) => new(previous, Some(content)),
+        (PushRequest::Back, _) => Err(Note::new("bootstrap-no-way-back")),
     }
 }
 
@@ -70,27 +72,27 @@ mod tests {
             Err(note) => note.code,
         };
         let [one, two, three] = [1, 2, 3].map(content);
-        let push = |bundle| Wish::Bundle { bundle, older: false };
+        let push = |bundle| PushRequest::Bundle { bundle, older: false };
         assert_eq!(said(None, 0, push(&one)), "1 b1 ");
         assert_eq!(said(None, 7, push(&one)), "8 b1 ", "both disks are new");
         assert_eq!(said(Some(&served), 4, push(&three)), "5 b3 b2");
         assert_eq!(said(Some(&served), 3, push(&two)), "4 b2 b1", "the same again");
         assert_eq!(said(Some(&served), 4, push(&one)), "bootstrap-older");
-        assert_eq!(said(Some(&served), 4, Wish::Bundle { bundle: &one, older: true }), "5 b1 b2");
-        assert_eq!(said(Some(&served), 4, Wish::Back), "5 b1 b2");
+        assert_eq!(said(Some(&served), 4, PushRequest::Bundle { bundle: &one, older: true }), "5 b1 b2");
+        assert_eq!(said(Some(&served), 4, PushRequest::Back), "5 b1 b2");
         assert_eq!(said(Some(&served), 5, push(&two)), "bootstrap-not-newest");
         assert_eq!(said(Some(&served), 5, push(&three)), "6 b3 b2");
-        assert_eq!(said(Some(&served), 5, Wish::Back), "6 b2 b1", "the host with the fifth is lost");
-        assert_eq!(said(None, 0, Wish::Back), "bootstrap-no-way-back");
+        assert_eq!(said(Some(&served), 5, PushRequest::Back), "6 b2 b1", "the host with the fifth is lost");
+        assert_eq!(said(None, 0, PushRequest::Back), "bootstrap-no-way-back");
     }
 
     #[test]
     fn a_rollback_accepts_lost_uploads_and_keeps_the_bundle() {
         for previous in [None, Some(content(1))] {
             let served = Generation { number: 4, pushed_ms: 0, content: content(2), previous };
-            let accepted = next(Some(&served), 4, true, Wish::Back, 9).unwrap();
+            let accepted = next(Some(&served), 4, true, PushRequest::Back, 9).unwrap();
             assert_eq!(accepted, Generation { number: 5, pushed_ms: 9, ..served.clone() });
-            let again = Wish::Bundle { bundle: &served.content, older: false };
+            let again = PushRequest::Bundle { bundle: &served.content, older: false };
             assert_eq!(next(Some(&served), 4, true, again, 9).unwrap(), served, "a repeated push accepts nothing");
         }
     }

@@ -10,7 +10,7 @@ mod transient;
 
 pub use architectures::check_architectures;
 pub(crate) use architectures::served_gaps;
-pub use decide::Wish;
+pub use decide::PushRequest;
 pub use hosts::{member, pair, uploads};
 pub use push::{Prepared, Step, carry_out, prepare};
 pub use survey::{Member, Survey, survey};

@@ -6,10 +6,10 @@ use bundle::{Bundle, Difference};
 use futures_util::future::try_join_all;
 use futures_util::{StreamExt, TryStreamExt, stream};
 use model::{Cluster, EndpointKind, HostName};
-use wire::registry::{Catalogue, Content, Digest, Generation, some_of};
+use wire::registry::{Catalogue, Content, Digest, Generation, abbreviated_list};
 use wire::{Note, code};
 
-use super::decide::{self, Wish};
+use super::decide::{self, PushRequest};
 use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absent, ask, member, pair, uploads};
 use super::survey::{Member, Survey, survey, survey_until};
 use super::switch;
@@ -53,7 +53,7 @@ pub enum Step<'a> {
 pub async fn prepare<'b>(
     cluster: &Cluster,
     fleet: &Fleet,
-    wish: Wish<'b, Bundle>,
+    wish: PushRequest<'b, Bundle>,
     only: Option<&str>,
 ) -> Result<Prepared<'b>, Error> {
     let hosts = only.map_or_else(|| pair(cluster), |name| member(cluster, name).map(|host| vec![host]))?;
@@ -88,10 +88,12 @@ pub async fn prepare<'b>(
         }
     }
     let misses_uploads = without_uploads.len() == links.len();
-    let next = |wish: Wish<'_, Content>| decide::next(served.as_ref(), newest, misses_uploads, wish, now_ms());
+    let next = |wish: PushRequest<'_, Content>| decide::next(served.as_ref(), newest, misses_uploads, wish, now_ms());
     let (bundle, generation) = match wish {
-        Wish::Bundle { bundle, older } => (Some(bundle), next(Wish::Bundle { bundle: &bundle.content().0, older })?),
-        Wish::Back => (None, next(Wish::Back)?),
+        PushRequest::Bundle { bundle, older } => {
+            (Some(bundle), next(PushRequest::Bundle { bundle: &bundle.content().0, older })?)
+        }
+        PushRequest::Back => (None, next(PushRequest::Back)?),
     };
     let is_new = served.as_ref() != Some(&generation);
     without_uploads.retain(|_| is_new);
@@ -169,7 +171,7 @@ pub async fn carry_out(
     if !nowhere.is_empty()
         && cluster.pair().iter().filter(|host| fleet.links.contains_key(&host.name)).count() == links.len()
     {
-        return Err(Note::new("bootstrap-left-out").with("names", some_of(&nowhere)).into());
+        return Err(Note::new("bootstrap-left-out").with("names", abbreviated_list(&nowhere)).into());
     }
     // A loop, because the compiler cannot prove that the future is `Send` if a closure returns these.
     let mut transfers = Vec::new();

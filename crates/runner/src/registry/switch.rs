@@ -3,7 +3,7 @@
 use futures_util::future::join_all;
 use model::{Cluster, EndpointKind, Host};
 use tokio_util::sync::CancellationToken;
-use wire::registry::some_of;
+use wire::registry::abbreviated_list;
 use wire::{Note, code};
 
 use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absent, ask, pair};
@@ -55,7 +55,7 @@ async fn move_endpoint(cluster: &Cluster, fleet: &mut Fleet, to: &Host, before: 
     let damaged = verify(fleet, to).await?;
     if !damaged.is_empty() {
         return Err(refused(
-            &Note::new("bootstrap-damaged").with("count", damaged.len()).with("names", some_of(&damaged)),
+            &Note::new("bootstrap-damaged").with("count", damaged.len()).with("names", abbreviated_list(&damaged)),
         )
         .into());
     }

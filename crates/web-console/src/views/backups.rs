@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::sync::Arc;
 
-use backup::{BackupName, unstamp};
+use backup::{BackupName, parse_timestamp};
 use history::read::{Entry, Filter};
 use messages::Texts;
 use ops::backup::Listing;
@@ -35,7 +35,7 @@ pub(super) async fn read(
         recoverable_until_ms: None,
         warnings: vec![],
     };
-    if observation.cluster.backups_to().is_none() {
+    if observation.cluster.backup_destination().is_none() {
         return view;
     }
     view.configured = true;
@@ -131,7 +131,7 @@ fn add_reported(view: &mut BackupsView, history: &[Entry], observation: &Observa
     // The probes' other times may be those at which the first backup was requested.
     let reading = |name: &str| {
         let reports = observation.reports.values().flatten().filter(|report| report.component == COMPONENTS[0]);
-        reports.filter_map(|report| unstamp(report.readings.get(name)?)).max()
+        reports.filter_map(|report| parse_timestamp(report.readings.get(name)?)).max()
     };
     let Some(latest_s) = reading("latest") else { return };
     view.recoverable_until_ms = reading("binlogs").filter(|s| *s >= latest_s).map(|s| s.saturating_mul(1000));

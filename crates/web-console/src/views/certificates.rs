@@ -48,5 +48,5 @@ fn alert_threshold_s(alerts: &[ReadingAlert], component: &str) -> Option<i64> {
 /// The probe of an expired certificate reports only the date.
 fn expiry_day_ms(report: &ProbeReport) -> Option<i64> {
     let day = report.readings.get("until")?.replace('-', "");
-    backup::unstamp(&format!("{day}T000000Z"))?.checked_mul(1000)
+    backup::parse_timestamp(&format!("{day}T000000Z"))?.checked_mul(1000)
 }

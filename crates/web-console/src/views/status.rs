@@ -119,7 +119,7 @@ impl Mapping<'_> {
         let own = of.notes.iter().filter(|(host, _)| host == name).map(|(_, note)| note);
         let absence = host.filter(|host| !host.reached).and_then(|host| host.notes.first());
         let notes: Vec<&Note> = absence.into_iter().chain(own).collect();
-        let is_running = (!notes.is_empty() && host.is_some_and(|host| host.merely_rests()))
+        let is_running = (!notes.is_empty() && host.is_some_and(|host| host.only_yields_roles()))
             || notes.iter().any(|note| CATCHING_UP.contains(&note.code.as_str()));
         let state = match (has_failed, notes.is_empty()) {
             (true, _) if !is_running => Condition::Down,

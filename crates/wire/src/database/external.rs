@@ -77,7 +77,7 @@ pub struct SchemaFacts {
 /// Why no session could be opened. The texts come from the operating system or the server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum ExternalTrouble {
+pub enum ExternalError {
     /// The server did not answer, or not in time.
     Unreachable(String),
     /// The account or its password is wrong.
@@ -96,7 +96,7 @@ pub enum ExternalTrouble {
     Refused(String),
 }
 
-impl ExternalTrouble {
+impl ExternalError {
     /// The cause and its remedy.
     pub fn note(&self, database: &str, user: &str) -> Note {
         let note = match self {

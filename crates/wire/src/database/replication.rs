@@ -13,7 +13,7 @@ pub const AGENT_SOCKET: &str = "/run/quorate/agent.sock";
 /// The unit's environment file, with the role in which the agent starts the server. The unit cannot start without it.
 pub const ROLE_FILE: &str = "/run/quorate/mariadb-role.env";
 /// Instructs the agent on exactly one host to bootstrap the database, after all hosts were confirmed to be empty.
-pub const FOUND_FLAG: &str = "/run/quorate/database-found";
+pub const BOOTSTRAP_FLAG: &str = "/run/quorate/database-found";
 /// The agents' database account. It is valid only on their own hosts, and authenticates by certificate.
 pub const AGENT_ACCOUNT: &str = "quorate_agent";
 /// In the data directory: the identity of the data, written by the agent.
@@ -44,20 +44,20 @@ pub const ROLLED_BACK: &str = "replication-rolled-back";
 /// The note of a replica that has skipped a transaction.
 pub const SKIPPED: &str = "replication-skipped";
 
-/// The reasons for refusing [`Ask::Rest`].
-pub const NEEDED: [&str; 3] = [LEADS, AWAITS_RELIEF, MAY_TAKE_OVER];
+/// The reasons for refusing [`AgentRequest::Rest`].
+pub const STOP_REFUSALS: [&str; 3] = [LEADS, AWAITS_RELIEF, MAY_TAKE_OVER];
 pub const LEADS: &str = "database-leads";
 pub const AWAITS_RELIEF: &str = "replication-awaits-relief";
 pub const MAY_TAKE_OVER: &str = "replication-may-take-over";
 
 /// How long to wait for another replica to become synchronous. A lagging one never does; the primary then continues as
 /// if it had no other replica.
-pub const RELIEF: Duration = Duration::from_secs(20);
+pub const SYNC_HANDOVER_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A request to the agent.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Ask {
+pub enum AgentRequest {
     /// Report the database's status as seen from this host.
     Status {},
     /// Switch over to `to`, or else to the synchronous replica. The reply is sent on acceptance, not on completion.
@@ -80,7 +80,7 @@ pub enum Ask {
 /// The agent's reply.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Told {
+pub enum AgentReply {
     Status(Box<Status>),
     Accepted,
     Refused(Note),
@@ -123,13 +123,13 @@ pub struct Status {
     /// The primary serves without etcd, because all other members confirm it.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub failsafe: bool,
-    /// The agent understands [`Ask::Pause`].
+    /// The agent understands [`AgentRequest::Pause`].
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub pausable: bool,
     /// Failover is paused, and this primary's client access and virtual IP do not expire.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub pinned: bool,
-    /// A comparison requested by [`Ask::Verify`] has not finished yet.
+    /// A comparison requested by [`AgentRequest::Verify`] has not finished yet.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub verifying: bool,
     /// The latest comparison with the primary since the agent started.

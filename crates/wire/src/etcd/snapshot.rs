@@ -10,12 +10,12 @@ use crate::note::Note;
 /// The etcd cluster that a snapshot belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Of {
+pub enum EtcdInstance {
     Cluster,
     Kubernetes,
 }
 
-impl Of {
+impl EtcdInstance {
     pub const ALL: [Self; 2] = [Self::Cluster, Self::Kubernetes];
 }
 
@@ -23,9 +23,9 @@ impl Of {
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum SnapshotRequest {
     /// Take a snapshot of the running etcd through this host's member, and stage it on this host.
-    Take(Of),
+    Take(EtcdInstance),
     /// Decrypt a snapshot from the backup target, and stage it on this host.
-    Open { of: Of, name: String, identity: Secret },
+    Open { of: EtcdInstance, name: String, identity: Secret },
     /// Decrypt the CAs that are stored next to a Kubernetes snapshot at the backup target.
     OpenAuthorities { name: String, identity: Secret },
     /// Read the staged snapshot from this offset.

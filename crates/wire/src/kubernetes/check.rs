@@ -10,7 +10,7 @@ pub const KUBELET_VERSION: &str = "kubeletVersion";
 /// The readings of [`Check::Quota`], in bytes, and the usage in percent at which it warns.
 pub const ETCD_SIZE: &str = "etcdSize";
 pub const ETCD_QUOTA: &str = "etcdQuota";
-pub const ETCD_TIGHT: u64 = 80;
+pub const ETCD_QUOTA_WARNING_PERCENT: u64 = 80;
 
 /// Readings of [`Check::PodNetwork`], each a list of nodes separated by spaces: the peers that answered, those that did not,
 /// and, if a DNS query failed, the nodes of the DNS servers.

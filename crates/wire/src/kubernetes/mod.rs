@@ -11,8 +11,8 @@ mod suspension;
 mod work;
 
 pub use check::{
-    Check, DNS_UNANSWERED, ETCD_QUOTA, ETCD_SIZE, ETCD_TIGHT, EVICTION_WITHHELD, KUBELET_VERSION, NO_PROBE_POD,
-    PEERS_REACHED, PEERS_UNREACHED, UNFENCED_CLAIMS,
+    Check, DNS_UNANSWERED, ETCD_QUOTA, ETCD_QUOTA_WARNING_PERCENT, ETCD_SIZE, EVICTION_WITHHELD, KUBELET_VERSION,
+    NO_PROBE_POD, PEERS_REACHED, PEERS_UNREACHED, UNFENCED_CLAIMS,
 };
 pub use facts::{ApiFacts, NodeFacts};
 pub use names::{
@@ -22,11 +22,12 @@ pub use names::{
 };
 pub use nodes::{AccessGrant, AccessRequest, ManifestBatch, ManifestUpdate, NodeLabels, ObservedLabels, Taint};
 pub use pki::{
-    AUTHORITIES, CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, FORMER, FRONT_PROXY_CA, PKI, SERVER_SIGNER, SIGNING,
+    AUTHORITIES, CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, FORMER_CAS, FRONT_PROXY_CA, PKI, SERVER_SIGNER, SIGNING,
     WITH_SNAPSHOTS, pki_file, secret,
 };
 pub use release::{
-    CURRENT, FOLDER, PACKAGES, PAUSE, PROGRAMS, RELEASES, Release, images, lists_images, minor, nested, program,
+    CURRENT, FOLDER, PACKAGES, PAUSE, PROGRAMS, RELEASES, Release, images, list_images_arguments, minor, nested,
+    program,
 };
 pub use settings::{Addons, FailoverTiming, Master, Node, Proxy, Roles};
 pub use suspension::{SUSPENSION, Suspension};

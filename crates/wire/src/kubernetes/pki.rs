@@ -8,7 +8,7 @@ pub const AUTHORITIES: [&str; 4] = [CA, CLIENT_CA, FRONT_PROXY_CA, ETCD_CA];
 /// The API servers' CA. The token signing key is rotated with it, because pods depend on both.
 pub const CA: &str = "ca";
 /// In [`PKI`]: the certificates of the API servers' former CAs, including one that is being retired.
-pub const FORMER: &str = "ca.former";
+pub const FORMER_CAS: &str = "ca.former";
 /// The CA of the API servers' and kubelets' clients. Until its first rotation, it is a copy of [`CA`].
 pub const CLIENT_CA: &str = "client-ca";
 pub const FRONT_PROXY_CA: &str = "front-proxy-ca";

@@ -36,7 +36,7 @@ pub fn program(version: &str, architecture: &str, name: &str) -> String {
 }
 
 /// The arguments that make kubeadm list a release's images.
-pub fn lists_images<'a>(version: &'a str, repository: &'a str) -> [&'a str; 7] {
+pub fn list_images_arguments<'a>(version: &'a str, repository: &'a str) -> [&'a str; 7] {
     ["config", "images", "list", "--kubernetes-version", version, "--image-repository", repository]
 }
 

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use super::{Addons, ETCD_SECRET, Master, NodeLabels, Release, Roles, Suspension, Taint};
 use crate::encryption::WriteKey;
-use crate::resource::Issued;
+use crate::resource::IssuedCertificate;
 
 /// An operation on a node. Each one first checks how far an earlier attempt got.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -26,10 +26,10 @@ pub enum Work {
         rolling: bool,
         /// Filled in like `issued`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        serving: Option<Issued>,
+        serving: Option<IssuedCertificate>,
         /// Filled in on the way to a host; never part of a plan.
         #[serde(default, skip_serializing_if = "Option::is_none")]
-        issued: Option<Issued>,
+        issued: Option<IssuedCertificate>,
     },
     /// Registers a new node at the endpoint, `HOST:PORT`, before its kubelet starts.
     Register {

@@ -19,7 +19,7 @@ use crate::note::Note;
 pub const DIRECTORY: &str = "/var/lib/quorate-bootstrap";
 /// The bootstrap daemon's runtime state, which does not survive a reboot.
 pub const RUNTIME: &str = "/run/quorate-bootstrap";
-/// In [`RUNTIME`]: the [`KeeperStatus`].
+/// In [`RUNTIME`]: the [`DaemonStatus`].
 pub const STATUS: &str = "standing.json";
 /// In [`RUNTIME`]: without it nginx serves nothing of the generation.
 pub const SERVES: &str = "serves";
@@ -46,7 +46,7 @@ pub const WITNESS_RECORD: &str = "/var/lib/quorate/witness/revision.json";
 /// The reading that names the host which answered.
 pub const ANSWERED_BY: &str = "answeredBy";
 /// The reading with the pair's address if the host's resolvers have no reverse record for it.
-pub const NAMELESS: &str = "nameless";
+pub const NO_REVERSE_DNS: &str = "nameless";
 /// The reading with the number of the generation that is served.
 pub const SERVED: &str = "generation";
 /// The reading with the number of images and files that are not served because they are damaged.
@@ -110,7 +110,7 @@ pub struct Choice {
 /// The status that a bootstrap daemon reports for its host.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct KeeperStatus {
+pub struct DaemonStatus {
     pub host: String,
     /// The newest generation that it knows of.
     pub newest: u64,
@@ -215,7 +215,7 @@ pub enum Check {
 /// A request from the CLI.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Ask {
+pub enum BootstrapRequest {
     /// Report what the host stores. Any host answers.
     Look,
     Catalogue(Digest),
@@ -246,7 +246,7 @@ pub enum Ask {
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum Told {
+pub enum BootstrapReply {
     Holding {
         generation: Option<Box<Generation>>,
         newest: u64,
@@ -271,7 +271,7 @@ pub enum Told {
 }
 
 /// The first few names, for a message.
-pub fn some_of(names: &[String]) -> String {
+pub fn abbreviated_list(names: &[String]) -> String {
     const FEW: usize = 5;
     let more = (names.len() > FEW).then_some("…");
     names.iter().take(FEW).map(String::as_str).chain(more).collect::<Vec<_>>().join(", ")

@@ -59,7 +59,7 @@ impl Uploads {
 
     /// The list without old tombstones. Both hosts have applied each deletion, so none is needed for long.
     #[must_use]
-    pub fn worth_keeping(&self) -> Self {
+    pub fn without_old_tombstones(&self) -> Self {
         const MONTH_MS: i64 = 30 * 86_400_000;
         let since = self.0.values().map(|upload| upload.at_ms).max().unwrap_or(0).saturating_sub(MONTH_MS);
         let kept = self.0.iter().filter(|(_, upload)| upload.is.is_some() || upload.at_ms > since);
@@ -130,7 +130,8 @@ mod tests {
         let deleted = first.without("a:x", 0);
         assert_eq!(merged(&[&first, &deleted]), merged(&[&deleted, &first, &first]));
         assert_eq!(names(&merged(&[&deleted, &first])), ["a@1"]);
-        let kept = |later| merged(&[&first, &deleted, &none.with("b", None, &image(2, &[]), later)]).worth_keeping();
+        let kept =
+            |later| merged(&[&first, &deleted, &none.with("b", None, &image(2, &[]), later)]).without_old_tombstones();
         assert_eq!([1 << 30, 1 << 32].map(|later| kept(later).0.len()), [3, 2]);
     }
 

@@ -16,7 +16,7 @@ use crate::singleton::ReplicaSet;
 pub const PACKAGE: &str = "glusterfs-client";
 pub const CLIENT_PROGRAM: &str = "/usr/sbin/glusterfs";
 /// The command prefix that runs a GlusterFS program in the engine image.
-pub const INSIDE: [&str; 3] = [crate::PROGRAM, "storage", "inside"];
+pub const IMAGE_COMMAND_PREFIX: [&str; 3] = [crate::PROGRAM, "storage", "inside"];
 
 pub const VOLUME: &str = "shared";
 /// GlusterFS serves no directory without this ID, so a brick whose disk is missing does not start. [`PLACE`] records

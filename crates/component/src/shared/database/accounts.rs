@@ -36,7 +36,7 @@ pub fn installer(cluster: &Cluster) -> Option<Resource> {
         user: INSTALLER.to_owned(),
         host: "%".to_owned(),
         auth: SqlAuth::Password { name: INSTALLER.to_owned(), value: None },
-        grants: vec![grant("CREATE USER, RELOAD, GRANT OPTION", "*.*"), grant(Grant::HANDS_ON, "%.*")],
+        grants: vec![grant("CREATE USER, RELOAD, GRANT OPTION", "*.*"), grant(Grant::ALL_WITH_GRANT_OPTION, "%.*")],
         within: None,
     })
 }

@@ -8,7 +8,7 @@ pub mod version;
 
 use model::{Cluster, DatabaseTls, Host, Role};
 use wire::query::{self, Query};
-use wire::{ExternalFacts, ExternalTrouble, Note, Probe, ProbeKind, Resource};
+use wire::{ExternalError, ExternalFacts, Note, Probe, ProbeKind, Resource};
 
 use super::mode;
 use crate::component::*;
@@ -25,7 +25,7 @@ const PASSWORD_FILE: &str = "/etc/quorate/external-database.password";
 pub const CA_FILE: &str = "/etc/quorate/external-database-ca.crt";
 
 /// The state of the server as one host sees it, or why the host cannot use it.
-pub type Answer = Result<Box<ExternalFacts>, ExternalTrouble>;
+pub type Answer = Result<Box<ExternalFacts>, ExternalError>;
 
 /// What preflight must see of an external database, from each host that needs it.
 pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {

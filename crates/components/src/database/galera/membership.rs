@@ -16,7 +16,7 @@ use crate::database::server::UNIT;
 
 /// Milliseconds after which a member that waits for its peers, all of them reachable, is stuck: their recorded views
 /// differ and only a new leader helps. A power cut of all members heals by itself within a few seconds.
-const STUCK_MS: u64 = failover::galera::LASTING.as_millis() as u64;
+const STUCK_MS: u64 = failover::galera::STUCK_TIMEOUT.as_millis() as u64;
 
 /// Seconds: all members finding each other. It takes one or two; a member lost on the way keeps the others waiting, and the
 /// run's next pass tries again.

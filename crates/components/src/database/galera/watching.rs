@@ -37,7 +37,9 @@ fn strangers(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let all = report.readings.get("incoming").into_iter().flat_map(|all| all.split(','));
     let addresses = all.filter_map(|one| Some(one.parse::<SocketAddr>().ok()?.ip()));
     let strange = addresses.filter(|address| members.iter().all(|member| member.address != *address));
-    strange.map(|address| ((*host).clone(), Note::new(wire::STRANGER).with("address", address))).collect()
+    strange
+        .map(|address| ((*host).clone(), Note::new(wire::FOREIGN_MEMBER_AT_ADDRESS).with("address", address)))
+        .collect()
 }
 
 /// What a member says of itself; the engine has other probes beside it, such as of its disk.

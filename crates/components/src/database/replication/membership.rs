@@ -4,7 +4,7 @@
 //! cannot know: that every database host was looked at, and none has a database that a new one would take the place of.
 
 use model::HostName;
-use wire::database::replication::{FOUND_FLAG, MemberState};
+use wire::database::replication::{BOOTSTRAP_FLAG, MemberState};
 use wire::facts::ReplicaFacts;
 use wire::{Note, Resource, query};
 
@@ -93,7 +93,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
             refusal.clone()
         } else if initial_member.as_ref() == Some(*host) {
             Start::With {
-                flags: vec![Resource::Flag { path: FOUND_FLAG.into(), content: String::new() }],
+                flags: vec![Resource::Flag { path: BOOTSTRAP_FLAG.into(), content: String::new() }],
                 after: vec![],
             }
         } else {
@@ -109,7 +109,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     } else if let Some((host, _)) = view.recover_with.filter(|_| unrecorded).and_then(|named| furthest(named, &reached))
     {
         // The databases' own logs decide, whichever of them the operator has named.
-        let found = Resource::Flag { path: FOUND_FLAG.into(), content: String::new() };
+        let found = Resource::Flag { path: BOOTSTRAP_FLAG.into(), content: String::new() };
         membership.starts = reached.iter().map(|(host, _)| ((*host).clone(), Start::Plain)).collect();
         membership.then.insert(host.clone(), vec![found]);
         membership.remarks.push(Note::new("plan-database-recovers").with("host", host));

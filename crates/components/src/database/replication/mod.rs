@@ -176,7 +176,7 @@ impl Membership for Replication {
     }
 
     fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
-        matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::database::replication::FOUND_FLAG))
+        matches!(flag, Resource::Flag { path, .. } if path == Path::new(wire::database::replication::BOOTSTRAP_FLAG))
     }
 
     /// A host's report holds its lineage, without which it would copy all data again. Only the record's primary may resume.

@@ -6,15 +6,15 @@ use std::collections::BTreeMap;
 
 use model::Cluster;
 use pki::kubernetes::{
-    Holder, issue, issue_member, issue_serving, new_authority, new_signing_key, public_half, with_key,
+    Holder, find_ca_by_key, issue, issue_member, issue_serving, new_authority, new_signing_key, public_half,
 };
 use pki::{Error, Intermediate};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::kubernetes::{
-    AUTHORITIES, CA, CLIENT_CA, ETCD_CA, FORMER, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, pki_file, secret,
+    AUTHORITIES, CA, CLIENT_CA, ETCD_CA, FORMER_CAS, FRONT_PROXY_CA, SIGNING, WITH_SNAPSHOTS, Work, pki_file, secret,
 };
-use wire::resource::{Certificate, Issued};
+use wire::resource::{Certificate, IssuedCertificate};
 use wire::state::ClusterSecrets;
 use wire::{Note, Resource};
 
@@ -41,7 +41,7 @@ impl Authorities {
         let mut all: BTreeMap<_, _> = WITH_SNAPSHOTS.into_iter().map(one).collect::<Option<_>>()?;
         for stem in [CA, CLIENT_CA, FRONT_PROXY_CA] {
             let [certificate, key] = ["crt", "key"].map(|kind| format!("{stem}.{kind}"));
-            let issues = with_key(all.get(&certificate)?.expose(), all.get(&key)?)?;
+            let issues = find_ca_by_key(all.get(&certificate)?.expose(), all.get(&key)?)?;
             all.insert(certificate, Secret::new(issues.certificate));
         }
         let public = public_half(all.get(SIGNING[0])?)?;
@@ -70,7 +70,7 @@ fn marks(certificates: &str) -> impl Iterator<Item = &str> {
 
 /// The [marks](Authorities::mark) that this Kubernetes has had.
 pub fn former_marks(secrets: &ClusterSecrets) -> Vec<String> {
-    secrets.passwords.get(&secret(FORMER)).iter().flat_map(|all| marks(all.expose())).map(str::to_owned).collect()
+    secrets.passwords.get(&secret(FORMER_CAS)).iter().flat_map(|all| marks(all.expose())).map(str::to_owned).collect()
 }
 
 /// Makes those that are missing; those of a snapshot, if `given`, take the place of the cluster's. They stay when the file has
@@ -98,7 +98,7 @@ fn make(cluster: &Cluster, secrets: &mut ClusterSecrets, now: OffsetDateTime) ->
         keep(secrets, CLIENT_CA, clients);
         secrets
             .passwords
-            .entry(secret(FORMER))
+            .entry(secret(FORMER_CAS))
             .or_insert_with(|| Secret::new("# Authorities that count no more.\n".to_owned()));
     }
     Ok(())
@@ -135,7 +135,11 @@ pub fn authority(secrets: &ClusterSecrets, stem: &str) -> Option<Intermediate> {
 }
 
 /// A certificate that the API servers take, and their authority.
-pub fn client(secrets: &ClusterSecrets, holder: Holder<'_>, now: OffsetDateTime) -> Result<(Issued, String), Note> {
+pub fn client(
+    secrets: &ClusterSecrets,
+    holder: Holder<'_>,
+    now: OffsetDateTime,
+) -> Result<(IssuedCertificate, String), Note> {
     let [ca, clients] = [CA, CLIENT_CA].map(|stem| authority(secrets, stem));
     let (ca, clients) = ca.zip(clients).ok_or_else(|| Note::new("kubernetes-none"))?;
     Ok((issue(&clients, holder, None, now).map_err(not_issued)?, ca.certificate))

@@ -1,11 +1,11 @@
 //! Kubernetes' authorities are replaced in the three steps of the cluster's, as far as a host that has left knew them.
 
 use model::{Cluster, HostName};
-use pki::kubernetes::{new_signing_key, public_half, with_key};
+use pki::kubernetes::{find_ca_by_key, new_signing_key, public_half};
 use pki::{Error, Intermediate};
 use secret::Secret;
 use time::OffsetDateTime;
-use wire::kubernetes::{AUTHORITIES, CA, CLIENT_CA, FORMER, SIGNING, secret};
+use wire::kubernetes::{AUTHORITIES, CA, CLIENT_CA, FORMER_CAS, SIGNING, secret};
 use wire::state::ClusterSecrets;
 
 use super::{another, authority, keep};
@@ -87,14 +87,14 @@ pub(crate) fn advance(
                 let next = another(cluster, stem, now)?;
                 secrets.passwords.insert(next_key(stem), next.key);
                 if stem == CA {
-                    append(secrets, FORMER, &first);
+                    append(secrets, FORMER_CAS, &first);
                 }
                 (first + &next.certificate, key)
             }
             Phase::Settled => continue,
             Phase::Announced => {
                 // Those of a snapshot may have come since.
-                let next = secrets.passwords.remove(&next_key(stem)).and_then(|key| with_key(&accepted, &key));
+                let next = secrets.passwords.remove(&next_key(stem)).and_then(|key| find_ca_by_key(&accepted, &key));
                 let Some(next) = next else { continue };
                 (next.certificate + &first, next.key)
             }

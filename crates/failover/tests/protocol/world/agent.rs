@@ -73,7 +73,7 @@ impl World {
         let (read, look) = (!agent.reading, !agent.looking);
         agent.reading = true;
         agent.looking = true;
-        let again = agent.node.look_again().min(agent.node.read_again());
+        let again = agent.node.probe_interval().min(agent.node.etcd_read_interval());
         if read {
             self.enqueue(Step::Request { host, life, sent, request: Request::Read, answered: true });
         }

@@ -8,7 +8,7 @@ use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, 
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::{ServerConfig, ServerConnection};
 use secret::Secret;
-use wire::{ExternalServer, ExternalTrouble};
+use wire::{ExternalError, ExternalServer};
 
 use super::*;
 use crate::mariadb::external::{Limits, connect_within};
@@ -86,7 +86,7 @@ fn session(
     config: Option<ServerConfig>,
     (ca, checks_name): (&str, bool),
     statement: &str,
-) -> (Result<(), ExternalTrouble>, Vec<Vec<u8>>) {
+) -> (Result<(), ExternalError>, Vec<Vec<u8>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let server = ExternalServer {
         host: "127.0.0.1".to_owned(),
@@ -130,7 +130,7 @@ fn a_rejected_server_receives_only_the_request_for_tls() {
         (server_config(&ca, "127.0.0.1", 2001), ca.pem(), false, "validity"),
     ] {
         let (result, packets) = session(Some(config), (&trusted, checks_name), "DO 1");
-        let Err(ExternalTrouble::Certificate { cause, .. }) = result else { panic!("{expected}: {result:?}") };
+        let Err(ExternalError::Certificate { cause, .. }) = result else { panic!("{expected}: {result:?}") };
         assert_eq!(cause, expected);
         assert_eq!(packets.iter().map(Vec::len).collect::<Vec<_>>(), [TLS_REQUEST_LENGTH]);
     }
@@ -143,14 +143,14 @@ fn a_ca_certificate_on_the_server_is_described() {
     let config = config_with(params.self_signed(&key).unwrap().der().clone(), &key);
     let (result, _) = session(Some(config), (&new_ca("ours").pem(), false), "DO 1");
     assert!(
-        matches!(&result, Err(ExternalTrouble::Certificate { error, .. }) if error == "it is a CA certificate"),
+        matches!(&result, Err(ExternalError::Certificate { error, .. }) if error == "it is a CA certificate"),
         "{result:?}"
     );
 }
 
 #[test]
 fn a_server_without_tls_receives_nothing() {
-    assert_eq!(session(None, (&new_ca("ours").pem(), false), "DO 1"), (Err(ExternalTrouble::TlsNotOffered), vec![]));
+    assert_eq!(session(None, (&new_ca("ours").pem(), false), "DO 1"), (Err(ExternalError::TlsNotOffered), vec![]));
 }
 
 #[test]

@@ -17,7 +17,7 @@ use rustls::StreamOwned;
 
 use super::frames::{End, Head, IO_TIMEOUT, pump, write_frame, write_message};
 use super::{NEW, OLD, logs};
-use crate::mariadb::{Session, Trouble, data_size};
+use crate::mariadb::{Session, SessionError, data_size};
 use crate::replication::Site;
 
 /// The interval between checks for commits that block the backup.
@@ -50,7 +50,7 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
     let through = || -> Result<Result<(), Error>, io::Error> {
         stream.set_read_timeout(Some(IO_TIMEOUT))?;
         stream.set_write_timeout(Some(IO_TIMEOUT))?;
-        let connection = match trust.giver() {
+        let connection = match trust.server_connection() {
             Ok(connection) => connection,
             Err(error) => return Ok(Err(error)),
         };
@@ -147,7 +147,7 @@ fn supervise_backup(running: &Mutex<Option<u32>>, other_end: &TcpStream) {
 /// which waits for the backup. The commits are completed, and their clients are disconnected without a result. After
 /// five seconds, the replica in the record has been given up or this host has been fenced, so no other host may become
 /// the primary without these commits.
-fn release_blocking_commits() -> Result<(), Trouble> {
+fn release_blocking_commits() -> Result<(), SessionError> {
     let mut session = Session::open(IO_TIMEOUT)?;
     let waiting = "SELECT ID FROM information_schema.PROCESSLIST \
         WHERE STATE LIKE 'Waiting for semi-sync ACK%' AND TIME_MS > 5000 AND EXISTS \
@@ -158,7 +158,7 @@ fn release_blocking_commits() -> Result<(), Trouble> {
             "a commit waiting for a semi-sync acknowledgement is blocking the data copy; killing its connection"
         );
         match session.change(&format!("KILL HARD CONNECTION {id}")) {
-            Ok(_) | Err(Trouble::Refused(_)) => {}
+            Ok(_) | Err(SessionError::Refused(_)) => {}
             Err(trouble) => return Err(trouble),
         }
     }

@@ -7,7 +7,7 @@ use host_database::mariadb::external::{Limits, connect_within};
 use mysql::Conn;
 use mysql::prelude::Queryable;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
-use wire::{ExternalServer, ExternalTrouble, Verification};
+use wire::{ExternalError, ExternalServer, Verification};
 
 use crate::support::eventually;
 use crate::support::sql_server::{Engine, MYSQL_8_4, SqlServer};
@@ -27,15 +27,15 @@ fn create_account(server: &SqlServer) -> ExternalServer {
     server.as_source("app", PASSWORD)
 }
 
-fn connect(login: &ExternalServer, ca: &str, checks_name: bool) -> Result<Conn, ExternalTrouble> {
+fn connect(login: &ExternalServer, ca: &str, checks_name: bool) -> Result<Conn, ExternalError> {
     let verify = Some(Verification { ca: ca.to_owned(), checks_name });
     connect_within(&ExternalServer { tls: Some(true), verify, ..login.clone() }, LIMITS).map(|(session, _)| session)
 }
 
 #[track_caller]
-fn assert_rejected(result: Result<Conn, ExternalTrouble>, expected: &str) {
+fn assert_rejected(result: Result<Conn, ExternalError>, expected: &str) {
     let trouble = result.err();
-    assert!(matches!(&trouble, Some(ExternalTrouble::Certificate { cause, .. }) if cause == expected), "{trouble:?}");
+    assert!(matches!(&trouble, Some(ExternalError::Certificate { cause, .. }) if cause == expected), "{trouble:?}");
 }
 
 /// A value of more than one packet passes in both directions, and the server sees the end of the session.
@@ -57,7 +57,7 @@ fn the_generated_certificate_of_mysql_has_a_ca_but_no_name() {
     assert_rejected(connect(&login, &new_ca().pem(), false), "untrusted");
     assert_rejected(connect(&login, &ca, true), "name");
     let denied = connect(&server.as_source("app", "wrong"), &ca, false).err();
-    assert!(matches!(denied, Some(ExternalTrouble::Denied(_))), "{denied:?}");
+    assert!(matches!(denied, Some(ExternalError::Denied(_))), "{denied:?}");
     // `caching_sha2_password` asks for the password at the first login, and uses its cache at the second.
     for _ in 0..2 {
         assert_session_works(&server, connect(&login, &ca, false).unwrap());
@@ -68,7 +68,7 @@ fn the_generated_certificate_of_mysql_has_a_ca_but_no_name() {
 fn the_identity_of_mariadb_is_verified() {
     let mut server = SqlServer::on_loopback(Engine::MariaDb, &[]);
     let (login, ca, key) = (create_account(&server), new_ca(), KeyPair::generate().unwrap());
-    assert_eq!(connect(&login, &ca.pem(), false).err(), Some(ExternalTrouble::TlsNotOffered));
+    assert_eq!(connect(&login, &ca.pem(), false).err(), Some(ExternalError::TlsNotOffered));
 
     let certificate = CertificateParams::new(["localhost".to_owned()]).unwrap().signed_by(&key, &ca).unwrap();
     let file = server.data().join("server.pem");
