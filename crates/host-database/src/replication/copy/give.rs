@@ -30,7 +30,11 @@ struct DonorGuard;
 
 impl DonorGuard {
     fn take() -> Option<Self> {
-        (!IS_DONATING.swap(true, Ordering::AcqRel)).then_some(Self)
+        // Not `then_some`: it would drop a guard on a refusal too, and so release the clone in progress.
+        if IS_DONATING.swap(true, Ordering::AcqRel) {
+            return None;
+        }
+        Some(Self)
     }
 }
 
@@ -181,4 +185,18 @@ pub(super) fn size(directory: &Path) -> u64 {
         }
     };
     entries.flatten().map(one).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refused_request_does_not_admit_the_next_one() {
+        let first = DonorGuard::take().unwrap();
+        assert!(DonorGuard::take().is_none());
+        assert!(DonorGuard::take().is_none());
+        drop(first);
+        assert!(DonorGuard::take().is_some());
+    }
 }
