@@ -168,7 +168,7 @@ const POLICY: &str = "#!/bin/sh\n# quorate: nothing starts while its packages ar
 impl<'a> NoStartGuard<'a> {
     fn new(path: &'a Path) -> Result<Self, Error> {
         // A file left by a killed helper also counts as ours.
-        if fs::read_to_string(path).is_ok_and(|text| text != POLICY) {
+        if path.exists() && !fs::read(path).is_ok_and(|bytes| bytes == POLICY.as_bytes()) {
             return Ok(Self { ours: None });
         }
         store::replace(path, POLICY.as_bytes(), 0o755)?;
@@ -241,9 +241,11 @@ keepalived:
         std::mem::forget(NoStartGuard::new(&path).unwrap());
         drop(NoStartGuard::new(&path).unwrap());
         assert!(!path.exists(), "left by a helper that was killed");
-        fs::write(&path, "#!/bin/sh\nexit 0\n").unwrap();
-        drop(NoStartGuard::new(&path).unwrap());
-        assert_eq!(fs::read_to_string(&path).unwrap(), "#!/bin/sh\nexit 0\n");
+        for policy in [&b"#!/bin/sh\nexit 0\n"[..], b"#!/bin/sh\n# GBK: \xbd\xfb\xd6\xb9\nexit 101\n"] {
+            fs::write(&path, policy).unwrap();
+            drop(NoStartGuard::new(&path).unwrap());
+            assert_eq!(fs::read(&path).unwrap(), policy);
+        }
         fs::remove_dir_all(dir).unwrap();
     }
 }
