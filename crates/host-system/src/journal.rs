@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 use std::io::Write;
-use std::os::unix::fs::OpenOptionsExt;
+use std::os::unix::fs::{FileExt, OpenOptionsExt};
 
 use wire::{JournalEntry, Outcome};
 
@@ -28,13 +28,25 @@ pub fn append(store: &Store, run: &str, step: &str, outcome: Outcome) -> Result<
         let _ = fs::rename(&path, store.root().join(PREVIOUS));
     }
     let mut file = fs::OpenOptions::new()
+        .read(true)
         .create(true)
         .append(true)
         .mode(0o600)
         .open(&path)
         .map_err(Error::file("cannot open", &path))?;
+    if ends_mid_line(&file).map_err(Error::file("cannot read", &path))? {
+        line.insert(0, b'\n');
+    }
     file.write_all(&line).map_err(Error::file("cannot write", &path))?;
     file.sync_data().map_err(Error::file("cannot sync", &path))
+}
+
+/// Whether a crash truncated the last line, which would otherwise swallow the next entry.
+fn ends_mid_line(file: &fs::File) -> std::io::Result<bool> {
+    let Some(offset) = file.metadata()?.len().checked_sub(1) else { return Ok(false) };
+    let mut last = [0];
+    file.read_exact_at(&mut last, offset)?;
+    Ok(last != *b"\n")
 }
 
 /// Marks the steps that a crash interrupted as superseded, after a later run has completed their work.
@@ -94,6 +106,17 @@ mod tests {
         assert_eq!(open(), ["two"], "an older run's helper ended late");
         append(&store, "two", "etcd/node1/run", Outcome::Done).unwrap();
         assert!(open().is_empty());
+        fs::remove_dir_all(dir).unwrap();
+    }
+
+    #[test]
+    fn an_entry_after_a_truncated_line_is_kept() {
+        let dir = std::env::temp_dir().join(format!("quorate-journal-truncated-{}", std::process::id()));
+        fs::create_dir_all(&dir).unwrap();
+        fs::write(dir.join(NAME), r#"{"run":"one","st"#).unwrap();
+        let store = Store::new(&dir);
+        append(&store, "two", "etcd/node1/run", Outcome::Intent).unwrap();
+        assert_eq!(unfinished(&store).len(), 1);
         fs::remove_dir_all(dir).unwrap();
     }
 }
