@@ -205,6 +205,7 @@ pub(super) fn tidy(context: &Context, proven: bool) -> Result<Vec<String>, Error
             if whole.contains(&name.to_string().as_str()) {
                 context.target.remove(&object)?;
             } else {
+                context.target.abandon(&name.object("age"));
                 remove(context, &name)?;
             }
         }
