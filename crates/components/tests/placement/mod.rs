@@ -147,6 +147,17 @@ fn pods_on_an_unreachable_host_are_not_counted_and_the_read_quorum_is_still_prot
 }
 
 #[test]
+fn a_pod_without_a_controller_is_a_workload_only_if_it_restarts() {
+    for (policy, listed) in [("Always", 1), ("OnFailure", 0), ("Never", 0)] {
+        let mut pod = pod("rbd-system", ("ClusterRole", "owner"), 1);
+        pod["metadata"]["name"] = json!("helm-operation");
+        pod["metadata"]["ownerReferences"][0]["controller"] = Value::Null;
+        pod["spec"]["restartPolicy"] = json!(policy);
+        assert_eq!(lines(&assess(RAINBOND, &on_three_nodes([pod]), &[])).len(), listed, "{policy}");
+    }
+}
+
+#[test]
 fn only_writable_data_directories_tie_a_pod_to_its_node() {
     for (host_path, read_only, is_local) in [
         (json!({ "path": "/opt/rainbond/data/db" }), false, true),

@@ -184,6 +184,8 @@ fn workload_of(pod: &Value) -> Option<(&str, &str)> {
         }
         (Some((STATEFUL_SET, _)), _) | (Some(_), None) => owner,
         (_, Some(cluster)) => Some(("EtcdCluster", cluster)),
+        // A one-off task, such as Rancher's Helm operations, whose sidecar keeps the pod running afterwards.
+        (None, None) if ["Never", "OnFailure"].contains(&text(&pod["spec"]["restartPolicy"])) => None,
         (None, None) => Some((BARE_POD, text(&metadata["name"]))),
     }
 }
