@@ -26,6 +26,8 @@ pub(super) const PASSWORD: &str = "rancher/bootstrap-password";
 const MAX_REPLICAS: usize = 3;
 /// The first version whose webhook chart has a number of replicas.
 pub(super) const REPLICATED_WEBHOOK: (u32, u32) = (2, 15);
+/// The first minor version of Kubernetes that enables `matchLabelKeys` in pod affinity by default.
+const AFFINITY_PER_REVISION: u32 = 31;
 
 /// The name of the generated bootstrap password among the cluster's secrets.
 pub(super) fn secret(cluster: &Cluster) -> Option<&'static str> {
@@ -78,6 +80,7 @@ pub(super) fn files(site: Site<'_>) -> Result<[Secret; 2], Note> {
         cluster => cluster.name.as_str(), hostname => text(&hostname), password => text(password.expose()),
         replicas, air_gapped => is_air_gapped(cluster), registry => registry.map(text),
         webhook => platform.version >= Some(REPLICATED_WEBHOOK), fleet => platform.version >= Some((2, 13)),
+        per_revision => kubernetes.minor >= AFFINITY_PER_REVISION,
         image => registry.filter(|_| needs_image).map(|address| text(format!("{address}/rancher/rancher"))),
         proxy => kubernetes.proxy.as_ref().map(text), no_proxy => text(no_proxy(cluster, kubernetes, &hostname)),
         namespace => NAMESPACE, release => RELEASE, addresses => addresses.join(", "),

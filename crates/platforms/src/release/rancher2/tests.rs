@@ -87,6 +87,19 @@ fn the_webhook_is_replicated_where_its_chart_allows() {
     }
 }
 
+/// An API server without its own replica keeps calling that of a lost node, and logins through it fail meanwhile.
+#[test]
+fn webhook_replicas_never_share_a_node_unless_that_would_block_rolling_updates() {
+    for (minor, is_required) in [(30, false), (31, true)] {
+        let mut cluster = cluster("2.15.0", "{}");
+        cluster.kubernetes.as_mut().unwrap().minor = minor;
+        let rules = &preview(&cluster).unwrap().values["webhook"]["affinity"]["podAntiAffinity"];
+        let keys = &rules["requiredDuringSchedulingIgnoredDuringExecution"][0]["matchLabelKeys"];
+        assert_eq!(*keys == json!(["pod-template-hash"]), is_required);
+        assert_eq!(rules["preferredDuringSchedulingIgnoredDuringExecution"].is_null(), is_required);
+    }
+}
+
 #[test]
 fn images_follow_the_version_the_registry_and_the_operators_list() {
     for (version, values, count, expected) in [
