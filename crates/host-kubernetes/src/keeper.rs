@@ -12,6 +12,7 @@ use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::{KUBELET, Node};
 
+use super::api_connections::{self, ApiConnections};
 use super::fencing::attach::Attacher;
 use super::fencing::node::readmit_returned;
 use super::master::{Written, alone};
@@ -41,6 +42,10 @@ pub fn keep(run_delegated_probes: fn()) {
     thread::spawn(move || repeat(|node| attacher.reconcile(node), || true));
     thread::spawn(|| repeat(|_| readmit_returned().map_err(Error::Noted), || true));
     thread::spawn(|| repeat(super::heartbeat::renew, || true));
+    let mut connections = ApiConnections::default();
+    thread::spawn(move || {
+        repeat_every(api_connections::INTERVAL, |node| connections.reset_stale(&node.other_masters), || true);
+    });
     thread::spawn(run_delegated_probes);
     thread::spawn(|| repeat(|node| super::serving::approve_requests(node).map_err(Error::Noted), || true));
     thread::spawn(|| repeat(|_| super::kubeconfigs::enforce_revocations(), || true));
@@ -48,8 +53,12 @@ pub fn keep(run_delegated_probes: fn()) {
     repeat(certificates, || file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own));
 }
 
-/// What goes wrong is logged once.
-fn repeat(mut work: impl FnMut(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool) {
+fn repeat(work: impl FnMut(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool) {
+    repeat_every(ROUND, work, goes_on);
+}
+
+/// A repeated error is logged once.
+fn repeat_every(interval: Duration, mut work: impl FnMut(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool) {
     let mut said = None;
     while goes_on() {
         let trouble = settings().and_then(|node| work(&node)).err().map(|error| error.to_string());
@@ -57,7 +66,7 @@ fn repeat(mut work: impl FnMut(&Node) -> Result<(), Error>, goes_on: impl Fn() -
             tracing::warn!("{trouble}");
         }
         said = trouble;
-        thread::sleep(ROUND);
+        thread::sleep(interval);
     }
 }
 

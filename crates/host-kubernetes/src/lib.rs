@@ -2,6 +2,7 @@
 
 mod addons;
 mod api;
+mod api_connections;
 mod authorities;
 mod credentials;
 mod ctr;

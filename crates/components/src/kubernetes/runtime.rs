@@ -47,7 +47,7 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
     let other = |other: &&Host| other.name != host.name;
     let route =
         |other: &Host| Some((kubernetes.pod_subnet(other.address).filter(|_| bridge)?.to_string(), other.address));
-    let masters = cluster.masters().into_iter().filter(|_| roles(cluster, host).master).filter(other);
+    let masters = cluster.masters().into_iter().filter(other);
     let mut other_masters: Vec<_> = masters.map(|master| configuration::server(cluster, master)).collect();
     other_masters.sort();
     let kubelets = cluster.nodes().into_iter().filter(|_| roles(cluster, host).master);

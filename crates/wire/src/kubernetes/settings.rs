@@ -15,7 +15,7 @@ pub struct Node {
     pub pods: Option<String>,
     /// With the bridge network: each other node's pod range, with that node's address.
     pub routes: BTreeMap<String, IpAddr>,
-    /// On a control plane node: the other API servers.
+    /// The API servers on other nodes.
     pub other_masters: Vec<SocketAddr>,
     /// On a control plane node: the address of each node, for which its kubelet may request a serving certificate.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]

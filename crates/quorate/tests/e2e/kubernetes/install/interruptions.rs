@@ -40,7 +40,13 @@ pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
     let run = start_release(demo, "lost");
     assert_eq!(revisions(demo)[count..], ["pending-upgrade"]);
     demo.sh("node1", "systemctl is-active quorate-release");
+    // These idle connections to the `kubernetes` Service would never notice that their server is gone.
+    let connect = "for i in {1..30}; do exec {fd}<>/dev/tcp/10.96.0.1/443; done; systemd-notify --ready; sleep 300";
+    demo.sh(OBSERVER, &format!("systemd-run --service-type notify -p NotifyAccess=all bash -c '{connect}'"));
+    let list = format!("conntrack -L -p tcp --dst-nat --reply-src {}11 --state ESTABLISHED", demo.prefix());
+    assert!(demo.sh(OBSERVER, &list).contains("sport=6443"));
     demo.lab.kill("node1").unwrap();
+    eventually("the connections to node1 are reset", LIMIT, || !demo.sh(OBSERVER, &list).contains("sport=6443"));
     end_hook(demo, "lost");
     let interrupted = Ended::from(run.wait_with_output().unwrap());
     assert_ne!(interrupted.code, 0, "{interrupted:?}");
