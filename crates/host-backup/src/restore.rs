@@ -86,18 +86,13 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
         took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX),
         ..restored
     };
-    let users = wanted.map_or(&[][..], |(load, _)| &load.accounts);
-    let completed = asked.as_ref().map(|(asked, lead)| load::admit(context, asked, *lead)).transpose()?.flatten();
-    // Accounts are restored after the swap, so a load that was completed just now still needs the backup for them.
-    let completed = match completed {
-        Some(ended) if users.is_empty() => {
-            // The interrupted restore has left its scratch server's data.
-            Scratch::discard()?;
-            return Ok(took(ended));
-        }
-        completed => completed,
-    };
-    let asked = asked.filter(|_| completed.is_none());
+    if let Some((asked, lead)) = &asked
+        && let Some(ended) = load::admit(context, asked, *lead)?
+    {
+        // The interrupted restore has left its scratch server's data.
+        Scratch::discard()?;
+        return Ok(took(ended));
+    }
     if let Some((asked, _)) = &asked {
         contents::admit(context, &parsed, until, &asked.load, keys)?;
     }
@@ -162,11 +157,11 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
         let loaded = load::load(context, (&scratch, &mut session), (asked, *lead), restored);
         safety::settle(saved.as_mut(), &loaded);
         restored = loaded.map_err(|error| contents::explain(context, &parsed, &asked.load, keys, error))?;
+        accounts::restore(&mut session, &asked.load.accounts)?;
     }
-    accounts::restore(&mut session, users)?;
     progress::stage("remove");
     drop((session, scratch));
-    Ok(took(completed.unwrap_or(restored)))
+    Ok(took(restored))
 }
 
 /// Explains why the recovery target cannot be reached.
