@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use components::Replicas;
 use model::{Cluster, Host, HostName};
-use planner::confirmation::Confirmation;
+use planner::confirmation::{Confirmation, TIMEOUT_PATIENCE};
 use planner::guard;
 use planner::health::{ClusterReports, probes};
 use planner::leave::{Move, joined, moves};
@@ -163,7 +163,8 @@ pub(crate) async fn confirmed_verdict<E>(
 ) -> Result<(), E> {
     let (begun, mut confirmation) = (Instant::now(), Confirmation::default());
     loop {
-        let reports = reports(cluster, fleet).await;
+        // A host that misses the deadline counts as down and is not asked again, so it gets as long as a slow probe.
+        let reports = reports_within(cluster, fleet, TIMEOUT_PATIENCE).await;
         let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
         if let Some(verdict) = confirmation.decide(begun.elapsed(), seen, &judge) {
             return verdict;
@@ -173,7 +174,11 @@ pub(crate) async fn confirmed_verdict<E>(
 }
 
 pub(crate) async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<HostName, Vec<ProbeReport>> {
-    successes(fleet.ask_all(PROBE_TIMEOUT, |name| Some(call::probe(probes(cluster, cluster.host(name)?)))).await)
+    reports_within(cluster, fleet, PROBE_TIMEOUT).await
+}
+
+async fn reports_within(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> BTreeMap<HostName, Vec<ProbeReport>> {
+    successes(fleet.ask_all(limit, |name| Some(call::probe(probes(cluster, cluster.host(name)?)))).await)
 }
 
 /// Removes the hosts one at a time. Safe to repeat after an interruption.
