@@ -28,7 +28,9 @@ pub(crate) struct ApiConnections {
 impl ApiConnections {
     pub(crate) fn reset_stale(&mut self, servers: &[SocketAddr]) -> Result<(), Error> {
         let suspects = unanswered(servers, 1);
-        let (now, unreachable) = (Instant::now(), unanswered(&suspects, CONFIRMATIONS));
+        // If no server answers, this node's own link may be down for a moment, and no client could reconnect anyway.
+        let suspects = if suspects.len() < servers.len() { &suspects[..] } else { &[] };
+        let (now, unreachable) = (Instant::now(), unanswered(suspects, CONFIRMATIONS));
         self.due(&unreachable, now).into_iter().try_for_each(reset)
     }
 
@@ -49,7 +51,6 @@ impl ApiConnections {
 /// The servers that answer none of these attempts. A host that refuses them resets its old connections itself.
 fn unanswered(servers: &[SocketAddr], attempts: usize) -> Vec<SocketAddr> {
     let targets: Vec<_> = servers.iter().flat_map(|server| vec![*server; attempts]).collect();
-    // A local error says nothing about the servers.
     let results = handshakes(&targets, HANDSHAKE_TIMEOUT).unwrap_or_default();
     let is_lost = |results: &[Handshake]| results.iter().all(|result| *result == Handshake::Unanswered);
     servers.iter().zip(results.chunks(attempts)).filter(|(_, own)| is_lost(own)).map(|(server, _)| *server).collect()
