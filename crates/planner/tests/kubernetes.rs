@@ -632,15 +632,19 @@ fn no_node_loses_the_mount_under_its_volumes() {
     assert_eq!([refused("storageClass: a", "a"), refused("", "b")], [None, None]);
 }
 
-/// An engine image for these clusters, with Debian 12's versions.
 fn image(clusters: &[Cluster]) -> ImageSet {
+    single_image(clusters).into()
+}
+
+/// An engine image for these clusters, with Debian 12's versions.
+fn single_image(clusters: &[Cluster]) -> Image {
     let packaged = |name| Packaged {
         version: if name == "containerd" { "1.6.20~ds1" } else { "3.4.23" }.into(),
         ..Packaged::default()
     };
     let packages =
         components::installed::packages_for(clusters).into_iter().map(|it| (it.name.to_owned(), packaged(it.name)));
-    Image { packages: packages.collect(), ..Image::default() }.into()
+    Image { packages: packages.collect(), ..Image::default() }
 }
 
 #[test]
@@ -652,6 +656,23 @@ fn the_runtime_is_installed_unless_the_image_has_it() {
     };
     assert_eq!(installed(&image(&[])), kubernetes::PACKAGES.len());
     assert_eq!(installed(&image(std::slice::from_ref(&cluster))), 0);
+}
+
+#[test]
+fn conntrack_comes_from_the_image_and_an_older_image_needs_no_package_source() {
+    let cluster = cluster("1.29.4");
+    let sources = |image: Image| {
+        let wanted = per_host(&parts(&cluster, &bare(&cluster), None, Supply::Image(&image.into())));
+        let source = |resource: &Resource| match resource {
+            Resource::Package { name, image, .. } if name == "conntrack" => Some(image.is_some()),
+            _ => None,
+        };
+        wanted[&"node1".into()].iter().filter_map(source).collect::<Vec<_>>()
+    };
+    let mut image = single_image(std::slice::from_ref(&cluster));
+    assert_eq!(sources(image.clone()), [true]);
+    image.packages.remove("conntrack");
+    assert!(sources(image).is_empty());
 }
 
 #[test]

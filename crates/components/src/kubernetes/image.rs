@@ -17,7 +17,15 @@ pub(super) const CONTAINERD: Package = Package {
     fit: include_str!("image.sh"),
     ..for_nodes("containerd")
 };
-pub(super) const PACKAGES: [Package; 3] = [CONTAINERD, for_nodes("containernetworking-plugins"), for_nodes("iptables")];
+/// For the node daemon. The images of earlier releases lack it, and a node works without it.
+const CONNTRACK: Package = Package { programs: &["conntrack"], ..for_nodes("conntrack") };
+pub(super) const PACKAGES: [Package; 4] =
+    [CONTAINERD, for_nodes("containernetworking-plugins"), for_nodes("iptables"), CONNTRACK];
+
+/// The packages that a node takes from an image that has the runtime.
+pub(super) fn package_names(image: &Image) -> impl Iterator<Item = &'static str> {
+    PACKAGES.iter().map(|package| package.name).filter(|name| *name != CONNTRACK.name || image.has(name))
+}
 
 const fn for_nodes(name: &'static str) -> Package {
     Package { only_for: Some(|cluster| cluster.kubernetes.is_some()), ..Package::plain(name) }

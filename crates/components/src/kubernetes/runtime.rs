@@ -179,7 +179,7 @@ impl Component for Runtime {
         if !image::has_runtime(image) {
             return Some(self.desired(at));
         }
-        let names: Vec<_> = image::PACKAGES.iter().chain([&packages::NFTABLES]).map(|package| package.name).collect();
+        let names: Vec<_> = image::package_names(image).chain([packages::NFTABLES.name]).collect();
         Some(images::inside(resources(at, &names, &image::plugins()), image, &at.facts.links, packages))
     }
 
