@@ -1,4 +1,4 @@
-//! Which alerts fire, and which of them only repeat another one's cause. No I/O.
+//! Decides which alerts fire, and suppresses those that are symptoms of another alert. No I/O.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,12 +10,12 @@ use wire::{Note, code};
 use crate::Error;
 use crate::promql::{self, Expr, INSTANCE, Metrics};
 
-/// Seconds that an outage must last: longer than a failover, in which no member counts.
+/// Seconds that an outage must last: longer than a failover, during which no member counts as working.
 const OUTAGE_S: u64 = 15;
-/// Seconds that anything less must last: longer than a reboot.
+/// Seconds that a less severe alarm must last: longer than a reboot.
 const REBOOT_S: u64 = 60;
-/// The most hosts that one line names.
-const NAMED: usize = 20;
+/// The maximum number of hosts that one line lists.
+const MAX_LISTED_HOSTS: usize = 20;
 const IN_MAINTENANCE: &str = "QuorateHostInMaintenance";
 const PROBE_OK: &str = "quorate_probe_ok";
 
@@ -36,7 +36,7 @@ pub enum Severity {
     Outage,
 }
 
-/// Something that is wrong now.
+/// A firing alert.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Alarm {
     pub severity: Severity,
@@ -56,7 +56,7 @@ impl Alarm {
     }
 }
 
-/// By their names.
+/// Keyed by alarm name.
 pub type Alarms = BTreeMap<String, Alarm>;
 
 /// All alerts of a cluster.
@@ -153,7 +153,7 @@ impl Round<'_> {
 
     fn raise(&mut self, name: String, alarm: Alarm, deploying: bool) {
         if deploying {
-            // Under another name, so that the outage is news if it outlasts the change.
+            // Use another name, so that the outage is still reported if it outlasts the change.
             let note = Some(Note::new("event-deploying"));
             let alarm = Alarm { severity: Severity::Degraded, hold_s: Some(5 * REBOOT_S), note, listed: None };
             self.alarms.insert("QuorateDeploying".to_owned(), alarm);
@@ -170,7 +170,7 @@ impl Round<'_> {
     }
 
     fn count_members(&mut self, members: &[(Alert, Expr)]) {
-        // They come mildest first, so the gravest stays.
+        // The alerts are in ascending order of severity, so the most severe one overwrites the others.
         let mut gravest = BTreeMap::new();
         for (alert, expr) in members {
             let fires = !self.metrics.query(expr).is_empty();
@@ -228,7 +228,7 @@ impl Round<'_> {
 
     fn check_ports(&mut self) {
         let metrics = self.metrics;
-        // Another program at one of its ports is not the platform yet.
+        // The platform counts as installed once most of its ports work: an unrelated process may listen on one of them.
         let expected = |Published { endpoint, address, .. }: &Published<'_>| {
             let worked = |port: &&u16| {
                 let name = components::listener(endpoint, **port);
@@ -279,7 +279,7 @@ impl Round<'_> {
             if expected || id == "vip-unreached" || self.is_symptom(alert, component, host.map(String::as_str)) {
                 continue;
             }
-            // One alarm for each series: a second full disk is news, too.
+            // One alarm for each series, so that a second full disk is reported too.
             let part = (component != alert.component).then(|| component.to_owned());
             let name: Vec<_> = [Some(alert.name()), part, host.cloned()].into_iter().flatten().collect();
             let note = if host.is_some() { Note::new("event-reading-on") } else { Note::new("event-reading") };
@@ -315,8 +315,8 @@ pub fn lines(alarms: &Alarms) -> Vec<Note> {
     }
     let mut lines = Vec::new();
     for ((.., note), listed) in groups {
-        let values = listed.iter().take(NAMED).map(|(_, value)| value.as_str());
-        let values: Vec<_> = values.chain((listed.len() > NAMED).then_some("…")).collect();
+        let values = listed.iter().take(MAX_LISTED_HOSTS).map(|(_, value)| value.as_str());
+        let values: Vec<_> = values.chain((listed.len() > MAX_LISTED_HOSTS).then_some("…")).collect();
         lines.push(listed.first().map_or_else(|| note.clone(), |(name, _)| note.clone().with(name, values.join(", "))));
     }
     if lines.is_empty() && !alarms.is_empty() {

@@ -1,5 +1,5 @@
 use super::*;
-use crate::patience::Patience;
+use crate::patience::Debouncer;
 
 const STORAGE: &str = "  storage: { glusterfs: {} }\n";
 
@@ -12,7 +12,7 @@ fn probe(component: &str, ok: bool) -> String {
     format!("quorate_probe_ok{{component=\"{component}\",name=\"member\"}} {}\n", u8::from(ok))
 }
 
-/// One responding host for each text: healthy, except for what the text says.
+/// One responding host for each text, which overrides the metrics of a healthy host.
 fn scrape(cluster: &Cluster, hosts: &[&str]) -> Metrics {
     let mut healthy: String = alerts(cluster).iter().map(|alert| probe(&alert.component, true)).collect();
     healthy += &format!("quorate_canary_age_milliseconds 1\nquorate_galera_cluster_size {}\n", hosts.len());
@@ -25,8 +25,8 @@ fn evaluate(cluster: &Cluster, hosts: &[&str]) -> Alarms {
     Evaluator::new(cluster, BTreeSet::new()).unwrap().alarms(&scrape(cluster, hosts), false)
 }
 
-/// The alarms of three hosts of which so many answer; Galera and etcd work where they have their quorum.
-fn with(answer: usize, more: &str) -> Alarms {
+/// The alarms of three hosts, of which `answer` respond. Galera and etcd work if they have a quorum.
+fn with_responding(answer: usize, more: &str) -> Alarms {
     let text = probe("etcd", answer > 1) + &probe("galera", answer > 1) + more;
     evaluate(&cluster(""), &vec![text.as_str(); answer])
 }
@@ -35,37 +35,37 @@ fn worst(alarms: &Alarms) -> Option<Severity> {
     alarms.values().map(|alarm| alarm.severity).max()
 }
 
-/// The seconds at which there is news, given the alarms from each second on.
-fn news(course: &[(u64, &Alarms)]) -> Vec<u64> {
-    let (mut patience, mut told, none) = (Patience::default(), BTreeSet::new(), Alarms::new());
-    let is_news = |second: &u64| {
+/// The seconds at which a notification is due, given the alarms from each second on.
+fn notification_times(course: &[(u64, &Alarms)]) -> Vec<u64> {
+    let (mut patience, mut told, none) = (Debouncer::default(), BTreeSet::new(), Alarms::new());
+    let should_notify = |second: &u64| {
         let alarms = course.iter().rfind(|(from, _)| from <= second).map_or(&none, |(_, alarms)| *alarms);
-        let news = patience.is_news(alarms, &told, *second);
+        let news = patience.should_notify(alarms, &told, *second);
         if news {
             told = alarms.keys().cloned().collect();
         }
         news
     };
-    (0..1000).filter(is_news).collect()
+    (0..1000).filter(should_notify).collect()
 }
 
 #[test]
-fn one_failure_is_one_event_and_its_end_another() {
-    let [one, two, three] = &[1, 2, 3].map(|answer| with(answer, ""));
-    assert_eq!(news(&[(100, one)]), [115], "two of three at once (RA16-11)");
-    assert_eq!(news(&[(100, one), (500, two), (510, three)]), [115, 540]);
-    assert_eq!(news(&[(100, two), (600, one)]), [160, 615], "one, and later another");
-    assert_eq!(news(&[(100, two), (150, three), (300, one), (310, three)]), [0; 0], "a reboot, a failover");
-    assert_eq!(news(&[(100, one), (200, &with(1, "quorate_galera_ready 0")), (400, one)]), [115], "a late symptom");
+fn a_failure_and_its_recovery_each_notify_once() {
+    let [one, two, three] = &[1, 2, 3].map(|answer| with_responding(answer, ""));
+    assert_eq!(notification_times(&[(100, one)]), [115], "two of three at once (RA16-11)");
+    assert_eq!(notification_times(&[(100, one), (500, two), (510, three)]), [115, 540]);
+    assert_eq!(notification_times(&[(100, two), (600, one)]), [160, 615], "one, and later another");
+    assert_eq!(notification_times(&[(100, two), (150, three), (300, one), (310, three)]), [0; 0], "a reboot, a failover");
+    assert_eq!(notification_times(&[(100, one), (200, &with_responding(1, "quorate_galera_ready 0")), (400, one)]), [115], "a late symptom");
 }
 
 #[test]
 fn a_dead_host_is_one_finding() {
-    let codes = |answer| lines(&with(answer, "")).into_iter().map(|note| note.code).collect::<Vec<_>>();
+    let codes = |answer| lines(&with_responding(answer, "")).into_iter().map(|note| note.code).collect::<Vec<_>>();
     assert_eq!(codes(2), ["event-silent", "event-no-margin", "event-advice"]);
     assert_eq!(codes(1), ["event-silent", "alert-lost", "alert-lost", "event-no-margin", "event-advice"]);
     assert_eq!(codes(3), [""; 0]);
-    assert!(with(2, "").contains_key("QuorateGaleraNoMargin"));
+    assert!(with_responding(2, "").contains_key("QuorateGaleraNoMargin"));
 }
 
 #[test]
@@ -82,16 +82,16 @@ fn an_etcd_alarm_is_reported_with_the_outage_that_it_causes() {
         let alarms = evaluate(&cluster(""), &[text.as_str(); 3]);
         let cause = format!("event-reading component=etcd watch=etcd-{alarm}");
         assert!(lines(&alarms).iter().any(|line| line.to_string() == cause), "{alarms:?}");
-        assert_eq!(news(&[(100, &alarms)]), [115]);
+        assert_eq!(notification_times(&[(100, &alarms)]), [115]);
     }
 }
 
 #[test]
-fn maintenance_holds_back_all_but_outages_and_is_no_all_clear() {
+fn maintenance_silences_all_but_outages_and_stays_degraded() {
     let maintenance = "quorate_maintenance{host=\"node3\"} 1\n";
-    assert_eq!(news(&[(100, &with(2, maintenance))]), [0; 0]);
-    assert_eq!(worst(&with(2, maintenance)), Some(Severity::Degraded));
-    assert_eq!(news(&[(100, &with(1, maintenance))]), [115]);
+    assert_eq!(notification_times(&[(100, &with_responding(2, maintenance))]), [0; 0]);
+    assert_eq!(worst(&with_responding(2, maintenance)), Some(Severity::Degraded));
+    assert_eq!(notification_times(&[(100, &with_responding(1, maintenance))]), [115]);
 }
 
 #[test]
@@ -124,15 +124,15 @@ fn the_notifier_reports_every_alert_of_every_example() {
 fn each_filling_disk_is_reported_also_during_an_outage() {
     let disk = "quorate_disk_free_bytes{component=\"etcd\"} 1e9\nquorate_disk_size_bytes{component=\"etcd\"} 1e10\n";
     let [one, two] = &[["", disk, ""], ["", disk, disk]].map(|hosts| evaluate(&cluster(""), &hosts));
-    assert_eq!(news(&[(0, one), (400, two)]), [300, 700]);
+    assert_eq!(notification_times(&[(0, one), (400, two)]), [300, 700]);
     assert_eq!(lines(two)[0].to_string(), "event-reading-on component=etcd hosts=node2, node3 watch=etcd-disk-filling");
-    assert_eq!(news(&[(0, &with(1, "")), (100, &with(1, disk))]), [15, 400]);
+    assert_eq!(notification_times(&[(0, &with_responding(1, "")), (100, &with_responding(1, disk))]), [15, 400]);
 }
 
 #[test]
 fn an_expiring_certificate_is_a_warning() {
-    let expiring = with(3, "quorate_certificate_seconds_left{component=\"identity\"} 86400\n");
-    assert_eq!((worst(&expiring), news(&[(0, &expiring)])), (Some(Severity::Advisory), vec![60]));
+    let expiring = with_responding(3, "quorate_certificate_seconds_left{component=\"identity\"} 86400\n");
+    assert_eq!((worst(&expiring), notification_times(&[(0, &expiring)])), (Some(Severity::Advisory), vec![60]));
 }
 
 #[test]
@@ -174,14 +174,14 @@ fn backups_that_stop_are_no_outage() {
 }
 
 #[test]
-fn a_port_that_nobody_reaches_is_an_outage() {
-    let unreached = with(3, "quorate_probe_ok{component=\"endpoint\",name=\"reach-database-3306\"} 0\n");
+fn a_port_that_no_host_reaches_is_an_outage() {
+    let unreached = with_responding(3, "quorate_probe_ok{component=\"endpoint\",name=\"reach-database-3306\"} 0\n");
     assert_eq!(unreached["QuorateUnreached:10.88.0.101:3306"].severity, Severity::Outage);
     assert!(unreached.contains_key("QuorateVipUnreached"));
 }
 
 #[test]
-fn a_port_of_the_platform_is_missed_once_it_has_listened() {
+fn a_platform_port_alerts_only_after_it_has_listened() {
     let cluster = model::parse(include_str!("../../../examples/cloudpods-3.yaml")).unwrap();
     let missed = |awaited: &[u16]| {
         let line = |metric: &str, port: &u16| {
@@ -206,10 +206,10 @@ fn a_recovery_during_maintenance_names_the_host() {
     let text: Vec<_> = lines(&repaired).iter().map(Note::to_string).collect();
     assert_eq!(text, ["event-maintenance hosts=node3", "event-only-maintenance", "event-advice"]);
     assert!(lines(&broken).iter().all(|note| note.code != "event-only-maintenance"));
-    assert_eq!(news(&[(0, &repaired)]), [0; 0]);
-    assert_eq!(news(&[(0, &broken), (100, &repaired), (200, &with(3, ""))]), [60, 130, 230]);
+    assert_eq!(notification_times(&[(0, &repaired)]), [0; 0]);
+    assert_eq!(notification_times(&[(0, &broken), (100, &repaired), (200, &with_responding(3, ""))]), [60, 130, 230]);
     let ended = evaluate(&cluster(""), &[&probe("etcd", false), "", ""]);
-    assert_eq!(news(&[(0, &broken), (100, &ended)]), [60, 130], "the reported maintenance is over");
+    assert_eq!(notification_times(&[(0, &broken), (100, &ended)]), [60, 130], "the reported maintenance is over");
 }
 
 #[test]
@@ -232,7 +232,7 @@ fn a_rolling_restart_does_not_postpone_a_recovery() {
     for second in (100..500).step_by(25) {
         course.extend([(second, &restarting), (second + 14, &replaced)]);
     }
-    assert_eq!(news(&course), [60, 164]);
+    assert_eq!(notification_times(&course), [60, 164]);
 }
 
 #[test]
@@ -273,9 +273,9 @@ fn removing_a_port_is_no_outage() {
     next.endpoints.iter_mut().for_each(|endpoint| endpoint.ports.retain(|port| *port != 80));
     let metrics = scrape(&before, &["quorate_probe_ok{component=\"endpoint\",name=\"reach-platform-80\"} 0\n"; 3]);
     let mut evaluator = Evaluator::new(&before, BTreeSet::new()).unwrap();
-    assert_eq!(news(&[(0, &evaluator.alarms(&metrics, false))]), [15]);
+    assert_eq!(notification_times(&[(0, &evaluator.alarms(&metrics, false))]), [15]);
     evaluator.prepare_for(&next);
-    assert_eq!(news(&[(0, &evaluator.alarms(&metrics, false))]), [0; 0]);
+    assert_eq!(notification_times(&[(0, &evaluator.alarms(&metrics, false))]), [0; 0]);
 }
 
 #[test]
@@ -307,8 +307,8 @@ fn two_holders_of_a_virtual_ip_are_reported_but_a_handover_is_not() {
         lines(two)[0].to_string(),
         "event-reading-on component=vip hosts=node1, node2 watch=vip-several-holders"
     );
-    assert_eq!(news(&[(100, two), (300, one)]), [160, 330]);
-    assert_eq!(news(&[(100, two), (135, one)]), [0; 0]);
+    assert_eq!(notification_times(&[(100, two), (300, one)]), [160, 330]);
+    assert_eq!(notification_times(&[(100, two), (135, one)]), [0; 0]);
 }
 
 const NOTIFY: &str = "  notify: { webhook: { urlFrom: { env: URL } } }\n";
@@ -330,10 +330,10 @@ fn a_stopped_daemon_is_reported_unless_that_is_expected() {
         };
         let (stopped, applying) = (alarms("", false), alarms("", true));
         assert!(stopped.contains_key(alert), "{stopped:?}");
-        assert_eq!(news(&[(0, &stopped), (200, &applying), (400, &none)]), [120, 430], "{id}");
-        assert_eq!(news(&[(0, &stopped), (60, &none)]), [0; 0], "{id} restarts");
-        assert_eq!(news(&[(0, &applying), (500, &stopped)]), [620], "{id} stays down after apply");
-        assert_eq!(news(&[(0, &alarms("quorate_maintenance{host=\"node3\"} 1\n", false))]), [0; 0], "{id}");
+        assert_eq!(notification_times(&[(0, &stopped), (200, &applying), (400, &none)]), [120, 430], "{id}");
+        assert_eq!(notification_times(&[(0, &stopped), (60, &none)]), [0; 0], "{id} restarts");
+        assert_eq!(notification_times(&[(0, &applying), (500, &stopped)]), [620], "{id} stays down after apply");
+        assert_eq!(notification_times(&[(0, &alarms("quorate_maintenance{host=\"node3\"} 1\n", false))]), [0; 0], "{id}");
         assert!(!evaluate(&cluster, &["", ""]).contains_key(alert), "the host is down");
     }
 }
@@ -345,8 +345,8 @@ fn a_dead_channel_is_one_finding_for_all_notifiers() {
     let [first, all, last] =
         &[[refused, "", ""], [refused; 3], ["", "", refused]].map(|hosts| evaluate(&cluster, &hosts));
     assert_eq!(all.keys().collect::<Vec<_>>(), ["QuorateNotifyUndelivered"]);
-    assert_eq!(news(&[(0, first), (24, all), (400, last), (500, &Alarms::new()), (520, first)]), [300]);
-    assert_eq!(news(&[(0, first), (48, &Alarms::new())]), [0; 0], "another notifier delivered it");
+    assert_eq!(notification_times(&[(0, first), (24, all), (400, last), (500, &Alarms::new()), (520, first)]), [300]);
+    assert_eq!(notification_times(&[(0, first), (48, &Alarms::new())]), [0; 0], "another notifier delivered it");
     let outdated = failed("notify", "runs") + refused;
     assert!(!evaluate(&cluster, &["", "", &outdated]).contains_key("QuorateNotifyUndelivered"));
 }

@@ -1,4 +1,5 @@
-//! The notifier of a host. All of them watch; the first that answers enters events, and they send in turns.
+//! The notifier daemon. All notifiers evaluate the alerts, the first responding one records events, and they send in
+//! turns.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{SocketAddr, TcpListener};
@@ -17,26 +18,26 @@ use wire::{AGENT_PORT, Note};
 use crate::alarms::{Alarms, Evaluator, Severity, lines};
 use crate::ledger::{Event, Ledger, State, TURN_S, has_turn};
 use crate::message::Words;
-use crate::patience::Patience;
-use crate::peers::{self, side_by_side};
+use crate::patience::Debouncer;
+use crate::peers::{self, parallel_map};
 use crate::promql::Metrics;
 use crate::send::Sender;
 use crate::{Error, feedback};
 
-/// Between two rounds.
-pub const EACH: Duration = Duration::from_secs(2);
-/// Seconds for which a cluster that was never well is taken to be in its first deployment.
+/// The interval between two rounds.
+pub const POLL_INTERVAL: Duration = Duration::from_secs(2);
+/// Seconds for which a cluster that was never healthy counts as being in its first deployment.
 const DEPLOYING_S: u64 = 600;
-/// Seconds after which every notifier is taken to have a secret that this one has got.
-const SPREAD_S: i64 = 10;
-/// An unfinished run that began longer ago was abandoned.
-const LONGEST_RUN: Duration = Duration::from_secs(components::COPY_LIMIT);
+/// Seconds after which a changed secret is assumed to have reached every notifier.
+const SECRET_PROPAGATION_S: i64 = 10;
+/// An unfinished run that is older than this counts as abandoned.
+const MAX_RUN_AGE: Duration = Duration::from_secs(components::COPY_LIMIT);
 
 fn read(path: &Path) -> Result<String, Error> {
     fs::read_to_string(path).map_err(|source| Error::Read { path: path.to_owned(), source })
 }
 
-/// What a host's notifier is told.
+/// Reads the notifier's configuration file.
 pub fn configuration(path: &Path) -> Result<Config, Error> {
     serde_json::from_str(&read(path)?).map_err(|error| Error::Read { path: path.to_owned(), source: error.into() })
 }
@@ -56,10 +57,10 @@ pub fn run(
     let all: Vec<_> = notifiers(cluster).into_iter().map(|(host, address)| (host.name.clone(), address)).collect();
     let address = all.iter().find(|(host, _)| *host == config.host).ok_or(Error::NotHere)?.1;
     let listener = TcpListener::bind(address).map_err(|source| Error::Listen { address, source })?;
-    // One that is lost or damaged comes back from the others.
+    // A lost or damaged ledger is restored from the other notifiers.
     let ledger: Ledger = load(LEDGER);
-    let shown = Arc::new(Mutex::new(ledger.clone()));
-    let served = Arc::clone(&shown);
+    let published = Arc::new(Mutex::new(ledger.clone()));
+    let served = Arc::clone(&published);
     std::thread::spawn(move || peers::serve(&listener, &served));
     let mut notifier = Notifier {
         host: &config.host,
@@ -69,10 +70,10 @@ pub fn run(
         sender: Sender { cluster, secrets: &secrets, words },
         started: Instant::now(),
         changed_s,
-        patience: Patience::default(),
+        debouncer: Debouncer::default(),
         ledger,
-        shown,
-        tried: 0,
+        published,
+        last_turn: 0,
         refused: BTreeMap::new(),
     };
     let mut last_modified = None;
@@ -86,27 +87,27 @@ pub fn run(
             last_modified = modified;
         }
         notifier.round(unfinished_run_age);
-        std::thread::sleep(EACH.saturating_sub(begun.elapsed()));
+        std::thread::sleep(POLL_INTERVAL.saturating_sub(begun.elapsed()));
     }
 }
 
 struct Notifier<'a> {
     host: &'a HostName,
-    /// This one among them.
+    /// All notifiers, including this one.
     all: Vec<(HostName, SocketAddr)>,
     evaluator: Evaluator<'a>,
     metrics: Metrics,
     sender: Sender<'a>,
     started: Instant,
-    /// When a URL or a password was written last, in seconds since 1970.
+    /// When a URL or a password was last written, in Unix seconds.
     changed_s: Option<i64>,
-    patience: Patience,
+    debouncer: Debouncer,
     ledger: Ledger,
-    /// As the others get it, and as it is on the disk.
-    shown: Arc<Mutex<Ledger>>,
-    /// The last turn in which this one has sent.
-    tried: u64,
-    /// Why channels did not take a message then.
+    /// The copy of the ledger that is served to peers and saved to disk.
+    published: Arc<Mutex<Ledger>>,
+    /// The last turn in which this notifier attempted delivery.
+    last_turn: u64,
+    /// The delivery errors of that turn, by channel.
     refused: BTreeMap<&'static str, String>,
 }
 
@@ -115,28 +116,28 @@ impl Notifier<'_> {
         let cluster = self.sender.cluster;
         let of =
             |host: &model::Host| Some((host.name.clone(), peers::metrics(SocketAddr::new(host.address, AGENT_PORT))?));
-        self.metrics.record(side_by_side(&cluster.hosts, of).into_iter().flatten(), self.started.elapsed().as_secs());
-        // Last, so that what another one has just sent is known.
-        let (place, of) = self.copy_ledgers();
-        let changing = unfinished_run_age().is_some_and(|age| age < LONGEST_RUN);
+        self.metrics.record(parallel_map(&cluster.hosts, of).into_iter().flatten(), self.started.elapsed().as_secs());
+        // After the scrape, so that the peers' latest deliveries are known.
+        let (place, of) = self.merge_peer_ledgers();
+        let changing = unfinished_run_age().is_some_and(|age| age < MAX_RUN_AGE);
         let mut alarms = self.evaluator.alarms(&self.metrics, changing);
         feedback::suppress(&mut alarms, cluster, &self.ledger);
         save(ESTABLISHED, &self.evaluator.established);
         if let Some(event) = self.event(&alarms, changing).filter(|_| place == 0) {
             self.ledger.add(event);
-            self.keep();
+            self.publish_ledger();
         }
         let now_s = u64::try_from(crate::now_s()).unwrap_or_default();
-        if has_turn(place, of, now_s) && self.tried != now_s / TURN_S {
-            self.tried = now_s / TURN_S;
+        if has_turn(place, of, now_s) && self.last_turn != now_s / TURN_S {
+            self.last_turn = now_s / TURN_S;
             // During a backoff, the notifier that was rejected keeps showing the server's full answer.
             let waiting = self.ledger.mail.backoff(crate::now_s()).is_some();
             let answer = self.refused.remove_entry("email").filter(|_| waiting);
             self.refused = self.sender.deliver(&mut self.ledger);
             self.refused.extend(answer);
         }
-        self.keep();
-        self.refused.retain(|channel, _| self.ledger.owed(channel).is_some());
+        self.publish_ledger();
+        self.refused.retain(|channel, _| self.ledger.oldest_pending(channel).is_some());
         if self.refused.is_empty() {
             match self.sender.skipped_recipients(&self.ledger) {
                 Some(note) => save(TROUBLE, &note),
@@ -149,13 +150,13 @@ impl Notifier<'_> {
         }
     }
 
-    /// This one's place among those that answer, and their number.
-    fn copy_ledgers(&mut self) -> (usize, usize) {
+    /// Merges the peers' ledgers. Returns this notifier's index among the responding ones, and their number.
+    fn merge_peer_ledgers(&mut self) -> (usize, usize) {
         let me = self.host;
         let ask = |(host, address): &(HostName, SocketAddr)| {
             if host == me { Some(Ledger::default()) } else { peers::ledger(*address) }
         };
-        let ledgers = side_by_side(&self.all, ask);
+        let ledgers = parallel_map(&self.all, ask);
         let place =
             self.all.iter().zip(&ledgers).take_while(|((host, _), _)| host != me).filter(|(_, l)| l.is_some()).count();
         let of = ledgers.iter().flatten().count();
@@ -163,16 +164,16 @@ impl Notifier<'_> {
         (place, of)
     }
 
-    /// What people should be told now.
+    /// The event to record, if a notification is due.
     fn event(&mut self, alarms: &Alarms, changing: bool) -> Option<Event> {
         let (running_s, last) = (self.started.elapsed().as_secs(), self.ledger.last());
         let channels: BTreeSet<String> = self.sender.channels().map(|channel| channel.word().to_owned()).collect();
         let news =
-            self.patience.is_news(alarms, &last.map(|event| event.alerts.clone()).unwrap_or_default(), running_s);
-        let mailed = self.sender.mailed();
-        // A new channel or URL gets a message at once, so that a wrong one shows before the first failure.
+            self.debouncer.should_notify(alarms, &last.map(|event| event.alerts.clone()).unwrap_or_default(), running_s);
+        let mailed = self.sender.mail_settings_hash();
+        // A new channel or URL gets a message at once, so that a mistake is noticed before the first failure.
         let untried = |event: &Event| {
-            self.changed_s.is_some_and(|changed_s| event.at_s < changed_s && changed_s + SPREAD_S < crate::now_s())
+            self.changed_s.is_some_and(|changed_s| event.at_s < changed_s && changed_s + SECRET_PROPAGATION_S < crate::now_s())
         };
         let first =
             last.is_none_or(|event| !channels.is_subset(&event.channels) || event.mailed != mailed || untried(event));
@@ -198,11 +199,11 @@ impl Notifier<'_> {
         })
     }
 
-    fn keep(&self) {
-        let mut shown = self.shown.lock().unwrap_or_else(PoisonError::into_inner);
-        if *shown != self.ledger {
-            shown.clone_from(&self.ledger);
-            drop(shown);
+    fn publish_ledger(&self) {
+        let mut published = self.published.lock().unwrap_or_else(PoisonError::into_inner);
+        if *published != self.ledger {
+            published.clone_from(&self.ledger);
+            drop(published);
             save(LEDGER, &self.ledger);
         }
     }
@@ -218,7 +219,7 @@ pub fn subject(cluster: &Cluster, state: State) -> Note {
 }
 
 impl Event {
-    /// Not in a ledger yet.
+    /// Creates an event. [`Ledger::add`] assigns its number.
     pub fn now(
         seen_from: &str,
         state: State,
@@ -235,7 +236,7 @@ fn load<T: serde::de::DeserializeOwned + Default>(path: &str) -> T {
     fs::read(path).ok().and_then(|text| serde_json::from_slice(&text).ok()).unwrap_or_default()
 }
 
-/// As a whole or not at all. A full disk is just when people must be told, so that goes on without it.
+/// Writes atomically. Errors are only logged, because notifications must continue when the disk is full.
 fn save(path: &str, content: &impl Serialize) {
     let saved = || -> io::Result<()> {
         let text = serde_json::to_vec(content)?;

@@ -1,4 +1,4 @@
-//! Keeps messages about undelivered messages from being useless or endless. No I/O.
+//! Suppresses useless or looping notifications about delivery failures. No I/O.
 
 use model::{Channel, Cluster};
 

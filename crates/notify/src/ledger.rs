@@ -1,6 +1,7 @@
-//! The events so far, and which channels have still to get each. No I/O.
+//! The log of events, and the channels to which each is still undelivered. No I/O.
 //!
-//! Events are only added and debts only struck out, so two ledgers can be merged in any order, also after a partition.
+//! Events are only added and pending deliveries only removed, so ledgers can be merged in any order, even after a
+//! partition.
 //!
 //! Notifiers coordinate without a quorum, because they matter most when quorum is lost. The first responding notifier
 //! records events, and all send in clock-based slots.
@@ -12,9 +13,10 @@ use wire::Note;
 
 use crate::smtp::MailState;
 
-/// So many are kept, for a channel that is away for long.
-const KEPT: usize = 100;
-/// Seconds for which one notifier may send. All others stay silent meanwhile, and have heard of it when their turn comes.
+/// The number of events that are retained for a channel that is unreachable for a long time.
+const MAX_EVENTS: usize = 100;
+/// The length of a sending slot, in seconds. Only one notifier sends in it; the others learn of its deliveries before
+/// their turn.
 pub const TURN_S: u64 = 12;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -28,20 +30,20 @@ pub enum State {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Event {
-    /// Counts up; only the sides of a partition give the same number twice.
+    /// A sequence number. Duplicates occur only across a network partition.
     pub number: u64,
     pub seen_from: String,
     /// Seconds since 1970.
     pub at_s: i64,
     pub state: State,
-    /// The names of all that is wrong since.
+    /// The names of all alerts that were firing.
     pub alerts: BTreeSet<String>,
-    /// The subject, then what there is to say.
+    /// The subject, followed by the lines of the body.
     pub notes: Vec<Note>,
-    /// The channels that there were, and those of them that have not taken it yet.
+    /// The channels that were configured at the time. `owed` are those that have not accepted the event yet.
     pub channels: BTreeSet<String>,
     pub owed: BTreeSet<String>,
-    /// Tells apart where mails went, without naming anybody.
+    /// A hash of the mail server and the recipients, which detects changes without revealing addresses.
     #[serde(default)]
     pub mailed: u64,
 }
@@ -71,7 +73,7 @@ impl Ledger {
         before.alerts.contains(alert) && before.alerts.symmetric_difference(&last.alerts).eq([alert])
     }
 
-    /// Gives it the next number, and owes it to its channels.
+    /// Assigns the next sequence number, and marks the event as pending for its channels.
     pub fn add(&mut self, event: Event) {
         let number = self.last().map_or(1, |last| last.number.saturating_add(1));
         self.merge(Self { events: vec![Event { number, owed: event.channels.clone(), ..event }], ..Self::default() });
@@ -87,16 +89,16 @@ impl Ledger {
                 Err(place) => self.events.insert(place, event),
             }
         }
-        self.events.drain(..self.events.len().saturating_sub(KEPT));
+        self.events.drain(..self.events.len().saturating_sub(MAX_EVENTS));
     }
 
-    /// The oldest event that a channel has not taken.
-    pub fn owed(&self, channel: &str) -> Option<&Event> {
+    /// The oldest event that is pending for a channel.
+    pub fn oldest_pending(&self, channel: &str) -> Option<&Event> {
         self.events.iter().find(|event| event.owed.contains(channel))
     }
 
-    /// The latest event in the place of all that a channel is owed, if there are others: it says how many.
-    pub fn instead(&self, channel: &str) -> Option<Event> {
+    /// If several events are pending for a channel, the latest one with a note that counts the others.
+    pub fn substitute(&self, channel: &str) -> Option<Event> {
         let (before, latest) =
             self.events.iter().filter(|event| event.owed.contains(channel)).enumerate().skip(1).last()?;
         let mut latest = latest.clone();
@@ -104,18 +106,18 @@ impl Ledger {
         Some(latest)
     }
 
-    /// The channel has taken that event.
-    pub fn taken(&mut self, channel: &str) {
+    /// Marks the channel's oldest pending event as delivered.
+    pub fn mark_delivered(&mut self, channel: &str) {
         self.events.iter_mut().any(|event| event.owed.remove(channel));
     }
 }
 
-/// Whether this notifier may begin to send now, as the one in `place` of so many that answer. Turns go round by the clock, so
-/// one that has no way out keeps no message back.
+/// Whether the notifier with index `place` among the `of` responding ones may start sending. Turns rotate by the clock,
+/// so a notifier without outbound connectivity cannot block delivery.
 pub fn has_turn(place: usize, of: usize, now_s: u64) -> bool {
-    /// The rest of a turn is for the sending, and for clocks that differ.
-    const BEGINS_S: u64 = 4;
-    now_s % TURN_S < BEGINS_S && (now_s / TURN_S) % of.max(1) as u64 == place as u64
+    /// The rest of a turn allows for the delivery and for clock skew.
+    const START_WINDOW_S: u64 = 4;
+    now_s % TURN_S < START_WINDOW_S && (now_s / TURN_S) % of.max(1) as u64 == place as u64
 }
 
 #[cfg(test)]
@@ -142,30 +144,30 @@ mod tests {
     fn after_a_partition_nothing_is_lost_and_nothing_is_sent_again() {
         let mut one = Ledger::default();
         one.add(event("a", 1));
-        one.taken("email");
+        one.mark_delivered("email");
         let mut other = one.clone();
         one.add(event("a", 5));
         other.add(event("b", 6));
-        other.taken("webhook");
-        other.taken("email");
+        other.mark_delivered("webhook");
+        other.mark_delivered("email");
         let before = one.clone();
         one.merge(other.clone());
         other.merge(before);
         assert_eq!(one, other);
         let mut sent = |channel| {
-            let next = || one.owed(channel).map(|event| event.at_s).inspect(|_| one.taken(channel));
+            let next = || one.oldest_pending(channel).map(|event| event.at_s).inspect(|_| one.mark_delivered(channel));
             std::iter::from_fn(next).collect::<Vec<_>>()
         };
         assert_eq!((sent("email"), sent("webhook")), (vec![5], vec![5, 6]));
     }
 
     #[test]
-    fn a_message_in_the_place_of_others_says_how_many_they_were() {
+    fn a_substitute_counts_the_dropped_events() {
         let mut ledger = Ledger::default();
         (1..=3).for_each(|at_s| ledger.add(event("a", at_s)));
-        let said = |ledger: &Ledger| ledger.instead("email").map(|event| (event.at_s, event.notes[0].to_string()));
+        let said = |ledger: &Ledger| ledger.substitute("email").map(|event| (event.at_s, event.notes[0].to_string()));
         assert_eq!(said(&ledger), Some((3, "event-dropped count=2".to_owned())));
-        (1..=2).for_each(|_| ledger.taken("email"));
+        (1..=2).for_each(|_| ledger.mark_delivered("email"));
         assert_eq!(said(&ledger), None);
     }
 

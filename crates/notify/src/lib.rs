@@ -1,8 +1,8 @@
-//! Tells people what has failed: one message for each event, from whichever host still can.
+//! Sends one notification for each failure or recovery, from any host that is still able to.
 //!
-//! It needs neither etcd nor the database, for it must work when they do not. [`alarms`] decides from the agents' metrics what
-//! is an event, by the alerts that Prometheus is given too. The [`ledger`] says which channel is still owed which event; the
-//! notifiers copy it from each other, and take turns to send. Both are without I/O.
+//! It depends on neither etcd nor the database, because it must work when they are down. [`alarms`] evaluates the same
+//! alert rules as Prometheus against the agents' metrics. The [`ledger`] tracks which events are pending for which
+//! channel; the notifiers replicate it and take turns to send. Neither module does I/O.
 
 mod alarms;
 mod daemon;

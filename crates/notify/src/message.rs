@@ -1,4 +1,4 @@
-//! An event in words, and in the form that each kind of hook takes. No I/O.
+//! Renders an event as text, and as the request for each kind of webhook. No I/O.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -10,10 +10,10 @@ use wire::Note;
 
 use crate::ledger::Event;
 
-/// WeCom takes no more, in bytes.
-const LONGEST: usize = 2048;
+/// WeCom's limit for a message.
+const MAX_TEXT_BYTES: usize = 2048;
 
-/// Puts a note into the language of the messages.
+/// Translates a note into the language of the notifications.
 pub type Words<'a> = &'a (dyn Fn(&Note) -> String + Sync);
 
 pub struct Message<'a> {
@@ -33,17 +33,17 @@ impl<'a> Message<'a> {
         Self { cluster, event, subject: lines.first().cloned().unwrap_or_default(), text: lines.join("\n") }
     }
 
-    /// The same whoever sends it, and however often.
+    /// An ID that is the same on every notifier and in every retry.
     pub fn id(&self) -> String {
-        // It stands in a header of mails.
+        // It is used in the `Message-ID` header of emails.
         let from =
             self.event.seen_from.split(|c: char| !c.is_ascii_alphanumeric() && c != '-').filter(|w| !w.is_empty());
         format!("{}.{}.{}.{}", self.event.number, self.event.at_s, from.collect::<Vec<_>>().join("."), self.cluster)
     }
 
-    /// What follows the hook's own query, and the body.
+    /// Returns the query parameters to append to the hook's URL, and the body.
     pub fn request(&self, kind: Hook, secret: Option<&Secret>, now_ms: i64) -> (String, Value) {
-        let short = &self.text[..self.text.floor_char_boundary(LONGEST)];
+        let short = &self.text[..self.text.floor_char_boundary(MAX_TEXT_BYTES)];
         let sign = |key: &str, text: &str| {
             STANDARD.encode(hmac::sign(&hmac::Key::new(hmac::HMAC_SHA256, key.as_bytes()), text.as_bytes()))
         };
@@ -76,8 +76,8 @@ impl<'a> Message<'a> {
     }
 }
 
-/// Whether a hook that has not taken a message may take the same one later.
-pub fn is_busy(status: u16, body: &str) -> bool {
+/// Whether a rejection is temporary, so that a retry may succeed.
+pub fn is_retryable(status: u16, body: &str) -> bool {
     // "System busy", and the rate limits of DingTalk (three), WeCom and Feishu.
     const CODES: [i64; 6] = [-1, 130_101, 410_100, 660_026, 45_009, 11_232];
     let answer: Value = serde_json::from_str(body).unwrap_or_default();
@@ -85,7 +85,7 @@ pub fn is_busy(status: u16, body: &str) -> bool {
     matches!(status, 408 | 429 | 500..) || code.is_some_and(|code| CODES.contains(&code))
 }
 
-/// Why a hook has not taken a message. The robots answer 200 whatever happens, and say it in the body.
+/// The error, if the hook rejected the message. Chat bots always return status 200 and report errors in the body.
 pub fn refusal(kind: Hook, status: u16, body: &str) -> Option<String> {
     if !(200..300).contains(&status) {
         return Some(format!("HTTP {status}"));
@@ -111,7 +111,7 @@ mod tests {
     use crate::ledger::State;
 
     #[test]
-    fn each_robot_gets_its_own_form_and_signature() {
+    fn each_chat_bot_gets_its_own_payload_and_signature() {
         let notes = vec![Note::new("subject"), Note::new("long")];
         let (alerts, channels, owed) = Default::default();
         let event = Event {
@@ -130,24 +130,24 @@ mod tests {
         });
         let secret = Secret::new("SECabc".to_owned());
         let request = |kind| message.request(kind, Some(&secret), 1_700_000_000_123);
-        // By `openssl dgst -sha256 -hmac`, as their documents describe it.
+        // Calculated with `openssl dgst -sha256 -hmac`, according to the vendors' documentation.
         assert_eq!(
             request(Hook::Dingtalk).0,
             "timestamp=1700000000123&sign=IqXBU%2FaLfwMA3S%2FtDcfRmHx5vWHw9Y1aOgFLBr1Ti9w%3D"
         );
         assert_eq!(request(Hook::Feishu).1["sign"], "XprR1de+0SSBnwWyU/4k6x2TL+Q2SJlM5NNEdAv7MWg=");
         let content = request(Hook::Wecom).1["text"]["content"].as_str().unwrap().to_owned();
-        assert!(content.starts_with("subject\n库") && content.len() <= LONGEST);
+        assert!(content.starts_with("subject\n库") && content.len() <= MAX_TEXT_BYTES);
         assert_eq!(request(Hook::Webhook).1["id"], "1.0.a.demo");
     }
 
     #[test]
     fn throttling_by_dingtalk_is_temporary() {
-        assert!(is_busy(200, r#"{"errcode":660026,"errmsg":"sending too many messages per minute"}"#));
+        assert!(is_retryable(200, r#"{"errcode":660026,"errmsg":"sending too many messages per minute"}"#));
     }
 
     #[test]
-    fn a_robots_refusal_stands_in_its_answer() {
+    fn chat_bot_errors_are_read_from_the_response_body() {
         assert_eq!(refusal(Hook::Dingtalk, 200, r#"{"errcode":0,"errmsg":"ok"}"#), None);
         assert_eq!(
             refusal(Hook::Feishu, 200, r#"{"code":19021,"msg":"sign match fail"}"#).unwrap(),

@@ -1,10 +1,10 @@
-//! When a change of the alarms is worth a message. No I/O.
+//! Debounces alarms: decides when a change is worth a notification. No I/O.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::alarms::Alarms;
 
-/// Seconds without any change before a recovery is reported: things come back piece by piece.
+/// Seconds without any change before a recovery is reported, because components recover one by one.
 const STEADY_S: u64 = 30;
 /// Seconds after which a recovery is reported between short-lived alarms, such as those of a rolling restart.
 const ROLLING_S: u64 = 60;
@@ -12,23 +12,23 @@ const ROLLING_S: u64 = 60;
 const CLEARED_S: u64 = 300;
 
 #[derive(Debug, Default)]
-pub struct Patience {
+pub struct Debouncer {
     /// Since when each alarm has been due for a message of its own.
     since: BTreeMap<String, u64>,
     /// Since when each alarm has been firing.
     firing: BTreeMap<String, u64>,
     /// Since when each reported alarm has been clear.
     cleared: BTreeMap<String, u64>,
-    /// Alarms that last fired without a line in a message. Their end is no news, unless it is the all-clear.
+    /// Alarms that last fired without a line in a message. Their end is reported only as part of the all-clear.
     quiet: BTreeSet<String>,
     /// The current alarms, and since when none has come or gone.
     steady: (BTreeSet<String>, u64),
 }
 
-impl Patience {
-    /// Whether there is news. One message then names all that is wrong, also what has not lasted long enough by itself: it
-    /// makes no second one later.
-    pub fn is_news(&mut self, alarms: &Alarms, told: &BTreeSet<String>, now_s: u64) -> bool {
+impl Debouncer {
+    /// Whether a notification is due. `told` are the alarms in the last one. A notification lists all firing alarms,
+    /// even those that are still within their hold time, so these cause no second one.
+    pub fn should_notify(&mut self, alarms: &Alarms, told: &BTreeSet<String>, now_s: u64) -> bool {
         self.since.retain(|name, _| alarms.get(name).is_some_and(|alarm| alarm.hold_s.is_some()));
         self.cleared.retain(|name, _| told.contains(name) && !alarms.contains_key(name));
         self.quiet.retain(|name| told.contains(name) && !alarms.contains_key(name));

@@ -1,4 +1,4 @@
-//! Asking the agents and the other notifiers, and answering those.
+//! Scrapes the agents, and exchanges ledgers with the other notifiers.
 
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
@@ -9,13 +9,13 @@ use net::http::Get;
 
 use crate::ledger::Ledger;
 
-const LIMIT: Duration = Duration::from_millis(1000);
-const LONGEST: usize = 4 << 20;
-/// So many are asked at the same time.
+const TIMEOUT: Duration = Duration::from_millis(1000);
+const MAX_RESPONSE_BYTES: usize = 4 << 20;
+/// The maximum number of parallel requests.
 const THREADS: usize = 64;
 
-/// The results in the order of the items.
-pub fn side_by_side<I: Sync, R: Send>(items: &[I], work: impl Fn(&I) -> Option<R> + Sync) -> Vec<Option<R>> {
+/// Runs `work` on the items in parallel. The results are in the order of the items.
+pub fn parallel_map<I: Sync, R: Send>(items: &[I], work: impl Fn(&I) -> Option<R> + Sync) -> Vec<Option<R>> {
     let share = items.len().div_ceil(THREADS).max(1);
     std::thread::scope(|scope| {
         let threads: Vec<_> =
@@ -27,10 +27,10 @@ pub fn side_by_side<I: Sync, R: Send>(items: &[I], work: impl Fn(&I) -> Option<R
 
 /// Everything that a server sends before it closes the connection.
 fn read_all(address: SocketAddr) -> Option<String> {
-    let mut stream = TcpStream::connect_timeout(&address, LIMIT).ok()?;
-    let (deadline, mut answer, mut piece) = (Instant::now() + LIMIT, Vec::new(), [0; 8192]);
-    while answer.len() < LONGEST {
-        // No time left is an error here.
+    let mut stream = TcpStream::connect_timeout(&address, TIMEOUT).ok()?;
+    let (deadline, mut answer, mut piece) = (Instant::now() + TIMEOUT, Vec::new(), [0; 8192]);
+    while answer.len() < MAX_RESPONSE_BYTES {
+        // A timeout of zero is an error, which enforces the deadline.
         stream.set_read_timeout(Some(deadline.saturating_duration_since(Instant::now()))).ok()?;
         match stream.read(&mut piece).ok()? {
             0 => return String::from_utf8(answer).ok(),
@@ -40,9 +40,9 @@ fn read_all(address: SocketAddr) -> Option<String> {
     None
 }
 
-/// What an agent exports.
+/// Scrapes an agent.
 pub fn metrics(agent: SocketAddr) -> Option<String> {
-    let request = Get { address: agent, host: "localhost", path: "/metrics", timeout: LIMIT, max_body: LONGEST };
+    let request = Get { address: agent, host: "localhost", path: "/metrics", timeout: TIMEOUT, max_body: MAX_RESPONSE_BYTES };
     let response = request.send().ok().filter(|response| !response.truncated)?;
     Some(response.body).filter(|body| body.contains("quorate_agent_info"))
 }
@@ -52,11 +52,11 @@ pub fn ledger(notifier: SocketAddr) -> Option<Ledger> {
     serde_json::from_str(&read_all(notifier)?).ok()
 }
 
-/// Gives the ledger to whoever connects. Nothing is read, so nobody can add to it from outside.
+/// Sends the ledger to every client. It reads nothing, so clients cannot inject events.
 pub fn serve(listener: &TcpListener, ledger: &Mutex<Ledger>) {
     for mut stream in listener.incoming().flatten() {
         let text = serde_json::to_vec(&*ledger.lock().unwrap_or_else(PoisonError::into_inner)).unwrap_or_default();
-        // Who does not take it asks again.
-        let _ = stream.set_write_timeout(Some(LIMIT)).and_then(|()| stream.write_all(&text));
+        // After a failed write, the peer retries in its next round.
+        let _ = stream.set_write_timeout(Some(TIMEOUT)).and_then(|()| stream.write_all(&text));
     }
 }

@@ -1,4 +1,4 @@
-//! Handing messages to hooks and mail servers. No error names a URL, for tokens stand in them.
+//! Delivers messages to webhooks and mail servers. Errors never include URLs, because these contain tokens.
 
 use std::collections::BTreeMap;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -11,34 +11,33 @@ use net::web;
 use secret::Secret;
 
 use crate::ledger::{Event, Ledger};
-use crate::message::{Message, Words, is_busy, refusal};
+use crate::message::{Message, Words, is_retryable, refusal};
 use crate::smtp::{self, ContentRejected, MailState, Skipped};
 
-/// For one message: it must be over within its sender's turn.
-const LIMIT: Duration = Duration::from_secs(6);
-/// For as long further messages of a backlog are begun.
-const BACKLOG: Duration = Duration::from_millis(500);
-/// And the latest one, in the place of one that was refused.
-const INSTEAD: Duration = Duration::from_secs(2);
-const LONGEST_ANSWER: u64 = 64 << 10;
+/// The timeout for one message, which must be sent within its notifier's turn.
+const SEND_TIMEOUT: Duration = Duration::from_secs(6);
+/// The time within which additional messages of a backlog are started.
+const BACKLOG_WINDOW: Duration = Duration::from_millis(500);
+/// The time within which the latest message is sent as a substitute for a rejected one.
+const SUBSTITUTE_WINDOW: Duration = Duration::from_secs(2);
+const MAX_RESPONSE_BYTES: u64 = 64 << 10;
 
-/// Whether a hook can be asked at this address.
+/// Whether this is a valid webhook URL.
 pub fn is_url(url: &Secret) -> bool {
-    // What came along with it from a web page would become a part of the token.
+    // Non-ASCII characters that were pasted from a web page would become part of the token.
     let plain = Some(url.expose().trim()).filter(|url| url.is_ascii());
     plain.and_then(|url| url.parse::<ureq::http::Uri>().ok()).is_some_and(|uri| {
         matches!(uri.scheme_str(), Some("http" | "https")) && uri.host().is_some_and(|host| !host.is_empty())
     })
 }
 
-/// Why a message was not taken.
-struct NotTaken {
+struct DeliveryError {
     why: String,
-    /// The channel has read it and does not want it: a keyword that it lacks, a word that is forbidden.
+    /// The channel rejected the content, for example because of a missing keyword or a forbidden word.
     refused: bool,
 }
 
-impl<T: ToString> From<T> for NotTaken {
+impl<T: ToString> From<T> for DeliveryError {
     fn from(why: T) -> Self {
         Self { why: why.to_string(), refused: false }
     }
@@ -56,8 +55,8 @@ impl Sender<'_> {
         self.cluster.notify.iter().flat_map(|notify| &notify.channels)
     }
 
-    /// A number that changes with the mail server or the recipients.
-    pub fn mailed(&self) -> u64 {
+    /// A hash that changes with the mail server or the recipients.
+    pub fn mail_settings_hash(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
         for channel in self.channels() {
             if let Channel::Email(email) = channel {
@@ -67,7 +66,7 @@ impl Sender<'_> {
         hasher.finish()
     }
 
-    /// Sends every channel what it is owed, side by side and the oldest first. Why a channel has not taken it, by its name.
+    /// Sends the pending events to all channels in parallel, oldest first. Returns the errors by channel name.
     pub fn deliver(&self, ledger: &mut Ledger) -> BTreeMap<&'static str, String> {
         let (before, begun) = (&ledger.clone(), Instant::now());
         let to = |channel: &Channel| {
@@ -76,20 +75,20 @@ impl Sender<'_> {
                 self.send(channel, &Message::new(&self.cluster.name, event, self.words), state)
             };
             if let Channel::Email(email) = channel {
-                match (own.mail.backoff(crate::now_s()), own.owed(channel.word()).is_some()) {
+                match (own.mail.backoff(crate::now_s()), own.oldest_pending(channel.word()).is_some()) {
                     (Some(why), true) if own.mail.blocks_channel() => return (own, Some((channel.word(), why))),
                     (None, false) => self.retry_skipped(email, self.secrets.get(&channel.secret_name()), &mut own),
                     _ => {}
                 }
             }
-            while let Some(event) = own.owed(channel.word()).filter(|_| begun.elapsed() < BACKLOG).cloned() {
-                if let Err(NotTaken { why: error, refused }) = send(&event, &mut own.mail) {
-                    // One that is never taken must not hide an outage, and the latest names all that is wrong.
-                    let latest = own.instead(channel.word()).filter(|_| refused && begun.elapsed() < INSTEAD);
+            while let Some(event) = own.oldest_pending(channel.word()).filter(|_| begun.elapsed() < BACKLOG_WINDOW).cloned() {
+                if let Err(DeliveryError { why: error, refused }) = send(&event, &mut own.mail) {
+                    // A permanently rejected event must not hide an outage. The latest event lists all firing alerts.
+                    let latest = own.substitute(channel.word()).filter(|_| refused && begun.elapsed() < SUBSTITUTE_WINDOW);
                     if latest.is_some_and(|latest| send(&latest, &mut own.mail).is_ok()) {
                         tracing::warn!(channel = channel.word(), %error, "a notification was rejected; delivered the latest one instead");
-                        while own.owed(channel.word()).is_some() {
-                            own.taken(channel.word());
+                        while own.oldest_pending(channel.word()).is_some() {
+                            own.mark_delivered(channel.word());
                         }
                         break;
                     }
@@ -97,11 +96,11 @@ impl Sender<'_> {
                     return (own, Some((channel.word(), error)));
                 }
                 tracing::info!(channel = channel.word(), event = event.number, "delivered a notification");
-                own.taken(channel.word());
+                own.mark_delivered(channel.word());
             }
             (own, None)
         };
-        let ended = crate::peers::side_by_side(&self.channels().collect::<Vec<_>>(), |channel| Some(to(channel)));
+        let ended = crate::peers::parallel_map(&self.channels().collect::<Vec<_>>(), |channel| Some(to(channel)));
         let mut refused = BTreeMap::new();
         for (own, refusal) in ended.into_iter().flatten() {
             ledger.merge(own);
@@ -110,9 +109,9 @@ impl Sender<'_> {
         refused
     }
 
-    /// Sends the latest event, which names all that is wrong, to the recipients that did not get it.
+    /// Sends the latest event, which lists all firing alerts, to the recipients that did not get it.
     fn retry_skipped(&self, email: &Email, password: Option<&Secret>, ledger: &mut Ledger) {
-        let Some(event) = ledger.last().filter(|e| !ledger.mail.skipped.is_empty() && e.mailed == self.mailed()) else {
+        let Some(event) = ledger.last().filter(|e| !ledger.mail.skipped.is_empty() && e.mailed == self.mail_settings_hash()) else {
             return;
         };
         let message = Message::new(&self.cluster.name, event, self.words);
@@ -126,14 +125,14 @@ impl Sender<'_> {
     pub fn skipped_recipients(&self, ledger: &Ledger) -> Option<wire::Note> {
         let email = self.channels().find_map(|c| if let Channel::Email(email) = c { Some(email) } else { None })?;
         // Positions refer to the list of recipients at that time.
-        ledger.last().filter(|event| event.mailed == self.mailed() && ledger.owed("email").is_none())?;
+        ledger.last().filter(|event| event.mailed == self.mail_settings_hash() && ledger.oldest_pending("email").is_none())?;
         let skipped = ledger.mail.skipped.iter();
         let named: Vec<_> =
             skipped.filter_map(|(index, code)| Some(format!("{} ({code})", email.to.get(*index)?))).collect();
         (!named.is_empty()).then(|| wire::Note::new("notify-recipients-rejected").with("recipients", named.join(", ")))
     }
 
-    fn send(&self, channel: &Channel, message: &Message<'_>, state: &mut MailState) -> Result<(), NotTaken> {
+    fn send(&self, channel: &Channel, message: &Message<'_>, state: &mut MailState) -> Result<(), DeliveryError> {
         let secret = self.secrets.get(&channel.secret_name());
         match channel {
             Channel::Hook { kind, .. } => {
@@ -152,7 +151,7 @@ impl Sender<'_> {
                     if let Some(code) = smtp::permanent_code(&*error) {
                         state.failed(code, now_s);
                     }
-                    NotTaken { why: smtp::with_remedy(error.to_string()), refused: error.is::<ContentRejected>() }
+                    DeliveryError { why: smtp::with_remedy(error.to_string()), refused: error.is::<ContentRejected>() }
                 })
             }
         }
@@ -165,7 +164,7 @@ fn post(
     url: &Secret,
     secret: Option<&Secret>,
     message: &Message<'_>,
-) -> Result<(), NotTaken> {
+) -> Result<(), DeliveryError> {
     let (query, body) = message.request(kind, secret, crate::now_ms());
     let url = url.expose().trim();
     let joint = if query.is_empty() {
@@ -175,12 +174,12 @@ fn post(
     } else {
         "?"
     };
-    let client = web::client(LIMIT, LIMIT, proxy)?;
+    let client = web::client(SEND_TIMEOUT, SEND_TIMEOUT, proxy)?;
     let request = client.post(format!("{url}{joint}{query}")).content_type("application/json; charset=utf-8");
     let mut answer = request.send(body.to_string()).map_err(|error| web::explain(error, client.config().proxy()))?;
-    let text = answer.body_mut().with_config().limit(LONGEST_ANSWER).read_to_string().unwrap_or_default();
+    let text = answer.body_mut().with_config().limit(MAX_RESPONSE_BYTES).read_to_string().unwrap_or_default();
     let status = answer.status().as_u16();
-    refusal(kind, status, &text).map_or(Ok(()), |why| Err(NotTaken { why, refused: !is_busy(status, &text) }))
+    refusal(kind, status, &text).map_or(Ok(()), |why| Err(DeliveryError { why, refused: !is_retryable(status, &text) }))
 }
 
 fn mail(
@@ -193,15 +192,15 @@ fn mail(
     for to in &email.to {
         letter = letter.to(to.parse()?);
     }
-    // Mailboxes drop a second letter with the same identifier.
+    // Mailboxes discard a second email with the same message ID.
     let letter = letter.message_id(Some(format!("<{}@quorate>", message.id())));
     let letter = letter.header(ContentType::TEXT_PLAIN).body(message.text.clone())?;
-    let mut server = crate::smtp_tls::connect(email, &web::TrustStore::new(&[]), LIMIT)?;
+    let mut server = crate::smtp_tls::connect(email, &web::TrustStore::new(&[]), SEND_TIMEOUT)?;
     if let Some(((user, _), password)) = email.login.as_ref().zip(password) {
         server.auth(DEFAULT_MECHANISMS, &Credentials::new(user.clone(), password.expose().to_owned()))?;
     }
     let skipped = smtp::transmit(&mut server, &letter, only)?;
-    // It has the letter, however it takes leave.
+    // The server has accepted the email, even if QUIT fails.
     let _ = server.quit();
     Ok(skipped)
 }
@@ -214,7 +213,8 @@ mod tests {
     use super::*;
     use crate::ledger::State;
 
-    /// What a webhook is still owed of three events, if it answers the first with this status and takes the others.
+    /// The oldest of three events that stays pending if a webhook answers the first with `status` and accepts the
+    /// others.
     fn owed_after(status: u16) -> Option<u64> {
         let server = TcpListener::bind("127.0.0.1:0").unwrap();
         let url = Secret::new(format!("http://{}/", server.local_addr().unwrap()));
@@ -238,12 +238,12 @@ mod tests {
             ledger.add(Event::now(word, State::Lost, [].into(), vec![], ["webhook".to_owned()].into()));
         }
         Sender { cluster: &cluster, secrets: &secrets, words: &wire::Note::to_string }.deliver(&mut ledger);
-        ledger.owed("webhook").map(|event| event.number)
+        ledger.oldest_pending("webhook").map(|event| event.number)
     }
 
     #[test]
-    fn a_message_that_is_refused_holds_no_later_one_back_but_a_busy_channel_gets_all() {
+    fn a_rejected_message_is_skipped_and_a_throttled_one_stays_pending() {
         assert_eq!([400, 429, 503].map(owed_after), [None, Some(1), Some(1)]);
-        assert!(is_busy(200, r#"{"errcode":410100}"#) && !is_busy(200, r#"{"errcode":430101}"#));
+        assert!(is_retryable(200, r#"{"errcode":410100}"#) && !is_retryable(200, r#"{"errcode":430101}"#));
     }
 }

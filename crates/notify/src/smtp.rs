@@ -170,7 +170,7 @@ mod tests {
         }
 
         fn add_event(&mut self) {
-            let mailed = Sender { cluster: &self.cluster, secrets: &[].into(), words: &wire::Note::to_string }.mailed();
+            let mailed = Sender { cluster: &self.cluster, secrets: &[].into(), words: &wire::Note::to_string }.mail_settings_hash();
             self.ledger
                 .add(Event { mailed, ..Event::now("a", State::Lost, [].into(), vec![], ["email".to_owned()].into()) });
         }
@@ -189,7 +189,7 @@ mod tests {
         for _ in 0..2 {
             assert_eq!(mail.deliver(["gone@", "ops@", "DATA"]), [1, 1, 1]);
         }
-        assert_eq!((mail.ledger.owed("email"), mail.ledger.mail.skipped[&0].as_str()), (None, "550"));
+        assert_eq!((mail.ledger.oldest_pending("email"), mail.ledger.mail.skipped[&0].as_str()), (None, "550"));
         *mail.rejects.lock().unwrap() = "nothing";
         mail.ledger.mail.retry_now();
         assert_eq!(mail.deliver(["gone@", "ops@", "DATA"]), [2, 1, 2]);
@@ -202,13 +202,13 @@ mod tests {
         assert_eq!([mail.deliver(["EHLO"]), mail.deliver(["EHLO"])], [[1], [1]]);
         mail.add_event();
         assert_eq!([mail.deliver(["EHLO"]), mail.deliver(["EHLO"])], [[2], [2]]);
-        assert_eq!((mail.ledger.owed("email").unwrap().number, mail.ledger.mail.backoff_s), (1, 600));
+        assert_eq!((mail.ledger.oldest_pending("email").unwrap().number, mail.ledger.mail.backoff_s), (1, 600));
     }
 
     #[test]
     fn a_server_without_starttls_gets_no_mail() {
         let mut mail = Fixture::new("starttls", "nothing");
         assert_eq!(mail.deliver(["EHLO", "MAIL"]), [1, 0]);
-        assert!(mail.ledger.owed("email").is_some());
+        assert!(mail.ledger.oldest_pending("email").is_some());
     }
 }
