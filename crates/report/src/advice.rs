@@ -8,7 +8,7 @@ use model::{Cluster, HostName};
 use planner::health::{ComponentHealth, Health, HostHealth, State};
 use wire::Note;
 
-use crate::status::{answers, distinct, maintenance, possibly_lost};
+use crate::status::{is_running, distinct, maintenance, possibly_lost};
 use crate::words;
 
 /// The code of the remark that the observer's own host may be the one that is cut off.
@@ -42,7 +42,7 @@ pub fn advice(cluster: &Cluster, health: &Health, texts: &Texts) -> Vec<Advice> 
     let missing =
         unreachable.iter().filter(|host| health.state == State::Lost || !planned.contains(host.host.as_str()));
     let (running, down): (Vec<&HostHealth>, Vec<&HostHealth>) =
-        missing.copied().partition(|host| host.notes.iter().any(answers));
+        missing.copied().partition(|host| host.notes.iter().any(is_running));
     let names = |hosts: &[&HostHealth]| {
         let names: Vec<_> = hosts.iter().map(|host| host.host.to_string()).collect();
         words::list(texts, &names, MAX_NAMES)

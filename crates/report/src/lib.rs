@@ -1,7 +1,7 @@
-//! Reports as pages: one HTML file each that needs nothing else, for those who were not at the terminal.
+//! Self-contained HTML reports, the Grafana dashboard, and wording that the CLI and the web console share.
 //!
-//! Pure functions from a finished survey or drill to text. The style is inside the page, the drawings are SVG inside
-//! it, nothing is fetched and nothing is executed; names from files go through maud, which escapes them.
+//! The reports are pure functions of a finished survey or drill. CSS and SVG are inline, and there are no scripts or
+//! external resources. maud escapes the names that come from files.
 
 pub mod advice;
 mod architecture;
@@ -36,7 +36,7 @@ pub use self::line::Line;
 
 const STYLE: &str = include_str!("page.css");
 
-/// A whole page.
+/// A complete HTML document.
 fn document(title: &str, content: &Markup, texts: &Texts) -> String {
     html! {
         (DOCTYPE)
@@ -57,25 +57,25 @@ fn document(title: &str, content: &Markup, texts: &Texts) -> String {
     .into_string()
 }
 
-/// A section with its heading, which others can link to.
+/// A section with a heading and an anchor.
 fn section(id: &str, heading: &str, content: &Markup) -> Markup {
     let heading_id = format!("{id}-heading");
     html! { section id=(id) aria-labelledby=(heading_id) { h2 id=(heading_id) { (heading) } (content) } }
 }
 
-/// What stands above a column of a table.
+/// A column header of a table.
 struct Column {
     name: String,
     numeric: bool,
 }
 
-/// Columns by the identifiers of their texts; numbers stand on the right, and their identifiers end in `#`.
+/// Creates columns from message IDs. A trailing `#` marks a numeric column, which is right-aligned.
 fn columns(ids: &[&str], texts: &Texts) -> Vec<Column> {
     let column = |id: &&str| Column { name: texts.plain(id.trim_end_matches('#')), numeric: id.ends_with('#') };
     ids.iter().map(column).collect()
 }
 
-/// A table that can be moved sideways where it is wider than the page.
+/// A table that scrolls horizontally if it is wider than the page.
 fn table(caption: &str, columns: &[Column], rows: &[Markup]) -> Markup {
     html! {
         div class="table" role="region" tabindex="0" aria-label=(caption) {
@@ -94,7 +94,7 @@ fn table(caption: &str, columns: &[Column], rows: &[Markup]) -> Markup {
     }
 }
 
-/// How something is, by sign, word and colour.
+/// A status, which is shown as a symbol and a colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
     Good,
@@ -123,7 +123,7 @@ impl Tone {
     }
 }
 
-/// A word with its sign.
+/// A label with the symbol of its status.
 fn badge(tone: Tone, word: &str) -> Markup {
     let class = format!("badge {}", tone.class());
     html! { span class=(class) { span class="sign" aria-hidden="true" { (tone.sign()) } " " (word) } }

@@ -1,22 +1,22 @@
-//! Numbers as people read them.
+//! Formats numbers for display.
 
-/// More is not claimed: so small a probability says more about what the model leaves out than about the cluster.
-const MOST_NINES: f64 = 9.0;
+/// The cap on reported nines. Beyond it, the causes that the model omits dominate.
+const MAX_NINES: f64 = 9.0;
 
-/// Nines, to a tenth that is cut off and not rounded.
+/// The number of nines, truncated to one decimal.
 pub fn nines(nines: Option<f64>) -> String {
     match nines {
         None => "∞".to_owned(),
-        Some(n) if n > MOST_NINES => "> 9".to_owned(),
+        Some(n) if n > MAX_NINES => "> 9".to_owned(),
         Some(n) => format!("{:.1}", (n * 10.0).floor() / 10.0),
     }
 }
 
-/// The share of time in which something works, as a percentage with as many decimals as its nines deserve. Cut off, not
-/// rounded: a page never shows more than was calculated.
+/// The availability as a percentage, with more decimals for more nines. It is truncated, not rounded, so that it is
+/// never overstated.
 pub fn percent(availability: f64, nines: Option<f64>) -> String {
     let Some(nines) = nines.filter(|n| n.is_finite()) else { return "100 %".to_owned() };
-    if nines > MOST_NINES {
+    if nines > MAX_NINES {
         return "> 99.9999999 %".to_owned();
     }
     let decimals = nines.ceil().max(2.0) as usize;
@@ -24,7 +24,7 @@ pub fn percent(availability: f64, nines: Option<f64>) -> String {
     format!("{:.decimals$} %", (availability * 100.0 * scale).floor() / scale)
 }
 
-/// Minutes, from fractions to months.
+/// Formats minutes with a precision that suits their magnitude.
 pub fn minutes(minutes: f64) -> String {
     match minutes {
         m if m <= 0.0 => "0".to_owned(),
@@ -35,7 +35,7 @@ pub fn minutes(minutes: f64) -> String {
     }
 }
 
-/// Three significant digits; very small and very large ones with a power of ten.
+/// Three significant digits, in scientific notation for very small and very large values.
 pub fn significant(value: f64) -> String {
     if value == 0.0 || !value.is_finite() {
         return if value == 0.0 { "0" } else { "∞" }.to_owned();
@@ -60,12 +60,12 @@ pub fn significant(value: f64) -> String {
     format!("{:.2}×10{digits}", value / 10_f64.powi(exponent))
 }
 
-/// Milliseconds; from ten seconds on, seconds.
+/// Formats a duration in milliseconds, or in seconds from 10 s up.
 pub fn milliseconds(ms: f64) -> String {
     if ms < 10_000.0 { format!("{ms:.0} ms") } else { format!("{:.1} s", ms / 1000.0) }
 }
 
-/// Digits in groups of three, parted by narrow spaces that do not break.
+/// Separates groups of three digits with narrow no-break spaces.
 pub fn grouped(digits: &str) -> String {
     let count = digits.chars().count();
     if count < 5 || !digits.chars().all(|c| c.is_ascii_digit()) {
@@ -86,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_availability_is_never_shown_better_than_it_is() {
+    fn availability_is_never_rounded_up() {
         assert_eq!(percent(0.99999, Some(5.0)), "99.99900 %");
         assert_eq!(percent(0.999_989_6, Some(4.98)), "99.99896 %");
         assert_eq!(percent(1.0, None), "100 %");

@@ -12,7 +12,7 @@ use crate::{Line, Tone};
 
 const IN_DATABASE: [&str; 3] = ["schema:", "account:", "table:"];
 
-/// The lines before the steps: skipped hosts, and whether nothing is to change on the others of so many `hosts`.
+/// The lines before the steps: skipped hosts, and whether the others are up to date. `hosts` is the cluster's size.
 pub fn introduction(plan: &Plan, hosts: usize, texts: &Texts) -> Vec<Line> {
     let mut lines: Vec<_> =
         plan.absent.iter().map(|(host, note)| crate::run::skipped_host(host, note, texts)).collect();

@@ -14,7 +14,7 @@ pub fn follows(note: &Note) -> bool {
     [code::RUN_STOPPED, code::RUN_LOCK_LOST].contains(&note.code.as_str())
 }
 
-/// What kept a step from being begun: the first one in the chain of those that it needed.
+/// The root cause of a skipped step: the first step in its chain of dependencies that was not skipped.
 fn root<'r>(outcomes: &'r BTreeMap<String, StepOutcome>, step: &'r str) -> &'r str {
     let mut at = step;
     // No chain is longer than the plan.
@@ -27,7 +27,7 @@ fn root<'r>(outcomes: &'r BTreeMap<String, StepOutcome>, step: &'r str) -> &'r s
     at
 }
 
-/// Whether all that is left was merely not begun any more, so that there is nothing to correct.
+/// Whether all incomplete steps were only prevented by stopping the run, so that nothing needs fixing.
 pub fn only_stopped(outcomes: &BTreeMap<String, StepOutcome>) -> bool {
     outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })).all(|(step, _)| {
         matches!(outcomes.get(root(outcomes, step)), Some(StepOutcome::Blocked(note)) if note.code == code::RUN_STOPPED)

@@ -68,18 +68,18 @@ pub fn unreachable_members(component: &ComponentHealth, health: &Health, texts: 
 
 /// The unreachable host for which `node replace --lost` is suggested.
 pub fn possibly_lost(health: &Health) -> Option<&HostName> {
-    // Where a capability is down, what brings it back comes first, and is said with it. One that somebody works on comes back.
+    // During an outage, its own advice comes first. A host in maintenance is expected to return.
     let rests = maintenance(health).next().is_some();
     let removed =
         health.owed.iter().any(|note| [code::REMOVE_THEN_APPLY, code::REMOVAL_NOT_ENDED].contains(&note.code.as_str()));
-    let gone = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(answers))?;
+    let gone = health.hosts.iter().find(|h| !h.reached && !h.notes.iter().any(is_running))?;
     (health.state != State::Lost && !rests && !removed).then_some(&gone.host)
 }
 
-/// Whether a host that was not reached is there all the same: it is stalled, or the port, the key or the account is wrong.
-pub(crate) fn answers(why: &Note) -> bool {
+/// Whether an unreachable host is running nevertheless: it is stalled, or the port, the key or the account is wrong.
+pub(crate) fn is_running(why: &Note) -> bool {
     [code::HOST_REFUSES, code::SSH_CONNECTION_REFUSED, code::SSH_HANDSHAKE, code::HOST_SILENT, code::HOST_ERROR]
         .contains(&why.code.as_str())
         || (why.code == code::SSH_TIMEOUT && why.args.get("phase").is_some_and(|phase| phase != "connect"))
-        || why.inner("error").is_some_and(|inner| answers(&inner))
+        || why.inner("error").is_some_and(|inner| is_running(&inner))
 }

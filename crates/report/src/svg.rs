@@ -1,4 +1,4 @@
-//! What drawings have in common: measured text, and a frame that tells its content in words too.
+//! SVG helpers: text measurement, and an accessible container.
 
 use maud::{Markup, PreEscaped, html};
 
@@ -8,7 +8,7 @@ pub fn at(value: f64) -> String {
     text.strip_suffix(".0").map_or(text.clone(), str::to_owned)
 }
 
-/// How wide a text is at this size, in pixels: an estimate for a sans-serif face, on the generous side.
+/// A generous estimate of a text's width in pixels, for a sans-serif font of this size.
 pub fn width(text: &str, size: f64) -> f64 {
     let em: f64 = text
         .chars()
@@ -38,7 +38,7 @@ pub fn fit(text: &str, wide: f64, size: f64) -> String {
     shown + "…"
 }
 
-/// The text in lines of this width, of which the last one is shortened where there are more than `most`.
+/// Wraps a text to this width. If it needs more than `most` lines, the last one is truncated.
 pub fn wrap(text: &str, wide: f64, size: f64, most: usize) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     let mut line = String::new();
@@ -75,12 +75,12 @@ pub fn text(x: f64, y: f64, class: &str, content: &str) -> Markup {
     html! { text x=(at(x)) y=(at(y)) class=(class) { (content) } }
 }
 
-/// A line, or several that meet, with or without corners.
+/// An SVG path.
 pub fn path(d: &str, class: &str) -> Markup {
     html! { path d=(d) class=(class) {} }
 }
 
-/// A drawing that is told to those who do not see it, and can be moved with the keyboard where it is wider than the page.
+/// An SVG with a description for screen readers. It scrolls with the keyboard if it is wider than the page.
 pub fn drawing(id: &str, (wide, high): (f64, f64), title: &str, description: &str, content: &str) -> Markup {
     let view = format!("0 0 {} {}", at(wide), at(high));
     html! {

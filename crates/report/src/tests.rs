@@ -1,4 +1,4 @@
-//! Whether the pages are whole: for the examples, for hostile names, for very large clusters, in both languages.
+//! Checks that the pages are valid: for the examples, hostile names and very large clusters, in both languages.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,7 +34,7 @@ fn examples() -> Vec<(String, Cluster)> {
     names.into_iter().map(|n| (n.trim_end_matches(".yaml").to_owned(), example(&n))).collect()
 }
 
-/// As many hosts as asked for, in 20 racks, with what a host of the five-host example does.
+/// The five-node example, extended to this many hosts in 20 racks.
 fn large(hosts: usize) -> Cluster {
     let mut cluster = example("five-node.yaml");
     let model = cluster.hosts[1].clone();
@@ -69,7 +69,7 @@ fn survive_page(cluster: &Cluster, without: &[HostName], language: &str) -> Stri
     survive::page(cluster, &survey, &trees, &Texts::choose(Some(language)))
 }
 
-/// A trial of the database and of what is in front of it; `wrong`: the database does not come back, and loses writes.
+/// A trial that kills a host. With `wrong`, the database does not recover and loses writes.
 fn trial(round: usize, host: &str, wrong: bool) -> TrialReport {
     let promise =
         |capability, serves| Promise { capability, expected: if serves { Expected::Serves } else { Expected::Lost } };
@@ -178,7 +178,7 @@ fn parts<'t>(text: &'t str, open: &str, close: &str) -> Vec<&'t str> {
     starts.into_iter().zip(found).filter_map(|(start, end)| Some(&text[start..end? + close.len()])).collect()
 }
 
-fn assert_whole(name: &str, page: &str) {
+fn assert_valid_page(name: &str, page: &str) {
     let drawings = parts(page, "<svg", "</svg>");
     assert!(!drawings.is_empty(), "{name}: no drawing");
     for drawing in drawings {
@@ -205,25 +205,25 @@ fn assert_whole(name: &str, page: &str) {
 }
 
 #[test]
-fn every_example_has_a_whole_page_in_both_languages() {
+fn every_example_has_a_valid_page_in_both_languages() {
     for (name, cluster) in examples() {
         for language in LANGUAGES {
-            assert_whole(&name, &survive_page(&cluster, &[], language));
+            assert_valid_page(&name, &survive_page(&cluster, &[], language));
         }
         let first = cluster.hosts[0].name.clone();
-        assert_whole(&name, &survive_page(&cluster, &[first], "en"));
+        assert_valid_page(&name, &survive_page(&cluster, &[first], "en"));
     }
 }
 
 #[test]
-fn drills_have_whole_pages_in_both_languages() {
+fn drills_have_valid_pages_in_both_languages() {
     for language in LANGUAGES {
         let texts = Texts::choose(Some(language));
         let failed = drill_page::page(&failed_report(), &texts);
-        assert_whole("failed", &failed);
+        assert_valid_page("failed", &failed);
         assert!(failed.contains("verdict bad") && failed.contains(&texts.plain("page-drill-failed")));
         let passed = drill_page::page(&report(vec![trial(1, "node1", false)]), &texts);
-        assert_whole("passed", &passed);
+        assert_valid_page("passed", &passed);
         assert!(passed.contains("verdict good"));
         let nothing = drill_page::page(&report(vec![]), &texts);
         assert!(nothing.contains("verdict warning") && nothing.contains(&texts.plain("page-drill-incomplete")));
@@ -246,7 +246,7 @@ fn both_languages_have_the_same_texts() {
 }
 
 #[test]
-fn names_from_files_cannot_break_out() {
+fn names_from_files_are_escaped() {
     let mut cluster = example("five-node.yaml");
     cluster.name = HOSTILE.to_owned();
     let renamed = cluster.hosts[0].name.clone();
@@ -259,20 +259,20 @@ fn names_from_files_cannot_break_out() {
             vip.candidates.iter_mut().filter(|c| **c == renamed).for_each(|c| c.0 = HOSTILE.to_owned());
         }
     }
-    assert_whole("hostile", &survive_page(&cluster, &[], "en"));
+    assert_valid_page("hostile", &survive_page(&cluster, &[], "en"));
 
     let mut report = report(vec![trial(1, HOSTILE, true)]);
     report.cluster = HOSTILE.to_owned();
     report.versions.insert(HOSTILE.to_owned(), vec![HOSTILE.to_owned()]);
     report.not_tested[0].what = HOSTILE.to_owned();
     report.trials[0].timeline.marks.push((7000.0, HOSTILE.to_owned()));
-    assert_whole("hostile drill", &drill_page::page(&report, &Texts::choose(Some("en"))));
+    assert_valid_page("hostile drill", &drill_page::page(&report, &Texts::choose(Some("en"))));
 }
 
 #[test]
 fn a_thousand_hosts_stay_readable() {
     let page = survive_page(&large(1000), &[], "en");
-    assert_whole("large", &page);
+    assert_valid_page("large", &page);
     assert!(page.len() < 600_000, "{} bytes", page.len());
 }
 
@@ -287,7 +287,7 @@ fn long_drills_stay_bounded() {
 
 #[test]
 #[ignore = "writes the pages into the folder that $QUORATE_PAGES names, to be looked at"]
-fn pages_to_look_at() {
+fn write_pages_for_manual_review() {
     let folder = std::path::PathBuf::from(std::env::var("QUORATE_PAGES").unwrap());
     let write = |name: String, page: String| std::fs::write(folder.join(name + ".html"), page).unwrap();
     for language in LANGUAGES {

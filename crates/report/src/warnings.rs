@@ -9,7 +9,7 @@ use model::Cluster;
 /// How many warnings or problems of one kind are shown.
 pub const FEW: usize = 5;
 /// How many items [`listed`] names.
-const PLACES: usize = 10;
+const MAX_LISTED: usize = 10;
 
 /// Likely mistakes in a valid file.
 pub fn of_file(cluster: &Cluster, texts: &Texts) -> Vec<String> {
@@ -78,8 +78,8 @@ pub fn of_components(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     conflicts.chain(warnings).collect()
 }
 
-/// The first few, with a sign that there are more.
+/// Joins the first few items, with an ellipsis if there are more.
 pub fn listed(words: impl ExactSizeIterator<Item = String>) -> String {
-    let more = if words.len() > PLACES { ", …" } else { "" };
-    words.take(PLACES).collect::<Vec<_>>().join(", ") + more
+    let more = if words.len() > MAX_LISTED { ", …" } else { "" };
+    words.take(MAX_LISTED).collect::<Vec<_>>().join(", ") + more
 }

@@ -1,4 +1,4 @@
-//! Words that both pages share, from the catalogue.
+//! Translated names and phrases that the reports share.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use components::Capability;
 use messages::Texts;
 use survival::Loss;
 
-/// A text that the catalogue may lack, such as the name of a component that came later.
+/// A message that the catalogue may lack, such as the name of a newer component.
 fn known(texts: &Texts, id: &str) -> Option<String> {
     Some(texts.plain(id)).filter(|text| text != id)
 }
@@ -16,12 +16,12 @@ pub fn capability(texts: &Texts, capability: Capability) -> String {
     texts.capability(capability.id())
 }
 
-/// The name of a component: its identifier where the catalogue has no better one.
+/// The name of a component, or its identifier if the catalogue has none.
 pub fn component(texts: &Texts, id: &str) -> String {
     known(texts, &format!("component-{id}")).unwrap_or_else(|| id.to_owned())
 }
 
-/// What was or may be lost.
+/// Describes a failure.
 pub fn loss(texts: &Texts, loss: &Loss) -> String {
     match loss {
         Loss::Host(host) => texts.get("page-loss-host", &[("host", host.to_string())]),
@@ -35,7 +35,7 @@ pub fn loss(texts: &Texts, loss: &Loss) -> String {
     }
 }
 
-/// Several losses in the same moment.
+/// Describes simultaneous failures.
 pub fn losses(texts: &Texts, set: &[Loss]) -> String {
     set.iter().map(|l| loss(texts, l)).collect::<Vec<_>>().join(" + ")
 }

@@ -1,4 +1,4 @@
-//! Where everything of the cluster stands: endpoints on top, groups of cards in rows below, lines in the gutters between.
+//! Layout of the architecture diagram: endpoints on top, rows of cards below, and connectors in the gutters.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,7 +9,7 @@ use model::{Cluster, EndpointKind, HostName};
 use super::candidates;
 use crate::svg::{at, fit, path, text, wrap};
 
-/// Lines are told apart by so many colours and patterns.
+/// The number of colours and patterns for connectors.
 const WIRES: usize = 4;
 
 /// Pixels.
@@ -17,15 +17,15 @@ const CARD: f64 = 180.0;
 const PAD: f64 = 10.0;
 const LINE: f64 = 15.0;
 const WIRE: f64 = 9.0;
-/// Between the ends of two lines at a card.
+/// The spacing of connectors at a card.
 const STUB: f64 = 15.0;
-const BROADEST: f64 = 1200.0;
+const MAX_WIDTH: f64 = 1200.0;
 
-/// A box with a host, or with several that are counted.
+/// A box for one host, or a summary of several.
 pub struct Card {
     pub title: String,
     pub lines: Vec<String>,
-    /// Endpoint → how it may answer for it: its place in the order, or how many may.
+    /// The connector's label by endpoint index: the host's rank among the candidates, or the number of candidates.
     pub links: BTreeMap<usize, String>,
 }
 
@@ -35,7 +35,7 @@ pub struct Group {
     pub cards: Vec<Card>,
 }
 
-/// A text in lines that fit into a card.
+/// Wraps a text to the width of a card.
 pub fn card_lines(text: &str, most: usize) -> Vec<String> {
     wrap(text, CARD - 2.0 * PAD, 11.0, most)
 }
@@ -43,16 +43,16 @@ pub fn card_lines(text: &str, most: usize) -> Vec<String> {
 /// Draws a cluster.
 pub struct Layout<'a> {
     cluster: &'a Cluster,
-    /// Hosts that are taken to be lost already.
+    /// Hosts that are assumed to be lost already.
     lost: &'a [HostName],
-    /// What the cluster rests on and does not run.
+    /// External dependencies.
     outside: &'a BTreeSet<String>,
     texts: &'a Texts,
     out: String,
     boxes: String,
 }
 
-/// A card with the place of its upper left corner.
+/// A card with the position of its top left corner.
 struct Placed<'g> {
     x: f64,
     y: f64,
@@ -73,12 +73,12 @@ impl<'a> Layout<'a> {
         self.out.push_str(&markup.into_string());
     }
 
-    /// The space to the left of a column of cards, where lines come down.
+    /// The width of the space for connectors to the left of a column.
     fn gutter(&self) -> f64 {
         self.cluster.endpoints.len() as f64 * WIRE + 14.0
     }
 
-    /// The size of the drawing, and what is in it.
+    /// Returns the size of the drawing and its SVG content.
     pub fn draw(mut self, groups: &[Group]) -> ((f64, f64), String) {
         let gutter = self.gutter();
         let mut rows = Vec::new();
@@ -101,13 +101,13 @@ impl<'a> Layout<'a> {
         columns_of(group).len() as f64 * (CARD + self.gutter()) + frame
     }
 
-    /// The groups in rows that are not too broad.
+    /// Splits the groups into rows of limited width.
     fn rows_of<'g>(&self, groups: &'g [Group]) -> Vec<Vec<&'g Group>> {
         let mut rows: Vec<Vec<&Group>> = vec![vec![]];
         let mut x = self.gutter();
         for group in groups {
             let wide = self.group_width(group);
-            if x > self.gutter() && x + wide > BROADEST {
+            if x > self.gutter() && x + wide > MAX_WIDTH {
                 rows.push(vec![]);
                 x = self.gutter();
             }
@@ -119,10 +119,10 @@ impl<'a> Layout<'a> {
         rows
     }
 
-    /// One row of groups from `top` down: where its cards stand, and its right and lower ends.
+    /// Draws a row of groups from `top` down. Returns the cards' positions, and the row's right and bottom edges.
     fn row<'g>(&mut self, groups: &[&'g Group], gutter: f64, top: f64) -> (Vec<Placed<'g>>, (f64, f64)) {
         let mut placed = Vec::new();
-        // Room for the lines that come from above, where there are any.
+        // Leave space for connectors from above, if there are any.
         let linked = groups.iter().flat_map(|g| &g.cards).any(|c| !c.links.is_empty());
         let frame_top = top + if linked { gutter } else { 0.0 };
         let (mut x, mut row_bottom) = (gutter, frame_top);
@@ -154,11 +154,11 @@ impl<'a> Layout<'a> {
         (placed, (x, row_bottom))
     }
 
-    /// The endpoints' boxes, and where they end.
+    /// Draws the endpoints, and returns their bottom edge.
     fn endpoints(&mut self, left: f64) -> f64 {
         let mut bottom = 6.0;
         for (e, endpoint) in self.cluster.endpoints.iter().enumerate() {
-            let (x, y) = place_of_endpoint(e, left);
+            let (x, y) = endpoint_position(e, left);
             let (class, what) = match &endpoint.kind {
                 EndpointKind::Vip(vip) => ("top", format!("VIP {}", vip.address)),
                 EndpointKind::External { address } => ("top dashed", address.clone()),
@@ -205,7 +205,8 @@ impl<'a> Layout<'a> {
         );
     }
 
-    /// From every endpoint along the top of each row, down beside a column, and into the cards. Returns how far right.
+    /// Draws the connectors from each endpoint along the top of each row and down to the cards. Returns their right
+    /// edge.
     fn wires(&mut self, rows: &[(f64, Vec<Placed<'_>>)], gutter: f64) -> f64 {
         let mut right = 0.0_f64;
         for (e, _) in self.cluster.endpoints.iter().enumerate() {
@@ -221,7 +222,7 @@ impl<'a> Layout<'a> {
                 let lane = |c: &Placed<'_>| c.x - gutter + 6.0 + offset;
                 let mut ends: Vec<f64> = linked.iter().map(|c| lane(c)).collect();
                 if place == 0 {
-                    let (x, y) = place_of_endpoint(e, gutter);
+                    let (x, y) = endpoint_position(e, gutter);
                     let drop = x + 24.0 + offset;
                     self.add(path(&format!("M{} {}V{}", at(drop), at(y + 56.0), at(bus)), &class));
                     ends.push(drop);
@@ -238,7 +239,7 @@ impl<'a> Layout<'a> {
                 }
             }
             if let Some(last) = last_row {
-                let (x, y) = place_of_endpoint(e, gutter);
+                let (x, y) = endpoint_position(e, gutter);
                 let (drop, first) = (x + 24.0 + offset, rows[0].0 + 10.0 + offset);
                 self.add(path(
                     &format!("M{} {}V{}H{}V{}", at(drop), at(y + 56.0), at(first), at(trunk), at(last)),
@@ -265,7 +266,7 @@ impl<'a> Layout<'a> {
         );
     }
 
-    /// What the cluster rests on and does not run.
+    /// Draws the external dependencies, and returns their bottom edge.
     fn outside(&mut self, left: f64, top: f64) -> f64 {
         let outside = self.outside;
         if outside.is_empty() {
@@ -292,11 +293,11 @@ impl<'a> Layout<'a> {
 }
 
 /// Upper left corner.
-fn place_of_endpoint(e: usize, left: f64) -> (f64, f64) {
+fn endpoint_position(e: usize, left: f64) -> (f64, f64) {
     (left + (e % 5) as f64 * (CARD + 12.0), 6.0 + (e / 5) as f64 * 66.0)
 }
 
-/// A group with many cards stands in several columns.
+/// Splits a group with many cards into columns.
 fn columns_of(group: &Group) -> Vec<Vec<&Card>> {
     let high = match (&group.label, group.cards.len()) {
         (None, n) => n.div_ceil(5).max(1),

@@ -1,7 +1,7 @@
-//! The cluster as a drawing: its hosts in their failure domains, and lines from the endpoints to who may answer for them.
+//! The architecture diagram: hosts in their failure domains, and connectors from each endpoint to its candidates.
 //!
-//! A cluster too large for that is drawn with one box per failure domain, which counts what is inside. Here is decided
-//! what is drawn and said; [`drawing`] decides where it stands.
+//! A large cluster is drawn with one summary box per failure domain. This module selects the content, and [`drawing`]
+//! lays it out.
 
 mod drawing;
 
@@ -15,15 +15,15 @@ use model::{Cluster, Endpoint, EndpointKind, Host, HostName};
 use self::drawing::{Card, Group, Layout, card_lines};
 use super::svg;
 
-/// Up to so many hosts are drawn one by one.
-const MOST_HOSTS: usize = 30;
-/// No more failure domains than this are drawn.
-const MOST_GROUPS: usize = 40;
-/// The drawing, with the hosts as a table beneath it for those who do not see it. `lost` are marked.
+/// The maximum number of hosts that are drawn individually.
+const MAX_HOSTS: usize = 30;
+/// The maximum number of failure domains that are drawn.
+const MAX_GROUPS: usize = 40;
+/// The diagram, followed by a table of the hosts for screen readers. The `lost` hosts are marked.
 pub fn architecture(cluster: &Cluster, lost: &[HostName], texts: &Texts) -> Markup {
     let running = components_on(cluster, texts);
     let kind = domain_kind(cluster);
-    let small = cluster.hosts.len() <= MOST_HOSTS;
+    let small = cluster.hosts.len() <= MAX_HOSTS;
     let groups = if small { groups(cluster, kind, &running, texts) } else { summaries(cluster, kind, &running, texts) };
     let (size, content) = Layout::new(cluster, lost, &outside(cluster), texts).draw(&groups);
     let numbers = [
@@ -39,7 +39,7 @@ pub fn architecture(cluster: &Cluster, lost: &[HostName], texts: &Texts) -> Mark
     }
 }
 
-/// The components that some capability rests on, by host.
+/// The components that any capability depends on, by host.
 fn components_on(cluster: &Cluster, texts: &Texts) -> BTreeMap<HostName, Vec<String>> {
     let rules = components::capabilities(cluster);
     let leaves: BTreeSet<(&str, &HostName)> = rules.iter().flat_map(|(_, rule)| rule.leaves()).collect();
@@ -50,7 +50,7 @@ fn components_on(cluster: &Cluster, texts: &Texts) -> BTreeMap<HostName, Vec<Str
     found
 }
 
-/// What is outside the cluster's hosts and matters to some capability.
+/// The external dependencies of all capabilities.
 fn outside(cluster: &Cluster) -> BTreeSet<String> {
     fn collect(rule: &Rule, found: &mut BTreeSet<String>) {
         if let Rule::Outside(what) = rule {
@@ -65,7 +65,8 @@ fn outside(cluster: &Cluster) -> BTreeSet<String> {
     found
 }
 
-/// The kind of failure domain that most hosts have; of several, the one with the fewest domains, if more than one.
+/// The kind of failure domain to group by. Prefers kinds with several domains, then the most hosts, then the fewest
+/// domains.
 fn domain_kind(cluster: &Cluster) -> Option<&str> {
     let mut kinds: BTreeMap<&str, (usize, BTreeSet<&str>)> = BTreeMap::new();
     for (kind, name) in cluster.hosts.iter().flat_map(|h| &h.failure_domain) {
@@ -177,10 +178,10 @@ fn summaries(
     let domains = by_domain(cluster, kind);
     let mut groups: Vec<Group> = domains
         .iter()
-        .take(MOST_GROUPS)
+        .take(MAX_GROUPS)
         .map(|(name, hosts)| Group { label: None, cards: vec![card(*name, hosts)] })
         .collect();
-    if let Some(rest) = domains.len().checked_sub(MOST_GROUPS).filter(|r| *r > 0) {
+    if let Some(rest) = domains.len().checked_sub(MAX_GROUPS).filter(|r| *r > 0) {
         let title = texts.get("page-architecture-more", &[("count", rest.to_string())]);
         groups.push(Group { label: None, cards: vec![Card { title, lines: vec![], links: BTreeMap::new() }] });
     }

@@ -1,4 +1,4 @@
-//! What a drill found, on one page: predicted beside observed, and what was never tried.
+//! The HTML report of a drill: predictions compared with observations, and the untested faults.
 
 pub mod summary;
 mod timeline;
@@ -39,7 +39,7 @@ pub fn page(report: &Report, texts: &Texts) -> String {
     document(&title, &content, texts)
 }
 
-/// How many trials ended how.
+/// The number of trials by outcome.
 struct Counts {
     passed: usize,
     failed: usize,
@@ -85,20 +85,20 @@ fn verdict(report: &Report, texts: &Texts) -> Markup {
                     @let count = report.not_tested.len().to_string();
                     li { a href="#not-tested" { (texts.get("page-drill-not-tested", &[("count", count)])) } }
                 }
-                @if let Some(lost) = lost_writes(report) { li { (lost_words(lost, texts)) } }
+                @if let Some(lost) = lost_writes(report) { li { (describe_lost_writes(lost, texts)) } }
             }
         }
     }
 }
 
-/// Acknowledged writes that were lost, of how many; `None` where nothing was observed.
+/// The numbers of lost and of all acknowledged writes; `None` if nothing was observed.
 fn lost_writes(report: &Report) -> Option<(u64, u64)> {
     let seen: Vec<_> = report.trials.iter().filter_map(|t| t.observation.as_ref()).collect();
     let sum = |of: fn(&drill::DataObservation) -> u64| seen.iter().map(|o| of(&o.data)).sum();
     (!seen.is_empty()).then(|| (sum(|d| d.lost.len() as u64), sum(|d| d.acknowledged)))
 }
 
-fn lost_words((lost, acknowledged): (u64, u64), texts: &Texts) -> String {
+fn describe_lost_writes((lost, acknowledged): (u64, u64), texts: &Texts) -> String {
     let numbers =
         [("lost", numbers::grouped(&lost.to_string())), ("acknowledged", numbers::grouped(&acknowledged.to_string()))];
     texts.get("page-drill-writes", &numbers)

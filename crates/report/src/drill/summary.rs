@@ -1,4 +1,4 @@
-//! A drill in lines of text.
+//! The plain-text summary of a drill.
 
 use components::Held;
 use drill::conduct::Moment;

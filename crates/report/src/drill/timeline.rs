@@ -1,4 +1,4 @@
-//! When each capability served during a trial: one lane each, with what the drill did and the longest gap.
+//! The availability timeline of a trial: one lane per capability, with the drill's actions and the longest gap.
 
 use components::Capability;
 use drill::{Span, Timeline, TrialReport};
@@ -15,10 +15,10 @@ const PLOT: f64 = 860.0;
 const RIGHT: f64 = 20.0;
 const HEAD: f64 = 34.0;
 const LANE: f64 = 46.0;
-/// A span is never drawn narrower, or it would not be seen.
-const NARROWEST: f64 = 2.5;
-/// No more spans of one kind than this are drawn in a lane: the longest.
-const MOST_SPANS: usize = 400;
+/// The minimum width of a span, which keeps it visible.
+const MIN_SPAN_WIDTH: f64 = 2.5;
+/// The maximum number of spans of one kind in a lane. The longest ones are drawn.
+const MAX_SPANS: usize = 400;
 
 /// A trial's timeline.
 pub fn timeline(place: usize, trial: &TrialReport, texts: &Texts) -> Markup {
@@ -30,18 +30,18 @@ pub fn timeline(place: usize, trial: &TrialReport, texts: &Texts) -> Markup {
     for (lane, (capability, spans)) in timeline.capabilities.iter().enumerate() {
         let y = HEAD + lane as f64 * LANE;
         out.push_str(&draw_lane(trial, *capability, spans, y, texts).into_string());
-        said.push(in_words(trial, *capability, spans, texts));
+        said.push(describe_lane(trial, *capability, spans, texts));
     }
     marks(timeline, high, texts, &mut out);
     let title = texts.get("page-timeline-title", &[("trial", trial.prediction.trial.name.clone())]);
     svg::drawing(&format!("timeline-{}", place + 1), (LEFT + PLOT + RIGHT, high), &title, &said.join(" "), &out)
 }
 
-fn place_of(timeline: &Timeline, ms: f64) -> f64 {
+fn x_position(timeline: &Timeline, ms: f64) -> f64 {
     LEFT + (ms / timeline.ended_ms).clamp(0.0, 1.0) * PLOT
 }
 
-/// A line for every so many seconds, at most a dozen.
+/// Draws the time axis, with at most 12 intervals.
 fn axis(timeline: &Timeline, high: f64, out: &mut String) {
     const STEPS: [f64; 14] = [0.1, 0.2, 0.5, 1.0, 2.0, 5.0, 10.0, 15.0, 30.0, 60.0, 120.0, 300.0, 600.0, 1800.0];
     let seconds = timeline.ended_ms / 1000.0;
@@ -51,7 +51,7 @@ fn axis(timeline: &Timeline, high: f64, out: &mut String) {
         if second > seconds {
             break;
         }
-        let x = place_of(timeline, second * 1000.0);
+        let x = x_position(timeline, second * 1000.0);
         out.push_str(
             &html! {
                 (path(&format!("M{} {}V{}", at(x), at(HEAD - 2.0), at(high - 22.0)), "axis"))
@@ -76,12 +76,12 @@ fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64
             (text(0.0, middle - 3.0, "title", &name))
             (text(0.0, middle + 13.0, "dim", &fit(&said, LEFT - 10.0, 11.0)))
             rect x=(at(LEFT)) y=(at(middle - 3.0)) width=(at(PLOT)) height="6" class="lane" {}
-            // The good ones first: a short failure stays in sight.
+            // Draw the good spans first, so that they do not cover a short failure.
             @for span in shown(spans, true) { (bar(timeline, &span, middle, 10.0)) }
             @for span in shown(spans, false) { (bar(timeline, &span, middle, 24.0)) }
             @if let Some(gap) = longest(spans) {
                 @let word = numbers::milliseconds(seen.and_then(|s| s.gap_ms).unwrap_or(gap.to_ms - gap.from_ms));
-                @let (from, to) = (place_of(timeline, gap.from_ms), place_of(timeline, gap.to_ms));
+                @let (from, to) = (x_position(timeline, gap.from_ms), x_position(timeline, gap.to_ms));
                 @let inside = to - from > width(&word, 12.0) + 12.0;
                 @let right = to + width(&word, 12.0) + 8.0 < LEFT + PLOT;
                 @if inside { (text((from + to) / 2.0, middle + 4.0, "inside middle", &word)) }
@@ -93,8 +93,8 @@ fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64
 }
 
 fn bar(timeline: &Timeline, span: &Span, middle: f64, high: f64) -> Markup {
-    let x = place_of(timeline, span.from_ms);
-    let wide = (place_of(timeline, span.to_ms) - x).max(NARROWEST);
+    let x = x_position(timeline, span.from_ms);
+    let wide = (x_position(timeline, span.to_ms) - x).max(MIN_SPAN_WIDTH);
     let class = if span.good { "span-good" } else { "span-bad" };
     html! {
         rect x=(at(x)) y=(at(middle - high / 2.0)) width=(at(wide)) height=(at(high)) class=(class) {
@@ -103,12 +103,12 @@ fn bar(timeline: &Timeline, span: &Span, middle: f64, high: f64) -> Markup {
     }
 }
 
-/// The spans of one kind; where they are too many to be told apart, the longest of them.
+/// The good or the bad spans, limited to the longest ones.
 fn shown(spans: &[Span], good: bool) -> Vec<Span> {
     let mut of: Vec<Span> = spans.iter().filter(|s| s.good == good).copied().collect();
-    if of.len() > MOST_SPANS {
+    if of.len() > MAX_SPANS {
         of.sort_by(|a, b| (b.to_ms - b.from_ms).total_cmp(&(a.to_ms - a.from_ms)));
-        of.truncate(MOST_SPANS);
+        of.truncate(MAX_SPANS);
     }
     of
 }
@@ -117,7 +117,7 @@ fn longest(spans: &[Span]) -> Option<&Span> {
     spans.iter().filter(|s| !s.good).max_by(|a, b| (a.to_ms - a.from_ms).total_cmp(&(b.to_ms - b.from_ms)))
 }
 
-/// What the drill did, above the lanes.
+/// Draws the drill's actions above the lanes.
 fn marks(timeline: &Timeline, high: f64, texts: &Texts, out: &mut String) {
     let mut free = f64::MIN;
     for (ms, what) in &timeline.marks {
@@ -128,9 +128,9 @@ fn marks(timeline: &Timeline, high: f64, texts: &Texts, out: &mut String) {
             "whole" => texts.plain("page-mark-whole"),
             other => other.to_owned(),
         };
-        let x = place_of(timeline, *ms);
+        let x = x_position(timeline, *ms);
         let wide = width(&word, 12.0);
-        // Words beside each other where their lines are too close.
+        // Shift labels that would overlap.
         let start = x.max(free).min(LEFT + PLOT + RIGHT - wide - 2.0).max(LEFT);
         free = start + wide + 10.0;
         out.push_str(
@@ -147,7 +147,7 @@ fn marks(timeline: &Timeline, high: f64, texts: &Texts, out: &mut String) {
     }
 }
 
-fn in_words(trial: &TrialReport, capability: Capability, spans: &[Span], texts: &Texts) -> String {
+fn describe_lane(trial: &TrialReport, capability: Capability, spans: &[Span], texts: &Texts) -> String {
     let (promise, seen) = of_capability(trial, capability);
     let arguments = [
         ("capability", words::capability(texts, capability)),

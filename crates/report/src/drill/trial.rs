@@ -1,4 +1,4 @@
-//! One trial after another: in the table of results, and by itself with its timeline.
+//! Renders a trial as a row of the results table, and as a section with its timeline.
 
 use components::Capability;
 use drill::{CapabilityObservation, Difference, Holders, Observation, Observed, Outcome, Reads, Report, TrialReport};
@@ -9,10 +9,10 @@ use wire::Note;
 use super::timeline;
 use crate::{Column, Tone, badge, columns, numbers, table, words};
 
-/// Of the values in question, so many are shown.
-const MOST_VALUES: usize = 12;
+/// The maximum number of offending values that are listed.
+const MAX_VALUES: usize = 12;
 
-/// Predicted beside observed, one row per trial.
+/// The table of predictions and observations, with one row per trial.
 pub fn results(report: &Report, texts: &Texts) -> Markup {
     if report.trials.is_empty() {
         return html! { p { (texts.plain("page-results-none")) } };
@@ -45,7 +45,7 @@ fn row(place: usize, trial: &TrialReport, capabilities: &[Capability], texts: &T
         @if let Some(seen) = &trial.observation {
             td class="short" { (data_cell(trial, seen, texts)) }
             td { (holders_cell(trial, seen, texts)) }
-            td class="number" { (whole(seen, texts)) }
+            td class="number" { (recovery_time(seen, texts)) }
         } @else {
             td { "–" } td { "–" } td class="number" { "–" }
         }
@@ -60,7 +60,7 @@ fn outcome(trial: &TrialReport, texts: &Texts) -> Markup {
     }
 }
 
-/// A promise as [`TrialReport::promised`] tells it.
+/// The text for a result of [`TrialReport::promised`].
 pub fn promised(promise: Option<Option<bool>>, texts: &Texts) -> String {
     texts.plain(match promise {
         Some(Some(true)) => "page-serves",
@@ -83,7 +83,7 @@ pub fn observed(how: Observed, texts: &Texts) -> String {
     })
 }
 
-/// What was promised and what was seen of one capability.
+/// The prediction and the observation for one capability.
 pub fn of_capability(
     trial: &TrialReport,
     capability: Capability,
@@ -93,7 +93,7 @@ pub fn of_capability(
     (promise, seen)
 }
 
-/// Whether what was seen is what was promised.
+/// Rates an observation against the prediction.
 fn tone(trial: &TrialReport, promise: Option<Option<bool>>, how: Observed) -> Tone {
     match promise {
         _ if how == Observed::NotAsked => Tone::Plain,
@@ -121,7 +121,7 @@ fn capability_cell(trial: &TrialReport, capability: Capability, texts: &Texts) -
 
 const BACK: &str = "page-data-back";
 
-/// What became of the data, as counts with their texts; those that must be none.
+/// The kinds of data anomaly, each with its message ID and the offending values.
 fn data_faults(seen: &Observation) -> [(&'static str, &Vec<String>); 5] {
     let data = &seen.data;
     [
@@ -174,7 +174,7 @@ fn holders_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Marku
     }
 }
 
-fn whole(seen: &Observation, texts: &Texts) -> Markup {
+fn recovery_time(seen: &Observation, texts: &Texts) -> Markup {
     match seen.whole_after_ms {
         Some(ms) => html! { (numbers::milliseconds(ms as f64)) },
         None => badge(Tone::Bad, &texts.plain("page-not-whole")),
@@ -209,7 +209,7 @@ pub fn trial(place: usize, trial: &TrialReport, texts: &Texts) -> Markup {
     }
 }
 
-/// The values in question, and what nobody can know.
+/// The offending values, and the numbers of writes with an unknown outcome.
 fn evidence(seen: &Observation, texts: &Texts) -> Markup {
     let unknown = [
         ("written", numbers::grouped(&seen.data.unknown_written.to_string())),
@@ -218,7 +218,7 @@ fn evidence(seen: &Observation, texts: &Texts) -> Markup {
     html! {
         @for (text, values) in data_faults(seen).into_iter().filter(|(_, values)| !values.is_empty()) {
             @let what = texts.get(text, &[("count", values.len().to_string())]);
-            p { (what) " (" (words::list(texts, values, MOST_VALUES)) ")" }
+            p { (what) " (" (words::list(texts, values, MAX_VALUES)) ")" }
         }
         @if seen.data.unknown_written + seen.data.unknown_not_written > 0 {
             p class="quiet" { (texts.get("page-data-unknown", &unknown)) }
@@ -226,7 +226,7 @@ fn evidence(seen: &Observation, texts: &Texts) -> Markup {
     }
 }
 
-/// One thing that was not as predicted, in words.
+/// Describes a deviation from the prediction.
 pub fn words_of(difference: &Difference, texts: &Texts) -> String {
     let name = |c: &Capability| words::capability(texts, *c);
     let counted = |id: &str, count: &usize| texts.get(id, &[("count", count.to_string())]);
@@ -253,7 +253,7 @@ pub fn words_of(difference: &Difference, texts: &Texts) -> String {
             texts.get("page-differs-holders", &arguments)
         }
         Difference::Unread { what } => {
-            texts.get("page-differs-unread", &[("what", words::list(texts, what, MOST_VALUES))])
+            texts.get("page-differs-unread", &[("what", words::list(texts, what, MAX_VALUES))])
         }
         Difference::NotWhole { what } => {
             let said = |(place, note): &(String, Note)| match place.as_str() {
@@ -261,10 +261,10 @@ pub fn words_of(difference: &Difference, texts: &Texts) -> String {
                 place => format!("{place}: {}", texts.note(note)),
             };
             let what: Vec<_> = what.iter().map(said).collect();
-            texts.get("page-differs-not-whole", &[("what", words::list(texts, &what, MOST_VALUES))])
+            texts.get("page-differs-not-whole", &[("what", words::list(texts, &what, MAX_VALUES))])
         }
         Difference::Residue { what } => {
-            texts.get("page-differs-residue", &[("what", words::list(texts, what, MOST_VALUES))])
+            texts.get("page-differs-residue", &[("what", words::list(texts, what, MAX_VALUES))])
         }
     }
 }

@@ -1,4 +1,4 @@
-//! What the numbers rest on, and what they leave out: an availability without these is worth nothing.
+//! The assumptions and limits of the availability calculation.
 
 use maud::{Markup, html};
 use messages::Texts;
@@ -8,8 +8,8 @@ use survival::rates::{self, Rate};
 
 use crate::{columns, numbers, table};
 
-/// No more hosts with rates of their own than this are listed.
-const MOST_HOSTS: usize = 40;
+/// The maximum number of hosts with individual failure rates that are listed.
+const MAX_HOSTS: usize = 40;
 
 /// The rates with their sources, the method, and what is not modelled.
 pub fn basis(cluster: &Cluster, texts: &Texts) -> Markup {
@@ -34,15 +34,15 @@ pub fn basis(cluster: &Cluster, texts: &Texts) -> Markup {
         })
         .collect();
     let own: Vec<_> = cluster.hosts.iter().filter(|h| h.availability.is_some()).collect();
-    rows.extend(own.iter().take(MOST_HOSTS).map(|host| {
+    rows.extend(own.iter().take(MAX_HOSTS).map(|host| {
         let name = texts.get("page-loss-host", &[("host", host.name.to_string())]);
         row(&name, rates::of(cluster, &Loss::Host(host.name.clone())), &texts.plain("page-source-file"))
     }));
     let columns = columns(&["page-rate-of", "page-mtbf#", "page-mttr#", "page-unavailability#", "page-source"], texts);
     html! {
         (table(&texts.plain("page-rates-caption"), &columns, &rows))
-        @if own.len() > MOST_HOSTS {
-            p class="quiet" { (texts.get("page-more", &[("count", (own.len() - MOST_HOSTS).to_string())])) }
+        @if own.len() > MAX_HOSTS {
+            p class="quiet" { (texts.get("page-more", &[("count", (own.len() - MAX_HOSTS).to_string())])) }
         }
         p { (texts.plain("page-method")) }
         h3 { (texts.plain("page-not-modelled")) }

@@ -1,4 +1,4 @@
-//! What a cluster survives, on one page: for those who decide about it, and for the auditor who keeps it.
+//! The HTML report of a cluster's failure tolerance, for decision makers and auditors.
 
 mod basis;
 mod tables;
@@ -13,7 +13,7 @@ use survival::survey::Survey;
 
 use super::{architecture, document, section, tree, words};
 
-/// The page of a survey. `trees` are drawn in their order; a capability without one is told in the tables alone.
+/// Renders a survey. `trees` are drawn in order; a capability without one appears only in the tables.
 pub fn page(cluster: &Cluster, survey: &Survey, trees: &[(Capability, CapabilityTree)], texts: &Texts) -> String {
     let title = texts.get("page-survive-title", &[("cluster", survey.cluster.clone())]);
     let drawn = html! {

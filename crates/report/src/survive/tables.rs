@@ -1,4 +1,4 @@
-//! The numbers: margins, sets of losses, cuts, availability and importance.
+//! The tables of failure tolerance, minimal cut sets, network partitions, availability and importance.
 
 use maud::{Markup, html};
 use messages::Texts;
@@ -7,12 +7,12 @@ use survival::survey::{CapabilitySurvey, LossImportance, Survey};
 
 use crate::{Column, Tone, badge, columns, numbers, table, words};
 
-/// Of the sets of losses of one capability, so many are listed.
-const MOST_SETS: usize = 40;
-/// In a table's cell.
-const FEW_SETS: usize = 3;
-/// Cuts that are listed.
-const MOST_CUTS: usize = 40;
+/// The maximum number of cut sets that are listed for a capability.
+const MAX_SETS: usize = 40;
+/// The same limit within a table cell.
+const MAX_SETS_IN_CELL: usize = 3;
+/// The maximum number of network partitions that are listed.
+const MAX_CUTS: usize = 40;
 
 fn yes(holds: bool, texts: &Texts) -> Markup {
     if holds { badge(Tone::Good, &texts.plain("page-yes")) } else { badge(Tone::Bad, &texts.plain("page-no")) }
@@ -48,7 +48,7 @@ fn capability(c: &CapabilitySurvey, texts: &Texts) -> Markup {
         Some(margin) => margin.to_string(),
         None => texts.plain("page-margin-many"),
     };
-    let sets = plainest_first(c, texts);
+    let sets = describe_cut_sets(c, texts);
     let order = |place: usize| texts.get("page-order", &[("order", (place + 1).to_string())]);
     html! {
         th scope="row" {
@@ -60,10 +60,10 @@ fn capability(c: &CapabilitySurvey, texts: &Texts) -> Markup {
         td { (yes(c.survives_any_one, texts)) }
         td { (yes(c.survives_any_two, texts)) }
         td class="name" {
-            @for set in sets.iter().take(FEW_SETS) { div { (set) } }
-            @if sets.len() > FEW_SETS {
+            @for set in sets.iter().take(MAX_SETS_IN_CELL) { div { (set) } }
+            @if sets.len() > MAX_SETS_IN_CELL {
                 a href=(format!("#losses-of-{}", c.capability.id())) {
-                    (texts.get("page-more", &[("count", (sets.len() - FEW_SETS).to_string())]))
+                    (texts.get("page-more", &[("count", (sets.len() - MAX_SETS_IN_CELL).to_string())]))
                 }
             }
             @if sets.is_empty() { (texts.plain("page-none")) }
@@ -82,15 +82,15 @@ fn capability(c: &CapabilitySurvey, texts: &Texts) -> Markup {
     }
 }
 
-/// The sets in words: those of hosts alone first, for a domain or a cut in the place of one of its hosts says no more.
-fn plainest_first(c: &CapabilitySurvey, texts: &Texts) -> Vec<String> {
+/// Describes the cut sets, smallest first. Those with only hosts precede their variants with a domain or a partition.
+fn describe_cut_sets(c: &CapabilitySurvey, texts: &Texts) -> Vec<String> {
     let mut sets: Vec<&Vec<Loss>> = c.smallest.iter().collect();
     let others = |set: &Vec<Loss>| set.iter().filter(|l| !matches!(l, Loss::Host(_) | Loss::Outside(_))).count();
     sets.sort_by_key(|set| (set.len(), others(set)));
     sets.into_iter().map(|set| words::losses(texts, set)).collect()
 }
 
-/// The smallest sets of losses of every capability.
+/// The smallest cut sets of every capability.
 pub fn smallest(survey: &Survey, texts: &Texts) -> Markup {
     html! {
         p { (texts.plain("page-losses-intro")) }
@@ -98,16 +98,16 @@ pub fn smallest(survey: &Survey, texts: &Texts) -> Markup {
             h3 id=(format!("losses-of-{}", c.capability.id())) { (words::capability(texts, c.capability)) }
             @if c.smallest.is_empty() { p { (texts.plain("page-none-listed")) } }
             ul class="sets" {
-                @for set in plainest_first(c, texts).iter().take(MOST_SETS) { li { (set) } }
+                @for set in describe_cut_sets(c, texts).iter().take(MAX_SETS) { li { (set) } }
             }
-            @if c.smallest.len() > MOST_SETS {
-                p class="quiet" { (texts.get("page-more", &[("count", (c.smallest.len() - MOST_SETS).to_string())])) }
+            @if c.smallest.len() > MAX_SETS {
+                p class="quiet" { (texts.get("page-more", &[("count", (c.smallest.len() - MAX_SETS).to_string())])) }
             }
         }
     }
 }
 
-/// What works on each side of a cut.
+/// The capabilities that work on each side of a network partition.
 pub fn cuts(survey: &Survey, texts: &Texts) -> Markup {
     let Some(first) = survey.cuts.first() else { return html! {} };
     let mut columns = columns(&["page-cut-off", "page-cut-hosts"], texts);
@@ -117,7 +117,7 @@ pub fn cuts(survey: &Survey, texts: &Texts) -> Markup {
     let rows: Vec<Markup> = survey
         .cuts
         .iter()
-        .take(MOST_CUTS)
+        .take(MAX_CUTS)
         .map(|cut| {
             let near: Vec<String> = cut.near.iter().map(ToString::to_string).collect();
             html! {
@@ -131,8 +131,8 @@ pub fn cuts(survey: &Survey, texts: &Texts) -> Markup {
         p { (texts.plain("page-cuts-intro")) }
         @if !survey.without.is_empty() { p { (texts.plain("page-cuts-whole")) } }
         (table(&texts.plain("page-cuts-caption"), &columns, &rows))
-        @if survey.cuts.len() > MOST_CUTS {
-            p class="quiet" { (texts.get("page-more", &[("count", (survey.cuts.len() - MOST_CUTS).to_string())])) }
+        @if survey.cuts.len() > MAX_CUTS {
+            p class="quiet" { (texts.get("page-more", &[("count", (survey.cuts.len() - MAX_CUTS).to_string())])) }
         }
     }
 }
@@ -147,7 +147,7 @@ fn sides(near: bool, far: bool, texts: &Texts) -> Markup {
     badge(tone, &texts.plain(word))
 }
 
-/// The events that matter most, capability by capability.
+/// The most important basic events of each capability.
 pub fn importance(survey: &Survey, texts: &Texts) -> Markup {
     let ids = ["page-event", "page-fussell-vesely#", "page-birnbaum#", "page-raw#", "page-rrw#"];
     html! {
@@ -155,13 +155,13 @@ pub fn importance(survey: &Survey, texts: &Texts) -> Markup {
         div class="importance" {
             @for c in survey.capabilities.iter().filter(|c| !c.importance.is_empty()) {
                 (table(&words::capability(texts, c.capability), &columns(&ids, texts),
-                    &c.importance.iter().map(|i| important(i, texts)).collect::<Vec<_>>()))
+                    &c.importance.iter().map(|i| importance_row(i, texts)).collect::<Vec<_>>()))
             }
         }
     }
 }
 
-fn important(of: &LossImportance, texts: &Texts) -> Markup {
+fn importance_row(of: &LossImportance, texts: &Texts) -> Markup {
     let loss: &Loss = &of.loss;
     html! {
         th scope="row" { (words::loss(texts, loss)) }

@@ -1,4 +1,4 @@
-//! The answer in words: what survives what, and what does not survive something, with the remedy.
+//! The summary of failure tolerance, and the single points of failure with their remedies.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,10 +10,10 @@ use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
 
 use crate::{Tone, words};
 
-/// No more single points than this are told one by one.
-const MOST: usize = 60;
+/// The maximum number of single points of failure that are listed.
+const MAX_SINGLE_POINTS: usize = 60;
 
-/// The first thing on the page.
+/// The summary at the top of the page.
 pub fn verdict(survey: &Survey, texts: &Texts) -> Markup {
     let of = |which: &dyn Fn(&CapabilitySurvey) -> bool| -> Vec<Capability> {
         survey.capabilities.iter().filter(|c| which(c)).map(|c| c.capability).collect()
@@ -60,7 +60,7 @@ pub fn verdict(survey: &Survey, texts: &Texts) -> Markup {
     }
 }
 
-/// Each loss once, with everything that it ends.
+/// Groups the single points of failure by the failing element.
 fn by_loss(survey: &Survey) -> BTreeMap<&Loss, Vec<&SinglePoint>> {
     let mut found: BTreeMap<&Loss, Vec<&SinglePoint>> = BTreeMap::new();
     for point in &survey.single_points {
@@ -69,19 +69,19 @@ fn by_loss(survey: &Survey) -> BTreeMap<&Loss, Vec<&SinglePoint>> {
     found
 }
 
-/// What ends a capability alone.
+/// Lists the single points of failure.
 pub fn single_points(survey: &Survey, texts: &Texts) -> Markup {
     let points = by_loss(survey);
     if points.is_empty() {
         return html! { p { (super::super::badge(Tone::Good, &texts.plain("page-single-none"))) } };
     }
-    let rest = points.len().saturating_sub(MOST);
+    let rest = points.len().saturating_sub(MAX_SINGLE_POINTS);
     html! {
         p { (texts.plain("page-single-intro")) }
-        // What helps a cluster that has lost something is that it comes back.
+        // If hosts are already lost, the remedy is to bring them back.
         @if !survey.without.is_empty() { div class="remedy" { (texts.plain("page-remedy-without")) } }
         ol {
-            @for (loss, points) in points.iter().take(MOST) {
+            @for (loss, points) in points.iter().take(MAX_SINGLE_POINTS) {
                 li {
                     strong { (words::loss(texts, loss)) } (texts.plain("page-colon"))
                     @let ended = words::capabilities(texts, points.iter().map(|p| p.capability));

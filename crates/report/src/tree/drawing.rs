@@ -1,10 +1,10 @@
-//! Where everything of a fault tree stands: the top event with its inputs beside each other as far as the page is wide,
-//! and everything below hung under each other, which stays legible where a tree is broad.
+//! Layout of a fault tree. The inputs of the top event are spread across the page. Lower levels are stacked vertically,
+//! which keeps wide trees legible.
 
 use maud::html;
 use survival::fault_tree::GateKind;
 
-use super::shape::{Node, Shape, Sign, gate_word};
+use super::shape::{Node, Shape, Symbol, gate_word};
 use crate::svg::{at, fit, path, text, width, wrap};
 
 /// Pixels.
@@ -13,18 +13,18 @@ const INDENT: f64 = 34.0;
 const GAP: f64 = 10.0;
 const LINE: f64 = 15.0;
 const SIZE: f64 = 12.0;
-/// Room for a gate's sign below its box.
+/// The space for a gate's symbol below its box.
 const GATE: f64 = 34.0;
 const LEAF: f64 = 30.0;
-/// How wide the inputs of the top event may stand beside each other.
-const BROADEST: f64 = 1180.0;
+/// The maximum total width of the top event's inputs.
+const MAX_WIDTH: f64 = 1180.0;
 
-/// The size of the drawing, and what is in it.
+/// Returns the size of the drawing and its SVG content.
 pub fn draw(shape: &Shape) -> ((f64, f64), String) {
     let mut pen = Pen { shape, out: String::new() };
     let margin = 6.0;
     let wide: f64 = shape.top.inputs.iter().map(|n| extent(n).0 + GAP).sum();
-    let size = if shape.top.inputs.len() > 1 && wide <= BROADEST {
+    let size = if shape.top.inputs.len() > 1 && wide <= MAX_WIDTH {
         pen.spread(&shape.top, margin, margin, wide - GAP)
     } else if shape.top.inputs.len() > 1 {
         pen.columns(&shape.top, margin, margin)
@@ -43,10 +43,10 @@ fn box_height(node: &Node) -> f64 {
     lines(node).len() as f64 * LINE + 10.0
 }
 
-/// Width and height of a node with everything that hangs below it.
+/// The width and height of a node's subtree.
 fn extent(node: &Node) -> (f64, f64) {
     match node.sign {
-        Sign::Gate { .. } => {
+        Symbol::Gate { .. } => {
             let below: Vec<(f64, f64)> = node.inputs.iter().map(extent).collect();
             let wide = below.iter().map(|(w, _)| INDENT + w).fold(BOX, f64::max);
             (wide, box_height(node) + GATE + below.iter().map(|(_, h)| h + GAP).sum::<f64>())
@@ -63,10 +63,10 @@ fn leaf_lines(node: &Node) -> Vec<String> {
     wrap(&node.label, BOX - 30.0, SIZE, 3)
 }
 
-/// Nodes in as many columns as the page is wide, each about as high as the others, in their order.
+/// Splits the nodes, in order, into as many columns of similar height as fit the page.
 fn in_columns(nodes: &[Node]) -> Vec<Vec<&Node>> {
     let wide = nodes.iter().map(|n| extent(n).0).fold(BOX, f64::max) + INDENT + GAP;
-    let most = ((BROADEST / wide) as usize).clamp(1, nodes.len().max(1));
+    let most = ((MAX_WIDTH / wide) as usize).clamp(1, nodes.len().max(1));
     let highest = nodes.iter().map(|n| extent(n).1).fold(0.0, f64::max);
     let total: f64 = nodes.iter().map(|n| extent(n).1 + GAP).sum();
     let mut limit = (total / most as f64).max(highest + GAP);
@@ -99,7 +99,7 @@ impl Pen<'_> {
         self.out.push_str(&markup.into_string());
     }
 
-    /// The top event in the middle above its inputs.
+    /// Draws the top event centred above its inputs.
     fn spread(&mut self, top: &Node, x: f64, y: f64, wide: f64) -> (f64, f64) {
         let wide = wide.max(BOX);
         let middle = x + wide / 2.0;
@@ -112,8 +112,8 @@ impl Pen<'_> {
         let (mut first, mut last) = (None, middle);
         for node in &top.inputs {
             let (w, h) = extent(node);
-            // A line enters a box from above, a leaf's sign too.
-            let entry = if matches!(node.sign, Sign::Gate { .. }) { place + BOX / 2.0 } else { place + 12.0 };
+            // A line enters a box or a leaf's symbol from above.
+            let entry = if matches!(node.sign, Symbol::Gate { .. }) { place + BOX / 2.0 } else { place + 12.0 };
             self.add(path(&format!("M{} {}V{}", at(entry), at(bus), at(inputs)), "line"));
             self.hang(node, place, inputs, false);
             first = first.or(Some(entry));
@@ -126,7 +126,7 @@ impl Pen<'_> {
         (wide, inputs + deepest - y)
     }
 
-    /// The top event above several columns, in each of which some of its inputs hang.
+    /// Draws the top event above several columns of inputs.
     fn columns(&mut self, top: &Node, x: f64, y: f64) -> (f64, f64) {
         let columns = in_columns(&top.inputs);
         let wide = top.inputs.iter().map(|n| extent(n).0).fold(BOX, f64::max) + INDENT + GAP;
@@ -149,10 +149,10 @@ impl Pen<'_> {
         (columns.len() as f64 * wide - GAP, deepest - y)
     }
 
-    /// A node to the right of a stem, with the line to it. Returns where on the stem that is.
+    /// Draws a node to the right of a vertical line, and connects it. Returns the y coordinate of the junction.
     fn branch(&mut self, node: &Node, x: f64, y: f64) -> f64 {
         let entry = match node.sign {
-            Sign::Gate { .. } => y + box_height(node) / 2.0,
+            Symbol::Gate { .. } => y + box_height(node) / 2.0,
             _ => y + leaf_height(node) / 2.0,
         };
         self.add(path(&format!("M{} {}H{}", at(x + 18.0), at(entry), at(x + INDENT)), "line"));
@@ -160,9 +160,9 @@ impl Pen<'_> {
         entry
     }
 
-    /// A node with everything below it under each other.
+    /// Draws a node with its inputs stacked below it.
     fn hang(&mut self, node: &Node, x: f64, y: f64, top: bool) {
-        if !matches!(node.sign, Sign::Gate { .. }) {
+        if !matches!(node.sign, Symbol::Gate { .. }) {
             return self.leaf(node, x, y);
         }
         let stem = x + 18.0;
@@ -181,7 +181,7 @@ impl Pen<'_> {
     fn gate_box(&mut self, node: &Node, x: f64, y: f64, top: bool) {
         let class = if top { "top" } else { "box" };
         let reference = match node.sign {
-            Sign::Gate { gate, .. } => self.shape.references.get(&gate).map(|n| format!("T{n}")),
+            Symbol::Gate { gate, .. } => self.shape.references.get(&gate).map(|n| format!("T{n}")),
             _ => None,
         };
         let high = box_height(node);
@@ -196,7 +196,7 @@ impl Pen<'_> {
             }
         });
         if let Some(reference) = reference {
-            // The triangle at the side of what is referred to.
+            // The transfer symbol, which marks the target of a reference.
             let (right, middle) = (x + BOX, y + high + 14.0);
             self.add(html! { g {
                 (path(&format!("M{} {}l8 13h-16z", at(right - 14.0), at(middle - 9.0)), "box"))
@@ -205,9 +205,9 @@ impl Pen<'_> {
         }
     }
 
-    /// The sign of a gate below its box, with its word beside it.
+    /// Draws a gate's symbol and label below its box.
     fn sign(&mut self, node: &Node, x: f64, y: f64) {
-        let Sign::Gate { kind, of, .. } = node.sign else { return };
+        let Symbol::Gate { kind, of, .. } = node.sign else { return };
         self.add(path(&format!("M{} {}v6", at(x), at(y - 6.0)), "line"));
         let word = gate_word(kind, of);
         self.out.push_str(&match kind {
@@ -222,13 +222,13 @@ impl Pen<'_> {
     fn leaf(&mut self, node: &Node, x: f64, y: f64) {
         let (x, middle) = (x + 12.0, y + leaf_height(node) / 2.0);
         let sign = match &node.sign {
-            Sign::Event { again } => circle(x, middle, if *again { "event dashed" } else { "event" }),
-            Sign::Transfer(_) => triangle(x, middle),
-            Sign::House(happened) => house(x, middle, *happened),
-            Sign::Gate { .. } | Sign::Undeveloped => diamond(x, middle),
+            Symbol::Event { again } => circle(x, middle, if *again { "event dashed" } else { "event" }),
+            Symbol::Transfer(_) => triangle(x, middle),
+            Symbol::House(happened) => house(x, middle, *happened),
+            Symbol::Gate { .. } | Symbol::Undeveloped => diamond(x, middle),
         };
         let reference = match node.sign {
-            Sign::Transfer(gate) => self.shape.references.get(&gate).map(|n| format!("T{n}")),
+            Symbol::Transfer(gate) => self.shape.references.get(&gate).map(|n| format!("T{n}")),
             _ => None,
         };
         let lines = leaf_lines(node);

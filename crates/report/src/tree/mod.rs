@@ -1,6 +1,6 @@
-//! A capability's fault tree as a drawing, with the signs of IEC 61025.
+//! Draws a capability's fault tree with the symbols of IEC 61025.
 //!
-//! [`shape`] decides what is drawn and how it is called, [`drawing`] where it stands.
+//! [`shape`] selects and labels the nodes, and [`drawing`] lays them out.
 
 mod drawing;
 mod shape;
@@ -21,11 +21,11 @@ pub fn tree(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Mar
     let numbers = [("gates", tree.tree.gates.len().to_string()), ("events", tree.tree.events.len().to_string())];
     html! {
         (svg::drawing(&format!("tree-{}", capability.id()), size, &title, &shape.words, &content))
-        @if shape.cut_short { p class="quiet" { (texts.get("page-tree-cut-short", &numbers)) } }
+        @if shape.truncated { p class="quiet" { (texts.get("page-tree-cut-short", &numbers)) } }
     }
 }
 
-/// What the signs mean.
+/// The legend of the symbols.
 pub fn legend(texts: &Texts) -> Markup {
     let signs = [
         (drawing::and_gate(2.0, 1.0), "page-tree-and"),

@@ -1,4 +1,4 @@
-//! What of a fault tree is drawn: names for its gates, what is drawn once and referred to, and where it is cut short.
+//! Prepares a fault tree for drawing: labels its gates, replaces repeated subtrees with references, and truncates it.
 
 use std::collections::{BTreeSet, HashMap, HashSet};
 
@@ -9,40 +9,40 @@ use survival::{CapabilityTree, Loss};
 
 use crate::words;
 
-/// More than this is not read by anybody.
-const MOST_NODES: usize = 80;
-/// Of a gate with more inputs than this, so many are drawn, and the rest is counted.
-const MOST_INPUTS: usize = 9;
+/// A larger drawing is unreadable.
+const MAX_NODES: usize = 80;
+/// The maximum number of inputs that are drawn for a gate. The others are counted.
+const MAX_INPUTS: usize = 9;
 /// Deeper than any rule is nested.
-const DEEPEST: usize = 12;
+const MAX_DEPTH: usize = 12;
 
-/// The gate of a top event that is no gate in the tree.
+/// The ID of the synthetic gate for a top event that is not a gate.
 const NONE: GateId = GateId(usize::MAX);
 
-/// The sign of a node.
+/// The symbol of a node.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Sign {
+pub enum Symbol {
     Gate {
         gate: GateId,
         kind: GateKind,
-        /// How many inputs it has, whether all of them are drawn or not.
+        /// The number of inputs, including those that are not drawn.
         of: usize,
     },
-    /// A basic event; `again`: it stands elsewhere in the drawing too.
+    /// A basic event. `again` marks a repeated one.
     Event { again: bool },
     /// A gate that is drawn elsewhere.
     Transfer(GateId),
-    /// A gate that is not drawn, or several inputs of one that are not.
+    /// An omitted subtree, or several omitted inputs.
     Undeveloped,
-    /// Something that is known: it has happened, or it cannot.
+    /// A house event: a constant that is true or false.
     House(bool),
 }
 
-/// Something in the drawing, with what it rests on.
+/// A node of the drawing, with its inputs.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Node {
     pub label: String,
-    pub sign: Sign,
+    pub sign: Symbol,
     pub inputs: Vec<Node>,
 }
 
@@ -50,63 +50,63 @@ pub struct Shape {
     pub top: Node,
     /// The gates that other places refer to, numbered from 1.
     pub references: HashMap<GateId, usize>,
-    /// The whole in words, for those who do not see it.
+    /// A description of the tree for screen readers.
     pub words: String,
-    pub cut_short: bool,
+    pub truncated: bool,
 }
 
-/// What is drawn of a tree.
+/// Selects and labels the nodes to draw.
 pub fn shape(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Shape {
-    let mut asked = HashMap::new();
+    let mut parent_counts = HashMap::new();
     for input in tree.tree.gates.iter().flat_map(|g| &g.inputs) {
         if let Input::Gate(gate) = input {
-            *asked.entry(*gate).or_insert(0) += 1;
+            *parent_counts.entry(*gate).or_insert(0) += 1;
         }
     }
     let make = |deepest| {
-        let mut making = Making {
+        let mut builder = ShapeBuilder {
             of: tree,
             texts,
             deepest,
-            asked: &asked,
+            parent_counts: &parent_counts,
             drawn: HashSet::new(),
             seen: HashSet::new(),
             nodes: 0,
             cut: false,
         };
-        let mut top = making.node(tree.tree.top, 0);
+        let mut top = builder.node(tree.tree.top, 0);
         let label = texts.get("page-tree-top", &[("capability", words::capability(texts, capability))]);
         top = match top.sign {
-            Sign::Gate { .. } => Node { label, ..top },
+            Symbol::Gate { .. } => Node { label, ..top },
             // A single event is a cause of the top event, not the top event itself.
-            _ => Node { label, sign: Sign::Gate { gate: NONE, kind: GateKind::Or, of: 1 }, inputs: vec![top] },
+            _ => Node { label, sign: Symbol::Gate { gate: NONE, kind: GateKind::Or, of: 1 }, inputs: vec![top] },
         };
-        (top, making.nodes, making.cut)
+        (top, builder.nodes, builder.cut)
     };
     // The deepest drawing that is small enough.
     let mut chosen = make(1);
-    for deepest in 2..=DEEPEST {
+    for deepest in 2..=MAX_DEPTH {
         if !chosen.2 {
             break;
         }
         let next = make(deepest);
-        if next.1 > MOST_NODES {
+        if next.1 > MAX_NODES {
             break;
         }
         chosen = next;
     }
-    let (top, _, cut_short) = chosen;
+    let (top, _, truncated) = chosen;
     let mut references = HashMap::new();
     number_transfers(&top, &mut references);
-    Shape { words: in_words(&top), top, references, cut_short }
+    Shape { words: describe(&top), top, references, truncated }
 }
 
-struct Making<'a> {
+struct ShapeBuilder<'a> {
     of: &'a CapabilityTree,
     texts: &'a Texts,
     deepest: usize,
-    /// How many gates ask each gate.
-    asked: &'a HashMap<GateId, usize>,
+    /// The number of references to each gate.
+    parent_counts: &'a HashMap<GateId, usize>,
     drawn: HashSet<GateId>,
     seen: HashSet<EventId>,
     nodes: usize,
@@ -114,29 +114,29 @@ struct Making<'a> {
     cut: bool,
 }
 
-impl Making<'_> {
+impl ShapeBuilder<'_> {
     fn node(&mut self, input: Input, depth: usize) -> Node {
         self.nodes += 1;
         let leaf = |label, sign| Node { label, sign, inputs: vec![] };
         match input {
             Input::Event(event) => {
                 let again = !self.seen.insert(event);
-                leaf(words::loss(self.texts, &self.of.losses[event.0]), Sign::Event { again })
+                leaf(words::loss(self.texts, &self.of.losses[event.0]), Symbol::Event { again })
             }
             Input::Constant(happened) => {
                 let word = if happened { "page-tree-happened" } else { "page-tree-impossible" };
-                leaf(self.texts.plain(word), Sign::House(happened))
+                leaf(self.texts.plain(word), Symbol::House(happened))
             }
             Input::Gate(gate) => {
                 let label = self.label(gate);
                 if self.drawn.contains(&gate) {
-                    return leaf(label, Sign::Transfer(gate));
+                    return leaf(label, Symbol::Transfer(gate));
                 }
                 if depth >= self.deepest {
                     self.cut = true;
                     let events = events_below(&self.of.tree, gate).len().to_string();
                     let label = self.texts.get("page-tree-below", &[("what", label), ("count", events)]);
-                    return leaf(label, Sign::Undeveloped);
+                    return leaf(label, Symbol::Undeveloped);
                 }
                 self.drawn.insert(gate);
                 self.gate(gate, label, depth)
@@ -147,20 +147,20 @@ impl Making<'_> {
     fn gate(&mut self, gate: GateId, label: String, depth: usize) -> Node {
         let kind = self.of.tree.gates[gate.0].kind;
         let all = self.inputs(gate);
-        let shown = if all.len() > MOST_INPUTS { MOST_INPUTS - 1 } else { all.len() };
+        let shown = if all.len() > MAX_INPUTS { MAX_INPUTS - 1 } else { all.len() };
         let mut inputs: Vec<Node> = all.iter().take(shown).map(|i| self.node(*i, depth + 1)).collect();
         if shown < all.len() {
             self.cut = true;
             self.nodes += 1;
             let rest = (all.len() - shown).to_string();
             let label = self.texts.get("page-tree-more", &[("count", rest)]);
-            inputs.push(Node { label, sign: Sign::Undeveloped, inputs: vec![] });
+            inputs.push(Node { label, sign: Symbol::Undeveloped, inputs: vec![] });
         }
-        Node { label, sign: Sign::Gate { gate, kind, of: all.len() }, inputs }
+        Node { label, sign: Symbol::Gate { gate, kind, of: all.len() }, inputs }
     }
 
-    /// A gate's inputs, with those of a gate of the same kind (and, or) in its place where that one has no name of its
-    /// own, or is not asked by any other: the same question, in fewer boxes.
+    /// A gate's inputs. To save boxes, a nested AND or OR gate of the same kind is inlined if it has no other parent
+    /// and does not represent a host.
     fn inputs(&self, gate: GateId) -> Vec<Input> {
         let of = &self.of.tree.gates[gate.0];
         if !matches!(of.kind, GateKind::And | GateKind::Or) {
@@ -181,7 +181,7 @@ impl Making<'_> {
                 }
             }
         }
-        // What another input says already is not said again: a or (a or b) is a or b, and so for and.
+        // Remove redundant inputs: `a or (a or b)` is `a or b`, and likewise for `and`.
         let said: HashSet<Input> = found
             .iter()
             .filter_map(|i| match i {
@@ -195,10 +195,10 @@ impl Making<'_> {
     }
 
     fn may_merge(&self, gate: GateId) -> bool {
-        self.host_down(gate).is_none() && self.asked.get(&gate).is_some_and(|n| *n == 1)
+        self.host_down(gate).is_none() && self.parent_counts.get(&gate).is_some_and(|n| *n == 1)
     }
 
-    /// What a gate stands for, read from its form: trees that are made from rules have few forms.
+    /// Derives a gate's label from its structure. Trees that are generated from rules have only a few patterns.
     fn label(&self, gate: GateId) -> String {
         let texts = self.texts;
         let of = &self.of.tree.gates[gate.0];
@@ -233,7 +233,7 @@ impl Making<'_> {
         }
     }
 
-    /// The components, where each input says that one of the same set of them is down on a host.
+    /// The components, if every input means that one of the same set of components is down on some host.
     fn same_on_each(&self, inputs: &[Input]) -> Option<Vec<String>> {
         let set = |input: &Input| -> Option<BTreeSet<String>> {
             let Input::Gate(gate) = input else { return None };
@@ -245,7 +245,7 @@ impl Making<'_> {
         inputs.iter().all(|i| set(i).as_ref() == Some(&first)).then(|| first.into_iter().collect())
     }
 
-    /// The host, where the gate says that it is lost for whatever reason.
+    /// The host, if the gate means that it is lost for any reason.
     fn host_down(&self, gate: GateId) -> Option<String> {
         let of = &self.of.tree.gates[gate.0];
         let [Input::Event(first), rest @ ..] = of.inputs.as_slice() else { return None };
@@ -255,7 +255,7 @@ impl Making<'_> {
         (of.kind == GateKind::Or && rest.iter().all(cause)).then(|| host.to_string())
     }
 
-    /// The component and its host, where the input says that it is down for whatever reason.
+    /// The component and its host, if the input means that the component is down for any reason.
     fn component_down(&self, input: Input) -> Option<(String, String)> {
         let event = match input {
             Input::Event(event) => event,
@@ -297,7 +297,7 @@ fn events_below(tree: &FaultTree, gate: GateId) -> HashSet<EventId> {
 
 /// Numbers the gates that are referred to, in the order of the references.
 fn number_transfers(node: &Node, numbers: &mut HashMap<GateId, usize>) {
-    if let Sign::Transfer(gate) = node.sign {
+    if let Symbol::Transfer(gate) = node.sign {
         let next = numbers.len() + 1;
         numbers.entry(gate).or_insert(next);
     }
@@ -305,13 +305,13 @@ fn number_transfers(node: &Node, numbers: &mut HashMap<GateId, usize>) {
 }
 
 /// "A: at least 2 of 3 (B; C: any of 2 (D; E))".
-fn in_words(node: &Node) -> String {
-    let Sign::Gate { kind, of, .. } = node.sign else { return node.label.clone() };
-    let inputs: Vec<String> = node.inputs.iter().map(in_words).collect();
+fn describe(node: &Node) -> String {
+    let Symbol::Gate { kind, of, .. } = node.sign else { return node.label.clone() };
+    let inputs: Vec<String> = node.inputs.iter().map(describe).collect();
     format!("{}: {} ({})", node.label, gate_word(kind, of), inputs.join("; "))
 }
 
-/// The word beside a gate's sign; the same in every language, as in the standard.
+/// The label of a gate's symbol. As in the standard, it is not translated.
 pub fn gate_word(kind: GateKind, of: usize) -> String {
     match kind {
         GateKind::And => "AND".to_owned(),
