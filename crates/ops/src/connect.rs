@@ -240,7 +240,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_destroy_leaves_is_no_cluster_of_which_nothing_is_known() {
+    fn a_destroyed_cluster_is_recognized_by_its_state_directory() {
         let directory = tempfile::tempdir().unwrap();
         assert!(!was_destroyed(directory.path()), "never applied from here");
         std::fs::create_dir(directory.path().join("runs")).unwrap();

@@ -20,13 +20,13 @@ use crate::frontend::{Event, Phase};
 use crate::preview::{Preview, Question, Section};
 use crate::session::Session;
 
-/// The time at the end of a fault in which it is judged whether a capability serves.
+/// The final period of a fault, in which a capability's availability is judged.
 const JUDGED_MS: u64 = 5000;
 /// The default duration of a partial fault, which is detected only after it has recurred.
 const PARTIAL_HOLD_S: u64 = 30;
-/// For the cluster to recover. A database that copies its state again takes a while.
-const PATIENCE_MS: u64 = 180_000;
-/// The time after the end of a fault at which hosts and supervisors undo it by themselves.
+/// The time for the cluster to recover, which may include a state transfer of the database.
+const RECOVERY_LIMIT_MS: u64 = 180_000;
+/// The time after the end of a fault at which hosts and supervisors revert it automatically.
 const SLACK_MS: u64 = 30_000;
 
 /// The faults to inject.
@@ -108,7 +108,7 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
             hosts: &hosts,
             runtime: hosts.runtime.clone(),
             lab: options.lab,
-            settings: Settings { rounds: options.rounds, hold_ms, judged_ms, patience_ms: PATIENCE_MS, undo_after_ms },
+            settings: Settings { rounds: options.rounds, hold_ms, judged_ms, patience_ms: RECOVERY_LIMIT_MS, undo_after_ms },
             pace: Pace::at_most_every(options.interval),
             directory: kept_in,
             holder: hosts.session.settings.lock_holder(),
@@ -145,7 +145,7 @@ fn predict(
             predict(trials.map_err(|error| Failure::input(error.to_string()))?)
         }
         Trials::Soak { minutes, seed } => {
-            // More than fit in: each takes at least as long as its fault.
+            // An upper bound: each trial takes at least as long as its fault.
             let count = usize::try_from(u64::from(*minutes) * 60 / hold_s).unwrap_or(0) + 1;
             predict(drill::soak(cluster, *seed, count, means))
         }

@@ -21,7 +21,7 @@ pub fn source(
     file: &Path,
     cluster: &mut Cluster,
 ) -> Result<Option<Source>, Failure> {
-    // Both travel together, on a disk that is mounted somewhere else each time.
+    // Relative to the cluster file, because both may be on a removable disk whose mount point varies.
     let locate = |path: &PathBuf| file.parent().unwrap_or(Path::new("")).join(expand(path, &session.settings.home));
     let named: Vec<_> = match &cluster.engines {
         Some(Engines::Image { paths, .. }) => paths.iter().map(locate).collect(),
@@ -57,7 +57,7 @@ fn is_overridden(given: &Carried, named: &[PathBuf]) -> bool {
     named.iter().all(|path| path.file_name() != given.path.file_name()) && named.iter().any(competes)
 }
 
-/// Reads the images that hosts are to have, and checks them against each other and the key that the cluster file names.
+/// Opens the images, and checks them against each other and against the cluster file's signer.
 fn trusted(paths: &[PathBuf], cluster: &Cluster) -> Result<Vec<Carried>, Failure> {
     let files = engine_image::open_all(paths).map_err(|e| Failure::input(e.note()))?;
     let untrusted = files.iter().find_map(|file| distrusted(None, cluster.signer(), &file.image));

@@ -135,7 +135,7 @@ impl From<runner::Error> for Failure {
         let kind = |input| if input { Kind::Input } else { Kind::Failed };
         match error {
             runner::Error::Noted(note) => {
-                // A file that the cluster has moved past is wrong input.
+                // An outdated file is an input error.
                 let input = [code::FILE_STALE, code::PLAN_OUTDATED, code::HOST_OF_OTHER_CLUSTER, code::SECRET_UNKNOWN];
                 if input.contains(&note.code.as_str()) { Self::input(note) } else { note.into() }
             }
@@ -146,15 +146,15 @@ impl From<runner::Error> for Failure {
                 None => Self::new(kind(is_input(&error)), error.note()),
             },
             runner::Error::Hosts(errors) => {
-                Self::new(kind(errors.iter().any(is_input)), Reason::Hosts(together(&errors)))
+                Self::new(kind(errors.iter().any(is_input)), Reason::Hosts(group_by_error(&errors)))
             }
             other => Self::failed(other.to_string()),
         }
     }
 }
 
-/// What hosts say alike, once for all of them.
-fn together(errors: &[ssh::Error]) -> Vec<(String, Note)> {
+/// Groups the hosts that report the same error.
+fn group_by_error(errors: &[ssh::Error]) -> Vec<(String, Note)> {
     let mut said: Vec<(String, Note)> = Vec::new();
     for error in errors {
         let (host, note) = (error.host().unwrap_or_default(), error.note());
@@ -166,7 +166,7 @@ fn together(errors: &[ssh::Error]) -> Vec<(String, Note)> {
     said
 }
 
-/// Whether what the operator gave to log in with is wrong, rather than a host or the way to it.
+/// Whether the operator's credentials are at fault, rather than a host or the network.
 fn is_input(error: &ssh::Error) -> bool {
     use ssh::Error;
     match error {
@@ -182,7 +182,7 @@ fn is_input(error: &ssh::Error) -> bool {
 
 impl From<Note> for Failure {
     fn from(note: Note) -> Self {
-        // A secret that is not where the file says, an address that is none: the file or its surroundings are wrong.
+        // A missing secret or an invalid address is an error in the cluster file or its environment.
         let usage = matches!(
             note.code.as_str(),
             code::BASTION_ADDRESS

@@ -1,5 +1,5 @@
-//! Files that an operator hands over: text in the encodings that people save, and never more of it than such a file can
-//! have. What is too large is refused by its size, or where that is not known (a pipe, a device) when there is too much.
+//! Reads and writes the operator's files, in common text encodings and within size limits. An oversized file is refused
+//! by its size, or, for a pipe or a device, when the limit is exceeded.
 
 use std::fs::File;
 use std::io::Read;
@@ -13,9 +13,9 @@ use wire::Note;
 use crate::failure::Failure;
 
 /// Saved plans and predictions of the largest clusters are far smaller.
-const MOST_JSON: usize = 64 << 20;
+const MAX_JSON_BYTES: usize = 64 << 20;
 /// A key is a few lines.
-const MOST_KEY: usize = 1 << 20;
+const MAX_KEY_BYTES: usize = 1 << 20;
 
 /// The text of a cluster file.
 pub fn cluster(path: &Path) -> Result<String, Failure> {
@@ -27,19 +27,19 @@ pub fn recipe(path: &Path) -> Result<String, Failure> {
     text(path, model::MAX_BYTES, "recipe-unreadable", textfile::decode)
 }
 
-/// The text of a fault tree of another tool, which may declare its encoding.
+/// The text of an Open-PSA fault tree, which may declare its encoding.
 pub fn open_psa(path: &Path) -> Result<String, Failure> {
     text(path, survival::open_psa::MOST_BYTES, "model-unreadable", textfile::decode_xml)
 }
 
-/// The text of something that Quorate saved; `unreadable` is the note that says so.
+/// The text of a file that Quorate saved. `unreadable` is the code of the note for a read error.
 pub fn saved(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
-    text(path, MOST_JSON, unreadable, textfile::decode)
+    text(path, MAX_JSON_BYTES, unreadable, textfile::decode)
 }
 
 /// The text of a PEM file. Those that MySQL generates end with a NUL byte.
 pub fn pem(path: &Path, unreadable: &'static str) -> Result<String, Failure> {
-    text(path, MOST_JSON, unreadable, |bytes| {
+    text(path, MAX_JSON_BYTES, unreadable, |bytes| {
         textfile::decode(bytes.strip_suffix(b"\0").filter(|rest| !rest.contains(&0)).unwrap_or(bytes))
     })
 }
@@ -52,7 +52,7 @@ pub fn json<T: serde::de::DeserializeOwned>(path: &Path, unreadable: &'static st
 
 /// The text of a key.
 pub fn key(path: &Path) -> Result<String, Failure> {
-    text(path, MOST_KEY, "key-unreadable", textfile::decode)
+    text(path, MAX_KEY_BYTES, "key-unreadable", textfile::decode)
 }
 
 /// Fails if [`replace`] could not create its temporary file next to `path`.
@@ -62,7 +62,7 @@ pub fn check_replaceable(path: &Path) -> Result<(), Failure> {
     tried.map_err(|error| Note::new("file-unwritable").with("path", path.display()).with("error", error).into())
 }
 
-/// Refuses a place for a page where something else is: an option's file is easily mistaken for the cluster's.
+/// Refuses to overwrite a non-empty file that is not HTML: the cluster file is easily passed as the output by mistake.
 pub fn may_hold_page(path: &Path) -> Result<(), Failure> {
     let mut beginning = Vec::new();
     let there = path.is_file() && File::open(path).and_then(|f| f.take(64).read_to_end(&mut beginning)).is_ok();
@@ -73,21 +73,21 @@ pub fn may_hold_page(path: &Path) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Puts another text into a cluster file that had `former`: as a whole or not at all, in its encoding and for the same readers.
-/// `false`: somebody has changed it since, and it stays as it is.
+/// Atomically replaces the text of a cluster file, preserving its encoding, owner and mode. Returns `false` and changes
+/// nothing if the file no longer contains `former`.
 pub fn replace(path: &Path, former: &str, text: &str) -> Result<bool, Failure> {
     let replaced = || -> std::io::Result<bool> {
-        // A link stays one.
+        // Replace the target of a symbolic link, not the link.
         let path = path.canonicalize()?;
-        // Not the file, which is another one afterwards. Where directories take no lock, the comparison has to do.
-        let _turn = path.parent().and_then(|folder| File::open(folder).ok()).filter(|folder| folder.lock().is_ok());
+        // Lock the directory, because the file gets a new inode. If that is unsupported, rely on the comparison.
+        let _lock = path.parent().and_then(|folder| File::open(folder).ok()).filter(|folder| folder.lock().is_ok());
         let present =
             bytes(&path, model::MAX_BYTES)?.filter(|now| textfile::decode(now).is_ok_and(|now| now == former));
         let Some(present) = present else { return Ok(false) };
         let was = std::fs::metadata(&path)?;
         let next = Replacement::with_content(&path, &textfile::encode_like(&present, text), atomic_file::PRIVATE)?;
         let file = next.file();
-        // Others than root can keep only a group that they are in.
+        // Users other than root can preserve only a group that they belong to.
         let _ = fchown(file, Some(was.uid()), Some(was.gid())).or_else(|_| fchown(file, None, Some(was.gid())));
         file.set_permissions(was.permissions())?;
         next.commit().map(|()| true)
@@ -140,9 +140,9 @@ fn text(
     }
 }
 
-/// `None` if there are more.
+/// Reads a file. `None` if it has more than `most` bytes.
 fn bytes(path: &Path, most: usize) -> std::io::Result<Option<Vec<u8>>> {
-    // As other programs call standard input.
+    // By convention, `-` is standard input.
     let file = File::open(if path == Path::new("-") { Path::new("/dev/stdin") } else { path })?;
     let metadata = file.metadata()?;
     if metadata.is_file() && metadata.len() > most as u64 {
@@ -160,7 +160,7 @@ mod tests {
     use super::{bytes, page, replace};
 
     #[test]
-    fn a_file_is_replaced_as_it_was_saved_unless_somebody_has_changed_it() {
+    fn replace_preserves_encoding_and_owner_and_refuses_a_changed_file() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("file");
         std::fs::write(&path, b"\xff\xfea\0").unwrap();
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_takes_the_place_of_pages_alone() {
+    fn a_page_overwrites_only_html_or_empty_files() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("file");
         for (before, written) in [("", true), ("<!DOCTYPE html>\n<p>old", true), ("kind: Cluster\n", false)] {
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn more_than_the_most_is_not_read() {
+    fn an_oversized_file_is_not_read() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("file");
         // A sparse file: reading a terabyte would be noticed.

@@ -29,7 +29,7 @@ pub trait Frontend: Send + Sync {
     fn secret(&self, prompt: SecretPrompt<'_>) -> std::io::Result<Secret>;
 }
 
-/// Tells prompts apart, for a front end that remembers answers.
+/// Identifies a prompt, for a front end that caches answers.
 #[derive(Clone, Copy, Debug)]
 pub struct SecretOrigin<'a> {
     pub cluster: &'a str,

@@ -20,7 +20,7 @@ use crate::session::Session;
 use crate::{secrets, status};
 
 /// For a probe that has timed out to pass.
-const PATIENCE: Duration = Duration::from_secs(5);
+const SLOW_PROBE_GRACE: Duration = Duration::from_secs(5);
 const PAUSE: Duration = Duration::from_secs(1);
 
 /// Not serializable, because the files contain passwords.
@@ -95,7 +95,7 @@ async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet,
 
 /// Probes again while a slow host explains why the cluster is not healthy.
 async fn steady_health(cluster: &Cluster, fleet: &mut Fleet) -> Health {
-    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(PATIENCE));
+    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SLOW_PROBE_GRACE));
     loop {
         let kept = runner::status::stored_records(fleet, status::PROBES).await;
         let (health, reports) =

@@ -34,7 +34,7 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
     let rooms: Vec<_> = rooms.collect();
     if source.is_none() && runner::status::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
     {
-        // The cluster remembers its image, so its hosts are not judged by their packages.
+        // The cluster state records an image, so the hosts' packages are not checked.
         cluster.engines = Some(model::Engines::Image { paths: vec![], signer: None });
     }
     let cluster = &cluster;
@@ -62,14 +62,14 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
     Ok(findings)
 }
 
-/// The hosts' answers to preflight's questions and to some more, and by how many milliseconds each one's clock is ahead.
+/// Returns the facts for preflight and the queries in `besides`, and how many milliseconds each host's clock is ahead.
 pub async fn ask_hosts(
     cluster: &Cluster,
     fleet: &mut Fleet,
     passwords: &BTreeMap<String, Secret>,
     besides: impl Fn(&Host) -> Vec<FactQuery>,
 ) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, i64>) {
-    // Clocks first: the slow questions of the second round would blur the measurement.
+    // Measure the clocks first: the slow queries of the second round would distort the result.
     let clocks = runner::observe::facts(cluster, fleet, LIMIT, |_| vec![]).await.skew_ms;
     let queries = |host: &Host| {
         let queries = preflight::queries(cluster, host).into_iter().chain(besides(host));

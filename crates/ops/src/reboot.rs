@@ -19,7 +19,7 @@ use crate::session::Session;
 use crate::status;
 
 const REPLY_LIMIT: Duration = Duration::from_secs(600);
-/// For a host to come back; a server with much memory tests it first.
+/// The time for a host to boot, which may include a long memory test.
 const BOOT_LIMIT: Duration = Duration::from_secs(1200);
 const RECOVERY_LIMIT: Duration = Duration::from_secs(600);
 /// For how long SSH errors count as part of the reboot: sshd resets connections while it stops and starts.

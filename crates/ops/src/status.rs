@@ -11,7 +11,7 @@ use crate::connect::Required;
 use crate::failure::Failure;
 use crate::session::Session;
 
-/// A dead host must not delay the answer about the others, but a distant or slow host must not be taken for dead.
+/// A dead host must not delay the status of the others, but a distant or slow host must not be considered dead.
 pub const LIMITS: Limits = Limits {
     // Allows for one lost SYN, which is repeated after a second, and a round trip between continents.
     connect: Duration::from_millis(1300),

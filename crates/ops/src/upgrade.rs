@@ -205,7 +205,7 @@ async fn plan_engines(
     Ok(true)
 }
 
-/// Operators call engines by their own names: `mariadb` is whichever component runs it here. Hosts and steps stay as they are.
+/// Maps engine names such as `mariadb` to the components that run them in this cluster. Hosts and steps are unchanged.
 fn resolve_engine_names(cluster: &model::Cluster, words: &[String]) -> Result<Vec<String>, Failure> {
     let here: Vec<_> = components::all().iter().filter(|c| !c.hosts(cluster).is_empty()).collect();
     let name = |package: &'static str| package.trim_end_matches("-server");

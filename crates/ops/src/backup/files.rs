@@ -55,9 +55,9 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     let mounts: Vec<_> =
         file.cluster.storage.iter().flat_map(Storage::mounts).map(|mount| mount.path.as_str()).collect();
     let relative =
-        |typed: &String| inside(typed, &mounts).ok_or_else(|| Note::new("files-bad-path").with("path", typed));
+        |typed: &String| relative_to_storage(typed, &mounts).ok_or_else(|| Note::new("files-bad-path").with("path", typed));
     let paths = options.paths.iter().map(relative).collect::<Result<_, _>>().map_err(Failure::input)?;
-    if let Some(name) = options.directory.as_ref().filter(|name| name.contains('/') || inside(name, &[]).is_none()) {
+    if let Some(name) = options.directory.as_ref().filter(|name| name.contains('/') || relative_to_storage(name, &[]).is_none()) {
         return Err(Failure::input(Note::new("files-bad-name").with("name", name)));
     }
     let mut client = Client::for_files(session, file).await?;
@@ -91,8 +91,8 @@ pub(crate) async fn request_listing(
     Ok(backups)
 }
 
-/// A path from the top of the storage, as it was typed from there or with a mount's own path before it.
-fn inside(typed: &str, mounts: &[&str]) -> Option<String> {
+/// Converts a path to one that is relative to the storage root. It may start with the path of a mount.
+fn relative_to_storage(typed: &str, mounts: &[&str]) -> Option<String> {
     let path = mounts.iter().find_map(|mount| Path::new(typed).strip_prefix(mount).ok()).unwrap_or(Path::new(typed));
     let names = path.components().filter(|part| *part != Component::CurDir).map(|part| match part {
         Component::Normal(name) => name.to_str(),
@@ -108,10 +108,10 @@ mod tests {
     #[test]
     fn a_path_stays_inside_the_storage() {
         for typed in ["app/上传", "./app//上传/", "/grdata/app/上传"] {
-            assert_eq!(inside(typed, &["/grdata"]).as_deref(), Some("app/上传"));
+            assert_eq!(relative_to_storage(typed, &["/grdata"]).as_deref(), Some("app/上传"));
         }
         for typed in ["", ".", "/grdata", "/etc/passwd", "a/../../b", "/grdata2/a"] {
-            assert_eq!(inside(typed, &["/grdata"]), None, "{typed}");
+            assert_eq!(relative_to_storage(typed, &["/grdata"]), None, "{typed}");
         }
     }
 }

@@ -53,7 +53,7 @@ pub(super) async fn restore_as_primary(
         };
         runner::backup::ask(link, request, progress).await
     };
-    // A promotion that has begun is awaited whatever became of the restore: only a primary can hand its role back.
+    // A started promotion is awaited even if the restore fails, because only a primary can hand its role back.
     let promote = async {
         asked.wait_for(|asked| *asked).await.ok()?;
         Some(switch_to(client, host).await)
@@ -64,7 +64,8 @@ pub(super) async fn restore_as_primary(
                 switch_back(client, host, &former).await;
                 Ok(answer?)
             }
-            // Why the promotion failed says more than that the host is not the primary.
+            // The reason for the failed promotion is more useful than the restore's error that the host is not the
+            // primary.
             (Err(_), Some(Err(why))) => Err(cannot_promote(client, why)),
             (answer, _) => Ok(answer?),
         }
@@ -78,8 +79,8 @@ async fn switch_to(Client { file, fleet, .. }: &Client<'_>, host: &HostName) -> 
     await_primary(&file.cluster, fleet, &to, SWITCHOVER_LIMIT).await.map(|_| from)
 }
 
-/// Waits until the former primary is fit for its role again. If it is not, the database works all the same, and the
-/// operator is told which host is the primary, unless that host is gone.
+/// Switches back once the former primary is eligible again. Otherwise the database still works, and the promoted host
+/// is reported as the primary, unless it is unreachable.
 async fn switch_back(client: &Client<'_>, promoted: &HostName, former: &HostName) {
     let Client { session, file, fleet } = client;
     let deadline = Instant::now() + SWITCHOVER_LIMIT;

@@ -73,7 +73,7 @@ pub(super) fn validate(selection: &LoadSelection) -> Result<Option<Load>, Note> 
     Ok(piece.map(|piece| Load { piece, replace: selection.replace, accounts: vec![] }))
 }
 
-/// Schema and table of `schema.table`; a name with dots stands in backquotes, as in SQL.
+/// Splits `schema.table`. As in SQL, a name with dots must be in backticks.
 fn parts(text: &str) -> Option<(String, String)> {
     let name = |text: &str| -> Option<(String, usize)> {
         let Some(quoted) = text.strip_prefix('`') else {

@@ -16,7 +16,7 @@ use crate::session::{Session, boxed};
 /// How often a passphrase may be wrong, as with `ssh`.
 const ATTEMPTS: usize = 3;
 
-/// The hosts with everything that logging in to them needs.
+/// Resolves the SSH targets and credentials of all hosts.
 pub async fn ssh_targets(session: &Session, cluster: &Cluster) -> Result<Vec<Target>, Failure> {
     targets_of(session, &cluster.name, &cluster.hosts).await
 }
@@ -79,7 +79,7 @@ impl Operator for Login {
     }
 }
 
-/// Reads a secret from where the cluster file says it is.
+/// Reads a secret from an environment variable, a file or a prompt.
 pub fn read_secret(session: &Session, source: &SecretSource, origin: SecretOrigin<'_>) -> Result<Secret, Note> {
     match source {
         SecretSource::Env(name) => match std::env::var(name) {
@@ -100,7 +100,7 @@ pub fn read_secret(session: &Session, source: &SecretSource, origin: SecretOrigi
     }
 }
 
-/// The secret of a file, without what editors add around it.
+/// The first line of a secret's file, without a byte order mark or a line ending.
 fn first_line(bytes: &[u8]) -> Result<Secret, Note> {
     let text = textfile::decode(bytes).map(Secret::new).map_err(|_| Note::new(code::SECRET_FILE_ENCODING))?;
     let line = text.expose().split(['\r', '\n']).next().unwrap_or_default();
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn no_password_is_none() {
+    fn an_empty_or_undecodable_password_is_refused() {
         for (bytes, what) in
             [(&b""[..], "file"), (b"\xef\xbb\xbf\r\n", "file"), (b"\nhunter2\n", "line"), (b" \t\nx", "line")]
         {

@@ -9,7 +9,7 @@ use wire::Note;
 
 use crate::failure::Failure;
 
-pub(super) fn is_whole(path: &Path) -> Result<bool, Failure> {
+pub(super) fn is_intact(path: &Path) -> Result<bool, Failure> {
     let unreadable = |error: std::io::Error| {
         Failure::input(Note::new("snapshot-unreadable").with("path", path.display()).with("error", error))
     };

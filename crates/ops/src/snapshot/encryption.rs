@@ -8,7 +8,7 @@ use secret::Secret;
 use wire::Note;
 use wire::encryption::{KEYRING, Keyring, NAME_DIGITS, NAME_PREFIX, STORED_PREFIX, is_key_name};
 
-use super::kubernetes::{any_window, beside};
+use super::kubernetes::{any_window, pki_path};
 use crate::failure::Failure;
 
 fn pki_files(text: &Secret) -> BTreeMap<String, Secret> {
@@ -45,7 +45,7 @@ pub(super) fn keys_to_import(snapshot: &Path, own: &Keyring) -> Result<Option<Ke
         Failure::input(Note::new("snapshot-unreadable").with("path", snapshot.display()).with("error", error))
     };
     let needed = &used_keys(snapshot).map_err(unreadable)? - &own.names();
-    let path = beside(snapshot);
+    let path = pki_path(snapshot);
     let imported = saved_keys(&path).filter(|name| needed.contains(name));
     let missing = Vec::from_iter(&needed - &imported.names());
     if !missing.is_empty() {
@@ -78,7 +78,7 @@ mod tests {
         for (saved, expected) in
             [(Keyring::default(), None), (key("c"), None), (key("c").merge(key("a")), Some(Some(key("a"))))]
         {
-            fs::write(beside(&snapshot), with_keys(&pki, &saved).expose()).unwrap();
+            fs::write(pki_path(&snapshot), with_keys(&pki, &saved).expose()).unwrap();
             assert_eq!(import(key("b")), expected);
         }
     }

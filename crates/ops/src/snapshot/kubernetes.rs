@@ -1,4 +1,4 @@
-//! What a snapshot of Kubernetes has beyond one of any etcd: its authorities, in a file beside it.
+//! Inspects Kubernetes snapshots, and handles the CAs in their `.pki` files.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -14,7 +14,7 @@ use wire::encryption::Keyring;
 use super::checksum::unwritable;
 use crate::failure::Failure;
 
-/// Whether so many bytes in a row are anywhere in a file what is sought.
+/// Whether any run of `length` consecutive bytes in the file satisfies `sought`.
 pub(super) fn any_window(path: &Path, length: usize, mut sought: impl FnMut(&[u8]) -> bool) -> io::Result<bool> {
     let (mut file, mut piece) = (File::open(path)?, Vec::new());
     while (&mut file).take(1 << 20).read_to_end(&mut piece)? > 0 {
@@ -30,8 +30,8 @@ fn contains(path: &Path, text: &str) -> io::Result<bool> {
     any_window(path, text.len(), |bytes| bytes == text.as_bytes())
 }
 
-/// Where a snapshot is not of the minor version that runs, by what kubeadm has noted in it.
-pub(super) fn of_another_minor(snapshot: &Path, runs: u32) -> Option<Note> {
+/// A warning if the minor version that kubeadm recorded in the snapshot differs from the running one.
+pub(super) fn minor_version_warning(snapshot: &Path, runs: u32) -> Option<Note> {
     const NOTED: &[u8] = b"\nkubernetesVersion: v1.";
     let mut minors = BTreeSet::new();
     let note = |bytes: &[u8]| {
@@ -39,42 +39,42 @@ pub(super) fn of_another_minor(snapshot: &Path, runs: u32) -> Option<Note> {
         false
     };
     any_window(snapshot, NOTED.len() + 2, note).ok()?;
-    // Former revisions and free pages still name those that it had before.
+    // Old revisions and free pages still contain earlier versions.
     let of = minors.last().filter(|of| **of != runs)?;
     Some(Note::new("snapshot-other-minor").with("of", format!("1.{of}")).with("runs", format!("1.{runs}")))
 }
 
-/// Whether a snapshot has what every Kubernetes has. With any other one, the kubelets would end all pods.
-pub(super) fn is_of_one(snapshot: &Path) -> io::Result<bool> {
+/// Whether a snapshot contains Kubernetes data. Restoring any other one would make the kubelets terminate all pods.
+pub(super) fn has_kubernetes_data(snapshot: &Path) -> io::Result<bool> {
     contains(snapshot, "/registry/namespaces/kube-system")
 }
 
-pub(super) fn beside(snapshot: &Path) -> PathBuf {
+pub(super) fn pki_path(snapshot: &Path) -> PathBuf {
     let mut path = snapshot.as_os_str().to_owned();
     path.push(".pki");
     path.into()
 }
 
 /// The cluster's CAs with the marks of its former ones, and its encryption keys.
-pub(super) async fn present(fleet: &mut Fleet) -> Result<((Authorities, Vec<String>), Keyring), runner::Error> {
+pub(super) async fn current_pki(fleet: &mut Fleet) -> Result<((Authorities, Vec<String>), Keyring), runner::Error> {
     let secrets = runner::status::stored_secrets(fleet).await?;
     let authorities = Authorities::of(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;
     Ok(((authorities, former_marks(&secrets)), components::kubernetes::encryption::keyring(&secrets)))
 }
 
-pub(super) fn keep(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failure> {
-    let path = beside(snapshot);
+pub(super) fn write_pki(snapshot: &Path, text: &Secret) -> Result<PathBuf, Failure> {
+    let path = pki_path(snapshot);
     let written = atomic_file::create_new(&path, text.expose().as_bytes(), atomic_file::PRIVATE);
     written.map_err(|error| unwritable(&path, &error))?;
     Ok(path)
 }
 
-/// Those that are to take the place of the cluster's `own` with a snapshot, and what the operator must know of that.
-pub(super) fn to_take(
+/// The snapshot's CAs if they must replace the cluster's `own`, and a warning for the operator.
+pub(super) fn authorities_to_restore(
     snapshot: &Path,
     (own, former): &(Authorities, Vec<String>),
 ) -> Result<(Option<Authorities>, Option<Note>), Failure> {
-    let path = beside(snapshot);
+    let path = pki_path(snapshot);
     let note = |code: &str| Note::new(code).with("path", path.display());
     let has = |authorities: &Authorities| contains(snapshot, authorities.mark()).unwrap_or(false);
     let earlier = || Note::new("kubernetes-authorities-replaced");
@@ -89,7 +89,7 @@ pub(super) fn to_take(
     };
     match textfile::decode(&bytes).ok().and_then(|text| Authorities::read(&Secret::new(text))).filter(has) {
         None => Err(Failure::input(note("kubernetes-authorities-unfit"))),
-        // Those that the cluster has replaced since must not come back.
+        // CAs that the cluster has rotated since must not be restored.
         Some(theirs) if theirs.mark() == own.mark() => Ok((None, None)),
         Some(theirs) if former.iter().any(|mark| mark == theirs.mark()) => Ok((None, Some(earlier()))),
         Some(theirs) => Ok((Some(theirs), Some(note("kubernetes-authorities-return")))),
@@ -101,11 +101,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_snapshot_is_of_the_latest_version_that_it_names() {
+    fn the_newest_version_in_a_snapshot_is_compared() {
         let snapshot = tempfile::NamedTempFile::new().unwrap();
-        let said = |runs| of_another_minor(snapshot.path(), runs).map(|note| note.to_string());
+        let said = |runs| minor_version_warning(snapshot.path(), runs).map(|note| note.to_string());
         assert_eq!(said(29), None, "nothing is noted");
-        // The later one stands first, and across the end of what is read at once.
+        // The newer version comes first, and spans the boundary of the read buffer.
         let noted = "\nkubernetesVersion: v1.30.3\n\0\nkubernetesVersion: v1.29.4\n";
         fs::write(snapshot.path(), "\0".repeat((1 << 20) - 10) + noted).unwrap();
         assert_eq!(said(30), None);

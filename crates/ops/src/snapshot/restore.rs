@@ -8,7 +8,7 @@ use runner::{Fleet, Report};
 use wire::Note;
 use wire::etcd::snapshot::EtcdInstance;
 
-use super::checksum::is_whole;
+use super::checksum::is_intact;
 use super::etcd::Etcd;
 use super::{encryption, kubernetes};
 use crate::cluster_file::{ClusterFile, comma_separated};
@@ -76,8 +76,8 @@ impl Prepared {
         }
         let ((authorities, ca_warning), encryption_keys) = match etcd.has_kubernetes {
             true => {
-                let (authorities, keys) = kubernetes::present(&mut fleet).await?;
-                (kubernetes::to_take(from, &authorities)?, encryption::keys_to_import(from, &keys)?)
+                let (authorities, keys) = kubernetes::current_pki(&mut fleet).await?;
+                (kubernetes::authorities_to_restore(from, &authorities)?, encryption::keys_to_import(from, &keys)?)
             }
             false => ((None, None), None),
         };
@@ -93,7 +93,7 @@ impl Prepared {
     }
 
     fn other_minor(&self, file: &ClusterFile) -> Option<Note> {
-        kubernetes::of_another_minor(&self.options.snapshot, file.cluster.kubernetes.as_ref()?.minor)
+        kubernetes::minor_version_warning(&self.options.snapshot, file.cluster.kubernetes.as_ref()?.minor)
     }
 
     /// The warnings for the preview of another workflow.
@@ -129,11 +129,11 @@ impl Prepared {
 
 fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<Etcd, Failure> {
     let from = &options.snapshot;
-    if !is_whole(from)? {
+    if !is_intact(from)? {
         return Err(Failure::input(Note::new("snapshot-damaged").with("path", from.display())));
     }
     let etcd = Etcd::select(&file.cluster, options.kubernetes)?;
-    if file.cluster.kubernetes.is_some() && kubernetes::is_of_one(from).is_ok_and(|has| has != etcd.has_kubernetes) {
+    if file.cluster.kubernetes.is_some() && kubernetes::has_kubernetes_data(from).is_ok_and(|has| has != etcd.has_kubernetes) {
         let note = Note::new("kubernetes-other-snapshot").with("path", from.display());
         return Err(Failure::input(note.with("of", if etcd.has_kubernetes { "other" } else { "kubernetes" })));
     }

@@ -14,7 +14,7 @@ use wire::Note;
 use wire::backup::ListedSnapshot;
 use wire::etcd::snapshot::{EtcdInstance, SnapshotRequest};
 
-use super::checksum::{is_whole, unwritable};
+use super::checksum::{is_intact, unwritable};
 use super::etcd::Etcd;
 use super::{encryption, kubernetes};
 use crate::backup::Client;
@@ -53,7 +53,7 @@ pub async fn save(session: &Session, file: &ClusterFile, kubernetes: bool, to: &
     let etcd = Etcd::select(&file.cluster, kubernetes)?;
     let partial = PartialFile::create(to, etcd)?;
     let (applied, mut fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
-    let present = if etcd.has_kubernetes { Some(kubernetes::present(&mut fleet).await?) } else { None };
+    let present = if etcd.has_kubernetes { Some(kubernetes::current_pki(&mut fleet).await?) } else { None };
     let authorities = present.map(|((authorities, _), keys)| encryption::with_keys(&authorities.text(), &keys));
     let link = snapshot::member(etcd.component(), &applied.cluster, &fleet)?;
     partial.download(&link, SnapshotRequest::Take(etcd.of), authorities).await
@@ -123,14 +123,14 @@ struct PartialFile<'p> {
 
 impl<'p> PartialFile<'p> {
     fn create(to: &'p Path, etcd: Etcd) -> Result<Self, Failure> {
-        let beside = etcd.has_kubernetes.then(|| kubernetes::beside(to));
+        let beside = etcd.has_kubernetes.then(|| kubernetes::pki_path(to));
         if let Some(path) = [Some(to), beside.as_deref()].into_iter().flatten().find(|path| path.exists()) {
             return Err(Failure::input(Note::new("snapshot-exists").with("path", path.display())));
         }
         let mut part = to.as_os_str().to_owned();
         part.push(".part");
         let part = PathBuf::from(part);
-        // One that was left behind may be open to others, and this may hold the secrets of whole platforms.
+        // A leftover file may be readable by others, and a snapshot may contain all secrets of a platform.
         let _ = std::fs::remove_file(&part);
         let file = OpenOptions::new().create_new(true).write(true).mode(0o600).open(&part);
         let file = file.map_err(|error| unwritable(&part, &error))?;
@@ -145,10 +145,10 @@ impl<'p> PartialFile<'p> {
     ) -> Result<Saved, Failure> {
         let Download { bytes, warning } = snapshot::save(link, request, &mut self.file, self.to).await?;
         self.file.sync_all().map_err(|error| unwritable(self.to, &error))?;
-        if !is_whole(&self.part)? {
+        if !is_intact(&self.part)? {
             return Err(Failure::failed(Note::new("snapshot-not-whole")));
         }
-        let authorities = authorities.map(|text| kubernetes::keep(self.to, &text)).transpose()?;
+        let authorities = authorities.map(|text| kubernetes::write_pki(self.to, &text)).transpose()?;
         atomic_file::commit(&self.file, &self.part, self.to).map_err(|error| unwritable(self.to, &error))?;
         Ok(Saved { bytes, authorities, warning })
     }

@@ -10,7 +10,7 @@ use model::{FileSource, Listing, SourceEntry};
 use wire::Note;
 use wire::text::printable;
 
-/// A larger file is not taken for a key: programs contain the same text.
+/// A larger file is not considered a key, because binaries contain the same marker.
 const MAX_KEY_BYTES: u64 = 64 << 10;
 
 /// What the sources of one service have used of its limits.
