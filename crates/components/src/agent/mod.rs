@@ -1,5 +1,5 @@
-//! Quorate's agent: a small daemon on every host that answers what only the host itself can say — may this host's
-//! database be written, is its gateway serving — for HAProxy and keepalived.
+//! The agent: a small daemon on every host that answers the health checks of HAProxy and keepalived, such as whether
+//! the local database is the writer or the local gateway is serving.
 
 mod network;
 pub(crate) mod recovery;
@@ -28,17 +28,17 @@ use crate::{link, notify, watchdog};
 pub struct Agent(pub Catalog);
 declare_component!(Agent, DESCRIPTOR, [Membership, Disruption, FailureModel, Monitoring]);
 
-/// What it is told.
+/// The agent's configuration file.
 pub const CONFIGURATION: &str = "/etc/quorate/agent.json";
-/// Seconds in which the host's systemd must have done something, where it drives a database and has a watchdog. Long after
-/// its lease is over, and longer than a host under load keeps its first process waiting.
-const RESET_S: u32 = 20;
+/// The hardware watchdog's timeout on a host that drives a database: systemd must respond within it. It is much longer
+/// than the lease, and longer than load can stall PID 1.
+const WATCHDOG_TIMEOUT_S: u32 = 20;
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     order: Order {
         after: &[ids::NAMES, ids::IDENTITY],
-        // It drives the server of a replicated database, which must be there, and not be started by its package.
+        // It drives a replicated database's server, which must be installed but not started by its package.
         after_configuring: &[ids::REPLICATION],
         ..Order::ANY
     },
@@ -46,7 +46,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         "quorate_network_impaired",
         "Whether packet loss, an MTU black hole or flapping is attributed to this host.",
     )],
-    // It passes on what the database's group says.
+    // Its refusals are those of the database group.
     refusals_are_per_host: false,
     // systemd keeps the socket for the next agent.
     processes: &["quorate", "systemd"],
@@ -86,8 +86,8 @@ impl Component for Agent {
                 render(
                     include_str!("quorate-agent.service.j2"),
                     context! {
-                        replicated => replication::of_agent(at).is_some(), data_dir => server::DATA,
-                        reset_s => RESET_S, notes,
+                        replicated => replication::agent_settings(at).is_some(), data_dir => server::DATA,
+                        reset_s => WATCHDOG_TIMEOUT_S, notes,
                         witness => servers::witness_settings(at).is_some(),
                     },
                 ),
@@ -111,13 +111,13 @@ impl Component for Agent {
 
 impl Membership for Agent {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
-        // Where a server holds data of somebody else, no agent may begin to care for it.
+        // An agent must not take over a server with foreign data.
         if !mode::is_replicated(view.cluster) {
             return MembershipPlan::default();
         }
         let foreign = |host: &HostName| membership::facts(view, host).is_some_and(|f| membership::foreign(f).is_some());
         let mut starts = membership::decide(view).starts;
-        // An agent stops a server that serves alone, which must then become the primary at once.
+        // The agent stops a former single server, which must then become the primary at once.
         let alone = membership::serves_alone(view);
         starts.retain(|host, start| match start {
             Start::Refused(_) => foreign(host),
@@ -135,7 +135,7 @@ impl Disruption for Agent {
     }
 
     fn vip_roles(&self, cluster: &Cluster) -> VipRoles {
-        // The primary of a replicated database holds its address itself; of others the agents need not know yet.
+        // A replicated database's primary holds its own virtual IP. The agents need not know other addresses yet.
         let moves = mode::primary_vips(cluster).any(|(endpoint, _)| endpoint.former);
         VipRoles { assigns: true, serves: moves, redirects: false }
     }
@@ -149,8 +149,8 @@ impl FailureModel for Agent {
 
 impl Monitoring for Agent {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        // Every host with an agent tries what clients use, under a name of its own: that nobody answers there is not the
-        // fault of every agent.
+        // Every host probes the published endpoints, under a separate component name so that a failed endpoint does not
+        // count against every agent.
         let mut probes = self.readiness_probes(cluster, host);
         probes.extend(
             published(self.0, cluster)
@@ -174,7 +174,7 @@ impl Monitoring for Agent {
     }
 
     fn agent_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // Whoever reads what it says has seen it answer.
+        // Reading the agent's metrics already proves that it answers.
         vec![]
     }
 
@@ -194,13 +194,12 @@ impl Monitoring for Agent {
     }
 }
 
-/// The agent's configuration: the very probes that `status` uses, each under the verdict that rests on it.
+/// The agent's configuration: the same probes that `status` uses, grouped by the health check that they decide.
 fn configuration(catalog: Catalog, at: At<'_>) -> String {
     let components: Vec<_> = catalog.on(at.cluster, at.host).collect();
     let mut probes: BTreeMap<Option<HealthCheck>, Vec<Probe>> = BTreeMap::new();
     for (verdict, probe) in components.iter().flat_map(|c| c.monitoring().agent_probes(at.cluster, at.host)) {
-        // Whether others reach this host is found out by the agent itself, what is in the database takes root to see,
-        // and a remark on its interface is no metric.
+        // The agent tests its own reachability, database contents need root, and an interface note is not a metric.
         let left_out = matches!(
             probe.kind,
             ProbeKind::Reached { .. }
@@ -210,7 +209,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
                 | ProbeKind::TimeZone
                 | ProbeKind::Interface { .. }
         );
-        // Published ports are tried by `reach`.
+        // `reach` probes the published ports.
         let is_port = probe.component == ENDPOINT && !matches!(probe.kind, ProbeKind::Holds { .. });
         if !is_port && !left_out {
             probes.entry(verdict).or_default().push(probe);
@@ -218,7 +217,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
     }
     let reach = reach::of_agent(catalog, at.cluster, at.host);
     probes.entry(None).or_default().extend(reach::balancer_probes(catalog, at.cluster).filter(|_| reach.is_some()));
-    // What another host has is a verdict here too: the answer is that this host has none.
+    // Define the health checks of components on other hosts too. They answer that this host lacks the component.
     let watched =
         |c: &&dyn Component| c.hosts(at.cluster).first().map(|host| c.monitoring().agent_probes(at.cluster, host));
     let elsewhere = memo::get(at.cluster, "agent.verdicts", || {
@@ -243,7 +242,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
         listen: SocketAddr::new(at.host.address, AGENT_PORT),
         database: of(Some(model::DATABASE)),
         writers: mode::galera_members(at.cluster).iter().map(writer).collect(),
-        replication: replication::of_agent(at),
+        replication: replication::agent_settings(at),
         reach,
         links: link::monitored(at.cluster, at.host),
         network_peers: network::peers(catalog, at.cluster, at.host),

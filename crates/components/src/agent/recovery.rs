@@ -1,5 +1,5 @@
-//! The daemon that brings Galera back after a full outage, on each member: apart from the agent, since it needs root's
-//! power over the server and its files.
+//! The daemon on each Galera member that recovers the cluster after a full outage. It is separate from the agent
+//! because it needs root to control the server and its files.
 
 use minijinja::context;
 use model::{Cluster, Host};
@@ -18,7 +18,7 @@ pub fn runs(cluster: &Cluster, host: &Host) -> bool {
     mode::galera_members(cluster).iter().any(|h| h.name == host.name)
 }
 
-/// What must take up a new program.
+/// Restarts the daemon when its binary or configuration changes.
 pub fn touch() -> Touch {
     Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }
 }

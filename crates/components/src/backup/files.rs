@@ -1,11 +1,11 @@
-//! Backups of the shared files by control hosts, where no database is backed up beside which they could be made.
+//! Backups of the shared files by control hosts, in a cluster without database backups.
 
 use std::path::Path;
 
 use model::{Cluster, Host};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
-use super::jobs::{self, FILES, folder, none_yet, timer_probe, told, without_timers};
+use super::jobs::{self, FILES, folder, none_yet, timer_probe, target_config, without_timers};
 use super::placement::{self, kept_in};
 use crate::component::*;
 use crate::shared::ids::{self, FILES_BACKUP as ID};
@@ -31,9 +31,9 @@ impl Component for Files {
         let Some(settings) = &at.cluster.files_backup else { return vec![] };
         let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
         let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().chain(mount.map(Path::new)).collect();
-        let told = (!placement::snapshot_hosts(at.cluster).contains(&at.host)).then(|| told(at));
+        let config = (!placement::snapshot_hosts(at.cluster).contains(&at.host)).then(|| target_config(at));
         let when = format!("OnCalendar={}", settings.schedule.on_calendar());
-        told.into_iter().flatten().chain(FILES.files(&when, &uses)).chain([FILES.timer()]).collect()
+        config.into_iter().flatten().chain(FILES.files(&when, &uses)).chain([FILES.timer()]).collect()
     }
 }
 

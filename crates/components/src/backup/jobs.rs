@@ -14,34 +14,34 @@ use crate::shared::{credentials, directory, plain_file, render};
 const DIRECTORY: &str = "/etc/quorate/backup";
 pub(super) const TAKE: &str = "quorate-backup";
 pub(super) const SHIP: &str = "quorate-binlogs";
-pub(super) const FILES: Work =
-    Work { unit: "quorate-backup-files", word: "files", what: "a backup of the shared files", limit: "24h" };
+pub(super) const FILES: Job =
+    Job { unit: "quorate-backup-files", word: "files", what: "a backup of the shared files", limit: "24h" };
 
-/// One of the things that a timer starts.
-pub(super) struct Work {
+/// A job that a timer starts.
+pub(super) struct Job {
     pub unit: &'static str,
     /// The subcommand.
     pub word: &'static str,
     pub what: &'static str,
-    /// After which systemd ends it.
+    /// The systemd timeout.
     pub limit: &'static str,
 }
 
-impl Work {
+impl Job {
     pub fn timer(&self) -> Resource {
         Resource::Unit { name: format!("{}.timer", self.unit), enabled: true, active: true }
     }
 
-    /// `uses`: the directories of others that it reads or writes.
+    /// `uses`: the operator's directories that the job reads or writes.
     pub fn files(&self, when: &str, uses: &[&Path]) -> [Resource; 2] {
         let description = format!("Quorate: {}", self.what);
-        // What is hidden from the service is no place for its backups.
+        // The unit's sandbox must not hide these directories.
         let below = |roots: &[&str]| uses.iter().any(|path| roots.iter().any(|root| path.starts_with(root)));
         let service = context! {
             description => &description, program => wire::PROGRAM, work => self.word, limit => self.limit,
             homes => below(&["/home", "/root"]), temporary => below(&["/var/tmp"]),
         };
-        // Shipping comes again in a few minutes by itself.
+        // Shipping runs every few minutes, so a missed run needs no catch-up.
         let persistent = if self.unit == SHIP { "no" } else { "yes" };
         let timer = context! { description => &description, when => when, persistent => persistent };
         let path = |kind: &str| format!("/etc/systemd/system/{}.{kind}", self.unit);
@@ -53,8 +53,8 @@ impl Work {
     }
 }
 
-/// When a timer goes off each so many minutes. The calendar knows only what divides an hour or a day; the rest is counted
-/// from one time to the next.
+/// The timer settings for an interval. `OnCalendar` can express only divisors of an hour or a day; other intervals use
+/// a monotonic timer.
 pub(super) fn every(minutes: u32) -> String {
     match minutes {
         m if 60 % m == 0 && m < 60 => format!("OnCalendar=*-*-* *:00/{m}:00 UTC"),
@@ -67,11 +67,11 @@ pub(crate) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     kept_in(cluster, host).map(|path| FactQuery::Directory(path.to_owned())).into_iter().collect()
 }
 
-/// What a host must know to reach the place.
-pub(super) fn told(at: At<'_>) -> [Resource; 3] {
+/// The configuration and credentials for the backup target.
+pub(super) fn target_config(at: At<'_>) -> [Resource; 3] {
     [
         directory(DIRECTORY, "root", "root", 0o700),
-        // A directory that backups go to is the operator's: its mount, its owner. Only what is below it is ours.
+        // The operator owns and mounts the backup directory. Quorate manages only its contents.
         Resource::BackupCredentials { path: CREDENTIALS.into(), credentials: None },
         plain_file(CONFIG, configuration(at).unwrap_or_default(), vec![]),
     ]
@@ -109,7 +109,7 @@ fn configuration(at: At<'_>) -> Option<String> {
     Some(text.map_or_else(|error| error.to_string(), |text| text + "\n"))
 }
 
-/// The cluster's own in the directory.
+/// The cluster's subdirectory of the backup directory.
 pub(super) fn folder(cluster: &Cluster) -> Option<PathBuf> {
     match cluster.backup_destination()? {
         BackupTo::Directory { path, .. } => Some(path.join(&cluster.name)),
@@ -132,7 +132,7 @@ pub(super) fn without_timers(probes: Vec<Probe>) -> Vec<(Option<HealthCheck>, Pr
         .collect()
 }
 
-/// Until the first backup is due, a probe has nothing to object to, and lacks this reading.
+/// Whether no backup exists yet. Until the first one is due, the probe passes without this reading.
 pub(super) fn none_yet(reports: &Reports, component: &str, reading: &str) -> bool {
     let own: Vec<_> = reports.values().flatten().filter(|report| report.component == component).collect();
     !own.is_empty() && own.iter().all(|report| report.ok && !report.readings.contains_key(reading))

@@ -1,7 +1,7 @@
-//! Backups of the database, made by the hosts themselves on systemd's timers, and watched by their age since one was last
-//! restored for a trial.
+//! Database backups. The hosts create them on systemd timers, and monitoring tracks the age of the last one that passed
+//! a test restore.
 //!
-//! Only the hosts that make backups have it: the one whose directory they go to, or all members where they go to a store.
+//! It runs on the host with the backup directory, or on all members if the target is S3.
 
 pub(crate) mod files;
 mod jobs;
@@ -16,7 +16,7 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
 use crate::component::*;
 use crate::shared::ids::{self, BACKUP as ID};
-use jobs::{FILES, SHIP, TAKE, Work, every, folder, none_yet, queries, timer_probe, told, without_timers};
+use jobs::{FILES, SHIP, TAKE, Job, every, folder, none_yet, queries, timer_probe, target_config, without_timers};
 use placement::{database_hosts, kept_in, settings};
 
 pub struct Backup;
@@ -47,12 +47,12 @@ impl Component for Backup {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(settings) = settings(at.cluster) else { return vec![] };
         let mut resources = vec![Resource::package("mariadb-backup")];
-        resources.extend(told(at));
+        resources.extend(target_config(at));
         let scheduled = format!("OnCalendar={}", settings.schedule.on_calendar());
         let mut works = vec![
-            (Work { unit: TAKE, word: "take", what: "a backup of the database", limit: "12h" }, scheduled.clone()),
+            (Job { unit: TAKE, word: "take", what: "a backup of the database", limit: "12h" }, scheduled.clone()),
             (
-                Work { unit: SHIP, word: "ship", what: "the database's binary logs, brought over", limit: "6h" },
+                Job { unit: SHIP, word: "ship", what: "the database's binary logs, brought over", limit: "6h" },
                 every(settings.binlog_every),
             ),
         ];
@@ -81,7 +81,7 @@ impl Monitoring for Backup {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // The first backup comes with the first schedule, or when the operator asks for it.
+        // The first backup runs on schedule, or when the operator requests it.
         vec![]
     }
 

@@ -5,17 +5,17 @@ use std::path::Path;
 use model::{Backup as Settings, BackupTo, Cluster, Host};
 use wire::Note;
 
-/// What the file asks for.
+/// The database's backup settings.
 pub(crate) fn settings(cluster: &Cluster) -> Option<&Settings> {
     cluster.database.as_ref()?.backup.as_ref()
 }
 
-/// Whether the servers must write binary logs although nobody replicates from them.
+/// Whether the servers must write binary logs even without replicas.
 pub(crate) fn wants_binlogs(cluster: &Cluster) -> bool {
     settings(cluster).is_some()
 }
 
-/// The directory that backups go to, on the host that has it.
+/// The backup directory, if it is on this host.
 pub fn kept_in<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Path> {
     match cluster.backup_destination()? {
         BackupTo::Directory { host: of, path } if *of == host.name => Some(path),
@@ -35,7 +35,7 @@ pub(crate) fn database_hosts(cluster: &Cluster) -> Vec<&Host> {
 /// The control plane nodes that take snapshots of etcd.
 pub(crate) fn snapshot_hosts(cluster: &Cluster) -> Vec<&Host> {
     let (mut masters, makers) = (cluster.masters(), database_hosts(cluster));
-    // Those of the cluster's etcd are taken by the database's hosts.
+    // The database hosts take the snapshots of the cluster's own etcd.
     let taken = masters.iter().any(|master| makers.contains(master)) || (cluster.shares_etcd() && !makers.is_empty());
     masters.retain(|master| match cluster.backup_destination().filter(|_| !taken) {
         Some(BackupTo::Directory { host, .. }) => *host == master.name,
@@ -45,18 +45,18 @@ pub(crate) fn snapshot_hosts(cluster: &Cluster) -> Vec<&Host> {
     masters
 }
 
-/// The hosts that reach the place of backups and snapshots.
+/// The hosts with access to the backup target.
 pub fn keepers(cluster: &Cluster) -> Vec<&Host> {
     [database_hosts(cluster), snapshot_hosts(cluster)].concat()
 }
 
-/// Those of them that reach Kubernetes' etcd, and have its authorities.
+/// The control plane nodes among [`keepers`], which have Kubernetes' etcd and its CAs.
 pub fn masters(cluster: &Cluster) -> Vec<&Host> {
     let masters = cluster.masters();
     keepers(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
 }
 
-/// Why Kubernetes, or a part of it, is in no backups.
+/// The warning if Kubernetes, or a part of it, is not backed up.
 pub fn unsaved(cluster: &Cluster) -> Option<Note> {
     let why = match cluster.backup_destination() {
         None => "none",
@@ -72,7 +72,7 @@ pub fn without_keepers(cluster: &Cluster) -> Note {
     unsaved(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"))
 }
 
-/// What it means that these hosts, which are all that have them, are down.
+/// The error if `hosts`, the only ones with access to the backups, are down.
 pub fn keepers_down(cluster: &Cluster, hosts: &str) -> Note {
     match cluster.database.as_ref().and_then(|database| database.backup.as_ref()).map(|backup| &backup.to) {
         None => Note::new("kubernetes-snapshots-down").with("hosts", hosts),

@@ -1,9 +1,9 @@
-//! Snapshots of etcd by masters of Kubernetes that make no backups of a database, to the cluster's place for backups.
+//! Snapshots of etcd, taken by control plane nodes that do not back up a database and stored in the backup target.
 
 use model::{Cluster, Host};
 use wire::{FactQuery, Probe, ProbeKind, Resource};
 
-use super::jobs::{self, Work, every, folder, timer_probe, told, without_timers};
+use super::jobs::{self, Job, every, folder, timer_probe, target_config, without_timers};
 use super::placement::{kept_in, snapshot_hosts};
 use crate::component::*;
 use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
@@ -11,14 +11,14 @@ use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
 pub struct Snapshots;
 declare_component!(Snapshots, DESCRIPTOR, [Monitoring]);
 
-/// How often a master looks whether it is its turn.
+/// How often a node checks whether it is its turn.
 const MINUTES: u32 = 5;
-const WORK: Work = Work { unit: "quorate-snapshots", word: "snapshots", what: "a snapshot of etcd", limit: "1h" };
+const JOB: Job = Job { unit: "quorate-snapshots", word: "snapshots", what: "a snapshot of etcd", limit: "1h" };
 
 const DESCRIPTOR: Descriptor = Descriptor {
     order: Order {
         after: &[ids::NAMES, ids::IDENTITY, ids::AGENT],
-        // The first one is of a whole Kubernetes.
+        // The first snapshot should contain a complete Kubernetes.
         after_everywhere: &[ids::KUBE_ADDONS],
         needs_bundle: true,
         ..Order::ANY
@@ -37,16 +37,16 @@ impl Component for Snapshots {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().collect();
-        // The first one at once.
+        // Take the first snapshot immediately.
         let when = format!("OnActiveSec=0\n{}", every(MINUTES));
-        told(at).into_iter().chain(WORK.files(&when, &uses)).chain([WORK.timer()]).collect()
+        target_config(at).into_iter().chain(JOB.files(&when, &uses)).chain([JOB.timer()]).collect()
     }
 }
 
 impl Monitoring for Snapshots {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let kind = ProbeKind::Snapshots { directory: folder(cluster) };
-        vec![Probe { component: ID.to_owned(), name: "fresh".to_owned(), kind }, timer_probe(ID, WORK.unit)]
+        vec![Probe { component: ID.to_owned(), name: "fresh".to_owned(), kind }, timer_probe(ID, JOB.unit)]
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

@@ -1,5 +1,4 @@
-//! What is the same wherever a MariaDB server runs here: alone, in Galera, or replicated. What asks the server on its host
-//! takes it from here too.
+//! Definitions that all MariaDB modes share: single, Galera and replication. The host drivers use them too.
 
 use std::net::{Ipv4Addr, SocketAddr};
 
@@ -21,17 +20,17 @@ pub const UNIT: &str = crate::shared::units::MARIADB;
 /// Debian's socket activation holds the port that a member must bind itself.
 pub const SOCKET_UNIT: &str = "mariadb.socket";
 pub const DATA: &str = model::places::DATABASE_DATA;
-/// Where it listens on its own host.
+/// The server's Unix socket.
 pub const SOCKET: &str = "/run/mysqld/mysqld.sock";
-/// What every server reads first, in this order, unless it is told otherwise.
+/// The default option files, in the order in which the server reads them.
 pub const OPTION_FILES: [&str; 2] = ["/etc/my.cnf", "/etc/mysql/my.cnf"];
-/// Where its settings are written.
+/// The directory of the server's option files.
 pub const OPTIONS: &str = "/etc/mysql/mariadb.conf.d";
-/// Where additions to its unit are.
-pub(crate) const ADDITIONS: &str = "/etc/systemd/system/mariadb.service.d";
-/// Settings that say how data are stored: over other data a server does not start with them, or finds no table.
+/// The unit's drop-in directory.
+pub(crate) const DROP_IN_DIR: &str = "/etc/systemd/system/mariadb.service.d";
+/// Settings that define the storage format. If they change, the server does not start or finds no tables.
 pub const OF_DATA: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lower_case_table_names"];
-/// For the programs that Debian's own unit starts, such as the one that brings the server's own tables to a new version.
+/// Client options for the tools that Debian's unit runs, such as the upgrade of the system tables.
 const MAINTENANCE: &str = "# For programs that look after the server on this host, through its socket.\n\
                            [client]\nuser = root\nskip-ssl\n";
 /// The command that creates the system tables.
@@ -41,15 +40,15 @@ pub const INSTALL_DB: &[&str] = &[
     "--skip-test-db",
     "--auth-root-authentication-method=socket",
     "--force",
-    // Whoever runs this flushes once, at the end.
+    // The caller syncs once, at the end.
     "--loose-debug-no-sync",
-    // To clear the usual buffers takes a quarter of its time.
+    // Zeroing buffers of the default size takes a quarter of the run time.
     "--innodb-buffer-pool-size=32M",
     "--innodb-log-buffer-size=2M",
     "--aria-pagecache-buffer-size=4M",
     "--key-buffer-size=1M",
 ];
-/// The server, what copies its data, and the gate in front of a replicated one.
+/// The server, the state transfer tools, and nftables for the replication port gate.
 pub(crate) const PACKAGES: &[Package] = &[
     Package {
         units: &[UNIT],
@@ -69,7 +68,7 @@ pub(crate) const PACKAGES: &[Package] = &[
     packages::NFTABLES,
 ];
 pub const PORT: u16 = model::DATABASE_PORT;
-/// Older ones refuse to start with `binlog_expire_logs_seconds`.
+/// Versions before `oldest` refuse to start with `binlog_expire_logs_seconds`.
 pub const ENGINE: Engine = Engine {
     package: "mariadb-server",
     oldest: (10, 6),
@@ -79,14 +78,14 @@ pub const ENGINE: Engine = Engine {
 };
 /// The account with which Galera members compare their tables.
 pub const CHECKSUM_ACCOUNT: &str = "quorate_checksum";
-/// Where the server's certificate lies.
+/// The directory of the server's certificate.
 pub const CERTIFICATES: &str = "/etc/quorate/mariadb";
 pub const CERTIFICATE: &str = "server";
-/// MariaDB's own limit.
+/// MariaDB's default.
 pub(crate) const MAX_CONNECTIONS: u32 = 151;
 
-/// Whether a host has room for the server beside others.
-pub(crate) fn neighbours(cluster: &Cluster) -> FactQuery {
+/// Queries whether another database server on the host would conflict with this one.
+pub(crate) fn other_server_query(cluster: &Cluster) -> FactQuery {
     FactQuery::OtherServer { from_image: matches!(cluster.engines, Some(Engines::Image { .. })) }
 }
 
@@ -102,14 +101,14 @@ pub(crate) fn missing_fix(version: (u32, u32, u32), fixes: &[(u32, u32, u32)]) -
     Some(format!("{major}.{minor}.{patch}"))
 }
 
-/// The choice of the member that is written.
+/// The writer election, if there are several candidates.
 pub(crate) fn writer(candidates: Vec<Candidate>) -> Option<Choice> {
     let (name, verdict) = ("writer".to_owned(), model::DATABASE.to_owned());
     (candidates.len() > 1).then_some(Choice { name, verdict, address: None, by_ports: false, candidates })
 }
 
-/// Where a server is reached: by clients, unless a balancer stands in front of it, and by its own agent when they have taken
-/// all connections.
+/// The client port, limited to peers if there is a balancer, and the extra port that the agent uses when clients have
+/// exhausted the connections.
 pub(crate) fn server_ports(cluster: &Cluster) -> Vec<Port> {
     let balanced = !cluster.balancers().is_empty() || mode::uses_maxscale(cluster);
     let callers = if balanced { Caller::Peers } else { Caller::Clients };
@@ -123,7 +122,7 @@ pub(crate) fn units() -> Vec<Resource> {
     ]
 }
 
-/// `group`: Galera's traffic is encrypted with it too, and goes on to trust what it trusted until the server restarts.
+/// `group`: Galera's traffic uses the certificate too, and trusts the old CAs until the server restarts.
 pub(crate) fn certificate(at: At<'_>, group: bool) -> Resource {
     let mut subjects = credentials::subjects(at);
     subjects.push(addresses::endpoint_name(at.cluster, model::DATABASE));
@@ -151,14 +150,14 @@ pub(crate) fn checksum_account(cluster: &Cluster, member: &Host) -> Resource {
     }
 }
 
-/// How the server takes up new certificates; `group`: those of Galera's traffic, too.
+/// The drop-in that reloads certificates. `group` includes those of Galera's traffic.
 pub(crate) fn reload(group: bool) -> Resource {
     let content = render(include_str!("reload.conf.j2"), context! { group => group });
-    plain_file(&format!("{ADDITIONS}/quorate-reload.conf"), content, vec![])
+    plain_file(&format!("{DROP_IN_DIR}/quorate-reload.conf"), content, vec![])
 }
 
-/// The accounts with which the agents look at their servers: known by the operating system's user, or by the host's address
-/// and certificate where clients have left no other connection than the [`reserve`].
+/// The agents' accounts. One uses socket authentication. The others authenticate by host address and certificate, for
+/// the [`reserve`] port.
 pub(crate) fn agent_accounts(hosts: &[&Host], grants: &[Grant]) -> Vec<Resource> {
     let account = |host: String, auth| Resource::SqlAccount {
         user: AGENT_ACCOUNT.to_owned(),
@@ -171,13 +170,13 @@ pub(crate) fn agent_accounts(hosts: &[&Host], grants: &[Grant]) -> Vec<Resource>
     std::iter::once(account("localhost".to_owned(), SqlAuth::Socket)).chain(reserves).collect()
 }
 
-/// Connections of a server that its clients cannot take, on a port of their own.
+/// The number of connections on the extra port, which clients cannot use up.
 pub(crate) const RESERVED: u32 = 16;
 
-/// By which the agent reaches its server when clients have taken all other connections.
+/// The address and account that the agent uses when clients have exhausted the connections.
 pub(crate) fn reserve(cluster: &Cluster, host: &Host) -> Option<(SocketAddr, &'static str)> {
     cluster.database_members().iter().find(|h| h.name == host.name)?;
-    // A replicated database listens everywhere, and its agent needs every right: it gets them on the host itself alone.
+    // A replicated server listens on all addresses. Its agent needs all privileges, so it connects over loopback only.
     Some(if mode::is_replicated(cluster) {
         (SocketAddr::from((Ipv4Addr::LOCALHOST, model::REPLICATION_PORT)), wire::database::replication::AGENT_ACCOUNT)
     } else {
@@ -185,15 +184,15 @@ pub(crate) fn reserve(cluster: &Cluster, host: &Host) -> Option<(SocketAddr, &'s
     })
 }
 
-/// A server's probes as the agent sees them: the first says what the database does, the others what it has left.
-pub(crate) fn of_server(probes: Vec<Probe>) -> Vec<(Option<HealthCheck>, Probe)> {
+/// A server's probes for the agent. The first decides the health check; the others report remaining capacity.
+pub(crate) fn agent_probes(probes: Vec<Probe>) -> Vec<(Option<HealthCheck>, Probe)> {
     let verdict = |place| (place == 0).then_some(model::DATABASE);
     probes.into_iter().enumerate().map(|(place, probe)| (verdict(place), probe)).collect()
 }
 
-/// What is to be seen in a server beside its work: the file's schemas, and what loads of backups left when they were cut
-/// off.
-pub(crate) fn contents(component: &str, cluster: &Cluster) -> Vec<Probe> {
+/// Additional probes: the declared schemas, leftovers of interrupted restores, the time zone, a failover pause and
+/// imports.
+pub(crate) fn content_probes(component: &str, cluster: &Cluster) -> Vec<Probe> {
     let names: Vec<_> = cluster.database.iter().flat_map(|d| &d.schemas).map(|s| s.name.clone()).collect();
     let schemas = (!names.is_empty()).then(|| probe(component, "schemas", ProbeKind::Schemas { names }));
     let loads = placement::settings(cluster).map(|_| probe(component, "loads", ProbeKind::CutOffLoads));
@@ -208,7 +207,7 @@ pub(crate) fn contents(component: &str, cluster: &Cluster) -> Vec<Probe> {
         .collect()
 }
 
-/// How many connections a server accepts from clients; `None` where somebody else keeps it.
+/// The server's limit on client connections. `None` for an external database.
 pub(crate) fn max_connections(cluster: &Cluster) -> Option<u32> {
     match &cluster.database.as_ref()?.mode {
         DatabaseMode::Galera(settings) => Some(settings.max_connections),
@@ -218,8 +217,8 @@ pub(crate) fn max_connections(cluster: &Cluster) -> Option<u32> {
     }
 }
 
-/// Schemas and accounts of the applications: each owner of a schema reaches nothing else, and further accounts what the
-/// file says.
+/// The applications' schemas and accounts. A schema's owner can access only that schema; additional accounts get the
+/// grants in the cluster file.
 pub(crate) fn application_accounts(cluster: &Cluster) -> Vec<Resource> {
     let Some(database) = &cluster.database else { return vec![] };
     let within = Some(database.schemas.iter().map(|s| s.name.clone()).collect::<Vec<_>>());

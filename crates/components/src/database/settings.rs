@@ -1,4 +1,4 @@
-//! The operator's own settings of the database servers, in a file that is read after ours.
+//! The operator's server settings, in an option file that is read after Quorate's.
 
 use std::fmt::Write;
 use std::path::Path;
@@ -11,11 +11,11 @@ use crate::component::At;
 use crate::shared::directory;
 
 const FILE: &str = "95-quorate-settings.cnf";
-/// Where the distribution rotates the logs that such settings switch on; Debian 13 no longer makes it.
+/// The distribution rotates logs in this directory, but Debian 13 no longer creates it.
 const LOGS: &str = "/var/log/mysql";
 
-/// The file, and a place for logs, where there are settings, or were: without them it must say so, or the server would keep
-/// the last ones.
+/// The option file and the log directory. If all settings were removed, the file is emptied so that the server drops
+/// them.
 pub(crate) fn files(at: At<'_>) -> Vec<Resource> {
     let Some(database) = &at.cluster.database else { return vec![] };
     let resource = |content| Resource::ServerSettings {
@@ -25,7 +25,7 @@ pub(crate) fn files(at: At<'_>) -> Vec<Resource> {
     };
     let file = resource(content(database));
     let wanted = !database.settings.is_empty() || at.facts.owned.contains(&file.key());
-    // The file first: settings that the server does not understand leave nothing behind.
+    // The file comes first, so that rejected settings leave nothing behind.
     if wanted { vec![file, directory(LOGS, "mysql", "adm", 0o2750)] } else { vec![] }
 }
 
@@ -39,8 +39,7 @@ fn content(database: &Database) -> String {
     content
 }
 
-/// Whether the server on a host would take them: asked before anything is planned, for it would not start again with one that
-/// it does not know.
+/// Validates the settings before planning, because the server would not restart with an unknown one.
 pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
     let database = cluster.database.as_ref().filter(|d| !d.settings.is_empty())?;
     cluster.database_members().iter().find(|h| h.name == host.name)?;

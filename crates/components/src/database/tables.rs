@@ -1,5 +1,5 @@
-//! Tables whose rows other hosts will not have: Galera copies those of InnoDB alone, and a restart empties those in memory,
-//! on one host at a time.
+//! Finds tables whose rows other hosts will lack: Galera replicates only InnoDB, and a restart empties MEMORY tables on
+//! one host.
 
 use wire::Note;
 use wire::database::import::STAGING_PREFIX;
@@ -8,10 +8,10 @@ use wire::query::{self, Output, Query};
 use super::server::SYSTEM_SCHEMAS;
 use crate::component::{At, Finding, Severity};
 
-/// So many are named; one more says that there are more.
-const NAMED: usize = 5;
+/// The number of tables to list. The query fetches one more, to detect truncation.
+const MAX_LISTED: usize = 5;
 
-/// The tables of some storage engines, and what to say of them.
+/// A check for tables of certain storage engines, and its warning.
 #[derive(Clone, Copy)]
 pub struct Tables {
     /// A condition on `information_schema.tables`.
@@ -26,7 +26,7 @@ impl Tables {
              AND {} AND table_schema NOT IN ('{}') AND INSTR(table_schema, '{STAGING_PREFIX}') <> 1 ORDER BY 1 LIMIT {}",
             self.engines,
             SYSTEM_SCHEMAS.join("', '"),
-            NAMED + 1
+            MAX_LISTED + 1
         )
     }
 
@@ -36,7 +36,7 @@ impl Tables {
     }
 
     pub fn finding(self, at: At<'_>) -> Option<Finding> {
-        // Where no server runs yet, there are none.
+        // The query fails if no server is running yet.
         let printed = at.fact(&self.query())?.as_ref().ok()?;
         let note = self.report(printed.lines().filter(|l| !l.is_empty()).map(str::to_owned).collect())?;
         Some(Finding { severity: Severity::Warning, note, of_cluster: true })
@@ -44,8 +44,8 @@ impl Tables {
 
     /// The note for the result of [`Self::statement`].
     pub fn report(self, mut tables: Vec<String>) -> Option<Note> {
-        if tables.len() > NAMED {
-            tables[NAMED] = "…".to_owned();
+        if tables.len() > MAX_LISTED {
+            tables[MAX_LISTED] = "…".to_owned();
         }
         (!tables.is_empty()).then(|| (self.note)().with("tables", tables.join(", ")))
     }

@@ -5,7 +5,7 @@ use model::HostName;
 use wire::database::time_zone::{DROP_IN, OFFSETS, SETTING, Zone, ZoneFacts, needs_file};
 use wire::{Note, Touch, UnitEffect, query};
 
-use super::server::{ADDITIONS, UNIT};
+use super::server::{DROP_IN_DIR, UNIT};
 use crate::component::agreement::{differences, differing_readings, most_common};
 use crate::component::{Agreement, ClusterFacts, Component, Reports};
 use crate::shared::{directory, ids, plain_file};
@@ -56,7 +56,7 @@ pub(crate) fn agreement(component: &dyn Component, view: ClusterFacts<'_>) -> Ag
         let content =
             format!("# Written by Quorate. Set database.timeZone to change it.\n[Service]\n{SETTING}{zone}\n");
         let files =
-            [directory(ADDITIONS, "root", "root", 0o755), plain_file(DROP_IN, content, Vec::from_iter(restart))];
+            [directory(DROP_IN_DIR, "root", "root", 0o755), plain_file(DROP_IN, content, Vec::from_iter(restart))];
         agreement.resources.extend(files.map(|file| (component.id(), host.clone(), file)));
     }
     if database.time_zone.is_some() || database.settings.contains_key("default_time_zone") {

@@ -13,7 +13,7 @@ pub const CORRUPT: Metric = Metric {
     reading: "corrupt",
 };
 
-pub(super) fn watches() -> [AlertRule; 2] {
+pub(super) fn alert_rules() -> [AlertRule; 2] {
     [("full", FULL), ("corrupt", CORRUPT)].map(|(name, metric)| AlertRule {
         name,
         // An alarm applies to the whole cluster, so it is one alert.

@@ -1,4 +1,4 @@
-//! Members of one file that are of two clusters: one was restored or recovered, and the other one was away meanwhile.
+//! Detects members that are in different etcd clusters, because one was offline during a restore or a recovery.
 
 use model::{Host, HostName};
 use wire::Note;
@@ -6,30 +6,31 @@ use wire::facts::EtcdMember;
 
 use crate::component::Reports;
 
-/// A host, and whom its member takes for the members.
-pub(super) type Word<'a> = (&'a Host, &'a [EtcdMember]);
+/// A host, and the member list that its etcd reports.
+pub(super) type MemberList<'a> = (&'a Host, &'a [EtcdMember]);
 
-/// Members get new numbers in every cluster.
+/// Whether two lists belong to the same cluster. Member IDs differ between clusters.
 pub(super) fn same(one: &[EtcdMember], other: &[EtcdMember]) -> bool {
     one.iter().any(|member| other.iter().any(|o| o.id == member.id))
 }
 
-/// The words of those whose cluster has most of its voters running.
-pub(super) fn with_quorum<'a>(words: &[Word<'a>]) -> Vec<Word<'a>> {
-    let has_quorum = |(_, list): &&Word<'a>| {
+/// The lists of those hosts whose cluster has a majority of its voters running.
+pub(super) fn with_quorum<'a>(lists: &[MemberList<'a>]) -> Vec<MemberList<'a>> {
+    let has_quorum = |(_, list): &&MemberList<'a>| {
         let voters = || list.iter().filter(|member| !member.learner);
-        let runs = |m: &&EtcdMember| words.iter().any(|(host, own)| host.name.as_str() == m.name && same(own, list));
+        let runs = |m: &&EtcdMember| lists.iter().any(|(host, own)| host.name.as_str() == m.name && same(own, list));
         voters().filter(runs).count() * 2 > voters().count()
     };
-    words.iter().filter(has_quorum).copied().collect()
+    lists.iter().filter(has_quorum).copied().collect()
 }
 
 pub(super) fn two_clusters(one: &HostName, other: &HostName) -> Note {
     Note::new("etcd-two-clusters").with("one", one).with("other", other)
 }
 
-/// The same by what probes saw: two members take writes under two leaders, and one does not know the other.
-pub(super) fn seen(component: &str, reports: &Reports) -> Option<(HostName, Note)> {
+/// Detects a split from probe reports: two members accept writes under different leaders, and one does not list the
+/// other.
+pub(super) fn detect_split(component: &str, reports: &Reports) -> Option<(HostName, Note)> {
     let writes = reports.iter().filter_map(|(host, reports)| {
         let report = reports.iter().find(|r| r.component == component && r.ok && r.readings.contains_key("members"))?;
         Some((host, report.readings.get("leader")?, report.readings.get("members")?))

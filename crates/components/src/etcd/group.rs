@@ -1,44 +1,44 @@
-//! What is known of etcd's members: by the file, by their disks, and by etcd itself.
+//! The state of etcd's members, from the cluster file, their disks and etcd's member list.
 
 use model::{Host, HostName};
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note, Resource};
 
-use super::apart::{self, Word};
+use super::apart::{self, MemberList};
 use super::instance::Etcd;
 use crate::component::ClusterFacts;
 
 pub(super) struct Group<'a> {
     pub etcd: Etcd,
     pub view: ClusterFacts<'a>,
-    /// Of the file.
+    /// The members in the cluster file.
     pub members: Vec<&'a Host>,
-    /// Those that have data, of this cluster as far as is known.
+    /// The members with data that is not known to belong to another cluster.
     pub populated: Vec<&'a Host>,
-    /// One that was to go on alone, in a restore or a recovery that has not ended.
+    /// The source member of an unfinished restore or recovery.
     pub local_only: Option<&'a Host>,
-    /// Those that run in another cluster than the one which goes on.
+    /// The members that run in another cluster than the surviving one.
     pub astray: Vec<&'a HostName>,
-    /// That there are two clusters which both work, and the operator has not said which one goes on.
+    /// The refusal if two clusters have a quorum and the operator has not chosen one.
     pub split: Option<Note>,
-    /// By the word of a member that runs. It lists the others also when it has lost them.
+    /// The member list of a running member. It includes peers that the member cannot reach.
     pub known: Option<&'a [EtcdMember]>,
 }
 
-/// What a host's member is.
+/// The state of one host's member.
 pub(super) enum Case<'a> {
     /// etcd has another host under this name, or at this address.
     Other(Note),
-    Away,
-    /// It has its data, and goes on with them.
+    Unreachable,
+    /// A member that has its data.
     Member {
         learner: bool,
     },
-    /// It comes again, or has lost the data of the member that it was.
+    /// A new host, or one that has lost the data of the given member.
     Newcomer(Option<&'a EtcdMember>),
-    /// Its data are gone, and nobody can say what it was.
+    /// Its data is gone, and no member list is available.
     Emptied,
-    /// It has never had any, as far as anybody knows.
+    /// It is not known to have ever had data.
     Blank,
 }
 
@@ -46,16 +46,16 @@ impl<'a> Group<'a> {
     pub fn of(etcd: Etcd, view: ClusterFacts<'a>) -> Self {
         let members = etcd.members(view.cluster);
         let listed = |host: &Host| view.fact(&host.name, &etcd.members_query(view.cluster, host))?.as_deref().ok();
-        let words: Vec<_> = members.iter().filter_map(|h| Some((*h, listed(h)?))).collect();
-        let working = apart::with_quorum(&words);
+        let lists: Vec<_> = members.iter().filter_map(|h| Some((*h, listed(h)?))).collect();
+        let working = apart::with_quorum(&lists);
         let chosen = working.iter().find(|(host, _)| Some(&host.name) == view.recover_with);
         let goes_on = chosen.or(working.first());
-        let known = goes_on.or(words.first()).map(|(_, known)| *known);
-        let of_another = |(_, own): &&Word<'_>| goes_on.is_some_and(|(_, known)| !apart::same(own, known));
+        let known = goes_on.or(lists.first()).map(|(_, known)| *known);
+        let of_another = |(_, own): &&MemberList<'_>| goes_on.is_some_and(|(_, known)| !apart::same(own, known));
         let rival = working.iter().find(of_another).filter(|_| chosen.is_none());
         let split =
             working.first().zip(rival).map(|((one, _), (other, _))| apart::two_clusters(&one.name, &other.name));
-        let astray: Vec<_> = words.iter().filter(of_another).map(|(host, _)| &host.name).collect();
+        let astray: Vec<_> = lists.iter().filter(of_another).map(|(host, _)| &host.name).collect();
         let has_data = |h: &&Host| {
             view.fact(&h.name, &etcd.data_query(view.cluster)) == Some(&true)
                 && !astray.contains(&&h.name)
@@ -66,8 +66,8 @@ impl<'a> Group<'a> {
         let (local_only, populated): (Vec<_>, Vec<_>) =
             members.iter().copied().filter(has_data).partition(is_local_only);
         let mut group = Self { etcd, view, members, populated, local_only: None, astray: astray.clone(), split, known };
-        // Beside others that went on without it, its data are those of another cluster.
-        if !local_only.is_empty() && !group.agrees() {
+        // If the others have a quorum without it, its data belongs to another cluster.
+        if !local_only.is_empty() && !group.has_voter_majority() {
             group.populated = group.members.iter().copied().filter(has_data).collect();
             group.local_only = local_only.first().copied();
         }
@@ -87,11 +87,11 @@ impl<'a> Group<'a> {
             return Case::Other(refusal);
         }
         let member = self.all().find(|m| is(m, host));
-        // It has been let in, and has not come up yet.
+        // It has been added, but has not started yet.
         let expected = self.all().any(|m| m.name.is_empty() && self.is_at(m, host));
         let has_data = self.populated.iter().any(|h| h.name == host.name);
         match self.known {
-            _ if !self.reached(&host.name) => Case::Away,
+            _ if !self.reached(&host.name) => Case::Unreachable,
             None if has_data => Case::Member { learner: false },
             None if self.view.came_up(&host.name, self.etcd.unit()) => Case::Emptied,
             None => Case::Blank,
@@ -118,8 +118,8 @@ impl<'a> Group<'a> {
         self.all().filter(|m| !named(m) && !m.name.is_empty()).map(|m| m.name.clone()).collect()
     }
 
-    /// etcd lets one in at a time: one that does not come, or is away, is in the way of others.
-    pub fn in_the_way(&self) -> Vec<Resource> {
+    /// Removes learners that are unreachable or not in the file. etcd allows one learner, so they block other joins.
+    pub fn remove_stale_learners(&self) -> Vec<Resource> {
         let comes =
             |m: &&EtcdMember| self.members.iter().any(|h| (is(m, h) || self.is_at(m, h)) && self.reached(&h.name));
         let through: Vec<_> = self.populated.iter().map(|h| self.etcd.client(self.view.cluster, h)).collect();
@@ -130,8 +130,8 @@ impl<'a> Group<'a> {
         self.all().filter(|m| m.learner && !comes(m)).filter_map(leaves).collect()
     }
 
-    /// etcd lets nobody in while a member with a vote is missing: these take away the votes of other hosts that lost their data.
-    pub fn dead_votes(&self, joining: &Host) -> Vec<Resource> {
+    /// Removes the other voters that have lost their data, because etcd adds no member while a voter is missing.
+    pub fn remove_dataless_voters(&self, joining: &Host) -> Vec<Resource> {
         let emptied =
             |h: &&&Host| h.name != joining.name && matches!(self.case(h), Case::Newcomer(Some(m)) if !m.learner);
         let leaves =
@@ -139,32 +139,31 @@ impl<'a> Group<'a> {
         self.members.iter().filter(emptied).map(leaves).collect()
     }
 
-    /// In the order in which they join: who was let in before, and has no vote yet, comes first.
+    /// The members in join order: existing learners first.
     pub fn in_order(&self) -> Vec<&'a Host> {
         let let_in = |h: &&Host| self.all().any(|m| m.learner && (is(m, h) || self.is_at(m, h)));
         let (first, then): (Vec<_>, Vec<_>) = self.members.iter().copied().partition(let_in);
         [first, then].concat()
     }
 
-    /// Whether those that have data and a vote can agree to others.
-    pub fn agrees(&self) -> bool {
+    /// Whether the voters with data form a quorum.
+    pub fn has_voter_majority(&self) -> bool {
         let votes = self.all().filter(|m| !m.learner).count();
         let agree = self.populated.iter().filter(|h| self.all().any(|m| is(m, h) && !m.learner)).count();
         agree * 2 > votes
     }
 
     /// Voters that cannot be reached: etcd takes new members only while every present one is connected.
-    pub fn away(&self) -> Vec<&'a str> {
+    pub fn unreachable_voters(&self) -> Vec<&'a str> {
         let reached = |m: &&EtcdMember| self.members.iter().any(|h| is(m, h) && self.reached(&h.name));
         self.all().filter(|m| !m.learner && !reached(m)).map(|m| m.name.as_str()).collect()
     }
 
-    /// Whether most members are gone. Where nobody answers, members with data may only be starting: as many as would be a
-    /// quorum are left to form it.
+    /// Whether a majority is lost. If no member answers, those with data may still be starting, so they count.
     pub fn lost_quorum(&self) -> bool {
         let starting = self.populated.len() - usize::from(self.local_only.is_some());
         if self.known.is_some() {
-            self.local_only.is_some() || !self.agrees()
+            self.local_only.is_some() || !self.has_voter_majority()
         } else {
             starting * 2 <= self.members.len()
         }
@@ -177,7 +176,7 @@ impl<'a> Group<'a> {
             || self.members.iter().any(|h| self.view.came_up(&h.name, self.etcd.unit()))
     }
 
-    /// What becomes of a host's member, with the word of the others that have data.
+    /// A change to a host's member, sent through the other members that have data.
     pub fn change(&self, host: &Host, change: EtcdChange) -> Resource {
         let through = self
             .populated
@@ -192,7 +191,7 @@ impl<'a> Group<'a> {
         member.peer_urls.contains(&self.etcd.peer_url(self.view.cluster, host))
     }
 
-    /// Why a host is not the member that the file takes it for.
+    /// The refusal if the host's name or address differs from its member's.
     fn other_identity(&self, host: &Host, known: &[EtcdMember]) -> Option<Note> {
         let note = match known.iter().find(|m| is(m, host)) {
             Some(member) if self.is_at(member, host) => return None,

@@ -1,5 +1,5 @@
-//! What tells the two etcd clusters apart. Unless the file says otherwise Kubernetes has one of its own, for one that it
-//! fills must not hold up the database's failover.
+//! The differences between the two etcd clusters. By default Kubernetes has its own, so that filling it cannot block
+//! database failover.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
@@ -34,15 +34,15 @@ pub(crate) fn unsupported_arch(architecture: Architecture) -> Option<&'static st
 
 pub(super) const UNIT: &str = crate::shared::units::ETCD;
 pub(super) const KUBERNETES_UNIT: &str = crate::shared::units::KUBE_ETCD;
-/// Of the cluster's own, and of Kubernetes'.
+/// The units of the cluster's own etcd and of Kubernetes' etcd.
 pub const UNITS: [&str; 2] = [UNIT, KUBERNETES_UNIT];
-/// What it is started with.
+/// The member's environment file.
 pub const SETTINGS: &str = "/etc/quorate/etcd/etcd.env";
 const CERTIFICATES: &str = "/etc/quorate/etcd";
 const FLAG: &str = "/run/quorate/etcd-bootstrap.env";
-/// While this file is there, the member serves its own host alone, also after a crash or a reboot.
+/// While this file exists, the member serves only local clients, even after a crash or a reboot.
 pub const LOCAL_ONLY: &str = "/var/lib/quorate/etcd-secluded.env";
-/// What only a member without data reads.
+/// Only a member without data reads this setting.
 pub(super) const ETCD_MEMBERS: &str = "ETCD_INITIAL_CLUSTER=";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -97,7 +97,7 @@ impl Etcd {
         if self.is_own() { data_dir(cluster) } else { KUBE_ETCD_DATA }
     }
 
-    /// For clients, and for peers.
+    /// The client port and the peer port.
     pub(crate) fn listens(self, cluster: &Cluster) -> [u16; 2] {
         if self.is_own() {
             [cluster.etcd.client_port, cluster.etcd.peer_port]
@@ -106,7 +106,7 @@ impl Etcd {
         }
     }
 
-    /// Where it tells its health to the host itself, without a certificate.
+    /// The loopback address of the health endpoint, which needs no certificate.
     pub(super) fn health(self, cluster: &Cluster) -> Option<SocketAddr> {
         self.carries_kubernetes(cluster).then(|| (Ipv4Addr::LOCALHOST, KUBE_ETCD_PORTS[2]).into())
     }
@@ -153,8 +153,8 @@ impl Etcd {
         Resource::EtcdMember { member, through, change, of_kubernetes: !self.is_own() }
     }
 
-    /// The same, with notes that say which of the two they are about.
-    pub(super) fn named_in(self, mut membership: MembershipPlan) -> MembershipPlan {
+    /// Marks the plan's notes as being about Kubernetes' etcd, if they are.
+    pub(super) fn label_notes(self, mut membership: MembershipPlan) -> MembershipPlan {
         let reasons = membership.starts.values_mut().filter_map(|start| match start {
             Start::Waits(note) | Start::Refused(note) => Some(note),
             _ => None,
@@ -166,7 +166,7 @@ impl Etcd {
     }
 }
 
-/// Who leaves the usual port to another etcd leaves it the usual directory too; neither can change later.
+/// A non-default client port implies another etcd on the host, so the directory differs too. Neither can change later.
 pub fn data_dir(cluster: &Cluster) -> &'static str {
     ETCD_DATA[usize::from(cluster.etcd.client_port != model::ETCD_PORTS[0])]
 }

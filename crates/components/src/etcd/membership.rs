@@ -1,12 +1,12 @@
-//! Who bootstraps the cluster, who joins it, and when nobody may start.
+//! Decides how etcd members start: bootstrap, join, recover or wait.
 //!
-//! etcd itself knows its members, by name and address. A host that is none of them joins, one after another, as does one that
-//! has lost its data: its old vote goes first. Both need the quorum of the others. A host whose name or address has changed
-//! is refused.
+//! etcd tracks its members by name and address. Unknown hosts join one at a time. So does a host that has lost its
+//! data, after its old member is removed. Both need a quorum of the others. A host whose name or address has changed is
+//! refused.
 //!
-//! A member without data is started as an initial member only while the bootstrap is not over: every member was reached, and
-//! none of them has come up before. Static bootstrapping is safe to repeat: member identities derive from names, URLs and
-//! the token. A member comes up (etcd tells systemd so) only when it is part of a quorum.
+//! A member without data starts as an initial member only during the bootstrap: every member is reachable, and none has
+//! come up before. Static bootstrapping is safe to repeat, because member IDs derive from names, URLs and the token. A
+//! member comes up (notifies systemd) only when it is part of a quorum.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
@@ -25,8 +25,8 @@ use crate::shared::units::KUBE_ETCD_PROXY as UNIT;
 const ETCD_NEW: &str = "ETCD_INITIAL_CLUSTER_STATE=new";
 /// Changes nothing for a member that has data.
 const ETCD_EXISTING: &str = "ETCD_INITIAL_CLUSTER_STATE=existing";
-/// Lets a member go on without the others of its cluster.
-pub(super) const ETCD_ALONE: &str = "ETCD_FORCE_NEW_CLUSTER=true";
+/// Starts a member as a new single-member cluster with its existing data.
+pub(super) const FORCE_NEW_CLUSTER: &str = "ETCD_FORCE_NEW_CLUSTER=true";
 
 /// Decides for every reached member how it starts.
 pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
@@ -36,20 +36,20 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
         let starts = reached.map(|host| (host.name.clone(), Start::Refused(split.clone()))).collect();
         return MembershipPlan { starts, ..MembershipPlan::default() };
     }
-    // The operator's word, where most members are gone and will not come back.
+    // `--recover-with` applies only if the quorum is lost.
     let left = view.recover_with.filter(|_| group.lost_quorum());
     if let Some(survivor) = left.and_then(|name| group.recovery_source(name)) {
         return recover(&group, survivor);
     }
     if let Some(host) = group.local_only.filter(|_| group.lost_quorum()) {
-        let mut membership = following(&group, host);
+        let mut membership = wait_for(&group, host);
         membership.starts.insert(host.name.clone(), Start::Refused(unfinished(host.name.as_str())));
         return membership;
     }
     let mut membership = MembershipPlan { strangers: group.strangers(), ..MembershipPlan::default() };
-    let in_the_way = group.in_the_way();
-    if let Some(host) = group.populated.first().filter(|_| !in_the_way.is_empty()) {
-        membership.then.insert(host.name.clone(), in_the_way);
+    let removals = group.remove_stale_learners();
+    if let Some(host) = group.populated.first().filter(|_| !removals.is_empty()) {
+        membership.then.insert(host.name.clone(), removals);
     }
     let (mut joining, mut lost): (Vec<HostName>, Vec<&str>) = (vec![], vec![]);
     let mut damaged: Vec<&str> = vec![];
@@ -57,12 +57,12 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     let absent: Vec<_> = view.absent(&group.members).iter().map(|host| host.name.as_str()).collect();
     for host in group.in_order() {
         let damage = etcd.damage(view, &host.name);
-        if let Some(note) = damage.clone().filter(|_| !group.agrees()) {
+        if let Some(note) = damage.clone().filter(|_| !group.has_voter_majority()) {
             membership.starts.insert(host.name.clone(), Start::Waits(note));
             continue;
         }
         let start = match group.case(host) {
-            Case::Away => continue,
+            Case::Unreachable => continue,
             Case::Other(refusal) => Start::Refused(refusal),
             // It joins in the next pass of the run.
             _ if group.astray.contains(&&host.name) => {
@@ -86,14 +86,14 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
             Case::Emptied if group.populated.is_empty() && !absent.is_empty() => Start::Refused(
                 Note::new("etcd-data-elsewhere").with("host", &host.name).with("absent", absent.join(", ")),
             ),
-            // Perhaps only a filesystem that is not mounted: a new cluster beside it would be the second one.
+            // The filesystem may merely be unmounted, and a bootstrap would then create a second cluster.
             Case::Emptied => Start::Refused(
                 Note::new("etcd-data-gone")
                     .with("host", &host.name)
                     .with("path", etcd.data_dir(view.cluster))
                     .with("component", etcd.id()),
             ),
-            Case::Blank => found(&group, host),
+            Case::Blank => bootstrap(&group, host),
         };
         if joining.last() == Some(&host.name) {
             let vote = group.change(host, EtcdChange::Vote);
@@ -116,7 +116,7 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     membership
 }
 
-/// A host joins the others, after another one; or why it cannot now.
+/// How a host joins once `after` has joined, or why it cannot join now.
 fn join(
     group: &Group<'_>,
     host: &Host,
@@ -124,29 +124,29 @@ fn join(
     after: Option<&HostName>,
     room_made: bool,
 ) -> Result<Start, Start> {
-    if !group.agrees() {
-        // Its vote would come back without the log that it acknowledged, and nobody can take it away.
+    if !group.has_voter_majority() {
+        // It would vote without the log that it acknowledged, and there is no quorum to remove its old member.
         return Err(Start::Refused(
             Note::new("etcd-member-lost-data").with("host", &host.name).with("component", group.etcd.id()),
         ));
     }
-    let away = group.away();
-    if !away.is_empty() {
-        let note = Note::new("etcd-join-needs-all").with("host", &host.name).with("absent", away.join(", "));
-        // A host that comes again can as well come later; one that is there is repaired as far as it can be.
+    let absent = group.unreachable_voters();
+    if !absent.is_empty() {
+        let note = Note::new("etcd-join-needs-all").with("host", &host.name).with("absent", absent.join(", "));
+        // A new host can be added later. An existing one waits, so that the rest of it is still repaired.
         return Err(if former.is_some() { Start::Waits(note) } else { Start::Refused(note) });
     }
     let join =
         EtcdChange::Join { peer_url: group.etcd.peer_url(group.view.cluster, host), flag: group.etcd.flag().into() };
-    // One that ends and starts all the time would take for itself what the right start is told.
+    // Stop it first: a member in a restart loop would consume the start flag.
     let ended = group.etcd.runs(false);
-    let room = if room_made { vec![] } else { group.dead_votes(host) };
+    let room = if room_made { vec![] } else { group.remove_dataless_voters(host) };
     let flags = [vec![ended], room, vec![group.change(host, join)]].concat();
     Ok(Start::With { flags, after: after.cloned().into_iter().collect() })
 }
 
 /// The bootstrap, or the rest of an interrupted one.
-fn found(group: &Group<'_>, host: &Host) -> Start {
+fn bootstrap(group: &Group<'_>, host: &Host) -> Start {
     let absent = group.view.absent(&group.members);
     if group.populated.is_empty() && !absent.is_empty() {
         let names: Vec<_> = absent.iter().map(|h| h.name.as_str()).collect();
@@ -165,8 +165,8 @@ pub(super) fn unfinished(host: &str) -> Note {
     Note::new("etcd-restore-unfinished").with("host", host)
 }
 
-/// All others wait for this one.
-fn following(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
+/// Makes all other members wait for `survivor`.
+fn wait_for(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     let mut membership = MembershipPlan::default();
     for host in group.members.iter().filter(|h| h.name != survivor.name && group.view.facts.contains_key(&h.name)) {
         let note = Note::new("etcd-recovery-follows").with("host", &survivor.name);
@@ -175,11 +175,11 @@ fn following(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     membership
 }
 
-/// One member goes on alone, with what it has; the others join it again when it works.
+/// Restarts one member as a single-member cluster with its own data. The others rejoin once it is healthy.
 fn recover(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     let &Group { etcd, view, .. } = group;
-    let mut membership = following(group, survivor);
-    // etcd would take all others out, and end for want of a voter.
+    let mut membership = wait_for(group, survivor);
+    // etcd would remove all other members, and then exit because it has no voter.
     if matches!(group.case(survivor), Case::Member { learner: true }) {
         let refusal = Note::new("etcd-recovery-learner").with("host", &survivor.name);
         membership.starts.insert(survivor.name.clone(), Start::Refused(refusal));
@@ -187,7 +187,7 @@ fn recover(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     }
     let damaged = etcd.damage(view, &survivor.name).is_some();
     let accept = damaged.then(|| group.change(survivor, EtcdChange::AcceptDamaged));
-    let before = alone(etcd, view.cluster, survivor, accept, ETCD_ALONE);
+    let before = prepare_single_member(etcd, view.cluster, survivor, accept, FORCE_NEW_CLUSTER);
     let runs = view.fact(&survivor.name, &etcd.unit_query()).is_some_and(|unit| unit.active == "active");
     if runs {
         membership.then.insert(survivor.name.clone(), [before, vec![etcd.runs(true)]].concat());
@@ -207,17 +207,17 @@ fn disarm(etcd: Etcd, cluster: &Cluster, survivor: &Host) -> Resource {
     etcd.member(survivor.name.to_string(), vec![etcd.client(cluster, survivor)], EtcdChange::Disarm)
 }
 
-/// What lets a member go on without the others at its next start, which is told this. `first` prepares its data.
-fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: Option<Resource>, told: &str) -> Vec<Resource> {
+/// Prepares a member's next start as a single-member cluster, with `env` in its start flag. `first` prepares its data.
+fn prepare_single_member(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: Option<Resource>, env: &str) -> Vec<Resource> {
     let flag = |content| Resource::Flag { path: etcd.flag().into(), content };
-    // Its end takes away what a start was told, so it has ended before.
+    // Stopping the unit deletes the start flag, so stop it first.
     let mut resources = vec![etcd.runs(false)];
     if !etcd.is_own() || !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::Replication(_))) {
-        resources.extend(first.into_iter().chain([flag(format!("{told}\n"))]));
+        resources.extend(first.into_iter().chain([flag(format!("{env}\n"))]));
         return resources;
     }
-    // Who has every write of the database stands here too, and the last word on it may be lost. No agent may read that:
-    // it goes before anybody but this host can ask.
+    // etcd also records which hosts have every database write, and that record may now be stale. Delete it while only
+    // this host can connect, so that no agent reads it.
     let own = SocketAddr::from((Ipv4Addr::LOCALHOST, cluster.etcd.client_port));
     let listens = format!("ETCD_LISTEN_CLIENT_URLS=https://{own}\n");
     let change = |change| etcd.member(survivor.name.to_string(), vec![own], change);
@@ -225,7 +225,7 @@ fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: Option<Resource>
     resources.extend(first);
     resources.extend([
         // The unit of an earlier release reads this file alone.
-        flag(format!("{told}\n{listens}")),
+        flag(format!("{env}\n{listens}")),
         etcd.runs(true),
         change(EtcdChange::Disarm),
         change(EtcdChange::Forget { prefix: wire::database::replication::KEYS.to_owned() }),
@@ -235,9 +235,9 @@ fn alone(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: Option<Resource>
     resources
 }
 
-/// What brings all members back to a snapshot that lies on `host`, one host after another: it alone has data then and works,
-/// and the next run lets the others join it.
-pub fn go_back(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) -> Vec<(HostName, Vec<Resource>)> {
+/// The steps, host by host, that restore the snapshot on `host`. Afterwards only that member has data and runs; the
+/// next run joins the others.
+pub fn restore_steps(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) -> Vec<(HostName, Vec<Resource>)> {
     let members = etcd.members(cluster);
     let change = |member: &Host, change| etcd.member(member.name.to_string(), vec![], change);
     let aside = |member: &Host, restored| change(member, EtcdChange::SetAside { restored });
@@ -248,22 +248,22 @@ pub fn go_back(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) 
         |node: &Host| (node.name.clone(), vec![Resource::Kubernetes(Work::Halt { node: node.name.to_string() })]);
     steps.extend(cluster.nodes().into_iter().filter(|_| etcd.carries_kubernetes(cluster)).map(halt));
     steps.extend(halt_grpc_proxies(cluster).filter(|_| etcd.carries_kubernetes(cluster)));
-    // None of them may go on with what it had beside the one that was restored.
+    // No other member may keep running with its old data.
     let others = members.iter().filter(|member| member.name != *host);
     steps.extend(others.map(|member| (member.name.clone(), vec![etcd.runs(false), aside(member, false)])));
-    let prepare = alone(etcd, cluster, first, Some(aside(first, true)), ETCD_EXISTING);
+    let prepare = prepare_single_member(etcd, cluster, first, Some(aside(first, true)), ETCD_EXISTING);
     steps.push((host.clone(), [prepare, vec![etcd.runs(true), disarm(etcd, cluster, first)]].concat()));
     steps
 }
 
-/// Those that have data, and whether etcd works.
+/// The members that have data, and whether etcd has a quorum.
 pub fn with_data(etcd: Etcd, view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
     let group = Group::of(etcd, view);
-    // A member lists the others also when it has lost them.
-    (group.populated.iter().map(|host| host.name.clone()).collect(), group.known.is_some() && group.agrees())
+    // A member also lists peers that it cannot reach.
+    (group.populated.iter().map(|host| host.name.clone()).collect(), group.known.is_some() && group.has_voter_majority())
 }
 
-/// What is done before etcd goes back to a snapshot: its cache and its watches would outlive that.
+/// Stops the gRPC proxies before a restore, because their caches and watches would outlive it.
 pub(crate) fn halt_grpc_proxies(cluster: &Cluster) -> impl Iterator<Item = HostWork> {
     let stop = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
     placement::grpc_proxy_hosts(cluster).into_iter().map(move |host| (host.name.clone(), vec![stop.clone()]))

@@ -24,7 +24,7 @@ use crate::shared::agent_config::Access;
 use crate::shared::ids::{self, ETCD as ID};
 use crate::shared::{Catalog, credentials, deferred_file, directory, images, plain_file, probe, render, room};
 use instance::{CLIENT, ETCD_MEMBERS, Etcd, KUBERNETES_UNIT, LOCAL_ONLY, PACKAGE, PACKAGES};
-use membership::ETCD_ALONE;
+use membership::FORCE_NEW_CLUSTER;
 
 pub struct EtcdCluster {
     pub etcd: Etcd,
@@ -36,8 +36,8 @@ declare_component!(
     [Preflight, Membership, FailureModel, Monitoring]
 );
 
-/// Seconds: a new member gets everything from etcd's leader before it votes.
-const JOIN_LIMIT: u64 = 1000;
+/// Timeout in seconds for a new member to catch up with the leader before it votes.
+const JOIN_TIMEOUT_S: u64 = 1000;
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
@@ -54,7 +54,7 @@ const fn common(id: &'static str, unit: &'static str, needs_bundle: bool) -> Des
     // etcd's upgrade guide requires this patch release before 3.6.
     let steps = UpgradePath::OneMinor { as_of: &[(3, 5, 32)] };
     Descriptor {
-        // Older ones serve another version of the gateway (`/v3beta`) than the one that is spoken to.
+        // Older versions serve the gRPC gateway at `/v3beta`, which the client does not use.
         engine: Some(Engine { package: PACKAGE, oldest: (3, 4), run: &[(3, 4), (3, 5)], steps, noted: &[] }),
         packages: PACKAGES,
         order: Order { after: &[ids::NAMES, ids::IDENTITY], needs_bundle, ..Order::ANY },
@@ -80,7 +80,7 @@ impl Component for EtcdCluster {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let restart = || vec![Touch { unit: self.etcd.unit().to_owned(), effect: UnitEffect::Restart }];
-        // By address: a file whose hosts stand in another order changes nothing.
+        // Sorted by address, so that reordering the cluster file changes nothing.
         let mut members = self.etcd.members(at.cluster);
         members.sort_by_key(|h| h.address);
         let members: Vec<_> =
@@ -94,9 +94,9 @@ impl Component for EtcdCluster {
         let common_name = format!("{}.{}", at.host.name, at.cluster.name);
         let mut resources = vec![
             Resource::package(PACKAGE),
-            // Restores snapshots, on a day when no package source may be there.
+            // Restores snapshots, possibly when no package source is available.
             Resource::package(CLIENT),
-            // The package makes it once: a lost disk takes it along.
+            // The package creates it only once, so it is missing after a disk is replaced.
             directory(self.etcd.data_dir(at.cluster).trim_end_matches("/quorate"), "etcd", "etcd", 0o700),
             directory(self.etcd.certificates(), "root", "etcd", 0o755),
             Resource::Certificate(Certificate {
@@ -127,10 +127,10 @@ impl Component for EtcdCluster {
                     context! { flag => self.etcd.flag(), settings => self.etcd.settings(), local_only => self.etcd.is_own().then_some(LOCAL_ONLY) },
                 ),
                 restart(),
-                // These matter at its next end or start: nothing to restart it for.
+                // These take effect at the next stop or start, and need no restart.
                 vec!["TimeoutStopSec=".to_owned(), format!("EnvironmentFile=-{LOCAL_ONLY}"), "#".to_owned()],
             ),
-            // It counts at the next start alone, so nobody has to take it up.
+            // Takes effect at the next start, and needs no restart.
             plain_file(&format!("{additions}/quorate-data.conf"), guard, vec![]),
         ];
         if !self.etcd.is_own() {
@@ -173,7 +173,7 @@ impl Preflight for EtcdCluster {
         let chosen = |port: &u16| !model::ETCD_PORTS.contains(port);
         let ports: Vec<_> = [cluster.etcd.client_port, cluster.etcd.peer_port].into_iter().filter(chosen).collect();
         let clash = |host: &Host| {
-            // A service is told itself.
+            // Services report their own port conflicts.
             let others = self.catalog.on(cluster, host).filter(|c| ![ID, ids::SERVICE].contains(&c.id()));
             let taken = others.flat_map(|c| c.ports(cluster, host).into_iter().map(|port| (c.id(), port)));
             let taken =
@@ -198,20 +198,20 @@ impl Preflight for EtcdCluster {
 
 impl Membership for EtcdCluster {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
-        let mut plan = self.etcd.named_in(membership::decide(self.etcd, view));
+        let mut plan = self.etcd.label_notes(membership::decide(self.etcd, view));
         if !self.etcd.is_own() {
-            version::judge_change(view, &mut plan);
+            version::check_change(view, &mut plan);
         }
         plan
     }
 
     fn start_timeout_s(&self, _view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
         let joins = |flags: &[Resource]| flags.iter().any(|f| matches!(f, Resource::EtcdMember { .. }));
-        matches!(start, Start::With { flags, .. } if joins(flags)).then_some(JOIN_LIMIT)
+        matches!(start, Start::With { flags, .. } if joins(flags)).then_some(JOIN_TIMEOUT_S)
     }
 
     fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
-        matches!(flag, Resource::Flag { content, .. } if content.starts_with(ETCD_ALONE))
+        matches!(flag, Resource::Flag { content, .. } if content.starts_with(FORCE_NEW_CLUSTER))
     }
 
     /// etcd's raft loop waits for its streams to a removed member to stop. A write to a lost host can block a stream
@@ -241,11 +241,11 @@ impl Membership for EtcdCluster {
         Some(match self.etcd {
             Etcd::Own => Snapshots {
                 members: |view| membership::with_data(Etcd::Own, view),
-                restore: |cluster, host, snapshot| membership::go_back(Etcd::Own, cluster, host, snapshot),
+                restore: |cluster, host, snapshot| membership::restore_steps(Etcd::Own, cluster, host, snapshot),
             },
             Etcd::OfKubernetes => Snapshots {
                 members: |view| membership::with_data(Etcd::OfKubernetes, view),
-                restore: |cluster, host, snapshot| membership::go_back(Etcd::OfKubernetes, cluster, host, snapshot),
+                restore: |cluster, host, snapshot| membership::restore_steps(Etcd::OfKubernetes, cluster, host, snapshot),
             },
         })
     }
@@ -285,7 +285,7 @@ impl Monitoring for EtcdCluster {
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut awaited = self.probes(cluster, host);
-        // Of several that join one comes after another: the first does not wait for the last.
+        // Members join one at a time, so the first must not wait for the last.
         for probe in &mut awaited {
             if let ProbeKind::Etcd { members, .. } = &mut probe.kind {
                 members.clear();
@@ -295,13 +295,13 @@ impl Monitoring for EtcdCluster {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // The member's own certificate is for etcd alone to read.
+        // Only etcd can read the member's certificate.
         let by_agent = |mut probe: Probe| {
             match (&mut probe.kind, self.etcd.health(cluster).filter(|_| !self.etcd.is_own())) {
                 (ProbeKind::Etcd { ca, certificate, key, .. }, None) => {
                     (*ca, *certificate, *key) = credentials::agent_certificate()
                 }
-                // Whoever has one for Kubernetes' etcd reads all its secrets.
+                // A certificate for Kubernetes' etcd would give access to all its secrets.
                 (kind @ ProbeKind::Etcd { .. }, Some(address)) => {
                     *kind = ProbeKind::Http { address, path: "/health".to_owned(), contains: "true".to_owned() };
                 }
@@ -316,7 +316,7 @@ impl Monitoring for EtcdCluster {
         if self.etcd.members(cluster).is_empty() {
             return vec![];
         }
-        let alarms = alarms::watches().into_iter().filter(|_| self.etcd.is_own());
+        let alarms = alarms::alert_rules().into_iter().filter(|_| self.etcd.is_own());
         room::disk_watches(self.etcd.id()).into_iter().chain(alarms).collect()
     }
 
@@ -330,11 +330,11 @@ impl Monitoring for EtcdCluster {
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let named = |(host, note)| (host, if self.etcd.is_own() { note } else { Note::of_kube_etcd(&note) });
-        apart::seen(self.etcd.id(), reports).map(named).into_iter().collect()
+        apart::detect_split(self.etcd.id(), reports).map(named).into_iter().collect()
     }
 }
 
-/// What `etcdctl` reads to find the member of its own host, for root.
+/// The environment with which root's `etcdctl` reaches the local member.
 pub fn environment(cluster: &Cluster) -> Vec<(&'static str, String)> {
     let file = |name: &str| Etcd::Own.certificate(name).display().to_string();
     vec![
@@ -346,7 +346,7 @@ pub fn environment(cluster: &Cluster) -> Vec<(&'static str, String)> {
     ]
 }
 
-/// The way to these members with the host's own certificate, for root.
+/// Access to these members with the local member's certificate. Requires root.
 pub fn access(endpoints: &[SocketAddr]) -> Access {
     Etcd::Own.access(endpoints)
 }
@@ -356,24 +356,24 @@ pub fn access_of_kubernetes(endpoints: &[SocketAddr]) -> Access {
     Etcd::OfKubernetes.access(endpoints)
 }
 
-/// The same with the certificate that the agent of every host has.
+/// The same with the agent's certificate, which every host has.
 pub fn access_of_agent(endpoints: &[SocketAddr]) -> Access {
     let (ca, certificate, key) = credentials::agent_certificate();
     Access { endpoints: endpoints.to_owned(), ca, certificate, key }
 }
 
-/// Where the member of a host has its data, by the text of its [`instance::SETTINGS`].
+/// The local member's data directory, from the contents of its [`instance::SETTINGS`].
 pub fn own_data(settings: &str) -> &'static str {
     let named = settings.lines().find_map(|line| line.strip_prefix("ETCD_DATA_DIR="));
     ETCD_DATA.into_iter().find(|directory| Some(*directory) == named).unwrap_or(ETCD_DATA[0])
 }
 
-/// That the member with these [`instance::SETTINGS`] is [`LOCAL_ONLY`].
+/// The note that the member with these [`instance::SETTINGS`] is [`LOCAL_ONLY`].
 pub fn own_local_only(settings: &str) -> Note {
     membership::unfinished(settings.lines().find_map(|line| line.strip_prefix("ETCD_NAME=")).unwrap_or("HOST"))
 }
 
-/// Where the member of a host listens for the host itself, by the text of its [`instance::SETTINGS`].
+/// The local member's loopback address, from the contents of its [`instance::SETTINGS`].
 pub fn own_address(settings: &str) -> SocketAddr {
     let urls = settings.lines().find_map(|line| line.strip_prefix("ETCD_LISTEN_CLIENT_URLS="));
     let port = urls.and_then(|urls| urls.rsplit_once(':')?.1.parse().ok());

@@ -31,7 +31,7 @@ pub(super) fn resources(cluster: &Cluster) -> impl Iterator<Item = Resource> + u
 }
 
 /// Announces a version change, or refuses it.
-pub(super) fn judge_change(view: ClusterFacts<'_>, membership: &mut MembershipPlan) {
+pub(super) fn check_change(view: ClusterFacts<'_>, membership: &mut MembershipPlan) {
     let (etcd, cluster) = (Etcd::OfKubernetes, view.cluster);
     let members = etcd.members(cluster);
     let with_data: Vec<_> =

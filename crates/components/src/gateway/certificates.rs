@@ -1,4 +1,4 @@
-//! What gateways show to clients: the operator's certificate, or one of the cluster's authority.
+//! The gateways' TLS certificates: provided by the operator, or issued by the cluster CA.
 
 use model::{Cluster, Endpoint};
 use wire::resource::Certificate;
@@ -8,7 +8,7 @@ use super::placement;
 use crate::component::{AlertRule, At, Metric};
 use crate::shared::{addresses, credentials, directory, site_certificate};
 
-pub(super) const LEFT: Metric = Metric {
+pub(super) const EXPIRY: Metric = Metric {
     name: "quorate_gateway_certificate_seconds",
     help: "Seconds until the user-provided certificate on this gateway expires.",
     reading: site_certificate::SECONDS_LEFT,
@@ -20,7 +20,7 @@ fn is_given(endpoint: &Endpoint) -> bool {
     endpoint.site_certificate().is_some()
 }
 
-/// The file that HAProxy is told of. Of an issued one it finds the key beside it.
+/// The certificate path in HAProxy's configuration. For an issued certificate, HAProxy finds the key next to it.
 pub fn file(endpoint: &Endpoint) -> String {
     if is_given(endpoint) {
         format!("{DIRECTORY}/{}.pem", endpoint.name)
@@ -38,11 +38,11 @@ pub(super) fn probe(endpoint: &Endpoint) -> Option<ProbeKind> {
     is_given(endpoint).then(|| ProbeKind::Expiry { certificate: public(endpoint).into() })
 }
 
-pub(super) fn watch(cluster: &Cluster) -> Option<AlertRule> {
-    cluster.endpoints.iter().any(is_given).then(|| site_certificate::alert(&LEFT))
+pub(super) fn alert_rule(cluster: &Cluster) -> Option<AlertRule> {
+    cluster.endpoints.iter().any(is_given).then(|| site_certificate::alert(&EXPIRY))
 }
 
-pub(super) fn ending(report: &ProbeReport) -> Option<Note> {
+pub(super) fn expiry_warning(report: &ProbeReport) -> Option<Note> {
     site_certificate::expiring(report, Note::new("tls-ends"))
 }
 
@@ -68,7 +68,7 @@ pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
     resources
 }
 
-/// All that clients may have asked for, but patterns.
+/// Every name and address that clients may use, except wildcards.
 fn subjects(cluster: &Cluster, endpoints: &[&Endpoint]) -> Vec<String> {
     let mut subjects = Vec::new();
     for endpoint in endpoints {

@@ -18,7 +18,7 @@ use crate::shared::{Catalog, probe, services, units};
 pub struct Gateway(pub Catalog);
 declare_component!(Gateway, DESCRIPTOR, [Disruption, FailureModel, Monitoring]);
 
-/// The unit that serves, and the other one.
+/// The active unit, and the unit of the other mode.
 fn units(cluster: &Cluster) -> [&'static str; 2] {
     if placement::uses_proxy(cluster) { [units::GATEWAY, page::UNIT] } else { [page::UNIT, units::GATEWAY] }
 }
@@ -34,7 +34,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         ..Order::ANY
     },
     processes: &["nginx", "haproxy"],
-    metrics: &[certificates::LEFT],
+    metrics: &[certificates::EXPIRY],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
@@ -47,7 +47,7 @@ impl Component for Gateway {
         let [serving, other] = units(at.cluster);
         let mut resources = if placement::uses_proxy(at.cluster) { proxy::desired(at) } else { page::desired(at) };
         resources.extend(real_server::desired(at));
-        // It has the ports, and as a leftover it would go only after this one runs.
+        // The former unit holds the ports, and as a leftover it would be stopped only after the new one has started.
         let former = Resource::Unit { name: other.to_owned(), enabled: false, active: false };
         let ours = at.facts.owned.contains(&former.key()) && !services::runs(at.cluster, at.host, other);
         resources.extend(ours.then_some(former));
@@ -77,9 +77,9 @@ impl FailureModel for Gateway {
             (!hosts.is_empty()).then(|| Rule::Any(hosts.iter().map(|h| Rule::up(ID, &h.name)).collect()))
         };
         let rule = |endpoint: &model::Endpoint| match &endpoint.kind {
-            // With a virtual IP in front, the virtual IP says where a gateway is needed.
+            // The virtual IP's rule covers the gateways behind it.
             EndpointKind::Vip(_) => None,
-            // Clients know one gateway alone.
+            // Clients know only this gateway.
             EndpointKind::Host { host } => Some(Rule::up(ID, host)),
             EndpointKind::External { .. } | EndpointKind::Dns { .. } => any(cluster.gateways()),
         };
@@ -108,7 +108,7 @@ impl Monitoring for Gateway {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // A connection twice a second would be passed on to the servers, and fill their logs.
+        // Two probe connections per second would be forwarded to the servers and fill their logs.
         let quiet = self
             .probes(cluster, host)
             .into_iter()
@@ -117,10 +117,10 @@ impl Monitoring for Gateway {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        certificates::watch(cluster).into_iter().collect()
+        certificates::alert_rule(cluster).into_iter().collect()
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-        reports.values().flatten().filter(|r| r.component == ID).filter_map(certificates::ending).collect()
+        reports.values().flatten().filter(|r| r.component == ID).filter_map(certificates::expiry_warning).collect()
     }
 }

@@ -18,7 +18,7 @@ pub(crate) const PACKAGE: Package = Package {
     accounts: "u www-data - \"Web server\" /var/www\n",
     directories: "d /var/lib/nginx 0755 root root -\nd /var/log/nginx 0755 www-data root -\n",
     configuration: &["nginx"],
-    // Each of the unit's processes has a `/run` of its own, so no file there tells one of another.
+    // Each of the unit's processes has a private `/run`, so a PID file cannot work.
     settings: &[(
         UNIT,
         "Type=simple\nPIDFile=\nExecStartPre=\nExecStart=\nExecStart=/usr/sbin/nginx -g 'daemon off; master_process on;'\n\

@@ -11,7 +11,7 @@ pub(crate) fn serves(cluster: &Cluster, endpoint: &Endpoint) -> bool {
     endpoint.proxied || (endpoint.name == model::PLATFORM && endpoint.ports_by == Owner::Quorate && uses_proxy(cluster))
 }
 
-/// Those that a host answers at.
+/// The endpoints that this host serves.
 pub(crate) fn endpoints<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Endpoint> {
     let here = |endpoint: &&Endpoint| match &endpoint.kind {
         _ if endpoint.name == model::PLATFORM || endpoint.lvs.is_some() => host.roles.contains(&Role::Gateway),

@@ -1,5 +1,5 @@
-//! HAProxy as the gateway in front of services. It checks its servers while it runs, so they come and go without a reload,
-//! and no process stays behind for the WebSockets to the others.
+//! HAProxy as the gateway in front of services. Its health checks add and remove servers without a reload, so no old
+//! process lingers for the WebSockets to the other servers.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,12 +18,12 @@ use crate::shared::units::GATEWAY as UNIT;
 use crate::shared::{directory, plain_file, probe, render};
 
 pub(crate) const SOCKET: &str = "/run/haproxy/quorate-gateway.sock";
-/// Names cluster and host. No service would want it.
+/// Returns the cluster and host names. The path is unlikely to collide with a service's.
 pub const HEALTH: &str = "/.quorate/healthz";
 
 /// gRPC's content types, without gRPC-Web, which is ordinary HTTP.
 const IS_GRPC: &str = " { req.hdr(content-type) -i -m reg ^application/grpc([+;]|$) }";
-/// Ends the name of the backend that only checks the TLS of another one's servers.
+/// The name suffix of a backend that only checks the TLS of another backend's servers.
 const TLS_CHECK: &str = ".tls";
 
 /// The ports at the host's own address, each with the endpoint that answers there: the first that has no other address,
@@ -34,12 +34,12 @@ pub(super) fn ports<'c>(cluster: &'c Cluster, host: &'c Host) -> BTreeMap<u16, &
     all.into_iter().rev().flat_map(|endpoint| endpoint.ports.iter().map(move |port| (*port, endpoint))).collect()
 }
 
-/// Seconds for which whoever stands in front of the gateways must remember an idle connection.
+/// The idle timeout that a load balancer in front of the gateways needs.
 pub(crate) fn idle_s(cluster: &Cluster) -> u32 {
     cluster.routes().map(|(_, route)| route.timeout_s + 60).fold(3600, u32::max)
 }
 
-/// What is spoken at a port.
+/// The protocol of a frontend port.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Speaks {
     Http,
@@ -57,7 +57,7 @@ pub(crate) fn speaks(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Speak
     }
 }
 
-/// How one sees that a gateway answers at an address: this host's, or any.
+/// The probe of a gateway at an address. With `host`, that host must be the one that answers.
 pub(crate) fn function(cluster: &Cluster, endpoint: &Endpoint, address: SocketAddr, host: Option<&Host>) -> ProbeKind {
     let contains = host.map_or_else(|| cluster.name.clone(), |host| format!("{} {}", cluster.name, host.name));
     match speaks(cluster, endpoint, address.port()) {
@@ -94,15 +94,15 @@ fn backend_name(service: &Service, route: usize) -> String {
     format!("{}.{route}", service.name)
 }
 
-/// The routes that are taken at a port, each with the name of its backend.
+/// The routes of a port, each with the name of its backend.
 fn routes<'c>(cluster: &'c Cluster, endpoint: &Endpoint, port: u16) -> Vec<(String, &'c Service, &'c Route)> {
     let numbered = |s: &'c Service| s.routes.iter().zip(1..).map(move |(route, n)| (backend_name(s, n), s, route));
     let all = cluster.services.iter().flat_map(numbered);
     all.filter(|(_, _, route)| route.endpoint == endpoint.name && route.at.contains(&port)).collect()
 }
 
-/// Which backend a request goes to: gRPC first, which no HTTP route can serve, then a name before a pattern before
-/// any, then the longest path.
+/// The backend selection rules, in order: gRPC, which no HTTP route can serve; then exact host, wildcard and any host;
+/// then the longest path.
 fn choices(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
     let mut choices = Vec::new();
     for (backend, _, route) in routes {
@@ -162,7 +162,7 @@ fn frontend(at: At<'_>, endpoint: &Endpoint, port: u16) -> Value {
     }
 }
 
-/// The number by which HAProxy gives a server its sticky clients: of its name, so that it stays when other hosts come and go.
+/// The server ID by which HAProxy assigns sticky clients. It is a hash of the name, so it is stable when hosts change.
 fn server_id(name: &str, taken: &mut BTreeSet<u32>) -> u32 {
     // HAProxy hashes it in twenty bits.
     const IDS: u32 = (1 << 20) - 1;

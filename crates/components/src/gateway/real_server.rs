@@ -9,7 +9,7 @@ use crate::shared::{kernel_settings, own_unit, placement, render};
 
 const UNIT: &str = "quorate-real-server.service";
 
-/// What a gateway needs behind directors (RA16-18): their addresses, of which it tells nobody. Forwarding stays as it is.
+/// Assigns the virtual IPs to a gateway behind directors without announcing them (RA16-18). IP forwarding is unchanged.
 pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
     let addresses: Vec<_> = placement::lvs_endpoints(at.cluster).map(|(_, vip, _)| vip.address.to_string()).collect();
     if addresses.is_empty() || !at.host.roles.contains(&Role::Gateway) {

@@ -1,5 +1,5 @@
-//! IPVS directors in front of the gateways (RA16-16): they hold the virtual IP and spread connections over all gateways
-//! that answer, which reply to the clients directly. keepalived keeps their table, as a part of the virtual IP.
+//! IPVS directors in front of the gateways (RA16-16). They hold the virtual IP and spread connections over the healthy
+//! gateways, which reply to clients directly. keepalived maintains the IPVS table as part of the virtual IP.
 
 use std::net::SocketAddr;
 
@@ -17,14 +17,14 @@ pub struct Lvs(pub Catalog);
 declare_component!(Lvs, DESCRIPTOR, [Membership, FailureModel, Monitoring]);
 
 const DIRECTOR: &str = "quorate-director.service";
-/// At which the kernel of a director hears of the other's connections.
+/// The port of the IPVS connection sync daemon.
 const SYNC_PORT: u16 = 8848;
 
 fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c Endpoint, &'c Vip, &'c model::Lvs)> {
     placement::lvs_endpoints(cluster).filter(|(_, vip, _)| vip.candidates.contains(&host.name))
 }
 
-/// What a director's keepalived is told.
+/// The `virtual_server` blocks of a director's keepalived configuration.
 pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
     let of_endpoint = |(endpoint, vip, lvs): (&Endpoint, &Vip, &model::Lvs)| {
         let checked = endpoint.ports.iter().map(|port| (proxy::speaks(cluster, endpoint, *port), *port)).min();
@@ -91,8 +91,8 @@ impl Membership for Lvs {
 
 impl FailureModel for Lvs {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        // Which director is needed where is said by the virtual IP; behind it, a gateway that fails its check is left
-        // out, so any one will do, unless a sorry server takes the place of too few.
+        // The virtual IP's rule covers the directors. A gateway that fails its check is removed, so any one suffices,
+        // unless a sorry server takes over below a quorum.
         let rule = |vip: &Vip, lvs: &model::Lvs| {
             let gateway = |h: &Host| with_links(Rule::up(ids::GATEWAY, &h.name), cluster, &h.name, &[vip.address]);
             let of = cluster.gateways().into_iter().map(gateway).collect();
@@ -117,7 +117,7 @@ impl Monitoring for Lvs {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // The table comes with keepalived.
+        // keepalived fills the table later.
         vec![]
     }
 

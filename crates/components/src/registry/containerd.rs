@@ -11,7 +11,7 @@ pub(super) fn hosts_toml(registry: &str) -> String {
     format!("{CONTAINERD}/{registry}/hosts.toml")
 }
 
-/// What containerd is told of a registry.
+/// containerd's `hosts.toml` for a registry, and its directory.
 pub(crate) fn for_containerd(registry: &str, text: String) -> [Resource; 2] {
     let place = format!("{CONTAINERD}/{registry}");
     [directory(&place, "root", "root", 0o755), plain_file(&hosts_toml(registry), text, vec![])]
@@ -29,7 +29,7 @@ pub(crate) fn origin(cluster: &Cluster, registry: &str) -> Vec<String> {
     std::iter::once(format!("server = \"{}\"", registry.url())).chain(ca).collect()
 }
 
-/// The keys of what leads containerd from a registry to the pair.
+/// The resource keys of the files that redirect containerd from a registry to the pair.
 pub(crate) fn mirror_keys(registry: &str) -> Vec<String> {
     for_containerd(registry, String::new()).iter().map(Resource::key).collect()
 }

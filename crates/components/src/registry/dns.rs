@@ -1,5 +1,6 @@
-//! The pair behind a DNS name (DCE-2, DCE-3, DCE-16). Each host's BIND is a primary for that one name, and its keeper changes
-//! it there: a secondary would take no update while its primary is dead. Or the keepers change it on somebody else's server.
+//! The pair behind a DNS name (DCE-2, DCE-3, DCE-16). Each host's BIND is a primary for that name, and the local sync
+//! daemon updates it: a secondary would accept no update while its primary is down. Alternatively, the daemons update
+//! an external DNS server.
 
 use minijinja::context;
 use model::{Bootstrap, BootstrapDns, Cluster};
@@ -14,51 +15,51 @@ use crate::component::{At, Package, package};
 use crate::shared::{own_unit, plain_file, render, secret_resource, touch};
 
 const UNIT: &str = "quorate-bootstrap-dns.service";
-pub(super) const USUAL: &str = "named.service";
+pub(super) const PACKAGED_UNIT: &str = "named.service";
 pub(super) const PORT: u16 = 53;
 const KEY: &str = "quorate-bootstrap";
-/// Packages, each with a program that shows it to be there.
+/// Packages, each with a binary that shows whether it is installed.
 const CLIENT: (&str, &str) = ("bind9-dnsutils", "/usr/bin/nsupdate");
 const SERVER: (&str, &str) = ("bind9", "/usr/sbin/named");
 
 pub(super) const PACKAGES: [Package; 2] = [
     Package {
         programs: &["dig", "nsupdate"],
-        only_for: Some(|cluster| asked(cluster).is_some()),
+        only_for: Some(|cluster| settings(cluster).is_some()),
         ..Package::plain(CLIENT.0)
     },
     Package {
         units: &[UNIT],
         accounts: "u bind - \"Name server\" /var/cache/bind\n",
         directories: "d /etc/bind 0755 root bind -\nd /var/cache/bind 0775 root bind -\n",
-        // For the keeper's choice.
+        // Holds the record that the sync daemon has selected.
         settings: &[(UNIT, "RuntimeDirectory=quorate-bootstrap\nRuntimeDirectoryPreserve=yes\n")],
         only_for: Some(|cluster| unit(cluster).is_some()),
         ..Package::plain(SERVER.0)
     },
 ];
 
-pub(super) fn asked(cluster: &Cluster) -> Option<&BootstrapDns> {
+pub(super) fn settings(cluster: &Cluster) -> Option<&BootstrapDns> {
     cluster.bootstrap.as_ref()?.dns.as_ref()
 }
 
-/// With which changes of the name are signed. AppArmor lets BIND read nothing outside its own directory.
+/// The TSIG key that signs updates. AppArmor confines BIND to its own directory.
 pub(super) fn key_file(dns: &BootstrapDns) -> &'static str {
     if dns.server.is_none() { "/etc/bind/quorate.key" } else { "/etc/quorate/bootstrap/dns.key" }
 }
 
-/// That of the pair's own BIND, if it has one.
+/// The unit of the pair's own BIND, if it has one.
 pub(super) fn unit(cluster: &Cluster) -> Option<&'static str> {
-    asked(cluster).filter(|dns| dns.server.is_none()).map(|_| UNIT)
+    settings(cluster).filter(|dns| dns.server.is_none()).map(|_| UNIT)
 }
 
 fn needed(cluster: &Cluster) -> impl Iterator<Item = (&'static str, Query<bool>)> {
-    let packages = asked(cluster).map(|_| CLIENT).into_iter().chain(unit(cluster).map(|_| SERVER));
+    let packages = settings(cluster).map(|_| CLIENT).into_iter().chain(unit(cluster).map(|_| SERVER));
     packages.map(|(package, program)| (package, query::exists(program)))
 }
 
 pub(super) fn queries(cluster: &Cluster) -> impl Iterator<Item = FactQuery> {
-    needed(cluster).map(|(_, query)| query.into()).chain(unit(cluster).map(|_| FactQuery::Unit(USUAL.to_owned())))
+    needed(cluster).map(|(_, query)| query.into()).chain(unit(cluster).map(|_| FactQuery::Unit(PACKAGED_UNIT.to_owned())))
 }
 
 fn missing(at: At<'_>) -> Vec<&'static str> {
@@ -68,14 +69,14 @@ fn missing(at: At<'_>) -> Vec<&'static str> {
         .collect()
 }
 
-/// What neither the host has nor this image.
+/// The refusal if neither the host nor the image has a required package.
 pub(super) fn lacks(at: At<'_>, image: &Image) -> Option<Note> {
     let missing: Vec<_> = missing(at).into_iter().filter(|package| !image.has(package)).collect();
     (!missing.is_empty()).then(|| Note::new("bootstrap-no-bind").with("packages", missing.join(", ")))
 }
 
 pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
-    let Some(dns) = asked(at.cluster) else { return vec![] };
+    let Some(dns) = settings(at.cluster) else { return vec![] };
     let own = dns.server.is_none();
     let restart = || if own { touch(UNIT, UnitEffect::Restart) } else { vec![] };
     let key = dns.server.as_ref().map_or(KEY, |server| &server.key);
@@ -109,7 +110,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
         plain_file("/etc/bind/quorate.zone", text(include_str!("forward.zone.j2")), restart()),
         plain_file("/etc/bind/quorate-reverse.zone", text(include_str!("reverse.zone.j2")), restart()),
     ]);
-    resources.extend(pair::unused(at, USUAL));
+    resources.extend(pair::disable_if_inactive(at, PACKAGED_UNIT));
     resources.extend(own_unit(UNIT, text(include_str!("dns.service.j2")), UnitEffect::Restart));
     resources
 }

@@ -1,5 +1,6 @@
-//! The bootstrap pair: on each of two equal hosts a registry and nginx serve one generation of images, charts, files and
-//! packages, and a keeper sees that it is the newest and whole. What they serve comes by `quorate bootstrap push`, not by a plan.
+//! The bootstrap pair. On each of two equal hosts, a registry and nginx serve one generation of images, charts, files
+//! and packages, and a sync daemon keeps it current and intact. The content comes from `quorate bootstrap push`, not
+//! from a plan.
 
 mod architectures;
 pub(crate) mod containerd;
@@ -36,21 +37,21 @@ const STANDBY: Metric = Metric {
     help: "Seconds since the bootstrap endpoint moved to the standby; 0 if it is not on the standby.",
     reading: ON_STANDBY,
 };
-/// The guide wants the primary back at once (DCE-1).
+/// The guide requires a prompt failback to the primary (DCE-1).
 const STANDBY_LIMIT_S: u64 = 3600;
 
-/// Fetches one thing of each kind from a host of the pair; to be run on any host (DCE-11, DCE-14).
+/// Fetches one artifact of each kind from a host of the pair. Can run on any host (DCE-11, DCE-14).
 pub fn fetches(cluster: &Cluster, from: &Host) -> Option<Probe> {
     let check = Check::Serves { service: service(cluster)?, address: from.address };
     Some(probe(ID, &format!("serves-{}", from.name), ProbeKind::Bootstrap(check)))
 }
 
-/// What a host's keeper has found.
+/// Reports the result of the sync daemon's integrity check.
 pub fn whole() -> Probe {
     probe(ID, "whole", ProbeKind::Bootstrap(Check::Whole))
 }
 
-/// What is worth a word in the reports of all hosts.
+/// The notes derived from all hosts' reports.
 pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let reading = |name| reports.values().flatten().filter_map(move |report| report.readings.get(name));
     let mut notes = Vec::new();
@@ -78,14 +79,14 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     notes
 }
 
-/// The DNS servers on which the keepers point the name, and its TTL in seconds.
+/// The DNS servers on which the sync daemons update the name, and its TTL in seconds.
 pub fn name_servers(cluster: &Cluster) -> Option<(Vec<IpAddr>, u32)> {
-    let dns = dns::asked(cluster)?;
+    let dns = dns::settings(cluster)?;
     let own = || cluster.pair().iter().map(|host| host.address).collect();
     Some((dns.server.as_ref().map_or_else(own, |server| vec![server.address]), dns.ttl_s))
 }
 
-/// What a change of the file means for those who fetch from the pair.
+/// The effect of a cluster file change on the pair's clients.
 pub fn changes(before: &Cluster, after: &Cluster) -> Option<Note> {
     let was = service(before)?;
     match service(after) {
@@ -101,7 +102,7 @@ pub fn changes(before: &Cluster, after: &Cluster) -> Option<Note> {
     }
 }
 
-/// Where resolvers and delegations name the pair's hosts, nobody but the operator can tell them of other ones.
+/// Warns if the pair's DNS servers change, because only the operator can update resolvers and delegations.
 pub fn name_servers_change(before: &Cluster, after: &Cluster) -> Option<Note> {
     let own = |cluster| dns::unit(cluster).and(name_servers(cluster)).map(|(addresses, _)| addresses);
     let listed = |all: &[IpAddr]| all.iter().map(IpAddr::to_string).collect::<Vec<_>>().join(", ");
@@ -111,7 +112,7 @@ pub fn name_servers_change(before: &Cluster, after: &Cluster) -> Option<Note> {
     differ.then(|| Note::new("plan-bootstrap-resolvers").with("was", listed(&was)).with("now", listed(&now)))
 }
 
-/// Another component that wants one of its ports on a host (DCE-15).
+/// A port conflict with another component on this host (DCE-15).
 fn clash(pair: &Pair, cluster: &Cluster, host: &Host) -> Option<Note> {
     let number = |port| match port {
         Port::Tcp(port, _) | Port::Theirs(port, _) => Some(port),
@@ -124,8 +125,8 @@ fn clash(pair: &Pair, cluster: &Cluster, host: &Host) -> Option<Note> {
     })
 }
 
-/// Somebody else's nginx or BIND at one of its ports, which preflight would take for the pair's by its name. Two BINDs would even
-/// share the port.
+/// A foreign nginx or BIND on one of the pair's ports. Preflight would accept it by its process name, and two BINDs
+/// would even share the port.
 fn taken(pair: &Pair, At { cluster, host, facts }: At<'_>) -> Option<Note> {
     let own = pair.ports(cluster, host);
     let in_the_way = |found: &&wire::facts::Listening| {
@@ -147,7 +148,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     packages: &[page::PACKAGE, servers::REGISTRY, dns::PACKAGES[0], dns::PACKAGES[1]],
     order: Order {
         after: &[ids::KERNEL, ids::AGENT],
-        // A host that restarts for a new second one waits until that serves, and must not hold up that one's agent.
+        // A host that restarts for a new peer waits until the peer serves, and must not block the peer's agent.
         after_everywhere: &[ids::AGENT],
         before: &[ids::VIP],
         ..Order::ANY
@@ -191,9 +192,9 @@ impl Component for Pair {
     }
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {
-        // Taken back, they would be stopped under whoever has started them since.
+        // Reverting these would stop units that the administrator has started since.
         let had_page = facts.owned.contains(&format!("file:{}", page::CONFIGURATION));
-        let units = [servers::USUAL_REGISTRY, dns::USUAL].into_iter().chain((!had_page).then_some(page::UNIT));
+        let units = [servers::PACKAGED_REGISTRY_UNIT, dns::PACKAGED_UNIT].into_iter().chain((!had_page).then_some(page::UNIT));
         units.map(|unit| format!("unit:{unit}")).collect()
     }
 
@@ -208,7 +209,7 @@ impl Component for Pair {
 
     fn secrets(&self, cluster: &Cluster) -> Vec<&'static str> {
         let upload = takes_uploads(cluster).then_some(model::Bootstrap::UPLOAD_PASSWORD_SECRET);
-        dns::asked(cluster).map(|_| model::Bootstrap::DNS_KEY).into_iter().chain(upload).collect()
+        dns::settings(cluster).map(|_| model::Bootstrap::DNS_KEY).into_iter().chain(upload).collect()
     }
 }
 
@@ -240,7 +241,7 @@ impl Disruption for Pair {
 impl FailureModel for Pair {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let rule = cluster.pair_endpoint().and_then(|endpoint| match &endpoint.kind {
-            // The virtual IP says where a host is needed.
+            // The virtual IP's rule covers the hosts behind it.
             EndpointKind::Vip(_) => None,
             EndpointKind::Host { host } => Some(Rule::up(ID, host)),
             EndpointKind::External { .. } | EndpointKind::Dns { .. } => {
@@ -264,7 +265,7 @@ impl Monitoring for Pair {
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        // A new host copies for as long as it takes.
+        // A new host's initial sync has no time limit.
         let started =
             |service| probe(ID, "started", ProbeKind::Bootstrap(Check::Started { service, address: host.address }));
         service(cluster).map(started).into_iter().collect()

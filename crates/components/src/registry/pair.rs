@@ -12,13 +12,13 @@ pub(super) fn takes_uploads(cluster: &Cluster) -> bool {
     cluster.bootstrap.as_ref().is_some_and(|pair| pair.uploads)
 }
 
-/// Under which registry's name images lie at the pair: a repository has no colon.
+/// The prefix under which the pair stores a registry's images. A repository name cannot contain a colon.
 pub fn folder(registry: &str) -> String {
     registry.replace(':', "-")
 }
 
-/// Keeps a package's own unit from starting at the next boot, unless somebody runs it.
-pub(super) fn unused(at: At<'_>, unit: &str) -> Option<Resource> {
+/// Disables a package's own unit, unless it is running.
+pub(super) fn disable_if_inactive(at: At<'_>, unit: &str) -> Option<Resource> {
     let runs = at.fact(&query::unit(unit)).is_some_and(|unit| unit.active == "active");
     (!runs).then(|| Resource::Unit { name: unit.to_owned(), enabled: false, active: false })
 }

@@ -1,4 +1,4 @@
-//! What runs on each host of the pair: the registry, nginx in front of it and of the files, and the keeper.
+//! The services on each host of the pair: the registry, nginx for the registry and the files, and the sync daemon.
 
 use std::net::SocketAddr;
 
@@ -13,7 +13,7 @@ use wire::service::{Escape, Piece};
 use wire::{FactQuery, Resource, UnitEffect};
 
 use super::dns;
-use super::pair::{self, takes_uploads, unused};
+use super::pair::{self, takes_uploads, disable_if_inactive};
 use crate::component::{At, Package};
 use crate::gateway::{page, placement};
 use crate::shared::units::BOOTSTRAP as WEB_UNIT;
@@ -24,12 +24,12 @@ use crate::shared::{
 
 pub(crate) const REGISTRY_UNIT: &str = "quorate-bootstrap-registry.service";
 pub(super) const KEEPER_UNIT: &str = "quorate-bootstrap-keeper.service";
-/// The package's own, which would take pushes at port 5000.
-pub(super) const USUAL_REGISTRY: &str = "docker-registry.service";
+/// The package's own unit, which would accept pushes on port 5000.
+pub(super) const PACKAGED_REGISTRY_UNIT: &str = "docker-registry.service";
 const CONFIGURATION: &str = "/etc/quorate/bootstrap";
-/// At the loopback address.
+/// Listens on loopback.
 pub(super) const REGISTRY_PORT: u16 = 9349;
-/// So many other hosts are asked for the newest generation and uploads.
+/// The number of other hosts that are queried for the latest generation and uploads.
 const WITNESSES: usize = 5;
 
 pub(super) const REGISTRY: Package = Package {
@@ -39,7 +39,7 @@ pub(super) const REGISTRY: Package = Package {
 };
 
 pub(super) fn queries() -> impl Iterator<Item = FactQuery> {
-    [page::UNIT, USUAL_REGISTRY].into_iter().map(|unit| FactQuery::Unit(unit.to_owned()))
+    [page::UNIT, PACKAGED_REGISTRY_UNIT].into_iter().map(|unit| FactQuery::Unit(unit.to_owned()))
 }
 
 pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
@@ -69,7 +69,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
             text(include_str!("registry.yml.j2")),
             touch(REGISTRY_UNIT, UnitEffect::Restart),
         ),
-        // It is read again and again.
+        // The daemon rereads it, so no restart is needed.
         plain_file(SETTINGS, agent_config::text(&settings(at, service)), vec![]),
     ];
     resources.extend(takes_uploads(at.cluster).then(|| {
@@ -85,8 +85,8 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     if at.cluster.vips().any(|(endpoint, vip)| endpoint.pair && vip.address.is_ipv6()) {
         resources.extend(kernel_settings("/etc/sysctl.d/92-quorate-bootstrap.conf", include_str!("ipv6.conf")));
     }
-    resources.extend(unused(at, page::UNIT).filter(|_| !placement::has_page(at.cluster, at.host)));
-    resources.extend(unused(at, USUAL_REGISTRY));
+    resources.extend(disable_if_inactive(at, page::UNIT).filter(|_| !placement::has_page(at.cluster, at.host)));
+    resources.extend(disable_if_inactive(at, PACKAGED_REGISTRY_UNIT));
     resources.extend(own_unit(KEEPER_UNIT, text(include_str!("keeper.service.j2")), UnitEffect::Restart));
     resources.extend(own_unit(REGISTRY_UNIT, text(include_str!("registry.service.j2")), UnitEffect::Restart));
     resources.extend(own_unit(WEB_UNIT, text(include_str!("web.service.j2")), UnitEffect::Restart));
@@ -110,7 +110,7 @@ fn subjects(at: At<'_>, service: &Service) -> Vec<String> {
 fn settings(At { cluster, host, .. }: At<'_>, service: &Service) -> Settings {
     let pair = cluster.pair();
     let member = |host: &model::Host| Member { host: host.name.to_string(), address: host.address };
-    let front = match (cluster.pair_endpoint().map(|endpoint| &endpoint.kind), dns::asked(cluster)) {
+    let front = match (cluster.pair_endpoint().map(|endpoint| &endpoint.kind), dns::settings(cluster)) {
         (Some(EndpointKind::Vip(vip)), _) => Front::Vip(vip.address),
         (_, Some(dns)) => Front::Dns {
             server: dns.server.as_ref().map_or(host.address, |server| server.address),

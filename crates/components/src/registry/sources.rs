@@ -1,4 +1,5 @@
-//! Every host as a client of the pair: apt, containerd, podman and Docker know its name and its authority, and never a host.
+//! Configures every host as a client of the pair. apt, containerd, podman and Docker get its name and its CA, never a
+//! single host's address.
 
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host};
@@ -23,8 +24,9 @@ fn apt() -> Query<bool> {
     query::exists("/usr/bin/apt-get")
 }
 
-/// Only before a host's first run: afterwards a probe tells whether the name was delegated instead.
-fn unasked(at: At<'_>) -> Option<Finding> {
+/// Warns if the host's resolvers do not include the pair. Only before its first run: afterwards a probe shows whether
+/// the name was delegated instead.
+fn resolver_warning(at: At<'_>) -> Option<Finding> {
     let text = |path: &str| at.fact(&query::file(path)).map(|text| text.as_deref().unwrap_or_default());
     let resolv_conf = text(RESOLV_CONF).filter(|_| at.facts.owned.is_empty())?;
     let servers = resolvers::effective(resolv_conf, text(RESOLVED_UPSTREAM).unwrap_or_default());
@@ -43,14 +45,14 @@ fn probe(name: &str, check: Check) -> Probe {
     Probe { component: ID.to_owned(), name: name.to_owned(), kind: ProbeKind::Bootstrap(check) }
 }
 
-/// Fetches one thing of each kind by the name, as a host's programs do (DCE-3, DCE-4, DCE-11).
+/// Fetches one artifact of each kind through the pair's name, as clients do (DCE-3, DCE-4, DCE-11).
 pub fn by_name(cluster: &Cluster) -> Option<Probe> {
     let by_dns = matches!(cluster.pair_endpoint()?.kind, EndpointKind::Dns { .. });
     let resolvers = cluster.pair().iter().filter(|_| dns::unit(cluster).is_some()).map(|host| host.address).collect();
     Some(probe("by-name", Check::ByName { service: service(cluster)?, by_dns, resolvers }))
 }
 
-/// A link, so that it follows when the authorities are replaced.
+/// Installs the CA as a symlink, so that it follows a CA rotation.
 fn authority_in(certificates: &str, service: &Service) -> [Resource; 2] {
     let (place, list) =
         (format!("{certificates}/{service}"), |words: &[&str]| words.iter().map(|w| (*w).to_owned()).collect());
@@ -142,7 +144,7 @@ impl Preflight for Sources {
             let theirs = there && !at.facts.owned.contains(&format!("file:{path}"));
             theirs.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
         };
-        mirrors(at.cluster).filter_map(replaced).chain(unasked(at)).collect()
+        mirrors(at.cluster).filter_map(replaced).chain(resolver_warning(at)).collect()
     }
 }
 
@@ -156,7 +158,7 @@ impl Monitoring for Sources {
     }
 
     fn agent_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // Fetches by every host all the time would be most of the pair's work.
+        // Continuous fetches from every host would be most of the pair's load.
         vec![(None, probe("pushed", Check::Pushed))]
     }
 

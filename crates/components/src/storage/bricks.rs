@@ -1,4 +1,4 @@
-//! GlusterFS's bricks: every host of a replica set has all its files, or as the arbiter their names alone.
+//! GlusterFS bricks. Each host of a replica set stores all the set's files; an arbiter stores only their names.
 
 use std::net::SocketAddr;
 
@@ -57,7 +57,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     packages: &[volume::PACKAGE],
     order: Order {
-        // The agent's work brings the program that the units run.
+        // The agent's step installs the binary that the units run.
         after: &[ids::IDENTITY, ids::AGENT],
         needs_bundle: true,
         ..Order::ANY
@@ -85,8 +85,8 @@ impl Component for Bricks {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(volume) = at.cluster.glusterfs() else { return vec![] };
         let touch = |unit: &str, effect| Touch { unit: unit.to_owned(), effect };
-        // The self-heal daemon restarts for a reload, which no client notices: it must learn of a new brick just when no
-        // other one can be spared.
+        // A reload restarts the self-heal daemon, which clients do not notice. It must learn of a new brick exactly
+        // when no other brick may be restarted.
         let (restart, reload) = (touch(BRICK_UNIT, UnitEffect::Restart), touch(HEAL_UNIT, UnitEffect::Reload));
         let watch = touch(BRICK_WATCH_UNIT, UnitEffect::Reload);
         let brick = context! {
@@ -131,7 +131,7 @@ impl Component for Bricks {
     }
 
     fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
-        // So that they restart for another one.
+        // The digest in the unit files restarts the units when the image changes.
         Some(volume::in_image(self.desired(at), image, packages, &format!("\n# Image {}\n", image.digest)))
     }
 
@@ -142,7 +142,7 @@ impl Component for Bricks {
 
 impl Preflight for Bricks {
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        membership::unchangeable(before, after)
+        membership::change_refusal(before, after)
     }
 }
 
@@ -152,15 +152,15 @@ impl Membership for Bricks {
     }
 
     fn liveness_probe(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
-        // It would be healed in its successor's stead, for the others know both by the same place.
+        // Peers would heal it instead of its successor, because both have the same position in the volume.
         Some(listens(lost))
     }
 }
 
 impl FailureModel for Bricks {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        // A new file goes, by its name, to one of the sets: each of them must be writable. Two copies without an arbiter go on
-        // with either one; the price is that a cut between them leaves both sides writing.
+        // New files are hashed to a set by name, so every set must be writable. Two replicas without an arbiter
+        // continue with either one, at the cost of a split brain in a partition.
         let writable = |set: &ReplicaSet| {
             let up = set.bricks().map(|host| Rule::up(ID, host)).collect();
             (Capability::Storage, if placement::brick_quorum(set) == 1 { Rule::Any(up) } else { Rule::majority(up) })
@@ -208,7 +208,7 @@ impl Monitoring for Bricks {
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let of = |(host, own): (&HostName, &Vec<ProbeReport>)| {
-            // Why it does not run is said by itself.
+            // A failed brick reports its own fault.
             own.iter().any(|r| r.component == ID).then_some(())?;
             own.iter().filter(|r| r.component == ID).all(|r| r.ok).then_some(())?;
             let names =

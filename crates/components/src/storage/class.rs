@@ -1,4 +1,4 @@
-//! The shared storage as Kubernetes mounts it: by NFS, from the cluster's own export or somebody else's (R517-8).
+//! A Kubernetes StorageClass for the shared storage, from the cluster's own NFS export or an external one (R517-8).
 
 use model::Cluster;
 use serde_json::json;
@@ -6,13 +6,13 @@ use wire::Note;
 
 use crate::shared::nfs::{for_containers, options};
 
-/// A manifest for Kubernetes' own driver for NFS.
+/// The manifest for Kubernetes' NFS CSI driver.
 ///
 /// # Errors
 /// When the file has no export.
 pub fn storage_class(cluster: &Cluster, name: &str) -> Result<String, Note> {
     let export = for_containers(cluster).ok_or_else(|| Note::new("storage-class-no-export"))?;
-    // JSON is YAML, and keeps text text.
+    // JSON is valid YAML, and quotes every string.
     let values = minijinja::context! {
         name => json!(name).to_string(), server => json!(export.server).to_string(),
         share => json!(export.path).to_string(), options => json!(options(&export)).to_string(),

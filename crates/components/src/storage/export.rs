@@ -12,12 +12,12 @@ use crate::component::{At, Finding, Severity};
 pub(crate) use crate::shared::nfs::{external, of};
 use crate::shared::{agent_config, directory, plain_file, render};
 
-/// Brings the locks of version 3.
+/// Provides NFSv3 locking.
 const PACKAGE: &str = "nfs-common";
-/// Microseconds. To open, write and close one small file takes four round trips or more.
+/// The round-trip time above which preflight warns. Opening, writing and closing a small file takes at least four.
 const ROUND_TRIP_US: u64 = 5_000;
 
-/// The first two hosts that mount it try each other's locks.
+/// The first two hosts that mount the export test each other's locks.
 fn examination(cluster: &Cluster, host: &Host) -> Option<Examination> {
     let pair: Vec<_> = cluster.storage.as_ref()?.mounts().iter().flat_map(|mount| &mount.hosts).take(2).collect();
     let partner = pair.iter().find(|other| ***other != host.name).filter(|_| pair.contains(&&host.name));
@@ -66,7 +66,7 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
         }
         (Locks::Granted, None) => None,
     });
-    // Some servers do not tell their size.
+    // Some servers do not report their size.
     if found.disk.size > 0 && found.disk.tight() {
         all.push(finding(Severity::Warning, note("export-filling").with("used", found.disk.used_percent()), true));
     }
@@ -76,7 +76,7 @@ pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
     all
 }
 
-/// All but the two units' states.
+/// The mount's resources, except the states of its two units.
 pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> {
     let restart = || vec![Touch { unit: MOUNT_UNIT.to_owned(), effect: UnitEffect::Restart }];
     let old = export.needs_statd();

@@ -1,5 +1,5 @@
-//! The NFS export's server: nfs-ganesha as a client of the bricks. Handles of files are then GlusterFS's own, and stay good on
-//! the next host; through the mount they would not.
+//! The NFS export's server: nfs-ganesha as a direct client of the bricks. Its file handles are then GlusterFS's own and
+//! stay valid after a failover, which they would not through the mount.
 
 use ipnet::IpNet;
 use minijinja::context;
@@ -40,7 +40,7 @@ const fn package(name: &'static str, only_for: fn(&Cluster) -> bool) -> Package 
 }
 
 impl Backend {
-    /// A host without a package source may have it all the same.
+    /// Whether it is installed, which it may be even on a host without a package source.
     pub fn installed(&self) -> Query<bool> {
         query::exists(self.marker)
     }

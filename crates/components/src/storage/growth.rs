@@ -1,5 +1,5 @@
-//! Further replica sets. A client that knows of fewer sets than another one would make and rename directories in those alone,
-//! and miss the files in the others. So every mount ends before the first one starts with more.
+//! Adds replica sets to a volume. A client that knows fewer sets would create and rename directories only in those, and
+//! miss the files in the others. Every mount therefore stops before the first one starts with the new sets.
 
 use std::path::PathBuf;
 
@@ -12,19 +12,19 @@ use super::volume::listed;
 use crate::component::{At, ClusterFacts, MembershipPlan, Start};
 use crate::shared::placement;
 
-/// Once in a volume file for each replica set.
+/// Occurs once per replica set in a volume file.
 const SET: &str = "type cluster/replicate";
 
 pub(super) fn queries() -> [Query<Option<String>>; 2] {
     [format!("{MOUNT_DIR}/{CLIENT}"), HELD.to_owned()].map(query::file)
 }
 
-/// How far a host's mount has come.
+/// The state of a host's mount during the expansion.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Mount {
-    /// It may run, with so many sets.
+    /// It may be running with this number of sets.
     Former(usize),
-    /// It has ended, and does not start.
+    /// It is stopped, and prevented from starting.
     Held,
     /// It has never run.
     New,
@@ -41,16 +41,16 @@ fn of(at: At<'_>, volume: &Glusterfs) -> Mount {
     match held {
         Some(STOPPED) => Mount::Held,
         _ if (1..volume.sets.len()).contains(&sets) => Mount::Former(sets),
-        // A stop that was cut off.
+        // An interrupted stop.
         Some(_) => Mount::Former(volume.sets.len()),
-        // Nobody can tell with how many it has started.
+        // The number of sets that it started with is unknown.
         None if sets == 0 && volume.sets.len() > 1 && has_unit(at.facts) => Mount::Former(volume.sets.len()),
         None if at.facts.came_up.iter().any(|unit| unit == MOUNT_UNIT) => Mount::Current,
         None => Mount::New,
     }
 }
 
-/// The volume as this host's mount may know it.
+/// The volume, limited to the sets that this host's mount may use.
 pub(super) fn known(at: At<'_>, volume: &Glusterfs) -> Glusterfs {
     let mut known = volume.clone();
     if let Mount::Former(sets) = of(at, volume) {
@@ -59,16 +59,16 @@ pub(super) fn known(at: At<'_>, volume: &Glusterfs) -> Glusterfs {
     known
 }
 
-/// Those of the hosts that mount it and were reached.
+/// The reachable hosts with a mount, and its state.
 fn mounts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<(&'c Host, Mount)> {
     let cluster = view.cluster;
     let seen = |host| Some((host, of(At { cluster, host, facts: view.facts.get(&host.name)? }, volume)));
     placement::mount_hosts(cluster).into_iter().filter_map(seen).collect()
 }
 
-/// The hosts with a mount or a brick that were not reached, and are waited for.
-fn unproved<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c HostName> {
-    // One that runs with all sets has started when all of them were ready.
+/// The unreachable hosts with a mount or a brick that the expansion waits for.
+fn awaited_hosts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c HostName> {
+    // A mount that runs with all sets proves that every host was ready.
     let begun = mounts(view, volume).iter().any(|(_, mount)| *mount == Mount::Current);
     let with_mount = placement::mount_hosts(view.cluster);
     let concerned = |host: &&Host| with_mount.contains(host) || volume.bricks().any(|brick| *brick == host.name);
@@ -76,17 +76,17 @@ fn unproved<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c HostName>
     names.filter(|name| !begun && !view.facts.contains_key(name)).collect()
 }
 
-/// What a brick does that was made for so many sets, and is to have this place. Directories that are made after it has gone
-/// through them would lack their attributes: so it does that again when no mount runs, which is quick then.
+/// The steps for a brick that was labelled for `sets` sets and gets the label `place`. Directories created after its
+/// scan would lack their attributes, so it scans again once all mounts have stopped, which is then fast.
 pub(super) fn of_brick(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, place: String) -> Vec<Resource> {
     let (mounts, directory) = (mounts(view, volume), PathBuf::from(&volume.directory));
     let in_use = mounts.iter().any(|(_, mount)| *mount == Mount::Current);
     let mark = (sets == 1 && !in_use).then(|| Growth::Mark { directory: directory.clone() });
-    let quiet = unproved(view, volume).is_empty() && !mounts.iter().any(|(_, mount)| matches!(mount, Mount::Former(_)));
+    let quiet = awaited_hosts(view, volume).is_empty() && !mounts.iter().any(|(_, mount)| matches!(mount, Mount::Former(_)));
     mark.into_iter().chain(quiet.then_some(Growth::Place { directory, place })).map(Resource::Growth).collect()
 }
 
-/// `before`: the file that was applied last. `has_grown`: a brick has yet to be told of additional replica sets.
+/// `before`: the last applied cluster file. `has_grown`: a brick's label predates the added replica sets.
 pub(super) fn decide(
     view: ClusterFacts<'_>,
     before: Option<&Cluster>,
@@ -109,7 +109,7 @@ pub(super) fn decide(
     if former.is_empty() && !any(Mount::Held) && !has_grown {
         return;
     }
-    // A mount that the file no longer has goes last in a run, and the new ones would wait for it.
+    // A mount that the file drops is removed at the end of the run, and the new mounts would wait for it.
     let lingers = |host: &&Host| {
         hosts.iter().all(|other| other.name != host.name) && view.facts.get(&host.name).is_some_and(has_unit)
     };
@@ -118,18 +118,18 @@ pub(super) fn decide(
         membership.starts.insert(first.name.clone(), Start::Refused(note));
         return;
     }
-    // The mounts would end for a start that cannot come.
+    // Do not stop the mounts if they could not start again.
     if !absent.is_empty() && !any(Mount::Held) && !any(Mount::Current) {
         let new = mounts.iter().filter(|(_, mount)| *mount == Mount::New);
         membership.starts.extend(new.map(|(host, _)| (host.name.clone(), Start::Waits(needs_all.clone()))));
         membership.remarks.push(needs_all);
         return;
     }
-    let unproved = unproved(view, volume);
+    let awaited = awaited_hosts(view, volume);
     let waits = if !former.is_empty() {
         Some(Note::new("growth-waits").with("hosts", listed(former.iter().copied())))
     } else {
-        (!unproved.is_empty()).then(|| Note::new("growth-unproved").with("absent", listed(unproved.into_iter())))
+        (!awaited.is_empty()).then(|| Note::new("growth-unproved").with("absent", listed(awaited.into_iter())))
     };
     for (host, mount) in &mounts {
         let start = match (mount, &waits) {

@@ -1,7 +1,7 @@
-//! Which directory may be served as a brick, and how an empty one comes into its replica set.
+//! Decides which directories may be served as bricks, and how an empty brick joins its replica set.
 //!
-//! GlusterFS takes a brick for current unless another one has noted that it is not. So an empty brick starts only after those
-//! with the files have noted that, and a brick with files of unknown age never.
+//! GlusterFS treats a brick as current unless a peer has marked it as stale. An empty brick therefore starts only after
+//! the bricks with the files have marked it, and a brick with files of unknown age never starts.
 
 use model::{Cluster, Glusterfs, HostName, ReplicaSet};
 use wire::query::{self, Query};
@@ -22,7 +22,7 @@ struct Member<'a> {
     brick: &'a BrickFacts,
     place: usize,
     arbiter: bool,
-    /// It has been told to be a brick of this cluster.
+    /// It has been configured as a brick of this cluster.
     configured: bool,
     has_served: bool,
 }
@@ -37,7 +37,7 @@ impl Member<'_> {
     }
 }
 
-/// Of the replica set with this number.
+/// The reachable members of the replica set with this index.
 fn members<'a>(view: ClusterFacts<'a>, volume: &Glusterfs, number: usize) -> Vec<Member<'a>> {
     let Some(set) = volume.sets.get(number) else { return vec![] };
     let member = |(place, host): (usize, &HostName)| {
@@ -81,7 +81,7 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     membership
 }
 
-/// What a brick's directory says of it.
+/// The label stored in a brick's directory.
 fn label(volume: &Glusterfs, member: &Member<'_>) -> String {
     label_among(volume.bricks().count(), volume, member)
 }
@@ -90,7 +90,7 @@ fn label_among(bricks: usize, volume: &Glusterfs, member: &Member<'_>) -> String
     format!("cluster {}, brick {} of {bricks}, {} copies", member.at.cluster.name, member.place + 1, volume.replicas)
 }
 
-/// How many replica sets the volume had, if it was made for its place when there were fewer.
+/// The former number of replica sets, if the brick was labelled for this position before the volume grew.
 fn fewer_sets(volume: &Glusterfs, member: &Member<'_>) -> Option<usize> {
     let each = volume.sets.first()?.bricks().count();
     (1..volume.sets.len()).find(|sets| member.brick.place == Some(label_among(sets * each, volume, member)))
@@ -101,13 +101,13 @@ fn is_in_place(volume: &Glusterfs, member: &Member<'_>) -> bool {
     member.brick.prepared && (now || fewer_sets(volume, member).is_some())
 }
 
-/// Whether a brick has yet to be told of further replica sets.
+/// Whether a brick's label predates the added replica sets.
 pub(super) fn has_grown(view: ClusterFacts<'_>, volume: &Glusterfs) -> bool {
     let mut all = (0..volume.sets.len()).flat_map(|number| members(view, volume, number));
     all.any(|member| fewer_sets(volume, &member).is_some())
 }
 
-/// The generation of the latest brick that anybody knows of at a member's place.
+/// The highest generation that any member has recorded for this member's position.
 fn latest(member: &Member<'_>, members: &[Member<'_>]) -> u64 {
     members.iter().filter_map(|other| other.brick.generations.get(&subvolume(member.place))).copied().max().unwrap_or(0)
 }
@@ -148,7 +148,7 @@ fn empty(
     member: &Member<'_>,
     members: &[Member<'_>],
 ) -> Start {
-    // One that was prepared for this place has been noted by the others, if they had anything.
+    // If it was prepared for this position, the peers with files have already marked it.
     if is_in_place(volume, member) && member.brick.generation >= latest(member, members) {
         return Start::Plain;
     }
@@ -183,7 +183,7 @@ fn empty(
     start(vec![])
 }
 
-pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
+pub(super) fn change_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
     let (was, is) = (before.glusterfs()?, after.glusterfs()?);
     let keys = |of: &Glusterfs| {
         [("replicas", of.replicas.to_string()), ("directory", of.directory.clone()), ("tls", of.tls.to_string())]
@@ -191,7 +191,7 @@ pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
     if let Some(((key, value), _)) = keys(was).into_iter().zip(keys(is)).find(|(was, is)| was != is) {
         return Some(Note::new("glusterfs-key-fixed").with("key", key).with("value", value));
     }
-    // Only a host that has left gives its place to another one, which has had none.
+    // A position can pass only from a removed host to a host that had no brick.
     let moved = |(old, new): (&HostName, &HostName)| {
         old != new && (after.host(old).is_some() || was.bricks().any(|b| b == new))
     };

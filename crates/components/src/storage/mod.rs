@@ -1,7 +1,7 @@
 //! Shared storage: the bricks of GlusterFS or a single NFS server, and the mounts through which hosts use them or an external
 //! export.
 //!
-//! There is no glusterd. What it would write is written here, and what it would start are units.
+//! There is no glusterd. This module writes the volume files, and systemd runs the daemons.
 
 pub(crate) mod bricks;
 pub(crate) mod class;

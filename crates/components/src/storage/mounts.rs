@@ -1,4 +1,4 @@
-//! The shared storage as the programs of a host see it: one mount, and a watcher that writes through it.
+//! The shared storage on a client host: one mount, and a watcher that probes it with writes.
 
 use minijinja::context;
 use model::{Cluster, Glusterfs, Host};
@@ -20,9 +20,9 @@ declare_component!(Mounts, DESCRIPTOR, [Preflight, Membership, FailureModel, Mon
 /// Whether a shared file can be written on a host.
 pub const VERDICT: HealthCheck = "storage";
 
-/// That more mounts than these all fail by themselves changes no figure, and would make the fault tree of a large cluster too
-/// large to calculate. `status` sees it all the same.
-const COUNTED: usize = 8;
+/// The most mounts that the fault tree includes. That more of them all fail independently changes no figure, and would
+/// make a large cluster's tree too big to calculate. `status` still reports them.
+const MAX_MODELLED_MOUNTS: usize = 8;
 
 const UNREACHED: Metric = Metric {
     name: "quorate_storage_unreached_bricks",
@@ -42,13 +42,13 @@ fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
     let unit = render(include_str!("quorate-mount.service.j2"), values);
     let client = volume::client(at, &growth::known(at, volume), MOUNT_DIR, Client::Mount);
     let names = volume::names(at.cluster, volume);
-    // The client reads its certificates for each connection. Its volume file changes only with a release, which is not worth
-    // anybody's open files: it counts from the next mount.
+    // The client reads its certificates for each connection. Its volume file changes only with a release, which does
+    // not justify breaking open files, so it takes effect at the next mount.
     let mut resources = volume::basics(at, volume, MOUNT_DIR, vec![]);
     resources.extend([
         plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, vec![]),
         Resource::Block { path: HOSTS_FILE.into(), marker: NAMES_MARKER.to_owned(), content: names.clone() },
-        // Made later, so taken back sooner: the watcher would put the block back from it.
+        // Created after the block, so reverted before it: the watcher would restore the block from this file.
         plain_file(&format!("{MOUNT_DIR}/{NAMES}"), names, touch(MOUNT_UNIT, UnitEffect::Reload)),
         Resource::MountPoint { path: path.into() },
         watcher::unit(None),
@@ -103,7 +103,7 @@ impl Component for Mounts {
     }
 
     fn desired_in_image(&self, at: At<'_>, image: &Image, packages: &[Package]) -> Option<Vec<Resource>> {
-        // Another image counts from the next mount.
+        // A new image takes effect at the next mount.
         Some(volume::in_image(self.desired(at), image, packages, ""))
     }
 }
@@ -154,7 +154,7 @@ impl Membership for Mounts {
 impl FailureModel for Mounts {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let mounted: Vec<_> = self.hosts(cluster).iter().map(|host| Rule::up(ID, &host.name)).collect();
-        (1..=COUNTED)
+        (1..=MAX_MODELLED_MOUNTS)
             .contains(&mounted.len())
             .then_some((Capability::Storage, Rule::Any(mounted)))
             .into_iter()
@@ -163,7 +163,7 @@ impl FailureModel for Mounts {
 
     fn failure_modes(&self, cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
         let mut failures = unit_failures(MOUNT_UNIT, None);
-        // The client of NFS is the kernel, which goes on beside a process that is frozen.
+        // The NFS client is in the kernel, so freezing the unit has no effect on it.
         failures.retain(|fault| export::of(cluster).is_none() || !matches!(fault, Fault::Freeze { .. }));
         failures
     }

@@ -13,7 +13,7 @@ use crate::shared::{credentials, directory, images, placement, render};
 
 pub(super) const PACKAGE: Package =
     Package { directories: "d /var/log/glusterfs 0755 root root\n", ..Package::plain(wire::storage::PACKAGE) };
-/// Seconds without an answer after which clients go on without a brick. GlusterFS's own 42 stop all writers for a minute.
+/// Seconds after which clients give up on an unresponsive brick. The default of 42 stalls all writers for a minute.
 const PING_TIMEOUT: u32 = 5;
 
 fn installed() -> Query<bool> {
@@ -33,7 +33,7 @@ pub(super) fn lacks(at: At<'_>) -> Option<Note> {
     (at.fact(&fuse()) == Some(&false)).then(|| Note::new("glusterfs-no-fuse"))
 }
 
-/// Has the units run the image's programs, on a host that has none of its own. `remark` ends their files.
+/// Makes the units run the image's binaries if the host has none of its own. `remark` is appended to the unit files.
 pub(super) fn in_image(resources: Vec<Resource>, image: &Image, packages: &[Package], remark: &str) -> Vec<Resource> {
     if !resources.contains(&Resource::package(PACKAGE.name)) {
         return resources;
@@ -54,17 +54,17 @@ pub(super) fn in_image(resources: Vec<Resource>, image: &Image, packages: &[Pack
     resources
 }
 
-/// Where a host has its brick: its replica set, and its place in the volume.
+/// The replica set of a host's brick, and the brick's position in the volume.
 pub(super) fn place<'v>(volume: &'v Glusterfs, host: &HostName) -> Option<(&'v ReplicaSet, usize)> {
     let place = volume.bricks().position(|brick| brick == host)?;
     Some((volume.sets.get(place / volume.sets.first()?.bricks().count())?, place))
 }
 
-/// What bricks and mounts both need, in their directory.
+/// The resources that both bricks and mounts need in `dir`.
 pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Touch>) -> Vec<Resource> {
     let certificate =
         || credentials::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
-    // A host that has it keeps its own, also beside an image: the change would cost every open file.
+    // A host keeps its own GlusterFS even if there is an image, because switching would break every open file.
     let has_own = at.fact(&installed()) == Some(&true) && !PACKAGE.is_taken(&at.facts.owned);
     let package = (!has_own).then(|| Resource::package(PACKAGE.name));
     let mut resources: Vec<_> = package.into_iter().collect();
@@ -85,17 +85,17 @@ pub(super) fn file(template: &str, at: At<'_>, volume: &Glusterfs, dir: &str, mo
     render(template, values)
 }
 
-/// What a client is there for.
+/// The purpose of a client volume file.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Client {
     Files,
-    /// The same for a mount, which outlives the hosts of its bricks and knows them by [`names`].
+    /// Like `Files`, but addresses bricks by [`names`], because a mount outlives their hosts.
     Mount,
     /// The self-heal daemon of this host's replica set.
     Heal,
     /// See [`wire::storage::JOIN`].
     Join,
-    /// The brick at this place, and no other.
+    /// Connects only to the brick at this position.
     Alone(usize),
 }
 

@@ -8,10 +8,10 @@ use wire::{Resource, UnitEffect};
 use crate::component::At;
 use crate::shared::{agent_config, placement, plain_file, render, touch};
 
-/// So many mounts together write no more than once in this time to see that they can.
+/// The minimum average interval between write probes, across all mounts.
 const WRITE_MS: u64 = 50;
 
-/// What the watcher with this directory is told.
+/// The configuration of the watcher in `dir`.
 pub(super) fn configuration(at: At<'_>, dir: &str) -> Resource {
     let volume = at.cluster.glusterfs();
     let bricks = || volume.into_iter().flat_map(|volume| volume.bricks());
@@ -30,7 +30,7 @@ pub(super) fn configuration(at: At<'_>, dir: &str) -> Resource {
     plain_file(&format!("{dir}/{WATCH}"), agent_config::text(&watch), touches)
 }
 
-/// `part_of`: the unit with which it ends and starts.
+/// `part_of`: the unit that it starts and stops with.
 pub(super) fn unit(part_of: Option<&str>) -> Resource {
     let unit =
         render(include_str!("watch.service.j2"), context! { program => wire::PROGRAM, what => "mount", part_of });

@@ -1,4 +1,4 @@
-//! keepalived: virtual IPs, each held by exactly one host that can serve what stands behind it.
+//! keepalived and its virtual IPs. Each is held by exactly one host on which the service behind it is healthy.
 
 mod version;
 
@@ -42,8 +42,7 @@ fn service(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static
     }
 }
 
-/// The agent's verdict on whether this host can serve an endpoint: of what balances the database, whichever it is, there
-/// is one.
+/// The agent's health check for an endpoint. HAProxy and MaxScale share one.
 fn verdict(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
     match service(catalog, cluster, endpoint) {
         ids::MAXSCALE => ids::BALANCER,
@@ -51,19 +50,18 @@ fn verdict(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static
     }
 }
 
-/// The virtual IPs that keepalived moves: not that of a replicated database which its primary holds itself, nor the
-/// platform's own.
-fn moved(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &model::Vip)> {
+/// The virtual IPs that keepalived manages. A replicated database's primary and the platform manage their own.
+fn managed_vips(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &model::Vip)> {
     let held = mode::primary_vip(cluster).map(|(e, _)| e.name.as_str());
     cluster.vips().filter(move |(e, _)| held != Some(e.name.as_str()) && e.address_by == Owner::Quorate)
 }
 
-/// Those that a host may hold.
+/// The virtual IPs for which this host is a candidate.
 fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> Vec<(&'c Endpoint, &'c model::Vip)> {
-    moved(cluster).filter(|(_, v)| v.candidates.contains(&host.name)).collect()
+    managed_vips(cluster).filter(|(_, v)| v.candidates.contains(&host.name)).collect()
 }
 
-/// An address, and hosts of which each makes a difference by holding it.
+/// An address that is affected by a fault if one of the hosts in `by` holds it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Held {
@@ -71,12 +69,12 @@ pub struct Held {
     pub by: Vec<HostName>,
 }
 
-/// What becomes of the virtual IPs when a host sends and no longer hears, by the capability behind each.
+/// The virtual IPs affected when a host can send but not receive, with the capability behind each.
 ///
-/// Nobody answers at an address that it holds, and nobody takes it over, for its advertisements go on. It becomes a
-/// master of what others hold, too, as it does not hear them; they yield to it where it has the higher priority, and
-/// announce the address again where it has the lower one (RFC 5798, 6.4; `vrrp_garp_lower_prio_repeat`). VRRP cannot tell
-/// a host that receives nothing from the last one that is left, which must serve.
+/// An address that it holds stops answering, and no peer takes over because its advertisements continue. It also
+/// becomes MASTER for the other addresses, since it receives no advertisements. Their holders yield if it has the
+/// higher priority, and otherwise announce the address again (RFC 5798, 6.4; `vrrp_garp_lower_prio_repeat`). VRRP
+/// cannot distinguish a host that receives nothing from the last survivor, which must serve.
 pub fn held_with_inbound_blocked(catalog: Catalog, cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> {
     let captured = |(endpoint, vip): (&Endpoint, &model::Vip)| {
         let place = vip.candidates.iter().position(|c| c == host)?;
@@ -84,7 +82,7 @@ pub fn held_with_inbound_blocked(catalog: Catalog, cluster: &Cluster, host: &Hos
         let by = if cluster.hosts.len() > 2 { vec![host.clone()] } else { vip.candidates.get(place..)?.to_vec() };
         Some((catalog.behind(endpoint), Held { address: vip.address, by }))
     };
-    moved(cluster).filter_map(captured).collect()
+    managed_vips(cluster).filter_map(captured).collect()
 }
 
 fn running() -> Vec<Probe> {
@@ -102,24 +100,24 @@ fn interfaces(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     own.into_iter().map(names).collect()
 }
 
-/// Where others try a candidate. A director has no ports at its own address.
+/// The ports on which peers probe a candidate. A director serves no ports at its own address.
 fn ports(endpoint: &Endpoint) -> &[u16] {
     if endpoint.lvs.is_some() { &[AGENT_PORT] } else { &endpoint.ports }
 }
 
-/// The choice of the host that holds an endpoint's address: the name by which keepalived asks the agent.
+/// The name of an endpoint's election, by which keepalived queries the agent.
 fn choice(endpoint: &Endpoint) -> String {
     format!("{ID}-{}", endpoint.name)
 }
 
-/// An address without its network. With it, it would bring a route, and could become the primary address of the host's own: when
-/// that one moves to a bridge or comes back, the host would be cut off.
-fn alone(address: IpAddr) -> String {
+/// The address as a /32 or /128. With its network prefix it would add a route, and could become the primary address of
+/// the subnet when the host's own address moves to a bridge or is re-added. That would cut the host off.
+fn host_prefix(address: IpAddr) -> String {
     IpNet::from(address).to_string()
 }
 
 pub(crate) fn hosts(cluster: &Cluster) -> Vec<&Host> {
-    placement::named_hosts(cluster, moved(cluster).flat_map(|(_, v)| &v.candidates))
+    placement::named_hosts(cluster, managed_vips(cluster).flat_map(|(_, v)| &v.candidates))
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -139,7 +137,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     }],
     order: Order {
         after: &[ids::AGENT],
-        // A host that is no candidate any more must have let go of the address.
+        // A former candidate must have released the address.
         after_everywhere: &[ids::LEFTOVERS],
         ..Order::ANY
     },
@@ -152,7 +150,7 @@ impl Component for Vip {
     }
 
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
-        // Of the platform's own servers the agent has no verdict yet, and an address must not stay with a dead one.
+        // The agent has no health check for the platform's own servers yet, and an address must not stay on a dead one.
         let judged = |e: &Endpoint| service(self.0, cluster, e) != ids::PLATFORM;
         if of_host(cluster, host).iter().all(|(e, _)| judged(e)) { Deployable::Now } else { Deployable::Later }
     }
@@ -178,7 +176,7 @@ impl Component for Vip {
                     .collect();
                 context! {
                     name => endpoint.tag(), vrid => vip.vrid, priority => 200 - place.min(150),
-                    address => alone(vip.address), peers, choice => choice(endpoint),
+                    address => host_prefix(vip.address), peers, choice => choice(endpoint),
                     interface => interface_for(vip), own => at.cluster.address_alongside(at.host, vip.address).to_string(),
                 }
             })
@@ -205,7 +203,7 @@ impl Component for Vip {
             plain_file(
                 DROP_IN,
                 render(include_str!("keepalived.service.j2"), context! { instances, directed }),
-                // Says how it is ended and started again: one that runs has nothing to take up, and would drop its addresses.
+                // Affects only stopping and starting. A restart is unnecessary, and would drop the addresses.
                 vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Reload }],
             ),
             Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
@@ -220,7 +218,7 @@ impl Component for Vip {
 
 impl Preflight for Vip {
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        // Hosts change one after another: for a while two would hold it, with different servers behind it.
+        // Hosts are updated one at a time, so two would briefly hold the address for different services.
         before.vips().find_map(|(was, vip)| {
             let (now, _) = after.vips().find(|(now, new)| new.address == vip.address && now.name != was.name)?;
             after.vips().find(|(stays, new)| stays.name == was.name && new.address != vip.address)?;
@@ -237,10 +235,10 @@ impl Disruption for Vip {
 
 impl FailureModel for Vip {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        moved(cluster)
+        managed_vips(cluster)
             .map(|(endpoint, vip)| {
                 let service = service(self.0, cluster, endpoint);
-                // Not the agent: the check that keepalived runs looks for itself where no agent answers.
+                // The agent is not required: keepalived's check script probes directly if the agent does not answer.
                 let holder =
                     |c| with_links(Rule::All(vec![Rule::up(ID, c), Rule::up(service, c)]), cluster, c, &[vip.address]);
                 let holders = vip.candidates.iter().map(holder).collect();
@@ -260,7 +258,7 @@ impl Monitoring for Vip {
         for (endpoint, vip) in of_host(cluster, host) {
             probes.push(probe(ID, &format!("holds-{}", endpoint.tag()), ProbeKind::Holds { address: vip.address }));
         }
-        // A host that leaves its addresses to others, as nobody reaches it, is no stand-in for them.
+        // A host that yields its addresses because peers cannot reach it does not count as a standby.
         let choices = of_host(cluster, host).iter().map(|(e, _)| choice(e)).collect();
         let agent = SocketAddr::new(host.address, AGENT_PORT);
         let ports = |e: &Endpoint| e.ports.iter().map(|port| SocketAddr::new(host.address, *port)).collect();
@@ -279,11 +277,12 @@ impl Monitoring for Vip {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        // Told by the agents of the hosts that do not hold the address; where there are none, nobody outside looks.
+        // Reported by the agents of the hosts that do not hold the address. Without such hosts, there is no outside
+        // view.
         let unreached = |p: &Published<'_>| {
             format!("max(quorate_probe_ok{{component=\"{ENDPOINT}\",name=\"{}\"}}) == 0", p.probe.name)
         };
-        // The platform's own ports are silent until it is installed, which their members know and this does not.
+        // The platform's ports are closed until it is installed. Its own alerts account for that, but this one cannot.
         let ours = published(self.0, cluster).into_iter().filter(|p| p.endpoint.ports_by == Owner::Quorate);
         let expression = ours.map(|p| unreached(&p)).collect::<Vec<_>>().join(" or ");
         let mut watches = Vec::new();
@@ -307,6 +306,6 @@ impl Monitoring for Vip {
             by_ports: endpoint.ports_by == Owner::Platform,
             candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), ports(endpoint)),
         };
-        moved(cluster).filter(|(e, _)| !e.former).map(choice).collect()
+        managed_vips(cluster).filter(|(e, _)| !e.former).map(choice).collect()
     }
 }

@@ -1,10 +1,9 @@
-//! Galera's arbitrator (garbd): a vote on a host without data, so that of two members the one that is left knows whether
-//! it may go on.
+//! The Galera arbitrator (garbd): a voter without data, which lets the survivor of two members keep the quorum.
 //!
-//! It keeps its saved view, as the members do, so after a full outage all of them find each other by themselves. It can
-//! neither found a group nor give anybody data; what it could do wrong is to hold on to a group that all members have
-//! left in order. Whoever then comes back ends at once, since Galera takes the protocol from those that are there and an
-//! arbitrator alone has none; a unit beside it ends such a group.
+//! Like the members, it saves its view, so the cluster re-forms by itself after a full outage. It can neither bootstrap
+//! a cluster nor be a donor, but it can keep a group alive that all members have left gracefully. A returning member
+//! then exits at once, because Galera takes the protocol version from the present members and an arbitrator alone has
+//! none. A separate unit ends such a group.
 
 use std::net::SocketAddr;
 
@@ -22,16 +21,16 @@ pub struct Arbitrator;
 declare_component!(Arbitrator, DESCRIPTOR, [FailureModel, Monitoring]);
 
 const UNIT: &str = "quorate-arbitrator.service";
-/// Ends a group that only the arbitrator is left in.
+/// Ends a group in which only the arbitrator remains.
 const ALONE: &str = "quorate-arbitrator-alone";
-/// Ends an arbitrator that has let go of every group without ending.
+/// Stops an arbitrator that has left its group but has not exited.
 const WATCH: &str = "quorate-arbitrator-watch.service";
 /// The distribution's own unit, which its package enables.
 const PACKAGED: &str = "garb.service";
 const ACCOUNT: &str = "quorate-arbitrator";
 const CERTIFICATES: &str = "/etc/quorate/arbitrator";
 const CERTIFICATE: &str = "arbitrator";
-/// Under `/var/lib`: where it keeps its view of the group.
+/// The directory under `/var/lib` that holds the saved view.
 const STATE: &str = "quorate-arbitrator";
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -39,8 +38,8 @@ const DESCRIPTOR: Descriptor = Descriptor {
     packages: &[Package { units: &[UNIT], ..Package::plain("galera-arbitrator-4") }],
     order: Order {
         after: &[ids::NAMES, ids::IDENTITY],
-        // A saved view comes back only when nobody is connected that it does not list: a bootstrap would have to wait until
-        // the arbitrator gives up.
+        // A saved view is restored only if every connected node is in it, so a bootstrap would have to wait until the
+        // arbitrator gives up.
         after_everywhere: &[ids::GALERA],
         ..Order::ANY
     },
@@ -112,7 +111,7 @@ impl Monitoring for Arbitrator {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // Whether it is let in depends on the members, which may be bootstrapping their group only now.
+        // Joining depends on the members, which may still be bootstrapping.
         let kind = ProbeKind::Unit { unit: UNIT.to_owned() };
         vec![Probe { component: ID.to_owned(), name: "unit".to_owned(), kind }]
     }

@@ -1,5 +1,5 @@
-//! HAProxy in front of the database: one address with one writer, named by the agents; and with replication, where the
-//! file asks for it, another one with the replicas that are near enough.
+//! HAProxy in front of the database: one address for the writer that the agents select and, optionally with
+//! replication, one for the replicas within the lag limit.
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
@@ -31,7 +31,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     }),
     packages: &[packages::HAPROXY],
     order: Order {
-        // Binding an address that is not here yet needs the kernel's leave; the checks ask the agents.
+        // Binding a non-local address needs a kernel setting. The health checks query the agents.
         after: &[ids::KERNEL, ids::AGENT],
         before_everywhere: &[ids::SERVICE],
         ..Order::ANY
@@ -63,7 +63,7 @@ impl Component for Balancer {
         let binds = binds(at.cluster, at.host, model::DATABASE);
         let own = own(at.cluster, at.host);
         let max_connections = 4096;
-        let of_server = server::max_connections(at.cluster).map(queued_from);
+        let of_server = server::max_connections(at.cluster).map(connection_limit);
         vec![
             Resource::package("haproxy"),
             // The agent reads HAProxy's own view over its socket.
@@ -97,7 +97,7 @@ impl Disruption for Balancer {
 
 impl FailureModel for Balancer {
     fn rules(&self, _cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        // Contributed by the virtual IP in front of it: what counts is a balancer where the address is.
+        // The virtual IP's rule covers this: a balancer is needed on the host that holds the address.
         vec![]
     }
 
@@ -129,9 +129,9 @@ impl Monitoring for Balancer {
     }
 }
 
-/// How many connections a server is given at most: beyond that clients wait here for one, instead of being refused there. What
-/// is left is for the operator, and for whoever comes by another way.
-fn queued_from(server: u32) -> u32 {
+/// HAProxy's connection limit per server. Beyond it, clients queue instead of being refused by the server. The
+/// remaining connections are for the operator and for direct clients.
+fn connection_limit(server: u32) -> u32 {
     server - (server / 20).max(10).min(server / 2)
 }
 
@@ -140,7 +140,7 @@ fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c E
     cluster.balanced().filter(|(_, vip)| vip.candidates.contains(&host.name))
 }
 
-/// Where a host's HAProxy listens for an endpoint; nowhere, if the host may not hold it.
+/// HAProxy's listen addresses for an endpoint. Empty if the host is not a candidate for it.
 fn binds(cluster: &Cluster, host: &Host, endpoint: &str) -> Vec<String> {
     of_host(cluster, host)
         .filter(|(e, _)| e.name == endpoint)
@@ -148,7 +148,7 @@ fn binds(cluster: &Cluster, host: &Host, endpoint: &str) -> Vec<String> {
         .collect()
 }
 
-/// The published ports at the host's own address, where no database server answers at them.
+/// The published ports at the host's own address, except one that a local database server uses.
 fn own(cluster: &Cluster, host: &Host) -> BTreeSet<String> {
     let server = cluster.database_members().iter().any(|h| h.name == host.name);
     let ports = of_host(cluster, host).flat_map(|(e, _)| e.ports.iter().copied());
@@ -158,8 +158,7 @@ fn own(cluster: &Cluster, host: &Host) -> BTreeSet<String> {
         .collect()
 }
 
-/// Whether HAProxy itself serves, whatever it says of the databases: a virtual IP gains nothing by fleeing from a
-/// balancer because the database fails over.
+/// Probes HAProxy itself and ignores its backends: a database failover is no reason to move the virtual IP.
 pub(crate) fn alive(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     if !Balancer.hosts(cluster).iter().any(|h| h.name == host.name) {
         return vec![];

@@ -1,8 +1,6 @@
-//! The database that somebody else keeps, from the side of those who need it: its schemas are made where they are
-//! missing, and every control host looks whether it can use it.
+//! An external database: creates its missing schemas, and probes it from every control host.
 //!
-//! What rests on it is said by [`crate::outside`], as an event outside the cluster; these queries are how that event is
-//! seen.
+//! [`crate::outside`] models its failure as an event outside the cluster. These probes detect that event.
 
 pub mod version;
 
@@ -27,7 +25,7 @@ pub const CA_FILE: &str = "/etc/quorate/external-database-ca.crt";
 /// The state of the server as one host sees it, or why the host cannot use it.
 pub type Answer = Result<Box<ExternalFacts>, ExternalError>;
 
-/// What preflight must see of an external database, from each host that needs it.
+/// The preflight query for a host that uses the external database.
 pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {
     let server = mode::external(cluster)?;
     let here = External.hosts(cluster).iter().any(|h| h.name == host.name);
@@ -35,7 +33,7 @@ pub(crate) fn query(cluster: &Cluster, host: &Host) -> Option<Query<Answer>> {
     here.then(|| query::external(server, schemas()))
 }
 
-/// The password and the CA for the probe, as the agent and root may read them.
+/// The password and the CA for the probe, readable by the agent and root.
 pub(crate) fn probe_files(cluster: &Cluster, host: &Host) -> Vec<Resource> {
     let is_here = || External.hosts(cluster).iter().any(|h| h.name == host.name);
     let Some(server) = mode::external(cluster).filter(|_| is_here()) else { return vec![] };

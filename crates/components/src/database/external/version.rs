@@ -1,4 +1,4 @@
-//! Which database server this is, told from what it says of itself, and whether a platform's documents allow it.
+//! Identifies a database server by its version strings, and checks it against a platform's documented requirements.
 //!
 //! Sources: Rainbond 5.1's guide for high availability (MySQL 5.6 and 5.7), Rainbond 5.17's (MySQL 5.7 and 8.0),
 //! Rancher 1.6's (MySQL or MariaDB 10.2; its driver is older than MySQL 8.0's way to log in), Cloudpods' (the
@@ -6,36 +6,36 @@
 
 use model::{Platform, PlatformKind};
 
-/// Who made a server, as far as it matters.
+/// The product family of a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Family {
-    /// MySQL, and what is built from it: Percona Server, Aurora, and the like.
+    /// MySQL and its derivatives, such as Percona Server and Aurora.
     MySql,
     MariaDb,
-    /// Speaks MySQL's protocol and is something else.
+    /// Another product that speaks MySQL's protocol.
     Lookalike(&'static str),
 }
 
-/// A server by its own word.
+/// A server's self-reported identity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Server {
     pub family: Family,
     pub version: (u32, u32),
 }
 
-/// What a platform's documents say of a server.
+/// Whether a platform's documentation allows a server.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Support {
     Allowed,
-    /// They do not say: these are the servers that they name.
+    /// The documentation does not mention it. Holds the documented servers.
     Unnamed(&'static str),
-    /// They name others, and this one is known not to do, or is not among those that they limit themselves to.
+    /// It is known not to work, or the documentation allows only others. Holds the documented servers.
     Refused(&'static str),
-    /// The answer depends on the platform's version, which the file does not say.
+    /// Depends on the platform's version, which the cluster file does not specify.
     Depends,
 }
 
-/// Servers that tell MySQL's version and are not MySQL, by what their version contains.
+/// Products that report a MySQL version, with the substring that identifies each.
 const LOOKALIKES: [(&str, &str); 5] = [
     ("tidb", "TiDB"),
     ("oceanbase", "OceanBase"),
@@ -43,7 +43,7 @@ const LOOKALIKES: [(&str, &str); 5] = [
     ("singlestore", "SingleStore"),
     ("doris", "Doris"),
 ];
-/// MariaDB before 11 puts this in front of its version where clients of replication would take 10 for older than 5.
+/// MariaDB before 11 prefixes its version with this, because replication clients would take 10 for older than 5.
 const MARIADB_PREFIX: &str = "5.5.5-";
 
 impl Server {
@@ -74,7 +74,7 @@ impl Server {
 pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
     use Family::{Lookalike, MariaDb, MySql};
     use Support::{Allowed, Depends, Refused, Unnamed};
-    /// Without a name in anybody's documents: what has utf8mb4 and is not out of all care.
+    /// The default without a documented requirement: versions that have utf8mb4 and are not long obsolete.
     const ANY: &str = "MySQL 5.6+, MariaDB 10+";
     const OLD: &str = "MySQL 5.6, 5.7";
     const NEW: &str = "MySQL 5.7, 8.0";
@@ -86,7 +86,7 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
     let profile = platform.and_then(|p| p.version);
     match (kind, family) {
         (Some(PlatformKind::Rainbond), MySql) => {
-            // Between the two guides nobody says which of them holds.
+            // The requirements of the versions between the two guides are undocumented.
             let (old, new) = (profile == Some((5, 1)), profile.is_some_and(|v| v >= (5, 17)));
             match version {
                 (5, 7) => Allowed,
@@ -123,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn servers_are_told_by_what_they_say() {
+    fn servers_are_identified_by_their_version_strings() {
         use Family::{Lookalike, MariaDb, MySql};
         let told = [
             ("5.5.5-10.11.6-MariaDB-0+deb12u1", "Debian 12", MariaDb, (10, 11)),

@@ -1,4 +1,4 @@
-//! What the agent exports of a member of Galera, and of the election of the writer.
+//! The agent's metrics for a Galera member and for the writer election.
 
 use crate::component::Gauge;
 

@@ -1,11 +1,10 @@
-//! What everybody with a vote in the group must have alike, members and arbitrator: who suspects whom when, and how they
-//! know each other.
+//! Settings that must match on all voters, including the arbitrator: timeouts, encryption and node names.
 
 use model::{Cluster, Host};
 
 use crate::database::{mode, server};
 
-/// Where votes are counted.
+/// The group communication port.
 pub const GROUP_PORT: u16 = 4567;
 
 /// The note of a Galera member whose primary component has fewer members than the cluster file.
@@ -20,13 +19,13 @@ pub(crate) const TIMES: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_p
 /// Identifies the configuration of those releases.
 pub(super) const FORMER_TIMEOUT: &str = "evs.suspect_timeout=PT1S;";
 
-/// The server's settings as a member.
+/// The name of a member's option file.
 const SETTINGS: &str = "90-quorate-galera.cnf";
-/// Tells one start of the unit something, and what tells it to lead.
+/// The environment file with options for the unit's next start. `LEAD` in it requests a bootstrap.
 pub const FLAG: &str = "/run/quorate/galera-bootstrap.env";
 pub(crate) const LEAD: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
 
-/// Traffic is encrypted, and only holders of the cluster's certificates get in.
+/// Provider options that encrypt group traffic and require a cluster certificate.
 pub(crate) fn encryption(certificates: &str, name: &str) -> String {
     format!(
         "socket.ssl=yes;socket.ssl_ca={certificates}/ca.crt;socket.ssl_cert={certificates}/{name}.crt;\
@@ -34,8 +33,7 @@ pub(crate) fn encryption(certificates: &str, name: &str) -> String {
     )
 }
 
-/// Everybody with a vote: the members with the data, and the arbitrator where there is one. By address: a file whose hosts
-/// stand in another order changes nothing.
+/// The members and the arbitrator, sorted by address so that reordering the cluster file changes nothing.
 pub(crate) fn votes(cluster: &Cluster) -> Vec<&Host> {
     if mode::galera(cluster).is_none() {
         return vec![];

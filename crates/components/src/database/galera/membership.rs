@@ -1,8 +1,8 @@
-//! Who bootstraps the database cluster, who joins it, how it comes back, and when nobody may start it.
+//! Decides how Galera members start: bootstrap, join, recover or wait.
 //!
-//! A running primary component is joined, always. Without one, nothing begins before every member was reached: a
-//! member that is merely unreachable may be the cluster. Where no member has ever been in a cluster, all are seeded
-//! together; where some have, the one with the highest position leads and the others join it.
+//! A running primary component is always joined. Without one, nothing starts until every member is reachable, because
+//! an unreachable member may be serving. If no member has ever been in a cluster, all are seeded together. Otherwise
+//! the member with the highest position bootstraps and the others join it.
 
 use failover::galera::{Position, candidates};
 use model::{Host, HostName};
@@ -14,13 +14,13 @@ use crate::component::{COPY_LIMIT, ClusterFacts, MembershipPlan, Start};
 use crate::database::mode;
 use crate::database::server::UNIT;
 
-/// Milliseconds after which a member that waits for its peers, all of them reachable, is stuck: their recorded views
-/// differ and only a new leader helps. A power cut of all members heals by itself within a few seconds.
+/// How long a member may wait for reachable peers before it counts as stuck: the saved views differ, and only a new
+/// bootstrap helps. After a power cut of all members, the cluster re-forms by itself within a few seconds.
 const STUCK_MS: u64 = failover::galera::STUCK_TIMEOUT.as_millis() as u64;
 
-/// Seconds: all members finding each other. It takes one or two; a member lost on the way keeps the others waiting, and the
-/// run's next pass tries again.
-const FORM_LIMIT: u64 = 45;
+/// Timeout in seconds for the members to form a cluster, which normally takes one or two. If a member fails meanwhile,
+/// the others keep waiting and the run's next pass retries.
+const FORM_TIMEOUT_S: u64 = 45;
 
 fn position<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a GaleraPosition> {
     view.fact(host, &query::galera())
@@ -31,7 +31,7 @@ pub(super) fn reached<'a>(view: ClusterFacts<'a>) -> Vec<(&'a Host, &'a GaleraPo
     members(view).into_iter().filter_map(|host| Some((host, position(view, &host.name)?))).collect()
 }
 
-/// Whether a member's data can found a cluster.
+/// Whether a cluster can be bootstrapped from this member's data.
 pub(super) fn can_lead(position: &GaleraPosition) -> bool {
     position.formed && !position.given_up
 }
@@ -61,35 +61,35 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
         let names: Vec<_> = absent.iter().map(|h| h.name.as_str()).collect();
         all(&reached, &Start::Waits(Note::new("galera-bootstrap-needs-all").with("absent", names.join(", "))))
     } else if reached.iter().all(|(_, p)| !p.formed) {
-        match single(view, &reached) {
+        match former_single_server(view, &reached) {
             Some(host) => {
                 remarks.push(Note::new("plan-galera-grows").with("host", &host));
-                // Its end takes away what a start was told, so it has ended before.
+                // Stopping the unit deletes the start flag, so stop it first.
                 let ended = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
                 follow(&host, vec![ended, lead()], &reached)
             }
-            None => found(&members, &reached),
+            None => seed_all(&members, &reached),
         }
     } else if reached.iter().any(|(_, p)| waits(p)) {
-        come_back(&reached)
+        restart_stuck(&reached)
     } else {
         recover(view, &reached)
     };
-    // Clients are connected to the writer: restarted last, it is left once.
+    // The writer restarts last, so that clients fail over only once.
     let writer = reached.iter().find_map(|(_, p)| p.writer.as_deref()).map(HostName::from);
     MembershipPlan { starts, last: writer, remarks, ..MembershipPlan::default() }
 }
 
-/// Whoever joins others that serve, now or by then, may have to copy all their data. Members that only wait for each other
-/// copy nothing: they have each other soon or are stuck.
-pub fn start_limit(view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
+/// A member that joins a serving cluster may need a full state transfer. Members that only wait for each other copy
+/// nothing: they connect quickly or are stuck.
+pub fn start_timeout_s(view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
     let follows = match start {
         Start::With { after, .. } => !after.is_empty(),
         Start::Plain => false,
         _ => return None,
     };
     let serves = |h: &&Host| h.name != *host && position(view, &h.name).is_some_and(|p| p.primary);
-    Some(if follows || members(view).iter().any(serves) { COPY_LIMIT } else { FORM_LIMIT })
+    Some(if follows || members(view).iter().any(serves) { COPY_LIMIT } else { FORM_TIMEOUT_S })
 }
 
 pub(super) type Reached<'a> = [(&'a Host, &'a GaleraPosition)];
@@ -103,19 +103,19 @@ pub(super) fn waits(position: &GaleraPosition) -> bool {
     position.unit_active && !position.running
 }
 
-/// Why a server that has never been a member does not become one: it holds data of somebody else.
+/// The refusal for a server that has never been a member and holds foreign data.
 fn foreign((host, position): &(&Host, &GaleraPosition)) -> Option<Note> {
     let schemas = &position.foreign_schemas;
     let note = || Note::new("galera-foreign-data").with("hosts", &host.name).with("schemas", schemas.join(", "));
     (!position.formed && !schemas.is_empty()).then(note)
 }
 
-/// A group is there: whoever is not in it joins it, and gets its data in the place of his own.
+/// Joins every member to the running primary component, whose data replaces the member's own.
 fn join(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
-    // A copy that was cut off looks like foreign data; it can only be on a host that was made a member.
+    // An interrupted state transfer looks like foreign data, but can only be on a host configured as a member.
     let settings = format!("file:{}", settings_path());
     let ours = |host: &Host| view.facts.get(&host.name).is_some_and(|f| f.owned.contains(&settings));
-    // New members come one after another: each has a vote before it has any data, and gives up at the first stall of its copy.
+    // New members join one at a time: each votes before it has data, and aborts if its state transfer stalls.
     let mut coming: Vec<HostName> = vec![];
     let mut start = |member: &(&Host, &GaleraPosition)| match foreign(member) {
         Some(note) if !ours(member.0) => Start::Refused(note),
@@ -129,15 +129,15 @@ fn join(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
     reached.iter().map(|member| (member.0.name.clone(), start(member))).collect()
 }
 
-/// The host whose server has served alone until now, by an earlier file: its data are to be everybody's.
-fn single(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Option<HostName> {
+/// The host that an earlier cluster file ran as a single server. Its data seeds the cluster.
+fn former_single_server(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Option<HostName> {
     let mut with_data = reached.iter().filter(|(_, p)| !p.foreign_schemas.is_empty());
     let (host, _) = with_data.next()?;
     (with_data.next().is_none() && view.came_up(&host.name, UNIT)).then(|| host.name.clone())
 }
 
 /// A new cluster: every member is seeded and all start together.
-fn found(members: &[&Host], reached: &Reached<'_>) -> Starts {
+fn seed_all(members: &[&Host], reached: &Reached<'_>) -> Starts {
     if let Some(first) = reached.iter().find_map(foreign) {
         let refusal = |member| Start::Refused(foreign(member).unwrap_or_else(|| first.clone()));
         return reached.iter().map(|member| (member.0.name.clone(), refusal(member))).collect();
@@ -150,8 +150,8 @@ fn found(members: &[&Host], reached: &Reached<'_>) -> Starts {
         .collect()
 }
 
-/// Members wait for each other, as after a power cut: they are given time, then ended so that one can lead.
-fn come_back(reached: &Reached<'_>) -> Starts {
+/// Handles members that wait for each other, as after a power cut. Stuck ones are killed, so that one can bootstrap.
+fn restart_stuck(reached: &Reached<'_>) -> Starts {
     let stuck = reached.iter().filter(|(_, p)| waits(p)).all(|(_, p)| p.waiting_ms > STUCK_MS);
     reached
         .iter()
@@ -166,7 +166,7 @@ fn come_back(reached: &Reached<'_>) -> Starts {
         .collect()
 }
 
-/// The operator's word is about members that are lost: one that answers, and has all that this one has and more, goes first.
+/// `--recover-with` only writes off lost members: a reachable member that is ahead of the named one is preferred.
 fn furthest<'a>(named: &'a HostName, reached: &Reached<'a>) -> &'a HostName {
     let fit = || reached.iter().filter(|(_, p)| can_lead(p) && p.seqno.is_some());
     let Some((_, own)) = fit().find(|(host, _)| host.name == *named) else { return named };
@@ -174,14 +174,14 @@ fn furthest<'a>(named: &'a HostName, reached: &Reached<'a>) -> &'a HostName {
     ahead.max_by_key(|(_, p)| p.seqno).map_or(named, |(host, _)| &host.name)
 }
 
-/// The operator's word: this member leads, once those that wait have been ended.
+/// `--recover-with`: stops the active members, then bootstraps from `leader`.
 fn recover_with(leader: &HostName, reached: &Reached<'_>) -> Starts {
     if !reached.iter().any(|(host, p)| host.name == *leader && can_lead(p)) {
         return all(reached, &Start::Refused(Note::new("galera-recover-with-unfit").with("host", leader)));
     }
     if reached.iter().any(|(_, p)| p.unit_active) {
         let start = |p: &GaleraPosition| match (p.unit_active, p.running) {
-            // One that lost the others goes on answering, has its data open, and ends when it is asked to.
+            // A non-primary member still answers, has its data open, and stops gracefully.
             (true, true) => Start::Clear(vec![Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false }]),
             (true, false) => Start::Clear(vec![Resource::Kill { unit: UNIT.to_owned() }]),
             (false, _) => Start::Waits(Note::new("galera-recovery-follows")),
@@ -191,7 +191,7 @@ fn recover_with(leader: &HostName, reached: &Reached<'_>) -> Starts {
     led_by(leader, true, reached)
 }
 
-/// Nobody runs: the member with the highest position leads, the others join it.
+/// No member is running: the one with the highest position bootstraps, and the others join it.
 fn recover(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
     match leader(view, reached) {
         Err(note) => all(reached, &Start::Waits(note)),
@@ -207,7 +207,7 @@ fn lead() -> Resource {
     Resource::Flag { path: FLAG.into(), content: LEAD.to_owned() }
 }
 
-/// The others join one after another: a view that changes while a member catches up can make Galera give that member up.
+/// The others join one at a time, because a view change can abort a member that is catching up.
 fn follow(leader: &HostName, flags: Vec<Resource>, reached: &Reached<'_>) -> Starts {
     let followers = reached.iter().map(|(host, _)| &host.name).filter(|name| *name != leader);
     let mut before = vec![leader.clone()];
@@ -219,7 +219,7 @@ fn follow(leader: &HostName, flags: Vec<Resource>, reached: &Reached<'_>) -> Sta
     starts
 }
 
-/// Of several with the latest writes the first in the file leads.
+/// The member with the latest writes. A tie goes to the first in the cluster file.
 pub(super) fn leader(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Result<HostName, Note> {
     let positions: Vec<_> = reached
         .iter()
@@ -233,8 +233,8 @@ pub(super) fn leader(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Result<Ho
     candidates(&named).map(|chosen| HostName::from(chosen.first().copied().unwrap_or_default()))
 }
 
-/// The member through which accounts are made: one in the primary component, or else one that will be.
-pub fn spokesman(view: ClusterFacts<'_>) -> Option<HostName> {
+/// The member on which accounts are created: one that is in the primary component, or will be.
+pub fn account_host(view: ClusterFacts<'_>) -> Option<HostName> {
     let members = members(view);
     if let Some(host) = members.iter().find(|h| position(view, &h.name).is_some_and(|p| p.primary)) {
         return Some(host.name.clone());

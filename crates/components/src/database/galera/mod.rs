@@ -1,5 +1,5 @@
-//! Galera: the database on three or more hosts, every member holding all data; one of them is written to. Of an even
-//! number of members, an arbitrator has the vote that decides.
+//! Galera: the database on three or more hosts, each with all data, and a single writer. With an even number of
+//! members, an arbitrator breaks ties.
 
 pub mod advice;
 mod gauges;
@@ -18,7 +18,7 @@ use wire::reach::Choice;
 use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::server::{
-    self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, of_server, server_ports,
+    self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, server_ports,
     units, writer,
 };
 use super::tables::Tables;
@@ -32,7 +32,7 @@ use crate::shared::{deferred_file, directory, plain_file, probe, render, room};
 pub struct Galera;
 declare_component!(Galera, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
-/// In which the members agree on one writer.
+/// The table in which the members elect the writer.
 const WRITER_TABLE: &str = "writer";
 pub const NOT_COPIED: Tables =
     Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
@@ -45,9 +45,9 @@ pub const EVICTED: &str = "quorate-evicted";
 /// The environment file that names the preferred donors for the next start.
 pub const DONORS: &str = "/run/quorate/galera-donors.env";
 
-/// Whether a host's server, once it goes on after it stood still or hears the others again, answers reads for a moment
-/// as it was before; `unit`: what stood still alone, and not the whole host. A Galera member does until it notices that the group went on without it, and nothing shuts it
-/// meanwhile, as the door of a replicated database does; `wsrep_sync_wait` makes a session's reads wait for the group.
+/// Whether a host's server can briefly serve stale reads after a freeze or a partition. `unit` is the frozen unit, or
+/// `None` for the whole host. A Galera member does so until it notices its eviction, because unlike a replicated
+/// database it has no port gate. `wsrep_sync_wait` makes a session's reads wait for the group.
 pub fn answers_late(cluster: &Cluster, host: &HostName, unit: Option<&str>) -> bool {
     unit.is_none_or(|u| u == UNIT) && mode::galera_members(cluster).iter().any(|h| h.name == *host)
 }
@@ -58,7 +58,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     packages: server::PACKAGES,
     order: Order { after: &[ids::NAMES, ids::IDENTITY], before_everywhere: &[ids::SERVICE], ..Order::ANY },
     replacement_joins_later: true,
-    // systemd holds the port where the distribution activates the server by socket, and socat takes a copy of the data in.
+    // systemd holds the port if the distribution uses socket activation. socat receives state transfers.
     processes: &["mariadbd", "mysqld", "systemd", "socat"],
     gauges: gauges::ALL,
     ..Descriptor::stateful::<Galera>(ID, Rollout::OneByOne, UNIT)
@@ -70,7 +70,7 @@ impl Component for Galera {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        [FactQuery::Galera, server::neighbours(cluster), settings_file().into()]
+        [FactQuery::Galera, server::other_server_query(cluster), settings_file().into()]
             .into_iter()
             .chain(settings::query(cluster, host))
             .chain([FactQuery::TimeZone])
@@ -100,13 +100,13 @@ impl Component for Galera {
                 },
             ),
             restart(),
-            // Whom a member looks for when it starts; one that runs learns of others from its group.
+            // Read only at startup: a running member learns its peers from the group.
             vec!["wsrep_cluster_address =".to_owned()],
         ));
-        resources.push(directory(server::ADDITIONS, "root", "root", 0o755));
+        resources.push(directory(server::DROP_IN_DIR, "root", "root", 0o755));
         resources.push(server::reload(true));
         resources.push(plain_file(
-            &format!("{}/quorate-start.conf", server::ADDITIONS),
+            &format!("{}/quorate-start.conf", server::DROP_IN_DIR),
             render(
                 include_str!("start.conf.j2"),
                 context! {
@@ -117,7 +117,7 @@ impl Component for Galera {
             vec![],
         ));
         resources.push(plain_file(
-            &format!("{}/quorate.conf", server::ADDITIONS),
+            &format!("{}/quorate.conf", server::DROP_IN_DIR),
             render(include_str!("mariadb.service.j2"), context! { flag => FLAG }),
             restart(),
         ));
@@ -131,7 +131,7 @@ impl Component for Galera {
     }
 
     fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
-        let through = membership::spokesman(view)?;
+        let through = membership::account_host(view)?;
         let mut resources = vec![
             Resource::SqlSchema {
                 name: OWN_SCHEMA.to_owned(),
@@ -182,7 +182,7 @@ impl Membership for Galera {
     }
 
     fn start_timeout_s(&self, view: ClusterFacts<'_>, host: &HostName, start: &Start) -> Option<u64> {
-        membership::start_limit(view, host, start)
+        membership::start_timeout_s(view, host, start)
     }
 
     fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
@@ -199,11 +199,12 @@ impl FailureModel for Galera {
         let mut of: Vec<Rule> = members.iter().map(|h| Rule::up(ID, &h.name)).collect();
         of.extend(cluster.arbitrator().map(|h| Rule::up(ids::ARBITRATOR, &h.name)));
         let quorum = Rule::Quorum { recounts: true, of };
-        // MaxScale looks at the members itself, and any member of the quorum takes writes.
+        // MaxScale monitors the members itself, and any member in the quorum accepts writes.
         if mode::uses_maxscale(cluster) {
             return vec![(Capability::Database, quorum)];
         }
-        // HAProxy sends writes where an agent says so: a member without its agent counts as a vote, not as a writer.
+        // HAProxy routes writes by the agents' health checks: a member without its agent can vote but not be the
+        // writer.
         let writer = Rule::Any(
             members.iter().map(|h| Rule::All(vec![Rule::up(ID, &h.name), Rule::up(ids::AGENT, &h.name)])).collect(),
         );
@@ -221,16 +222,16 @@ impl Monitoring for Galera {
         let _ = host;
         let member = probe(ID, MEMBER, ProbeKind::Galera { members: group::votes(cluster).len() });
         let left = [room::disk(ID, DATA), room::connections(ID)];
-        std::iter::once(member).chain(left).chain(server::contents(ID, cluster)).collect()
+        std::iter::once(member).chain(left).chain(server::content_probes(ID, cluster)).collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        of_server(self.probes(cluster, host))
+        server::agent_probes(self.probes(cluster, host))
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let members = self.hosts(cluster).len();
-        if members == 0 { vec![] } else { watching::watches(group::votes(cluster).len(), members) }
+        if members == 0 { vec![] } else { watching::alert_rules(group::votes(cluster).len(), members) }
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
@@ -238,17 +239,16 @@ impl Monitoring for Galera {
     }
 
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
-        // MaxScale looks at the members itself. HAProxy on other hosts asks the agent and passes clients on to the server.
+        // MaxScale monitors the members itself. HAProxy on other hosts connects to both the agent and the server.
         let members = if mode::uses_maxscale(cluster) { vec![] } else { self.hosts(cluster) };
         writer(candidates(members, &[PORT, AGENT_PORT])).into_iter().collect()
     }
 }
 
-/// The domains of transaction numbers, where binary logs are written: the group's, and this member's own for what it does
-/// not replicate. `None`: no logs.
+/// The GTID domains of the group and of this member's unreplicated writes. `None` without binary logs.
 fn binlogs(at: At<'_>) -> Option<minijinja::Value> {
     const GROUP: u32 = 100;
-    // It stays what it is, or hosts that come and leave would restart the others.
+    // Keep an existing domain ID, or adding and removing hosts would restart the other members.
     let text = at.fact(&settings_file()).and_then(Option::as_ref);
     let present = text.and_then(|text| text.lines().find_map(|line| line.strip_prefix("gtid_domain_id = ")));
     let own = present.and_then(|number| number.parse().ok()).filter(|own| *own > GROUP);

@@ -1,8 +1,8 @@
-//! What tells a group that is about to fail from one that is well, while every member still answers.
+//! Cross-member checks and alert rules, which detect a failing Galera cluster while every member still answers.
 //!
-//! A member's own probe says whether it serves. Here is what it cannot say by itself: whether all members are of one
-//! group, whether what the writer writes arrives everywhere, and whether a member holds the others up. The writer's
-//! beat, a row that it changes each second, is the canary: every agent reads it back from its own member.
+//! A member's own probe cannot tell whether all members are in one group, whether writes reach all of them, or whether
+//! one slows the others. The canary is the writer's heartbeat: a row that it updates every second, and that each agent
+//! reads from its local member.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -13,13 +13,13 @@ use wire::{Note, ProbeReport};
 use crate::component::AlertRule;
 use crate::shared::{ids, room};
 
-/// How many beats a member may be behind the most advanced one: the writer beats once a second, and the hosts are not
-/// asked in one moment.
-const BEATS: u64 = 5;
-/// The probe in which a member tells of itself and its group.
+/// How many heartbeats a member may lag behind the most advanced one. There is one per second, and the hosts are not
+/// probed simultaneously.
+const MAX_HEARTBEAT_LAG: u64 = 5;
+/// The name of the probe that reports a member's state and view.
 pub(super) const MEMBER: &str = "member";
 
-/// Members that are not of one group, or do not get what the writer writes.
+/// Reports members that are in another group or miss writes, and foreign members.
 pub fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>) -> Vec<(HostName, Note)> {
     let seen: Vec<_> = members
         .iter()
@@ -27,12 +27,12 @@ pub fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>
         .collect();
     let mut notes = one_group(&seen);
     notes.extend(canary(&seen));
-    notes.extend(strangers(members, &seen));
+    notes.extend(foreign_members(members, &seen));
     notes
 }
 
-/// Servers at other addresses than the members'. While a member is missing, the number of all does not show them.
-fn strangers(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note)> {
+/// Servers at addresses that are not members'. While a member is missing, the cluster size does not reveal them.
+fn foreign_members(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let Some((host, report)) = seen.first() else { return vec![] };
     let all = report.readings.get("incoming").into_iter().flat_map(|all| all.split(','));
     let addresses = all.filter_map(|one| Some(one.parse::<SocketAddr>().ok()?.ip()));
@@ -42,14 +42,14 @@ fn strangers(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note)> {
         .collect()
 }
 
-/// What a member says of itself; the engine has other probes beside it, such as of its disk.
+/// The component has other probes too, such as the disk's.
 fn is_member(report: &ProbeReport) -> bool {
     report.component == ids::GALERA && report.name == MEMBER
 }
 
 type Reports<'a> = [(&'a HostName, &'a ProbeReport)];
 
-/// All members that say they are in the primary component must mean the same one.
+/// All members that report a primary component must be in the same one.
 fn one_group(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let mut groups: BTreeMap<(&str, &str), Vec<&HostName>> = BTreeMap::new();
     for (host, report) in seen {
@@ -58,7 +58,7 @@ fn one_group(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     }
     let Some(largest) = groups.values().max_by_key(|hosts| hosts.len()).cloned() else { return vec![] };
     let uuids = groups.keys().map(|(uuid, _)| uuid).collect::<std::collections::BTreeSet<_>>().len();
-    // Of one cluster and yet of different views: a member has not seen the last change, or there are two components.
+    // Same cluster but different views: a member has missed the last change, or there are two components.
     let note = if uuids > 1 { Note::new("galera-other-cluster") } else { Note::new("galera-other-view") };
     let apart = groups.values().filter(|hosts| **hosts != largest).flatten();
     let names: Vec<_> = largest.iter().map(|h| h.as_str()).collect();
@@ -71,15 +71,15 @@ fn canary(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let newest = beats.iter().map(|(_, beat)| *beat).max().unwrap_or(0);
     beats
         .into_iter()
-        .filter(|(_, beat)| newest - beat > BEATS)
+        .filter(|(_, beat)| newest - beat > MAX_HEARTBEAT_LAG)
         .map(|(host, beat)| (host.clone(), Note::new("galera-canary-behind").with("beats", newest - beat)))
         .collect()
 }
 
-/// Sources of the bounds: a beat comes each second and a failover takes about four; flow control pauses all writers
-/// for the sake of one member; a queue of 100 write sets is beyond the provider's own limit of 16 (`gcs.fc_limit`) for
-/// each member but a joining one. A rate needs two readings in its time, and Prometheus takes one a minute.
-pub fn watches(votes: usize, members: usize) -> Vec<AlertRule> {
+/// Basis of the thresholds: there is one heartbeat per second, and a failover takes about four. Flow control pauses all
+/// writers for one member. A queue of 100 write sets exceeds the provider's limit of 16 (`gcs.fc_limit`), which applies
+/// to every member except a joiner. A rate needs two samples in its window, and Prometheus scrapes once a minute.
+pub fn alert_rules(votes: usize, members: usize) -> Vec<AlertRule> {
     let watch = |name, hold_s, expression: String| AlertRule { name, expression, hold_s, critical: false };
     let own = vec![
         watch("size", 60, format!("quorate_galera_cluster_size != {votes}")),
@@ -100,7 +100,7 @@ pub fn watches(votes: usize, members: usize) -> Vec<AlertRule> {
         watch("paused", 60, "rate(quorate_galera_flow_control_paused_nanoseconds_total[5m]) / 1e9 > 0.1".to_owned()),
         watch("receive-queue", 60, "quorate_galera_receive_queue > 100".to_owned()),
         watch("canary", 15, "quorate_canary_age_milliseconds > 10000".to_owned()),
-        // What no agent exports raises no alarm of its own: so many must be heard, with a canary each.
+        // A missing metric fires no other alert, so require a canary from every member.
         watch("unwatched", 30, format!("(count(quorate_canary_age_milliseconds) or vector(0)) < {members}")),
     ];
     [own, room::disk_watches(ids::GALERA), room::connection_watches()].concat()
@@ -143,7 +143,7 @@ mod tests {
     }
 
     #[test]
-    fn the_writers_beat_must_arrive_on_every_member() {
+    fn the_writers_heartbeat_must_reach_every_member() {
         assert!(notes([("u", "3", "105"), ("u", "3", "100"), ("u", "3", "104")]).is_empty());
         assert_eq!(
             notes([("u", "3", "105"), ("u", "3", "99"), ("u", "3", "")]),
@@ -152,12 +152,12 @@ mod tests {
     }
 
     #[test]
-    fn a_member_that_does_not_serve_speaks_for_itself() {
+    fn a_failed_member_is_left_out_of_the_comparison() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let hosts: Vec<&Host> = cluster.hosts.iter().collect();
         let mut reports: BTreeMap<_, _> = hosts.iter().map(|h| (h.name.clone(), report("u", "3", "9"))).collect();
         let of_host = reports.get_mut(&HostName::from("node2")).unwrap();
-        // Its disk is well all the same, and says nothing of any group.
+        // The disk probe still passes, and has no group readings.
         of_host.push(ProbeReport { name: "disk".to_owned(), readings: BTreeMap::new(), ..of_host[0].clone() });
         let ill = &mut of_host[0];
         ill.ok = false;

@@ -1,4 +1,4 @@
-//! MariaDB on a single host: for trials and for plans that say openly that the database survives nothing.
+//! MariaDB on a single host: for trials, and for clusters that accept a database without failure tolerance.
 
 use minijinja::context;
 use model::{Cluster, DatabaseMode, Host, HostName};
@@ -20,7 +20,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     packages: server::PACKAGES,
     order: Order { after: &[ids::NAMES, ids::IDENTITY], before_everywhere: &[ids::SERVICE], ..Order::ANY },
     replacement_joins_later: true,
-    // systemd holds the port where the distribution activates the server by socket.
+    // systemd holds the port if the distribution uses socket activation.
     processes: &["mariadbd", "mysqld", "systemd"],
     ..Descriptor::stateful::<Mariadb>(ID, Rollout::OneByOne, server::UNIT)
 };
@@ -34,7 +34,7 @@ impl Component for Mariadb {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        [FactQuery::Galera, FactQuery::Replication, server::neighbours(cluster)]
+        [FactQuery::Galera, FactQuery::Replication, server::other_server_query(cluster)]
             .into_iter()
             .chain(settings::query(cluster, host))
             .chain([FactQuery::TimeZone])
@@ -46,7 +46,7 @@ impl Component for Mariadb {
             Resource::package("mariadb-server"),
             directory(server::CERTIFICATES, "root", "mysql", 0o755),
             server::certificate(at, false),
-            directory(server::ADDITIONS, "root", "root", 0o755),
+            directory(server::DROP_IN_DIR, "root", "root", 0o755),
             server::reload(false),
         ];
         resources.push(plain_file(
@@ -93,7 +93,7 @@ impl Preflight for Mariadb {
         server::inherited_options(at).into_iter().collect()
     }
 
-    /// For Galera and replication too: their data are this server's.
+    /// Also applies to Galera and replication, which store their data the same way.
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         let (was, now) = (&before.database.as_ref()?.settings, &after.database.as_ref()?.settings);
         let changed = server::OF_DATA.into_iter().find(|name| was.get(*name) != now.get(*name))?;
@@ -103,7 +103,7 @@ impl Preflight for Mariadb {
 
 impl Membership for Mariadb {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
-        // What a group holds is not one server's: its other members would go on without it.
+        // A member's data cannot become a single server's: the other members would continue without it.
         let of_group = |host: &HostName| {
             view.fact(host, &query::galera()).is_some_and(|position| position.formed)
                 || view.fact(host, &query::replication()).is_some_and(|facts| facts.data)
@@ -121,7 +121,7 @@ impl Membership for Mariadb {
 impl FailureModel for Mariadb {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let hosts = self.hosts(cluster);
-        // HAProxy sends writes where the agent says so; without one, clients come straight to the server.
+        // HAProxy routes writes by the agent's health check. Without HAProxy, clients connect directly.
         let asked = !cluster.balancers().is_empty();
         let rule = |h: &&Host| {
             let up = Rule::up(ID, &h.name);
@@ -139,11 +139,11 @@ impl Monitoring for Mariadb {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let server = Probe { component: ID.to_owned(), name: "server".to_owned(), kind: ProbeKind::Mariadb };
         let left = [room::disk(ID, server::DATA), room::connections(ID)];
-        std::iter::once(server).chain(left).chain(server::contents(ID, cluster)).collect()
+        std::iter::once(server).chain(left).chain(server::content_probes(ID, cluster)).collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        server::of_server(self.probes(cluster, host))
+        server::agent_probes(self.probes(cluster, host))
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

@@ -1,7 +1,7 @@
 //! MaxScale in front of Galera (RA16-7, RA16-8). One instance alone is a single point of failure; two share a virtual IP.
 //!
-//! Its package is the operator's to supply: it is in no distribution. What is written for it follows its documentation
-//! and was never run here.
+//! No distribution ships the package, so the operator supplies it. The configuration follows MaxScale's documentation
+//! and has never been tested.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -20,7 +20,7 @@ pub struct Maxscale;
 declare_component!(Maxscale, DESCRIPTOR, [FailureModel, Monitoring]);
 
 const UNIT: &str = "maxscale.service";
-/// The operating system's account, made by the package.
+/// The system group, created by the package.
 const GROUP: &str = "maxscale";
 
 /// Where an instance listens; the same on every host that runs one behind a virtual IP.
@@ -32,7 +32,7 @@ fn address(cluster: &Cluster, endpoint: &Endpoint) -> Option<IpAddr> {
     }
 }
 
-/// Whether it runs; for the virtual IP in front of it.
+/// The liveness probe for the virtual IP's health check.
 pub(crate) fn alive(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     let here = Maxscale.hosts(cluster).iter().any(|h| h.name == host.name);
     let kind = ProbeKind::Unit { unit: UNIT.to_owned() };
@@ -42,7 +42,7 @@ pub(crate) fn alive(cluster: &Cluster, host: &Host) -> Vec<Probe> {
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     order: Order {
-        // Binding an address that is not here yet needs the kernel's leave.
+        // Binding a non-local address needs a kernel setting.
         after: &[ids::KERNEL],
         before: &[ids::VIP],
         before_everywhere: &[ids::SERVICE],
@@ -107,7 +107,7 @@ impl FailureModel for Maxscale {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         match mode::maxscale_endpoint(cluster).map(|e| &e.kind) {
             Some(EndpointKind::Host { host }) => vec![(Capability::Database, Rule::up(ID, host))],
-            // With a virtual IP in front, the virtual IP says where an instance is needed.
+            // The virtual IP's rule covers the instances behind it.
             _ => vec![],
         }
     }
@@ -120,7 +120,7 @@ impl FailureModel for Maxscale {
 impl Monitoring for Maxscale {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut probes = alive(cluster, host);
-        // At a virtual IP the instance that holds it answers, whoever asks: that is the endpoint's own probe.
+        // Only the holder answers at a virtual IP, and the endpoint's own probe covers that.
         if let Some(endpoint) = mode::maxscale_endpoint(cluster).filter(|e| matches!(e.kind, EndpointKind::Host { .. }))
         {
             probes.extend(endpoint.ports.iter().map(|port| {

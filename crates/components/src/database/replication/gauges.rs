@@ -1,4 +1,4 @@
-//! What the agent exports of a host of a replicated database.
+//! The agent's metrics for a member of a replicated database.
 
 use crate::component::Gauge;
 

@@ -1,7 +1,7 @@
-//! Who bootstraps the database, and when nobody may.
+//! Decides whether and where a replicated database is bootstrapped.
 //!
-//! Who is the primary of a database that exists is the agents' business, and etcd's record's. Here is only what they
-//! cannot know: that every database host was looked at, and none has a database that a new one would take the place of.
+//! The agents choose the primary of an existing database, using the record in etcd. This module adds what they cannot
+//! know: that every database host was checked, and none has data that a bootstrap would replace.
 
 use model::HostName;
 use wire::database::replication::{BOOTSTRAP_FLAG, MemberState};
@@ -16,17 +16,17 @@ pub(crate) fn facts<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a R
     view.fact(host, &query::replication()).map(Box::as_ref)
 }
 
-/// Whether a server here holds data that are not the replicated database's: an agent must not touch them.
+/// The server's schemas, if they do not belong to the replicated database. The agent must not touch them.
 pub(crate) fn foreign(facts: &ReplicaFacts) -> Option<Vec<String>> {
     (!facts.data && !facts.foreign_schemas.is_empty()).then(|| facts.foreign_schemas.clone())
 }
 
-/// The refusal of a host whose server holds data of somebody else.
+/// The refusal for a host with foreign data.
 fn refusal(host: &HostName, schemas: &[String]) -> Start {
     Start::Refused(Note::new("replication-foreign-data").with("hosts", host).with("schemas", schemas.join(", ")))
 }
 
-/// The host that has the lead, by its own agent's word.
+/// The host whose agent reports that it is the primary.
 pub(super) fn primary(view: ClusterFacts<'_>) -> Option<HostName> {
     let members = mode::replication_members(view.cluster);
     let leads = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.state == MemberState::Primary);
@@ -34,7 +34,7 @@ pub(super) fn primary(view: ClusterFacts<'_>) -> Option<HostName> {
 }
 
 /// Whether some member knows a primary, from which a replica may have to copy everything.
-pub(super) fn led(view: ClusterFacts<'_>) -> bool {
+pub(super) fn has_known_primary(view: ClusterFacts<'_>) -> bool {
     let leader = |f: &ReplicaFacts| f.agent.as_ref().is_some_and(|a| a.leader.is_some());
     view.facts.keys().any(|host| facts(view, host).is_some_and(leader))
 }
@@ -43,7 +43,7 @@ fn reached(view: ClusterFacts<'_>) -> Vec<(&HostName, &ReplicaFacts)> {
     mode::replication_members(view.cluster).into_iter().filter_map(|h| Some((&h.name, facts(view, &h.name)?))).collect()
 }
 
-/// The host whose server has served alone until now, by an earlier file: its data are to be everybody's.
+/// The host that an earlier cluster file ran as a single server. Its data seeds the replicas.
 pub(crate) fn serves_alone(view: ClusterFacts<'_>) -> Option<HostName> {
     let reached = reached(view);
     if reached.iter().any(|(_, facts)| facts.agent.as_ref().is_some_and(|agent| agent.record.is_some())) {
@@ -60,7 +60,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let agents = || reached.iter().filter_map(|(_, f)| f.agent.as_ref());
     let recorded = agents().any(|a| a.record.is_some());
     let unrecorded = !recorded && agents().any(|a| a.coordinated);
-    // What agents remember of a record says nothing then: a later pass of this run knows what etcd has.
+    // While etcd is being recovered, the agents' cached records are unreliable. A later pass sees etcd's.
     let etcd_recovers = view.recover_with.is_some() && !agents().any(|a| a.coordinated);
     let with_data: Vec<&str> = reached.iter().filter(|(_, f)| f.data).map(|(h, _)| h.as_str()).collect();
     let absent: Vec<&str> = view.absent(&members).iter().map(|h| h.name.as_str()).collect();
@@ -84,7 +84,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
             if unrecorded {
                 Start::Waits(Note::new("replication-no-record").with("hosts", with_data.join(", ")))
             } else {
-                // Nobody could ask etcd yet: the agents will, and do nothing before.
+                // No agent has reached etcd yet, and they do nothing until they do.
                 Start::Plain
             }
         } else if !absent.is_empty() {
@@ -103,12 +103,12 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     }
     let unread = reached.iter().find(|(_, facts)| facts.data && facts.furthest().is_none());
     if let Some((host, _)) = unread.filter(|_| unrecorded && view.recover_with.is_some()) {
-        // It may have what no other host has.
+        // It may have writes that no other host has.
         let note = Note::new("replication-log-unread").with("host", host);
         membership.starts.values_mut().for_each(|start| *start = Start::Waits(note.clone()));
     } else if let Some((host, _)) = view.recover_with.filter(|_| unrecorded).and_then(|named| furthest(named, &reached))
     {
-        // The databases' own logs decide, whichever of them the operator has named.
+        // The log positions decide, whichever host the operator named.
         let found = Resource::Flag { path: BOOTSTRAP_FLAG.into(), content: String::new() };
         membership.starts = reached.iter().map(|(host, _)| ((*host).clone(), Start::Plain)).collect();
         membership.then.insert(host.clone(), vec![found]);
@@ -117,19 +117,19 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     membership
 }
 
-/// The host whose data go furthest. A diverged replica comes last, unless the operator has named it.
+/// The host with the most advanced log. A diverged replica comes last, unless the operator has named it.
 fn furthest<'a>(named: &HostName, reached: &[(&'a HostName, &'a ReplicaFacts)]) -> Option<(&'a HostName, u64)> {
     let with_data = reached.iter().filter(|(_, facts)| facts.data);
     let logs = with_data.filter_map(|(host, facts)| Some((*host, facts.furthest()?)));
     let diverged =
         |host: &HostName| reached.iter().any(|(h, f)| *h == host && f.agent.as_ref().is_some_and(|a| a.has_bad_data()));
-    // Of several the first in the file.
+    // A tie goes to the first in the cluster file.
     logs.rev().max_by_key(|(host, log)| (*host == named || !diverged(host), *log))
 }
 
-/// The host through which schemas and accounts are made: the primary, or the one that will be.
-pub(super) fn spokesman(view: ClusterFacts<'_>) -> Option<HostName> {
-    // While the lead passes on, nobody has it: what is missing is missing all the same, and must not be taken for done.
+/// The host on which schemas and accounts are created: the current or future primary.
+pub(super) fn account_host(view: ClusterFacts<'_>) -> Option<HostName> {
+    // During a failover there is no primary, but missing resources must still be reported as missing.
     let last = || {
         let members = mode::replication_members(view.cluster);
         let record = members.iter().find_map(|h| facts(view, &h.name)?.agent.as_ref()?.record.as_ref());
@@ -141,8 +141,7 @@ pub(super) fn spokesman(view: ClusterFacts<'_>) -> Option<HostName> {
     primary(view).or_else(last).or_else(|| {
         let starts = decide(view).starts;
         let bootstraps = |start: &Start| matches!(start, Start::With { flags, .. } if !flags.is_empty());
-        // Data of a cluster that was taken back: whoever leads them is known once they are served, and has the passwords of
-        // that cluster.
+        // Data left by a rolled-back cluster: its primary is known only once it runs, and has that cluster's passwords.
         let serves = |start: &Start| matches!(start, Start::Plain);
         let first = |of: &dyn Fn(&Start) -> bool| starts.iter().find(|(_, s)| of(s)).map(|(host, _)| host.clone());
         first(&bootstraps).or_else(|| first(&serves))

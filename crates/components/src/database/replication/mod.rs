@@ -1,7 +1,7 @@
 //! MariaDB with a primary and one synchronous replica, failed over by the agents with a lease in etcd.
 //!
-//! What is here makes the hosts ready and bootstraps the database once; who is the primary, and when its server runs, is the
-//! agents' business (`crates/failover`).
+//! This component configures the hosts and bootstraps the database once. The agents choose the primary, and start and
+//! stop the servers (`crates/failover`).
 
 mod gauges;
 pub(crate) mod membership;
@@ -32,16 +32,15 @@ use watching::MEMBER;
 pub struct Replication;
 declare_component!(Replication, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
-const EMPTIED: Tables = Tables { engines: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
-/// Where the agents give copies of the data to each other.
+const MEMORY_TABLES: Tables = Tables { engines: "engine = 'MEMORY'", note: || Note::new("preflight-tables-emptied") };
+/// The port on which agents transfer full copies of the data.
 const COPY_PORT: u16 = 9347;
 const HANDOVER_UNIT: &str = "quorate-database-handover.service";
-/// A week: a replica that was away longer copies everything.
+/// Binary log retention: one week. A replica that was offline for longer needs a full copy.
 const LOG_SECONDS: u32 = 7 * 24 * 3600;
 
-/// What its members give: writes, and reads where clients have an address for them. A replica that follows nobody is not
-/// read from, so without a primary there are no reads either.
-fn given(cluster: &Cluster) -> Vec<Capability> {
+/// Writes, and reads if there is a read endpoint. A replica without a source gets no reads, so both need a primary.
+fn capabilities(cluster: &Cluster) -> Vec<Capability> {
     if !mode::is_replicated(cluster) {
         return vec![];
     }
@@ -54,15 +53,15 @@ const DESCRIPTOR: Descriptor = Descriptor {
     engine: Some(server::ENGINE),
     packages: server::PACKAGES,
     order: Order {
-        // The agent needs etcd's quorum, which it waits for: its members may be on other hosts.
+        // The agent waits for etcd's quorum, whose members may be on other hosts.
         after: &[ids::NAMES, ids::IDENTITY, ids::ETCD, ids::AGENT],
-        // Where a balancer was in front of the server, it listens where the server is to listen.
+        // A former balancer may still hold the server's port.
         after_everywhere: &[ids::LEFTOVERS],
         before_everywhere: &[ids::SERVICE],
         ..Order::ANY
     },
     replacement_joins_later: true,
-    // Copies of the data are given by the agent; systemd holds the port until the socket unit is off.
+    // The agent serves the copies. systemd holds the port until the socket unit is stopped.
     processes: &["mariadbd", "mysqld", "systemd", "quorate"],
     gauges: gauges::ALL,
     ..Descriptor::stateful::<Replication>(ID, Rollout::OneByOne, UNIT)
@@ -74,12 +73,12 @@ impl Component for Replication {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        // For the gate, which refuses by the packet filter and empties its sets within a transaction.
+        // The port gate rejects with nftables, and flushes its sets within a transaction.
         let gate = FactQuery::Kernel {
             oldest: (4, 10),
             modules: ["nf_tables", "nft_reject_inet"].map(str::to_owned).to_vec(),
         };
-        [FactQuery::Replication, server::neighbours(cluster), gate]
+        [FactQuery::Replication, server::other_server_query(cluster), gate]
             .into_iter()
             .chain(settings::query(cluster, host))
             .chain([FactQuery::TimeZone])
@@ -93,10 +92,10 @@ impl Component for Replication {
         };
         let mut resources = vec![
             // Before the package, whose script would start the server.
-            directory(server::ADDITIONS, "root", "root", 0o755),
-            // Says how the server is started and ended: one that runs has nothing to take up.
+            directory(server::DROP_IN_DIR, "root", "root", 0o755),
+            // Affects only starting and stopping, so a running server needs no restart.
             plain_file(
-                &format!("{}/quorate.conf", server::ADDITIONS),
+                &format!("{}/quorate.conf", server::DROP_IN_DIR),
                 render(include_str!("mariadb.service.j2"), context! { role => ROLE_FILE }),
                 vec![],
             ),
@@ -136,7 +135,7 @@ impl Component for Replication {
 
     fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {
         self.hosts(view.cluster).first()?;
-        let through = membership::spokesman(view)?;
+        let through = membership::account_host(view)?;
         Some(ClusterResources { through, resources: server::application_accounts(view.cluster) })
     }
 
@@ -149,11 +148,11 @@ impl Component for Replication {
 
 impl Preflight for Replication {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![EMPTIED.query().into(), FactQuery::InheritedOptions]
+        vec![MEMORY_TABLES.query().into(), FactQuery::InheritedOptions]
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        EMPTIED.finding(at).into_iter().chain(server::inherited_options(at)).collect()
+        MEMORY_TABLES.finding(at).into_iter().chain(server::inherited_options(at)).collect()
     }
 
     fn version_warning(&self, _cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {
@@ -172,7 +171,7 @@ impl Membership for Replication {
     }
 
     fn start_timeout_s(&self, view: ClusterFacts<'_>, _host: &HostName, start: &Start) -> Option<u64> {
-        (matches!(start, Start::Plain) && membership::led(view)).then_some(COPY_LIMIT)
+        (matches!(start, Start::Plain) && membership::has_known_primary(view)).then_some(COPY_LIMIT)
     }
 
     fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
@@ -187,7 +186,7 @@ impl Membership for Replication {
     }
 
     fn has_stale_state(&self, view: ClusterFacts<'_>) -> Option<bool> {
-        // Who has every write stands in etcd.
+        // etcd records which hosts have every write.
         let forgot = |agent: &Status| agent.coordinated && agent.record.is_none();
         let remembers = |host: &&Host| {
             membership::facts(view, &host.name).is_some_and(|facts| !facts.agent.as_ref().is_some_and(forgot))
@@ -202,18 +201,18 @@ impl FailureModel for Replication {
         // The agent renews the lease and keeps the server open: a member without it can neither be promoted nor write.
         let member = |h: &HostName| Rule::All(vec![Rule::up(ID, h), Rule::up(ids::AGENT, h)]);
         let members: Vec<Rule> = self.hosts(cluster).iter().map(|h| member(&h.name)).collect();
-        // Writes wait for one acknowledgement, so every acknowledged write is on the primary and on the one synchronous
-        // replica. Which two of three these are changes with every failover, so the loss of any two in one moment counts.
-        // One after another, the third has taken the replica's place in between, and in the end the primary degrades and
-        // goes on alone; unless the file says that it must not.
+        // Writes wait for one acknowledgement, so every acknowledged write is on the primary and the synchronous
+        // replica. That pair changes with every failover, so losing any two hosts at once counts as an outage. If they
+        // fail one after another, the third becomes synchronous in between, and the last primary continues alone unless
+        // the cluster file forbids it.
         let alone = settings.on_replica_loss == OnReplicaLoss::Degrade;
         let rule = Rule::Succession { alone, of: members };
-        given(cluster).into_iter().map(|capability| (capability, rule.clone())).collect()
+        capabilities(cluster).into_iter().map(|capability| (capability, rule.clone())).collect()
     }
 
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
         // Failsafe mode adds no tolerance: it needs a running primary and every member, and no host can take over.
-        given(cluster).into_iter().map(|capability| (capability, Capability::Coordination)).collect()
+        capabilities(cluster).into_iter().map(|capability| (capability, Capability::Coordination)).collect()
     }
 
     fn data_loss_risks(&self, cluster: &Cluster) -> Vec<Note> {
@@ -222,7 +221,7 @@ impl FailureModel for Replication {
     }
 
     fn failure_modes(&self, _cluster: &Cluster, _host: &Host, _part: &str) -> Vec<Fault> {
-        // Not stopped: the agent starts a stopped server again, and what undoes the stop would start it in no role.
+        // No stop fault: the agent restarts a stopped server, and reverting the fault would start it without a role.
         let unit = || UNIT.to_owned();
         vec![
             Fault::Kill { unit: unit() },
@@ -238,8 +237,8 @@ impl Monitoring for Replication {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut probes = self.readiness_probes(cluster, host);
         probes.extend([room::disk(ID, DATA), room::connections(ID)]);
-        probes.extend(server::contents(ID, cluster));
-        // At the former address, too, while it moves: clients are there until names point to the new one.
+        probes.extend(server::content_probes(ID, cluster));
+        // While the virtual IP changes, probe the former one too: clients use it until DNS points to the new one.
         probes.extend(mode::primary_vips(cluster).map(|(endpoint, vip)| {
             probe(ENDPOINT, &format!("holds-{}", endpoint.tag()), ProbeKind::Holds { address: vip.address })
         }));
@@ -252,7 +251,7 @@ impl Monitoring for Replication {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let members = self.hosts(cluster).len();
-        if members == 0 { vec![] } else { watching::watches(members) }
+        if members == 0 { vec![] } else { watching::alert_rules(members) }
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
@@ -260,13 +259,13 @@ impl Monitoring for Replication {
     }
 
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
-        // A replica lets readers in at the clients' port, so others can tell whether they would get through to it.
+        // A replica accepts readers on the client port, so peers can test whether it is reachable.
         server::writer(candidates(self.hosts(cluster), &[server::PORT, AGENT_PORT])).into_iter().collect()
     }
 }
 
-/// What the agent of a database host is told; `None` elsewhere.
-pub(crate) fn of_agent(at: At<'_>) -> Option<agent_config::Replication> {
+/// The agent's replication settings. `None` if the host is not a member.
+pub(crate) fn agent_settings(at: At<'_>) -> Option<agent_config::Replication> {
     let chosen = mode::replication(at.cluster)?;
     let members = mode::replication_members(at.cluster);
     members.iter().find(|h| h.name == at.host.name)?;

@@ -1,5 +1,5 @@
-//! A replicated database as its hosts' agents tell it: who is primary, who is synchronous, and what the loss of a host
-//! would mean at this moment.
+//! The state of a replicated database as its agents report it: the primary, the synchronous replica, and the effect of
+//! losing a host now.
 
 use std::collections::BTreeMap;
 
@@ -8,28 +8,28 @@ use wire::database::replication::{MemberState, ROLLED_BACK, RecordSummary, Statu
 use wire::maintenance::Maintained;
 use wire::{Note, code};
 
-/// A replica that is behind by less, in milliseconds, applies the rest while its lead is won.
-const AT_ONCE_MS: u64 = 2_000;
+/// A replica that lags by less than this catches up while it wins the election.
+const NEGLIGIBLE_LAG_MS: u64 = 2_000;
 
-/// All that was told. A host that is missing did not answer.
+/// The agents' statuses. A host without one did not answer.
 pub struct Replicas<'a> {
     hosts: Vec<HostName>,
-    /// Whether writes wait where no replica is left.
+    /// Whether writes block when no replica is left.
     blocks: bool,
     durability: Durability,
-    told: &'a BTreeMap<HostName, Status>,
+    statuses: &'a BTreeMap<HostName, Status>,
     maintained: &'a [Maintained],
     lost_links: &'a [HostName],
 }
 
 impl<'a> Replicas<'a> {
-    /// The database hosts of a cluster, with what their agents told.
-    pub fn new(cluster: &Cluster, told: &'a BTreeMap<HostName, Status>) -> Self {
+    /// Combines the cluster's database hosts with their agents' statuses.
+    pub fn new(cluster: &Cluster, statuses: &'a BTreeMap<HostName, Status>) -> Self {
         let hosts = cluster.database_members().iter().map(|h| h.name.clone()).collect();
         let mode = cluster.database.as_ref().map(|d| &d.mode);
         let blocks = matches!(mode, Some(DatabaseMode::Replication(r)) if r.on_replica_loss == OnReplicaLoss::Block);
         let durability = crate::database::mode::replication(cluster).map(|it| it.durability).unwrap_or_default();
-        Self { hosts, blocks, durability, told, maintained: &[], lost_links: &[] }
+        Self { hosts, blocks, durability, statuses, maintained: &[], lost_links: &[] }
     }
 
     /// Adds the hosts that are in maintenance or drained. Their agents hand the primary role on as soon as they get it.
@@ -48,7 +48,7 @@ impl<'a> Replicas<'a> {
         self.maintained.iter().find(|entry| entry.host == host.0)
     }
 
-    /// Whether writes wait where no replica is left; otherwise the primary goes on alone.
+    /// Whether writes block when no replica is left. Otherwise the primary continues alone.
     pub fn blocks(&self) -> bool {
         self.blocks
     }
@@ -58,20 +58,20 @@ impl<'a> Replicas<'a> {
         self.durability
     }
 
-    /// Every database host with what it told, in the order of the file.
+    /// Every database host with its status, in the order of the cluster file.
     pub fn all(&self) -> impl Iterator<Item = (&HostName, Option<&'a Status>)> {
-        self.hosts.iter().map(|h| (h, self.told.get(h)))
+        self.hosts.iter().map(|h| (h, self.statuses.get(h)))
     }
 
-    /// The record with the highest epoch that anybody has read; the primary knows first what it changes within its epoch.
+    /// The record with the highest epoch. Within an epoch the primary's copy wins, because the primary changes it.
     pub fn record(&self) -> Option<&'a RecordSummary> {
-        let read = self.told.values().filter_map(|s| Some((s.record.as_ref()?, s.state == MemberState::Primary)));
+        let read = self.statuses.values().filter_map(|s| Some((s.record.as_ref()?, s.state == MemberState::Primary)));
         read.max_by_key(|(record, primary)| (record.epoch, *primary)).map(|(record, _)| record)
     }
 
     /// The host that takes writes.
     pub fn primary(&self) -> Option<&'a HostName> {
-        self.told.iter().find(|(_, s)| s.state == MemberState::Primary).map(|(host, _)| host)
+        self.statuses.iter().find(|(_, s)| s.state == MemberState::Primary).map(|(host, _)| host)
     }
 
     /// The last primary, if it did not answer but its replicas still receive from it, as when only its SSH path has failed.
@@ -80,8 +80,8 @@ impl<'a> Replicas<'a> {
         let keeps_following = |host: &HostName| self.follows(host) || !record.sync.contains(&host.0);
         // A replica that keeps reconnecting to a failed primary, as during a pause, has no known lag.
         let is_connected = |(host, status): (&HostName, &Status)| self.follows(host) && status.server.lag_ms.is_some();
-        let is_followed = self.told.iter().any(is_connected) && self.told.keys().all(keeps_following);
-        (is_followed && self.told.keys().all(|host| host.0 != record.primary)).then_some(record.primary.as_str())
+        let is_followed = self.statuses.iter().any(is_connected) && self.statuses.keys().all(keeps_following);
+        (is_followed && self.statuses.keys().all(|host| host.0 != record.primary)).then_some(record.primary.as_str())
     }
 
     /// The error of a command that needs the primary, if no host has answered as the primary.
@@ -95,19 +95,19 @@ impl<'a> Replicas<'a> {
     /// Whether a host follows the present primary, receiving and applying.
     pub fn follows(&self, host: &HostName) -> bool {
         let primary = self.record().map(|r| &r.primary);
-        self.told.get(host).is_some_and(|s| {
+        self.statuses.get(host).is_some_and(|s| {
             s.state == MemberState::Following && s.server.io && s.server.sql && s.server.source.as_ref() == primary
         })
     }
 
     /// Whether a replica is connected to the primary. One that keeps reconnecting also follows, but has no known lag.
     pub fn receives(&self, host: &HostName) -> bool {
-        self.follows(host) && self.told.get(host).is_some_and(|status| status.server.lag_ms.is_some())
+        self.follows(host) && self.statuses.get(host).is_some_and(|status| status.server.lag_ms.is_some())
     }
 
-    /// Who becomes the primary when this host leaves together with those; `None` where it is not the primary.
+    /// The next primary if `host` is removed together with `leaving`. `None` if `host` is not the primary.
     pub fn heir(&self, host: &HostName, leaving: &[HostName]) -> Result<Option<HostName>, Note> {
-        // Where nobody leads now, the last one may have what no other host has.
+        // If there is no primary now, the last one may have writes that no other host has.
         let last = || self.record().map(|record| HostName::from(record.primary.as_str()));
         if self.primary().cloned().or_else(last).as_ref() != Some(host) {
             return Ok(None);
@@ -122,10 +122,10 @@ impl<'a> Replicas<'a> {
 
     /// Whether there is a record, and no agent reaches etcd.
     pub(crate) fn lacks_etcd(&self) -> bool {
-        self.record().is_some() && !self.told.values().any(|status| status.coordinated)
+        self.record().is_some() && !self.statuses.values().any(|status| status.coordinated)
     }
 
-    /// What would happen if this host died now, as far as the database's own hosts decide it.
+    /// The effect of losing this host now, considering only the database hosts.
     pub(crate) fn fate(&self, host: &HostName) -> Note {
         let Some(record) = self.record() else { return Note::new("db-fate-unknown") };
         if record.primary == host.0 {
@@ -142,12 +142,11 @@ impl<'a> Replicas<'a> {
         }
     }
 
-    /// What becomes of the database without its last primary: a synchronous host takes over, but not before it has applied
-    /// what it received.
+    /// The effect of losing the last primary: a synchronous replica takes over once it has applied what it received.
     fn succession(&self, last: &HostName, record: &RecordSummary) -> Note {
-        let synchronous = || record.sync.iter().filter_map(|h| self.told.get_key_value(&HostName(h.clone())));
+        let synchronous = || record.sync.iter().filter_map(|h| self.statuses.get_key_value(&HostName(h.clone())));
         if self.primary() != Some(last) && self.unreachable_primary().is_none() {
-            // It is lost already, or shut: there is nobody to follow, and who has everything says so by what it does.
+            // The primary is already lost or closed, so no replica follows it. Judge by each replica's state.
             let eligible = |s: &Status| s.server.up && s.why.as_deref() != Some("not-eligible");
             let able =
                 |s: &Status| s.state == MemberState::Promoting || (s.state == MemberState::Following && eligible(s));
@@ -162,13 +161,13 @@ impl<'a> Replicas<'a> {
             return Note::new("db-fate-down").with("host", last);
         };
         match status.server.lag_ms {
-            Some(lag) if lag < AT_ONCE_MS => Note::new("db-fate-takes-over").with("heir", heir),
+            Some(lag) if lag < NEGLIGIBLE_LAG_MS => Note::new("db-fate-takes-over").with("heir", heir),
             Some(lag) => Note::new("db-fate-takes-over-late").with("heir", heir).with("seconds", lag.div_ceil(1000)),
             None => Note::new("db-fate-takes-over-applied").with("heir", heir),
         }
     }
 
-    /// The primary, and the host it is to hand over to.
+    /// The current primary and its successor.
     pub fn switchover(&self, to: Option<&str>) -> Result<(HostName, HostName), Note> {
         let primary = self.primary().ok_or_else(|| self.missing_primary())?;
         let record = self.record().ok_or_else(|| Note::new("db-no-primary"))?;
@@ -187,11 +186,11 @@ impl<'a> Replicas<'a> {
             return Err(Note::new(code::DB_SUCCESSOR_LINK_DOWN).with("host", &to));
         }
         let refusal = Note::new(code::DB_DOES_NOT_FOLLOW).with("host", &to).with("primary", primary);
-        let unfit = self.told.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
+        let unfit = self.statuses.get(&to).filter(|status| status.has_bad_data() || !self.follows(&to));
         if let Some(why) = unfit.and_then(|status| status.trouble.as_ref()) {
             return Err(refusal.with("cause", "fault").with_note("why", why));
         }
-        if self.told.get(&to).is_some_and(|status| status.server.out_of_space) {
+        if self.statuses.get(&to).is_some_and(|status| status.server.out_of_space) {
             return Err(Note::new("db-successor-out-of-space").with("host", &to));
         }
         if !self.follows(&to) {
@@ -212,12 +211,12 @@ impl<'a> Replicas<'a> {
         Some(self.hosts.iter().find(is_fit).cloned().unwrap_or(synchronous))
     }
 
-    /// Whether a refused switchover may be possible in a moment: after a change of the primary, replicas turn to the new one.
+    /// Whether a refused switchover may succeed shortly, once the replicas have reconnected to a new primary.
     pub fn settles(&self, refusal: &Note) -> bool {
         let named = |host: &HostName| refusal.args.get("host").is_none_or(|name| *name == host.0);
         let sound = |status: &Status| status.state == MemberState::Following && status.trouble.is_none();
         [code::DB_DOES_NOT_FOLLOW, code::DB_NO_SYNCHRONOUS].contains(&refusal.code.as_str())
-            && self.told.iter().any(|(host, status)| named(host) && sound(status))
+            && self.statuses.iter().any(|(host, status)| named(host) && sound(status))
     }
 
     /// Whether a switchover was refused only because it needs the status of one of the `late` agents.
@@ -230,9 +229,9 @@ impl<'a> Replicas<'a> {
         late.iter().any(|host| Some(host.as_str()) == needed)
     }
 
-    /// Why a host is not what it was to become within so many seconds.
+    /// The error for a host that has not reached the requested state within `seconds`.
     pub fn not_done(&self, host: &HostName, seconds: u64) -> Note {
-        let lag = self.told.get(host).and_then(|s| s.server.lag_ms).filter(|lag| *lag >= AT_ONCE_MS);
+        let lag = self.statuses.get(host).and_then(|s| s.server.lag_ms).filter(|lag| *lag >= NEGLIGIBLE_LAG_MS);
         let note = match lag.zip(self.primary()) {
             Some((lag, primary)) => Note::new("db-order-lags").with("lag", lag.div_ceil(1000)).with("primary", primary),
             None => Note::new("db-order-not-done"),
@@ -240,23 +239,22 @@ impl<'a> Replicas<'a> {
         note.with("host", host).with("seconds", seconds)
     }
 
-    /// The host that an operator can make primary by force: the one named, or the one with the furthest log that has left
-    /// nothing out.
+    /// The target of a forced promotion: the named host, or the intact one with the most advanced log.
     pub fn force(&self, to: Option<&str>) -> Result<HostName, Note> {
         if let Some(primary) = self.primary() {
             return Err(Note::new("db-has-primary").with("host", primary));
         }
         // Stopped replicas report no position, but a rolled-back primary knows from etcd which of them is ahead.
-        let troubles = || self.told.values().filter_map(|status| status.trouble.as_ref());
+        let troubles = || self.statuses.values().filter_map(|status| status.trouble.as_ref());
         let is_ahead =
             |host: &HostName| troubles().any(|n| n.code == ROLLED_BACK && n.args.get("ahead") == Some(&host.0));
         // A stopped synchronous replica applies the acknowledged writes in its relay log when it starts.
         let will_replay =
             |host: &HostName, s: &Status| !s.server.up && self.record().is_some_and(|r| r.sync.contains(&host.0));
         let chosen = match to {
-            Some(to) => self.told.get_key_value(&self.member(to)?),
+            Some(to) => self.statuses.get_key_value(&self.member(to)?),
             None => self
-                .told
+                .statuses
                 .iter()
                 .filter(|(h, _)| self.hosts.contains(h))
                 .max_by_key(|(host, s)| (!s.has_bad_data(), is_ahead(host), will_replay(host, s), s.furthest())),
@@ -264,7 +262,7 @@ impl<'a> Replicas<'a> {
         let Some((host, status)) = chosen else {
             return Err(Note::new("db-host-silent").with("host", to.unwrap_or("-")));
         };
-        // The order would be taken and could not be followed: a lead is won in etcd.
+        // Without etcd, the agent would accept the request but could not win the election.
         if !status.coordinated {
             return Err(Note::new("db-force-no-etcd").with("host", host));
         }
@@ -273,26 +271,26 @@ impl<'a> Replicas<'a> {
 
     /// An intact host that would keep more writes than this running one.
     pub fn ahead_of(&self, host: &HostName) -> Option<&'a HostName> {
-        let own = self.told.get(host).filter(|status| status.server.up)?.furthest();
-        let ahead = self.told.iter().filter(|(_, status)| !status.has_bad_data() && status.furthest() > own);
+        let own = self.statuses.get(host).filter(|status| status.server.up)?.furthest();
+        let ahead = self.statuses.iter().filter(|(_, status)| !status.has_bad_data() && status.furthest() > own);
         ahead.max_by_key(|(_, status)| status.furthest()).map(|(host, _)| host)
     }
 
-    /// The host whose data may be thrown away and copied again.
+    /// Checks that the host's data may be discarded and copied again.
     pub fn reinit(&self, host: &str) -> Result<HostName, Note> {
         let host = self.member(host)?;
         let source = self.source().ok_or_else(|| self.missing_primary())?;
         if *source == host || self.record().is_some_and(|r| r.primary == host.0) {
             return Err(Note::new("db-reinit-primary").with("host", &host));
         }
-        if self.told.contains_key(&host) { Ok(host) } else { Err(Note::new("db-host-silent").with("host", &host)) }
+        if self.statuses.contains_key(&host) { Ok(host) } else { Err(Note::new("db-host-silent").with("host", &host)) }
     }
 
-    /// The host that others copy from: the primary, or the last one where it is shut until a replica has everything.
+    /// The source for a copy: the primary, or the last primary while it stays closed until a replica has every write.
     fn source(&self) -> Option<&'a HostName> {
         let last = |host: &HostName| self.record().is_some_and(|r| r.primary == host.0);
         let waits = |s: &Status| s.state == MemberState::Promoting && s.why.as_deref() == Some("synchronous");
-        self.primary().or_else(|| self.told.iter().find(|(h, s)| last(h) && waits(s)).map(|(host, _)| host))
+        self.primary().or_else(|| self.statuses.iter().find(|(h, s)| last(h) && waits(s)).map(|(host, _)| host))
     }
 
     fn member(&self, name: &str) -> Result<HostName, Note> {

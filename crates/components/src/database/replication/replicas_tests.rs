@@ -2,7 +2,7 @@ use wire::database::replication::Server;
 
 use super::*;
 
-fn told(hosts: &[(&str, MemberState, &str, &str)], sync: &[&str]) -> BTreeMap<HostName, Status> {
+fn statuses(hosts: &[(&str, MemberState, &str, &str)], sync: &[&str]) -> BTreeMap<HostName, Status> {
     hosts
         .iter()
         .map(|(host, state, source, position)| {
@@ -36,12 +36,12 @@ fn told(hosts: &[(&str, MemberState, &str, &str)], sync: &[&str]) -> BTreeMap<Ho
         .collect()
 }
 
-fn replicas(told: &BTreeMap<HostName, Status>) -> Replicas<'_> {
+fn replicas(statuses: &BTreeMap<HostName, Status>) -> Replicas<'_> {
     Replicas {
         durability: Durability::default(),
         hosts: ["a", "b", "c"].map(HostName::from).to_vec(),
         blocks: false,
-        told,
+        statuses,
         maintained: &[],
         lost_links: &[],
     }
@@ -52,36 +52,36 @@ const B: (&str, MemberState, &str, &str) = ("b", MemberState::Following, "a", "0
 const C: (&str, MemberState, &str, &str) = ("c", MemberState::Following, "a", "0-1-8");
 
 #[test]
-fn what_the_loss_of_a_host_would_mean() {
+fn the_effect_of_losing_a_host_depends_on_its_role() {
     let fate = |hosts: &[_], sync: &[&str], host: &str| {
-        let told = told(hosts, sync);
-        replicas(&told).fate(&host.into()).to_string()
+        let statuses = statuses(hosts, sync);
+        replicas(&statuses).fate(&host.into()).to_string()
     };
     assert_eq!(fate(&[A, B, C], &["b"], "a"), "db-fate-takes-over heir=b");
     assert_eq!(fate(&[A, B, C], &["b"], "b"), "db-fate-replaced other=c");
     assert_eq!(fate(&[A, B, C], &["b"], "c"), "db-fate-nothing");
     assert_eq!(fate(&[A, B], &["b"], "b"), "db-fate-alone primary=a");
-    let blocked = told(&[A, B], &["b"]);
+    let blocked = statuses(&[A, B], &["b"]);
     assert_eq!(Replicas { blocks: true, ..replicas(&blocked) }.fate(&"b".into()).to_string(), "db-fate-waits");
     assert_eq!(fate(&[A, C], &[], "a"), "db-fate-down host=a");
-    // Named as synchronous, and not there.
+    // Listed as synchronous, but unreachable.
     assert_eq!(fate(&[A, C], &["b"], "a"), "db-fate-down host=a");
     assert_eq!(fate(&[], &[], "a"), "db-fate-unknown");
 }
 
 #[test]
-fn a_takeover_is_promised_by_what_was_measured() {
+fn the_failover_prediction_uses_the_replicas_lag_and_state() {
     let fate = |change: &dyn Fn(&mut BTreeMap<HostName, Status>)| {
-        let mut told = told(&[A, B, C], &["b"]);
-        change(&mut told);
-        replicas(&told).fate(&"a".into()).to_string()
+        let mut statuses = statuses(&[A, B, C], &["b"]);
+        change(&mut statuses);
+        replicas(&statuses).fate(&"a".into()).to_string()
     };
     let lag = |ms| move |t: &mut BTreeMap<HostName, Status>| t.get_mut(&"b".into()).unwrap().server.lag_ms = ms;
     assert_eq!(fate(&lag(Some(400))), "db-fate-takes-over heir=b");
     assert_eq!(fate(&lag(Some(14_200))), "db-fate-takes-over-late heir=b seconds=15");
     assert_eq!(fate(&lag(None)), "db-fate-takes-over-applied heir=b");
 
-    // The primary has died: the synchronous host has everything, although it follows nobody any more.
+    // The primary is down: the synchronous replica has every write, although it no longer replicates.
     let dead = |state: MemberState, up: bool| {
         move |t: &mut BTreeMap<HostName, Status>| {
             t.remove(&HostName::from("a"));
@@ -100,8 +100,8 @@ fn a_takeover_is_promised_by_what_was_measured() {
 }
 
 #[test]
-fn orders_that_would_do_harm_are_refused() {
-    let all = told(&[A, B, C], &["b"]);
+fn unsafe_requests_are_refused() {
+    let all = statuses(&[A, B, C], &["b"]);
     let all = replicas(&all);
     let code = |note: Note| note.code;
     assert_eq!(all.switchover(None), Ok(("a".into(), "b".into())));
@@ -112,25 +112,25 @@ fn orders_that_would_do_harm_are_refused() {
     assert_eq!(all.reinit("a").map_err(code), Err("db-reinit-primary".into()));
     assert_eq!(all.reinit("b"), Ok("b".into()));
 
-    let alone = told(&[A], &[]);
+    let alone = statuses(&[A], &[]);
     assert_eq!(replicas(&alone).switchover(None).map_err(code), Err("db-no-synchronous".into()));
     assert_eq!(replicas(&alone).switchover(Some("b")).map_err(code), Err("db-does-not-follow".into()));
 
-    let lost = told(&[B, C], &[]);
+    let lost = statuses(&[B, C], &[]);
     let lost = replicas(&lost);
     assert_eq!(lost.force(None), Ok("b".into()));
     assert_eq!(lost.force(Some("c")), Ok("c".into()));
     assert_eq!(lost.force(Some("a")).map_err(code), Err("db-host-silent".into()));
     assert_eq!(lost.reinit("c").map_err(code), Err("db-primary-unreachable".into()));
 
-    // Shut until somebody has everything: a copy is what it waits for.
-    let mut waits = told(&[("a", MemberState::Promoting, "", "0-1-9"), C], &[]);
+    // The last primary stays closed until a replica has every write, so it needs this copy.
+    let mut waits = statuses(&[("a", MemberState::Promoting, "", "0-1-9"), C], &[]);
     assert_eq!(replicas(&waits).reinit("c").map_err(code), Err("db-no-primary".into()));
     waits.values_mut().for_each(|s| s.why = Some("synchronous".into()));
     assert_eq!(replicas(&waits).reinit("c"), Ok("c".into()));
     assert_eq!(replicas(&waits).reinit("a").map_err(code), Err("db-reinit-primary".into()));
 
-    let mut cut = told(&[B, C], &[]);
+    let mut cut = statuses(&[B, C], &[]);
     cut.values_mut().for_each(|s| s.coordinated = false);
     assert_eq!(replicas(&cut).force(None).map_err(code), Err("db-force-no-etcd".into()), "a lead is won in etcd");
     assert_eq!(replicas(&cut).force(Some("c")).map_err(code), Err("db-force-no-etcd".into()));
@@ -138,27 +138,27 @@ fn orders_that_would_do_harm_are_refused() {
 
 #[test]
 fn a_stopped_synchronous_replica_is_forced_before_an_asynchronous_one() {
-    let mut restarted = told(&[B, C], &["b"]);
+    let mut restarted = statuses(&[B, C], &["b"]);
     restarted.get_mut(&"b".into()).unwrap().server = Server::default();
     assert_eq!(replicas(&restarted).force(None), Ok("b".into()));
 }
 
 #[test]
 fn writes_that_a_replica_cannot_apply_do_not_count() {
-    let mut told = told(&[B, C], &["b"]);
+    let mut statuses = statuses(&[B, C], &["b"]);
     for (host, position, sql) in [("b", "0-1-20", false), ("c", "0-1-80", true)] {
-        let server = &mut told.get_mut(&host.into()).unwrap().server;
+        let server = &mut statuses.get_mut(&host.into()).unwrap().server;
         (server.position, server.received, server.sql) = (position.into(), "0-1-81".into(), sql);
     }
-    assert_eq!(replicas(&told).force(None), Ok("c".into()));
-    assert_eq!(["b", "c"].map(|host| replicas(&told).ahead_of(&host.into())), [Some(&"c".into()), None]);
+    assert_eq!(replicas(&statuses).force(None), Ok("c".into()));
+    assert_eq!(["b", "c"].map(|host| replicas(&statuses).ahead_of(&host.into())), [Some(&"c".into()), None]);
 }
 
 #[test]
 fn a_replica_that_keeps_reconnecting_receives_nothing() {
-    let mut told = told(&[A, B, C], &["b"]);
-    told.get_mut(&"c".into()).unwrap().server.lag_ms = None;
-    assert_eq!(["a", "b", "c"].map(|host| replicas(&told).receives(&host.into())), [false, true, false]);
+    let mut statuses = statuses(&[A, B, C], &["b"]);
+    statuses.get_mut(&"c".into()).unwrap().server.lag_ms = None;
+    assert_eq!(["a", "b", "c"].map(|host| replicas(&statuses).receives(&host.into())), [false, true, false]);
 }
 
 #[test]
@@ -170,19 +170,19 @@ fn a_replica_that_had_a_filter_is_the_last_choice() {
         (HostName::from(host), status)
     };
     let filtered = Some(Note::new(wire::database::replication::WAS_FILTERED));
-    let told = [replica("node2", "0-1-8", None), replica("node3", "0-1-9", filtered)].into();
-    assert_eq!(Replicas::new(&cluster, &told).force(None).unwrap().as_str(), "node2");
+    let statuses = [replica("node2", "0-1-8", None), replica("node3", "0-1-9", filtered)].into();
+    assert_eq!(Replicas::new(&cluster, &statuses).force(None).unwrap().as_str(), "node2");
 }
 
 #[test]
-fn nobody_takes_over_without_etcds_quorum() {
+fn failover_needs_etcds_quorum() {
     let cluster = model::parse(include_str!("../../../../../examples/replication.yaml")).unwrap();
     let if_lost = |coordinated, failed: &[&str]| {
         let record = RecordSummary { paused: false, epoch: 1, primary: "node1".into(), sync: vec!["node2".into()] };
         let status = Status { state: MemberState::Primary, coordinated, record: Some(record), ..Status::default() };
-        let told = [("node1".into(), status)].into();
+        let statuses = [("node1".into(), status)].into();
         let works = |component: &str, host: &HostName| component != "etcd" || !failed.contains(&host.as_str());
-        Replicas::new(&cluster, &told).if_lost(&"node2".into(), &cluster, &works).code
+        Replicas::new(&cluster, &statuses).if_lost(&"node2".into(), &cluster, &works).code
     };
     assert_eq!(if_lost(true, &[]), "db-fate-alone");
     assert_eq!(if_lost(true, &["node3"]), "db-fate-loses-etcd");
@@ -190,39 +190,39 @@ fn nobody_takes_over_without_etcds_quorum() {
 }
 
 #[test]
-fn a_switchover_that_waits_in_vain_names_the_lag() {
-    let mut told = told(&[A, B, C], &["b"]);
-    assert_eq!(replicas(&told).not_done(&"b".into(), 70).code, "db-order-not-done");
-    told.get_mut(&"b".into()).unwrap().server.lag_ms = Some(80_500);
+fn a_switchover_timeout_reports_the_lag() {
+    let mut statuses = statuses(&[A, B, C], &["b"]);
+    assert_eq!(replicas(&statuses).not_done(&"b".into(), 70).code, "db-order-not-done");
+    statuses.get_mut(&"b".into()).unwrap().server.lag_ms = Some(80_500);
     assert_eq!(
-        replicas(&told).not_done(&"b".into(), 70).to_string(),
+        replicas(&statuses).not_done(&"b".into(), 70).to_string(),
         "db-order-lags host=b lag=81 primary=a seconds=70"
     );
 }
 
 #[test]
 fn a_replica_without_space_is_no_successor() {
-    let mut told = told(&[A, B, C], &["b"]);
-    told.get_mut(&"c".into()).unwrap().server.out_of_space = true;
-    assert_eq!(replicas(&told).switchover(Some("c")).unwrap_err().code, "db-successor-out-of-space");
-    assert!(replicas(&told).switchover(Some("b")).is_ok());
+    let mut statuses = statuses(&[A, B, C], &["b"]);
+    statuses.get_mut(&"c".into()).unwrap().server.out_of_space = true;
+    assert_eq!(replicas(&statuses).switchover(Some("c")).unwrap_err().code, "db-successor-out-of-space");
+    assert!(replicas(&statuses).switchover(Some("b")).is_ok());
 }
 
 #[test]
 fn the_primarys_own_record_counts() {
-    let mut told = told(&[A, B, C], &["b"]);
-    told.get_mut(&"c".into()).unwrap().record.as_mut().unwrap().sync.clear();
-    assert_eq!(replicas(&told).record().unwrap().sync, ["b"]);
+    let mut statuses = statuses(&[A, B, C], &["b"]);
+    statuses.get_mut(&"c".into()).unwrap().record.as_mut().unwrap().sync.clear();
+    assert_eq!(replicas(&statuses).record().unwrap().sync, ["b"]);
 }
 
 #[test]
 fn a_switchover_waits_for_a_replica_that_turns_to_the_primary() {
-    let mut told = told(&[A, B, C], &["b"]);
-    let settles = |told: &_, to| replicas(told).settles(&replicas(told).switchover(Some(to)).unwrap_err());
-    told.get_mut(&"c".into()).unwrap().server.source = None;
-    assert!(settles(&told, "c") && !settles(&told, "a") && !settles(&told, "x"));
-    told.get_mut(&"c".into()).unwrap().trouble = Some(Note::new("replication-apply-fails"));
-    assert!(!settles(&told, "c"));
+    let mut statuses = statuses(&[A, B, C], &["b"]);
+    let settles = |statuses: &_, to| replicas(statuses).settles(&replicas(statuses).switchover(Some(to)).unwrap_err());
+    statuses.get_mut(&"c".into()).unwrap().server.source = None;
+    assert!(settles(&statuses, "c") && !settles(&statuses, "a") && !settles(&statuses, "x"));
+    statuses.get_mut(&"c".into()).unwrap().trouble = Some(Note::new("replication-apply-fails"));
+    assert!(!settles(&statuses, "c"));
 }
 
 #[test]
@@ -234,18 +234,18 @@ fn a_switchover_waits_only_for_a_late_agent_that_it_needs() {
         ("the primary is down", vec![B], "b", "c", false),
         ("the successor is unknown", vec![A, B], "x", "c", false),
     ] {
-        let told = told(&answered, &["b"]);
-        let refusal = replicas(&told).switchover(Some(to)).unwrap_err();
-        assert_eq!(replicas(&told).awaits_agent(&refusal, &[&HostName::from(late)]), expected, "{case}");
+        let statuses = statuses(&answered, &["b"]);
+        let refusal = replicas(&statuses).switchover(Some(to)).unwrap_err();
+        assert_eq!(replicas(&statuses).awaits_agent(&refusal, &[&HostName::from(late)]), expected, "{case}");
     }
 }
 
 #[test]
-fn the_heir_of_a_primary_that_leaves_is_synchronous_if_that_one_stays() {
-    let told = told(&[A, B, C], &["c"]);
+fn the_synchronous_replica_succeeds_a_removed_primary_if_it_stays() {
+    let statuses = statuses(&[A, B, C], &["c"]);
     let heir = |leaving: &[&str]| {
         let leaving: Vec<_> = leaving.iter().map(|host| HostName::from(*host)).collect();
-        replicas(&told).heir(&leaving[0], &leaving).map_err(|note| note.code)
+        replicas(&statuses).heir(&leaving[0], &leaving).map_err(|note| note.code)
     };
     assert_eq!([heir(&["a"]), heir(&["a", "c"]), heir(&["b"])], [Ok(Some("c".into())), Ok(Some("b".into())), Ok(None)]);
     assert_eq!(heir(&["a", "b", "c"]), Err("remove-no-heir".to_owned()));
@@ -253,10 +253,10 @@ fn the_heir_of_a_primary_that_leaves_is_synchronous_if_that_one_stays() {
 
 #[test]
 fn planned_switchovers_avoid_hosts_in_maintenance() {
-    let told = told(&[A, B, C], &["b"]);
+    let statuses = statuses(&[A, B, C], &["b"]);
     for (quiet, ends) in [(true, "maintenance exit"), (false, "node undrain")] {
         let maintained = [Maintained { host: "b".into(), since_ms: 0, by: String::new(), quiet }];
-        let replicas = replicas(&told).with_maintenance(&maintained);
+        let replicas = replicas(&statuses).with_maintenance(&maintained);
         for to in [None, Some("b")] {
             assert_eq!(
                 replicas.switchover(to),
@@ -274,10 +274,10 @@ fn a_refused_switchover_reports_the_fault_of_the_replica() {
     use wire::database::replication::{ERRANT, FILTERED, ROWS_DIFFER};
     for (code, applies) in [(ROWS_DIFFER, false), (ERRANT, true), (FILTERED, false), ("replication-apply-fails", false)]
     {
-        let mut told = told(&[A, B, C], &["b"]);
-        let replica = told.get_mut(&"c".into()).unwrap();
+        let mut statuses = statuses(&[A, B, C], &["b"]);
+        let replica = statuses.get_mut(&"c".into()).unwrap();
         (replica.trouble, replica.server.sql) = (Some(Note::new(code)), applies);
-        let refusal = replicas(&told).switchover(Some("c")).unwrap_err();
+        let refusal = replicas(&statuses).switchover(Some("c")).unwrap_err();
         assert_eq!(refusal.code, "db-does-not-follow");
         assert_eq!(refusal.inner("why"), Some(Note::new(code)));
     }
@@ -289,19 +289,19 @@ fn a_primary_that_its_replicas_follow_is_not_called_lost() {
         (true, "db-fate-takes-over heir=b", "db-primary-unreachable host=a"),
         (false, "db-fate-taking-over heir=b host=a", "db-no-primary"),
     ] {
-        let mut told = told(&[B, C], &["b"]);
-        told.get_mut(&"b".into()).unwrap().server.io = connected;
-        assert_eq!(replicas(&told).fate(&"a".into()).to_string(), fate);
-        assert_eq!(replicas(&told).switchover(None).unwrap_err().to_string(), refusal);
+        let mut statuses = statuses(&[B, C], &["b"]);
+        statuses.get_mut(&"b".into()).unwrap().server.io = connected;
+        assert_eq!(replicas(&statuses).fate(&"a".into()).to_string(), fate);
+        assert_eq!(replicas(&statuses).switchover(None).unwrap_err().to_string(), refusal);
     }
-    let mut reconnecting = told(&[B, C], &["b"]);
+    let mut reconnecting = statuses(&[B, C], &["b"]);
     reconnecting.values_mut().for_each(|status| status.server.lag_ms = None);
     assert_eq!(replicas(&reconnecting).missing_primary().code, "db-no-primary");
 }
 
 #[test]
 fn planned_switchovers_avoid_hosts_without_their_service_link() {
-    let told = told(&[A, B, C], &["b"]);
+    let statuses = statuses(&[A, B, C], &["b"]);
     let cases: [(&[&str], _, _); 5] = [
         (&["b"], None, Ok("c")),
         (&["b"], Some("b"), Err(code::DB_SUCCESSOR_LINK_DOWN)),
@@ -313,11 +313,11 @@ fn planned_switchovers_avoid_hosts_without_their_service_link() {
     for (down, to, expected) in cases {
         let lost: Vec<_> = down.iter().map(|host| HostName::from(*host)).collect();
         let chosen =
-            replicas(&told).with_lost_links(&lost).switchover(to).map(|(_, to)| to.0).map_err(|note| note.code);
+            replicas(&statuses).with_lost_links(&lost).switchover(to).map(|(_, to)| to.0).map_err(|note| note.code);
         assert_eq!(chosen, expected.map(str::to_owned).map_err(str::to_owned), "{down:?}");
     }
     let lost = [HostName::from("b")];
-    assert_eq!(replicas(&told).with_lost_links(&lost).heir(&"a".into(), &["a".into()]), Ok(Some("c".into())));
+    assert_eq!(replicas(&statuses).with_lost_links(&lost).heir(&"a".into(), &["a".into()]), Ok(Some("c".into())));
 }
 
 #[test]
@@ -328,8 +328,8 @@ fn a_takeover_serves_clients_only_with_a_service_link() {
         ("node2", MemberState::Following, "node1", "0-1-9"),
         ("node3", MemberState::Following, "node1", "0-1-9"),
     ];
-    let mut told = told(&members, &["node2"]);
-    for status in told.values_mut() {
+    let mut statuses = statuses(&members, &["node2"]);
+    for status in statuses.values_mut() {
         status.record =
             Some(RecordSummary { paused: false, epoch: 7, primary: "node1".into(), sync: vec!["node2".into()] });
     }
@@ -340,6 +340,6 @@ fn a_takeover_serves_clients_only_with_a_service_link() {
     ];
     for (down, expected) in cases {
         let works = |component: &str, host: &HostName| component != "link/service" || !down.contains(&host.as_str());
-        assert_eq!(Replicas::new(&cluster, &told).if_lost(&"node1".into(), &cluster, &works).to_string(), expected);
+        assert_eq!(Replicas::new(&cluster, &statuses).if_lost(&"node1".into(), &cluster, &works).to_string(), expected);
     }
 }

@@ -1,4 +1,4 @@
-//! What tells a database that is about to lose something from one that is well, while every member still answers.
+//! Cross-member checks and alert rules, which detect a failing replicated database while every member still answers.
 
 use model::{Host, HostName};
 use wire::Note;
@@ -6,11 +6,11 @@ use wire::Note;
 use crate::component::{AlertRule, Reports};
 use crate::shared::{ids, room};
 
-/// The probe in which a member tells of itself.
+/// The name of the probe that reports a member's state.
 pub(super) const MEMBER: &str = "member";
 
-/// Two hosts that both say they are the primary: the older of them is about to learn of the newer, and must have shut its
-/// door; anything else is worth waking somebody.
+/// Reports hosts that claim the primary role at the same time. A former primary must close its port gate before it
+/// learns of its successor, so this is a fault.
 pub(super) fn compare(members: &[&Host], reports: &Reports) -> Vec<(HostName, Note)> {
     let primary = |host: &HostName| {
         let of = reports.get(host)?.iter().find(|r| r.component == ids::REPLICATION && r.name == MEMBER)?;
@@ -24,9 +24,9 @@ pub(super) fn compare(members: &[&Host], reports: &Reports) -> Vec<(HostName, No
     primaries.iter().map(|h| (h.clone(), Note::new("replication-several-primaries").with("hosts", &names))).collect()
 }
 
-/// Sources of the bounds: a failover takes less than ten seconds with its lease of five; a replica that catches up after
-/// a restart takes longer than one that follows.
-pub(super) fn watches(members: usize) -> Vec<AlertRule> {
+/// Basis of the thresholds: a failover takes under ten seconds with a lease of five, and a replica that catches up
+/// after a restart needs longer than one that is in sync.
+pub(super) fn alert_rules(members: usize) -> Vec<AlertRule> {
     let watch =
         |name, hold_s, expression: &str| AlertRule { name, expression: expression.to_owned(), hold_s, critical: false };
     let own = vec![
@@ -37,7 +37,7 @@ pub(super) fn watches(members: usize) -> Vec<AlertRule> {
         watch("diverged", 5, "quorate_replication_diverged == 1"),
         watch("writes-blocked", 10, "quorate_replication_writes_blocked == 1"),
         watch("lag", 60, "quorate_replication_lag_milliseconds > 10000"),
-        // What no agent exports raises no alarm of its own.
+        // A missing metric fires no other alert.
         AlertRule {
             name: "unwatched",
             expression: format!("(count(quorate_replication_primary) or vector(0)) < {members}"),
