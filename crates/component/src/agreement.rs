@@ -33,7 +33,7 @@ pub fn differences<'h>(values: impl IntoIterator<Item = (&'h HostName, String)>)
     (groups.len() > 1).then(|| groups.join("; "))
 }
 
-/// The same for a reading of a component's probes.
+/// [`differences`] for one reading of a component's probes.
 pub fn differing_readings(reports: &Reports, component: &str, reading: &str) -> Option<String> {
     differences(reports.iter().filter_map(|(host, reports)| {
         let mut own = reports.iter().filter(|report| report.component == component);

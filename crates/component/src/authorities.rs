@@ -8,19 +8,19 @@ use time::OffsetDateTime;
 use wire::state::ClusterSecrets;
 use wire::{Note, Resource};
 
-/// How far a replacement of the authorities has come.
+/// The progress of a CA rotation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase {
-    /// There is one root.
+    /// No rotation is in progress.
     Settled,
-    /// Certificates come from the old one, and the new one is accepted as well.
+    /// The old CA issues certificates, and the new one is trusted too.
     Announced,
-    /// Certificates come from the new one, and the old one is still accepted.
+    /// The new CA issues certificates, and the old one is still trusted.
     Replaced,
 }
 
 impl Phase {
-    /// Read from the cluster's secrets: whoever comes later goes on from there.
+    /// Derived from the cluster's secrets, so that any run can resume a rotation.
     pub fn of(secrets: &ClusterSecrets) -> Self {
         match pki::first(&secrets.root_certificate) {
             _ if secrets.next_authority.is_some() => Self::Announced,
@@ -30,23 +30,23 @@ impl Phase {
     }
 }
 
-/// Secrets that the operator gives, by their names.
+/// Secrets that the operator supplies, by name.
 pub type Given = BTreeMap<String, Secret>;
 
-/// One component's.
+/// The CAs of one component.
 #[derive(Clone, Copy)]
 pub struct OwnAuthorities {
-    /// As a certificate names its `authority`. No two components share one.
+    /// The names that a certificate uses as its `authority`. They are unique across components.
     pub names: &'static [&'static str],
-    /// Makes those that the file needs and the secrets lack.
+    /// Generates the CAs that the cluster file needs and the secrets lack.
     pub complete: fn(&Cluster, &mut ClusterSecrets, &Given, OffsetDateTime) -> Result<(), pki::Error>,
-    /// What is accepted under a name.
+    /// The trusted certificates of the named CA.
     pub certificate: fn(&ClusterSecrets, &str) -> Option<String>,
-    /// Gives a resource the certificate that it wants of them, if any.
+    /// Issues the certificate that a resource requests from these CAs, if any.
     pub issue: fn(&mut Resource, &ClusterSecrets, OffsetDateTime) -> Result<(), Note>,
-    /// Those of which these hosts have a key or a certificate.
+    /// The CAs whose key or certificate these hosts have.
     pub known_to: fn(&Cluster, &[HostName]) -> &'static [&'static str],
-    /// Their part in the step that follows a phase, for the cluster of this name.
+    /// Advances these CAs from the given phase to the next, for the named cluster.
     pub advance: fn(&str, &mut ClusterSecrets, Phase, OffsetDateTime) -> Result<(), pki::Error>,
     /// Why the secret of this name cannot be rotated like a password.
     pub no_password: fn(&str) -> Option<Note>,

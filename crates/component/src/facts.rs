@@ -26,7 +26,7 @@ impl<'a> At<'a> {
         self.interface_with(self.host.address)
     }
 
-    /// The interface that a virtual IP is put on.
+    /// The interface that a virtual IP is assigned to.
     pub fn interface_for(&self, vip: IpAddr) -> Option<&str> {
         self.interface_with(self.cluster.address_alongside(self.host, vip))
     }
@@ -52,7 +52,7 @@ impl<'a> ClusterFacts<'a> {
         self.facts.get(host)?.get(query)
     }
 
-    /// Whether an engine of ours has come up on a host before, whatever it does now.
+    /// Whether the unit has ever started successfully on the host, regardless of its current state.
     pub fn came_up(&self, host: &HostName, unit: &str) -> bool {
         self.facts.get(host).is_some_and(|f| f.came_up.iter().any(|u| u == unit))
     }

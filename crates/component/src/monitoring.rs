@@ -116,7 +116,7 @@ impl Gauge {
         Self { name, help, kind: "gauge" }
     }
 
-    /// One that only grows.
+    /// A metric that only increases.
     pub const fn counter(name: &'static str, help: &'static str) -> Self {
         Self { name, help, kind: "counter" }
     }

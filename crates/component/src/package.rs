@@ -3,36 +3,37 @@
 use model::Cluster;
 use wire::engines::{DECLARED, DataInitCommand, Setup};
 
-/// A package of the distribution, and what its scripts do on a host.
+/// A distribution package, and the effects of its install scripts.
 #[derive(Clone, Copy, Debug)]
 pub struct Package {
     pub name: &'static str,
-    /// The units that run its programs: its own, or Quorate's.
+    /// The units that run its binaries: its own, or Quorate's.
     pub units: &'static [&'static str],
-    /// Those of its programs that probes and people call on the host.
+    /// The binaries that probes and operators run on the host.
     pub programs: &'static [&'static str],
-    /// As sysusers.d(5) has them.
+    /// In sysusers.d(5) format.
     pub accounts: &'static str,
-    /// As tmpfiles.d(5) has them.
+    /// In tmpfiles.d(5) format.
     pub directories: &'static str,
-    /// What of its `/etc` is needed.
+    /// The paths under its `/etc` that are needed.
     pub configuration: &'static [&'static str],
-    /// Further files there, which its scripts write, with their text.
+    /// Additional files in `/etc` that its scripts write, with their contents.
     pub written: &'static [(&'static str, &'static str)],
-    /// What makes the first data, and the path that is there afterwards.
+    /// The path that exists once its data is initialized, and the command that initializes it.
     pub first: Option<(&'static str, &'static [&'static str])>,
-    /// Further settings for some of its units, when they run in an image.
+    /// Additional settings for units that run in an image.
     pub settings: &'static [(&'static str, &'static str)],
-    /// For units that cannot have a root of their own: all their settings, by the image's digest.
+    /// For units that cannot use the image as their root: all their settings, given the image's digest.
     pub in_hosts_root: Option<fn(&str) -> String>,
-    /// A script that fits its files to an image, run in the image's `/usr`; see `builder/src/engines/tree.sh`.
+    /// A script that adapts its files to an image, run in the image's `/usr`; see `builder/src/engines/tree.sh`.
     pub fit: &'static str,
-    /// If few clusters need it: which do. Other images leave it out, and their hosts have it from their own packages.
+    /// For a rarely needed package: the clusters that need it. Other images omit it, and their hosts install it from
+    /// their package source.
     pub only_for: Option<fn(&Cluster) -> bool>,
 }
 
 impl Package {
-    /// One whose programs are all that it brings.
+    /// A package that provides only binaries.
     pub const fn plain(name: &'static str) -> Self {
         Self {
             name,
@@ -50,12 +51,12 @@ impl Package {
         }
     }
 
-    /// Whether a host has it from an image, by what Quorate has made there. Only for one with directories.
+    /// Whether a host gets it from an image; see [`is_taken`].
     pub fn is_taken(&self, owned: &[String]) -> bool {
         is_taken(self.name, owned)
     }
 
-    /// The same for whoever carries it out.
+    /// The setup in its serializable form.
     pub fn setup(&self) -> Setup {
         let words = |words: &[&str]| words.iter().map(|&w| w.to_owned()).collect();
         Setup {
@@ -67,12 +68,13 @@ impl Package {
     }
 }
 
-/// Whether a host has a package from an image. Of those that every image has, only one with directories shows it.
+/// Whether a host gets a package from an image, judged by the resources that Quorate owns there. A package that every
+/// image has is detected only if it declares directories.
 pub fn is_taken(package: &str, owned: &[String]) -> bool {
     owned.iter().any(|key| declared_by(key) == Some(package))
 }
 
-/// The package whose directories are declared in the file of this key.
+/// The package whose tmpfiles.d file has this resource key.
 pub fn declared_by(key: &str) -> Option<&str> {
     key.strip_prefix("file:")?.strip_prefix(DECLARED)?.strip_suffix(".conf")
 }

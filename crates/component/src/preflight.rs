@@ -60,9 +60,9 @@ impl Preflight for markers::Defaults {}
 pub enum Severity {
     /// Applying would fail, or break something.
     Error,
-    /// It works, at a risk that the operator should have chosen.
+    /// It works, with a risk that the operator should accept deliberately.
     Warning,
-    /// Something to know.
+    /// For information only.
     Info,
 }
 

@@ -19,39 +19,38 @@ pub enum Rule {
         k: usize,
         of: Vec<Rule>,
     },
-    /// More than half of the members, as votes are counted. Where the group `recounts`, members that are lost one after
-    /// another, with time to settle in between, leave a smaller group of which again more than half must stay; where it
-    /// does not, the members' number is fixed.
+    /// A majority of the members. If the group `recounts`, it shrinks after each failure that has time to settle, and
+    /// then needs a majority of the remaining members. Otherwise its size is fixed.
     Quorum {
         recounts: bool,
         of: Vec<Rule>,
     },
-    /// Members of which one serves and another one is sure to have everything, so that it can take over; a third takes its
-    /// place when it is lost. `alone`: the last one goes on by itself.
+    /// A primary and a synchronous replica that can take over. A third member replaces a lost one. `alone`: the last
+    /// member continues to serve by itself.
     Succession {
         alone: bool,
         of: Vec<Rule>,
     },
-    /// Something outside the cluster's hosts that Quorate does not run, and of which it watches at most that it is there.
+    /// An external dependency. Quorate does not run it, and at most monitors its availability.
     Outside(String),
 }
 
-/// How losses come: what a group that recounts its votes makes a difference of.
+/// The timing of failures, which matters for groups that shrink.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Losses {
-    /// All in one moment.
+    /// Simultaneous failures.
     AtOnce,
-    /// All in one moment, and of a succession those that did the least just then.
+    /// Simultaneous failures that, in a succession, hit the least important members.
     AtOnceAtBest,
-    /// One by one, each settled before the next.
+    /// Sequential failures, with time to settle after each.
     Settled,
 }
 
-/// How many of `members` votes must stay.
+/// How many of `members` votes a quorum needs.
 ///
-/// Source: etcd counts its configured members (Raft). Galera's primary component needs more than half of the members of
-/// the one before, so losses that it had time to settle bring three to two, and two stay: one is not more than half.
+/// etcd counts its configured members (Raft). Galera's primary component needs a majority of the previous one, so
+/// sequential failures can shrink it to two members but no further: one of two is not a majority.
 pub fn quorum(members: usize, recounts: bool, losses: Losses) -> usize {
     match (losses, recounts) {
         (Losses::Settled, true) => members.min(2),
@@ -59,8 +58,8 @@ pub fn quorum(members: usize, recounts: bool, losses: Losses) -> usize {
     }
 }
 
-/// How many of `members` of a succession must stay: of all but one of them nobody knows in advance that it is neither who
-/// serves nor who can take over, so the loss of any two in one moment may be the loss of these two. At best, it is not.
+/// How many `members` of a succession must survive. The roles are not known in advance, so any two simultaneous
+/// failures may hit both the primary and its synchronous replica. [`Losses::AtOnceAtBest`] assumes that they do not.
 pub fn succession(members: usize, alone: bool, losses: Losses) -> usize {
     match (losses, alone) {
         (Losses::Settled | Losses::AtOnceAtBest, true) => 1,
@@ -76,7 +75,7 @@ impl Rule {
         Self::Up { component: component.to_owned(), host: host.clone() }
     }
 
-    /// More than half of the leaves: what a quorum needs.
+    /// A quorum of a group of fixed size.
     pub fn majority(of: Vec<Rule>) -> Self {
         Self::Quorum { recounts: false, of }
     }
@@ -93,12 +92,12 @@ impl Rule {
         }
     }
 
-    /// Whether the formula holds where `up` says which leaves do; what is outside is taken to work.
+    /// Whether the rule holds, given the state of each leaf. External dependencies are assumed to work.
     pub fn holds(&self, losses: Losses, up: &dyn Fn(&str, &HostName) -> bool) -> bool {
         self.holds_with(losses, up, &|_| true)
     }
 
-    /// Whether the formula holds where `up` says which leaves do, and `outside` what works there.
+    /// Whether the rule holds, given the state of each leaf and of each external dependency.
     pub fn holds_with(
         &self,
         losses: Losses,
@@ -113,8 +112,8 @@ impl Rule {
         }
     }
 
-    /// The rule for what comes next, where `up` says what has been so for a while: a group that recounts and still has
-    /// its quorum consists of those that are there.
+    /// The rule after the state `up` has settled: a group that recounts and still has a quorum shrinks to its working
+    /// members.
     pub fn as_settled(&self, up: &dyn Fn(&str, &HostName) -> bool) -> Self {
         let each = |of: &[Self]| of.iter().map(|r| r.as_settled(up)).collect();
         match self {
@@ -152,8 +151,8 @@ impl Rule {
         }
     }
 
-    /// The hosts of which one is chosen to serve, and must then be reached by everybody. The members of a group that
-    /// passes requests on, as etcd's do, are none.
+    /// The candidates for a single active role, whose holder all clients must reach. Members that forward requests, as
+    /// etcd's do, are not included.
     pub fn contenders(&self) -> Vec<&HostName> {
         match self {
             Self::Up { .. } | Self::Outside(_) => vec![],
@@ -166,7 +165,7 @@ impl Rule {
         }
     }
 
-    /// Everything outside the cluster that the formula rests on, once each, in the order of the formula.
+    /// The rule's external dependencies, in order and without duplicates.
     pub fn outside(&self) -> Vec<&str> {
         let mut found: Vec<&str> = match self {
             Self::Outside(what) => vec![what.as_str()],
@@ -196,7 +195,7 @@ mod tests {
     }
 
     #[test]
-    fn a_group_that_recounts_goes_down_to_two_and_no_further() {
+    fn a_recounting_quorum_shrinks_to_no_fewer_than_two() {
         let needs = |n, recounts, losses| quorum(n, recounts, losses);
         assert_eq!([1, 2, 3, 5, 7].map(|n| needs(n, true, Losses::Settled)), [1, 2, 2, 2, 2]);
         assert_eq!([1, 2, 3, 5, 7].map(|n| needs(n, true, Losses::AtOnce)), [1, 2, 2, 3, 4]);
@@ -204,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn a_succession_goes_down_to_one_and_never_two_at_once() {
+    fn a_succession_survives_sequential_but_not_simultaneous_failures() {
         let needs = |alone, losses| [2, 3].map(|n| succession(n, alone, losses));
         assert_eq!(needs(true, Losses::AtOnce), [1, 2]);
         assert_eq!(needs(true, Losses::Settled), [1, 1]);

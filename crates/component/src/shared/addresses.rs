@@ -9,12 +9,12 @@ use wire::reach::Candidate;
 
 pub const HOSTS_FILE: &str = "/etc/hosts";
 
-/// The name by which every host knows an endpoint, whatever further names the file gives it.
+/// The name of an endpoint on every host, in addition to any names in the cluster file.
 pub fn endpoint_name(cluster: &Cluster, endpoint: &str) -> String {
     format!("{endpoint}.{}", cluster.name)
 }
 
-/// The one name that hosts are given for an endpoint.
+/// The preferred name of an endpoint in host configuration.
 pub fn known_as(cluster: &Cluster, endpoint: &Endpoint) -> String {
     match &endpoint.kind {
         EndpointKind::Dns { name } => name.clone(),
@@ -51,7 +51,7 @@ pub fn proxy(cluster: &Cluster, kubernetes: &Kubernetes) -> Option<Proxy> {
 
 /// The addresses of the endpoints, each with its names.
 pub fn named(cluster: &Cluster) -> impl Iterator<Item = (IpAddr, Vec<String>)> {
-    // Names point to an address that moves until the new one answers.
+    // While an address changes, names point to the former address until the new one answers.
     let stays = |name: &str| cluster.endpoints.iter().any(|e| e.former && e.name == name);
     cluster.endpoints.iter().filter(move |e| e.former || !stays(&e.name)).filter_map(|e| {
         let address = match &e.kind {
@@ -66,7 +66,7 @@ pub fn named(cluster: &Cluster) -> impl Iterator<Item = (IpAddr, Vec<String>)> {
     })
 }
 
-/// Candidates with the ports at which others try each of them.
+/// Election candidates, with the addresses at which other hosts probe them.
 pub fn candidates<'c>(hosts: impl IntoIterator<Item = &'c Host>, ports: &[u16]) -> Vec<Candidate> {
     let doors = |h: &Host| ports.iter().map(|port| SocketAddr::new(h.address, *port)).collect();
     hosts.into_iter().map(|h| Candidate { host: h.name.to_string(), doors: doors(h) }).collect()

@@ -1,5 +1,4 @@
-//! What the daemons on each host are told, in `agent.json` and `galera-recover.json`: written by these components, read by
-//! the daemons.
+//! The formats of `agent.json` and `galera-recover.json`, which components write and the daemons on each host read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
@@ -20,18 +19,18 @@ pub struct Config {
     /// The cluster's name, for the metrics.
     #[serde(default)]
     pub cluster: String,
-    /// Where the agents, load balancers and operators of other hosts reach it; the loopback address is added.
+    /// The address for other agents, load balancers and operators. The agent also listens on loopback.
     pub listen: SocketAddr,
-    /// The local database's probe; empty where there is none.
+    /// The probes of the local database; empty if there is none.
     #[serde(default)]
     pub database: Vec<Probe>,
-    /// The hosts among which one writer is agreed on, those first in the list sooner; empty without a group.
+    /// The candidates in the writer election, in order of preference; empty without a group.
     #[serde(default)]
     pub writers: Vec<Writer>,
-    /// This host's part in a replicated database; `None` where there is none.
+    /// Set on the members of a replicated database.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replication: Option<Replication>,
-    /// What the agents try of each other's published ports; `None` where this one takes no part.
+    /// Set if this agent takes part in the reachability checks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reach: Option<Reach>,
     /// The links of a host with service networks.
@@ -40,30 +39,30 @@ pub struct Config {
     /// The agents to which this one measures the network, by host.
     #[serde(default, rename = "networkPeers", skip_serializing_if = "BTreeMap::is_empty")]
     pub network_peers: BTreeMap<String, SocketAddr>,
-    /// By which the agent reaches its database when clients have taken all other connections.
+    /// The agent's database connection for when clients have used up all others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<Reserve>,
     /// The bootstrap pair whose uploads this host records.
     #[serde(default, rename = "bootstrapWitness", skip_serializing_if = "Option::is_none")]
     pub bootstrap_witness: Option<WitnessSettings>,
-    /// Every other verdict, each under its name.
+    /// All other health checks, by name.
     #[serde(flatten, deserialize_with = "lists_of_probes")]
     pub verdicts: BTreeMap<String, Vec<Probe>>,
-    /// Everything else that runs here, for the metrics that alerts rest on.
+    /// The probes of all other components on this host, for the metrics that alerts use.
     #[serde(default)]
     pub others: Vec<Probe>,
-    /// Readings of these probes that are metrics of their own.
+    /// Probe readings that are exported as separate metrics.
     #[serde(default)]
     pub metrics: Vec<Metric>,
 }
 
-/// What else there is may be another version's.
+/// Ignores keys of other types, which another version may have written.
 fn lists_of_probes<'de, D: Deserializer<'de>>(rest: D) -> Result<BTreeMap<String, Vec<Probe>>, D::Error> {
     let rest = BTreeMap::<String, serde_json::Value>::deserialize(rest)?;
     Ok(rest.into_iter().filter_map(|(name, value)| Some((name, serde_json::from_value(value).ok()?))).collect())
 }
 
-/// A number that a component's probes read.
+/// A probe reading that is exported as a metric.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Metric {
     pub component: String,
@@ -72,15 +71,15 @@ pub struct Metric {
     pub reading: String,
 }
 
-/// A host whose database may become the writer, and the address under which Galera knows it.
+/// A candidate in the writer election, with its address in Galera.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Writer {
     pub name: String,
     pub address: IpAddr,
 }
 
-/// The way to the local server that its clients cannot take: a port with connections of its own, where whoever comes proves
-/// himself by his certificate.
+/// Reserved access to the local server, which clients cannot exhaust: a port with its own connection limit and
+/// certificate authentication.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reserve {
     pub address: SocketAddr,
@@ -90,7 +89,7 @@ pub struct Reserve {
     pub key: PathBuf,
 }
 
-/// How etcd is reached, and with which certificate.
+/// The endpoints and client credentials for etcd.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Access {
     pub endpoints: Vec<SocketAddr>,
@@ -100,14 +99,14 @@ pub struct Access {
 }
 
 impl Access {
-    /// The way to one member alone.
+    /// Access to a single member.
     pub fn one(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -> Self {
         let [ca, certificate, key] = [ca, certificate, key].map(Path::to_owned);
         Self { endpoints: vec![address], ca, certificate, key }
     }
 }
 
-/// A database host's part in the replication.
+/// The replication configuration of one database host.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Replication {
@@ -117,23 +116,23 @@ pub struct Replication {
     pub durability: model::Durability,
     /// Each database host's `server_id`.
     pub server_ids: BTreeMap<String, u32>,
-    /// Where each database host's server and agent are reached by the others.
+    /// The address of each database host's server and agent.
     pub addresses: BTreeMap<String, IpAddr>,
     pub etcd: Access,
-    /// The address that the primary holds; `None` where clients find it in another way.
+    /// The primary's virtual IP; `None` if clients find it in another way.
     #[serde(default)]
     pub vip: Option<Vip>,
-    /// Held beside it until all names have moved on.
+    /// Former virtual IPs, held until all names point to the new one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub former_vips: Vec<Vip>,
-    /// For each of these on a service network, the host's address there.
+    /// For each of these virtual IPs on a service network, the host's address there.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub service_addresses: BTreeMap<IpAddr, IpAddr>,
-    /// Where clients reach the server.
+    /// The port for clients.
     pub port: u16,
-    /// Where replicas reach it.
+    /// The port for replicas.
     pub replication_port: u16,
-    /// Where the agents give copies of the data to each other.
+    /// The port on which agents transfer copies of the data.
     pub copy_port: u16,
     /// The server's unit.
     pub unit: String,
@@ -148,15 +147,15 @@ pub struct Vip {
     pub interface: String,
 }
 
-/// What the agents try of each other's published ports.
+/// The reachability checks that agents run against each other's published ports.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reach {
-    /// Whose agents tell each other what they reach.
+    /// The hosts whose agents exchange their results.
     #[serde(default)]
     pub witnesses: Vec<Witness>,
     #[serde(default)]
     pub choices: Vec<Choice>,
-    /// Where clients come.
+    /// The addresses that clients use.
     #[serde(default)]
     pub published: Vec<Place>,
 }
@@ -174,12 +173,12 @@ pub struct Place {
 }
 
 impl Reach {
-    /// The choices that a host is a candidate of.
+    /// The elections in which a host is a candidate.
     pub fn choices_of(&self, host: &str) -> Vec<Choice> {
         self.choices.iter().filter(|c| c.candidates.iter().any(|c| c.host == host)).cloned().collect()
     }
 
-    /// All that is tried.
+    /// All probed addresses.
     pub fn doors(&self) -> BTreeSet<SocketAddr> {
         let candidates = self.choices.iter().flat_map(|c| &c.candidates).flat_map(|c| &c.doors);
         let places = self.published.iter().map(|p| &p.address);
@@ -187,19 +186,19 @@ impl Reach {
     }
 }
 
-/// What the daemon is told that recovers Galera after a full outage.
+/// Configuration of the daemon that recovers Galera after a full outage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Recovery {
     pub host: String,
     /// All members, in the cluster file's order.
     pub members: Vec<String>,
     pub etcd: Access,
-    /// The file that makes the unit's next start the first of its group, and what must stand in it.
+    /// The flag file that makes the unit's next start bootstrap the group. `lead` is its content.
     pub flag: PathBuf,
     pub lead: String,
 }
 
-/// A configuration as its file holds it, by the names of its keys.
+/// A configuration as pretty-printed JSON, sorted by key.
 pub fn text(configuration: &impl Serialize) -> String {
     let text = serde_json::to_value(configuration).and_then(|value| serde_json::to_string_pretty(&value));
     text.map_or_else(|error| error.to_string(), |text| text + "\n")
@@ -209,9 +208,9 @@ pub fn text(configuration: &impl Serialize) -> String {
 mod tests {
     use super::*;
 
-    /// While hosts are brought to another version, its program reads the file of the one before, or after.
+    /// During an upgrade, the binary may read the file of an older or newer version.
     #[test]
-    fn verdicts_are_read_beside_what_another_version_writes() {
+    fn health_checks_are_parsed_despite_unknown_keys() {
         let text = r#"{"host":"a","listen":"10.0.0.1:9346","gateway":[],"later":{"x":1}}"#;
         let config: Config = serde_json::from_str(text).unwrap();
         assert_eq!(config.verdicts.keys().collect::<Vec<_>>(), ["gateway"]);

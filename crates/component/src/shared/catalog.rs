@@ -5,7 +5,7 @@ use model::{Capability, Cluster, Endpoint, Host};
 use super::memo::runs_on;
 use crate::Component;
 
-/// The list of components, which hands this to those that need it, such as the agent and the firewall.
+/// The list of all components, passed to those that need it, such as the agent and the firewall.
 #[derive(Clone, Copy)]
 pub struct Catalog(pub fn() -> &'static [&'static dyn Component]);
 

@@ -1,17 +1,17 @@
-//! The cgroup controllers that a host's kernel offers: some are built without one, or are booted with it switched off.
+//! The cgroup controllers of a host's kernel. A controller can be compiled out or disabled at boot.
 
 use wire::{FactQuery, Note, query};
 
 use crate::At;
 
-/// Of cgroup v2, and of v1.
+/// For cgroup v2 and v1.
 const FILES: [&str; 2] = ["/sys/fs/cgroup/cgroup.controllers", "/proc/cgroups"];
 
 pub fn queries() -> [FactQuery; 2] {
     FILES.map(|path| query::file(path).into())
 }
 
-/// Names those that `program` needs and the host lacks.
+/// Reports the controllers that `program` needs and the host lacks.
 pub fn lacking(at: At<'_>, needed: &[&str], program: &str) -> Option<Note> {
     let offered = offered(FILES.map(|path| at.fact(&query::file(path))?.as_deref()))?;
     let missing: Vec<_> = needed.iter().copied().filter(|name| !offered.contains(name)).collect();
@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_unified_hierarchy_counts_where_there_is_one() {
+    fn cgroup_v2_takes_precedence() {
         let table = "#subsys_name\thierarchy\tnum_cgroups\tenabled\ncpu\t2\t1\t1\nmemory\t0\t1\t0\n";
         assert_eq!(offered([Some("io pids\n"), Some(table)]).unwrap(), ["io", "pids"]);
         assert_eq!(offered([None, Some(table)]).unwrap(), ["cpu"]);

@@ -10,18 +10,18 @@ use wire::resource::Certificate;
 use super::agent_config;
 use crate::At;
 
-/// The operating system's and the database's account of the agent.
+/// The agent's account in the operating system and in the database.
 pub const AGENT_ACCOUNT: &str = "quorate";
-/// The agent's own certificate, with which it asks etcd.
+/// The directory of the agent's client certificate for etcd.
 pub const AGENT_CERTIFICATES: &str = "/etc/quorate/agent";
 
-/// Root, certificate and key by which the agent proves itself to etcd and to the database.
+/// The CA, certificate and key with which the agent authenticates to etcd and the database.
 pub fn agent_certificate() -> (PathBuf, PathBuf, PathBuf) {
     let file = |name: &str| PathBuf::from(AGENT_CERTIFICATES).join(name);
     (file("ca.crt"), file("agent.crt"), file("agent.key"))
 }
 
-/// The way to etcd with the agent's certificate.
+/// Access to etcd with the agent's certificate.
 pub fn etcd_access(cluster: &Cluster) -> agent_config::Access {
     let (ca, certificate, key) = agent_certificate();
     let endpoints =
@@ -29,7 +29,7 @@ pub fn etcd_access(cluster: &Cluster) -> agent_config::Access {
     agent_config::Access { endpoints, ca, certificate, key }
 }
 
-/// A certificate of this host for a program that reads it when it starts, by its directory and stem.
+/// A host certificate, by directory and file stem, for a program that reads it at startup.
 pub fn certificate(
     at: At<'_>,
     (dir, name): (&str, &str),
@@ -70,7 +70,7 @@ pub fn subjects(at: At<'_>) -> Vec<String> {
     subjects
 }
 
-/// The host's trust store, or where a host that has none yet most likely gets one.
+/// The host's trust store, or its most likely path if none is installed yet.
 pub fn ca_bundle(at: At<'_>) -> &Path {
     at.facts.links.ca_bundle.as_deref().unwrap_or(Path::new("/etc/ssl/certs/ca-certificates.crt"))
 }

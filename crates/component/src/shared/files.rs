@@ -1,11 +1,11 @@
-//! Files and directories as most components want them.
+//! Constructors of common file, directory and unit resources.
 
 use std::path::PathBuf;
 
 use wire::service::Piece;
 use wire::{Resource, Touch, UnitEffect};
 
-/// A file that everybody may read and root alone may change.
+/// A world-readable file that root owns.
 pub fn plain_file(path: &str, content: String, touches: Vec<Touch>) -> Resource {
     deferred_file(path, content, touches, vec![])
 }
@@ -16,7 +16,7 @@ pub fn deferred_file(path: &str, content: String, touches: Vec<Touch>, later: Ve
     Resource::File { path: path.into(), content, owner, group, mode: 0o644, touches, later }
 }
 
-/// A file of root's that contains a secret, or the `pieces` if there are any.
+/// A root-owned file that contains a secret, or the `pieces` if there are any.
 pub fn secret_resource(
     path: impl Into<PathBuf>,
     group: &str,
@@ -29,14 +29,13 @@ pub fn secret_resource(
     Resource::SecretFile { path, owner, group, mode, secret, around: None, pieces, touches, value: None }
 }
 
-/// Kernel settings: the file that keeps them over a reboot, and each of them from now on.
+/// A sysctl file that persists the settings, and resources that apply them immediately.
 pub fn kernel_settings(path: &str, settings: &str) -> Vec<Resource> {
     let live = settings.lines().filter(|l| !l.starts_with('#')).filter_map(|l| l.split_once(" = "));
     let live = live.map(|(key, value)| Resource::Sysctl { key: key.to_owned(), value: value.to_owned() });
     std::iter::once(plain_file(path, settings.to_owned(), vec![])).chain(live).collect()
 }
 
-/// A directory resource.
 pub fn directory(path: &str, owner: &str, group: &str, mode: u32) -> Resource {
     Resource::Directory { path: path.into(), owner: owner.to_owned(), group: group.to_owned(), mode }
 }

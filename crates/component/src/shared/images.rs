@@ -13,18 +13,17 @@ use crate::package::Package;
 
 pub const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
 
-/// Whether every image has this one of the `packages`.
+/// Whether every image includes this package.
 pub fn is_standard(name: &str, packages: &[Package]) -> bool {
     packages.iter().any(|package| package.name == name && package.only_for.is_none())
 }
 
-/// Whether a host has engines from an image, by what Quorate has made there.
+/// Whether a host gets its engines from an image, judged by the resources that Quorate owns there.
 pub fn is_inside(owned: &[String]) -> bool {
     owned.iter().any(|key| key.ends_with(SETTINGS))
 }
 
-/// The same resources for a host that gets the engines from an image: its packages are those of the image, and their units
-/// run in it.
+/// Converts resources so that packages come from the image and their units run in it.
 pub fn inside(resources: Vec<Resource>, image: &Image, links: &HostLinks, packages: &[Package]) -> Vec<Resource> {
     let mut inside: Vec<Resource> = Vec::new();
     let keys: Vec<String> = resources.iter().map(Resource::key).collect();
@@ -39,13 +38,13 @@ pub fn inside(resources: Vec<Resource>, image: &Image, links: &HostLinks, packag
         }
         let package = packages.iter().copied().find(|p| p.name == name).unwrap_or(Package::plain(""));
         let mut packaged = image.packages.get(&name).cloned().unwrap_or_default();
-        // Units of Quorate's own are there where they are asked for, and an image may be older than they are.
+        // Quorate's own units come from the resources, because the image may be older than they are.
         packaged.units.retain(|unit, _| !unit.starts_with("quorate-"));
         let own =
             package.units.iter().filter(|unit| unit.starts_with("quorate-") && keys.contains(&format!("unit:{unit}")));
         packaged.units.extend(own.map(|unit| ((*unit).to_owned(), None)));
         inside.extend(take(&name, image, packages));
-        inside.extend(of_units(&package, &packaged.units, image, links));
+        inside.extend(unit_resources(&package, &packaged.units, image, links));
     }
     // A component may have asked for a unit's directory itself.
     let mut once: Vec<Resource> = Vec::new();
@@ -57,12 +56,12 @@ pub fn inside(resources: Vec<Resource>, image: &Image, links: &HostLinks, packag
     once
 }
 
-/// What gives a host one package out of an image, but for its units.
+/// The resources that provide one package from an image, without its units.
 pub fn take(name: &str, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let directories = image.packages.get(name).map_or("", |packaged| &packaged.setup.directories);
     // Those below /run are gone after each boot. The others persist, and an SELinux policy may deny systemd-tmpfiles access to them.
     let volatile: String = directories.split_inclusive('\n').filter(|line| line.contains(" /run/")).collect();
-    // Without any, the file tells that the next image must have the package too.
+    // Even without directories, the file records that the next image must include the package.
     let declared = (!directories.is_empty() || !is_standard(name, packages))
         .then(|| files::plain_file(&format!("{DECLARED}{name}.conf"), format!("{WRITTEN}\n{volatile}"), vec![]));
     let package =
@@ -70,8 +69,8 @@ pub fn take(name: &str, image: &Image, packages: &[Package]) -> Vec<Resource> {
     declared.into_iter().chain([package]).collect()
 }
 
-/// Ends the settings of a unit that uses an image without `RootDirectory`, which would say it.
-fn after_its_disk() -> String {
+/// The mount dependency of a unit that uses an image without `RootDirectory`, which would imply it.
+fn image_mount_dependency() -> String {
     format!("\n[Unit]\nRequiresMountsFor={ENGINES}\n")
 }
 
@@ -79,7 +78,7 @@ fn after_its_disk() -> String {
 pub fn add_settings(resources: &mut [Resource], unit: &str, settings: &str) {
     let key = format!("file:/etc/systemd/system/{unit}");
     if let Some(Resource::File { content, .. }) = resources.iter_mut().find(|resource| resource.key() == key) {
-        *content += &format!("\n[Service]\n{settings}\n{}", after_its_disk());
+        *content += &format!("\n[Service]\n{settings}\n{}", image_mount_dependency());
     }
 }
 
@@ -92,10 +91,10 @@ pub fn take_all(resources: Vec<Resource>, image: &Image, packages: &[Package]) -
     resources.into_iter().flat_map(taken).collect()
 }
 
-/// Gives a unit the `/usr` of `root`, a directory of an image, and leaves it the rest of the host. `is_packaged`: its program
-/// comes from the image, and must not load the host's libraries.
+/// Mounts the `/usr` of `root`, a directory of an image, into a unit that otherwise sees the host. `is_packaged`: its
+/// binary comes from the image, and must not load the host's libraries.
 pub fn bind_usr(resources: &mut Vec<Resource>, at: At<'_>, root: &Path, unit: &str, is_packaged: bool) {
-    // Not every host has those at the top as links into `/usr`.
+    // On some hosts, `/bin` and `/lib` are not links into `/usr`.
     let usr = format!("{0}:/usr {0}/bin:/bin {0}/lib:/lib -{0}/lib64:/lib64", root.join("usr").display());
     let authorities = credentials::ca_bundle(at).display();
     let settings =
@@ -127,7 +126,7 @@ fn deferred_settings(unit: &str) -> Vec<String> {
         .collect()
 }
 
-fn of_units(
+fn unit_resources(
     package: &Package,
     units: &BTreeMap<String, Option<String>>,
     image: &Image,
@@ -151,11 +150,11 @@ fn of_units(
         }
         resources.push(files::directory(&directory, "root", "root", 0o755));
         let settings =
-            package.in_hosts_root.map(|settings| settings(digest) + &after_its_disk()).unwrap_or_else(|| {
+            package.in_hosts_root.map(|settings| settings(digest) + &image_mount_dependency()).unwrap_or_else(|| {
                 let own = package.settings.iter().find(|(name, _)| name == unit).map_or("", |(_, settings)| settings);
                 format!("{in_image}\nBindPaths=-/tmp\n{own}")
             });
-        // Its programs are not where the host would look for them.
+        // The condition would look for the binary on the host.
         let looked_for = text.as_ref().is_some_and(|text| text.contains("\nConditionFileIsExecutable=/usr/"));
         let unit_settings = if looked_for { "[Unit]\nConditionFileIsExecutable=\n\n" } else { "" };
         let content = format!("{WRITTEN}\n{unit_settings}[Service]\n{settings}");

@@ -10,7 +10,7 @@ use crate::Rule;
 
 /// The leaf of the link over which a host holds or reaches a virtual IP; `None` unless that is a service link.
 pub fn link_to(cluster: &Cluster, host: &HostName, vip: IpAddr) -> Option<String> {
-    // Spares the lookup of each host in the usual cluster.
+    // Avoids a lookup for each host in the common case.
     if cluster.networks.len() < 2 {
         return None;
     }

@@ -33,7 +33,7 @@ pub fn for_containers(cluster: &Cluster) -> Option<Export> {
     own.or_else(|| of(cluster))
 }
 
-/// What a platform mounts it with.
+/// The mount options for a platform.
 pub fn options(export: &Export) -> Vec<String> {
     [format!("vers={}", export.version), "noatime".to_owned()].iter().chain(&export.options).cloned().collect()
 }

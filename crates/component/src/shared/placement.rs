@@ -8,8 +8,9 @@ pub fn lvs_endpoints(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &Vip
     cluster.vips().filter_map(|(endpoint, vip)| Some((endpoint, vip, endpoint.lvs.as_ref()?)))
 }
 
-/// Whether a host learns nothing by trying an endpoint, and others can: a gateway behind directors answers itself, and a
-/// director passes its own connections on, whoever has the address.
+/// Whether a host's probe of an endpoint is meaningless, and other hosts are better placed. A gateway behind LVS
+/// directors answers its own probe, and a director forwards its own connections regardless of which host holds the
+/// address.
 pub fn cannot_probe(cluster: &Cluster, endpoint: &Endpoint, host: &Host) -> bool {
     if needs_no_route(cluster, endpoint, host) {
         return true;
@@ -39,7 +40,7 @@ pub fn grpc_proxy_hosts(cluster: &Cluster) -> Vec<&Host> {
     if cluster.kubernetes.as_ref().is_some_and(|it| it.grpc_proxy) { cluster.workers() } else { vec![] }
 }
 
-/// The hosts of these names, in the order of the file.
+/// The named hosts, in the order of the cluster file.
 pub fn named_hosts<'c>(cluster: &'c Cluster, names: impl Iterator<Item = &'c HostName>) -> Vec<&'c Host> {
     let names: BTreeSet<_> = names.collect();
     cluster.hosts.iter().filter(|host| names.contains(&host.name)).collect()
@@ -57,12 +58,12 @@ pub fn mount_hosts(cluster: &Cluster) -> Vec<&Host> {
     named_hosts(cluster, mount_host_names(cluster))
 }
 
-/// How many bricks of a set must take a write.
+/// How many bricks of a set must accept a write.
 pub fn brick_quorum(set: &ReplicaSet) -> usize {
     wire::storage::quorum(set.bricks().count())
 }
 
-/// The replica sets as hosts are told of them.
+/// The replica sets in the form of the hosts' configuration.
 pub fn replica_sets(volume: &Glusterfs) -> Vec<wire::singleton::ReplicaSet> {
     let told = |set: &ReplicaSet| wire::singleton::ReplicaSet {
         bricks: set.bricks().map(HostName::to_string).collect(),

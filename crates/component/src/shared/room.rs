@@ -1,4 +1,4 @@
-//! What an engine has left on a host: room on its disk, connections for clients. Both are seen while there still is some.
+//! Probes and alerts for an engine's remaining capacity: disk space and client connections.
 
 use wire::disk::{LOW_INODES, LOW_SPACE_BYTES, LOW_SPACE_PERCENT, MIN_FREE_BYTES, MIN_FREE_INODES};
 use wire::{Probe, ProbeKind};
@@ -8,18 +8,18 @@ use crate::{AlertRule, Messages};
 pub const MESSAGES: Messages =
     Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") };
 
-/// Whether there is room where a component keeps its data.
+/// A probe of the free space in a component's data directory.
 pub fn disk(component: &str, directory: &str) -> Probe {
     let kind = ProbeKind::Disk { directory: directory.into() };
     Probe { component: component.to_owned(), name: "disk".to_owned(), kind }
 }
 
-/// How many of a database's connections are taken.
+/// A probe of the number of database connections in use.
 pub fn connections(component: &str) -> Probe {
     Probe { component: component.to_owned(), name: "connections".to_owned(), kind: ProbeKind::Connections }
 }
 
-/// Wakes somebody before a component's disk is full, and when it is.
+/// Alerts for a nearly full and a full disk.
 pub fn disk_watches(component: &str) -> Vec<AlertRule> {
     let [free, size, free_inodes, inodes] = ["free_bytes", "size_bytes", "free_inodes", "inodes"]
         .map(|metric| format!("quorate_disk_{metric}{{component=\"{component}\"}}"));
@@ -34,7 +34,7 @@ pub fn disk_watches(component: &str) -> Vec<AlertRule> {
     ]
 }
 
-/// Wakes somebody before clients are refused for want of a connection, and when they are.
+/// Alerts for nearly exhausted and exhausted connections.
 pub fn connection_watches() -> Vec<AlertRule> {
     let (taken, limit) = ("quorate_database_connections", "quorate_database_connections_limit");
     vec![

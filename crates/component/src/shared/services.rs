@@ -2,27 +2,27 @@
 
 use model::{Cluster, Host, Program, Service};
 
-/// Those on a host that have a health check.
+/// The services on a host that have a health check.
 pub fn checked<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
     cluster.services.iter().filter(|service| service.health.is_some() && service.hosts().contains(&host.name))
 }
 
-/// Those on a host whose state the gateways ask its agent for.
+/// The checked services on a host that have routes. The gateways query the agent for their state.
 pub fn published<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = &'c Service> {
     checked(cluster, host).filter(|service| !service.routes.is_empty())
 }
 
-/// Whether somebody else starts one of those.
+/// Whether the host has a checked service that Quorate does not start.
 pub fn theirs(cluster: &Cluster, host: &Host) -> bool {
     checked(cluster, host).any(|service| service.run.is_none())
 }
 
-/// Whether one of those is this unit.
+/// Whether this is the unit of a checked service on the host.
 pub fn runs(cluster: &Cluster, host: &Host, unit: &str) -> bool {
     checked(cluster, host).filter_map(self::unit).any(|own| own == unit)
 }
 
-/// `None`: somebody else starts it.
+/// The service's unit; `None` if Quorate does not start it.
 pub fn unit(service: &Service) -> Option<String> {
     Some(match &service.run.as_ref()?.program {
         Program::Unit(unit) => unit.clone(),
@@ -30,7 +30,7 @@ pub fn unit(service: &Service) -> Option<String> {
     })
 }
 
-/// The unit that runs on each of its hosts: the server's own, or its keeper.
+/// The unit that is enabled on each of its hosts: the server's own, or a singleton's lease controller.
 pub fn enabled(service: &Service) -> Option<String> {
     if service.is_singleton() { Some(wire::singleton::keeper(&service.name)) } else { unit(service) }
 }

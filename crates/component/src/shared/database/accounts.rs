@@ -6,11 +6,11 @@ use wire::{Grant, Resource, SqlAuth};
 use super::mode;
 use crate::shared::placement;
 
-/// MaxScale's account, for its monitor and to know who may log in.
+/// MaxScale's account for monitoring and for loading user accounts.
 pub const MAXSCALE: &str = "quorate-maxscale";
-/// The tables that MaxScale must read to let clients log in as the members would.
+/// The tables that MaxScale must read to authenticate clients as the members do.
 const LOGINS: [&str; 7] = ["user", "db", "tables_priv", "columns_priv", "procs_priv", "proxies_priv", "roles_mapping"];
-/// With which the installer makes a schema and an account for each of the platform's services.
+/// The account with which the installer creates a schema and an account for each of the platform's services.
 pub const INSTALLER: &str = "quorate-installer";
 
 /// `None` unless the cluster uses MaxScale.
@@ -27,8 +27,9 @@ pub fn maxscale(cluster: &Cluster) -> Option<Resource> {
     })
 }
 
-/// The guide gives the installer root (CP-9). This account may do everything inside schemas and hand that on, but has none of
-/// the privileges that write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global ones.
+/// The vendor's guide gives the installer root (CP-9). This account has and can grant all privileges inside schemas,
+/// but cannot write to a read-only server or change replication. ocadm looks for GRANT OPTION among the global
+/// privileges.
 pub fn installer(cluster: &Cluster) -> Option<Resource> {
     let wanted = cluster.platform?.kind == PlatformKind::Cloudpods && placement::prepares_for_installer(cluster);
     let grant = |privileges: &str, on: &str| Grant { privileges: privileges.to_owned(), on: on.to_owned() };

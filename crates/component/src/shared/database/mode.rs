@@ -32,12 +32,12 @@ pub fn replication_members(cluster: &Cluster) -> Vec<&Host> {
     if is_replicated(cluster) { cluster.database_members() } else { vec![] }
 }
 
-/// The endpoint whose virtual IP the primary holds itself: that of the database, unless a balancer answers there.
+/// The database endpoint's virtual IP if the primary holds it, that is, unless a balancer serves it.
 pub fn primary_vip(cluster: &Cluster) -> Option<(&model::Endpoint, &model::Vip)> {
     primary_vips(cluster).find(|(e, _)| !e.former)
 }
 
-/// The same, with the one that the endpoint had before.
+/// Like [`primary_vip`], including the endpoint's former address.
 pub fn primary_vips(cluster: &Cluster) -> impl Iterator<Item = (&model::Endpoint, &model::Vip)> {
     cluster.vips().filter(|(e, _)| is_replicated(cluster) && e.name == model::DATABASE && e.through.is_none())
 }
@@ -51,7 +51,7 @@ pub fn maxscale_endpoint(cluster: &Cluster) -> Option<&Endpoint> {
     cluster.endpoint(model::DATABASE).filter(|e| e.through == Some(Through::Maxscale))
 }
 
-/// The external server and its account, without the password and the CA; `None` where Quorate keeps the database itself.
+/// The external server and its account, without the password and the CA; `None` if Quorate runs the database.
 pub fn external(cluster: &Cluster) -> Option<ExternalServer> {
     match cluster.database.as_ref().map(|d| &d.mode) {
         Some(DatabaseMode::External { host, port, user, tls, .. }) => {
