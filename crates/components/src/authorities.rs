@@ -1,5 +1,4 @@
-//! Authorities that an engine has apart from the cluster's root. They are among the cluster's secrets, and are replaced in the
-//! same three steps.
+//! The components' own CAs. They are cluster secrets, and are rotated in the same three steps as the cluster's root CA.
 
 use wire::state::ClusterSecrets;
 
@@ -7,17 +6,17 @@ use crate::builtin;
 
 pub use crate::component::authorities::{Given, OwnAuthorities, Phase};
 
-/// Of all components.
+/// The CAs of all components.
 pub fn all() -> impl Iterator<Item = OwnAuthorities> {
     builtin::all().iter().filter_map(|component| component.descriptor().authorities)
 }
 
-/// What is accepted under this name, whoever has it.
+/// The trusted certificates of the named CA, from any component.
 pub fn certificate(secrets: &ClusterSecrets, name: &str) -> Option<String> {
     all().filter(|own| own.names.contains(&name)).find_map(|own| (own.certificate)(secrets, name))
 }
 
-/// The next replacement is to take those in that `which` names and the cluster has.
+/// Marks the existing CAs that `which` selects for the next rotation.
 pub fn expose(secrets: &mut ClusterSecrets, which: impl Fn(OwnAuthorities) -> &'static [&'static str]) {
     let there: Vec<_> = all().flat_map(which).filter(|name| certificate(secrets, name).is_some()).collect();
     secrets.exposed.extend(there.into_iter().map(|name| (*name).to_owned()));

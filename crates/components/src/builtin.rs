@@ -75,7 +75,7 @@ pub fn all() -> &'static [&'static dyn Component] {
     ALL.get().map_or(OWN, Vec::as_slice)
 }
 
-/// Adds a component of another crate behind this one's own, before anything was asked; `false` if one was added before.
+/// Appends a component of another crate. Call it before any query. Returns `false` if one was already added.
 pub fn add(component: &'static dyn Component) -> bool {
     ALL.set(OWN.iter().copied().chain([component]).collect()).is_ok()
 }

@@ -10,7 +10,7 @@ use crate::notify;
 pub struct Config {
     pub generation: u64,
     pub cluster: Cluster,
-    /// The revision before, which serves clients until a change is complete.
+    /// The previous revision, which serves clients until a change is complete.
     pub previous: Option<Cluster>,
 }
 

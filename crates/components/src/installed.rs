@@ -1,5 +1,5 @@
-//! What the packages of engines do on a host when they are installed, for hosts that get the engines from Quorate's image:
-//! the same accounts, directories and first data as on a host with the packages.
+//! Reproduces the effects of installing engine packages on hosts that use the engine image: the same accounts,
+//! directories and initial data.
 
 use model::Cluster;
 use wire::engines::{Image, SETTINGS};
@@ -13,8 +13,8 @@ use crate::shared::images::{inside, is_standard};
 pub use crate::component::package::{Package, declared_by, is_taken};
 pub use crate::shared::images::is_inside;
 
-/// What is in an image beside the packages that components name: what these need and do not say, a shell that their
-/// scripts use, and what puts the image under dm-verity.
+/// The image's packages in addition to those that components declare: their undeclared dependencies, a shell for their
+/// scripts, and the dm-verity tools.
 pub const BESIDE: &[&str] = &[
     "bash",
     "bsdutils",
@@ -42,20 +42,20 @@ pub fn in_every_image(name: &str) -> bool {
     is_standard(name, &packages())
 }
 
-/// What an image for these clusters is made of.
+/// The packages of an image for these clusters.
 pub fn packages_for(clusters: &[Cluster]) -> Vec<Package> {
     let needed = |package: &Package| package.only_for.is_none_or(|needs| clusters.iter().any(needs));
     packages().into_iter().filter(needed).collect()
 }
 
-/// What an image that is made for this cluster would have, and this one has not.
+/// The packages that this cluster needs in an image and that this image lacks.
 pub fn left_out(cluster: &Cluster, image: &Image) -> Vec<String> {
     let engines =
         packages().into_iter().filter(|p| p.only_for.is_some_and(|needs| needs(cluster)) && !image.has(p.name));
     engines.map(|p| p.name.to_owned()).chain(&image::own_packages(cluster) - &image.of_services).collect()
 }
 
-/// Every package that a component names, once.
+/// All packages that components declare, without duplicates.
 pub fn packages() -> Vec<Package> {
     let mut packages: Vec<Package> = Vec::new();
     for package in builtin::all().iter().flat_map(|c| c.descriptor().packages) {
@@ -76,7 +76,7 @@ pub fn desired(component: &dyn Component, at: At<'_>, image: &Image) -> Vec<Reso
     })
 }
 
-/// The same resources for a host that has its engines from an image and is to have them from packages again.
+/// Converts resources for a host that switches from an image back to packages.
 pub fn outside(resources: Vec<Resource>) -> Vec<Resource> {
     let touch = |unit: &&str| Touch { unit: (*unit).to_owned(), effect: UnitEffect::Restart };
     let outside = |resource| match resource {
@@ -90,10 +90,10 @@ pub fn outside(resources: Vec<Resource>) -> Vec<Resource> {
     resources.into_iter().map(outside).collect()
 }
 
-/// The same resources for a host whose engines are to be the newest that its package source offers.
+/// Converts resources so that the engines are upgraded to the newest versions in the package source.
 pub fn newest(resources: Vec<Resource>) -> Vec<Resource> {
     let newest = |resource| match resource {
-        // One without a unit of its own comes with those that have one.
+        // A package without a unit is upgraded with those that have one.
         Resource::Package { name, image: None, touches, .. } if !touches.is_empty() && in_every_image(&name) => {
             Resource::Package { name, image: None, newest: true, touches }
         }
@@ -102,7 +102,7 @@ pub fn newest(resources: Vec<Resource>) -> Vec<Resource> {
     outside(resources).into_iter().map(newest).collect()
 }
 
-/// Whether something that Quorate has made is there for an image alone. It goes when the package is there, not before.
+/// Whether a resource exists only for an image. It must not be removed before the package is installed.
 pub fn is_of_image(key: &str) -> bool {
     let unit = |name: &str| packages().iter().any(|p| p.units.contains(&name) && !name.starts_with("quorate-"));
     key.ends_with(SETTINGS)
@@ -119,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_package_of_an_image_brings_its_units_which_run_in_it() {
+    fn an_image_package_adds_units_that_run_in_the_image() {
         let packaged = wire::engines::Packaged {
             version: "3.4".to_owned(),
             units: BTreeMap::from([("etcd.service".to_owned(), Some("[Service]\n".to_owned()))]),
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn the_image_has_what_components_ask_for() {
+    fn every_package_that_components_install_is_declared() {
         let text = model::preset(model::Preset::ThreeNode);
         let cluster = model::parse(text).unwrap();
         let facts = wire::Facts::default();

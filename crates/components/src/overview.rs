@@ -17,7 +17,7 @@ use crate::shared::room;
 use crate::vip::{self, Held};
 use crate::{console, firewall, outside, platform, service};
 
-/// What must be seen of a database that somebody else keeps before anything is changed on a host that needs it.
+/// The query of an external database that must succeed before a host that needs it is changed.
 pub fn external_query(cluster: &Cluster, host: &Host) -> Option<wire::FactQuery> {
     external::query(cluster, host).map(Into::into)
 }
@@ -27,13 +27,13 @@ pub fn external_facts(at: At<'_>) -> Option<&external::Answer> {
     at.fact(&external::query(at.cluster, at.host)?)
 }
 
-/// The events outside the cluster that are looked at all the same, each with the component whose probes see it.
+/// The external dependencies that are monitored, each with the component that probes it.
 pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
     let storage = outside::storage(cluster).filter(|_| cluster.export().is_some()).map(|event| (event, MOUNT));
     outside::database(cluster).map(|event| (event, ids::EXTERNAL)).into_iter().chain(storage).collect()
 }
 
-/// The texts of every component, and those that several share.
+/// The messages of all components, including shared ones.
 pub fn words() -> impl Iterator<Item = Messages> {
     std::iter::once(room::MESSAGES).chain(all().iter().map(|c| c.descriptor().messages))
 }
@@ -43,36 +43,34 @@ pub fn on<'a>(cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'st
     CATALOG.on(cluster, host)
 }
 
-/// What `apply --from` deploys only after it has pushed the bundle, from which these get their packages and programs.
+/// The components that need packages or binaries from the bundle, which `apply --from` therefore pushes first.
 pub fn after_the_push(cluster: &Cluster) -> Vec<&'static str> {
     all().iter().filter(|c| cluster.kubernetes.is_some() && c.descriptor().order.needs_bundle).map(|c| c.id()).collect()
 }
 
-/// Whose work on the same host comes before a component starts, whichever of the two says so.
+/// The components that precede this one on the same host, whichever side declares the order.
 pub fn after(id: &str) -> Vec<&'static str> {
     let precedes = |d: &&Descriptor| d.order.before.contains(&id) || (id == VIP && !d.endpoints.is_empty());
     let others = all().iter().map(|c| c.descriptor()).filter(precedes).map(|d| d.id);
     by_id(id).into_iter().flat_map(|c| c.descriptor().order.after).copied().chain(others).collect()
 }
 
-/// The same for work on every host.
+/// Like [`after`], for steps on every host.
 pub fn after_everywhere(id: &str) -> Vec<&'static str> {
     let others = all().iter().filter(|c| c.descriptor().order.before_everywhere.contains(&id)).map(|c| c.id());
     by_id(id).into_iter().flat_map(|c| c.descriptor().order.after_everywhere).copied().chain(others).collect()
 }
 
-/// The component of that identifier.
 pub fn by_id(id: &str) -> Option<&'static dyn Component> {
     all().iter().copied().find(|c| c.id() == id)
 }
 
-/// The number under which `-j` knows the component, from 1.
+/// The component's number for `-j`, starting at 1.
 pub fn number(id: &str) -> usize {
     all().iter().position(|c| c.id() == id).map_or(0, |p| p + 1)
 }
 
-/// The component that a leaf of a rule is about. Leaves are named like their component; those of services that the
-/// file names are `service/NAME`.
+/// The component of a rule's leaf. A leaf is a component's identifier, or a part such as `service/NAME`.
 pub fn of_leaf(leaf: &str) -> Option<&'static dyn Component> {
     by_id(leaf.split('/').next().unwrap_or(leaf))
 }
@@ -88,7 +86,7 @@ pub fn hosts_of<'c>(cluster: &'c Cluster, leaf: &str) -> Vec<&'c Host> {
     parts.find(|(part, _)| part == leaf).map(|(_, hosts)| hosts).unwrap_or_default()
 }
 
-/// What the file asks for and this version cannot deploy yet, with the hosts; `apply` must not begin.
+/// The components that the cluster file selects and this version cannot deploy, with their hosts. `apply` refuses them.
 pub fn later(cluster: &Cluster) -> Vec<(&'static dyn Component, Vec<&Host>)> {
     let of = |component: &'static dyn Component| {
         let mut hosts = component.hosts(cluster);
@@ -98,12 +96,12 @@ pub fn later(cluster: &Cluster) -> Vec<(&'static dyn Component, Vec<&Host>)> {
     all().iter().copied().map(of).filter(|(_, hosts)| !hosts.is_empty()).collect()
 }
 
-/// Accounts of the database that components log in with by a password: it is made up, like those of the file's accounts.
+/// The components' database accounts. Their passwords are generated, like those of the cluster file's accounts.
 pub fn logins(cluster: &Cluster) -> Vec<&'static str> {
     CATALOG.logins(cluster)
 }
 
-/// All secrets that are made up for components, by their names.
+/// The names of all secrets that are generated for components.
 pub fn secrets(cluster: &Cluster) -> Vec<&'static str> {
     all().iter().flat_map(|c| c.logins(cluster).into_iter().chain(c.secrets(cluster))).collect()
 }
@@ -117,7 +115,7 @@ pub fn attach_inputs(
     platform::release::attach(crate::kubernetes::manifests::attach(resource, cluster), cluster, passwords)
 }
 
-/// What users of an endpoint come for.
+/// The capability that an endpoint provides.
 pub fn behind(endpoint: &Endpoint) -> Capability {
     CATALOG.behind(endpoint)
 }
@@ -127,7 +125,7 @@ pub fn hosts_with_data(cluster: &Cluster) -> impl Iterator<Item = &Host> {
     all().iter().filter(|c| c.data_unit().is_some()).flat_map(|c| c.hosts(cluster))
 }
 
-/// The capability and all those that it rests on, directly or through others.
+/// The capability and its transitive dependencies.
 pub fn foundation(cluster: &Cluster, capability: Capability) -> BTreeSet<Capability> {
     let pairs: Vec<_> = all().iter().flat_map(|c| c.failure_model().dependencies(cluster)).collect();
     let mut found = BTreeSet::from([capability]);
@@ -144,7 +142,7 @@ pub fn needs_services(upper: Capability, lower: Capability) -> bool {
     (upper, lower) != (Capability::Platform, Capability::Control)
 }
 
-/// When each capability of this cluster works: all that its components contribute to it and to what it rests on.
+/// The rule of each capability: all components' contributions to it and to its dependencies.
 pub fn capabilities(cluster: &Cluster) -> Vec<(Capability, Rule)> {
     let mut contributed: BTreeMap<Capability, Vec<Rule>> = BTreeMap::new();
     for (capability, rule) in all().iter().flat_map(|c| c.failure_model().rules(cluster)) {
@@ -166,7 +164,7 @@ pub fn capabilities(cluster: &Cluster) -> Vec<(Capability, Rule)> {
 }
 
 impl Replicas<'_> {
-    /// What would happen if this host died now, given which components work on which hosts. No primary goes on without etcd.
+    /// What would happen if this host failed now, given which components work on which hosts. A primary needs etcd.
     pub fn if_lost(&self, host: &HostName, cluster: &Cluster, works: &dyn Fn(&str, &HostName) -> bool) -> Note {
         if self.lacks_etcd() {
             return Note::new("db-fate-no-etcd");

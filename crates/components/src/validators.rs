@@ -158,7 +158,7 @@ pub fn is_validated(resource: &Resource) -> bool {
         || resource.files().iter().any(|path| of_file(path).is_some())
 }
 
-/// The validator that [reloads](Validator::reloads) names this unit in.
+/// The validator whose [`Validator::reloads`] is this unit.
 pub fn of_unit(unit: &str) -> Option<&'static Validator> {
     ALL.iter().find(|validator| validator.reloads == Some(unit))
 }

@@ -1,4 +1,4 @@
-//! Who makes backups, and what the servers must write for them.
+//! Which hosts take backups, and the server settings that backups need.
 
 use crate::common;
 
@@ -27,7 +27,7 @@ fn files(cluster: &Cluster, component: &str, host: usize) -> String {
 }
 
 #[test]
-fn a_store_is_everybodys_and_a_directory_its_hosts() {
+fn all_members_back_up_to_s3_but_only_one_to_a_directory() {
     let makers = |to: &str| -> Vec<String> {
         let cluster = cluster(to);
         components::by_id("backup").unwrap().hosts(&cluster).iter().map(|h| h.name.to_string()).collect()
@@ -38,7 +38,7 @@ fn a_store_is_everybodys_and_a_directory_its_hosts() {
 }
 
 #[test]
-fn hosts_are_told_when_and_never_a_secret() {
+fn hosts_get_the_backup_schedule_and_a_credentials_file() {
     let cluster = cluster(STORE);
     let files = files(&cluster, "backup", 0);
     for expected in [
@@ -55,7 +55,7 @@ fn hosts_are_told_when_and_never_a_secret() {
 }
 
 #[test]
-fn binary_logs_follow_in_the_interval_that_the_file_names() {
+fn the_binary_log_timer_uses_the_configured_interval() {
     let timer = |minutes: u32| {
         let mut cluster = cluster(STORE);
         cluster.database.as_mut().unwrap().backup.as_mut().unwrap().binlog_every = minutes;
@@ -64,7 +64,7 @@ fn binary_logs_follow_in_the_interval_that_the_file_names() {
         timer.lines().filter(|l| l.starts_with("On")).take(2).collect::<Vec<_>>().join(" ")
     };
     assert_eq!([5, 120].map(timer), ["OnCalendar=*-*-* *:00/5:00 UTC", "OnCalendar=*-*-* 00/2:00:00 UTC"]);
-    // systemd refuses 00/24, and 45 or 90 minutes are no steps of an hour.
+    // systemd rejects 00/24, and 45 or 90 minutes do not divide an hour.
     for odd in [7, 45, 90, 1440] {
         assert_eq!(timer(odd), format!("OnActiveSec={odd}min OnUnitActiveSec={odd}min"));
     }
@@ -85,12 +85,12 @@ fn the_service_sees_the_directory_that_it_writes_to() {
 }
 
 #[test]
-fn binary_logs_are_written_where_backups_are_asked_for_and_numbered_alike() {
+fn backups_enable_binary_logs_with_stable_gtid_domains() {
     let with = cluster(STORE);
     let of = |host| files(&with, "galera", host);
     assert!(of(0).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 173539539\n"), "{}", of(0));
     assert!(of(2).contains("wsrep_gtid_domain_id = 100\ngtid_domain_id = 173539541\n"));
-    // A member keeps the number that it has, whoever comes and leaves.
+    // A member keeps its ID when others join or leave.
     let (galera, host) = (components::by_id("galera").unwrap(), &with.hosts[0]);
     let present =
         galera.queries(&with, host).into_iter().find(|query| matches!(query, wire::FactQuery::File(_))).unwrap();
@@ -101,10 +101,10 @@ fn binary_logs_are_written_where_backups_are_asked_for_and_numbered_alike() {
     assert!(!files(&common::cluster(Preset::ThreeNode), "galera", 0).contains("log_bin"));
 }
 
-/// With a binary log the log's own flush makes commits durable, and from MariaDB 11.4 on it is kept for ever by a server
-/// without replicas, unless it is told otherwise.
+/// With a binary log, its flush makes commits durable. From MariaDB 11.4, a server without replicas never purges it by
+/// default.
 #[test]
-fn what_has_a_binary_log_flushes_and_purges_it() {
+fn servers_with_a_binary_log_flush_and_purge_it() {
     let backed = |kind: &str| {
         let backup = format!("    {kind}\n    backup: {{ to: {STORE}, schedule: every 6h }}\n    #");
         move |example: &str, before: &str| model::parse(&example.replacen(before, &backup, 1)).unwrap()
@@ -124,7 +124,7 @@ fn what_has_a_binary_log_flushes_and_purges_it() {
 }
 
 #[test]
-fn the_operators_settings_have_a_file_that_stays_until_it_is_empty() {
+fn removing_all_settings_empties_their_file() {
     const KEY: &str = "file:/etc/mysql/mariadb.conf.d/95-quorate-settings.cnf";
     let of = |settings: &str, owned: &[&str]| {
         let text = model::preset(Preset::ThreeNode).replacen(

@@ -1,4 +1,4 @@
-//! Which directories are served as bricks of GlusterFS, and which changes of the file a volume goes along with.
+//! Which directories are served as GlusterFS bricks, and which cluster file changes a volume allows.
 
 use components::{At, ClusterFacts, Component, Start};
 use model::{Cluster, HostName};
@@ -28,7 +28,7 @@ fn cluster(from: &str, to: &str) -> Cluster {
     model::parse(&FILE.replace(from, to)).unwrap()
 }
 
-/// A host in one word.
+/// The facts of a host in the named state.
 fn facts(place: usize, word: &str) -> Option<Facts> {
     let label = |place: usize| Some(format!("cluster demo, brick {} of 3, 2 copies", place + 1));
     let whole = BrickFacts { place: label(place), prepared: true, filled: true, ..BrickFacts::default() };
@@ -82,7 +82,7 @@ fn starts(cluster: &Cluster, words: &str, recover_with: Option<&str>) -> String 
 }
 
 #[test]
-fn no_brick_is_served_that_the_others_would_take_for_current_and_is_not() {
+fn a_stale_brick_is_never_served_as_current() {
     let cluster = cluster("", "");
     for (hosts, expected) in [
         ("new new new", "new() new() new()"),
@@ -116,7 +116,7 @@ fn no_brick_is_served_that_the_others_would_take_for_current_and_is_not() {
 }
 
 #[test]
-fn two_copies_without_an_arbiter_take_the_operators_word() {
+fn two_replicas_without_an_arbiter_need_an_explicit_opt_in() {
     let two: Vec<_> = FILE.lines().filter(|line| !line.contains("name: near") && !line.contains("name: c,")).collect();
     let two = two.join("\n").replace("a, address: 10.88.0.11, roles: [", "a, address: 10.88.0.11, roles: [control, ");
     let refused = "refused:glusterfs-no-arbiter refused:glusterfs-no-arbiter";
@@ -126,7 +126,7 @@ fn two_copies_without_an_arbiter_take_the_operators_word() {
 }
 
 #[test]
-fn only_a_host_that_has_left_gives_up_its_place() {
+fn a_brick_moves_only_when_its_host_is_removed() {
     let before = cluster("", "");
     assert_eq!(before.glusterfs().unwrap().sets[0].arbiter, Some("c".into()), "the one that fails apart from both");
     let a = "    - { name: a, address: 10.88.0.11, roles: [storage], failureDomain: { rack: r1 } }\n";

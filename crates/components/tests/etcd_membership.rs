@@ -1,4 +1,4 @@
-//! How etcd's members start: what was seen on each host in, how each may start out.
+//! How each etcd member starts, given the facts of all hosts.
 
 use std::collections::BTreeMap;
 
@@ -8,18 +8,18 @@ use model::Preset;
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Fact, FactQuery, Resource};
 
-/// What was seen of a member.
+/// The observed state of a member.
 #[derive(Clone, Copy, PartialEq)]
 enum Host {
     /// Not reached.
     Absent,
     /// Reached, without data.
     Empty,
-    /// With data, and nobody answers.
+    /// With data, and etcd does not answer.
     Data,
     /// Without data, though it has come up before.
     Gone,
-    /// With data, it has come up before, and nobody answers.
+    /// With data, it has run before, and etcd does not answer.
     Stopped,
     /// With data, and it runs as the only member of another cluster.
     Alone,
@@ -27,7 +27,7 @@ enum Host {
     Damaged,
     /// With data, left in the middle of a restore.
     LocalOnly,
-    /// With data, and it tells which members have ever started.
+    /// With data, and it reports these members as having ever started.
     Tells(&'static [&'static str]),
 }
 use Host::{Absent, Alone, Damaged, Data, Empty, Gone, LocalOnly, Stopped, Tells};
@@ -37,7 +37,7 @@ fn starts(preset: Preset, hosts: &[Host]) -> String {
     recovered(preset, hosts, None)
 }
 
-/// The same when the operator says whose data count.
+/// Like [`starts`], with the member that the operator has chosen for recovery.
 fn recovered(preset: Preset, hosts: &[Host], with: Option<&str>) -> String {
     decided(cluster(preset), hosts, with)
 }
@@ -197,7 +197,7 @@ fn three_members() {
 }
 
 #[test]
-fn a_member_goes_on_alone_only_where_no_quorum_can_come() {
+fn a_member_recovers_alone_only_if_no_quorum_is_possible() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let with_node1 = |hosts: [Host; 3]| recovered(Preset::ThreeNode, &hosts, Some("node1"));
     let plain = "node1 plain, node2 plain, node3 plain";
@@ -209,7 +209,7 @@ fn a_member_goes_on_alone_only_where_no_quorum_can_come() {
 }
 
 #[test]
-fn a_restore_that_was_cut_off_goes_on_by_the_operators_word() {
+fn an_interrupted_restore_resumes_only_on_request() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let refused = "node1 (etcd-restore-unfinished host=node1)";
     let waits = "(etcd-recovery-follows host=node1)";
@@ -225,7 +225,7 @@ fn a_restore_that_was_cut_off_goes_on_by_the_operators_word() {
 }
 
 #[test]
-fn of_two_clusters_that_both_work_the_operator_names_one() {
+fn the_operator_chooses_between_two_working_clusters() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let split = [Alone, Tells(ALL), Tells(ALL)];
     let with = |host| recovered(Preset::ThreeNode, &split, host);
@@ -240,7 +240,7 @@ fn of_two_clusters_that_both_work_the_operator_names_one() {
 const FIVE: &[&str] = &["node1", "node2", "node3", "node4", "node5"];
 
 #[test]
-fn all_votes_without_data_go_before_the_first_one_comes_back() {
+fn all_voters_without_data_are_removed_before_one_rejoins() {
     assert_eq!(
         decided(five_members(), &[Tells(FIVE), Gone, Tells(FIVE), Gone, Tells(FIVE)], None),
         "node1 plain, node2 etcdLeave:node4 and joins, node3 plain, node4 joins after node2, node5 plain"
@@ -279,7 +279,7 @@ fn one_member() {
     }
 }
 
-/// A cluster that runs with the members of the three-node example, asked by a file in which something has changed.
+/// The refusals and unknown members when a changed cluster file is applied to the running three-node example.
 fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
     let before = cluster(Preset::ThreeNode);
     let after = model::parse(&change(model::preset(Preset::ThreeNode).to_owned())).unwrap();
@@ -315,7 +315,7 @@ fn changed(change: impl Fn(String) -> String) -> (String, Vec<String>) {
 }
 
 #[test]
-fn members_that_etcd_does_not_know_by_the_files_name_and_address() {
+fn renamed_moved_and_unknown_members_are_refused() {
     let none: [&str; 0] = [];
     assert_eq!(changed(|text| text), (String::new(), vec![]));
     let (refused, strangers) = changed(|text| text.replace("node3", "omega"));
@@ -329,7 +329,7 @@ fn members_that_etcd_does_not_know_by_the_files_name_and_address() {
     assert_eq!((refused.as_str(), strangers), ("node4 etcd-join-needs-all", vec!["node3".to_owned()]));
 }
 
-/// Two hosts are added to a cluster of three that runs; what they have of etcd already is said by `seen`.
+/// Adds two hosts to a running cluster of three. `seen` returns their existing member entries.
 fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]) -> components::MembershipPlan {
     let before = cluster(Preset::ThreeNode);
     let more = "  hosts:\n    - { name: node4, address: 10.88.0.14, roles: [control] }\n    \
@@ -383,12 +383,12 @@ fn new_members_join_one_after_another_and_then_vote() {
     let Some(Start::With { after, .. }) = new.starts.get(&"node5".into()) else { panic!() };
     assert_eq!(after, &[model::HostName::from("node4")]);
     assert_eq!(new.remarks[0].to_string(), "plan-etcd-joins hosts=node4, node5");
-    // A run that was cut off once the member had been let in, and one that was before it had a vote.
+    // Runs that were interrupted after the member was added, and before it was promoted.
     let let_in = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "", true)), &[]);
     assert_eq!(acts(&let_in, "node4"), (true, votes("node4")));
     let learns = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "node4", true)), &["node4"]);
     assert_eq!((acts(&learns, "node4"), acts(&learns, "node5").0), ((false, votes("node4")), true));
-    // Another one was let in and never came, and stands in no file.
+    // A learner that was added, never started, and is not in the cluster file.
     let strange = EtcdMember {
         id: "9".to_owned(),
         name: String::new(),
@@ -399,6 +399,6 @@ fn new_members_join_one_after_another_and_then_vote() {
     let in_the_way = joining(|h| (h.name.as_str() == "node1").then(|| strange.clone()), &[]);
     assert!(in_the_way.strangers.is_empty());
     assert!(in_the_way.then.values().flatten().any(|act| act.key() == "etcdLeave:"));
-    // What was removed before has data of no use.
+    // The data of a previously removed member is useless.
     assert_eq!(acts(&joining(|_| None, &["node4"]), "node4"), (true, votes("node4")));
 }

@@ -1,4 +1,4 @@
-//! Which NFS servers will do, by what the hosts found there; and what a host is told of one.
+//! Which external NFS servers are accepted, and how hosts are configured for them.
 
 use components::{At, ClusterFacts, Component, Start};
 use model::Cluster;
@@ -27,7 +27,7 @@ fn well() -> Found {
     Found { version: "4.1".to_owned(), root_stays: true, locks: Locks::Exclusive, disk, round_trip_us: 400 }
 }
 
-/// What is said beside that it can be mounted, and whether the host is refused.
+/// The findings other than `export-mounts`, and whether the host is refused.
 fn said(cluster: &Cluster, examined: Option<Examined>) -> (String, bool) {
     let host = &cluster.hosts[0];
     let facts = Facts { answers: [("export".to_owned(), Fact::Export(examined))].into(), ..Facts::default() };
@@ -42,7 +42,7 @@ fn said(cluster: &Cluster, examined: Option<Examined>) -> (String, bool) {
 }
 
 #[test]
-fn a_server_is_refused_for_what_loses_data_and_warned_of_for_the_rest() {
+fn data_loss_risks_are_errors_and_other_problems_are_warnings() {
     let cluster = model::parse(FILE).unwrap();
     let tight = Disk { size: 100 << 30, free: 1 << 30, ..Disk::default() };
     for (found, words, refused) in [
@@ -69,7 +69,7 @@ fn a_server_is_refused_for_what_loses_data_and_warned_of_for_the_rest() {
 }
 
 #[test]
-fn the_first_two_hosts_try_each_others_locks() {
+fn the_first_two_hosts_test_each_others_locks() {
     let cluster = model::parse(FILE).unwrap();
     let partner = |host| {
         mounts().queries(&cluster, host).into_iter().find_map(|query| match query {

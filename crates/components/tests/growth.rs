@@ -1,4 +1,4 @@
-//! No mount starts with a further replica set while one without it may run.
+//! No mount starts with an additional replica set while a mount without it may be running.
 
 use std::collections::BTreeMap;
 
@@ -21,7 +21,7 @@ spec:
   storage: { glusterfs: { replicas: 2, arbiters: [] }, mounts: [{ path: /files, roles: [control] }] }
 ";
 
-/// A host in one word.
+/// The facts of a host in the named state.
 fn facts(word: &str) -> Option<Facts> {
     let (sets, held) = match word {
         "away" => return None,
@@ -43,9 +43,9 @@ fn facts(word: &str) -> Option<Facts> {
 }
 
 #[test]
-fn every_mount_ends_before_the_first_starts_again() {
+fn all_mounts_stop_before_any_restarts() {
     let (cluster, mounts) = (&model::parse(FILE).unwrap(), components::by_id("mount").unwrap());
-    // The last host has no mount in the file. Behind each start: how many sets the host is told of.
+    // The last host has no mount in the file. Each start is followed by the number of sets in the host's configuration.
     for (hosts, expected) in [
         ("new new new new", "-2 -2 -2"),
         ("new away new new", "-2 -2"),

@@ -1,4 +1,4 @@
-//! What each platform's installer is given, and what keeps it from being given anything.
+//! The input for each platform's installer, and the reasons to refuse a handover.
 
 use crate::installers;
 
@@ -9,7 +9,7 @@ use secret::Secret;
 use serde_json::{Value, json};
 use wire::{Facts, Interface};
 
-/// With everything that YAML or a shell would read differently.
+/// Contains characters that YAML or a shell would interpret.
 const PASSWORD: &str = "a\"b\\c #d: 'e' $f 密";
 
 fn example(name: &str, changes: &[(&str, &str)]) -> String {
@@ -81,7 +81,7 @@ fn ocboot_gets_masters_workers_and_the_database_by_their_virtual_ips() {
 
 #[test]
 fn two_keepalived_never_share_a_router_id() {
-    // 10880100 % 255 is 15, which the database's address would have by its last number.
+    // 10880100 % 255 is 15, which is also the last octet of the database's address.
     let text = example("cloudpods-5", &[("10.88.0.101", "10.88.0.15"), ("address: 10.88.0.15", "address: 10.88.0.25")]);
     let vrids: Vec<_> = model::parse(&text).unwrap().vips().map(|(_, vip)| vip.vrid).collect();
     assert_eq!(vrids, [15, 16]);
@@ -311,7 +311,7 @@ fn what_would_not_work_is_refused_with_all_its_reasons() {
     assert_eq!(refused("rainbond-5.17", ("5.17 }", "5.17.1 }")), ["handover-needs-database"]);
 }
 
-/// The tables of both side by side.
+/// Compares the components' ports with the platform's.
 #[test]
 fn no_example_has_a_component_at_a_port_of_its_platform() {
     for name in [
@@ -381,7 +381,7 @@ fn dce_by_dns_alone_or_with_something_missing() {
 }
 
 #[test]
-fn pods_and_services_get_other_addresses_where_the_hosts_have_the_usual_ones() {
+fn pod_and_service_ranges_avoid_the_host_networks() {
     let ocboot = yaml(&prepared("cloudpods-3", &[("10.88.", "10.100.")]).unwrap(), "config.yml");
     let primary = &ocboot["primary_master_node"];
     assert_eq!([&primary["pod_network_cidr"], &primary["service_cidr"]], ["10.240.0.0/16", "10.241.0.0/16"]);
@@ -450,7 +450,8 @@ fn virtual_hosts_are_prepared_before_ocboot_runs() {
     assert!(steps.join(" ").contains("handover-cloudpods-virtual handover-cloudpods "), "CP-8: {steps:?}");
 }
 
-/// What installers write, empty or want empty on their nodes, and the addresses that they hold, beside all that Quorate makes.
+/// Compares Quorate's resources with the paths that installers write, clear or need empty, and the addresses that they
+/// hold.
 #[test]
 fn no_example_has_a_path_a_unit_or_an_address_of_its_platform() {
     const KUBERNETES: [&str; 12] = [

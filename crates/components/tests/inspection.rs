@@ -1,4 +1,4 @@
-//! What `status` makes of an installed platform's files, programs and pages.
+//! How `status` evaluates an installed platform's files, commands and HTTP endpoints.
 
 use std::collections::BTreeMap;
 
@@ -14,8 +14,8 @@ const RAINBOND: &str = include_str!("../../../examples/rainbond-5.1-shared.yaml"
 const RANCHER: &str = include_str!("../../../examples/rancher-1.6.yaml");
 const DCE: &str = include_str!("../../../examples/dce-5.yaml");
 
-/// What hosts have, print and serve: the host or `*`, a part of the question, and the answer. The first that fits counts;
-/// answers that begin with `!` are failures, and those of pages begin with their status.
+/// Mock answers: the host or `*`, a substring of the query, and the answer. The first match wins. Failures begin with
+/// `!`, and HTTP answers with their status.
 type World<'w> = [(&'w str, &'w str, &'w str)];
 
 fn answer(world: &World<'_>, host: &HostName, query: &FactQuery) -> Fact {
@@ -70,7 +70,7 @@ fn nodes(ready: &[&str]) -> String {
 }
 
 #[test]
-fn nothing_is_said_of_a_platform_that_is_not_installed() {
+fn an_uninstalled_platform_has_no_checks() {
     for file in [CLOUDPODS, RAINBOND, RANCHER, DCE] {
         assert_eq!(seen(file, &[("*", "exists:/usr/", ""), ("*", "page:", "404")]), [""; 0]);
     }

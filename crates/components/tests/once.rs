@@ -1,4 +1,4 @@
-//! Services that run once: what they rest on, what is refused so that no two run, and who may mount the export.
+//! Singleton services: their dependencies, the refusals that prevent a second instance, and the export's clients.
 
 use components::{At, Capability, ClusterFacts, Component, Losses, Start};
 use model::{Cluster, HostName};
@@ -26,7 +26,7 @@ fn services() -> &'static dyn Component {
 }
 
 #[test]
-fn it_needs_one_of_its_hosts_the_bricks_and_etcd() {
+fn the_export_needs_one_of_its_hosts_the_bricks_and_etcd() {
     let rules = components::capabilities(&model::parse(FILE).unwrap());
     let (_, rule) = rules.iter().find(|(capability, _)| *capability == Capability::Export).unwrap();
     let survives = |lost: &[&str]| rule.holds(Losses::AtOnce, &|_, host| !lost.contains(&host.as_str()));
@@ -34,7 +34,7 @@ fn it_needs_one_of_its_hosts_the_bricks_and_etcd() {
 }
 
 #[test]
-fn no_server_is_left_running_that_the_bricks_know_nothing_of() {
+fn a_singleton_is_refused_if_an_unfenced_server_may_run() {
     let cluster = model::parse(FILE).unwrap();
     let several = model::parse(&FILE.replace("once: true", "storage: true")).unwrap();
     assert_eq!(services().preflight().change_refusal(&several, &cluster).unwrap().code, "once-was-several");

@@ -1,4 +1,4 @@
-//! Plans that stand on more than Quorate deploys: what is left to others, what comes later, and what stays as it was.
+//! Clusters with parts that Quorate does not deploy, either because another installer does or because it cannot yet.
 
 use crate::common;
 
@@ -50,7 +50,7 @@ fn a_database_on_one_host_has_a_name_and_no_balancer() {
 }
 
 #[test]
-fn what_others_bring_is_never_deployed() {
+fn components_of_other_installers_are_never_deployed() {
     for text in [CLOUDPODS_4, RAINBOND] {
         let cluster = parse(text);
         assert!(components::later(&cluster).is_empty());
@@ -85,7 +85,7 @@ fn the_primary_holds_the_address_of_a_replicated_database_itself() {
 }
 
 #[test]
-fn balancers_stand_in_front_of_a_replicated_database_where_they_are_asked_for() {
+fn a_replicated_database_gets_balancers_on_request() {
     let cluster = parse(BALANCED);
     assert_eq!((hosts(&cluster, "balancer"), hosts(&cluster, "vip")), ("node4 node5".into(), "node4 node5".into()));
     let piloted = resources(&cluster).into_iter().any(|(_, r)| matches!(r, Resource::Piloted { address: Some(_), .. }));
@@ -98,7 +98,7 @@ fn balancers_stand_in_front_of_a_replicated_database_where_they_are_asked_for() 
 }
 
 #[test]
-fn what_a_capability_rests_on() {
+fn capabilities_include_their_transitive_dependencies() {
     use Capability::{Control, Coordination, Database, Ingress, Reads, Workloads};
     let foundation =
         |text: &str, capability| components::foundation(&parse(text), capability).into_iter().collect::<Vec<_>>();
@@ -117,7 +117,7 @@ fn what_a_capability_rests_on() {
 }
 
 #[test]
-fn leaves_lead_to_their_components() {
+fn every_leaf_names_a_component_on_its_host() {
     for text in [CLOUDPODS_4, CLOUDPODS_5, BALANCED, RANCHER, RAINBOND] {
         let cluster = parse(text);
         for (capability, rule) in components::capabilities(&cluster) {
@@ -130,7 +130,7 @@ fn leaves_lead_to_their_components() {
     }
 }
 
-/// A name that is misspelt would order nothing.
+/// A misspelt identifier would silently impose no order.
 #[test]
 fn components_come_after_components_that_exist() {
     for component in components::all() {

@@ -1,5 +1,5 @@
-//! Every file that is written on every host of the example clusters, as an operator finds it there, and beside it
-//! the list of everything that the host must have. Hosts with the same content share a snapshot; its name says which.
+//! Snapshots of every file on every host of the example clusters, and of each host's list of resources. Hosts with the
+//! same content share a snapshot, whose name lists them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -10,7 +10,7 @@ use components::At;
 use model::{Cluster, Host, Preset};
 use wire::{Resource, Touch};
 
-/// All that a host must look like, in the order of the components.
+/// A host's desired state, in the order of the components.
 fn desired(cluster: &Cluster, host: &Host) -> Vec<(&'static str, Resource)> {
     let facts = facts(host);
     components::all()
@@ -88,12 +88,12 @@ fn line(resource: &Resource) -> String {
     format!("{}{attributes}{arrow}{touches}", resource.key())
 }
 
-/// Compares everything with `tests/snapshots/<directory>`, and sees to it that nothing stale lies there.
+/// Compares everything with `tests/snapshots/<directory>`, and fails on stale snapshots.
 fn snapshots(cluster: &Cluster, directory: &str) {
     snapshots_of(cluster, directory, |_| true);
 }
 
-/// The same of some components.
+/// Like [`snapshots`], for selected components.
 fn snapshots_of(cluster: &Cluster, directory: &str, wanted: fn(&str) -> bool) {
     let mut files: BTreeMap<(String, String), Vec<&str>> = BTreeMap::new();
     for host in &cluster.hosts {
@@ -211,7 +211,7 @@ fn a_replicated_database_behind_balancers() {
 }
 
 #[test]
-fn the_primary_holds_the_address_itself_and_replicas_are_read_from_beside_it() {
+fn the_primary_holds_its_vip_and_only_reads_use_the_balancer() {
     let text = include_str!("../../../examples/replication.yaml");
     let read = "    - { name: database-read, vip: 10.88.0.102, ports: [3308] }\n\n  database:";
     let cluster = model::parse(&text.replacen("\n  database:", read, 1)).unwrap();
@@ -247,7 +247,7 @@ fn galera_with_an_arbitrator() {
     snapshots(&model::parse(text).unwrap(), "galera-arbitrator");
 }
 
-/// Its package is not Debian's, so it is not run: what its documentation asks of the file is looked at here.
+/// Debian has no MaxScale package, so it is not run. This checks the file against its documentation.
 #[test]
 fn maxscale_is_described_in_full() {
     let text = include_str!("../../../examples/rancher-1.6.yaml");
@@ -312,9 +312,9 @@ fn galera_behind_maxscale() {
     insta::assert_snapshot!(content.unwrap());
 }
 
-/// Of services, gateways and directors: the files that the other examples lack.
+/// The files of services, gateways and directors that the other examples lack.
 #[test]
-fn services_and_what_stands_in_front_of_them() {
+fn services_gateways_and_directors() {
     let (services, rancher) =
         (include_str!("../../../examples/services.yaml"), include_str!("../../../examples/rancher-1.6.yaml"));
     for (name, text, host, components) in [
@@ -370,7 +370,7 @@ fn bricks_and_mounts() {
 }
 
 #[test]
-fn directors_let_each_others_connection_tables_in() {
+fn directors_open_the_connection_sync_port() {
     let cluster = model::parse(include_str!("../../../examples/rancher-1.6.yaml")).unwrap();
     let syncs = |host: &&Host| {
         components::openings(&cluster, host).iter().any(|it| it.what == wire::Traffic::Udp([8848].into()))

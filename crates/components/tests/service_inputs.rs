@@ -112,7 +112,7 @@ fn content(component: &str, cluster: &Cluster, name: &str) -> String {
 }
 
 #[test]
-fn the_check_speaks_what_the_gateways_speak() {
+fn the_health_check_uses_the_protocol_of_the_gateways() {
     let session = |tls: Value, exchange: Value| json!({ "session": { "address": "10.88.0.11:81", "tls": tls, "exchange": exchange } });
     let system = || json!({ "serverName": "a.cn", "trust": "system" });
     let secured = "publish: [{ port: 81, hosts: [a.cn], backendTls: {} }]";

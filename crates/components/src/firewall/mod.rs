@@ -1,5 +1,5 @@
-//! The hosts' own firewalls: what each must let in, by the answers of all that runs there. Where the file asks for it, they
-//! are opened; elsewhere the operator is told the lines.
+//! The traffic that each host's firewall must allow, derived from its components. Quorate opens a managed firewall, and
+//! otherwise shows the operator the commands.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -16,7 +16,7 @@ use crate::shared::ids::FIREWALL as ID;
 pub struct Firewall(pub Catalog);
 declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
-/// What must get through to a host, or through it.
+/// The traffic that a host must accept or forward.
 pub fn openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let here = catalog.on(cluster, host);
     port_openings(catalog, cluster, host).into_iter().chain(here.flat_map(|it| it.routed_traffic(cluster))).collect()
@@ -39,7 +39,7 @@ fn port_openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Openin
             }
         }
     }
-    // Who is let in as a client comes from anywhere, the cluster's own hosts too.
+    // Client ports are open to any address, including the cluster's hosts.
     let clients = ports.get(&Caller::Clients).cloned().unwrap_or_default();
     let mut openings = Vec::new();
     for (caller, mut ports) in ports {
@@ -64,7 +64,7 @@ fn port_openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Openin
         for link in cluster.service_links(host) {
             let others = cluster.hosts.iter().filter(|h| h.name != host.name);
             let from: BTreeSet<_> = others.filter_map(|h| h.address_on(link.network)).collect();
-            // An opening without sources would admit everybody.
+            // An opening without sources would allow any address.
             openings.extend((!from.is_empty()).then(|| Opening::required(Traffic::Vrrp, from)));
         }
     }
@@ -99,7 +99,7 @@ impl Monitoring for Firewall {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // Where the operator keeps it, no step changes anything of it.
+        // No step changes a firewall that the operator manages.
         vec![]
     }
 
@@ -121,7 +121,7 @@ mod tests {
     use crate::builtin::CATALOG;
 
     #[test]
-    fn what_a_host_must_let_in_follows_from_what_runs_there() {
+    fn openings_follow_from_the_components_on_a_host() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let shown: Vec<String> = openings(CATALOG, &cluster, &cluster.hosts[0])
             .into_iter()

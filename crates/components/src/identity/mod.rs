@@ -1,4 +1,4 @@
-//! Each host's own certificate, by which the others know it, and Quorate's directories.
+//! The certificate that identifies each host to the others, and Quorate's directories.
 
 use model::{Cluster, Host, HostName};
 use wire::resource::Certificate;
@@ -11,7 +11,7 @@ use crate::shared::{credentials, directory};
 pub struct Identity;
 declare_component!(Identity, DESCRIPTOR, [Monitoring]);
 
-/// Where the host's certificate lies; root only.
+/// The directory of the host's certificate, for root's use only.
 pub const DIR: &str = "/etc/quorate/pki";
 
 const SECONDS_LEFT: Metric = Metric {

@@ -27,7 +27,7 @@ impl Component for Kernel {
 
 impl Disruption for Kernel {
     fn vip_roles(&self, _cluster: &Cluster) -> VipRoles {
-        // Servers listen at an address before their host holds it.
+        // Servers bind an address before their host holds it.
         VipRoles { serves: true, ..VipRoles::default() }
     }
 }

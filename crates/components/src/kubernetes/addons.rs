@@ -1,5 +1,5 @@
-//! What exists once in Kubernetes: kube-proxy, CoreDNS, the operator's network plugin, rights, the nodes' roles,
-//! and what a platform on it asks for.
+//! Cluster-wide Kubernetes objects: kube-proxy, CoreDNS, the operator's network plugin, RBAC, node roles, and the
+//! platform's prerequisites.
 
 use std::collections::BTreeMap;
 
@@ -58,9 +58,9 @@ impl Membership for Addons {
         };
         let (done, ready) = (has.cluster.as_ref().is_some_and(is_so), wanted.plugin != NetworkPlugin::None);
         let secret = installer::wants_etcd_secret(cluster) && !has.cluster.as_ref().is_some_and(|has| has.etcd_secret);
-        // A look that has failed must not let a replacement go on without the pods.
+        // A failed query must not let a CA rotation skip the pods.
         let lags = |of: fn(&kubernetes::ApiFacts) -> bool| has.cluster.as_ref().map_or(has.replaced, of);
-        // Any master's controllers may be those that act, so all must have the files first.
+        // Any control plane node may run the active controllers, so all must have the files first.
         let alike = seen(view, cluster.masters()).all(|(_, other)| other.authorities == has.authorities);
         let tell = alike && lags(|has| has.untold_pods);
         let restart = tell || (secret && has.master.is_some()) || lags(|has| has.outdated_pods);
@@ -121,7 +121,7 @@ impl Monitoring for Addons {
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
-        // Nodes do not stand in for each other, so each failure is an alert of its own.
+        // Nodes do not replace each other, so each failure is a separate alert.
         false
     }
 

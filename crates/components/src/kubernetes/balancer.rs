@@ -1,5 +1,5 @@
-//! HAProxy on every node, between its kubelet and the API servers that are ready. So no node depends on the virtual IP, and
-//! none waits for a master that hangs. On request it leads to their etcd too.
+//! HAProxy on every node, between its kubelet and the ready API servers, so that no node depends on the virtual IP or
+//! waits for a hung API server. It can also proxy the Kubernetes etcd.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
@@ -20,13 +20,13 @@ declare_component!(Balancer, DESCRIPTOR, [Monitoring]);
 
 /// Where every node reaches the API servers that are ready.
 pub const BALANCER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), KUBE_BALANCER_PORT);
-/// Where a worker has Kubernetes' etcd, if the file asks for that (R51-21).
+/// The Kubernetes etcd's address on a worker, if the cluster file enables it (R51-21).
 pub(super) const WORKERS_ETCD: SocketAddr = SocketAddr::new(BALANCER.ip(), model::ETCD_PORTS[0]);
 pub(super) const ETCD_BEHIND_PROXY: SocketAddr = SocketAddr::new(BALANCER.ip(), KUBE_PROXIED_ETCD_PORT);
 const FOLDER: &str = "/etc/quorate/kubernetes";
 const SETTINGS: &str = "/etc/quorate/kubernetes/haproxy.cfg";
 
-/// Where connections to Kubernetes' etcd pass as they are: those of the platform, or those of the grpc-proxy.
+/// The address of the TCP proxy to the Kubernetes etcd, for the platform or for the grpc-proxy.
 fn etcd_proxy(cluster: &Cluster, host: &Host) -> Option<SocketAddr> {
     let wanted = cluster.kubernetes.as_ref().filter(|it| it.etcd_proxy && roles(cluster, host).worker)?;
     Some(if wanted.grpc_proxy { ETCD_BEHIND_PROXY } else { WORKERS_ETCD })
@@ -57,7 +57,7 @@ impl Component for Balancer {
         vec![
             Resource::package("haproxy"),
             directory(FOLDER, "root", "root", 0o755),
-            // A copy of its own, for it reads that once.
+            // A separate copy, because HAProxy reads it only once.
             pki_file_in(FOLDER, "ca.crt", touch(UNIT, UnitEffect::Reload)),
             file(SETTINGS, include_str!("haproxy.cfg.j2"), UnitEffect::Reload),
             file(&format!("/etc/systemd/system/{UNIT}"), include_str!("balancer.service.j2"), UnitEffect::Restart),
@@ -76,7 +76,7 @@ impl Monitoring for Balancer {
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
-        // It counts with its node's kubelet.
+        // The kubelet's alerts cover it.
         false
     }
 }

@@ -1,4 +1,4 @@
-//! What kubeadm is told, in the form that each release reads, and what clients are.
+//! kubeadm's configuration, in the API version of each release, and client kubeconfigs.
 
 use std::net::SocketAddr;
 
@@ -28,13 +28,13 @@ fn place(cluster: &Cluster) -> Option<String> {
     })
 }
 
-/// Where clients come, as `HOST:PORT`.
+/// The API endpoint for clients, as `HOST:PORT`.
 pub fn endpoint(cluster: &Cluster) -> String {
     let (place, port) = (place(cluster).unwrap_or_default(), port(cluster));
     if place.contains(':') { format!("[{place}]:{port}") } else { format!("{place}:{port}") }
 }
 
-/// A kubeconfig. `data`: the authority, the user's certificate and its key, each in Base64.
+/// A kubeconfig from the CA, the user's certificate and its key, each in Base64.
 pub fn kubeconfig(cluster: &str, server: &str, user: &str, [ca, certificate, key]: [String; 3]) -> String {
     let user = serde_json::Value::from(user).to_string();
     render(include_str!("kubeconfig.j2"), context! { cluster, server, user, ca, certificate, key })
@@ -48,7 +48,7 @@ fn api(kubernetes: &Kubernetes) -> &'static str {
     }
 }
 
-/// What the add-ons are made of: where it changes, they are applied again.
+/// The add-ons' configuration. They are applied again when it changes.
 pub(super) fn of_addons(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
     of_cluster(cluster, kubernetes, &[])
 }

@@ -1,5 +1,5 @@
-//! etcd's grpc-proxy on the workers, for a platform that wants it there (R51-21). It speaks to etcd with a key of its own, which
-//! opens all of Kubernetes: so it takes only clients that have one too.
+//! etcd's grpc-proxy on the workers, for platforms that expect it there (R51-21). Its own key gives full access to the
+//! Kubernetes etcd, so it requires client certificates.
 
 use minijinja::context;
 use model::{Cluster, Host};
@@ -21,7 +21,7 @@ declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 const FOLDER: &str = "/etc/quorate/kube-etcd-proxy";
 const PACKAGED: &str = instance::UNITS[0];
 
-/// Then the package's own server is the cluster's etcd, at other ports.
+/// On such a host, the packaged unit runs the cluster's etcd on other ports.
 fn is_member(cluster: &Cluster, host: &Host) -> bool {
     among(&cluster.etcd_members(), &host.name)
 }
@@ -29,12 +29,12 @@ fn is_member(cluster: &Cluster, host: &Host) -> bool {
 const DESCRIPTOR: Descriptor = Descriptor {
     packages: instance::PACKAGES,
     order: Order {
-        // A newer package comes to a member's host with that member's restart.
+        // On an etcd member, the package is upgraded with that member's restart.
         after: &[ids::KUBE_BALANCER, ids::ETCD, ids::KUBE_ETCD],
         needs_bundle: true,
         ..Order::ANY
     },
-    // HAProxy has the port until this takes its place.
+    // HAProxy listens on the port until the proxy replaces it.
     processes: &["etcd", "haproxy"],
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
@@ -61,7 +61,7 @@ impl Component for GrpcProxy {
             Resource::Certificate(Certificate {
                 subjects: vec![WORKERS_ETCD.ip().to_string(), "localhost".to_owned()],
                 authority: Some(ETCD_CA.to_owned()),
-                // It starts only with an empty common name.
+                // The proxy starts only with an empty common name.
                 ..credentials::certificate(at, (FOLDER, "proxy"), "etcd", String::new(), restart())
             }),
             plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, restart()),
@@ -83,7 +83,7 @@ impl Component for GrpcProxy {
 
 impl Preflight for GrpcProxy {
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        // Leftovers go last, so HAProxy would find the port taken.
+        // Leftovers are removed last, so HAProxy would find the port in use.
         let (was, wanted) = before.kubernetes.as_ref().zip(after.kubernetes.as_ref())?;
         (was.grpc_proxy && wanted.etcd_proxy && !wanted.grpc_proxy).then(|| Note::new("kubernetes-proxy-goes-first"))
     }
@@ -111,12 +111,12 @@ impl Monitoring for GrpcProxy {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // etcd may come after it.
+        // etcd may start later.
         vec![probe(ID, "listens", ProbeKind::Listens { address: WORKERS_ETCD })]
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // The agent may not read its key.
+        // The agent cannot read the proxy's key.
         self.probes(cluster, host).into_iter().map(|probe| (None, delegated(probe))).collect()
     }
 

@@ -1,8 +1,8 @@
-//! The container runtime out of Quorate's image.
+//! The container runtime from the engine image.
 //!
-//! It cannot have the image as its root, as other engines do: what it mounts, the kubelet must see, and pods name the host's
-//! paths. Nor can a loader start it, for runc and the shim start themselves again. So its programs are linked to the image's
-//! libraries when the image is made (`image.sh`).
+//! Unlike other engines, it cannot use the image as its root: the kubelet must see its mounts, and pods refer to host
+//! paths. A loader cannot start it either, because runc and the shim re-execute themselves. So its binaries are linked
+//! to the image's libraries when the image is built (`image.sh`).
 
 use wire::engines::{CURRENT, Image, directory};
 
@@ -35,12 +35,12 @@ pub(super) fn has_runtime(image: &Image) -> bool {
     image.has(CONTAINERD.name)
 }
 
-/// The image's shim and runc come before the host's. A shim outlives the image that it was started from, so no digest is named.
+/// The image's shim and runc precede the host's. A shim outlives its image, so the path contains no digest.
 pub(super) fn path() -> String {
     format!("Environment=PATH=/etc/containerd/quorate:{CURRENT}/usr/libexec/containerd:{}", host_path())
 }
 
-/// The image's iptables comes last: the host's knows which of the kernel's two filters is in use.
+/// The image's iptables comes last, because the host's knows which kernel backend is in use.
 pub(super) fn host_path() -> String {
     format!("/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:{CURRENT}/usr/libexec/iptables")
 }

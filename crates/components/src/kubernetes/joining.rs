@@ -8,20 +8,20 @@ use super::nodes::{act, roles, seen};
 use super::{configuration, labels};
 use crate::component::ClusterFacts;
 
-/// In a new cluster, the master that bootstraps it.
+/// In a new cluster, the control plane node that bootstraps it.
 fn initial_member(view: ClusterFacts<'_>) -> Option<&Host> {
     let masters = || seen(view, view.cluster.masters());
     masters().next().map(|(host, _)| host).filter(|_| masters().all(|(_, has)| has.master.is_none()))
 }
 
-/// Whether a master is a further one of a new cluster. As with `kubeadm join`, the next one comes when it is a node, and its API
-/// server starts up beside the add-ons: no client waits for it yet.
+/// Whether this is an additional control plane node of a new cluster. As with `kubeadm join`, the next one starts once
+/// it has registered. Its API server starts in parallel with the add-ons, because no client needs it yet.
 pub(super) fn follows_initial_member(view: ClusterFacts<'_>, master: &Host) -> bool {
     view.facts.contains_key(&master.name)
         && initial_member(view).is_some_and(|initial_member| initial_member.name != master.name)
 }
 
-/// Whether the endpoint leads to a master whose API server answers, or will before any other one.
+/// Whether the endpoint leads to an API server that answers, or that will be the first to do so.
 fn endpoint_serves(view: ClusterFacts<'_>) -> bool {
     let leads_to = |master: &Host| match view.cluster.endpoint(model::CONTROL).map(|endpoint| &endpoint.kind) {
         Some(EndpointKind::Vip(vip)) => vip.candidates.contains(&master.name),
@@ -32,10 +32,10 @@ fn endpoint_serves(view: ClusterFacts<'_>) -> bool {
     answering.map(|(host, _)| host).chain(initial_member(view)).any(leads_to)
 }
 
-/// For a host that Kubernetes does not know. kube-proxy needs the endpoint, so a host that cannot reach it must get no pods.
+/// Registers a new node. kube-proxy needs the endpoint, so a host that cannot reach it must get no pods.
 ///
-/// While no API server answers, no host counts as new: its kubelet may be what brings one back. Nor does a master wait
-/// for an endpoint that may be waiting for it.
+/// While no API server answers, no host counts as new: its kubelet may be needed to bring one back. A control plane
+/// node does not wait for an endpoint that may depend on it.
 pub(super) fn registration(view: ClusterFacts<'_>, host: &Host) -> Option<Resource> {
     let known = seen(view, view.cluster.masters()).find_map(|(_, has)| has.cluster.as_ref());
     let new = match known {

@@ -1,4 +1,4 @@
-//! The kubelet of every node. It follows the masters, for it must never be newer than an API server that it reaches.
+//! The kubelet of every node. It is upgraded after the control plane, because it must not be newer than an API server.
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -37,7 +37,8 @@ fn text<'a>(at: At<'a>, path: &str) -> &'a str {
     at.fact(&query::file(path)).and_then(Option::as_deref).unwrap_or_default()
 }
 
-/// The first file that names servers which a pod can reach. CoreDNS does not start without one, nor with one on the loopback.
+/// The first resolver file whose servers a pod can reach. CoreDNS does not start without a server, or with a loopback
+/// one.
 fn resolver(at: At<'_>) -> &'static str {
     let usable = |path: &&str| {
         let servers: Vec<_> = text(at, path).lines().filter_map(|line| line.strip_prefix("nameserver")).collect();
@@ -98,7 +99,7 @@ impl Component for Kubelet {
             (resolver(at) == OWN_RESOLVER).then(|| file(OWN_RESOLVER, text(include_str!("resolv.conf.j2")), 0o644)),
         );
         resources.extend([
-            // Some releases take a minute to read it again.
+            // Some releases take a minute to reload it.
             pki_file_in(PKI, &format!("{CLIENT_CA}.crt"), touch(KUBELET, UnitEffect::Restart)),
             file(SETTINGS, kubelet_settings::merge(&text(include_str!("kubelet.yaml.j2")), &kubernetes.kubelet), 0o600),
             file(KUBELET_CONFIG, text(include_str!("kubelet.conf.j2")), 0o600),
@@ -152,7 +153,7 @@ impl Membership for Kubelet {
         let workers = view.cluster.workers();
         membership.remarks.extend(kubelet_certificates::remarks(view));
         for (host, has) in seen(view, view.cluster.nodes()) {
-            // A master's kubelet is started with its control plane.
+            // On a control plane node, the control plane's step starts the kubelet.
             if !has.kubelet_runs
                 && !roles(view.cluster, host).master
                 && let Some(registration) = joining::registration(view, host)
@@ -162,12 +163,12 @@ impl Membership for Kubelet {
             let Some(runs) = has.kubelet.as_ref().filter(|runs| has.switching || **runs != kubernetes.version()) else {
                 continue;
             };
-            // Pods live through a new patch release; and those of the only worker have nowhere to go.
+            // Pods survive a patch upgrade, and those of the only worker cannot move.
             let drain = minor(runs) != Some(kubernetes.minor) && (workers.len() > 1 || !among(&workers, &host.name));
             membership
                 .then
                 .insert(host.name.clone(), vec![act(Work::Kubelet { version: kubernetes.version(), drain })]);
-            // One that was left drained goes on before another one is.
+            // Finish a node that was left drained before draining another.
             if has.switching {
                 membership.first.push((host.name.clone(), KUBELET.to_owned()));
             }
@@ -185,7 +186,7 @@ impl Disruption for Kubelet {
 
 impl FailureModel for Kubelet {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        // What runs keeps running without the control plane.
+        // Running pods do not need the control plane.
         let up: Vec<_> = cluster.workers().iter().map(|host| Rule::up(ID, &host.name)).collect();
         if up.is_empty() { vec![] } else { vec![(Capability::Workloads, Rule::Any(up))] }
     }
@@ -213,7 +214,7 @@ impl Monitoring for Kubelet {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // Without these a worker starts no pod, and a master none of its control plane.
+        // Without these, a node starts no pod, including the control plane's.
         let counts_for = if self.has_member_alerts(cluster, host) { ID } else { ids::KUBERNETES };
         let below = runtime::Runtime.probes(cluster, host).into_iter().chain(balancer::Balancer.probes(cluster, host));
         let named = |probe: Probe| Probe {

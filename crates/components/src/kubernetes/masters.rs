@@ -1,4 +1,4 @@
-//! The control plane: API server, controller manager and scheduler on every master, as static pods.
+//! The control plane: API server, controller manager and scheduler, as static pods.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
@@ -32,7 +32,7 @@ pub const HEALTH_PORTS: [(&str, u16); 2] = [
 const SECONDS_LEFT: &str = "quorate_kubernetes_certificate_seconds_left";
 const SIZE: &str = "quorate_kubernetes_etcd_size_bytes";
 const QUOTA: &str = "quorate_kubernetes_etcd_quota_bytes";
-/// Where the member on a master answers without a certificate.
+/// The local etcd member's address that needs no client certificate.
 const MEMBER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), model::places::KUBE_ETCD_PORTS[2]);
 pub(super) const OWN_AUTHORITIES: OwnAuthorities = OwnAuthorities {
     names: &AUTHORITIES,
@@ -51,7 +51,7 @@ fn quota() -> Probe {
     probe(ID, "quota", ProbeKind::Kubernetes(Check::Quota { address: MEMBER }))
 }
 
-fn helpers() -> [Probe; 2] {
+fn health_probes() -> [Probe; 2] {
     HEALTH_PORTS
         .map(|(name, port)| probe(ID, name, ProbeKind::Kubernetes(Check::Healthy { program: name.to_owned(), port })))
 }
@@ -60,7 +60,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
     order: Order {
         after: &[ids::CONTAINERD, ids::KUBE_BALANCER, OF_KUBERNETES, ids::ETCD],
-        // A release that one node cannot get disturbs no master.
+        // If any node cannot get the release, no control plane node is disrupted.
         after_everywhere: &[ids::CONTAINERD],
         after_configuring: &[ids::KUBELET],
         needs_bundle: true,
@@ -110,7 +110,7 @@ impl Preflight for Masters {
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        let old = skew::etcd_to_come(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
+        let old = skew::offered_etcd_refusal(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
         let shared = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), of_cluster: true };
         old.into_iter().chain(at.cluster.shares_etcd().then(shared)).collect()
     }
@@ -132,7 +132,7 @@ impl Membership for Masters {
         for (host, has) in seen(view, cluster.masters()) {
             let Some(facts) = view.facts.get(&host.name) else { continue };
             let at = At { cluster, host, facts };
-            // One at a time: what keeps the first from starting is then tried on no other.
+            // One at a time, so that a failure of the first one is not repeated on the others.
             if has.master.is_none()
                 && let Some(before) = newest.replace(host.name.clone())
             {
@@ -162,7 +162,7 @@ impl Membership for Masters {
                 membership.starts.insert(first.name.clone(), Start::Refused(note));
             }
             (Ok(Some(from)), _) => {
-                // On the way back no kubelet has changed yet.
+                // In a rollback, no kubelet has changed yet.
                 let drains = if minor(&from) < Some(kubernetes.minor) { "yes" } else { "no" };
                 let note = Note::new(code::PLAN_KUBERNETES_VERSION).with("from", from).with("to", kubernetes.version());
                 membership.remarks.push(note.with("seconds", kubernetes.drain_s).with("drains", drains));
@@ -183,7 +183,7 @@ impl Membership for Masters {
 impl Disruption for Masters {
     fn drains(&self, cluster: &Cluster, hosts: &[HostName]) -> Vec<(HostName, Drain)> {
         let goes = |host: &&Host| hosts.contains(&host.name);
-        // Where all workers go, no pod has anywhere to go, and no disruption budget can be kept.
+        // If all workers stop, no pod can move and no disruption budget can be met.
         let nodes = if cluster.workers().iter().all(goes) { vec![] } else { cluster.nodes() };
         nodes.into_iter().filter(goes).map(|node| (node.name.clone(), Drain::Pods)).collect()
     }
@@ -194,7 +194,7 @@ impl FailureModel for Masters {
         let Some(endpoint) = cluster.endpoint(model::CONTROL).filter(|_| cluster.kubernetes.is_some()) else {
             return vec![];
         };
-        // An API server works with the member of etcd on its own host alone.
+        // An API server uses only the etcd member on its own host.
         let member = Etcd::under_kubernetes(cluster).id();
         let serves = |host: &HostName, with: Option<&str>| {
             Rule::All([ID, member].into_iter().chain(with).map(|part| Rule::up(part, host)).collect())
@@ -213,20 +213,20 @@ impl FailureModel for Masters {
 impl Monitoring for Masters {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let writes = Check::Writes { address: configuration::server(cluster, host) };
-        std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes))).chain(helpers()).chain([quota()]).collect()
+        std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes))).chain(health_probes()).chain([quota()]).collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         let serves = ProbeKind::Kubernetes(Check::Serves { address: configuration::server(cluster, host) });
-        // A member that has ended is not waited for like one that elects.
+        // A stopped etcd member fails the check at once, unlike one that is in an election.
         let member = ProbeKind::Listens { address: MEMBER };
         let expiry = probe(ID, "certificate", ProbeKind::Expiry { certificate: format!("{PKI}/apiserver.crt").into() });
         let verdict = [probe(ID, "api", serves), probe(ID, "etcd", member)].map(|probe| (Some(ID), probe));
-        verdict.into_iter().chain(helpers().into_iter().chain([expiry, quota()]).map(|probe| (None, probe))).collect()
+        verdict.into_iter().chain(health_probes().into_iter().chain([expiry, quota()]).map(|probe| (None, probe))).collect()
     }
 
-    /// That pods are given nodes and volumes, and find services by name: all others than `status` would wait for the scheduler's
-    /// election, or for a pod.
+    /// Checks scheduling, volume binding and DNS. Only `status` runs them, because any other caller would have to wait
+    /// for the scheduler's election or for a pod.
     fn status_probes(&self, cluster: &Cluster) -> Vec<(&'static str, Probe)> {
         let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
         let image = format!("{}/{PAUSE}", kubernetes.image_repository);

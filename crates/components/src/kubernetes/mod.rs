@@ -1,7 +1,7 @@
-//! Kubernetes, in the order in which its parts come: what every node needs, the masters, the kubelets, what exists once.
+//! Kubernetes, deployed in this order: node prerequisites, the control plane, the kubelets, and the add-ons.
 //!
-//! Its authorities are secrets of the cluster, so every master is made alike, from the file alone: none is the first, and no
-//! host needs a token. kubeadm writes the manifests and the add-ons of its own release.
+//! Its CAs are cluster secrets, so all control plane nodes are built alike from the cluster file: none is special, and
+//! no host needs a token. kubeadm generates the manifests and add-ons of its own release.
 
 pub(crate) mod addons;
 pub mod authorities;

@@ -7,7 +7,7 @@ use wire::{Probe, ProbeKind, Resource, Touch, query};
 use crate::component::ClusterFacts;
 use crate::shared::secret_resource;
 
-/// Those of these hosts that were reached, with what they have.
+/// The reachable hosts among these, with their node facts.
 pub(super) fn seen<'c>(
     view: ClusterFacts<'c>,
     hosts: Vec<&'c Host>,
@@ -36,7 +36,7 @@ pub(super) fn delegated(probe: Probe) -> Probe {
     Probe { kind: ProbeKind::Delegated { path, kind: Box::new(probe.kind) }, ..probe }
 }
 
-/// A certificate or a key of an authority.
+/// A CA's certificate or key file.
 pub(super) fn pki_file(name: &str) -> Resource {
     pki_file_in(PKI, name, vec![])
 }

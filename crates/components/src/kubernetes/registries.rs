@@ -29,7 +29,7 @@ pub(super) fn desired(cluster: &Cluster) -> Vec<Resource> {
     };
     let host = |url: String| {
         let ca = url.split('/').nth(2).and_then(|address| cluster.image_registry(address)).and_then(ca_file);
-        // As of a project in Harbor: containerd would add another /v2 at its end.
+        // For example a Harbor project, to whose path containerd would append another /v2.
         let whole_path = url.contains("/v2/");
         context! { url, whole_path, ca }
     };

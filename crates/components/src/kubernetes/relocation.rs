@@ -1,4 +1,4 @@
-//! Gives Kubernetes nodes other addresses. Their names cannot change.
+//! Changes the addresses of Kubernetes nodes. Their names cannot change.
 
 use model::Cluster;
 use wire::kubernetes::Work;

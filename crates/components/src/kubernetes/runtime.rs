@@ -1,4 +1,4 @@
-//! What every node needs before any of Kubernetes runs: containerd, the pods' network, the release, a certificate.
+//! The prerequisites of every node: containerd, the pod network, the Kubernetes release and a certificate.
 
 use minijinja::context;
 use model::{Cluster, Engines, Host, Kubernetes, NetworkPlugin};
@@ -24,7 +24,7 @@ use crate::shared::{
 pub struct Runtime;
 declare_component!(Runtime, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
-const ADDITIONS: &str = "/etc/systemd/system/containerd.service.d";
+const DROP_IN_DIR: &str = "/etc/systemd/system/containerd.service.d";
 const DATA: &str = model::places::CONTAINERD_DATA;
 
 /// The directories outside the engine image and Quorate's own from which the cluster's binaries run.
@@ -63,14 +63,14 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
     }
 }
 
-/// Where the images of the release that runs on a host have come from.
+/// The image repository of the release that runs on a host.
 fn pulled_from(facts: &Facts) -> Option<&str> {
     let has = facts.get(&query::kubernetes())?;
     let runs = has.releases.iter().find(|release| Some(&release.version) == has.kubelet.as_ref());
     runs.map(|release| release.repository.as_str())
 }
 
-/// Runs a command unless a path is there.
+/// Runs a command unless a path exists.
 fn unless(name: &str, path: &str, run: &[&str]) -> Resource {
     let list = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
     Resource::Command {
@@ -84,13 +84,13 @@ fn unless(name: &str, path: &str, run: &[&str]) -> Resource {
     }
 }
 
-/// `plugins`: where these packages have the standard CNI plugins.
+/// `plugins` is the directory of the standard CNI plugins in these packages.
 fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
     let of_upstream = kubernetes.upstream.runtime.map(|it| upstream::directory(Project::CniPlugins, it.cni_plugins));
     let plugins = of_upstream.as_deref().unwrap_or(plugins);
     let subnet = kubernetes.pod_subnet(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
-    // No pod starts without this image, so another repository counts only once the host has it from there.
+    // No pod starts without the pause image, so a new repository is used only after the host has pulled from it.
     let repository = pulled_from(at.facts).unwrap_or(&kubernetes.image_repository);
     let values = context! {
         pause => format!("{repository}/{PAUSE}"), program => wire::PROGRAM, bridge => BRIDGE, plugins,
@@ -100,7 +100,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     };
     let file = |path: &str, template, touches| plain_file(path, render(template, values.clone()), touches);
     let folders =
-        [ADDITIONS, "/etc/containerd", "/etc/cni", "/etc/cni/net.d", "/etc/kubernetes", PKI, "/etc/quorate/kubernetes"];
+        [DROP_IN_DIR, "/etc/containerd", "/etc/cni", "/etc/cni/net.d", "/etc/kubernetes", PKI, "/etc/quorate/kubernetes"];
     let settings = serde_json::to_string_pretty(&node(at.cluster, kubernetes, at.host)).unwrap_or_default();
     let packages = packages.iter().copied().filter(|package| !upstream::replaces(at.cluster, package));
     let mut resources: Vec<_> = packages.map(Resource::package).collect();
@@ -108,16 +108,16 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     resources.extend(folders.map(|path| directory(path, "root", "root", 0o755)));
     resources.extend([
         file("/etc/modules-load.d/quorate-kubernetes.conf", include_str!("modules.conf"), vec![]),
-        // Without it packets between the pods of one node pass by the rules of services.
+        // Without it, traffic between pods on one node bypasses the Service rules.
         unless("module/br_netfilter", "/proc/sys/net/bridge/bridge-nf-call-iptables", &["modprobe", "br_netfilter"]),
         file(
-            &format!("{ADDITIONS}/quorate.conf"),
+            &format!("{DROP_IN_DIR}/quorate.conf"),
             include_str!("containerd.conf.j2"),
             touch(UNIT, UnitEffect::Restart),
         ),
         file("/etc/containerd/config.toml", include_str!("containerd.toml.j2"), touch(UNIT, UnitEffect::Restart)),
         pki_file("ca.crt"),
-        // The keeper reads it in every round.
+        // The node daemon rereads it in every round.
         plain_file(SETTINGS, settings + "\n", vec![]),
         file(
             &format!("/etc/systemd/system/{KEEPER}"),
@@ -132,7 +132,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
         .extend(subnet.map(|_| file("/etc/cni/net.d/00-quorate.conflist", include_str!("bridge.conflist.j2"), vec![])));
     if subnet.is_none() {
         resources.extend(["/opt/cni", "/opt/cni/bin"].map(|path| directory(path, "root", "root", 0o755)));
-        // Other plugins build on the standard ones. Copies, for their installers write over them.
+        // Other plugins need the standard ones. These are copies, because their installers overwrite them.
         resources.push(unless(
             "cni/plugins",
             "/opt/cni/bin/loopback",
@@ -146,7 +146,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
 const DESCRIPTOR: Descriptor = Descriptor {
     packages: &image::PACKAGES,
     order: Order {
-        // The keeper is the program that comes with the agent.
+        // The agent's steps install the binary of the node daemon.
         after: &[ids::NAMES, ids::AGENT, ids::SOURCES],
         // Images are pulled with the kubelet's registry accounts.
         after_configuring: &[ids::KUBELET],
@@ -244,7 +244,7 @@ impl Preflight for Runtime {
         if let Some((key, was, _)) = fixed.into_iter().find(|(.., differs)| *differs) {
             return Some(Note::new("kubernetes-fixed").with("key", key).with("was", was));
         }
-        if let Some(note) = volumes::unchangeable(before, after) {
+        if let Some(note) = volumes::move_refusal(before, after) {
             return Some(note);
         }
         let stays = |was: &Host| {
@@ -278,7 +278,7 @@ impl Membership for Runtime {
             let version_changes = view
                 .facts
                 .get(&host.name)
-                .is_some_and(|facts| judge_version(At { cluster: view.cluster, host, facts }, lacks, &mut membership));
+                .is_some_and(|facts| plan_containerd_version(At { cluster: view.cluster, host, facts }, lacks, &mut membership));
             let recover = (version_changes && facts.cluster.is_some()).then_some(Work::AwaitControlPlane);
             let fetch = lacks.then(|| Work::Fetch { release, from: programs(view.cluster, kubernetes) });
             let enrol = kubelet_certificates::enrolment(host, facts);
@@ -290,7 +290,7 @@ impl Membership for Runtime {
 
 /// Announces or refuses a change of containerd. An unsupported pair is reported when either of its versions changes.
 /// Returns whether the version of a deployed containerd changes.
-fn judge_version(at: At<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) -> bool {
+fn plan_containerd_version(at: At<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) -> bool {
     let Some(kubernetes) = &at.cluster.kubernetes else { return false };
     let (wanted, has) = (kubernetes.upstream.runtime.map(|it| it.containerd), Installed::containerd(at.facts));
     let unfit = wanted.and_then(|_| skew::containerd(at));
@@ -322,7 +322,7 @@ impl Monitoring for Runtime {
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {
-        // It counts with its node's kubelet.
+        // The kubelet's alerts cover it.
         false
     }
 }

@@ -1,4 +1,4 @@
-//! Which versions may meet: Kubernetes' policy on version skew, proved for the whole way before its first step.
+//! Version compatibility. Kubernetes' version skew policy is checked for a whole upgrade before its first step.
 
 use model::{Engines, Kubernetes, Version};
 use wire::engines::Image;
@@ -21,7 +21,7 @@ pub(super) fn offered_etcd() -> Query<Versions> {
     query::offered(vec![ETCD.to_owned()])
 }
 
-/// Why the etcd that a master has will not do.
+/// Why a control plane node's etcd version is unsupported.
 pub(super) fn etcd(at: At<'_>) -> Option<Note> {
     if let Some(version) = upstream::etcd(at.cluster) {
         return too_old(at, &version.to_string());
@@ -30,8 +30,8 @@ pub(super) fn etcd(at: At<'_>) -> Option<Note> {
     too_old(at, text.lines().next()?.rsplit(' ').next()?)
 }
 
-/// The same of the one that it would install.
-pub(super) fn etcd_to_come(at: At<'_>) -> Option<Note> {
+/// The same check for the version that the node would install.
+pub(super) fn offered_etcd_refusal(at: At<'_>) -> Option<Note> {
     let offered = at.fact(&offered_etcd()).filter(|_| upstream::etcd(at.cluster).is_none())?;
     let decided = etcd(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
     too_old(at, offered.get(ETCD).filter(|_| !decided)?)
@@ -49,22 +49,22 @@ fn offered_containerd() -> Query<Versions> {
     query::offered(vec![CONTAINERD.to_owned()])
 }
 
-/// The one that a node has, and the one that it would install.
+/// The queries for a node's installed and available containerd versions.
 pub(super) fn containerds() -> [FactQuery; 2] {
     [installed_containerd().into(), offered_containerd().into()]
 }
 
-/// The host's own, unless an image's has taken its place.
-fn containerd_here(at: At<'_>) -> Option<String> {
+/// The version of the host's own containerd, unless an image has replaced it.
+fn installed_containerd_version(at: At<'_>) -> Option<String> {
     if super::image::CONTAINERD.is_taken(&at.facts.owned) {
         return None;
     }
     let text = at.fact(&installed_containerd())?.as_ref().ok()?;
-    // Its name, where it is from, its version.
+    // The output is: name, source, version.
     Some(text.split(' ').nth(2)?.trim_start_matches('v').to_owned())
 }
 
-/// Why a node's containerd and its kubelet would have no version of their protocol in common.
+/// Why a node's containerd and kubelet would have no CRI version in common.
 pub(super) fn containerd(at: At<'_>) -> Option<Note> {
     unfit(at, &expected_containerd(at)?)
 }
@@ -78,24 +78,24 @@ pub(super) fn unsupported_containerd(at: At<'_>) -> Option<Note> {
 fn expected_containerd(at: At<'_>) -> Option<String> {
     match upstream::runtime(at.cluster) {
         Some(versions) => Some(versions.containerd.to_string()),
-        // The image may bring another one.
+        // The image may provide another version.
         None if matches!(at.cluster.engines, Some(Engines::Image { .. })) => None,
         None => hosts_containerd(at),
     }
 }
 
 fn hosts_containerd(at: At<'_>) -> Option<String> {
-    containerd_here(at).or_else(|| at.fact(&offered_containerd())?.get(CONTAINERD).cloned())
+    installed_containerd_version(at).or_else(|| at.fact(&offered_containerd())?.get(CONTAINERD).cloned())
 }
 
-/// Why the etcd or the containerd of an image will not do. A newer containerd may have changed its database.
+/// Why an image's etcd or containerd cannot be used. A newer containerd on the host may have migrated its database.
 pub(super) fn of_image(at: At<'_>, image: &Image) -> Option<Note> {
     let runtime = || {
         if upstream::runtime(at.cluster).is_some() {
             return None;
         }
         let Some(comes) = image.version(CONTAINERD) else { return unfit(at, &hosts_containerd(at)?) };
-        let newer = containerd_here(at).filter(|here| numbers(here).get(..2) > numbers(&comes).get(..2));
+        let newer = installed_containerd_version(at).filter(|here| numbers(here).get(..2) > numbers(&comes).get(..2));
         let older = |here| Note::new("kubernetes-containerd-newer").with("has", here).with("comes", &comes);
         newer.map(older).or_else(|| unfit(at, &comes))
     };
@@ -135,7 +135,7 @@ fn too_old(at: At<'_>, version: &str) -> Option<Note> {
         .then(|| note.with("oldest", oldest.map(|n| n.to_string()).join(".")))
 }
 
-/// The version that masters leave, if any does; or why they must not.
+/// The version that the control plane changes from, if any, or why the change is refused.
 pub(super) fn upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Option<String>, Note> {
     let masters: Vec<_> = seen(view, view.cluster.masters()).collect();
     let versions: Vec<&str> =
@@ -153,10 +153,10 @@ pub(super) fn upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Opt
         return refuse("jump", vec![]);
     }
     let from = versions.iter().find(|version| **version != wanted.version()).map(|version| (*version).to_owned());
-    if (oldest, newest) == (wanted.minor, wanted.minor) && !kubelets_follow(view, wanted) {
+    if (oldest, newest) == (wanted.minor, wanted.minor) && !all_kubelets_lag(view, wanted) {
         return Ok(from);
     }
-    // It would come back with an API server older than the kubelets, which reach every one.
+    // An unreachable node would return with an API server older than the kubelets, which connect to all of them.
     let absent = view.absent(&view.cluster.masters());
     if !absent.is_empty() {
         return refuse("absent", absent.iter().map(|host| host.name.as_str()).collect());
@@ -169,7 +169,7 @@ pub(super) fn upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Opt
     if !new.is_empty() {
         return refuse("new", new);
     }
-    // Kubernetes knows the nodes that are away, too.
+    // The API also lists unreachable nodes.
     let known =
         masters.iter().filter_map(|(_, has)| has.cluster.as_ref()).take(1).flat_map(|cluster| &cluster.kubelets);
     let behind = if wanted.minor >= 28 { 3 } else { 2 };
@@ -179,8 +179,8 @@ pub(super) fn upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Opt
     if unfit.is_empty() { Ok(from) } else { refuse("kubelets", unfit) }
 }
 
-/// Whether no kubelet has come to this minor version yet, so that no run has seen all masters have it.
-fn kubelets_follow(view: ClusterFacts<'_>, wanted: &Kubernetes) -> bool {
+/// Whether no kubelet has this minor version yet, which means that no run has seen it on all control plane nodes.
+fn all_kubelets_lag(view: ClusterFacts<'_>, wanted: &Kubernetes) -> bool {
     let masters = seen(view, view.cluster.masters()).filter(|(_, has)| has.master.is_some());
     let mut minors = masters.filter_map(|(_, has)| minor(has.kubelet.as_ref()?)).peekable();
     minors.peek().is_some() && minors.all(|its| its < wanted.minor)

@@ -1,5 +1,5 @@
-//! The storage class over the shared storage. Its volumes name a path of the hosts, so the storage must stay there: a container
-//! that starts without it would write to its node's own disk.
+//! The storage class on the shared storage. Its volumes are host paths, so the mount must not move: a container that
+//! starts without it would write to its node's local disk.
 
 use model::Cluster;
 use wire::Note;
@@ -8,7 +8,7 @@ use wire::registry::abbreviated_list;
 
 use crate::storage::export;
 
-/// Where all nodes have the storage class's volumes.
+/// The mount point of the storage class's volumes on all nodes.
 pub(super) fn mount(cluster: &Cluster) -> Option<&str> {
     cluster.kubernetes.as_ref()?.storage_class.as_ref()?;
     cluster.storage.as_ref()?.mount_on(&cluster.masters().first()?.name)
@@ -18,8 +18,8 @@ fn all_mount(cluster: &Cluster, path: &str) -> bool {
     cluster.nodes().iter().all(|node| cluster.storage.as_ref().and_then(|it| it.mount_on(&node.name)) == Some(path))
 }
 
-/// By the files alone, for Kubernetes may not answer.
-pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
+/// Refuses to move the volumes. It compares only the cluster files, because Kubernetes may be down.
+pub(super) fn move_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
     let was = mount(before)?;
     if !all_mount(after, was) {
         return Some(Note::new("kubernetes-volumes-stay").with("was", was));
@@ -30,14 +30,14 @@ pub(super) fn unchangeable(before: &Cluster, after: &Cluster) -> Option<Note> {
     Some(Note::new("kubernetes-export-stays").with("was", was))
 }
 
-/// What is to be done about classes, or why the file cannot be applied.
+/// The work for storage classes, or why the cluster file cannot be applied.
 pub(super) fn classes(cluster: &Cluster, has: Option<&ApiFacts>) -> Result<Vec<Work>, Note> {
     if let Some((path, volumes)) = has.iter().flat_map(|has| &has.volumes).find(|(path, _)| !all_mount(cluster, path)) {
         return Err(Note::new("kubernetes-volumes-there")
             .with("path", path)
             .with("volumes", abbreviated_list(volumes)));
     }
-    // A class of a former name is served as long as there is any: a StatefulSet cannot be told of another one.
+    // Former classes are served as long as any class is configured, because a StatefulSet's class is immutable.
     let Some(name) = cluster.kubernetes.as_ref().and_then(|kubernetes| kubernetes.storage_class.clone()) else {
         let own = has.iter().flat_map(|has| &has.own_classes);
         return Ok(own.map(|name| Work::NoStorageClass { name: name.clone() }).collect());
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_class_outlasts_its_name_and_a_volume_its_class() {
+    fn former_classes_and_existing_volumes_are_kept() {
         let example = model::preset(model::Preset::Kubernetes).replace("[control]", "[control, storage]");
         let has = ApiFacts {
             storage_classes: [("a", PROVISIONER), ("b", "other")].map(|(a, b)| (a.to_owned(), b.to_owned())).into(),

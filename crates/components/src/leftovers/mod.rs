@@ -1,5 +1,5 @@
-//! What Quorate once made on a host and the file no longer asks for, such as the gateway of a host that has lost that
-//! role. Which things these are stands in the manifest of each host; the planner makes the steps that take them back.
+//! Resources that Quorate created and the cluster file no longer needs, such as the gateway of a host that lost that
+//! role. Each host's manifest lists them, and the planner creates the steps that remove them.
 
 use model::{Cluster, Host};
 

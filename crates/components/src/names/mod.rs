@@ -56,7 +56,7 @@ impl Monitoring for Names {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // Lines of somebody else's stay, however long a step waits.
+        // Waiting would not fix lines that Quorate does not manage.
         vec![]
     }
 

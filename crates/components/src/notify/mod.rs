@@ -1,4 +1,4 @@
-//! The notifier: a small daemon on a few hosts that reads what the agents export, and tells people what has failed.
+//! The notifier: a daemon on a few hosts that reads the agents' metrics and sends alerts.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -16,29 +16,29 @@ pub struct Notify;
 declare_component!(Notify, DESCRIPTOR, [Monitoring]);
 
 const UNIT: &str = "quorate-notify.service";
-/// Not the agent's: it alone reads the secrets.
+/// Separate from the agent's account, so that only the notifier can read the secrets.
 const ACCOUNT: &str = "quorate-notify";
 pub const CONFIGURATION: &str = "/etc/quorate/notify.json";
 const SECRETS: &str = "/etc/quorate/notify";
-/// Where notifiers tell each other what was sent.
+/// The port on which notifiers exchange what they have sent.
 const PORT: u16 = 9348;
-/// Each of them asks every agent, so a large cluster has no more.
-const MOST: usize = 5;
+/// Each observer queries every agent, so their number is limited.
+const MAX_OBSERVERS: usize = 5;
 /// Its ledger of events.
 pub const LEDGER: &str = "/var/lib/quorate/notify/ledger.json";
 /// The outage alerts that it has seen clear at least once.
 pub const ESTABLISHED: &str = "/var/lib/quorate/notify/established.json";
-/// Holds a note for as long as a message is not taken.
+/// Contains a note while a message cannot be delivered.
 pub const TROUBLE: &str = "/var/lib/quorate/notify/trouble.json";
 
-/// What a notifier is told.
+/// The notifier's configuration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Config {
     pub host: HostName,
     pub cluster: Cluster,
 }
 
-/// The notifiers in the order in which they stand in for each other, each with where it answers.
+/// The notifiers with their addresses, in failover order.
 pub fn notifiers(cluster: &Cluster) -> Vec<(&Host, SocketAddr)> {
     let hosts = observers(cluster).into_iter().filter(|_| cluster.notify.is_some());
     hosts.map(|host| (host, SocketAddr::new(host.address, PORT))).collect()
@@ -48,7 +48,7 @@ pub fn notifiers(cluster: &Cluster) -> Vec<(&Host, SocketAddr)> {
 pub(crate) fn observers(cluster: &Cluster) -> Vec<&Host> {
     let mut hosts: Vec<_> = cluster.hosts.iter().collect();
     hosts.sort_by_key(|host| !host.roles.contains(&Role::Control));
-    hosts.truncate(MOST);
+    hosts.truncate(MAX_OBSERVERS);
     hosts
 }
 
@@ -57,7 +57,7 @@ pub fn secret_file(name: &str) -> PathBuf {
     Path::new(SECRETS).join(name.rsplit('/').next().unwrap_or(name))
 }
 
-/// What must take up a new program on a host.
+/// The restart that a new binary requires, if the host runs a notifier.
 pub(crate) fn touch(cluster: &Cluster, host: &Host) -> Option<Touch> {
     let here = memo::runs_on(&Notify, cluster, host);
     here.then(|| Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart })
@@ -94,7 +94,7 @@ pub fn redacted(cluster: &Cluster) -> Cluster {
     cluster
 }
 
-/// The daemon with its configuration. It comes with the agent's work, which brings the program that both run.
+/// The daemon and its configuration. Deployed in the agent's steps, which install the binary that both run.
 pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
     let Some(touch) = touch(at.cluster, at.host) else { return vec![] };
     let cluster = redacted(at.cluster);
@@ -138,7 +138,7 @@ impl Monitoring for Notify {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // Whether a message is taken is up to somebody else's server.
+        // Delivery depends on an external server.
         vec![]
     }
 

@@ -1,6 +1,6 @@
-//! What the cluster relies on and somebody else keeps: an external database, storage, load balancer or name.
+//! External dependencies: a database, storage, load balancer or DNS name that Quorate does not run.
 //!
-//! It has no hosts; it stands in the rules so that nobody takes a plan for safer than what it leans on.
+//! This component has no hosts. It appears in the rules so that failure tolerance accounts for these dependencies.
 
 use model::{Cluster, DatabaseMode, Endpoint, EndpointKind, Host, Storage};
 
@@ -34,7 +34,7 @@ impl FailureModel for Outside {
         found.extend(storage(cluster).map(|what| (Capability::Storage, what)));
         for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && dns::answers_for_its_name(cluster))) {
             let further = of_endpoint(endpoint).map(|what| (self.0.behind(endpoint), what));
-            // The endpoint of an external database may say again what the database says.
+            // An external database's endpoint may duplicate the database's own entry.
             found.extend(further.filter(|f| !found.contains(f)));
         }
         found.into_iter().map(|(capability, what)| (capability, Rule::Outside(what))).collect()
@@ -49,13 +49,13 @@ pub(crate) fn database(cluster: &Cluster) -> Option<String> {
     }
 }
 
-/// The external storage, likewise.
+/// The external storage, as the rules name it.
 pub(crate) fn storage(cluster: &Cluster) -> Option<String> {
     let Some(Storage::External { address, .. }) = &cluster.storage else { return None };
     Some(format!("storage: {address}"))
 }
 
-/// Who must do their part so that clients find the endpoint.
+/// The external load balancer or DNS name of an endpoint, as the rules name it.
 fn of_endpoint(endpoint: &Endpoint) -> Option<String> {
     let address = match &endpoint.kind {
         EndpointKind::External { address } => address,

@@ -1,4 +1,4 @@
-//! What the keeper of an existing load balancer needs (R517-2): every port of every external endpoint, to all of its hosts.
+//! Configuration for an existing load balancer (R517-2): every port of every external endpoint, with its backends.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -19,7 +19,7 @@ pub enum Balancer {
     F5,
 }
 
-/// The configuration, which passes TCP on as it is.
+/// The load balancer's configuration, with TCP passthrough.
 ///
 /// # Errors
 /// When the file has no such endpoint, or this balancer would send writes to the wrong server.
@@ -28,7 +28,7 @@ pub fn export(catalog: Catalog, cluster: &Cluster, balancer: Balancer) -> Result
     for endpoint in &cluster.endpoints {
         let EndpointKind::External { address } = &endpoint.kind else { continue };
         let hosts = hosts(catalog, cluster, endpoint);
-        if balancer == Balancer::Nginx && asks_agent(endpoint).is_some() && !hosts.is_empty() {
+        if balancer == Balancer::Nginx && agent_check_path(endpoint).is_some() && !hosts.is_empty() {
             return Err(Note::new("export-needs-checks").with("endpoint", &endpoint.name));
         }
         let ports = endpoint.ports.iter().filter(|_| !hosts.is_empty());
@@ -45,8 +45,8 @@ pub fn export(catalog: Catalog, cluster: &Cluster, balancer: Balancer) -> Result
     Ok(render(template, context! { cluster => cluster.name.as_str(), pools, idle => proxy::idle_s(cluster) }))
 }
 
-/// The agents' page that says which database servers may be used.
-fn asks_agent(endpoint: &Endpoint) -> Option<&'static str> {
+/// The agents' health check path that selects the database servers for an endpoint.
+fn agent_check_path(endpoint: &Endpoint) -> Option<&'static str> {
     match endpoint.name.as_str() {
         model::DATABASE => Some("/primary"),
         model::DATABASE_READ => Some("/replica"),
@@ -61,7 +61,7 @@ fn pool(
     (address, port): (Option<IpAddr>, u16),
     hosts: &[&Host],
 ) -> Value {
-    let agent = asks_agent(endpoint);
+    let agent = agent_check_path(endpoint);
     let behind = if agent.is_some() { model::DATABASE_PORT } else { port };
     let page = match reach::function(catalog, endpoint, cluster, SocketAddr::from(([0, 0, 0, 0], port))) {
         ProbeKind::Http { path, .. } => Some(path),

@@ -1,4 +1,4 @@
-//! Somebody else's load balancer in front of the cluster's hosts (R517-2): who is behind it, and how it is probed.
+//! An external load balancer in front of the cluster's hosts (R517-2): its backends, and how it is probed.
 
 use std::net::SocketAddr;
 
@@ -10,7 +10,7 @@ use crate::gateway::{page, placement, proxy};
 use crate::shared::ids::ENDPOINT;
 use crate::shared::{Catalog, addresses, probe};
 
-/// The hosts that it passes connections on to.
+/// The balancer's backends.
 pub fn hosts<'c>(catalog: Catalog, cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> {
     match catalog.behind(endpoint) {
         Capability::Database | Capability::Reads => cluster.database_members(),
@@ -20,15 +20,15 @@ pub fn hosts<'c>(catalog: Catalog, cluster: &'c Cluster, endpoint: &Endpoint) ->
     }
 }
 
-/// A name by which clients come, or else the balancer's own.
+/// A host name that clients use, or else the balancer's address.
 fn site(cluster: &Cluster, endpoint: &Endpoint) -> String {
     let routes = cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name);
     let mut names = routes.flat_map(|(_, route)| &route.hosts).chain(&endpoint.names);
     names.find(|name| !name.starts_with('*')).cloned().unwrap_or_else(|| addresses::address(cluster, endpoint))
 }
 
-/// What must answer at a port; `None` where that is not known.
-fn sign(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<ExpectedResponse> {
+/// The expected response at a port; `None` if it is unknown.
+fn expected_response(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<ExpectedResponse> {
     let gateways = hosts(catalog, cluster, endpoint).len();
     let page = |path: &str, tls| ExpectedResponse::Page {
         site: site(cluster, endpoint),
@@ -40,7 +40,7 @@ fn sign(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, port: u16) -> 
     let dce = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Dce);
     Some(match catalog.behind(endpoint) {
         _ if endpoint.ports_by == Owner::Platform => ExpectedResponse::KeptConnection,
-        // DCE's MetalLB takes such an address for itself.
+        // DCE's MetalLB claims such an address.
         _ if gateways == 0 || (dce && endpoint.name == model::PLATFORM && !endpoint.proxied) => return None,
         Capability::Database | Capability::Reads => ExpectedResponse::SqlGreeting,
         _ if placement::serves(cluster, endpoint) => match proxy::speaks(cluster, endpoint, port) {
@@ -61,21 +61,21 @@ pub(crate) fn function(
 ) -> Option<ProbeKind> {
     Some(ProbeKind::Balancer {
         address: address.clone(),
-        sign: sign(catalog, cluster, endpoint, address.port)?,
+        sign: expected_response(catalog, cluster, endpoint, address.port)?,
         seldom: false,
     })
 }
 
-/// Tries every port of an endpoint on each host behind its balancer. Database servers are tried by the agents.
+/// Probes every port of an endpoint on each backend. The agents probe database servers.
 pub fn doors(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
     let EndpointKind::External { .. } = endpoint.kind else { return None };
-    sign(catalog, cluster, endpoint, *endpoint.ports.first()?).filter(|sign| *sign != ExpectedResponse::SqlGreeting)?;
+    expected_response(catalog, cluster, endpoint, *endpoint.ports.first()?).filter(|sign| *sign != ExpectedResponse::SqlGreeting)?;
     let addresses = hosts(catalog, cluster, endpoint).into_iter().map(|host| host.address);
     let doors = addresses.flat_map(|at| endpoint.ports.iter().map(move |port| SocketAddr::new(at, *port))).collect();
     Some(probe(ENDPOINT, &format!("behind-{}", endpoint.name), ProbeKind::Doors { doors }))
 }
 
-/// The same for the endpoints that a host is behind itself, or for all from the operator's machine.
+/// [`doors`] for the endpoints of which a host is a backend, or for all of them from the operator's machine.
 pub fn doors_from(catalog: Catalog, cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> {
     let external = cluster.endpoints.iter().filter(|e| matches!(e.kind, EndpointKind::External { .. }));
     let tries =

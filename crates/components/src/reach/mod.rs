@@ -1,4 +1,4 @@
-//! Where clients come, who tries whether they get there, and what of it is tried on hosts that are not chosen yet.
+//! Reachability checks: the ports that clients use, the agents that probe them, and the probes of standby candidates.
 
 pub(crate) mod export;
 pub mod external_balancer;
@@ -16,21 +16,20 @@ use crate::shared::agent_config::{Place, Reach, Witness};
 use crate::shared::ids::ENDPOINT;
 use crate::shared::{Catalog, memo};
 
-/// So many agents tell each other what they reach, where there are no more candidates: a word each second to every host
-/// of a large cluster would cost more than it tells.
+/// The number of agents that exchange results, unless there are more candidates. A message per second to every host of
+/// a large cluster would cost too much.
 const WITNESSES: usize = 5;
 
-/// A port that clients use, and how one sees that what they come for is there.
+/// A port that clients use, with a functional probe of it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Published<'c> {
     pub endpoint: &'c Endpoint,
     pub address: Address,
-    /// To be run anywhere but on the host that has the address.
+    /// Must run on a host that does not hold the address.
     pub probe: Probe,
 }
 
-/// Every port that the file publishes at an address of the cluster's own. What others keep is theirs to watch, unless
-/// it leads to the hosts.
+/// Every port published at one of the cluster's addresses. External addresses count only if they lead to its hosts.
 pub fn published(catalog: Catalog, cluster: &Cluster) -> Vec<Published<'_>> {
     let ports = cluster.endpoints.iter().flat_map(|endpoint| endpoint.ports.iter().map(move |port| (endpoint, *port)));
     ports.filter_map(|(endpoint, port)| place(catalog, cluster, endpoint, port)).collect()
@@ -38,7 +37,7 @@ pub fn published(catalog: Catalog, cluster: &Cluster) -> Vec<Published<'_>> {
 
 fn place<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Published<'c>> {
     let own = |address: SocketAddr| (function(catalog, endpoint, cluster, address), address.into());
-    // Of a control plane that another installer brings it is not known what it answers.
+    // The response of a control plane from another installer is unknown.
     let known = endpoint.proxied || cluster.kubernetes.is_some() || catalog.behind(endpoint) != Capability::Control;
     let (kind, address) = match &endpoint.kind {
         EndpointKind::Vip(vip) => own((vip.address, port).into()),
@@ -53,8 +52,8 @@ fn place<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: 
     Some(Published { endpoint, address, probe })
 }
 
-/// What is performed there: the database greets, the gateway answers. Of what operators run themselves nobody knows more
-/// than that it listens.
+/// The functional check of a published port: a database greeting or a gateway response. For the operator's own servers,
+/// it only checks that they listen.
 pub(crate) fn function(catalog: Catalog, endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
     match catalog.behind(endpoint) {
         Capability::Database | Capability::Reads => ProbeKind::SqlGreeting { address },
@@ -64,10 +63,10 @@ pub(crate) fn function(catalog: Catalog, endpoint: &Endpoint, cluster: &Cluster,
     }
 }
 
-/// Whether an endpoint serves its purpose when the cluster's hosts alone reach it: what the file puts on them are its clients.
+/// Whether the cluster's own hosts run an endpoint's clients, so that it is useful even if only they reach it.
 pub fn used_by_hosts(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> bool {
     let workloads = cluster.platform.is_some() || !cluster.with_role(Role::Compute).is_empty();
-    // What others start is told of the database by them.
+    // A service that Quorate does not start may use the database without declaring it.
     let may_ask =
         |service: &model::Service| service.uses_database() || (service.run.is_none() && !service.hosts().is_empty());
     match catalog.behind(endpoint) {
@@ -88,7 +87,7 @@ fn choices(catalog: Catalog, cluster: &Cluster) -> Vec<Choice> {
     catalog.all().iter().flat_map(|c| c.monitoring().elections(cluster)).collect()
 }
 
-/// Whose agents tell each other what they reach: every candidate, and others up to a number.
+/// The hosts whose agents exchange results: all candidates, and others up to [`WITNESSES`].
 fn witnesses(cluster: &Cluster, choices: &[Choice]) -> Vec<HostName> {
     let chosen = |h: &&Host| choices.iter().flat_map(|c| &c.candidates).any(|c| c.host == h.name.as_str());
     let (mut candidates, others): (Vec<&Host>, Vec<&Host>) = cluster.hosts.iter().partition(chosen);
@@ -97,7 +96,7 @@ fn witnesses(cluster: &Cluster, choices: &[Choice]) -> Vec<HostName> {
     candidates.into_iter().map(|h| h.name.clone()).collect()
 }
 
-/// What the agent of a host is told of it; `None` where it takes no part.
+/// The reachability configuration of a host's agent; `None` if it does not take part.
 pub(crate) fn of_agent(catalog: Catalog, cluster: &Cluster, host: &Host) -> Option<Reach> {
     let witnesses = memo::get(cluster, "reach.witnesses", || witnesses(cluster, &choices(catalog, cluster)));
     if !witnesses.contains(&host.name) {
@@ -122,7 +121,8 @@ pub(crate) fn of_agent(catalog: Catalog, cluster: &Cluster, host: &Host) -> Opti
     Some(Reach { witnesses, choices, published })
 }
 
-/// What agents repeat. Their knock would not do: a balancer accepts connections also without a server.
+/// The agents' probes of external balancers. A TCP check is not enough: a balancer accepts connections without a
+/// backend.
 pub(crate) fn balancer_probes(catalog: Catalog, cluster: &Cluster) -> impl Iterator<Item = Probe> {
     published(catalog, cluster).into_iter().filter_map(|Published { probe, .. }| {
         let ProbeKind::Balancer { address, sign, .. } = probe.kind else { return None };

@@ -1,4 +1,4 @@
-//! What a service wants of a host that something else has there already.
+//! Conflicts between a service and other users of a host's ports, units and files.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,10 +12,10 @@ use crate::shared::Catalog;
 use crate::shared::ids::SERVICE as ID;
 use crate::shared::services::{self, checked};
 
-/// What the file alone tells of that: the first one, with its host.
+/// The first conflict that the cluster file alone shows, with its host.
 pub fn in_file(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
     let (facts, mut kinds) = (Facts::default(), BTreeSet::new());
-    // Of thousands of hosts with the same roles and services, one stands for all.
+    // Check only one of the hosts with the same roles and services; there may be thousands.
     let mut differ = cluster.hosts.iter().filter(|host| {
         let services: Vec<_> = checked(cluster, host).map(|service| service.name.clone()).collect();
         !services.is_empty() && kinds.insert((services, host.roles.clone()))
@@ -23,7 +23,7 @@ pub fn in_file(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
     differ.find_map(|host| Some((host, on(catalog, At { cluster, host, facts: &facts })?)))
 }
 
-/// The first port, unit or file that is wanted twice, or a version that cannot work with the database.
+/// The first port, unit or file that is used twice, or a version that cannot work with the database.
 pub(super) fn on(catalog: Catalog, at: At<'_>) -> Option<Note> {
     let At { cluster, host, .. } = at;
     if let Some(note) = checked(cluster, host).find_map(|service| rancher::too_old(cluster, service)) {

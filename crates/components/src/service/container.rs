@@ -1,4 +1,4 @@
-//! A server that is a container: podman runs it, or the Docker that a host has.
+//! Servers that run in containers, with podman or the host's Docker.
 
 use model::{Run, Runtime, Service};
 use wire::query::{self, Query};
@@ -7,7 +7,7 @@ use wire::{FactQuery, Note, Resource};
 use super::paths::{environment_files, on_host};
 use crate::component::At;
 
-/// Each from a package of its name. Only crun leaves containers in the unit's control group.
+/// Both binary and package names. Only crun leaves containers in the unit's cgroup.
 const PODMAN: [&str; 2] = ["crun", "podman"];
 pub(super) const DOCKER_UNIT: &str = "docker.service";
 
@@ -22,13 +22,13 @@ pub(super) fn queries(runtime: Runtime) -> Vec<FactQuery> {
     }
 }
 
-/// Those to be installed. A host without a package source may have the programs all the same.
+/// The packages to install. A host without a package source may already have the binaries.
 pub(super) fn packages(at: At<'_>, runtime: Runtime) -> impl Iterator<Item = Resource> {
     let lacks = move |name: &&str| runtime == Runtime::Podman && at.fact(&installed(name)) != Some(&true);
     PODMAN.into_iter().filter(lacks).map(Resource::package)
 }
 
-/// Docker is not installed for anybody: it rewrites the host's packet filter, and platforms want versions of their own.
+/// Quorate never installs Docker: it rewrites the host's packet filter, and platforms need specific versions.
 pub(super) fn lacking(at: At<'_>, service: &Service) -> Option<Note> {
     service.run.as_ref()?.runtime().filter(|runtime| *runtime == Runtime::Docker)?;
     let there = at.fact(&query::unit(DOCKER_UNIT)).is_some_and(|unit| unit.exists);
@@ -42,7 +42,7 @@ pub(super) fn name(server: &str) -> String {
 /// The command that runs a server's container, up to its image.
 pub(super) fn command(at: At<'_>, name: &str, run: &Run, runtime: Runtime, volumes: &[String]) -> Vec<String> {
     let start = match runtime {
-        // In the unit's own control group: systemd limits, freezes and ends it like any other.
+        // In the unit's cgroup, so that systemd limits, freezes and stops it like any other service.
         Runtime::Podman => {
             "/usr/bin/podman --runtime=crun run --rm --replace --pull=never --network=host --cgroups=disabled"
         }
@@ -56,7 +56,7 @@ pub(super) fn command(at: At<'_>, name: &str, run: &Run, runtime: Runtime, volum
     match runtime {
         Runtime::Podman => words.push(format!("--tz={}", zone.unwrap_or("local"))),
         Runtime::Docker => {
-            // Java goes by a zone's name, and the C library needs its file. Rancher 1.6's Docker has no `--mount`.
+            // Java uses the zone's name, and the C library needs its file. Rancher 1.6's Docker has no `--mount`.
             let file = zone.map_or_else(|| "/etc/localtime".to_owned(), |zone| format!("/usr/share/zoneinfo/{zone}"));
             words.push(format!("--volume={file}:{file}:ro"));
             words.extend(zone.map(|zone| format!("--env=TZ={zone}")));

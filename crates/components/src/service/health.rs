@@ -32,7 +32,7 @@ pub(super) fn check(of: Values<'_>) -> Check {
     if checks.len() == 1 { checks.remove(0) } else { Check::All(checks) }
 }
 
-/// What shows that a connection to this port is served. The kernel accepts connections for a frozen server too.
+/// The exchange that proves that a port is served. The kernel accepts connections for a frozen server too.
 fn connection(of: Values<'_>, port: u16) -> Exchange {
     let grpc = of.service.routes.iter().any(|route| route.port == port && route.protocol == Protocol::Grpc);
     if grpc { Exchange::Ping } else { Exchange::Handshake }

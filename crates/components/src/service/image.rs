@@ -1,5 +1,5 @@
-//! Servers whose programs come out of Quorate's image. Their files may lie anywhere on the host, so they keep its root and
-//! get only `/usr` from the image.
+//! Servers whose binaries come from the engine image. Their files may be anywhere on the host, so they keep its root
+//! and get only `/usr` from the image.
 
 use std::collections::BTreeSet;
 
@@ -14,13 +14,13 @@ use crate::shared::images;
 use crate::shared::services::checked;
 use crate::storage::ganesha;
 
-/// The packages of a service that an image can bring. A package's own unit needs the package's scripts.
+/// The packages of a service that an image can provide. A packaged unit needs the package's install scripts.
 fn of(service: &Service) -> &[String] {
     let run = service.run.as_ref().filter(|run| matches!(run.program, Program::Command(_)));
     run.map_or(&[], |run| &run.packages)
 }
 
-/// Those of all services.
+/// The packages of all services that an image can provide.
 pub fn own_packages(cluster: &Cluster) -> BTreeSet<String> {
     cluster.services.iter().flat_map(of).cloned().collect()
 }
@@ -34,7 +34,7 @@ fn root(at: At<'_>, service: &Service, image: &Image) -> Option<&'static str> {
     (!packages.is_empty() && packages.iter().all(|name| image.of_services.contains(name))).then_some(OF_SERVICES)
 }
 
-/// Why a host's services cannot have this image: a host has each package from it or from its package source, not from both.
+/// Why a host's services cannot use this image: a package comes from the image or from the package source, not both.
 pub(super) fn refusal(at: At<'_>, image: &Image) -> Option<Note> {
     let (inside, outside): (Vec<_>, Vec<_>) =
         checked(at.cluster, at.host).partition(|service| root(at, service, image).is_some());
@@ -49,13 +49,13 @@ pub(super) fn refusal(at: At<'_>, image: &Image) -> Option<Note> {
     })
 }
 
-/// What a server needs, out of the image where that has its packages.
+/// A server's resources, from the image if that has its packages.
 pub(super) fn desired(at: At<'_>, of: Values<'_>, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let resources = server::desired(at, of);
     let Some(root) = root(at, of.service, image) else { return resources };
     let mut resources = images::take_all(resources, image, packages);
     let root = directory(&image.digest).join(root);
-    for unit in std::iter::once(of).chain(of.beside()).filter_map(server::unit_of) {
+    for unit in std::iter::once(of).chain(of.on_spare_port()).filter_map(server::unit_of) {
         images::bind_usr(&mut resources, at, &root, &unit, is_packaged(of.service));
     }
     resources

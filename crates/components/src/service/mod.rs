@@ -1,5 +1,5 @@
-//! The file's services. Those that it says how to run are run, one host after another and back if a version does not work;
-//! those of others are checked where it says how, and counted on in any case.
+//! The cluster file's services. Those with `run` are deployed one host at a time, and rolled back if a version fails.
+//! The others are probed if they have a health check, and always count in the rules.
 
 mod accounts;
 pub(crate) mod clashes;
@@ -53,7 +53,7 @@ fn probe(service: &Service, notes: bool) -> Probe {
     Probe { component: leaf(&service.name), name: format!("serves-{}", service.name), kind }
 }
 
-/// The hosts on which a service that somebody else starts has never worked, and whether it has on any other.
+/// The hosts on which an unmanaged service has never worked, and whether it has worked on any other.
 fn awaited<'r>(service: &Service, reports: &'r Reports) -> (Vec<&'r HostName>, bool) {
     let leaf = leaf(&service.name);
     let told = reports.iter().filter_map(|(host, reports)| Some((host, reports.iter().find(|r| r.component == leaf)?)));
@@ -84,7 +84,7 @@ fn zone_files<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item = 
     zones.filter(|zone| needs_file(zone)).map(|zone| (zone, query::exists(format!("{ZONEINFO}/{zone}"))))
 }
 
-/// Of all services on a host; `of_server` says what each one's server needs.
+/// The resources of all services on a host; `of_server` returns those of one server.
 fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec<Resource> {
     let At { cluster, host, .. } = at;
     let mut resources = Vec::new();
@@ -102,8 +102,8 @@ fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec
     }
     let units = checked(cluster, host).filter_map(services::enabled);
     resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
-    // A run that was cut off may have left one running.
-    let beside = checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).beside());
+    // An interrupted run may have left a spare server running.
+    let beside = checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).on_spare_port());
     resources.extend(beside.filter_map(server::unit_of).map(|name| Resource::Unit {
         name,
         enabled: false,
@@ -117,7 +117,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     packages: &[ganesha::GLUSTER.package],
     order: Order {
         after: &[ids::NAMES, ids::AGENT, MOUNT],
-        // What they connect to can be reached; a service that had the same port is gone.
+        // Their endpoints must be reachable, and a former service on the same port must be removed.
         after_everywhere: &[ids::VIP, ids::LEFTOVERS, ids::FENCE],
         needs_bundle: true,
         ..Order::ANY
@@ -146,7 +146,7 @@ impl Component for Services {
             match &service.run {
                 Some(run) => {
                     let of = Values::new(cluster, host, service);
-                    let servers = std::iter::once(of).chain(of.beside());
+                    let servers = std::iter::once(of).chain(of.on_spare_port());
                     let own = std::iter::once(spec)
                         .chain(servers.map(|of| uploads::index_query(&of.name()).into()))
                         .chain(keeper::queries(service))
@@ -236,7 +236,7 @@ impl Preflight for Services {
     }
 
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        keeper::made_once(before, after)
+        keeper::conversion_refusal(before, after)
     }
 }
 
@@ -246,7 +246,7 @@ impl Membership for Services {
         let start = |host: &Host| {
             let runs = || checked(cluster, host).filter(|service| service.run.is_some());
             let new = runs().filter_map(services::enabled).all(|unit| !view.came_up(&host.name, &unit));
-            // The first server makes its tables alone. Only earlier hosts are waited for, so no two wait for each other.
+            // The first server creates its tables alone. Hosts wait only for earlier hosts, so there is no cycle.
             let earlier = cluster.hosts.iter().take_while(|other| other.name != host.name).map(|other| &other.name);
             let first = |service: &Service| earlier.clone().find(|other| service.hosts().contains(other)).cloned();
             let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
@@ -254,7 +254,7 @@ impl Membership for Services {
             let obstacle = |at| {
                 clashes::on(self.0, at)
                     .or_else(|| runs().find_map(|s| uploads::unavailable(at, s)))
-                    .or_else(|| runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::found_running(at, s))))
+                    .or_else(|| runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::running_unit_refusal(at, s))))
             };
             match view.facts.get(&host.name).and_then(|facts| obstacle(At { cluster, host, facts })) {
                 Some(note) => Start::Refused(note),
@@ -275,7 +275,7 @@ impl Membership for Services {
     }
 
     fn start_timeout_s(&self, view: ClusterFacts<'_>, host: &HostName, _start: &Start) -> Option<u64> {
-        // Beside, there and back, the former version with a time of its own.
+        // One start each for the spare server, the new version, and a rollback to the former version.
         let runs = checked(view.cluster, view.cluster.host(host)?).filter_map(|service| service.run.as_ref());
         let starts = |run: &Run| 2 + u64::from(run.spare_port.is_some());
         Some(runs.map(|run| starts(run) * u64::from(run.start_s + run.drain_s + 120)).sum::<u64>() + 300)
@@ -339,7 +339,7 @@ impl FailureModel for Services {
     fn failure_modes(&self, cluster: &Cluster, host: &Host, part: &str) -> Vec<Fault> {
         let Some(service) = checked(cluster, host).find(|service| leaf(&service.name) == part) else { return vec![] };
         let mut failures = services::enabled(service).map(|unit| unit_failures(&unit, None)).unwrap_or_default();
-        // Docker's container would go on without its client, and systemd ends a keeper that is frozen.
+        // A Docker container keeps running without its client, and systemd kills a frozen lease controller.
         if service.is_singleton() || service.run.as_ref().and_then(Run::runtime) == Some(Runtime::Docker) {
             failures.retain(|fault| !matches!(fault, Fault::Freeze { .. }));
         }

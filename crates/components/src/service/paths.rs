@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use model::{Program, Run, Service};
 use wire::service::DIRECTORY;
 
-/// Where a file of the service lies on the host. A container's are in a directory of root's, whoever may read them inside.
+/// The host path of a service's file. A container's files are in a root-only directory, whatever their mode inside.
 pub(super) fn on_host(name: &str, run: &Run, path: &str) -> PathBuf {
     match run.program {
         Program::Image { .. } => format!("{DIRECTORY}/{name}/file{}", path.replace('/', "=")).into(),
@@ -13,12 +13,12 @@ pub(super) fn on_host(name: &str, run: &Run, path: &str) -> PathBuf {
     }
 }
 
-/// Of the variables without secrets, which plans show, and of those with.
+/// The files for variables without secrets, which plans show, and for those with secrets.
 pub(super) fn environment_files(name: &str) -> [String; 2] {
     ["env", "secrets"].map(|file| format!("{DIRECTORY}/{name}/{file}"))
 }
 
-/// The account of a command that names none.
+/// The generated account of a command that has no `user`.
 pub(super) fn account(service: &Service, run: &Run) -> Option<String> {
     (matches!(run.program, Program::Command(_)) && run.user.is_none()).then(|| wire::service::account(&service.name))
 }

@@ -18,9 +18,9 @@ use crate::storage::ganesha;
 
 const UNITS: &str = "/etc/systemd/system";
 
-/// The server's, or that of the server at the spare port.
+/// The unit of the server or of its spare.
 pub(super) fn unit_of(of: Values<'_>) -> Option<String> {
-    if of.is_beside() { Some(wire::service::unit(&of.name())) } else { services::unit(of.service) }
+    if of.is_spare() { Some(wire::service::unit(&of.name())) } else { services::unit(of.service) }
 }
 
 pub(super) fn published(of: Values<'_>) -> Vec<SocketAddr> {
@@ -28,7 +28,7 @@ pub(super) fn published(of: Values<'_>) -> Vec<SocketAddr> {
     ports.into_iter().map(|port| SocketAddr::new(of.host.address, port)).collect()
 }
 
-/// All but the units themselves.
+/// All resources except the units' state.
 pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
     let restart: Vec<_> =
         services::enabled(of.service).into_iter().map(|unit| Touch { unit, effect: UnitEffect::Restart }).collect();
@@ -37,8 +37,8 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
     if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(services::unit(of.service)) {
         resources.push(keeper::unit(of.service, run, &unit, &restart));
     }
-    // It is restarted for each replacement, so its files touch nothing that runs.
-    resources.extend(of.beside().into_iter().flat_map(|beside| server(at, beside, &[])));
+    // The spare server restarts for each replacement, so its files trigger no restart.
+    resources.extend(of.on_spare_port().into_iter().flat_map(|beside| server(at, beside, &[])));
     resources
 }
 
@@ -85,13 +85,13 @@ fn prerequisites(at: At<'_>, service: &Service, run: &Run) -> Vec<Resource> {
 
 /// Outside of containers, both versions read the same files.
 fn has_own_files(of: Values<'_>, run: &Run) -> bool {
-    run.runtime().is_some() || !of.is_beside()
+    run.runtime().is_some() || !of.is_spare()
 }
 
-/// Its own files count as secret: what a host has there may hold secrets, although what is wanted does not.
+/// All of a service's files count as secret: the host's copy may contain secrets even if the desired content does not.
 fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
     let file = |path: PathBuf, (owner, group, mode): (&str, &str, u32), mut pieces: Vec<Piece>| {
-        // An empty file has a piece too.
+        // Even an empty file needs a piece.
         pieces.push(Piece::Text(String::new()));
         let (owner, group, secret) = (owner.to_owned(), group.to_owned(), of.service.secret("*"));
         Resource::SecretFile {
@@ -107,7 +107,7 @@ fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
         }
     };
     let container = run.runtime().is_some();
-    // A runtime takes each line as it stands.
+    // Container runtimes read each line literally.
     let (quote, escape) = if container { ("", Escape::None) } else { ("\"", Escape::Quoted) };
     let (mut plain, mut secrets) = (String::new(), Vec::new());
     for (name, value) in &run.env {
@@ -129,7 +129,7 @@ fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
     resources
 }
 
-/// One word of a unit's command line, whatever is in it.
+/// Quotes one word of a unit's command line.
 fn word(text: &str) -> String {
     if !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-=:,@+".contains(c)) {
         return text.to_owned();
@@ -176,7 +176,7 @@ fn units(at: At<'_>, of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -
         docker => (run.runtime() == Some(Runtime::Docker)).then_some(container::DOCKER_UNIT),
         permit => run.once.then(|| wire::singleton::permit(&name).display().to_string()),
         pid => service.is_export().then_some(wire::singleton::export::PID),
-        beside => of.is_beside().then(|| format!("{RUNTIME}/{name}.json")),
+        beside => of.is_spare().then(|| format!("{RUNTIME}/{name}.json")),
     };
     let mut resources =
         vec![plain_file(&format!("{UNITS}/{drain}"), render(include_str!("drain.service.j2"), values.clone()), vec![])];

@@ -1,11 +1,11 @@
-//! What `{{ name }}` stands for on one host.
+//! The values of template variables (`{{ name }}`) on one host.
 
 use model::{Cluster, DatabaseMode, Host, Part, Run, Service, Template, Variable};
 use wire::service::{Escape, Piece};
 
 use crate::shared::addresses;
 
-/// Where services find the database: by a name, which outlasts a change of its address (RA16-13).
+/// The database's address for services. It is a name, so that it survives a change of the IP address (RA16-13).
 pub(super) fn database(cluster: &Cluster) -> Option<(String, u16)> {
     if let DatabaseMode::External { host, port, .. } = &cluster.database.as_ref()?.mode {
         return Some((host.clone(), *port));
@@ -26,7 +26,7 @@ pub(super) fn login(cluster: &Cluster) -> Option<wire::Resource> {
     Some(wire::Resource::SqlLogin { host, port, user, password: None })
 }
 
-/// As it stands before a port.
+/// `HOST:PORT`, with brackets around an IPv6 address.
 pub(super) fn authority((host, port): &(String, u16)) -> String {
     if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
@@ -42,7 +42,7 @@ pub(crate) struct Values<'a> {
     pub cluster: &'a Cluster,
     pub host: &'a Host,
     pub service: &'a Service,
-    /// Its port, if this is the server that runs beside the old version.
+    /// The spare port, if this is the server that runs alongside the old version.
     spare: Option<u16>,
 }
 
@@ -51,18 +51,18 @@ impl<'a> Values<'a> {
         Self { cluster, host, service, spare: None }
     }
 
-    /// The same for the server at the spare port.
-    pub fn beside(self) -> Option<Self> {
+    /// The values for the server on the spare port.
+    pub fn on_spare_port(self) -> Option<Self> {
         Some(Self { spare: Some(self.service.spare_port()?), ..self })
     }
 
-    pub fn is_beside(self) -> bool {
+    pub fn is_spare(self) -> bool {
         self.spare.is_some()
     }
 
-    /// What this server's files, units and container are named after.
+    /// The base name of this server's files, units and container.
     pub fn name(self) -> String {
-        if self.is_beside() { wire::service::beside(&self.service.name) } else { self.service.name.clone() }
+        if self.is_spare() { wire::service::beside(&self.service.name) } else { self.service.name.clone() }
     }
 
     /// Where this server listens for one of the service's ports.
@@ -70,7 +70,7 @@ impl<'a> Values<'a> {
         self.spare.unwrap_or(port)
     }
 
-    /// The endpoints' names that it is told, as /etc/hosts has them.
+    /// The `/etc/hosts` lines for the endpoint names that its templates use.
     pub fn names(self, run: &Run) -> Vec<String> {
         let endpoints = run.templates().flat_map(Template::variables).filter_map(|variable| match variable {
             Variable::Endpoint(name) => self.cluster.endpoint(name),
@@ -84,7 +84,7 @@ impl<'a> Values<'a> {
         addresses::named(self.cluster).filter_map(line).collect()
     }
 
-    /// With the names of its secrets in their places.
+    /// Expands a template, with references in place of its secrets.
     pub fn pieces(self, template: &Template, escape: Escape) -> Vec<Piece> {
         let pieces = template.0.iter().flat_map(|part| match part {
             Part::Text(text) => vec![Piece::Text(text.clone())],
@@ -98,7 +98,7 @@ impl<'a> Values<'a> {
         pieces.map(escaped).collect()
     }
 
-    /// Of one without secrets.
+    /// Expands a template that has no secrets.
     pub fn text(self, template: &Template) -> String {
         let text = |piece| if let Piece::Text(text) = piece { text } else { String::new() };
         self.pieces(template, Escape::None).into_iter().map(text).collect()

@@ -44,7 +44,7 @@ impl Component for Fence {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let unit = render(include_str!("fence.service.j2"), context! { program => wire::PROGRAM, brick => BRICK_UNIT });
-        // It restarts for a reload, and the kernel keeps its rules meanwhile.
+        // A reload restarts it, and the kernel keeps its rules meanwhile.
         let reload = vec![Touch { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
         let package = (at.fact(&nft()) != Some(&true)).then(|| Resource::package(packages::NFTABLES.name));
         let own = [
@@ -76,7 +76,7 @@ impl Monitoring for Fence {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        // It has started only if the kernel takes its rules; etcd is not this step's fault.
+        // It starts only if the kernel accepts its rules. An etcd outage must not fail this step.
         probe("runs", ProbeKind::Unit { unit: FENCE_UNIT.to_owned() })
     }
 
@@ -93,7 +93,7 @@ impl Monitoring for Fence {
         fenced.dedup();
         let note =
             |(service, host): (&str, &str)| (HostName::from(host), Note::new("fence-refuses").with("service", service));
-        // Of a host that is away it is no news.
+        // Fencing an unreachable host is expected.
         fenced.into_iter().map(note).filter(|(host, _)| reports.contains_key(host)).collect()
     }
 }

@@ -1,4 +1,5 @@
-//! A service that runs once: the keeper on each of its hosts, which alone starts and stops the server there.
+//! The lease controller of a singleton service. It runs on each of its hosts, and alone starts and stops the server
+//! there.
 
 use minijinja::context;
 use model::{Cluster, Host, HostName, Program, Run, Service};
@@ -10,7 +11,7 @@ use crate::component::{At, ClusterFacts, Reports};
 use crate::shared::ids::service_leaf as leaf;
 use crate::shared::{plain_file, render};
 
-/// Seconds beside those for draining: a server has 30 to stop.
+/// Seconds in addition to the drain time; a server has 30 to stop.
 const STOP_S: u32 = 45;
 
 fn packaged(service: &Service) -> Option<&String> {
@@ -37,7 +38,7 @@ pub(crate) fn holds(view: ClusterFacts<'_>, host: &Host, service: &Service) -> b
     service.is_singleton() && view.fact(&host.name, &query(service)) == Some(&true)
 }
 
-/// The host on which it works, by that host's own word or, where that was not asked, by the others'.
+/// The active host, according to its own report or, if that host was not probed, to the standbys.
 pub fn served_by(service: &Service, reports: &Reports) -> Option<HostName> {
     let leaf = leaf(&service.name);
     let mut told = reports.iter().filter_map(|(host, all)| Some((host, all.iter().find(|r| r.component == leaf)?)));
@@ -59,16 +60,16 @@ pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[Touch]
     plain_file(&format!("/etc/systemd/system/{}", keeper(&service.name)), unit, restart.to_vec())
 }
 
-/// A package's unit may have run before its keeper came, and no key in etcd tells the bricks of that.
-pub(crate) fn found_running(at: At<'_>, service: &Service) -> Option<Note> {
+/// Refuses a packaged unit that runs without its lease controller: no etcd key tells the bricks about it.
+pub(crate) fn running_unit_refusal(at: At<'_>, service: &Service) -> Option<Note> {
     let unit = packaged(service)?;
     let kept = at.facts.came_up.contains(&keeper(&service.name)) || at.fact(&query(service)) == Some(&true);
     let runs = at.fact(&query::unit(unit)).is_some_and(|found| found.active == "active");
     (runs && !kept).then(|| Note::new("once-runs-already").with("service", &service.name).with("unit", unit))
 }
 
-/// A host that is away would bring its server back.
-pub(crate) fn made_once(before: &Cluster, after: &Cluster) -> Option<Note> {
+/// Refuses to turn a deployed service into a singleton: an unreachable host would return with its server running.
+pub(crate) fn conversion_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
     let ran =
         |name: &str| before.services.iter().any(|was| was.name == name && was.run.is_some() && !was.is_singleton());
     let service = after.services.iter().find(|service| service.is_singleton() && ran(&service.name))?;

@@ -9,12 +9,12 @@ use serde::{Deserialize, Serialize};
 use crate::component::At;
 use crate::shared::{agent_config, credentials, links, placement};
 
-/// What fences and keepers are told. They read it again and again, so a change restarts nothing.
+/// The configuration of fences and lease controllers. They reread it, so a change restarts nothing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Site {
     pub host: String,
     pub etcd: agent_config::Access,
-    /// Those that run once.
+    /// The singleton services.
     pub services: Vec<String>,
     pub sets: Vec<wire::singleton::ReplicaSet>,
     pub addresses: BTreeMap<String, IpAddr>,

@@ -1,5 +1,6 @@
-//! chrony on every host. A few hosts are the site's sources: they follow servers outside while one answers, and each other
-//! otherwise (chrony's orphan mode). All others follow them, so the hosts agree whatever happens outside.
+//! chrony on every host. A few hosts are the site's time sources: they follow external servers if one answers, and each
+//! other otherwise (chrony's orphan mode). All other hosts follow them, so the clocks agree even without external
+//! servers.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
@@ -22,17 +23,17 @@ const PORT: u16 = 123;
 /// AppArmor lets chronyd read nothing elsewhere.
 const DIRECTORY: &str = "/etc/chrony";
 const ACCOUNT: &str = "_chrony";
-/// With which the hosts prove to each other whose time it is.
+/// The secret with which the hosts authenticate NTP packets.
 const KEY: &str = "time/key";
-/// Of a source that follows no server. Servers from this stratum on are ignored, and sites often give their own one 10.
+/// The stratum of a source that follows no server. Servers at or above it are ignored, and local servers often use 10.
 const ORPHAN: u8 = 13;
 const STRATUM_METRIC: &str = "quorate_clock_stratum";
 /// Time services that Debian starts by itself.
-const USUAL: [&str; 2] = ["chrony.service", "systemd-timesyncd.service"];
+const DEBIAN_TIME_UNITS: [&str; 2] = ["chrony.service", "systemd-timesyncd.service"];
 /// Those of other distributions, and those that an administrator may have chosen.
-const OTHERS: [&str; 5] = ["chronyd.service", "ntp.service", "ntpd.service", "ntpsec.service", "openntpd.service"];
+const OTHER_TIME_UNITS: [&str; 5] = ["chronyd.service", "ntp.service", "ntpd.service", "ntpsec.service", "openntpd.service"];
 /// Packages that apt would remove for chrony.
-const RIVALS: [&str; 4] = ["systemd-timesyncd", "ntpsec", "ntp", "openntpd"];
+const CONFLICTING_PACKAGES: [&str; 4] = ["systemd-timesyncd", "ntpsec", "ntp", "openntpd"];
 
 const PACKAGE: Package = Package {
     units: &[UNIT],
@@ -43,32 +44,32 @@ const PACKAGE: Package = Package {
 };
 
 fn replaced() -> impl Iterator<Item = &'static str> {
-    USUAL.into_iter().chain(OTHERS)
+    DEBIAN_TIME_UNITS.into_iter().chain(OTHER_TIME_UNITS)
 }
 
 fn container() -> Query<bool> {
     query::exists("/run/systemd/container")
 }
 
-/// A container has its machine's clock, which is not its own to set.
+/// A container shares its host's clock, and must not set it.
 fn is_container(at: At<'_>) -> bool {
     at.fact(&container()) == Some(&true)
 }
 
-fn rivals() -> Query<Versions> {
-    query::packages(RIVALS.map(str::to_owned).into())
+fn conflicting_packages() -> Query<Versions> {
+    query::packages(CONFLICTING_PACKAGES.map(str::to_owned).into())
 }
 
 fn is_source(cluster: &Cluster, host: &Host) -> bool {
     cluster.time_sources().iter().any(|source| source.name == host.name)
 }
 
-/// The sources that a host asks.
+/// The addresses of the time sources, except the host itself.
 fn others(cluster: &Cluster, host: &Host) -> Vec<IpAddr> {
     cluster.time_sources().into_iter().filter(|source| source.name != host.name).map(|source| source.address).collect()
 }
 
-/// Where a host's own chronyd answers.
+/// The address of a host's own chronyd.
 fn own(cluster: &Cluster, host: &Host) -> IpAddr {
     if is_source(cluster, host) { host.address } else { Ipv4Addr::LOCALHOST.into() }
 }
@@ -98,7 +99,7 @@ impl Component for Time {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![container().into(), rivals().into()]
+        vec![container().into(), conflicting_packages().into()]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -185,11 +186,12 @@ impl Membership for Time {
                 Some(engines) => matches!(engines, Engines::Image { .. }),
                 None => images::is_inside(&view.facts.get(&host.name)?.owned),
             };
-            let installed = view.fact(&host.name, &rivals())?;
+            let installed = view.fact(&host.name, &conflicting_packages())?;
             let note = Note::new("time-rival").with("package", installed.keys().next().filter(|_| !from_image)?);
             Some(Start::Refused(note.with("lines", "apt-get install chrony")))
         };
-        // Not one by one: clocks run on meanwhile, and with a new key a host gets the time only when its sources have that too.
+        // Not one at a time: clocks keep running meanwhile, and a host with a new key syncs only when its sources have
+        // it too.
         let start = |host: &Host| {
             let sources = view.cluster.time_sources().into_iter().map(|source| source.name.clone());
             let after = sources.filter(|_| !is_source(view.cluster, host)).collect();

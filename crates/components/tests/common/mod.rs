@@ -1,4 +1,4 @@
-//! Clusters and hosts as the tests need them: the example files, and facts of hosts that were just installed.
+//! Test fixtures: the example clusters, and the facts of freshly installed hosts.
 
 use model::{Cluster, Host, Preset};
 use wire::{Facts, Interface};

@@ -1,12 +1,11 @@
-//! The types that the installers give to their input, as read from their sources: a key that one of them does not know is
-//! ignored without a word.
+//! The schemas of the installers' input, taken from their sources. Installers silently ignore unknown keys.
 //!
-//! Each file here mirrors an input. A key with `!` is required, a list has one item for all, and a leaf names what it may be:
-//! `text`, `number`, `flag`, `any`, or the values themselves.
+//! Each file here mirrors an input. A key with `!` is required, one list item describes all items, and a leaf lists the
+//! allowed types: `text`, `number`, `flag`, `any`, or literal values.
 
 use serde_json::Value;
 
-/// What is wrong with a file of this name; nothing with one that is no YAML.
+/// The schema violations in the named file. Files that are not YAML have none.
 pub fn faults(file: &str, text: &str) -> Vec<String> {
     let types = match file {
         "config.yml" => include_str!("ocboot.yaml"),

@@ -1,4 +1,4 @@
-//! What is written for the releases from 1.31 on has only fields that Kubernetes publishes, each of its type.
+//! The configuration for Kubernetes 1.31 and later has only published fields, each of the right type.
 
 use components::{At, ClusterFacts};
 use serde_json::{Value, json};
@@ -35,7 +35,7 @@ fn check(document: &Value) -> Vec<String> {
     misfits(&published["types"], (kind, document), published["kinds"][format!("{version} {kind}")].as_str().unwrap())
 }
 
-/// What the first master's kubeadm and kubelet read.
+/// The configuration of kubeadm and the kubelet on the first control plane node.
 fn documents(keys: &str) -> Vec<Value> {
     let cluster = model::parse(&EXAMPLE.replace("1.29.4", keys)).unwrap();
     let host = &cluster.hosts[0];
@@ -64,7 +64,7 @@ fn the_configuration_of_new_releases_fits_the_published_types() {
 }
 
 #[test]
-fn the_form_of_earlier_releases_does_not() {
+fn the_configuration_of_older_releases_does_not_fit_the_published_types() {
     let mut earlier = documents("1.30.1").remove(0);
     (earlier["apiVersion"], earlier["networking"]["podsSubnet"]) = (json!("kubeadm.k8s.io/v1beta4"), json!("a"));
     let mut found = check(&earlier);

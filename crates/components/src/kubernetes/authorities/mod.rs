@@ -1,4 +1,4 @@
-//! Kubernetes' authorities among the cluster's secrets, and what is issued by them.
+//! The Kubernetes CAs in the cluster's secrets, and the certificates that they issue.
 
 pub mod replace;
 
@@ -20,7 +20,7 @@ use wire::{Note, Resource};
 
 use crate::component::HostWork;
 
-/// What goes with a snapshot: the files of [`WITH_SNAPSHOTS`], by their names.
+/// The CAs and keys that accompany a snapshot: the files of [`WITH_SNAPSHOTS`], by name.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Authorities(BTreeMap<String, Secret>);
 
@@ -29,13 +29,13 @@ impl Authorities {
         Self::gather(|name| secrets.passwords.get(&secret(name)).cloned())
     }
 
-    /// `None`: one is missing, or a key is not its certificate's.
+    /// `None` if a file is missing, or a key does not match its certificate.
     pub fn read(text: &Secret) -> Option<Self> {
         let files: BTreeMap<String, String> = serde_json::from_str(text.expose()).ok()?;
         Self::gather(|name| files.get(name).cloned().map(Secret::new))
     }
 
-    /// Of a replacement that is under way, the authority that issues and the key that signs.
+    /// During a rotation, selects the issuing CA and the active signing key.
     fn gather(read: impl Fn(&str) -> Option<Secret>) -> Option<Self> {
         let one = |name: &str| Some((name.to_owned(), pki_file(name, &read)?));
         let mut all: BTreeMap<_, _> = WITH_SNAPSHOTS.into_iter().map(one).collect::<Option<_>>()?;
@@ -53,12 +53,13 @@ impl Authorities {
         Secret::new(serde_json::to_string_pretty(&files).unwrap_or_default())
     }
 
-    /// What is in every snapshot of a Kubernetes with them, and in no other: the line with the serial number of its authority.
+    /// The PEM line with the CA's serial number. It occurs in every snapshot of a cluster with these CAs, and in no
+    /// other.
     pub fn mark(&self) -> &str {
         self.0.get(WITH_SNAPSHOTS[0]).and_then(|pem| marks(pem.expose()).next()).unwrap_or_default()
     }
 
-    /// As [`complete`] is given them.
+    /// The files in the form that [`complete`] takes.
     pub fn given(&self) -> impl Iterator<Item = (String, Secret)> {
         self.0.iter().map(|(name, text)| (secret(name), text.clone()))
     }
@@ -68,20 +69,20 @@ fn marks(certificates: &str) -> impl Iterator<Item = &str> {
     certificates.split("-----BEGIN CERTIFICATE-----\n").skip(1).filter_map(|rest| rest.lines().next())
 }
 
-/// The [marks](Authorities::mark) that this Kubernetes has had.
+/// The [marks](Authorities::mark) of the cluster's former CAs.
 pub fn former_marks(secrets: &ClusterSecrets) -> Vec<String> {
     secrets.passwords.get(&secret(FORMER_CAS)).iter().flat_map(|all| marks(all.expose())).map(str::to_owned).collect()
 }
 
-/// Makes those that are missing; those of a snapshot, if `given`, take the place of the cluster's. They stay when the file has
-/// no Kubernetes any more, as its etcd's data do.
+/// Generates missing CAs. A snapshot's CAs, if `given`, replace the cluster's. Like the etcd data, they are kept when
+/// Kubernetes is removed from the cluster file.
 pub fn complete(
     cluster: &Cluster,
     secrets: &mut ClusterSecrets,
     given: &BTreeMap<String, Secret>,
     now: OffsetDateTime,
 ) -> Result<(), Error> {
-    make(cluster, secrets, now)?;
+    generate_missing(cluster, secrets, now)?;
     if cluster.kubernetes.is_some() {
         super::encryption::complete(secrets, given);
     }
@@ -90,12 +91,12 @@ pub fn complete(
     Ok(())
 }
 
-fn make(cluster: &Cluster, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
+fn generate_missing(cluster: &Cluster, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
     if cluster.kubernetes.is_some() && authority(secrets, CA).is_none() {
-        found(&cluster.name, secrets, now)?;
+        generate_all(&cluster.name, secrets, now)?;
     }
     if let Some(clients) = authority(secrets, CLIENT_CA) {
-        keep(secrets, CLIENT_CA, clients);
+        store_ca(secrets, CLIENT_CA, clients);
         secrets
             .passwords
             .entry(secret(FORMER_CAS))
@@ -104,37 +105,37 @@ fn make(cluster: &Cluster, secrets: &mut ClusterSecrets, now: OffsetDateTime) ->
     Ok(())
 }
 
-fn keep(secrets: &mut ClusterSecrets, stem: &str, authority: Intermediate) {
+fn store_ca(secrets: &mut ClusterSecrets, stem: &str, authority: Intermediate) {
     secrets.passwords.insert(secret(&format!("{stem}.crt")), Secret::new(authority.certificate));
     secrets.passwords.insert(secret(&format!("{stem}.key")), authority.key);
 }
 
-fn another(cluster: &str, stem: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
+fn new_ca(cluster: &str, stem: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
     new_authority(&format!("kubernetes {stem} {cluster}"), now)
 }
 
-fn found(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
+fn generate_all(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<(), Error> {
     for stem in [CA, FRONT_PROXY_CA, ETCD_CA] {
-        keep(secrets, stem, another(cluster, stem, now)?);
+        store_ca(secrets, stem, new_ca(cluster, stem, now)?);
     }
     let (key, public) = new_signing_key()?;
     secrets.passwords.extend([(secret(SIGNING[0]), key), (secret(SIGNING[1]), Secret::new(public))]);
     Ok(())
 }
 
-/// What the nodes do before other authorities come: the next run then gives every kubelet a certificate of theirs.
+/// Prepares the nodes for different CAs: the next run issues a new certificate to every kubelet.
 pub fn unenrol(cluster: &Cluster) -> Vec<HostWork> {
     let work = |host: &model::Host| Resource::Kubernetes(Work::Unenrol { node: host.name.to_string() });
     cluster.nodes().into_iter().map(|host| (host.name.clone(), vec![work(host)])).collect()
 }
 
-/// One of them, by the stem of its files. While it is replaced, another certificate follows its own.
+/// A CA by its file stem. During a rotation, a second certificate follows its own.
 pub fn authority(secrets: &ClusterSecrets, stem: &str) -> Option<Intermediate> {
     let kept = |kind: &str| pki_file(&format!("{stem}.{kind}"), |name| secrets.passwords.get(&secret(name)));
     Some(Intermediate { certificate: kept("crt")?.expose().to_owned(), key: kept("key")?.clone() })
 }
 
-/// A certificate that the API servers take, and their authority.
+/// A client certificate for the API servers, and the CA that verifies them.
 pub fn client(
     secrets: &ClusterSecrets,
     holder: Holder<'_>,
@@ -149,7 +150,7 @@ fn not_issued(error: Error) -> Note {
     Note::new("certificate-not-issued").with("error", error)
 }
 
-/// A kubelet's first certificates, and those of its etcd's members.
+/// Issues a kubelet's first certificates, and those of etcd members.
 pub(super) fn issue_for(resource: &mut Resource, secrets: &ClusterSecrets, now: OffsetDateTime) -> Result<(), Note> {
     match resource {
         Resource::Kubernetes(Work::Enrol { node, address, issued, serving, .. }) => {

@@ -1,4 +1,4 @@
-//! Kubernetes' authorities are replaced in the three steps of the cluster's, as far as a host that has left knew them.
+//! Rotates the Kubernetes CAs that a removed host had access to, in the same three steps as the cluster's CA.
 
 use model::{Cluster, HostName};
 use pki::kubernetes::{find_ca_by_key, new_signing_key, public_half};
@@ -8,7 +8,7 @@ use time::OffsetDateTime;
 use wire::kubernetes::{AUTHORITIES, CA, CLIENT_CA, FORMER_CAS, SIGNING, secret};
 use wire::state::ClusterSecrets;
 
-use super::{another, authority, keep};
+use super::{authority, new_ca, store_ca};
 use crate::component::authorities::Phase;
 use crate::shared::placement;
 
@@ -16,10 +16,10 @@ fn next_key(stem: &str) -> String {
     secret(&format!("{stem}.next.key"))
 }
 
-/// Those of which these hosts have a key or a certificate.
+/// The CAs whose key or certificate these hosts have.
 pub fn known_to(cluster: &Cluster, hosts: &[HostName]) -> &'static [&'static str] {
     let among = |some: Vec<&model::Host>| some.iter().any(|host| hosts.contains(&host.name));
-    // With the grpc-proxy's key one reads every token in etcd, as a master does.
+    // The grpc-proxy's key can read every token in etcd, as a control plane node can.
     match (among(cluster.masters()) || among(placement::grpc_proxy_hosts(cluster)), among(cluster.nodes())) {
         (true, _) => &AUTHORITIES,
         (false, true) => &[CLIENT_CA],
@@ -27,13 +27,13 @@ pub fn known_to(cluster: &Cluster, hosts: &[HostName]) -> &'static [&'static str
     }
 }
 
-/// Those that have two certificates now.
+/// The CAs that are being rotated, and therefore have two certificates.
 pub fn under_way(secrets: &ClusterSecrets) -> Vec<&'static str> {
     let has_two = |stem: &&str| authority(secrets, stem).is_some_and(|it| pki::each(&it.certificate).count() > 1);
     AUTHORITIES.into_iter().filter(has_two).collect()
 }
 
-/// Those that a replacement takes in, if it begins or goes on now. `all`: it is the operator's word, and no removal.
+/// The CAs that a rotation includes if it starts or resumes now. `all`: the operator requested it, not a host removal.
 pub fn due(secrets: &ClusterSecrets, all: bool) -> Vec<&'static str> {
     if Phase::of(secrets) != Phase::Settled {
         return under_way(secrets);
@@ -46,7 +46,7 @@ fn append(secrets: &mut ClusterSecrets, file: &str, text: &str) {
     secrets.passwords.insert(secret(file), Secret::new(format!("{before}{text}")));
 }
 
-/// The key for tokens goes with the API servers' authority, and in the same way.
+/// The token signing key is rotated with the API servers' CA, in the same steps.
 fn advance_signing(secrets: &mut ClusterSecrets, phase: Phase) -> Result<(), Error> {
     let ([key, accepted], next) = (SIGNING.map(secret), next_key("sa"));
     let Some(present) = secrets.passwords.get(&key).and_then(public_half) else { return Ok(()) };
@@ -59,7 +59,7 @@ fn advance_signing(secrets: &mut ClusterSecrets, phase: Phase) -> Result<(), Err
         Phase::Settled => {}
         Phase::Announced => {
             let next = secrets.passwords.remove(&next).and_then(|key| Some((public_half(&key)?, key)));
-            // That of a snapshot may have come since.
+            // A restore may have replaced the key meanwhile.
             let is_accepted =
                 |public: &str| secrets.passwords.get(&accepted).is_some_and(|it| it.expose().contains(public));
             if let Some((public, next)) = next.filter(|(public, _)| is_accepted(public)) {
@@ -71,7 +71,7 @@ fn advance_signing(secrets: &mut ClusterSecrets, phase: Phase) -> Result<(), Err
     Ok(())
 }
 
-/// Their part in the step that follows `phase`.
+/// Advances these CAs from `phase` to the next one.
 pub(crate) fn advance(
     cluster: &str,
     secrets: &mut ClusterSecrets,
@@ -84,7 +84,7 @@ pub(crate) fn advance(
         let first = pki::first(&accepted).to_owned();
         let (certificate, key) = match phase {
             Phase::Settled if secrets.exposed.remove(stem) => {
-                let next = another(cluster, stem, now)?;
+                let next = new_ca(cluster, stem, now)?;
                 secrets.passwords.insert(next_key(stem), next.key);
                 if stem == CA {
                     append(secrets, FORMER_CAS, &first);
@@ -93,14 +93,14 @@ pub(crate) fn advance(
             }
             Phase::Settled => continue,
             Phase::Announced => {
-                // Those of a snapshot may have come since.
+                // A restore may have replaced the CAs meanwhile.
                 let next = secrets.passwords.remove(&next_key(stem)).and_then(|key| find_ca_by_key(&accepted, &key));
                 let Some(next) = next else { continue };
                 (next.certificate + &first, next.key)
             }
             Phase::Replaced => (first, key),
         };
-        keep(secrets, stem, Intermediate { certificate, key });
+        store_ca(secrets, stem, Intermediate { certificate, key });
     }
     Ok(())
 }
