@@ -1,4 +1,4 @@
-//! What exists once in Kubernetes, made through this master.
+//! Cluster-wide add-ons and node roles, applied through this control plane node.
 
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -14,31 +14,31 @@ use wire::Note;
 use wire::kubernetes::{ADMINS, Addons, ApiFacts, Master, Roles};
 
 use super::api::{kubelet_version, node_path, readiness};
-use super::master::Written;
+use super::master::ControlPlaneRecord;
 use super::network_plugin::require_ready;
 use super::{
-    api, authorities, credentials, etcd_secret, locality, note_file, patiently, put, release, tokens, volumes,
+    api, authorities, credentials, etcd_secret, locality, state_file, retry_until, write_if_changed, release, tokens, volumes,
 };
 
-/// The ConfigMap that says what they were made of.
+/// The ConfigMap that records the settings of the applied add-ons.
 const RECORD: &str = "quorate-addons";
 const MASTER: &str = "node-role.kubernetes.io/control-plane";
 const WORKER: &str = "node-role.kubernetes.io/worker";
 pub(super) const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
 const LIMIT: Duration = Duration::from_secs(240);
-/// Calico's, with its resource definitions, has 3 MiB.
+/// Calico's manifest, including its CRDs, has 3 MiB.
 const LONGEST_MANIFEST: u64 = 64 << 20;
 
 fn taints(node: &Value) -> impl Iterator<Item = &Value> {
     node["spec"]["taints"].as_array().into_iter().flatten()
 }
 
-/// What keeps pods from a node that is no worker.
+/// The taint that keeps pods off a node without the worker role.
 pub(super) fn taint(roles: Roles) -> Option<Value> {
     (!roles.worker).then(|| json!({ "key": MASTER, "effect": "NoSchedule" }))
 }
 
-/// `None`: its taint does not fit its labels.
+/// `None` if the node's taint does not match its labels.
 fn roles(node: &Value) -> Option<Roles> {
     let [master, worker] = [MASTER, WORKER].map(|label| node["metadata"]["labels"][label].is_string());
     (taints(node).any(|taint| taint["key"] == MASTER) != worker).then_some(Roles { master, worker })
@@ -48,9 +48,9 @@ pub(super) fn were_applied(api: &Api) -> Result<bool, Note> {
     Ok(api.written(RECORD)?.is_some())
 }
 
-pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
+pub(super) fn api_facts(api: &Api) -> Result<ApiFacts, Note> {
     let addons = api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
-    let (secret, told) = (etcd_secret::read(api)?, tokens::Told::read(api)?);
+    let (secret, told) = (etcd_secret::read(api)?, tokens::TokenRollout::read(api)?);
     let (storage_classes, own_classes) = volumes::classes(api)?;
     let mut facts = ApiFacts {
         addons,
@@ -78,19 +78,19 @@ pub(super) fn look(api: &Api) -> Result<ApiFacts, Note> {
     Ok(facts)
 }
 
-fn mark(api: &Api, name: &str, wanted: Roles) -> Result<(), Note> {
+fn set_roles(api: &Api, name: &str, wanted: Roles) -> Result<(), Note> {
     let node = api.get(&node_path(name))?.ok_or_else(|| Note::new("kubernetes-unregistered").with("node", name))?;
     if roles(&node) == Some(wanted) {
         return Ok(());
     }
     let taints: Vec<_> = taints(&node).filter(|taint| taint["key"] != MASTER).cloned().chain(taint(wanted)).collect();
     let labels = json!({ MASTER: wanted.master.then_some(""), WORKER: wanted.worker.then_some("") });
-    // With the version that was read: the list replaces one that controllers change too.
+    // The patch replaces the list of taints, so it must fail if a controller has changed the node.
     let metadata = json!({ "labels": labels, "resourceVersion": node["metadata"]["resourceVersion"] });
     api.merge(&node_path(name), &json!({ "metadata": metadata, "spec": { "taints": taints } }))
 }
 
-fn admins(api: &Api) -> Result<(), Note> {
+fn bind_admins(api: &Api) -> Result<(), Note> {
     let group = "rbac.authorization.k8s.io";
     let binding = json!({
         "apiVersion": format!("{group}/v1"), "kind": "ClusterRoleBinding", "metadata": { "name": ADMINS },
@@ -100,13 +100,13 @@ fn admins(api: &Api) -> Result<(), Note> {
     api.apply(&format!("/apis/{group}/v1/clusterrolebindings/{ADMINS}"), &binding)
 }
 
-/// Whether a pod of the present CoreDNS is ready, which takes the scheduler, the pods' network and kube-proxy.
-fn resolves(api: &Api) -> Result<(), Note> {
+/// Checks that a pod of the current CoreDNS revision is ready, which needs the scheduler, pod network and kube-proxy.
+fn check_dns(api: &Api) -> Result<(), Note> {
     let coredns = api.get(COREDNS)?.unwrap_or_default();
     let (status, wanted) = (&coredns["status"], &coredns["spec"]["replicas"]);
     let count = |key: &str| status[key].as_u64().unwrap_or(0);
     let present = status["observedGeneration"] == coredns["metadata"]["generation"];
-    // Ready ones beyond those of the version before.
+    // More pods are ready than the previous revision has.
     let ready = count("readyReplicas") + count("updatedReplicas") > count("replicas");
     if *wanted == 0 || (present && ready) { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
 }
@@ -129,12 +129,12 @@ fn dns_result(deployment: Option<&Value>) -> ProbeResult {
     ProbeResult { note: code.map(Note::new), ..ProbeResult::good() }
 }
 
-/// Pods stay where they are, so a cluster that has grown from one node would lose its DNS with that one for minutes. The nodes
-/// have joined whatever comes of this.
+/// Kubernetes does not rebalance pods, so a cluster that has grown from one node would lose DNS for minutes if that
+/// node failed. A failure here does not fail the join.
 fn spread_dns(api: &Api, awaited: bool) {
     let attempt = || {
         let pods = api.list("/api/v1/namespaces/kube-system/pods?labelSelector=k8s-app%3Dkube-dns")?;
-        let Some(pod) = crowded(&pods) else { return Ok(()) };
+        let Some(pod) = colocated_pod(&pods) else { return Ok(()) };
         let others: Vec<_> = api
             .list("/api/v1/nodes")?
             .into_iter()
@@ -146,13 +146,13 @@ fn spread_dns(api: &Api, awaited: bool) {
         }
         if others.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-no-dns")) }
     };
-    if let Err(error) = patiently(if awaited { LIMIT / 8 } else { Duration::ZERO }, attempt) {
+    if let Err(error) = retry_until(if awaited { LIMIT / 8 } else { Duration::ZERO }, attempt) {
         tracing::warn!("cannot spread CoreDNS across nodes: {error}");
     }
 }
 
-/// One of several pods that are all ready, and all on one node.
-fn crowded(pods: &[Value]) -> Option<&Value> {
+/// The pod to evict if there are several, all ready and all on one node.
+fn colocated_pod(pods: &[Value]) -> Option<&Value> {
     let [first, .., last] = pods else { return None };
     let serves = |pod: &Value| {
         readiness(pod).is_some_and(|it| it["status"] == "True") && pod["metadata"]["deletionTimestamp"].is_null()
@@ -160,19 +160,19 @@ fn crowded(pods: &[Value]) -> Option<&Value> {
     pods.iter().all(|pod| serves(pod) && pod["spec"]["nodeName"] == first["spec"]["nodeName"]).then_some(last)
 }
 
-/// Runs a program that speaks to the endpoint, which may be moving just then.
+/// Runs a command against the API endpoint, with retries because the endpoint may be failing over.
 fn run(program: &str, words: &[&str]) -> Result<(), Error> {
     let words = [words, &["--kubeconfig", credentials::ADMIN]].concat();
-    patiently(LIMIT / 4, || command::succeed(program, &words, LIMIT).map(drop).map_err(|error| error.note()))
+    retry_until(LIMIT / 4, || command::succeed(program, &words, LIMIT).map(drop).map_err(|error| error.note()))
 }
 
 fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
-    let (mut text, file) = (Vec::new(), note_file("network.yaml"));
+    let (mut text, file) = (Vec::new(), state_file("network.yaml"));
     release::open(from)
         .and_then(|it| it.take(LONGEST_MANIFEST).read_to_end(&mut text))
-        .map_err(release::unfetched(from))?;
-    put(&file, &text, 0o600)?;
-    let kubectl = release::place(version).join("kubectl");
+        .map_err(release::fetch_error(from))?;
+    write_if_changed(&file, &text, 0o600)?;
+    let kubectl = release::version_dir(version).join("kubectl");
     run(
         &kubectl.to_string_lossy(),
         &["apply", "--server-side", "--force-conflicts", "--filename", &file.to_string_lossy()],
@@ -181,54 +181,54 @@ fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
 
 pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: bool) -> Result<(), Error> {
     let api = api::any_master().map_err(Error::Noted)?;
-    let marked = || patiently(LIMIT, || nodes.iter().try_for_each(|(name, roles)| mark(&api, name, *roles)));
+    let marked = || retry_until(LIMIT, || nodes.iter().try_for_each(|(name, roles)| set_roles(&api, name, *roles)));
     let made = serde_json::to_string(addons).unwrap_or_default();
-    let before = patiently(LIMIT, || api.written(RECORD))?;
+    let before = retry_until(LIMIT, || api.written(RECORD))?;
     if before.as_ref() == Some(&made) {
         return marked().map(|()| spread_dns(&api, ready));
     }
-    // An older kubeadm would put older add-ons in the place of newer ones.
+    // An older kubeadm would downgrade the add-ons.
     let has_all = |master: &Master| addons.kubeadm.lines().all(|line| master.kubeadm.lines().any(|it| it == line));
-    let master = Written::load().map(|written| written.master).filter(has_all);
+    let master = ControlPlaneRecord::load().map(|written| written.master).filter(has_all);
     let master = master.ok_or_else(|| Error::Noted(Note::new("kubernetes-master-first")))?;
-    let file = note_file("kubeadm.yaml");
-    put(&file, master.kubeadm.as_bytes(), 0o644)?;
+    let file = state_file("kubeadm.yaml");
+    write_if_changed(&file, master.kubeadm.as_bytes(), 0o644)?;
     let phase = |words: &[&str]| {
         run(
             &release::kubeadm(&master.version),
             &[&["init", "phase"], words, &["--config", &file.to_string_lossy()]].concat(),
         )
     };
-    patiently(LIMIT, || admins(&api))?;
+    retry_until(LIMIT, || bind_admins(&api))?;
     phase(&["addon", "kube-proxy"])?;
-    patiently(LIMIT, || super::relocation::restart_proxies(&api, before.as_deref(), addons))?;
+    retry_until(LIMIT, || super::relocation::restart_proxies(&api, before.as_deref(), addons))?;
     marked()?;
     let pods = || {
         if let Some(from) = &addons.manifest {
             network_plugin(&master.version, from)?;
         }
         if ready {
-            patiently(LIMIT, || {
+            retry_until(LIMIT, || {
                 nodes.keys().try_for_each(|name| require_ready(&api, name, api.get(&node_path(name))?.as_ref()))
             })?;
         }
         // kubeadm replaces the Service.
         let distribution =
-            patiently(LIMIT, || api.get(locality::DNS))?.unwrap_or_default()["spec"]["trafficDistribution"].clone();
+            retry_until(LIMIT, || api.get(locality::DNS))?.unwrap_or_default()["spec"]["trafficDistribution"].clone();
         phase(&["addon", "coredns"])?;
         if !distribution.is_null() {
-            patiently(LIMIT, || api.merge(locality::DNS, &json!({ "spec": { "trafficDistribution": distribution } })))?;
+            retry_until(LIMIT, || api.merge(locality::DNS, &json!({ "spec": { "trafficDistribution": distribution } })))?;
         }
-        if ready { patiently(LIMIT, || resolves(&api)) } else { Ok(()) }
+        if ready { retry_until(LIMIT, || check_dns(&api)) } else { Ok(()) }
     };
     std::thread::scope(|scope| {
-        // No pod needs these. With the token comes the right of kubelets to renew their certificates.
+        // No pod needs these phases. The token phase also allows kubelets to renew their certificates.
         let rest = scope.spawn(|| {
             phase(&["upload-config", "all"]).and_then(|()| phase(&["bootstrap-token", "--skip-token-print"]))
         });
         pods().and(rest.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     })?;
-    patiently(LIMIT, || api.write(RECORD, &made))
+    retry_until(LIMIT, || api.write(RECORD, &made))
 }
 
 #[cfg(test)]

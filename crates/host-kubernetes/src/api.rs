@@ -15,8 +15,8 @@ use wire::kubernetes::{KUBELET_IDENTITY, PKI};
 
 use super::credentials;
 
-/// For one question of a step.
-const ANSWER: Duration = Duration::from_secs(10);
+/// For one request of a step.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
 fn authority() -> Vec<u8> {
     fs::read(format!("{PKI}/ca.crt")).unwrap_or_default()
@@ -26,29 +26,29 @@ fn kubelet_identity() -> Vec<u8> {
     fs::read(KUBELET_IDENTITY).unwrap_or_default()
 }
 
-/// As nobody, who may ask whether it is ready.
+/// An anonymous client, which may check readiness.
 pub(super) fn anonymous(address: SocketAddr, limit: Duration) -> Api {
     Api::anonymous(address, &authority(), limit)
 }
 
-/// With all rights, on a master.
+/// A cluster administrator's client. Works only on a control plane node.
 pub(super) fn admin(address: SocketAddr, limit: Duration) -> Result<Api, Note> {
     Api::new(address, &authority(), credentials::admin().expose().as_bytes(), limit)
 }
 
-/// The same at any master that is ready.
+/// An administrator's client for any API server that is ready.
 pub fn any_master() -> Result<Api, Note> {
-    admin(BALANCER, ANSWER)
+    admin(BALANCER, REQUEST_TIMEOUT)
 }
 
 /// With the rights of this node's kubelet, which cover the node and its pods.
 pub(super) fn node(limit: Option<Duration>) -> Result<Api, Note> {
-    Api::new(BALANCER, &authority(), &kubelet_identity(), limit.unwrap_or(ANSWER))
+    Api::new(BALANCER, &authority(), &kubelet_identity(), limit.unwrap_or(REQUEST_TIMEOUT))
 }
 
-/// The same at the endpoint, which may have a name.
+/// Like [`node`], but connects to `endpoint`, which may be a DNS name.
 pub(super) fn node_at(endpoint: &str) -> Result<Api, Note> {
-    Api::by_name(endpoint, &authority(), &kubelet_identity(), ANSWER)
+    Api::by_name(endpoint, &authority(), &kubelet_identity(), REQUEST_TIMEOUT)
 }
 
 pub(super) fn node_path(name: &str) -> String {
@@ -60,7 +60,7 @@ pub(super) fn kubelet_version(node: &Value) -> Option<&str> {
     node["status"]["nodeInfo"]["kubeletVersion"].as_str().filter(|version| !version.is_empty())
 }
 
-/// That condition of a node or of a pod.
+/// The `Ready` condition of a node or pod.
 pub(super) fn readiness(object: &Value) -> Option<&Value> {
     items(&object["status"]["conditions"]).find(|it| it["type"] == "Ready")
 }
@@ -73,7 +73,7 @@ pub(super) fn pressure(node: &Value) -> Option<Note> {
     Some(Note::new("kubernetes-node-pressure").with("condition", condition))
 }
 
-/// Of a list that may be missing.
+/// Iterates over a list that may be missing.
 pub(super) fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
@@ -89,7 +89,7 @@ pub(super) fn file(secret: &Value, name: &str) -> String {
     String::from_utf8(bytes).unwrap_or_default()
 }
 
-/// A node that is ready; or why it is not.
+/// Fails with the reason if the node is not ready.
 pub(super) fn is_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
     let Some(node) = node else { return Err(Note::new("kubernetes-unregistered").with("node", name)) };
     let ready = readiness(node);

@@ -1,4 +1,4 @@
-//! A master's certificates and kubeconfigs, where kubeadm would put them. It issues them itself, so none needs an operator.
+//! A control plane node's certificates and kubeconfigs, at kubeadm's paths. The node issues them without an operator.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -16,12 +16,12 @@ use wire::kubernetes::{
     CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, ETCD_CERTIFICATES, FRONT_PROXY_CA, Master, PKI, SERVER_SIGNER,
 };
 
-use super::authorities::{accepted, current, issuer};
-use super::put;
+use super::authorities::{trusted, current, issuer};
+use super::write_if_changed;
 
 pub(super) const ADMIN: &str = wire::kubernetes::ADMIN_CONFIG;
 const ALL_RIGHTS: Option<&str> = Some("system:masters");
-/// Certificates beside their keys: the stem of the files, the authority, user and group.
+/// Certificate and key pairs: file stem, CA, user and group.
 const PAIRS: [(&str, &str, &str, Option<&str>); 3] = [
     ("apiserver", CA, "kube-apiserver", None),
     ("apiserver-kubelet-client", CLIENT_CA, "kube-apiserver-kubelet-client", ALL_RIGHTS),
@@ -62,18 +62,18 @@ pub(super) fn admin() -> Secret {
     identity(ADMIN)
 }
 
-/// All files that are made here.
+/// All files that this module generates.
 pub(super) fn files() -> Vec<PathBuf> {
     let pairs = PAIRS.iter().flat_map(|(stem, ..)| ["crt", "key"].map(|kind| file(stem, kind)));
     pairs.chain(CONFIGS.map(|(path, ..)| path.into())).chain(signers().map(|(path, _)| path)).collect()
 }
 
-/// Changes with any of them.
+/// A fingerprint of the generated files.
 pub(super) fn stamp() -> String {
     hash::of(files().iter().map(text).collect::<String>().as_bytes()).hex().chars().take(16).collect()
 }
 
-/// The certificates, each with its authority. One without its key is none.
+/// The certificates, each with its CA. A certificate without its key counts as missing.
 fn leaves(master: &Master) -> Vec<(String, &'static str)> {
     let pairs = PAIRS
         .iter()
@@ -83,32 +83,32 @@ fn leaves(master: &Master) -> Vec<(String, &'static str)> {
     pairs.chain(configs).chain(member).collect()
 }
 
-/// How long the first to end is valid yet; nothing where one is missing or not accepted. One that ends with its authority
-/// does not count, for no new one would last longer.
-pub(super) fn left(master: &Master, now: OffsetDateTime) -> Duration {
+/// The time until the first certificate expires, or zero if one is missing or untrusted. A certificate that expires
+/// with its CA is ignored, because a renewal would not extend it.
+pub(super) fn remaining_validity(master: &Master, now: OffsetDateTime) -> Duration {
     let left = |(leaf, stem): (String, &str)| {
         let under = |by: &str| {
             let until = valid_until(&leaf, by)?;
             Some(if Some(until) == valid_until(by, by) { Duration::MAX } else { until - now })
         };
-        pki::each(&accepted(stem)).find_map(under).unwrap_or_default()
+        pki::each(&trusted(stem)).find_map(under).unwrap_or_default()
     };
     leaves(master).into_iter().map(left).min().unwrap_or_default()
 }
 
-/// Whether none is of an authority that is about to go, and the kubeconfigs know API servers by all that count now.
+/// Whether all certificates are from the current CAs, and the kubeconfigs list exactly the trusted server CAs.
 pub(super) fn are_current(master: &Master) -> bool {
-    let servers = format!(" {}\n", STANDARD.encode(accepted(CA)));
+    let servers = format!(" {}\n", STANDARD.encode(trusted(CA)));
     signers().iter().all(|(path, _)| path.exists())
         && CONFIGS.iter().all(|(path, ..)| text(path).contains(&servers))
         && leaves(master).iter().all(|(leaf, stem)| current(leaf, stem).is_some())
 }
 
-pub(super) fn unissued(error: pki::Error) -> Error {
+pub(super) fn issue_error(error: pki::Error) -> Error {
     Error::Noted(Note::new("certificate-not-issued").with("error", error))
 }
 
-/// The authorities that a shared etcd is known by. An API server reads them once.
+/// Fingerprints of the CAs of a shared etcd. An API server reads them only at startup.
 pub(super) fn roots(master: &Master) -> BTreeSet<String> {
     let file = if master.shares_etcd() { text(components::etcd_access(&[]).ca) } else { String::new() };
     let each = file.split("-----END").filter_map(|piece| piece.split_once("-----BEGIN"));
@@ -118,16 +118,16 @@ pub(super) fn roots(master: &Master) -> BTreeSet<String> {
 fn renew_member(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
     let key = Secret::new(text(member("key")));
     let names = (master.etcd_subjects.first().map_or("", String::as_str), &master.etcd_subjects[..]);
-    let issued = issue_member(&issuer(ETCD_CA), names, Some(&key), now).map_err(unissued)?;
-    // That key is `apply`'s to repair. Until then nothing is renewed, for it would be due again at once.
+    let issued = issue_member(&issuer(ETCD_CA), names, Some(&key), now).map_err(issue_error)?;
+    // Only `apply` repairs this key. Until then nothing is renewed, because the renewal would be due again at once.
     if !pki::fits(&issued.chain, &key) {
         return Err(Error::Noted(Note::new("kubernetes-certificate").with("error", member("key").display())));
     }
     // etcd reads it for each connection.
-    put(&member("crt"), issued.chain.as_bytes(), 0o644)
+    write_if_changed(&member("crt"), issued.chain.as_bytes(), 0o644)
 }
 
-/// Issues all of them again.
+/// Reissues all certificates.
 pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
     if !master.shares_etcd() {
         renew_member(master, now)?;
@@ -135,20 +135,20 @@ pub(super) fn renew(master: &Master, now: OffsetDateTime) -> Result<(), Error> {
     for (stem, by, user, group) in PAIRS {
         let subjects = if stem == "apiserver" { &master.subjects[..] } else { &[] };
         let (holder, key) = (Holder { subjects, ..Holder::client(user, group) }, Secret::new(text(file(stem, "key"))));
-        let issued = issue(&issuer(by), holder, Some(&key), now).map_err(unissued)?;
-        put(&file(stem, "key"), issued.key.expose().as_bytes(), 0o600)?;
-        put(&file(stem, "crt"), issued.chain.as_bytes(), 0o644)?;
+        let issued = issue(&issuer(by), holder, Some(&key), now).map_err(issue_error)?;
+        write_if_changed(&file(stem, "key"), issued.key.expose().as_bytes(), 0o600)?;
+        write_if_changed(&file(stem, "crt"), issued.chain.as_bytes(), 0o644)?;
     }
-    let (ca, clients) = (accepted(CA), issuer(CLIENT_CA));
+    let (ca, clients) = (trusted(CA), issuer(CLIENT_CA));
     for (path, by) in signers().map(|(path, stem)| (path, issuer(stem))) {
-        put(&path, format!("{}{}", by.certificate, by.key.expose()).as_bytes(), 0o600)?;
+        write_if_changed(&path, format!("{}{}", by.certificate, by.key.expose()).as_bytes(), 0o600)?;
     }
     for (path, user, group) in CONFIGS {
-        let issued = issue(&clients, Holder::client(user, group), None, now).map_err(unissued)?;
-        // Controllers must not be newer than the API server that they speak to, so they know their own alone.
+        let issued = issue(&clients, Holder::client(user, group), None, now).map_err(issue_error)?;
+        // A controller must not be newer than its API server, so it uses only the local one.
         let server = if path == ADMIN { master.endpoint.clone() } else { master.address.to_string() };
         let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
-        put(
+        write_if_changed(
             Path::new(path),
             components::kubernetes::kubeconfig(&master.cluster, &server, user, data).as_bytes(),
             0o600,

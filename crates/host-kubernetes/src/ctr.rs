@@ -32,7 +32,7 @@ pub(super) fn images(words: &[&str], password: Option<&Secret>) -> Result<String
     let program = command::program("ctr").display().to_string();
     // It pulls by itself, not through containerd.
     let environment: Vec<_> = proxy().iter().flat_map(Proxy::environment).collect();
-    // Without --debug it asks for the progress ten times a second, and prints it.
+    // Without --debug it polls and prints the progress ten times a second.
     let start = [program.as_str(), "--debug"].into_iter().chain(arguments(&["images"]));
     let words: Vec<_> = environment.iter().map(String::as_str).chain(start).chain(words.iter().copied()).collect();
     let output = match password {

@@ -1,4 +1,4 @@
-//! Moving a node's pods elsewhere, as far as their disruption budgets allow.
+//! Drains a node, respecting pod disruption budgets.
 
 use std::time::Duration;
 
@@ -9,10 +9,10 @@ use wire::Note;
 use wire::registry::abbreviated_list;
 
 use super::api::{is_ready, items, name, node_path};
-use super::{api, patiently, settings};
+use super::{api, retry_until, settings};
 
-/// For an API server to answer at all.
-pub(super) const ANSWER: Duration = Duration::from_secs(60);
+/// How long to wait for any API server to respond.
+pub(super) const API_WAIT: Duration = Duration::from_secs(60);
 
 pub(super) fn controller(pod: &Value) -> Option<&Value> {
     items(&pod["metadata"]["ownerReferences"]).find(|owner| owner["controller"] == true)
@@ -22,8 +22,8 @@ pub(super) fn has_ended(pod: &Value) -> bool {
     ["Succeeded", "Failed"].iter().any(|phase| pod["status"]["phase"] == *phase)
 }
 
-/// Whether a pod would come back elsewhere. One without a controller would be gone for good, so it stays.
-pub(super) fn moves(pod: &Value) -> bool {
+/// Whether a controller would recreate the pod on another node. A bare pod would be lost, so it is not evicted.
+pub(super) fn is_evictable(pod: &Value) -> bool {
     let kind = controller(pod).and_then(|owner| owner["kind"].as_str());
     !has_ended(pod) && kind.is_some_and(|kind| !["DaemonSet", "Node"].contains(&kind))
 }
@@ -31,7 +31,7 @@ pub(super) fn moves(pod: &Value) -> bool {
 /// Returns whether the pod leaves. Its disruption budget can refuse the eviction.
 pub fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
     let [namespace, name] = name(pod);
-    // Every release still takes the older form here.
+    // Every release still accepts v1beta1 here.
     let eviction = json!({
         "apiVersion": "policy/v1beta1", "kind": "Eviction", "metadata": { "name": name, "namespace": namespace },
         // A StatefulSet's next pod has the same name.
@@ -45,17 +45,17 @@ pub(super) fn pods(api: &Api, node: &str) -> Result<Vec<Value>, Note> {
     api.list(&format!("/api/v1/pods?fieldSelector=spec.nodeName%3D{node}"))
 }
 
-/// Whether the node takes new pods.
+/// Cordons or uncordons the node.
 pub(super) fn cordon(api: &Api, node: &str, closed: bool) -> Result<(), Note> {
     api.merge(&node_path(node), &json!({ "spec": { "unschedulable": closed } }))
 }
 
 pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error> {
-    // Those that are there now: some tolerate the cordon, and their successors come here again.
-    let present = patiently(ANSWER, || cordon(api, node, true).and_then(|()| pods(api, node)))?;
-    // Until it is deleted, not merely ended: only then does a StatefulSet start it elsewhere.
-    let leaves = |pod: &Value| present.iter().any(|it| moves(it) && it["metadata"]["uid"] == pod["metadata"]["uid"]);
-    patiently(limit, || {
+    // Only the current pods: some tolerate the cordon, so their replacements return to this node.
+    let present = retry_until(API_WAIT, || cordon(api, node, true).and_then(|()| pods(api, node)))?;
+    // Wait for deletion, not just termination: only then does a StatefulSet recreate the pod.
+    let leaves = |pod: &Value| present.iter().any(|it| is_evictable(it) && it["metadata"]["uid"] == pod["metadata"]["uid"]);
+    retry_until(limit, || {
         let pods: Vec<_> = pods(api, node)?.into_iter().filter(leaves).collect();
         for pod in pods.iter().filter(|pod| pod["metadata"]["deletionTimestamp"].is_null()) {
             evict_pod(api, pod)?;
@@ -70,21 +70,21 @@ pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error>
     crate::fencing::node::await_release(api, node)
 }
 
-/// On a master: drains a node that goes for good, and deletes it. The pods of one that is lost would never be seen to end.
-pub(super) fn forget(node: &str) -> Result<(), Error> {
+/// Drains and deletes a node, from a control plane node. A lost node is not drained: its pods would never terminate.
+pub(super) fn remove_node(node: &str) -> Result<(), Error> {
     let (api, limit) = (api::any_master().map_err(Error::Noted)?, Duration::from_secs(settings()?.drain_s));
-    let Some(seen) = patiently(ANSWER, || api.get(&node_path(node)))? else { return Ok(()) };
+    let Some(seen) = retry_until(API_WAIT, || api.get(&node_path(node)))? else { return Ok(()) };
     let answers = |address: &str| {
         let address =
             address.parse::<std::net::IpAddr>().map(|address| (address, components::kubernetes::KUBELET_PORT).into());
         address.is_ok_and(|address| std::net::TcpStream::connect_timeout(&address, Duration::from_secs(3)).is_ok())
     };
-    // Kubernetes calls a node ready for most of a minute after it is lost.
+    // Kubernetes reports a lost node as ready for up to a minute.
     let mut addresses = items(&seen["status"]["addresses"]).filter_map(|it| it["address"].as_str());
     if is_ready(node, Some(&seen)).is_ok() && addresses.any(answers) {
         let alone = |pod: &&Value| pod["metadata"]["ownerReferences"].is_null() && pod["status"]["phase"] == "Running";
         let lost: Vec<_> =
-            patiently(ANSWER, || pods(&api, node))?.iter().filter(alone).map(|pod| name(pod).join("/")).collect();
+            retry_until(API_WAIT, || pods(&api, node))?.iter().filter(alone).map(|pod| name(pod).join("/")).collect();
         if !lost.is_empty() {
             return Err(Error::Noted(
                 Note::new("kubernetes-bare-pods").with("node", node).with("pods", abbreviated_list(&lost)),
@@ -92,7 +92,7 @@ pub(super) fn forget(node: &str) -> Result<(), Error> {
         }
         evict(&api, node, limit).inspect_err(|_| drop(cordon(&api, node, seen["spec"]["unschedulable"] == true)))?;
     }
-    patiently(ANSWER, || api.ask("DELETE", &node_path(node), None, &[404])).map(drop)
+    retry_until(API_WAIT, || api.ask("DELETE", &node_path(node), None, &[404])).map(drop)
 }
 
 #[cfg(test)]
@@ -100,12 +100,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_pods_that_come_back_elsewhere_are_evicted() {
+    fn only_pods_that_a_controller_recreates_are_evicted() {
         let pod = |kind: &str, phase: &str| json!({ "metadata": { "ownerReferences": [{ "kind": kind, "controller": true }] }, "status": { "phase": phase } });
-        assert!(moves(&pod("ReplicaSet", "Running")) && moves(&pod("StatefulSet", "Pending")));
+        assert!(is_evictable(&pod("ReplicaSet", "Running")) && is_evictable(&pod("StatefulSet", "Pending")));
         let bare = json!({ "metadata": {}, "status": { "phase": "Running" } });
         assert!(
-            ![pod("DaemonSet", "Running"), pod("Node", "Running"), pod("Job", "Succeeded"), bare].iter().any(moves)
+            ![pod("DaemonSet", "Running"), pod("Node", "Running"), pod("Job", "Succeeded"), bare].iter().any(is_evictable)
         );
     }
 }

@@ -16,8 +16,8 @@ use wire::Note;
 use wire::encryption::{KEYRING, Keyring, WriteKey};
 use wire::kubernetes::{ENCRYPTION_CONFIG, PKI};
 
-use super::master::Written;
-use super::{addons, api, patiently, put};
+use super::master::ControlPlaneRecord;
+use super::{addons, api, retry_until, write_if_changed};
 
 /// The ConfigMap that names the key of all Secrets. A restore resets it together with the Secrets.
 const RECORD: &str = "quorate-encryption";
@@ -52,7 +52,7 @@ pub(super) fn keep_keys_with_data() -> Result<(), Error> {
     let keys = keyring();
     let data = etcd_directories().find(|directory| directory.join("member").exists());
     match data.filter(|_| keys.current().is_some()) {
-        Some(directory) => put(&directory.join(KEYRING), keys.text().expose().as_bytes(), 0o600),
+        Some(directory) => write_if_changed(&directory.join(KEYRING), keys.text().expose().as_bytes(), 0o600),
         None => Ok(()),
     }
 }
@@ -94,7 +94,7 @@ pub(super) fn configure(write_key: Option<&str>) -> Result<BTreeSet<String>, Err
     let text = Secret::new(configuration(&keys, write_key).ok_or_else(missing_key)?.to_string());
     // An earlier release would restart the API server without the keys.
     lock::exclude_earlier_releases(&Store::new(wire::STATE_DIR))?;
-    put(Path::new(ENCRYPTION_CONFIG), text.expose().as_bytes(), 0o600)?;
+    write_if_changed(Path::new(ENCRYPTION_CONFIG), text.expose().as_bytes(), 0o600)?;
     Ok(keys.names())
 }
 
@@ -113,7 +113,7 @@ pub(super) fn record_new_cluster(address: SocketAddr, key: &str) {
         if addons::were_applied(&api)? { Ok(()) } else { api.write(RECORD, key) }
     };
     // Without the record, the next pass rewrites the Secrets.
-    if let Err(error) = patiently(RETRY, record) {
+    if let Err(error) = retry_until(RETRY, record) {
         tracing::warn!("cannot record the encryption key: {error}");
     }
 }
@@ -128,15 +128,15 @@ fn secret_paths(api: &Api) -> Result<Vec<Value>, Note> {
 /// The API server stores an unchanged object again only if it was not encrypted with the write key.
 fn rewrite(api: &Api, path: &str) -> Result<(), Error> {
     let patch = || api.ask("PATCH", path, Some(("merge-patch+json", &json!({}))), &[404]).map(drop);
-    patiently(RETRY, patch)
+    retry_until(RETRY, patch)
         .map_err(|why| Error::Noted(Note::new("kubernetes-secret-not-rewritten").with_note("why", &why.note())))
 }
 
 /// Every API server must already write with `key`.
 pub(super) fn encrypt_secrets(key: &str, purge_history: PurgeHistory) -> Result<(), Error> {
-    let written = Written::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-missing")))?;
+    let written = ControlPlaneRecord::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-missing")))?;
     let api = &api::any_master().map_err(Error::Noted)?;
-    let paths = patiently(RETRY, || secret_paths(api))?;
+    let paths = retry_until(RETRY, || secret_paths(api))?;
     std::thread::scope(|scope| {
         let rewrite_all = |part: &[Value]| part.iter().filter_map(Value::as_str).try_for_each(|it| rewrite(api, it));
         let parts = paths.chunks(paths.len().div_ceil(WRITERS).max(1));
@@ -144,7 +144,7 @@ pub(super) fn encrypt_secrets(key: &str, purge_history: PurgeHistory) -> Result<
         writers.into_iter().try_for_each(|it| it.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     })?;
     purge_history(written.master.shares_etcd())?;
-    patiently(RETRY, || api.write(RECORD, key))
+    retry_until(RETRY, || api.write(RECORD, key))
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! The Secret with which a platform keeps its own data in Kubernetes' etcd. A master issues it, so the key is in no plan.
+//! The Secret with which a platform accesses Kubernetes' etcd. A control plane node issues it, so no plan has the key.
 
 use std::time::Duration;
 
@@ -13,13 +13,13 @@ use wire::Note;
 use wire::kubernetes::{ETCD_CA, ETCD_SECRET};
 
 use super::api::{file, items};
-use super::authorities::{accepted, current, issuer};
-use super::credentials::unissued;
-use super::restart::{Outdated, comes_back};
-use super::{api, patiently};
+use super::authorities::{trusted, current, issuer};
+use super::credentials::issue_error;
+use super::restart::{Outdated, is_recreated};
+use super::{api, retry_until};
 
 const MANAGER: &str = "app.kubernetes.io/managed-by";
-/// The annotation with the pods that have read what was in it before.
+/// The annotation that lists the pods which read the previous content.
 const OUTDATED: &str = "quorate.dev/outdated-pods";
 const LIMIT: Duration = Duration::from_secs(120);
 
@@ -35,18 +35,18 @@ pub(super) fn read(api: &Api) -> Result<Option<Value>, Note> {
     api.get(&path())
 }
 
-/// The pods that mount it, and that a controller would make again.
+/// The pods that mount the Secret, and that a controller would recreate.
 fn users(api: &Api) -> Result<Option<Outdated>, Note> {
     let mounts = |volume: &Value| volume["secret"]["secretName"] == ETCD_SECRET[1];
-    let uses = |pod: &Value| items(&pod["spec"]["volumes"]).any(mounts) && comes_back(pod);
+    let uses = |pod: &Value| items(&pod["spec"]["volumes"]).any(mounts) && is_recreated(pod);
     Ok(Outdated::among(&api.list(&format!("{}/pods", namespace()))?, uses))
 }
 
-/// Whether it needs no new certificate. One that somebody else has made is never replaced.
+/// Whether the Secret needs no new certificate. One that Quorate does not manage is never replaced.
 pub(super) fn works(secret: &Value) -> bool {
     let certificate = file(secret, "cert-file");
     let fits = pki::fits(&certificate, &secret::Secret::new(file(secret, "key-file")));
-    let works = file(secret, "ca-file") == accepted(ETCD_CA) && current(&certificate, ETCD_CA).is_some() && fits;
+    let works = file(secret, "ca-file") == trusted(ETCD_CA) && current(&certificate, ETCD_CA).is_some() && fits;
     works || secret["metadata"]["labels"][MANAGER] != "quorate"
 }
 
@@ -60,12 +60,12 @@ pub(super) fn restarted(api: &Api) -> Result<(), Note> {
 
 pub(super) fn make() -> Result<(), Error> {
     let ([space, name], api) = (ETCD_SECRET, api::any_master().map_err(Error::Noted)?);
-    // The platform's pods read it once, so a renewal would not reach them: it ends with its authority.
+    // The platform's pods read it once and would miss a renewal, so it is valid for as long as its CA.
     let holder = Holder { days: AUTHORITY_DAYS, ..Holder::client(name, None) };
-    let issued = issue(&issuer(ETCD_CA), holder, None, OffsetDateTime::now_utc()).map_err(unissued)?;
+    let issued = issue(&issuer(ETCD_CA), holder, None, OffsetDateTime::now_utc()).map_err(issue_error)?;
     let [ca, certificate, key] =
-        [&accepted(ETCD_CA), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
-    patiently(LIMIT, || {
+        [&trusted(ETCD_CA), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
+    retry_until(LIMIT, || {
         if read(&api)?.as_ref().is_some_and(works) {
             return Ok(());
         }

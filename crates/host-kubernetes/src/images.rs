@@ -9,7 +9,7 @@ use wire::Note;
 use wire::kubernetes::{REGISTRY_ACCOUNTS, nested};
 
 use super::ctr;
-use super::release::again;
+use super::release::with_retries;
 
 /// Pulls those that are missing.
 pub fn pull_all(images: &[String]) -> Result<(), Error> {
@@ -28,7 +28,7 @@ pub fn pull_all(images: &[String]) -> Result<(), Error> {
             let other = nested(image)?;
             pull(&other).and_then(|_| ctr::images(&["tag", "--force", &other, image], None)).ok()
         };
-        again(|| pull(image).or_else(|error| otherwise().ok_or(error))).map_err(|error| {
+        with_retries(|| pull(image).or_else(|error| otherwise().ok_or(error))).map_err(|error| {
             let error = error.to_string();
             // Its last word follows the log of all requests.
             let cause = error.rsplit_once("ctr: ").map_or(error.as_str(), |(_, cause)| cause);

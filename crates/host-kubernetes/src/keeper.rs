@@ -1,5 +1,5 @@
-//! The daemon on every node: it keeps the routes to other nodes' pods, ends a drain, looks after volumes, and renews a
-//! master's certificates.
+//! The node daemon. It maintains pod routes and volumes, uncordons the node after maintenance, and renews the control
+//! plane's certificates.
 
 use std::os::unix::fs::MetadataExt;
 use std::thread;
@@ -15,26 +15,26 @@ use wire::kubernetes::{KUBELET, Node};
 use super::api_connections::{self, ApiConnections};
 use super::fencing::attach::Attacher;
 use super::fencing::node::readmit_returned;
-use super::master::{Written, alone};
-use super::node::back_in_use;
+use super::master::{ControlPlaneRecord, lock_control_plane};
+use super::node::uncordon_after_maintenance;
 use super::turn::Turn;
 use super::{PROTOCOL, TABLE, api, credentials, settings, stale, volumes};
 
 const ROUND: Duration = Duration::from_secs(5);
-/// A month later than `apply` would.
+/// A month later than `apply` would renew.
 const DUE: time::Duration = time::Duration::days(90);
-/// From then on it waits for nobody.
+/// With less validity left, a renewal does not wait for other nodes.
 const URGENT: time::Duration = time::Duration::days(1);
-/// Masters restart one at a time.
+/// Control plane nodes restart one at a time.
 const RENEWAL: Turn = Turn { name: "quorate-renewal", lasts_ms: 600_000 };
 
-/// Ends when the host has another program, which systemd then starts. `run_delegated_probes` gets its own thread.
+/// Returns when the binary is replaced, so that systemd starts the new one. `run_delegated_probes` gets its own thread.
 pub fn keep(run_delegated_probes: fn()) {
-    // A master that waits for its pods must not leave the routes alone meanwhile.
-    thread::spawn(|| repeat(|node| network(node).and(back_in_use(&node.name, None).map_err(Error::Noted)), || true));
+    // A separate thread, so that routes are maintained while the node waits for its control plane pods.
+    thread::spawn(|| repeat(|node| network(node).and(uncordon_after_maintenance(&node.name, None).map_err(Error::Noted)), || true));
     let mut loaded = None;
     thread::spawn(move || repeat(|_| super::host_network::maintain(&mut loaded), || true));
-    // The shared storage may keep them waiting for long.
+    // These can block on the shared storage for a long time.
     let (mut served, mut mounted) = (None, None);
     thread::spawn(move || repeat(|node| volumes::serve(node, &mut served), || true));
     thread::spawn(move || repeat(|_| stale::restart_containers(&mut mounted), || true));
@@ -53,25 +53,25 @@ pub fn keep(run_delegated_probes: fn()) {
     repeat(certificates, || file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own));
 }
 
-fn repeat(work: impl FnMut(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool) {
-    repeat_every(ROUND, work, goes_on);
+fn repeat(work: impl FnMut(&Node) -> Result<(), Error>, keep_running: impl Fn() -> bool) {
+    repeat_every(ROUND, work, keep_running);
 }
 
 /// A repeated error is logged once.
-fn repeat_every(interval: Duration, mut work: impl FnMut(&Node) -> Result<(), Error>, goes_on: impl Fn() -> bool) {
-    let mut said = None;
-    while goes_on() {
-        let trouble = settings().and_then(|node| work(&node)).err().map(|error| error.to_string());
-        if let Some(trouble) = trouble.as_ref().filter(|_| trouble != said) {
-            tracing::warn!("{trouble}");
+fn repeat_every(interval: Duration, mut work: impl FnMut(&Node) -> Result<(), Error>, keep_running: impl Fn() -> bool) {
+    let mut logged = None;
+    while keep_running() {
+        let failure = settings().and_then(|node| work(&node)).err().map(|error| error.to_string());
+        if let Some(failure) = failure.as_ref().filter(|_| failure != logged) {
+            tracing::warn!("{failure}");
         }
-        said = trouble;
+        logged = failure;
         thread::sleep(interval);
     }
 }
 
-/// What `ip` is to do about the routes that it has listed.
-fn corrections(node: &Node, listed: &str) -> String {
+/// The `ip -batch` commands that turn the listed routes into the desired ones.
+fn route_changes(node: &Node, listed: &str) -> String {
     let has: Vec<Vec<&str>> = listed.lines().map(|line| line.split(' ').take(3).collect()).collect();
     let stale = has.iter().filter_map(|route| route.first()).filter(|pods| !node.routes.contains_key(**pods));
     let lacks = node
@@ -82,7 +82,7 @@ fn corrections(node: &Node, listed: &str) -> String {
     stale.chain(lacks.map(|(pods, via)| format!("route replace {pods} via {via} proto {PROTOCOL}\n"))).collect()
 }
 
-fn fed(words: [&str; 3], input: String) -> Result<(), Error> {
+fn run_with_input(words: [&str; 3], input: String) -> Result<(), Error> {
     let output = command::of_list(&words.map(str::to_owned), Some(&Secret::new(input)), command::SHORT)?;
     let failed = || Error::Command {
         program: words.join(" "),
@@ -92,21 +92,21 @@ fn fed(words: [&str; 3], input: String) -> Result<(), Error> {
     if output.success { Ok(()) } else { Err(failed()) }
 }
 
-/// Routes go with their interface, and rules with a firewall's reload.
+/// Restores the routes, which disappear with their interface, and the NAT rule, which a firewall reload removes.
 fn network(node: &Node) -> Result<(), Error> {
-    // Without Kubernetes there is nothing to keep: it is being taken away.
+    // Without a release, Kubernetes is being uninstalled.
     let Some(pods) = node.pods.as_ref().filter(|_| super::release::current().is_some()) else { return Ok(()) };
     if !command::run("nft", &["list", "table", "ip", TABLE], command::SHORT)?.success {
         let rule = format!("ip saddr {pods} ip daddr != {pods} masquerade");
-        fed(
+        run_with_input(
             ["nft", "--file", "-"],
             format!("table ip {TABLE} {{\nchain out {{\ntype nat hook postrouting priority 101\n{rule}\n}}\n}}\n"),
         )?;
     }
     let listed = command::succeed("ip", &["route", "show", "proto", PROTOCOL], command::SHORT)?.stdout;
-    match corrections(node, &listed) {
+    match route_changes(node, &listed) {
         none if none.is_empty() => Ok(()),
-        some => fed(["ip", "-batch", "-"], some),
+        some => run_with_input(["ip", "-batch", "-"], some),
     }
 }
 
@@ -116,18 +116,18 @@ fn take_turn(node: &Node) -> Result<(), Note> {
 }
 
 fn certificates(node: &Node) -> Result<(), Error> {
-    let left = |written: &Written| credentials::left(&written.master, OffsetDateTime::now_utc());
-    // A run that brings a new root restarts members of etcd, and then the masters under its own guard.
+    let left = |written: &ControlPlaneRecord| credentials::remaining_validity(&written.master, OffsetDateTime::now_utc());
+    // A run that rotates the root CA restarts the etcd members, and then the control planes under its own guard.
     let idle = || host_system::lock::look(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
-    let due = |written: &Written| left(written) < DUE || !written.runs() || (!written.knows_roots() && idle());
-    if !Written::load().as_ref().is_some_and(due) {
+    let due = |written: &ControlPlaneRecord| left(written) < DUE || !written.runs() || (!written.has_current_trust() && idle());
+    if !ControlPlaneRecord::load().as_ref().is_some_and(due) {
         return Ok(());
     }
-    // A step may have been at it.
-    let _alone = alone()?;
+    // A step may be doing the same, so check again under the lock.
+    let _lock = lock_control_plane()?;
     // A restore stops the kubelet. Waiting for its pods would hold the lock that the restore needs to load imported keys.
-    let kubelet_runs = |_: &Written| host_system::systemd::unit(KUBELET).active == "active";
-    let Some(written) = Written::load().filter(due).filter(kubelet_runs) else { return Ok(()) };
+    let kubelet_runs = |_: &ControlPlaneRecord| host_system::systemd::unit(KUBELET).active == "active";
+    let Some(written) = ControlPlaneRecord::load().filter(due).filter(kubelet_runs) else { return Ok(()) };
     // A run was interrupted after it had replaced the pods. They may be crashing, so this must not depend on the API.
     if written.is_on_trial() {
         tracing::info!("completing an interrupted change of the control plane");
@@ -169,6 +169,6 @@ mod tests {
         let listed = "10.244.12.0/24 via 10.0.0.12 dev eth0 \n10.244.13.0/24 via 10.0.0.9 dev eth0 \n10.244.15.0/24 via 10.0.0.15 dev eth0 \n";
         let expected = "route delete 10.244.15.0/24 proto 113\nroute replace 10.244.13.0/24 via 10.0.0.13 proto 113\n\
                         route replace 10.244.14.0/24 via 10.0.0.14 proto 113\n";
-        assert_eq!(corrections(&node, listed), expected);
+        assert_eq!(route_changes(&node, listed), expected);
     }
 }

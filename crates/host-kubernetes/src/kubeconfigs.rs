@@ -15,7 +15,7 @@ use wire::Note;
 use wire::kubernetes::{AccessGrant, AccessRequest, CLIENT_CA};
 
 use super::api::name;
-use super::{api, authorities, note_file, put};
+use super::{api, authorities, state_file, write_if_changed};
 
 const RBAC: &str = "rbac.authorization.k8s.io";
 /// The label with the ID, and the annotation with the [`AccessGrant`].
@@ -54,7 +54,7 @@ fn grant_of(binding: &Value) -> Option<AccessGrant> {
 /// Whether its certificate has not expired, and is from a CA that the API servers accept.
 fn is_valid(binding: &Value) -> bool {
     let certificate = binding["metadata"]["annotations"][CERTIFICATE].as_str().unwrap_or_default();
-    let until = pki::each(&authorities::accepted(CLIENT_CA)).find_map(|ca| valid_until(certificate, ca));
+    let until = pki::each(&authorities::trusted(CLIENT_CA)).find_map(|ca| valid_until(certificate, ca));
     until.is_some_and(|until| until > OffsetDateTime::now_utc())
 }
 
@@ -97,7 +97,7 @@ pub fn answer(request: &AccessRequest) -> Result<Vec<AccessGrant>, Error> {
             Err(Note::new("kubeconfig-unknown").with("id", id))
         }
         AccessRequest::Revoke { id } => {
-            put(&note_file(REVOKED).join(id), b"", 0o600)?;
+            write_if_changed(&state_file(REVOKED).join(id), b"", 0o600)?;
             delete_revoked(&api, std::slice::from_ref(id)).map(|()| vec![])
         }
     };
@@ -110,7 +110,7 @@ pub(super) fn enforce_revocations() -> Result<(), Error> {
         let revoked = file.metadata().and_then(|metadata| metadata.modified());
         revoked.ok().is_none_or(|at| at + RETENTION > SystemTime::now())
     };
-    let files = fs::read_dir(note_file(REVOKED)).into_iter().flatten().flatten().filter(is_recent);
+    let files = fs::read_dir(state_file(REVOKED)).into_iter().flatten().flatten().filter(is_recent);
     let ids: Vec<_> = files.filter_map(|file| file.file_name().into_string().ok()).collect();
     if ids.is_empty() {
         Ok(())

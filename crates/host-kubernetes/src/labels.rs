@@ -9,7 +9,7 @@ use wire::Note;
 use wire::kubernetes::{NodeLabels, ObservedLabels, Taint};
 
 use super::api::{items, node_path};
-use super::{api, patiently};
+use super::{api, retry_until};
 
 const RECORD: &str = "quorate.dev/labels-and-taints";
 /// The first node of a new cluster may still be registering.
@@ -51,7 +51,7 @@ fn patch(node: &Value, wanted: &NodeLabels) -> Value {
 
 pub(super) fn apply(name: &str, wanted: &NodeLabels) -> Result<(), Error> {
     let (api, path) = (api::any_master().map_err(Error::Noted)?, node_path(name));
-    patiently(LIMIT, || {
+    retry_until(LIMIT, || {
         let node = api.get(&path)?.ok_or_else(|| Note::new("kubernetes-unregistered").with("node", name))?;
         api.merge(&path, &patch(&node, wanted))
     })

@@ -1,4 +1,4 @@
-//! Kubernetes on this host: its release, its certificates, the control plane of a master, and the node.
+//! Drives Kubernetes on this host: its release, certificates, control plane and node.
 
 mod addons;
 mod api;
@@ -71,10 +71,10 @@ pub use release::{kubectl, open as download};
 pub use reset::reset;
 pub use turn::Turn;
 
-/// What is remembered between runs.
-const NOTES: &str = "/var/lib/quorate/kubernetes";
+/// State that persists between runs.
+const STATE_FILES: &str = "/var/lib/quorate/kubernetes";
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
-/// The number by which the kernel tells our routes from others.
+/// The routing protocol number that identifies our routes.
 const PROTOCOL: &str = "113";
 const TABLE: &str = "quorate_pods";
 const PAUSE: Duration = Duration::from_millis(250);
@@ -86,7 +86,7 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::Register { node, endpoint, roles, taints } => node::register(node, endpoint, *roles, taints),
         Work::Labels { node, wanted } => labels::apply(node, wanted),
         Work::Manifests { forget, update, .. } => manifests::apply(update.as_ref(), forget),
-        Work::Master { master, write_key, .. } => master::bring_about(master, write_key),
+        Work::Master { master, write_key, .. } => master::apply(master, write_key),
         Work::EncryptSecrets { key } => encryption::encrypt_secrets(key, purge_history),
         Work::Join { master } => master::join(master),
         Work::Joined => master::joined(),
@@ -95,17 +95,17 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
         Work::NetworkProbe { image } => probe_pods::install(image),
         Work::EtcdSecret => etcd_secret::make(),
-        Work::StorageClass { name } => volumes::make_class(name),
+        Work::StorageClass { name } => volumes::create_class(name),
         Work::NoStorageClass { name } => volumes::remove_class(name),
-        Work::ForgetAuthorities => authorities::forget_former(&api::any_master().map_err(Error::Noted)?),
-        Work::TellPods => tokens::tell(),
+        Work::ForgetAuthorities => authorities::unpublish_former(&api::any_master().map_err(Error::Noted)?),
+        Work::TellPods => tokens::propagate(),
         Work::RestartPods => restart::outdated(),
         Work::Unenrol { .. } => node::unenrol(),
         Work::Halt { .. } => reset::halt(),
         Work::Suspend { suspension, .. } => suspension::suspend(suspension),
         Work::Resume { .. } => suspension::resume(),
         Work::Readdress { master, .. } => relocation::readdress(master.as_ref()),
-        Work::Leave { node } => drain::forget(node),
+        Work::Leave { node } => drain::remove_node(node),
     }
 }
 
@@ -118,16 +118,16 @@ pub fn node_name() -> Result<String, Note> {
     settings().map(|node| node.name).map_err(|error| error.note())
 }
 
-fn note_file(name: &str) -> PathBuf {
-    Path::new(NOTES).join(name)
+fn state_file(name: &str) -> PathBuf {
+    Path::new(STATE_FILES).join(name)
 }
 
 fn write<T: Serialize>(path: &Path, value: &T) -> Result<(), Error> {
-    put(path, &serde_json::to_vec_pretty(value).unwrap_or_default(), 0o644)
+    write_if_changed(path, &serde_json::to_vec_pretty(value).unwrap_or_default(), 0o644)
 }
 
-/// Writes a whole file, and its directory where that is missing. One that is so already is not touched.
-fn put(path: &Path, bytes: &[u8], mode: u32) -> Result<(), Error> {
+/// Replaces a file unless it already has this content. Creates its directory if necessary.
+fn write_if_changed(path: &Path, bytes: &[u8], mode: u32) -> Result<(), Error> {
     if fs::read(path).is_ok_and(|present| present == bytes) {
         return Ok(());
     }
@@ -139,7 +139,7 @@ fn directory(path: &Path) -> Result<(), Error> {
     fs::create_dir_all(path).map_err(Error::file("cannot create", path))
 }
 
-/// Points a link elsewhere in one step.
+/// Atomically creates or replaces a symlink.
 fn link(path: &Path, to: &Path) -> Result<(), Error> {
     let fresh = path.with_extension("new");
     let _ = fs::remove_file(&fresh);
@@ -147,8 +147,8 @@ fn link(path: &Path, to: &Path) -> Result<(), Error> {
     linked.map_err(Error::file("cannot link", path))
 }
 
-/// Tries until it works; when the time is over, the last reason why it did not.
-fn patiently<T>(limit: Duration, mut attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Error> {
+/// Retries until success. After `limit`, fails with the last error.
+fn retry_until<T>(limit: Duration, mut attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Error> {
     let begun = Instant::now();
     loop {
         match attempt() {

@@ -12,7 +12,7 @@ use serde_json::json;
 use wire::Note;
 use wire::kubernetes::{ManifestBatch, ManifestUpdate};
 
-use super::{api, credentials, patiently, release};
+use super::{api, credentials, retry_until, release};
 
 /// The applied digests. It is a Secret, because a digest would let its reader test guesses of a password in a manifest.
 const RECORD: &str = "/api/v1/namespaces/kube-system/secrets/quorate-manifests";
@@ -39,7 +39,7 @@ fn record(api: &Api, digests: &BTreeMap<String, String>) -> Result<(), Error> {
     let data = json!({ "digests": STANDARD.encode(json!(digests).to_string()) });
     let secret =
         json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "quorate-manifests" }, "data": data });
-    patiently(LIMIT, || api.apply(RECORD, &secret))
+    retry_until(LIMIT, || api.apply(RECORD, &secret))
 }
 
 /// The error for a failed batch, and whether it is permanent.
@@ -89,7 +89,7 @@ pub(super) fn apply(update: Option<&Secret>, forget: &[String]) -> Result<(), Er
     let update: Option<ManifestUpdate> = update.and_then(|text| serde_json::from_str(text.expose()).ok());
     let update = update.ok_or_else(|| Error::Damaged("the step is missing the manifests to apply".to_owned()))?;
     let api = api::any_master().map_err(Error::Noted)?;
-    let mut digests = patiently(LIMIT, || applied(&api))?;
+    let mut digests = retry_until(LIMIT, || applied(&api))?;
     // Objects in a new namespace or of a new CRD cannot be checked yet.
     update.batches.iter().try_for_each(|batch| attempt(batch, true).map(drop))?;
     // If this attempt fails halfway, the previous version must be applied again too.

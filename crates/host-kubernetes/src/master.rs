@@ -1,4 +1,4 @@
-//! A master's static pods: kubeadm writes them aside, and they take the place of those that run.
+//! The control plane's static pods. kubeadm renders their manifests in a staging directory before they are installed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -19,18 +19,18 @@ use wire::{Note, code};
 use super::api::{kubelet_version, node_path};
 use super::static_pod::{self, REVISION};
 use super::{
-    MANIFESTS, api, authorities, credentials, directory, encryption, note_file, patiently, put, read, release, rollout,
+    MANIFESTS, api, authorities, credentials, directory, encryption, state_file, retry_until, write_if_changed, read, release, rollout,
     write,
 };
 
 pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
-/// Links that make kubectl work for root, where nothing else has these names.
+/// Symlinks that make kubectl work for root. Existing files are not replaced.
 pub(super) const KUBECTL: &str = "/usr/local/bin/kubectl";
-pub(super) const ROOTS_CONFIG: &str = "/root/.kube/config";
+pub(super) const ROOT_KUBECONFIG: &str = "/root/.kube/config";
 /// `apply` renews certificates with a third of their year left, as it does the cluster's own.
 const DUE: time::Duration = time::Duration::days(120);
-/// kubeadm gives the pods those of them that it finds.
-const AUTHORITIES: [&str; 5] = [
+/// System CA directories. kubeadm mounts those that exist into the pods.
+const CA_DIRECTORIES: [&str; 5] = [
     "/etc/pki",
     "/etc/pki/ca-trust",
     "/etc/ca-certificates",
@@ -38,20 +38,20 @@ const AUTHORITIES: [&str; 5] = [
     "/usr/local/share/ca-certificates",
 ];
 const START: Duration = Duration::from_secs(300);
-/// A kubelet whose pods change in its first moments waits two minutes for the volumes of the former ones.
+/// If its pods change just after it starts, a kubelet waits two minutes for the previous pods' volumes.
 const SETTLED: Duration = Duration::from_secs(6);
 /// The kubelet reconnects to containerd within 3 s, and lists the pods every second.
 const RESYNC: Duration = Duration::from_secs(6);
 
-/// What was written last.
+/// The control plane configuration that was last written on this node.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Written {
+pub(super) struct ControlPlaneRecord {
     pub master: Master,
-    /// By pod, as kubeadm made them.
+    /// By pod, as kubeadm rendered them.
     manifests: BTreeMap<String, String>,
     /// The revision that was seen to run.
     running: Option<String>,
-    /// [`credentials::roots`] at the start. One that has gone since is no reason to restart.
+    /// [`credentials::roots`] at the start. The removal of a root needs no restart.
     #[serde(default)]
     roots: BTreeSet<String>,
     /// [`authorities::stamp`] at the start.
@@ -67,11 +67,11 @@ pub(super) struct Written {
     has_run: bool,
     /// The working configuration that this one replaces. It is part of the record, so a rollback survives an interruption.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    fallback: Option<Box<Written>>,
+    fallback: Option<Box<ControlPlaneRecord>>,
 }
 
 fn record() -> PathBuf {
-    note_file("master.json")
+    state_file("master.json")
 }
 
 pub(super) fn manifest(pod: &str) -> PathBuf {
@@ -83,10 +83,10 @@ fn labelled(manifest: &str, revision: &str) -> String {
 }
 
 fn is_due(master: &Master, now: OffsetDateTime) -> bool {
-    credentials::left(master, now) < DUE || !credentials::are_current(master)
+    credentials::remaining_validity(master, now) < DUE || !credentials::are_current(master)
 }
 
-impl Written {
+impl ControlPlaneRecord {
     pub fn load() -> Option<Self> {
         read(record())
     }
@@ -98,26 +98,25 @@ impl Written {
         format!("r{:.16}", net::hash::of(all.as_bytes()).hex())
     }
 
-    /// Whether the pods were started with the certificates that are there now.
+    /// Whether the pods were started with the current certificates.
     pub fn runs(&self) -> bool {
         self.running == Some(self.revision())
     }
 
-    /// Whether they know Kubernetes' authorities as they are now, and every one that a shared etcd may show, and the
-    /// encryption keys.
-    pub fn knows_roots(&self) -> bool {
+    /// Whether the pods have loaded the current Kubernetes CAs, all CAs of a shared etcd, and the encryption keys.
+    pub fn has_current_trust(&self) -> bool {
         self.authorities.as_ref().is_none_or(|stamp| *stamp == authorities::stamp())
             && credentials::roots(&self.master).is_subset(&self.roots)
             && (!self.encrypts() || self.keys == encryption::keyring().names())
     }
 
-    pub fn is_whole(&self) -> bool {
+    pub fn is_converged(&self) -> bool {
         let revision = self.revision();
         let there = |(pod, text): (&String, &String)| {
             fs::read_to_string(manifest(pod)).is_ok_and(|has| has == labelled(text, &revision))
         };
         self.runs()
-            && self.knows_roots()
+            && self.has_current_trust()
             && self.manifests.iter().all(there)
             && self.master.files.iter().all(|(path, text)| fs::read_to_string(path).is_ok_and(|has| has == *text))
             && (!self.encrypts() || encryption::is_configured(self.write_key.as_deref()))
@@ -144,13 +143,13 @@ impl Written {
         if self.has_run || self.running.is_some() { Some(Box::new(self)) } else { self.fallback }
     }
 
-    /// Notes that they are to be started again.
+    /// Records that the pods must be started again.
     pub fn stopped(self) -> Result<(), Error> {
         write(&record(), &Self { has_run: self.has_run || self.running.is_some(), running: None, ..self })
     }
 
-    /// Hands the pods to the kubelet; their revision.
-    fn hand_over(&mut self) -> Result<String, Error> {
+    /// Installs the manifests for the kubelet, and returns their revision.
+    fn install_manifests(&mut self) -> Result<String, Error> {
         self.roots = credentials::roots(&self.master);
         self.authorities = Some(authorities::stamp());
         if self.encrypts() {
@@ -167,17 +166,17 @@ impl Written {
             created.map_err(Error::file("cannot create", AUDIT_LOGS))?;
         }
         for (path, text) in &self.master.files {
-            put(Path::new(path), text.as_bytes(), 0o600)?;
+            write_if_changed(Path::new(path), text.as_bytes(), 0o600)?;
         }
         for (pod, text) in &self.manifests {
-            put(&manifest(pod), labelled(text, &revision).as_bytes(), 0o600)?;
+            write_if_changed(&manifest(pod), labelled(text, &revision).as_bytes(), 0o600)?;
         }
         Ok(revision)
     }
 
-    /// The same, and waits until they run. A configuration on trial that fails is rolled back.
+    /// Installs the manifests, and waits until the pods run. A configuration on trial that fails is rolled back.
     pub fn start(mut self) -> Result<(), Error> {
-        let started = self.hand_over().and_then(|revision| {
+        let started = self.install_manifests().and_then(|revision| {
             rollout::await_pods(&revision, self.master.address, self.is_on_trial()).map(|()| revision)
         });
         match (started, self.fallback.take()) {
@@ -206,9 +205,9 @@ impl Written {
     }
 }
 
-/// Held by whoever changes the control plane here: a step, or the keeper.
-pub(super) fn alone() -> Result<File, Error> {
-    let path = note_file("");
+/// Serializes changes to this node's control plane between steps and the node daemon.
+pub(super) fn lock_control_plane() -> Result<File, Error> {
+    let path = state_file("");
     directory(&path)?;
     File::open(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))
 }
@@ -226,15 +225,15 @@ pub fn validate_configuration(master: &Master) -> Result<(), Error> {
     Err(Error::Noted(note.with("reason", reason.join("; "))))
 }
 
-/// In a root of its own, for kubeadm would write straight into the directory that the kubelet watches.
+/// Renders the manifests under a separate root, or kubeadm would write into the directory that the kubelet watches.
 fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
-    let root = note_file("kubeadm");
+    let root = state_file("kubeadm");
     let inside = |path: &Path| root.join(path.strip_prefix("/").unwrap_or(path));
     let _ = fs::remove_dir_all(&root);
-    for path in AUTHORITIES.map(Path::new).into_iter().filter(|path| path.exists()) {
+    for path in CA_DIRECTORIES.map(Path::new).into_iter().filter(|path| path.exists()) {
         directory(&inside(path))?;
     }
-    put(&root.join("kubeadm.yaml"), master.kubeadm.as_bytes(), 0o644)?;
+    write_if_changed(&root.join("kubeadm.yaml"), master.kubeadm.as_bytes(), 0o644)?;
     let words =
         ["init", "phase", "control-plane", "all", "--config", "/kubeadm.yaml", "--rootfs", &root.to_string_lossy()];
     command::succeed(&release::kubeadm(&master.version), &words, command::SHORT)?;
@@ -245,20 +244,20 @@ fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
     PODS.into_iter().map(made).collect()
 }
 
-/// All but the start.
-fn prepare(master: &Master, write_key: &WriteKey) -> Result<Written, Error> {
+/// Prepares manifests and certificates without starting the pods.
+fn prepare(master: &Master, write_key: &WriteKey) -> Result<ControlPlaneRecord, Error> {
     static_pod::check_mounts(&master.mounts).map_err(Error::Noted)?;
-    let (write_key, before) = (encryption::resolve(write_key)?, Written::load());
+    let (write_key, before) = (encryption::resolve(write_key)?, ControlPlaneRecord::load());
     let (manifests, now) = (manifests(master)?, OffsetDateTime::now_utc());
     if before.as_ref().is_none_or(|before| before.master != *master) || is_due(master, now) {
         credentials::renew(master, now)?;
     }
-    for (path, to) in [(KUBECTL, release::place(CURRENT).join("kubectl")), (ROOTS_CONFIG, credentials::ADMIN.into())] {
+    for (path, to) in [(KUBECTL, release::version_dir(CURRENT).join("kubectl")), (ROOT_KUBECONFIG, credentials::ADMIN.into())] {
         let _ = Path::new(path).parent().map(fs::create_dir_all);
         let _ = std::os::unix::fs::symlink(to, path);
     }
-    let working = before.and_then(Written::last_working);
-    Ok(Written {
+    let working = before.and_then(ControlPlaneRecord::last_working);
+    Ok(ControlPlaneRecord {
         master: master.clone(),
         manifests,
         running: None,
@@ -273,29 +272,29 @@ fn prepare(master: &Master, write_key: &WriteKey) -> Result<Written, Error> {
 
 /// Replaces the configuration of a stopped control plane. The former one is no fallback: its address is gone.
 pub(super) fn replace_stopped(master: &Master) -> Result<(), Error> {
-    let _alone = alone()?;
-    let Some(before) = Written::load() else { return Ok(()) };
+    let _lock = lock_control_plane()?;
+    let Some(before) = ControlPlaneRecord::load() else { return Ok(()) };
     let write_key = before.write_key.map_or(WriteKey::Plaintext, WriteKey::Named);
-    write(&record(), &Written { has_run: true, fallback: None, ..prepare(master, &write_key)? })
+    write(&record(), &ControlPlaneRecord { has_run: true, fallback: None, ..prepare(master, &write_key)? })
 }
 
-pub(super) fn bring_about(master: &Master, write_key: &WriteKey) -> Result<(), Error> {
-    let _alone = alone()?;
+pub(super) fn apply(master: &Master, write_key: &WriteKey) -> Result<(), Error> {
+    let _lock = lock_control_plane()?;
     let written = prepare(master, write_key)?;
-    let bootstraps = Written::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
+    let bootstraps = ControlPlaneRecord::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
     let first_key = written.write_key.clone().filter(|_| *write_key == WriteKey::Current);
     written.start()?;
     if let Some(key) = first_key {
         encryption::record_new_cluster(master.address, &key);
     }
-    // A kubelet that has found no API server waits up to a minute before it asks again, and starts no other pod until then.
+    // A kubelet that found no API server backs off for up to a minute, and starts no other pod until it retries.
     if bootstraps { systemctl("restart", KUBELET) } else { Ok(()) }
 }
 
 pub(super) fn join(master: &Master) -> Result<(), Error> {
-    let (_alone, name) = (alone()?, super::settings()?.name);
-    prepare(master, &WriteKey::Current)?.hand_over()?;
-    patiently(START, || {
+    let (_lock, name) = (lock_control_plane()?, super::settings()?.name);
+    prepare(master, &WriteKey::Current)?.install_manifests()?;
+    retry_until(START, || {
         let node = api::admin(BALANCER, Duration::from_secs(5))?.get(&node_path(&name))?;
         let awaited = || Note::new("kubernetes-unreported").with("node", &name);
         node.as_ref().and_then(kubelet_version).map(drop).ok_or_else(awaited)
@@ -305,12 +304,12 @@ pub(super) fn join(master: &Master) -> Result<(), Error> {
 /// A restarted containerd drops each pod in whose cgroup it finds no process, which happens on cgroup v1. The API server
 /// stays ready until the kubelet notices, so an immediate check would let the run continue with the next node.
 pub(super) fn await_after_runtime_change() -> Result<(), Error> {
-    let Some(Written { running: Some(revision), master, .. }) = Written::load() else { return Ok(()) };
+    let Some(ControlPlaneRecord { running: Some(revision), master, .. }) = ControlPlaneRecord::load() else { return Ok(()) };
     std::thread::sleep(RESYNC);
     rollout::await_pods(&revision, master.address, false)
 }
 
 pub(super) fn joined() -> Result<(), Error> {
-    let _alone = alone()?;
-    Written::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-missing")))?.start()
+    let _lock = lock_control_plane()?;
+    ControlPlaneRecord::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-missing")))?.start()
 }

@@ -1,4 +1,4 @@
-//! Whether the scheduler works: a pod is made, and deleted as soon as it has a node.
+//! Probes the scheduler: creates a pod, and deletes it as soon as it is assigned to a node.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -13,18 +13,18 @@ use wire::Note;
 use super::api;
 
 const PODS: &str = "/api/v1/namespaces/kube-system/pods";
-/// Its value is the second in which the pod was made.
+/// Its value is the pod's creation time in seconds.
 const LABEL: &str = "quorate.dev/probe";
-/// After which one whose maker was killed ends, and the next probe deletes it.
+/// The lifetime of a pod whose probe was killed. The next probe then deletes it.
 const LIFE_S: i64 = 60;
 
-/// Not ok where no API server is ready; with a note where one is, and this does not work.
+/// Not ok if no API server is ready. Has a note if scheduling fails.
 pub(super) fn probe(image: &str) -> ProbeResult {
     let api = match api::admin(BALANCER, LIMIT).and_then(|api| api.ready().map(|()| api)) {
         Ok(api) => api,
         Err(why) => return ProbeResult::bad(why),
     };
-    // A webhook that refuses or hangs keeps pods out while all other writes go through.
+    // An admission webhook that rejects or hangs blocks pods while all other writes succeed.
     let unmade = |why| Some(Note::new("kubernetes-no-pod").with_note("why", &why));
     let note = match schedule(&api, image).unwrap_or_else(unmade) {
         None => api.list("/api/v1/nodes?resourceVersion=0").map(|nodes| no_ready_node(&nodes)),
@@ -48,7 +48,7 @@ fn pod(image: &str, now_s: i64) -> Value {
         "metadata": { "generateName": "quorate-probe-", "labels": { LABEL: now_s.to_string() } },
         "spec": {
             "containers": [{ "name": "pause", "image": image, "imagePullPolicy": "Never", "securityContext": confined }],
-            // Which nodes take whose pods is the operator's business.
+            // The operator's taints must not fail the probe.
             "tolerations": [{ "operator": "Exists" }],
             "automountServiceAccountToken": false, "restartPolicy": "Never",
             "activeDeadlineSeconds": LIFE_S, "terminationGracePeriodSeconds": 0,

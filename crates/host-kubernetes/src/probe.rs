@@ -1,4 +1,4 @@
-//! How one sees that Kubernetes works here.
+//! This host's Kubernetes probes.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -12,14 +12,14 @@ use wire::Note;
 use wire::kubernetes::{Check, KUBELET, KUBELET_VERSION};
 
 use super::api::{kubelet_version, node_path};
-use super::node::{Pause, maintenance_is_over};
+use super::node::{CordonReason, maintenance_is_over};
 use super::{api, network_plugin, settings};
 
-/// An election in etcd holds up all API servers at once. The address gains nothing by leaving one of them for that.
+/// An etcd election stalls all API servers at once, so moving the virtual IP during one gains nothing.
 const ELECTION: Duration = Duration::from_secs(3);
 const QUICK: Duration = Duration::from_millis(700);
 
-/// The agent's connection, and when it was last told "ready".
+/// The agent's connection, and the time of its last successful readiness check.
 static LAST: Mutex<Option<(Api, Instant)>> = Mutex::new(None);
 
 pub fn probe(check: &Check) -> ProbeResult {
@@ -107,10 +107,10 @@ fn ready() -> Result<ProbeResult, Note> {
     let name = settings().map_err(|error| error.note())?.name;
     let api = api::node(Some(LIMIT))?;
     match api.get(&node_path(&name)) {
-        // Its pods run on without a control plane, whose failure the masters tell.
+        // Pods keep running without a control plane, and other probes report its failure.
         Err(why) if why.args.get("status").is_none_or(|status| status != "401") => Ok(ProbeResult::good()),
         Ok(_) if maintenance_is_over(&name) => Err(Note::new("kubernetes-still-drained")),
-        Ok(Some(node)) if node["spec"]["unschedulable"] == true && Pause::Upgrade.lasts() => {
+        Ok(Some(node)) if node["spec"]["unschedulable"] == true && CordonReason::Upgrade.is_active() => {
             Err(Note::new("kubernetes-left-drained"))
         }
         seen => {
@@ -124,7 +124,7 @@ fn ready() -> Result<ProbeResult, Note> {
     }
 }
 
-/// A master that is lost stays among the service's servers for some seconds, so it is tried several times.
+/// A lost API server stays among the Service's endpoints for some seconds, so several attempts are made.
 fn service(address: SocketAddr) -> Result<(), Note> {
     let mut attempts = (0..4).map(|_| std::net::TcpStream::connect_timeout(&address, LIMIT / 4));
     if attempts.any(|attempt| attempt.is_ok()) {
@@ -139,7 +139,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_server_that_shuts_down_is_not_waited_for_like_one_whose_etcd_elects() {
+    fn only_failed_etcd_checks_count_as_an_election() {
         let elects = "[+]ping ok\n[-]etcd failed: reason withheld\n[-]etcd-readiness failed: reason withheld\n";
         assert!(only_etcd(elects));
         assert!(!only_etcd(&format!("{elects}[-]shutdown failed: reason withheld\n")) && !only_etcd("Unauthorized"));

@@ -9,7 +9,7 @@ use net::kubernetes::Api;
 use serde_json::{Value, json};
 use wire::Note;
 
-use super::{api, patiently};
+use super::{api, retry_until};
 
 /// The name of all its objects in `kube-system`.
 pub(super) const NAME: &str = "quorate-network-probe";
@@ -82,7 +82,7 @@ fn objects(image: &str) -> Vec<(String, Value)> {
 /// The pods are not awaited: they may need a network plugin that is not installed yet.
 pub(super) fn install(image: &str) -> Result<(), Error> {
     let api = api::any_master().map_err(Error::Noted)?;
-    objects(image).iter().try_for_each(|(path, object)| patiently(LIMIT, || api.apply(path, object)))
+    objects(image).iter().try_for_each(|(path, object)| retry_until(LIMIT, || api.apply(path, object)))
 }
 
 pub(super) fn is_installed(api: &Api) -> Result<bool, Note> {

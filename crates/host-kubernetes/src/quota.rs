@@ -1,4 +1,4 @@
-//! How full the etcd with Kubernetes' data is, by the metrics that it shows to its own host.
+//! Probes the quota usage of Kubernetes' etcd, from the local member's metrics.
 
 use std::net::SocketAddr;
 use std::sync::{Mutex, PoisonError};
@@ -9,15 +9,15 @@ use net::probes::{LIMIT, ProbeResult};
 use wire::Note;
 use wire::kubernetes::{ETCD_QUOTA, ETCD_QUOTA_WARNING_PERCENT, ETCD_SIZE};
 
-/// The page has more than a thousand lines, so the agent does not ask for it in every round.
-const KEPT: Duration = Duration::from_secs(20);
+/// The metrics have more than a thousand lines, so the agent does not fetch them in every round.
+const CACHE_TTL: Duration = Duration::from_secs(20);
 
 static LAST: Mutex<Option<(Instant, ProbeResult)>> = Mutex::new(None);
 
-/// A member that does not answer is another probe's to tell.
+/// Another probe reports an unresponsive member.
 pub(super) fn probe(address: SocketAddr) -> ProbeResult {
     let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
-    if last.as_ref().is_none_or(|(when, _)| when.elapsed() >= KEPT) {
+    if last.as_ref().is_none_or(|(when, _)| when.elapsed() >= CACHE_TTL) {
         let asked = http::client(http::straight(LIMIT / 2).build()).get(format!("http://{address}/metrics")).call();
         let page = asked.and_then(|mut answer| answer.body_mut().read_to_string()).unwrap_or_default();
         *last = Some((Instant::now(), judge(&page).unwrap_or_else(ProbeResult::good)));
@@ -43,7 +43,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_is_told_before_it_is_full() {
+    fn a_warning_appears_before_the_quota_is_reached() {
         let told = |size: &str| {
             let page = format!(
                 "# HELP etcd_server_quota_backend_bytes Current\netcd_mvcc_db_total_size_in_bytes {size}\n\

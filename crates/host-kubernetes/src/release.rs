@@ -1,4 +1,4 @@
-//! A release's programs and images, beside those of the one that runs.
+//! Installs the binaries and images of a Kubernetes release alongside the running one.
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
@@ -13,35 +13,35 @@ use wire::kubernetes::{
     CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, list_images_arguments, minor, program,
 };
 
-use super::{directory, link, put, read, write};
+use super::{directory, link, write_if_changed, read, write};
 
-/// Written last: what is there of it.
+/// Written last. Records what is installed of the release.
 const COMPLETE: &str = "release.json";
-const ANSWER: Duration = Duration::from_secs(15);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
 pub(super) const ARCHITECTURE: &str = wire::Architecture::NATIVE.debian();
 pub(super) const PULL: Duration = Duration::from_secs(900);
-/// The pair's name may be moving just then.
+/// The bootstrap pair may be failing over.
 const ATTEMPTS: usize = 5;
 
-pub(super) fn place(version: &str) -> PathBuf {
+pub(super) fn version_dir(version: &str) -> PathBuf {
     Path::new(RELEASES).join(version)
 }
 
 pub(super) fn kubeadm(version: &str) -> String {
-    place(version).join("kubeadm").display().to_string()
+    version_dir(version).join("kubeadm").display().to_string()
 }
 
 pub fn kubectl() -> String {
-    place(CURRENT).join("kubectl").display().to_string()
+    version_dir(CURRENT).join("kubectl").display().to_string()
 }
 
 /// The version that the kubelet's unit runs.
 pub(super) fn current() -> Option<String> {
-    Some(fs::read_link(place(CURRENT)).ok()?.to_str()?.to_owned())
+    Some(fs::read_link(version_dir(CURRENT)).ok()?.to_str()?.to_owned())
 }
 
 pub(super) fn make_current(version: &str) -> Result<(), Error> {
-    link(&place(CURRENT), Path::new(version))
+    link(&version_dir(CURRENT), Path::new(version))
 }
 
 fn versions() -> Vec<String> {
@@ -51,14 +51,14 @@ fn versions() -> Vec<String> {
 }
 
 pub(super) fn complete() -> Vec<Release> {
-    let whole = |version: &String| PROGRAMS.iter().all(|name| place(version).join(name).exists());
-    versions().into_iter().filter(whole).filter_map(|version| read(place(&version).join(COMPLETE))).collect()
+    let whole = |version: &String| PROGRAMS.iter().all(|name| version_dir(version).join(name).exists());
+    versions().into_iter().filter(whole).filter_map(|version| read(version_dir(&version).join(COMPLETE))).collect()
 }
 
-/// Removes the programs of all others. Images are the kubelet's to collect.
+/// Removes the binaries of all other releases. The kubelet garbage-collects their images.
 pub(super) fn keep_only(kept: &[&str]) {
     for version in versions().into_iter().filter(|version| !kept.contains(&version.as_str())) {
-        let _ = fs::remove_dir_all(place(&version));
+        let _ = fs::remove_dir_all(version_dir(&version));
     }
 }
 
@@ -66,7 +66,7 @@ pub(super) fn proxy() -> Option<Proxy> {
     super::settings().ok()?.proxy
 }
 
-/// A file on this host, or at an address.
+/// Opens a local file or a URL.
 pub fn open(from: &str) -> io::Result<Box<dyn Read>> {
     open_through(from, proxy().as_ref())
 }
@@ -77,24 +77,24 @@ pub(super) fn open_through(from: &str, proxy: Option<&Proxy>) -> io::Result<Box<
     }
     let ours = fs::read(wire::registry::AUTHORITY).unwrap_or_default();
     let proxies = proxy.map(|proxy| web::ProxyRules::fixed(&proxy.url, &proxy.except)).unwrap_or_default();
-    let downloader = web::Downloader::new(ANSWER, web::TrustStore::new(&ours), proxies);
+    let downloader = web::Downloader::new(RESPONSE_TIMEOUT, web::TrustStore::new(&ours), proxies);
     let answer = downloader.request(&ureq::http::Method::GET, from.parse().map_err(io::Error::other)?, &[], None)?;
     if answer.status() != 200 {
         return Err(io::Error::other(format!("HTTP {}", answer.status())));
     }
-    Ok(Box::new(web::Flowing::new(answer.into_body().into_reader(), ANSWER)))
+    Ok(Box::new(web::Flowing::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT)))
 }
 
-pub(super) fn unfetched(from: &str) -> impl FnOnce(io::Error) -> Error + use<> {
+pub(super) fn fetch_error(from: &str) -> impl FnOnce(io::Error) -> Error + use<> {
     let note = Note::new("kubernetes-unfetched").with("from", from);
     move |error| Error::Noted(note.with("error", error))
 }
 
-pub(super) fn again<T, E>(mut attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
+pub(super) fn with_retries<T, E>(mut attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
     let begun = Instant::now();
     for _ in 1..ATTEMPTS {
         match attempt() {
-            // The step's own limit would come first, and name no cause.
+            // Stop retrying before the step's own timeout, whose error would give no cause.
             Err(_) if begun.elapsed() < PULL / 4 => std::thread::sleep(Duration::from_secs(2)),
             ended => return ended,
         }
@@ -102,7 +102,7 @@ pub(super) fn again<T, E>(mut attempt: impl FnMut() -> Result<T, E>) -> Result<T
     attempt()
 }
 
-/// It gets its name only with the sum that is published beside it.
+/// Downloads a binary, and verifies it against its `.sha256` file.
 fn download(from: &str, to: &Path) -> io::Result<()> {
     let mut sum = String::new();
     let sum_file = format!("{from}.sha256");
@@ -132,7 +132,7 @@ fn flags(release: &Release) -> String {
     let minor = minor(&release.version).unwrap_or(u32::MAX);
     let remote = (minor < 24).then(|| "--container-runtime=remote".to_owned());
     let pause = (minor < 35).then(|| format!("--pod-infra-container-image={}/{PAUSE}", release.repository));
-    // Those before 1.27 ask a cloud's metadata service at their start, and wait for it.
+    // Kubelets before 1.27 query the EC2 metadata service at startup, and wait for it.
     format!(
         "AWS_EC2_METADATA_DISABLED=true\nOF_RELEASE={}\n",
         remote.into_iter().chain(pause).collect::<Vec<_>>().join(" ")
@@ -141,11 +141,11 @@ fn flags(release: &Release) -> String {
 
 pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
     let Release { version, repository, master } = release;
-    let here = place(version);
+    let here = version_dir(version);
     directory(&here)?;
     for name in PROGRAMS.into_iter().filter(|name| !here.join(name).exists()) {
         let from = format!("{from}/{}", program(version, ARCHITECTURE, name));
-        again(|| download(&from, &here.join(name))).map_err(unfetched(&from))?;
+        with_retries(|| download(&from, &here.join(name))).map_err(fetch_error(&from))?;
     }
     host_system::selinux::relabel(Path::new(RELEASES))?;
     let listed =
@@ -155,7 +155,7 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
         // A kubelet that starts without it cannot watch it for the static pods.
         directory(Path::new(crate::MANIFESTS))?;
     }
-    put(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
+    write_if_changed(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
     write(&here.join(COMPLETE), release)?;
     if current().is_none() { make_current(version) } else { Ok(()) }
 }
@@ -165,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_program_gets_its_name_only_with_its_sum() {
+    fn a_binary_is_installed_only_with_a_matching_checksum() {
         let directory = tempfile::tempdir().unwrap();
         let (from, to) = (directory.path().join("published"), directory.path().join("kubelet"));
         let fetch = || download(from.to_str().unwrap(), &to).map_err(|error| error.to_string());

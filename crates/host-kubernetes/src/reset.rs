@@ -1,4 +1,4 @@
-//! Ending Kubernetes on a node: for a while, or for good. What pods have written into volumes stays.
+//! Stops or uninstalls Kubernetes on a node. Data in volumes is kept.
 
 use std::fs;
 use std::path::Path;
@@ -9,20 +9,20 @@ use host_system::{Error, command, mounts};
 use wire::Note;
 use wire::kubernetes::{BRIDGE, GENERATED_FILES, KEEPER, KUBELET_IDENTITY, OPERATOR_FILES, RELEASES};
 
-use super::{NOTES, PROTOCOL, TABLE, credentials, ctr, master, patiently, release};
+use super::{STATE_FILES, PROTOCOL, TABLE, credentials, ctr, master, retry_until, release};
 
 /// Releases before 1.27 would wait a minute for their watches.
 const GRACE: Duration = Duration::from_secs(12);
 /// Kubernetes' default termination grace period.
 pub(crate) const POD_GRACE: Duration = Duration::from_secs(30);
 
-/// Whatever of it is there.
-fn try_to(program: &str, words: &[&str]) -> String {
+/// Runs a command, and ignores its failure.
+fn run_best_effort(program: &str, words: &[&str]) -> String {
     command::run(program, words, command::SHORT).map(|output| output.stdout).unwrap_or_default()
 }
 
-/// Once the kubelet has stopped. It has the time to call itself not ready, so its clients have left when it goes.
-pub(super) fn end_api_server() -> Result<(), Error> {
+/// The kubelet must be stopped. The API server gets time to report itself not ready, so that its clients leave first.
+pub(super) fn stop_api_server() -> Result<(), Error> {
     let named =
         r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.kubernetes.container.name"==kube-apiserver"#;
     let servers = ctr::best_effort(&["containers", "list", "--quiet", named]);
@@ -30,7 +30,7 @@ pub(super) fn end_api_server() -> Result<(), Error> {
         for id in servers.split_whitespace() {
             ctr::best_effort(&["tasks", "kill", "--signal", signal, id]);
         }
-        patiently(GRACE, || {
+        retry_until(GRACE, || {
             let runs =
                 ctr::best_effort(&["tasks", "list", "--quiet"]).split_whitespace().any(|id| servers.contains(id));
             if runs { Err(Note::new("kubernetes-pods-stay")) } else { Ok(()) }
@@ -44,8 +44,8 @@ pub(super) fn halt() -> Result<(), Error> {
     if release::current().is_none() {
         return Ok(());
     }
-    let _alone = master::alone()?;
-    master::Written::load().map(master::Written::stopped).transpose()?;
+    let _lock = master::lock_control_plane()?;
+    master::ControlPlaneRecord::load().map(master::ControlPlaneRecord::stopped).transpose()?;
     crate::heartbeat::stop_kubelet()?;
     // The next run writes them again. An API server that started without the snapshot's encryption key would never become
     // ready, and a kubelet that has not reached the API cannot replace a pod.
@@ -61,7 +61,7 @@ pub(super) fn halt() -> Result<(), Error> {
 /// Not `delete --force`, nor `--all`: they look into the devices cgroup, out of which systemd may have moved the process.
 /// containerd deletes the tasks that end.
 fn kill_tasks(selected: impl Fn(&str) -> bool) -> Result<(), Error> {
-    patiently(command::SHORT, || {
+    retry_until(command::SHORT, || {
         let tasks = ctr::best_effort(&["tasks", "list", "--quiet"]);
         let tasks: Vec<_> = tasks.split_whitespace().filter(|id| selected(id)).collect();
         for id in &tasks {
@@ -87,7 +87,7 @@ pub(super) fn terminate_containers() {
         ctr::best_effort(&["tasks", "kill", "--signal", "SIGTERM", &id]);
     }
     let exited = || if running().is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) };
-    let _ = patiently(POD_GRACE, exited);
+    let _ = retry_until(POD_GRACE, exited);
 }
 
 /// Kills all containers, once the kubelet has stopped.
@@ -98,9 +98,9 @@ pub(super) fn stop_pods() -> Result<(), Error> {
     kill_tasks(|_| true)
 }
 
-/// Once the kubelet has stopped.
+/// Uninstalls Kubernetes. The kubelet must be stopped.
 pub fn reset() -> Result<(), Error> {
-    // It would take the certificates that go for ones that have ended, and make the control plane again.
+    // The node daemon would treat the deleted certificates as expired, and recreate the control plane.
     if host_system::systemd::unit(KEEPER).exists {
         systemctl("stop", KEEPER)?;
     }
@@ -126,9 +126,9 @@ pub fn reset() -> Result<(), Error> {
         .any(|it| text.starts_with(it))
     };
     for mount in mounts::all().iter().rev().filter(|mount| of_pods(&mount.point)) {
-        try_to("umount", &["--lazy", &mount.point.to_string_lossy()]);
+        run_best_effort("umount", &["--lazy", &mount.point.to_string_lossy()]);
     }
-    for link in [master::KUBECTL, master::ROOTS_CONFIG] {
+    for link in [master::KUBECTL, master::ROOT_KUBECONFIG] {
         if fs::read_link(link).is_ok_and(|to| to.starts_with(RELEASES) || to == Path::new(credentials::ADMIN)) {
             let _ = fs::remove_file(link);
         }
@@ -140,7 +140,7 @@ pub fn reset() -> Result<(), Error> {
     let _ = fs::remove_dir(crate::MANIFESTS);
     crate::upstream::remove_all_but_runtime()?;
     let identity = Path::new(KUBELET_IDENTITY).parent();
-    for directory in [NOTES, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods", crate::fencing::gate::GATES]
+    for directory in [STATE_FILES, GENERATED_FILES, OPERATOR_FILES, "/run/quorate-pods", crate::fencing::gate::GATES]
         .map(Path::new)
         .into_iter()
         .chain(identity)
@@ -148,8 +148,8 @@ pub fn reset() -> Result<(), Error> {
     {
         fs::remove_dir_all(directory).map_err(Error::file("cannot remove", directory))?;
     }
-    try_to("ip", &["link", "delete", BRIDGE]);
-    try_to("ip", &["route", "flush", "proto", PROTOCOL]);
-    try_to("nft", &["delete", "table", "ip", TABLE]);
+    run_best_effort("ip", &["link", "delete", BRIDGE]);
+    run_best_effort("ip", &["route", "flush", "proto", PROTOCOL]);
+    run_best_effort("nft", &["delete", "table", "ip", TABLE]);
     Ok(())
 }

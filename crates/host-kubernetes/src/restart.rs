@@ -1,5 +1,5 @@
-//! Pods that have read an authority or a token before it was replaced are recreated: a few of each controller at a time, as
-//! far as their disruption budgets allow. Who they are is noted in Kubernetes, so any master goes on after a kill.
+//! Recreates the pods that read a CA or token before its rotation: a few per controller at a time, respecting
+//! disruption budgets. The list is stored in Kubernetes, so any control plane node can resume an interrupted restart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -14,17 +14,17 @@ use wire::registry::abbreviated_list;
 use wire::{Note, code};
 
 use super::api::{name, readiness};
-use super::drain::{ANSWER, controller, evict_pod, has_ended};
-use super::tokens::Told;
-use super::{api, etcd_secret, note_file, patiently};
+use super::drain::{API_WAIT, controller, evict_pod, has_ended};
+use super::tokens::TokenRollout;
+use super::{api, etcd_secret, state_file, retry_until};
 
-/// For the next pod to be allowed to go.
+/// How long to wait until the next pod can be evicted.
 const PROGRESS: Duration = Duration::from_secs(300);
-/// One step evicts for so long, which leaves time for the last pod within its limit. The next pass goes on.
+/// How long one step evicts, which leaves time for the last pod before the step's timeout. The next pass continues.
 const STEP: Duration = Duration::from_secs(600);
 /// Between two lists of all pods.
 const PAUSE: Duration = Duration::from_secs(2);
-/// Of a large controller, one in so many goes at a time.
+/// One in this many pods of a large controller is evicted at a time.
 const SHARE: usize = 10;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -46,7 +46,7 @@ fn uid(object: &Value) -> &str {
     object["uid"].as_str().unwrap_or_default()
 }
 
-fn stays(pod: &&Value) -> bool {
+fn is_live(pod: &&Value) -> bool {
     !has_ended(pod) && pod["metadata"]["deletionTimestamp"].is_null()
 }
 
@@ -54,16 +54,16 @@ fn is_ready(object: &&Value) -> bool {
     readiness(object).is_some_and(|it| it["status"] == "True")
 }
 
-/// Whether an eviction costs a restart and no more. A Job's pod, for one, would count as failed.
-pub(super) fn comes_back(pod: &Value) -> bool {
-    controller(pod).is_some() && !runs_to_an_end(pod)
+/// Whether an eviction only restarts the pod. A Job's pod, for example, would count as failed.
+pub(super) fn is_recreated(pod: &Value) -> bool {
+    controller(pod).is_some() && !runs_to_completion(pod)
 }
 
-fn runs_to_an_end(pod: &Value) -> bool {
+fn runs_to_completion(pod: &Value) -> bool {
     ["Never", "OnFailure"].iter().any(|policy| pod["spec"]["restartPolicy"] == *policy)
 }
 
-/// All that have not ended, with as much of each as is read here.
+/// All pods that have not terminated, reduced to the fields used here.
 pub(super) fn pods(api: &Api) -> Result<Vec<Value>, Note> {
     api.list_as("/api/v1/pods?fieldSelector=status.phase!%3DSucceeded,status.phase!%3DFailed", |pod| {
         let some = |part: &str, keys: &[&str]| Value::from_iter(keys.iter().map(|key| (*key, pod[part][key].clone())));
@@ -75,17 +75,17 @@ pub(super) fn pods(api: &Api) -> Result<Vec<Value>, Note> {
     })
 }
 
-/// Those that must not be evicted stand under the empty text.
+/// Pods that must not be evicted have the empty key.
 fn by_controller(pods: &[Value]) -> BTreeMap<&str, Vec<&Value>> {
     let mut all: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for pod in pods {
-        all.entry(controller(pod).filter(|_| comes_back(pod)).map_or("", uid)).or_default().push(pod);
+        all.entry(controller(pod).filter(|_| is_recreated(pod)).map_or("", uid)).or_default().push(pod);
     }
     all
 }
 
 impl Controller {
-    /// How many pods it wants now: it may have been scaled down, or deleted. `None`: only those that it has can tell.
+    /// The current desired number of pods: it may have been scaled down or deleted. `None` for an unknown kind.
     fn wants(&self, api: &Api) -> Result<Option<usize>, Note> {
         let count = match self.kind.as_str() {
             "DaemonSet" => "/status/desiredNumberScheduled",
@@ -94,33 +94,33 @@ impl Controller {
         };
         let path = format!("/apis/apps/v1/namespaces/{}/{}s/{}", self.namespace, self.kind.to_lowercase(), self.name);
         let wanted = api.get(&path)?.and_then(|it| usize::try_from(it.pointer(count)?.as_u64()?).ok()).unwrap_or(0);
-        // It counts nodes that are lost, or that only a snapshot remembers.
+        // A DaemonSet also counts nodes that are lost, or that exist only in a restored snapshot.
         let nodes = if self.kind == "DaemonSet" { api.list("/api/v1/nodes")? } else { vec![] };
         Ok(Some(wanted.saturating_sub(nodes.iter().filter(|node| !is_ready(node)).count())))
     }
 }
 
-/// What is to be done about them now.
+/// The actions of one round.
 #[derive(Default)]
 struct Round<'p> {
     evict: Vec<&'p Value>,
     /// Controllers with fewer ready pods than before.
     awaited: Vec<String>,
-    /// These are the operator's to end.
+    /// Pods that only the operator may delete.
     kept: Vec<&'p Value>,
 }
 
 impl Outdated {
-    /// Those that `reads` tells, and that a kubelet may have started.
+    /// The scheduled pods for which `reads` is true.
     pub fn among(pods: &[Value], reads: impl Fn(&Value) -> bool) -> Option<Self> {
         let (mut outdated, siblings) = (Self::default(), by_controller(pods));
-        for pod in pods.iter().filter(stays).filter(|pod| pod["spec"]["nodeName"].is_string() && reads(pod)) {
+        for pod in pods.iter().filter(is_live).filter(|pod| pod["spec"]["nodeName"].is_string() && reads(pod)) {
             outdated.pods.insert(uid(&pod["metadata"]).to_owned());
-            let Some(owner) = controller(pod).filter(|_| comes_back(pod)) else { continue };
+            let Some(owner) = controller(pod).filter(|_| is_recreated(pod)) else { continue };
             outdated.controllers.entry(uid(owner).to_owned()).or_insert_with(|| {
                 let [kind, owner_name] = ["kind", "name"].map(|key| owner[key].as_str().unwrap_or_default().to_owned());
                 let ready =
-                    siblings.get(uid(owner)).into_iter().flatten().copied().filter(stays).filter(is_ready).count();
+                    siblings.get(uid(owner)).into_iter().flatten().copied().filter(is_live).filter(is_ready).count();
                 Controller { kind, namespace: name(pod)[0].to_owned(), name: owner_name, ready }
             });
         }
@@ -140,12 +140,12 @@ impl Outdated {
     ) -> Result<Round<'p>, Note> {
         let mut all = by_controller(pods);
         let is_outdated = |pod: &&Value| self.pods.contains(uid(&pod["metadata"]));
-        let kept = all.remove("").into_iter().flatten().filter(stays).filter(is_outdated).collect();
+        let kept = all.remove("").into_iter().flatten().filter(is_live).filter(is_outdated).collect();
         let mut round = Round { kept, ..Round::default() };
         for (id, controller) in &self.controllers {
             let has = all.remove(id.as_str()).unwrap_or_default();
-            let (ready, unready): (Vec<_>, Vec<_>) = has.iter().copied().filter(stays).partition(is_ready);
-            // These serve nobody, and may be waiting for just this.
+            let (ready, unready): (Vec<_>, Vec<_>) = has.iter().copied().filter(is_live).partition(is_ready);
+            // Unready pods serve no traffic, and may need the restart to become ready.
             round.evict.extend(unready.into_iter().filter(is_outdated));
             if ready.len() < controller.ready && ready.len() < wants(controller)?.unwrap_or(has.len()) {
                 round.awaited.push(format!("{} {}/{}", controller.kind, controller.namespace, controller.name));
@@ -161,21 +161,21 @@ fn named(pods: &[&Value]) -> String {
     abbreviated_list(&pods.iter().map(|pod| name(pod).join("/")).collect::<Vec<_>>())
 }
 
-enum Came {
-    Further,
-    ToTheEnd,
+enum Progress {
+    Evicted,
+    Done,
     /// Waiting would not help.
     Stuck(Note),
 }
 
-fn advance(api: &Api, outdated: &Outdated) -> Result<Came, Note> {
+fn advance(api: &Api, outdated: &Outdated) -> Result<Progress, Note> {
     std::thread::sleep(PAUSE);
     let pods = pods(api)?;
     let round = outdated.round(&pods, |controller| controller.wants(api))?;
-    // One that is refused, as under two budgets, holds up no other.
+    // A refused eviction, as for a pod with two budgets, does not block the others.
     let gone: Vec<_> = round.evict.iter().map(|pod| evict_pod(api, pod)).collect();
     if gone.contains(&Ok(true)) {
-        return Ok(Came::Further);
+        return Ok(Progress::Evicted);
     }
     if !round.awaited.is_empty() {
         return Err(Note::new("kubernetes-restart-unready").with("controllers", abbreviated_list(&round.awaited)));
@@ -186,35 +186,35 @@ fn advance(api: &Api, outdated: &Outdated) -> Result<Came, Note> {
     }
     let kept = || Note::new("kubernetes-restart-kept").with("pods", named(&round.kept));
     match &round.kept[..] {
-        [] => Ok(Came::ToTheEnd),
-        all if all.iter().all(|pod| runs_to_an_end(pod)) => Err(kept()),
-        _ => Ok(Came::Stuck(kept())),
+        [] => Ok(Progress::Done),
+        all if all.iter().all(|pod| runs_to_completion(pod)) => Err(kept()),
+        _ => Ok(Progress::Stuck(kept())),
     }
 }
 
 pub(super) fn outdated() -> Result<(), Error> {
-    // The step of a run that was killed may still be at it.
-    let path = note_file("restart.lock");
-    let _alone =
+    // The step of a killed run may still be running.
+    let path = state_file("restart.lock");
+    let _lock =
         File::create(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))?;
     let (api, begun) = (api::any_master().map_err(Error::Noted)?, Instant::now());
-    let (secret, mut told) = patiently(ANSWER, || Ok((etcd_secret::read(&api)?, Told::read(&api)?)))?;
+    let (secret, mut told) = retry_until(API_WAIT, || Ok((etcd_secret::read(&api)?, TokenRollout::read(&api)?)))?;
     let (of_secret, of_api) =
         (secret.as_ref().and_then(etcd_secret::outdated), told.as_mut().and_then(|told| told.outdated.take()));
     // Together, so that a pod on both lists restarts once.
     let Some(all) = of_secret.iter().chain(&of_api).cloned().reduce(Outdated::and) else { return Ok(()) };
     loop {
-        match patiently(PROGRESS, || advance(&api, &all))? {
-            Came::Further if begun.elapsed() < STEP => {}
-            Came::Further => {
+        match retry_until(PROGRESS, || advance(&api, &all))? {
+            Progress::Evicted if begun.elapsed() < STEP => {}
+            Progress::Evicted => {
                 let late = Note::new(code::STEP_TIMEOUT).with("seconds", STEP.as_secs());
                 return Err(Error::Noted(late.with("doing", Work::RestartPods.key())));
             }
-            Came::ToTheEnd => break,
-            Came::Stuck(why) => return Err(Error::Noted(why)),
+            Progress::Done => break,
+            Progress::Stuck(why) => return Err(Error::Noted(why)),
         }
     }
-    patiently(ANSWER, || {
+    retry_until(API_WAIT, || {
         of_secret.iter().try_for_each(|_| etcd_secret::restarted(&api))?;
         told.iter().try_for_each(|told| told.write(&api))
     })
@@ -224,7 +224,7 @@ pub(super) fn outdated() -> Result<(), Error> {
 mod tests {
     use super::*;
 
-    /// `OWNER-N`, and `!` where it is not ready.
+    /// Each pod is `OWNER-N`, followed by `!` if it is not ready.
     fn pods(listed: &str) -> Vec<Value> {
         let pod = |word: &str| {
             let (name, owner) = (word.trim_end_matches('!'), word.split('-').next().unwrap());
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn the_next_pod_of_a_controller_goes_when_as_many_are_ready_as_before() {
+    fn the_next_pod_is_evicted_once_the_ready_count_has_recovered() {
         let outdated =
             Outdated::among(&pods("a-1 a-2 b-1 b-2! bare-1 job-1 other-1"), |pod| name(pod)[1] != "other-1").unwrap();
         for (now, wanted, evicted, awaited, kept) in [

@@ -9,7 +9,7 @@ use wire::Note;
 
 use super::master::PODS;
 use super::static_pod::StaticPod;
-use super::{api, patiently, probe};
+use super::{api, retry_until, probe};
 
 const START: Duration = Duration::from_secs(300);
 /// The kubelet restarts a container at once, and then after 10 s, so the third exit comes after about 15 s.
@@ -20,7 +20,7 @@ const OTHER_RESTARTS: u32 = 4;
 /// `trial`: the configuration is new and can be rolled back, so all three components must prove that they accept it.
 pub(super) fn await_pods(revision: &str, address: SocketAddr, trial: bool) -> Result<(), Error> {
     let mut found: Vec<(StaticPod, u32)> = Vec::new();
-    let crash = patiently(START, || {
+    let crash = retry_until(START, || {
         let sandboxes = PODS.into_iter().skip(found.len()).try_for_each(|name| {
             let pod = StaticPod::find(name, revision)?;
             let limit = if trial { TRIAL_RESTARTS } else { pod.restarts().unwrap_or(0) + OTHER_RESTARTS };

@@ -11,8 +11,8 @@ use wire::kubernetes::{KUBELET_IDENTITY, Node};
 use wire::resource::IssuedCertificate;
 
 use super::api::{items, name};
-use super::master::Written;
-use super::{api, link, put};
+use super::master::ControlPlaneRecord;
+use super::{api, link, write_if_changed};
 
 /// The kubelet points this link to each certificate that it receives.
 pub(super) const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-server-current.pem";
@@ -26,7 +26,7 @@ pub(super) fn is_self_signed() -> bool {
 pub(super) fn install(issued: &IssuedCertificate) -> Result<(), Error> {
     let current = Path::new(CURRENT);
     let file = current.with_file_name("kubelet-server-first.pem");
-    put(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
+    write_if_changed(&file, format!("{}{}", issued.chain, issued.key.expose()).as_bytes(), 0o600)?;
     link(current, &file)?;
     // A kubelet with an earlier release's settings reads these files. It must present the new certificate before the API
     // servers verify it, but gets its new settings only after them.
@@ -47,7 +47,7 @@ fn is_legitimate(request: &Value, node: &Node) -> bool {
 
 /// Other requests stay pending, for an administrator or another approver.
 pub(super) fn approve_requests(node: &Node) -> Result<(), Note> {
-    if node.kubelets.is_empty() || Written::load().is_none() {
+    if node.kubelets.is_empty() || ControlPlaneRecord::load().is_none() {
         return Ok(());
     }
     let api = api::any_master()?;

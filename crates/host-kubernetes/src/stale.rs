@@ -1,5 +1,5 @@
-//! A container keeps the mount that it was started with, also when GlusterFS's client has ended and every use of it fails.
-//! Restarted, it gets the present one.
+//! Restarts containers with a stale mount of the shared storage. A container keeps its original mount after the
+//! GlusterFS client has exited, and all I/O on it fails.
 
 use std::path::Path;
 
@@ -10,14 +10,14 @@ use wire::kubernetes::VOLUMES;
 
 use super::ctr::tasks;
 
-/// `done`: the mount for which that has happened. A former one that is still held keeps its number.
+/// `done` is the device of the last mount that was handled. An old mount keeps its device number while it is in use.
 pub(super) fn restart_containers(done: &mut Option<String>) -> Result<(), Error> {
     let whole = mounts::all().into_iter().rfind(has_made);
     let present = whole.map(|mount| mount.device).filter(|device| Some(device) != done.as_ref());
     let Some(present) = present.filter(|_| host_system::shared_mount::probe().ok) else { return Ok(()) };
     let volumes = Path::new("/").join(VOLUMES);
     let stale = |mount: &Mount| is_shared(mount) && mount.device != present && mount.root.starts_with(&volumes);
-    // They can save nothing any more.
+    // A graceful stop is useless, because they cannot write.
     kill_containers("the shared storage was remounted", stale)?;
     *done = Some(present);
     Ok(())

@@ -6,10 +6,10 @@ use std::path::Path;
 use host_system::{Error, store, systemd};
 use wire::kubernetes::{SUSPENSION, Suspension};
 
-use super::{heartbeat, put, release, reset, settings};
+use super::{heartbeat, write_if_changed, release, reset, settings};
 
 pub(super) fn suspend(suspension: &Suspension) -> Result<(), Error> {
-    put(Path::new(SUSPENSION), suspension.drop_in().as_bytes(), 0o644)?;
+    write_if_changed(Path::new(SUSPENSION), suspension.drop_in().as_bytes(), 0o644)?;
     systemd::reload()?;
     if release::current().is_none() {
         return Ok(());

@@ -1,5 +1,5 @@
-//! What pods are given to speak to the API: its authority, and tokens. Kubernetes' controllers and kubelets hand out new ones by
-//! themselves, but for tokens in Secrets; and a pod reads them once.
+//! Propagates a rotated CA and signing key to pods. Kubernetes does that itself, except for tokens in Secrets, but a
+//! pod reads its credentials only once.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -16,26 +16,26 @@ use wire::kubernetes::{CA, FORMER_CAS, SIGNING};
 use wire::registry::abbreviated_list;
 
 use super::api::{file, items, name};
-use super::authorities::{accepted, read};
-use super::restart::{Outdated, comes_back, pods};
-use super::{api, patiently};
+use super::authorities::{trusted, read};
+use super::restart::{Outdated, is_recreated, pods};
+use super::{api, retry_until};
 
-/// The ConfigMap with a [`Told`].
+/// The ConfigMap with a [`TokenRollout`].
 const RECORD: &str = "quorate-tokens";
 const SECRETS: &str = "/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fservice-account-token";
 const PUBLISHED: &str = "/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt";
-/// By which `kubeadm join` finds the API servers.
+/// `kubeadm join` uses it to discover the API servers.
 const CLUSTER_INFO: &str = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
 const LIMIT: Duration = Duration::from_secs(300);
 
-/// How far pods have come. It lies in Kubernetes, so a snapshot takes it back together with the tokens.
+/// The progress of the propagation. It is stored in Kubernetes, so a snapshot restore reverts it with the tokens.
 #[derive(Serialize, Deserialize)]
-pub(super) struct Told {
+pub(super) struct TokenRollout {
     stamp: String,
     pub outdated: Option<Outdated>,
 }
 
-impl Told {
+impl TokenRollout {
     pub fn read(api: &Api) -> Result<Option<Self>, Note> {
         Ok(api.written(RECORD)?.and_then(|text| serde_json::from_str(&text).ok()))
     }
@@ -46,19 +46,19 @@ impl Told {
 }
 
 fn stamp() -> String {
-    hash::of((accepted(CA) + &read(SIGNING[1]).unwrap_or_default()).as_bytes()).hex().to_owned()
+    hash::of((trusted(CA) + &read(SIGNING[1]).unwrap_or_default()).as_bytes()).hex().to_owned()
 }
 
-pub(super) fn is_due(told: Option<&Told>) -> bool {
+pub(super) fn is_due(told: Option<&TokenRollout>) -> bool {
     told.map_or_else(was_replaced, |told| told.stamp != stamp())
 }
 
-/// Whether the API servers' authority has ever been, or is being.
+/// Whether a rotation of the API servers' CA has ever begun.
 pub(super) fn was_replaced() -> bool {
     read(FORMER_CAS).is_some_and(|former| former.contains("-----BEGIN"))
 }
 
-/// Whether a token names the first of these public keys as its own.
+/// Whether a token's key ID matches the first of these public keys.
 fn is_signed_by(token: &str, keys: &str) -> bool {
     let named = || {
         let head: Value = serde_json::from_slice(&URL_SAFE_NO_PAD.decode(token.split('.').next()?).ok()?).ok()?;
@@ -69,15 +69,15 @@ fn is_signed_by(token: &str, keys: &str) -> bool {
     key.is_ok_and(|key| named().as_deref() == Some(hash::of(&key).hex()))
 }
 
-/// The Secrets with tokens, once they and all namespaces have what counts now.
-fn handed_out(api: &Api) -> Result<Vec<Value>, Note> {
-    let (authority, keys) = (accepted(CA), read(SIGNING[1]).unwrap_or_default());
+/// Returns the token Secrets once they and all namespaces have the current CA and tokens.
+fn refresh_token_secrets(api: &Api) -> Result<Vec<Value>, Note> {
+    let (authority, keys) = (trusted(CA), read(SIGNING[1]).unwrap_or_default());
     let (secrets, mut behind) = (api.list(SECRETS)?, Vec::new());
     for secret in &secrets {
         let ([namespace, name], token) = (name(secret), file(secret, "token"));
         let signed = is_signed_by(&token, &keys);
         if !signed && !token.is_empty() {
-            // The controller signs one where none is.
+            // The token controller replaces a missing token.
             let metadata = json!({ "resourceVersion": secret["metadata"]["resourceVersion"] });
             let (path, patch) = (
                 format!("/api/v1/namespaces/{namespace}/secrets/{name}"),
@@ -100,17 +100,17 @@ fn publish_for_kubeadm(api: &Api) -> Result<(), Note> {
     const KEY: &str = "certificate-authority-data: ";
     let Some(map) = api.get(CLUSTER_INFO)? else { return Ok(()) };
     let renewed = |line: &str| match line.split_once(KEY) {
-        Some((indent, _)) => format!("{indent}{KEY}{}\n", STANDARD.encode(accepted(CA))),
+        Some((indent, _)) => format!("{indent}{KEY}{}\n", STANDARD.encode(trusted(CA))),
         None => format!("{line}\n"),
     };
     let kubeconfig: String = map["data"]["kubeconfig"].as_str().unwrap_or_default().lines().map(renewed).collect();
     api.merge(CLUSTER_INFO, &json!({ "data": { "kubeconfig": kubeconfig } }))
 }
 
-/// Users and groups that were given a role, beyond what Kubernetes gives everybody.
-struct Entitled(BTreeSet<String>);
+/// Users and groups that have a role beyond Kubernetes' defaults.
+struct RoleHolders(BTreeSet<String>);
 
-impl Entitled {
+impl RoleHolders {
     fn by(bindings: &[Value]) -> Self {
         let is_given = |binding: &&Value| binding["metadata"]["labels"]["kubernetes.io/bootstrapping"].is_null();
         let user = |binding: &Value, subject: &Value| {
@@ -130,7 +130,7 @@ impl Entitled {
         self.0.contains(&account) || groups.iter().any(|group| self.0.contains(*group))
     }
 
-    /// Whether a pod has a token that is good for something. Most have one that is not, and need not restart.
+    /// Whether a pod has a token with permissions. Most pods do not, and need no restart.
     fn uses_api(&self, pod: &Value, secrets: &[Value]) -> bool {
         let namespace = name(pod)[0];
         let account = |volume: &Value| {
@@ -145,20 +145,20 @@ impl Entitled {
     }
 }
 
-pub(super) fn tell() -> Result<(), Error> {
+pub(super) fn propagate() -> Result<(), Error> {
     let api = api::any_master().map_err(Error::Noted)?;
-    // A pod that would not come back is the operator's to end. That is asked once, before it would lose the API.
-    let announces = read(FORMER_CAS).is_some_and(|former| former.contains(pki::first(&accepted(CA)).trim()));
-    patiently(LIMIT, || {
-        if !is_due(Told::read(&api)?.as_ref()) {
+    // The operator must delete pods that no controller recreates. They are reported once, before they lose API access.
+    let announces = read(FORMER_CAS).is_some_and(|former| former.contains(pki::first(&trusted(CA)).trim()));
+    retry_until(LIMIT, || {
+        if !is_due(TokenRollout::read(&api)?.as_ref()) {
             return Ok(());
         }
-        let secrets = handed_out(&api)?;
+        let secrets = refresh_token_secrets(&api)?;
         publish_for_kubeadm(&api)?;
         let bindings = |kind: &str| api.list(&format!("/apis/rbac.authorization.k8s.io/v1/{kind}bindings"));
-        let entitled = Entitled::by(&[bindings("clusterrole")?, bindings("role")?].concat());
-        let reads = |pod: &Value| (announces || comes_back(pod)) && entitled.uses_api(pod, &secrets);
-        Told { stamp: stamp(), outdated: Outdated::among(&pods(&api)?, reads) }.write(&api)
+        let entitled = RoleHolders::by(&[bindings("clusterrole")?, bindings("role")?].concat());
+        let reads = |pod: &Value| (announces || is_recreated(pod)) && entitled.uses_api(pod, &secrets);
+        TokenRollout { stamp: stamp(), outdated: Outdated::among(&pods(&api)?, reads) }.write(&api)
     })
 }
 
@@ -171,7 +171,7 @@ mod tests {
         let binding = |subject: Value| json!({ "metadata": { "namespace": "a" }, "subjects": [subject] });
         let mut default = binding(json!({ "kind": "Group", "name": "system:serviceaccounts" }));
         default["metadata"]["labels"] = json!({ "kubernetes.io/bootstrapping": "rbac-defaults" });
-        let entitled = Entitled::by(&[
+        let entitled = RoleHolders::by(&[
             default,
             binding(json!({ "kind": "Group", "name": "system:authenticated" })),
             binding(json!({ "kind": "ServiceAccount", "name": "operator" })),

@@ -1,4 +1,4 @@
-//! What one master does at a time. A ConfigMap says whose turn it is.
+//! A lease that lets one control plane node act at a time. A ConfigMap records its holder.
 
 use net::kubernetes::{Api, MAPS};
 use serde_json::{Value, json};
@@ -6,7 +6,7 @@ use wire::Note;
 
 pub struct Turn {
     pub name: &'static str,
-    /// After so long another master takes it over.
+    /// After this time another node may take it over.
     pub lasts_ms: i64,
 }
 
@@ -20,13 +20,13 @@ impl Turn {
         (host_system::clock::now_ms() - since).abs() < self.lasts_ms
     }
 
-    /// The control host whose turn it is.
+    /// The current holder.
     pub fn holder(&self, api: &Api) -> Result<Option<String>, Note> {
         let held = api.get(&self.path())?.filter(|held| self.is_current(held));
         Ok(held.and_then(|held| held["data"]["master"].as_str().map(str::to_owned)))
     }
 
-    /// Takes or prolongs it, unless it is that of the master that is returned.
+    /// Acquires or renews the lease. Returns the other holder if that fails.
     pub fn take(&self, api: &Api, master: &str) -> Result<Option<String>, Note> {
         let data = json!({ "master": master, "since": host_system::clock::now_ms().to_string() });
         let own = json!({ "metadata": { "name": self.name }, "data": data });
@@ -38,7 +38,7 @@ impl Turn {
         if holder != master && self.is_current(&held) {
             return Ok(Some(holder));
         }
-        // With the version that was read, so that only one takes it over.
+        // The update has the version that was read, so only one node can take over.
         held["data"] = data;
         Ok(api.ask("PUT", &self.path(), Some(("json", &held)), &[409])?.is_none().then_some(holder))
     }

@@ -13,7 +13,7 @@ use wire::kubernetes::RELEASES;
 use wire::upstream::{Asset, Install, KIND, Project};
 use wire::{Change, Difference, Note};
 
-use super::release::{ARCHITECTURE, again, open_through, save_verified};
+use super::release::{ARCHITECTURE, with_retries, open_through, save_verified};
 
 /// What a running containerd needs to start containers.
 const RUNTIME: [Project; 2] = [Project::Containerd, Project::Runc];
@@ -44,11 +44,11 @@ pub fn apply(store: &Store, cluster: &str, install: &Install) -> Result<(), Erro
         let note = Note::new("kubernetes-upstream-unfetched").with("from", format!("{from}/{}", asset.path));
         Error::Noted(note.with("error", error))
     };
-    again(|| download(install, &asset, staging)).map_err(|error| failed(&error))?;
+    with_retries(|| download(install, &asset, staging)).map_err(|error| failed(&error))?;
     let argument = project.version_argument();
     for program in project.programs().iter().take(1) {
         // A process that another step is starting can briefly inherit the open file, which makes it "busy".
-        again(|| command::succeed(&staging.join(program).to_string_lossy(), &[argument], command::SHORT))
+        with_retries(|| command::succeed(&staging.join(program).to_string_lossy(), &[argument], command::SHORT))
             .map_err(|error| failed(&error))?;
     }
     host_system::selinux::relabel(Path::new(RELEASES))?;

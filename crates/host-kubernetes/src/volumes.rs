@@ -1,5 +1,5 @@
-//! The storage class: each claim gets a directory of the shared storage, which all nodes have mounted. So pods need no driver
-//! and no image for it. No directory is ever removed.
+//! The storage class. Each claim gets a directory on the shared storage, which all nodes mount, so no driver or image
+//! is needed. Directories are never removed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::PermissionsExt;
@@ -21,25 +21,25 @@ use wire::registry::abbreviated_list;
 
 use super::api::name;
 use super::fencing::{gate, lock};
-use super::master::Written;
+use super::master::ControlPlaneRecord;
 use super::turn::Turn;
-use super::{api, patiently};
+use super::{api, retry_until};
 
 const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
 const CLAIMS: &str = "/api/v1/persistentvolumeclaims";
 const ALL_VOLUMES: &str = "/api/v1/persistentvolumes";
-const MADE_BY: &str = "pv.kubernetes.io/provisioned-by";
+const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
 const DEFAULT: [&str; 2] =
     ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
-/// The label of the classes that were made here, and its value. People may make others with the same provisioner.
+/// The label and value of the classes that Quorate created. Users may create others with the same provisioner.
 const OURS: [&str; 2] = ["app.kubernetes.io/managed-by", "quorate"];
-/// Kubernetes writes them when no volume fits a claim; the first one since 1.23.
-const ASKED: [&str; 2] = ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
-/// GlusterFS can spoil a directory that two hosts make at once. It lasts longer than the storage's failover.
+/// Kubernetes sets these annotations when no volume matches a claim. The first exists since 1.23.
+const PROVISIONER_ANNOTATIONS: [&str; 2] = ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
+/// GlusterFS can corrupt a directory that two hosts create at once. The lease outlasts a storage failover.
 const TURN: Turn = Turn { name: "quorate-volumes", lasts_ms: 20_000 };
 const LIMIT: Duration = Duration::from_secs(60);
 
-/// All with their provisioners, and those that were made here.
+/// All storage classes with their provisioners, and the names of those that Quorate created.
 pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<String>), Note> {
     let all = api.list(CLASSES)?;
     let named = |class: &Value| Some((name(class)[1].to_owned(), class["provisioner"].as_str()?.to_owned()));
@@ -49,14 +49,14 @@ pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<S
     Ok((all.iter().filter_map(named).collect(), own.map(|class| name(class)[1].to_owned()).collect()))
 }
 
-/// Where a volume that was made here expects the shared storage.
+/// Where a volume that Quorate created expects the shared storage.
 fn mount_of(volume: &Value) -> Option<&str> {
     if let Some((_, storage)) = gate::of_volume(volume) {
         return Some(storage);
     }
     let path = volume["spec"]["hostPath"]["path"]
         .as_str()
-        .filter(|_| volume["metadata"]["annotations"][MADE_BY] == PROVISIONER)?;
+        .filter(|_| volume["metadata"]["annotations"][PROVISIONED_BY] == PROVISIONER)?;
     Path::new(path).parent().filter(|all| all.ends_with(VOLUMES))?.parent()?.to_str()
 }
 
@@ -82,10 +82,10 @@ pub(super) fn unfenced_claims(api: &Api) -> Result<Vec<String>, Note> {
     Ok(claims.iter().filter_map(Value::as_str).map(str::to_owned).collect())
 }
 
-/// It is the default where there is none yet.
-pub(super) fn make_class(name: &str) -> Result<(), Error> {
+/// The class becomes the default unless there already is one.
+pub(super) fn create_class(name: &str) -> Result<(), Error> {
     let api = api::any_master().map_err(Error::Noted)?;
-    patiently(LIMIT, || {
+    retry_until(LIMIT, || {
         let is_default = |class: &Value| DEFAULT.iter().any(|key| class["metadata"]["annotations"][key] == "true");
         let first = !api.list(CLASSES)?.iter().any(is_default);
         let metadata =
@@ -97,20 +97,20 @@ pub(super) fn make_class(name: &str) -> Result<(), Error> {
 
 pub(super) fn remove_class(name: &str) -> Result<(), Error> {
     let api = api::any_master().map_err(Error::Noted)?;
-    patiently(LIMIT, || api.ask("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
+    retry_until(LIMIT, || api.ask("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
 }
 
-fn waits(claim: &Value) -> bool {
-    let asked = ASKED.iter().any(|key| claim["metadata"]["annotations"][key] == PROVISIONER);
+fn is_pending(claim: &Value) -> bool {
+    let asked = PROVISIONER_ANNOTATIONS.iter().any(|key| claim["metadata"]["annotations"][key] == PROVISIONER);
     asked && claim["spec"]["volumeName"].is_null() && claim["metadata"]["deletionTimestamp"].is_null()
 }
 
-fn waiting(api: &Api) -> Result<Vec<Value>, Note> {
-    let kept = api.list_as(CLAIMS, |claim| if waits(&claim) { claim } else { Value::Null })?;
+fn pending_claims(api: &Api) -> Result<Vec<Value>, Note> {
+    let kept = api.list_as(CLAIMS, |claim| if is_pending(&claim) { claim } else { Value::Null })?;
     Ok(kept.into_iter().filter(Value::is_object).collect())
 }
 
-/// What a claim asks that an empty directory is not.
+/// The field of a claim that an empty directory cannot satisfy.
 fn unsupported(claim: &Value) -> Option<&'static str> {
     let block = (claim["spec"]["volumeMode"] == "Block").then_some("volumeMode: Block");
     block.or_else(|| ["dataSource", "dataSourceRef", "selector"].into_iter().find(|key| !claim["spec"][key].is_null()))
@@ -120,7 +120,7 @@ fn uid(claim: &Value) -> &str {
     claim["metadata"]["uid"].as_str().unwrap_or_default()
 }
 
-/// A later claim of the same name gets another one.
+/// Includes the UID, so that a later claim of the same name gets a new directory.
 fn directory(claim: &Value) -> String {
     let [space, name] = name(claim);
     format!("{space}_{name:.120}_{}", uid(claim))
@@ -132,7 +132,7 @@ fn reference(claim: &Value) -> Value {
 }
 
 fn volume(claim: &Value, storage: &Path) -> Value {
-    let mut annotations = json!({ MADE_BY: PROVISIONER });
+    let mut annotations = json!({ PROVISIONED_BY: PROVISIONER });
     let path = if gate::is_exclusive(claim) {
         annotations[gate::STORAGE] = json!(storage);
         gate::volume_path(uid(claim), &directory(claim))
@@ -149,15 +149,15 @@ fn volume(claim: &Value, storage: &Path) -> Value {
     json!({ "metadata": { "name": format!("pvc-{}", uid(claim)), "annotations": annotations }, "spec": spec })
 }
 
-/// Where `kubectl describe` shows it. It has one name, so it is told once.
-fn tell(api: &Api, claim: &Value, what: &str, message: &str) -> Result<(), Note> {
+/// Records an event for `kubectl describe`. Its name is fixed, so it is recorded only once.
+fn record_event(api: &Api, claim: &Value, what: &str, message: &str) -> Result<(), Note> {
     let now = OffsetDateTime::now_utc().format(&Rfc3339).ok();
     let event = json!({
         "metadata": { "name": format!("{}.{what}", uid(claim)) }, "involvedObject": reference(claim), "type": "Warning",
         "reason": "ProvisioningFailed", "message": message, "source": { "component": PROVISIONER },
         "firstTimestamp": now, "lastTimestamp": now,
     });
-    // A namespace that is being deleted takes none.
+    // A terminating namespace rejects events.
     api.ask("POST", &format!("/api/v1/namespaces/{}/events", name(claim)[0]), Some(("json", &event)), &[403, 409])
         .map(drop)
 }
@@ -176,10 +176,10 @@ fn make_directory(path: &Path, mode: u32) -> Result<(), Error> {
         .map_err(Error::file("cannot create", path))
 }
 
-fn provide(api: &Api, claim: &Value, storage: &Path) -> Result<(), Error> {
+fn provision(api: &Api, claim: &Value, storage: &Path) -> Result<(), Error> {
     let all = storage.join(VOLUMES);
     let path = all.join(directory(claim));
-    // Any account of a pod may write, and none of a host gets there.
+    // Any user in a pod may write. The parent directory keeps the host's users out.
     make_directory(&all, 0o700).and_then(|()| make_directory(&path, 0o777))?;
     let volume = volume(claim, storage);
     api.ask("POST", ALL_VOLUMES, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
@@ -191,14 +191,14 @@ fn unchanged(api: &Api, since: &str) -> bool {
     events.is_ok_and(|(status, events)| status == 200 && events.is_empty())
 }
 
-/// The version of the claims at which none waited, and when that was.
-pub(super) type Served = Option<(String, Instant)>;
+/// The resource version at which no claim was pending, and when it was read.
+pub(super) type IdleVersion = Option<(String, Instant)>;
 
-/// One round on a master.
-pub(super) fn serve(node: &Node, served: &mut Served) -> Result<(), Error> {
-    let Some(storage) = node.storage.as_ref().filter(|_| Written::load().is_some()) else { return Ok(()) };
+/// One round of the node daemon on a control plane node.
+pub(super) fn serve(node: &Node, served: &mut IdleVersion) -> Result<(), Error> {
+    let Some(storage) = node.storage.as_ref().filter(|_| ControlPlaneRecord::load().is_some()) else { return Ok(()) };
     let api = api::any_master().map_err(Error::Noted)?;
-    // Versions go back with a snapshot, so all are read now and then.
+    // A snapshot restore reverts resource versions, so all claims are listed periodically.
     *served = served.take().filter(|(version, when)| when.elapsed() < LIMIT && unchanged(&api, version));
     if served.is_some() {
         return Ok(());
@@ -207,30 +207,30 @@ pub(super) fn serve(node: &Node, served: &mut Served) -> Result<(), Error> {
     let list = api.get(&format!("{CLAIMS}?limit=1")).map_err(Error::Noted)?.unwrap_or_default();
     let now = list["metadata"]["resourceVersion"].as_str().map(|version| (version.to_owned(), Instant::now()));
     let (mut outcome, mut idle) = (Ok(()), true);
-    for claim in waiting(&api).map_err(Error::Noted)? {
+    for claim in pending_claims(&api).map_err(Error::Noted)? {
         if let Some(key) = unsupported(&claim) {
             let message =
                 format!("shared storage volumes start as empty directories: create the claim without `{key}`");
-            tell(&api, &claim, "unsupported", &message).map_err(Error::Noted)?;
+            record_event(&api, &claim, "unsupported", &message).map_err(Error::Noted)?;
             continue;
         }
         idle = false;
         if !host_system::shared_mount::probe().ok {
             let message = format!("{} cannot write to the shared storage: see `quorate status`", node.name);
-            tell(&api, &claim, &format!("storage-{}", node.name), &message).map_err(Error::Noted)?;
+            record_event(&api, &claim, &format!("storage-{}", node.name), &message).map_err(Error::Noted)?;
             continue;
         }
         if TURN.take(&api, &node.name).map_err(Error::Noted)?.is_some() {
             break;
         }
-        let provided = provide(&api, &claim, Path::new(storage));
-        outcome = outcome.and(provided.inspect_err(|error| drop(tell(&api, &claim, "failed", &error.to_string()))));
+        let provided = provision(&api, &claim, Path::new(storage));
+        outcome = outcome.and(provided.inspect_err(|error| drop(record_event(&api, &claim, "failed", &error.to_string()))));
     }
     *served = now.filter(|_| idle);
     outcome
 }
 
-fn trouble(api: &Api, class: &str) -> Result<Option<Note>, Note> {
+fn find_problem(api: &Api, class: &str) -> Result<Option<Note>, Note> {
     if !classes(api)?.0.contains_key(class) {
         return Ok(Some(Note::new("kubernetes-no-class").with("class", class)));
     }
@@ -238,13 +238,13 @@ fn trouble(api: &Api, class: &str) -> Result<Option<Note>, Note> {
     let late = |claim: &Value| {
         unsupported(claim).is_none() && made(claim).is_some_and(|at| at + LIMIT < OffsetDateTime::now_utc())
     };
-    let claims: Vec<_> = waiting(api)?.into_iter().filter(late).map(|claim| name(&claim).join("/")).collect();
+    let claims: Vec<_> = pending_claims(api)?.into_iter().filter(late).map(|claim| name(&claim).join("/")).collect();
     Ok((!claims.is_empty()).then(|| Note::new("kubernetes-unbound").with("claims", abbreviated_list(&claims))))
 }
 
 /// Not ok where no API server answers.
 pub(super) fn probe(class: &str) -> ProbeResult {
-    let seen = api::admin(BALANCER, probes::LIMIT).and_then(|api| trouble(&api, class));
+    let seen = api::admin(BALANCER, probes::LIMIT).and_then(|api| find_problem(&api, class));
     seen.map_or_else(ProbeResult::bad, |note| ProbeResult { note, ..ProbeResult::good() })
 }
 
@@ -254,19 +254,19 @@ mod tests {
 
     fn claim(spec: &Value) -> Value {
         let (space, name, uid) = ("s".repeat(63), "n".repeat(253), "a".repeat(36));
-        json!({ "metadata": { "namespace": space, "name": name, "uid": uid, "annotations": { ASKED[1]: PROVISIONER } }, "spec": spec })
+        json!({ "metadata": { "namespace": space, "name": name, "uid": uid, "annotations": { PROVISIONER_ANNOTATIONS[1]: PROVISIONER } }, "spec": spec })
     }
 
     #[test]
     fn only_a_claim_that_asks_for_an_empty_directory_gets_one() {
-        assert!(waits(&claim(&json!({}))) && !waits(&claim(&json!({ "volumeName": "a" }))) && !waits(&json!({})));
+        assert!(is_pending(&claim(&json!({}))) && !is_pending(&claim(&json!({ "volumeName": "a" }))) && !is_pending(&json!({})));
         let specs =
             [json!({ "volumeMode": "Filesystem" }), json!({ "volumeMode": "Block" }), json!({ "dataSource": {} })];
         assert_eq!(specs.map(|spec| unsupported(&claim(&spec))), [None, Some("volumeMode: Block"), Some("dataSource")]);
     }
 
     #[test]
-    fn a_volume_tells_its_mount_unless_it_is_somebody_elses() {
+    fn only_our_own_volumes_report_a_mount() {
         for (mode, gated) in [("ReadWriteOnce", true), ("ReadWriteOncePod", true), ("ReadWriteMany", false)] {
             let mut volume = volume(&claim(&json!({ "accessModes": [mode] })), Path::new("/srv/shared"));
             assert_eq!((mount_of(&volume), gate::of_volume(&volume).is_some()), (Some("/srv/shared"), gated));

@@ -11,9 +11,9 @@ use super::lock::{self, Lock};
 use super::waiting::{blocking_lock, pending_pods};
 use super::{claims, is_terminating, pods_on};
 use crate::api::{self, is_ready, items, name, node_path};
-use crate::drain::{controller, has_ended, moves};
-use crate::master::Written;
-use crate::patiently;
+use crate::drain::{controller, has_ended, is_evictable};
+use crate::master::ControlPlaneRecord;
+use crate::retry_until;
 
 /// From 1.26 on, it also makes Kubernetes detach the volumes of CSI drivers.
 const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
@@ -27,23 +27,23 @@ const RELEASE_LIMIT: Duration = Duration::from_secs(30);
 /// Runs on a control plane node, and can be repeated. `removed`: the node has just left the cluster.
 pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
     let api = api::any_master().map_err(Error::Noted)?;
-    let registered = patiently(LIMIT, || {
+    let registered = retry_until(LIMIT, || {
         let Some(object) = api.get(&node_path(node))? else { return Ok(false) };
         if is_ready(node, Some(&object)).is_ok() {
             return Err(Note::new("kubernetes-fence-ready").with("node", node));
         }
         api.merge(&node_path(node), &patch(&object, true)).map(|()| true)
     })?;
-    let locks = patiently(LIMIT, || lock::held_by(&api, node))?;
+    let locks = retry_until(LIMIT, || lock::held_by(&api, node))?;
     if !registered && !removed && locks.is_empty() {
         return Err(Error::Noted(Note::new("kubernetes-fence-unknown").with("node", node)));
     }
-    patiently(LIMIT, || {
+    retry_until(LIMIT, || {
         // The kubelet retries a failed mount only every two minutes. A new pod starts at once.
         let is_replaceable = |pod: &Value| controller(pod).is_some_and(|owner| owner["kind"] == "ReplicaSet");
         let mut pods = pending_pods(&api)?;
         pods.retain(|pod| is_replaceable(pod) && blocking_lock(pod, &locks).is_some());
-        pods.extend(api.list(&pods_on(node))?.into_iter().filter(|pod| moves(pod) || is_terminating(pod)));
+        pods.extend(api.list(&pods_on(node))?.into_iter().filter(|pod| is_evictable(pod) || is_terminating(pod)));
         pods.iter().try_for_each(|pod| force_delete(&api, pod))?;
         locks.iter().try_for_each(|lock| lock.release(&api))
     })
@@ -51,7 +51,7 @@ pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
 
 /// A drained node may be powered off at once, so its daemon must first release the volumes of the evicted pods.
 pub(crate) fn await_release(api: &Api, node: &str) -> Result<(), Error> {
-    patiently(RELEASE_LIMIT, || {
+    retry_until(RELEASE_LIMIT, || {
         let locks = lock::held_by(api, node)?;
         let pods = if locks.is_empty() { vec![] } else { api.list(&pods_on(node))? };
         let needed: Vec<_> = pods.iter().filter(|pod| !has_ended(pod)).flat_map(claims).collect();
@@ -84,7 +84,7 @@ fn patch(node: &Value, fenced: bool) -> Value {
 
 /// One round of the node daemon: lifts the fence of nodes that are ready again. A kubelet may not change its own taints.
 pub(crate) fn readmit_returned() -> Result<(), Note> {
-    if Written::load().is_none() {
+    if ControlPlaneRecord::load().is_none() {
         return Ok(());
     }
     let api = api::any_master()?;

@@ -5,7 +5,7 @@ use wire::Note;
 
 use super::gate;
 use crate::reset::POD_GRACE;
-use crate::{ctr, patiently, stale};
+use crate::{ctr, retry_until, stale};
 
 /// Closes all gates and stops the containers that use them. The kubelet must be stopped, so that no gate opens again.
 pub(crate) fn stop_writers() -> Result<(), Error> {
@@ -21,7 +21,7 @@ pub(crate) fn stop_writers() -> Result<(), Error> {
             // It may have exited meanwhile. The check below decides.
             let _ = ctr::tasks(&["kill", "--signal", signal, &id]);
         }
-        patiently(POD_GRACE, || {
+        retry_until(POD_GRACE, || {
             let running = writers().map_err(|error| error.note())?;
             if running.is_empty() { Ok(()) } else { Err(Note::new("kubernetes-pods-stay")) }
         })
