@@ -1,7 +1,7 @@
-//! The shared storage on a host, whoever keeps its files: where it is mounted, and whether it can be written.
+//! Drives the shared storage on a host, for every backend: its mount, and whether it is writable.
 //!
-//! A mount whose servers are silent stops whoever touches it, and only root can read a brick. So each has a watcher, which leaves
-//! what it has seen in a file, and probes read that.
+//! Any access to a mount with unresponsive servers blocks, and only root can read a brick. Each therefore has a
+//! watcher, which writes its observations to a file for the probes.
 
 pub mod ganesha;
 pub mod glusterfs;
@@ -15,6 +15,6 @@ use host_system::Error;
 use host_system::json_file::configured;
 use wire::storage::{WATCH, Watch};
 
-fn told(dir: &str) -> Result<Watch, Error> {
+fn read_config(dir: &str) -> Result<Watch, Error> {
     configured(&Path::new(dir).join(WATCH))
 }

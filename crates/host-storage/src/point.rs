@@ -1,6 +1,6 @@
-//! The mount point: empty and immutable, so that nothing is hidden there and nothing written while it is not mounted.
+//! The mount point. It is empty and immutable, so the mount hides no files, and writes fail while it is unmounted.
 //!
-//! Nothing here touches a path at which the storage is mounted: that could wait for ever.
+//! This module never accesses the mounted storage, because that could block forever.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -15,7 +15,7 @@ use wire::{Difference, Note};
 
 pub(crate) const PAUSE: Duration = Duration::from_millis(20);
 
-/// A path as the kernel names it among its mounts.
+/// The path as it appears in the mount table.
 pub(crate) fn resolved(path: &Path) -> PathBuf {
     let parent = path.parent().and_then(|parent| fs::canonicalize(parent).ok());
     parent.zip(path.file_name()).map_or_else(|| path.to_owned(), |(parent, name)| parent.join(name))
@@ -25,7 +25,7 @@ fn is_ours(path: &Path) -> bool {
     mounted().is_some_and(|point| point == path || point == resolved(path))
 }
 
-/// What keeps the storage from being mounted there.
+/// Why the storage cannot be mounted at this path.
 pub fn in_the_way(path: &Path) -> Option<Note> {
     let taken =
         |other: &Path| Some(Note::new("mount-taken").with("path", path.display()).with("other", other.display()));
@@ -78,12 +78,12 @@ pub(crate) fn make(path: &Path) -> Result<(), Error> {
         .map_err(|e| Error::Noted(Note::new("mount-not-sealed").with("path", path.display()).with("error", e)))
 }
 
-/// After its unit has stopped; whether anything went.
+/// Reverts the mount point after its unit has stopped. Returns whether anything changed.
 pub fn take_back(path: &Path, made: bool) -> bool {
     !is_ours(path) && seal(path, false).is_ok() && (!made || fs::remove_dir(path).is_ok())
 }
 
-/// Whoever has files open there keeps them. A client that was killed leaves a mount in which nothing works.
+/// Unmounts lazily, so open files stay open. A killed client leaves a mount on which all I/O fails.
 pub fn unmount() {
     while mounted().is_some_and(|point| umount2(&point, MntFlags::MNT_DETACH).is_ok()) {}
     let _ = fs::remove_file(host_system::shared_mount::ATTEMPT);
@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mount_hides_nothing() {
+    fn an_occupied_mount_point_is_rejected() {
         let directory = tempfile::tempdir().unwrap();
         let said = |name: &str| in_the_way(&directory.path().join(name)).map(|note| note.code);
         fs::create_dir_all(directory.path().join("full/empty")).unwrap();

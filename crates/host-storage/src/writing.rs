@@ -1,4 +1,4 @@
-//! Whether a shared file can be written on this host: its watcher writes one, again and again, and says how that ended.
+//! The mount's watcher. It periodically writes a file on the shared storage, and publishes the result.
 
 use std::fs::{File, TryLockError};
 use std::io;
@@ -13,14 +13,14 @@ use host_system::{Error, clock, disk, shared_mount};
 use wire::Note;
 use wire::storage::{MOUNT_DIR, Watch};
 
-use super::told;
+use super::read_config;
 use crate::glusterfs::{client, names};
 
-/// At the top of the volume, with the host's name behind it. In no directory of their own: hosts that make the same one in the
-/// same moment can leave it with a split-brain.
+/// The prefix of the probe files, followed by the host's name. They are in the volume's root, because a directory that
+/// several hosts create at once can end up in split-brain.
 pub(crate) const OWN: &str = ".quorate-";
-/// After a failure: what waits for the storage goes on as soon as it is there.
-const AGAIN: Duration = Duration::from_millis(200);
+/// The retry interval after a failure, so that waiting services start as soon as the storage is back.
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 fn write(mount: &Path, host: &str) -> io::Result<File> {
     let file = File::options()
@@ -43,7 +43,7 @@ fn fails(code: &str, error: &io::Error) -> MountStatus {
 
 /// `due`: whether it is time for a write.
 fn of_volume(watch: &Watch, due: bool) -> MountStatus {
-    let names = names::keep();
+    let names = names::restore_entries();
     let Some(mount) = mounted() else { return failed(Note::new("mount-missing")) };
     if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
         return names.map_or_else(|| fails("mount-fails", &error), failed);
@@ -69,9 +69,9 @@ fn of_export(watch: &Watch, due: bool) -> MountStatus {
     match due.then(|| write(&mount, &watch.host).map(|file| file.try_lock())) {
         Some(Err(error)) => fails("export-fails", &error),
         Some(Ok(Err(TryLockError::Error(error)))) => fails("export-no-locks", &error),
-        // One that is taken is this host's own from before a crash.
+        // A held lock is this host's own, from before a crash.
         _ => {
-            // Some servers do not tell their size.
+            // Some servers do not report their size.
             let disk = disk::room(&mount).filter(|disk| disk.size > 0);
             MountStatus { disk, at: clock::now(), ..MountStatus::default() }
         }
@@ -82,7 +82,7 @@ fn of_export(watch: &Watch, due: bool) -> MountStatus {
 pub fn watch(lift_fence: fn()) -> Result<(), Error> {
     let (mut next, mut asked) = (Duration::ZERO, Duration::ZERO);
     while !binary_was_replaced() {
-        let watch = told(MOUNT_DIR)?;
+        let watch = read_config(MOUNT_DIR)?;
         let due = clock::now() >= next;
         let seen = if watch.bricks.is_empty() { of_export(&watch, due) } else { of_volume(&watch, due) };
         publish(SEEN, &seen)?;
@@ -93,12 +93,12 @@ pub fn watch(lift_fence: fn()) -> Result<(), Error> {
             lift_fence();
             asked = clock::now();
         }
-        std::thread::sleep(if seen.failure.is_some() { AGAIN } else { ROUND });
+        std::thread::sleep(if seen.failure.is_some() { RETRY_INTERVAL } else { ROUND });
     }
     Ok(())
 }
 
-/// Before a service that needs the storage. Its unit's limit ends the wait.
+/// Runs before a service that needs the storage. The unit's timeout ends the wait.
 pub fn wait() {
     host_system::chroot::leave();
     if !probe().ok {
@@ -107,6 +107,6 @@ pub fn wait() {
         );
     }
     while !probe().ok {
-        std::thread::sleep(AGAIN);
+        std::thread::sleep(RETRY_INTERVAL);
     }
 }

@@ -1,4 +1,4 @@
-//! nfs-ganesha in front of the shared storage.
+//! Exports the shared storage through nfs-ganesha.
 
 pub mod server;
 mod volfile;
@@ -15,21 +15,21 @@ use wire::singleton::export::{FILES, PID, STATE, VOLFILE_PORT};
 use wire::storage::{CLIENT, MOUNT_DIR};
 
 const PROGRAM: &str = "/usr/bin/ganesha.nfsd";
-/// It would go on after this, and show clients an empty directory.
+/// After this message the server would keep running, and show clients an empty directory.
 const NO_EXPORT: &str = "No export entries found";
 const READY: &str = "NFS SERVER INITIALIZED";
 
-/// Runs it, and gives it its volume file. Its unit ends it with this process.
+/// Runs nfs-ganesha, and serves its volume file. systemd stops it together with this process.
 ///
 /// # Errors
-/// Always, in the end.
+/// When the server cannot start, or has exited.
 pub fn serve(configuration: &Path, mount: &Path) -> Result<(), Error> {
     for directory in [FILES, STATE].map(|name| mount.join(name)) {
         fs::create_dir_all(&directory).map_err(Error::file("cannot create", &directory))?;
     }
     let path = Path::new(MOUNT_DIR).join(CLIENT);
     let text = without_strict_locks(&fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?);
-    // Before it starts: it would load whatever somebody else there told it to.
+    // Bind first, or the server would load a volume file from any other process on this port.
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, VOLFILE_PORT));
     let listener =
         listener.map_err(|error| Error::Damaged(format!("cannot listen at port {VOLFILE_PORT}: {error}")))?;
@@ -51,7 +51,7 @@ fn supervise(configuration: &Path, pid_file: &str, ready: fn()) -> Result<(), Er
         let border = line.starts_with("+---");
         graph ^= border;
         if !graph && !border && line != "Final graph:" {
-            // Behind the time, the host and the thread.
+            // Strip the time, host and thread.
             tracing::info!("{}", line.split_once("] ").map_or(&*line, |(_, words)| words));
         }
         if line.contains(NO_EXPORT) {

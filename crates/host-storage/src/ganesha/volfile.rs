@@ -1,5 +1,5 @@
-//! The two answers that GlusterFS's library wants of a glusterd, which there is not: the volume file, and the volume's
-//! identifier. nfs-ganesha has no way to be given a file.
+//! Emulates the two glusterd calls that GlusterFS's library needs: the volume file and the volume ID. There is no
+//! glusterd, and nfs-ganesha cannot read a volume file from disk.
 
 use std::net::TcpListener;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -11,7 +11,7 @@ use wire::storage::VOLUME_ID;
 const HANDSHAKE: u32 = 14_398_633;
 const GET_SPEC: u32 = 2;
 const GET_VOLUME_INFO: u32 = 6;
-/// It needs one, and everybody on the host can connect.
+/// The server needs one connection, but any local user can connect.
 const CONNECTIONS: usize = 8;
 
 fn result(text: &[u8], program: u32, procedure: u32) -> Vec<u8> {
@@ -20,12 +20,12 @@ fn result(text: &[u8], program: u32, procedure: u32) -> Vec<u8> {
     match (program, procedure) {
         (HANDSHAKE, GET_SPEC) => [words(&[length(text), 0]), opaque(text), opaque(b"")].concat(),
         (HANDSHAKE, GET_VOLUME_INFO) => [words(&[0, 0]), opaque(b""), opaque(&dictionary)].concat(),
-        // Its pings.
+        // Pings.
         _ => [words(&[0, 0]), opaque(b"")].concat(),
     }
 }
 
-/// For ever.
+/// Never returns.
 pub(super) fn serve(listener: &TcpListener, text: &[u8]) {
     let open = &AtomicUsize::new(0);
     thread::scope(|scope| {

@@ -17,7 +17,7 @@ use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, Watch};
 use super::ledger::LedgerFile;
 use super::peers::{self, Report};
 use super::{brick, changelog, healing, isolation, refill, withdrawal};
-use crate::told;
+use crate::read_config;
 
 /// Exists while a start is being checked or was refused. Contains the time at which the grace period began.
 const PENDING: &str = "/run/quorate-brick/start-pending";
@@ -64,7 +64,7 @@ fn obstacle(watch: &Watch, view: &SetView) -> Option<Note> {
 /// Runs before each start of the brick.
 pub fn check_start(directory: &Path) -> Result<(), Error> {
     let clear = || drop(fs::remove_file(PENDING));
-    let watch = brick::starting(directory).and_then(|()| told(BRICK_DIR)).inspect_err(|_| clear())?;
+    let watch = brick::starting(directory).and_then(|()| read_config(BRICK_DIR)).inspect_err(|_| clear())?;
     let _ = Path::new(PENDING).parent().map(fs::create_dir_all);
     let mut grace_since = read::<Duration>(Path::new(PENDING));
     publish(PENDING, &grace_since)?;
@@ -123,7 +123,7 @@ fn follow(place: usize, latest: &Mutex<PeerStates>) {
     let (mut failures, mut logged) = (0_u32, None);
     loop {
         // During an upgrade the binary arrives before the addresses.
-        if let Some(watch) = told(BRICK_DIR).ok().filter(|watch| !watch.addresses.is_empty()) {
+        if let Some(watch) = read_config(BRICK_DIR).ok().filter(|watch| !watch.addresses.is_empty()) {
             let peer = peers::query(&watch, place);
             failures = if peer.is_unknown() { failures.saturating_add(1) } else { 0 };
             let mut latest = latest.lock().unwrap_or_else(PoisonError::into_inner);

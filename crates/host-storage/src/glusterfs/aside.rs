@@ -1,4 +1,4 @@
-//! A client beside the host's mount, for a short time: to look at one brick alone, or to tell the bricks what one of them lacks.
+//! Temporary GlusterFS mounts alongside the host's own: to read a single brick, or to mark a brick for healing.
 
 use std::fs::{self, DirBuilder};
 use std::io;
@@ -14,36 +14,36 @@ use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, JOIN, alone};
 
 use super::{connected, program};
 
-/// Only a client that says it is this one may blame a brick, as glusterd's does in `replace-brick`.
+/// Only a client with this PID may blame a brick, as glusterd's does in `replace-brick`.
 const REPLACING: &str = "--client-pid=-12";
-/// Each look goes to the brick.
-const LOOKING: [&str; 4] = ["--read-only", "--entry-timeout=0", "--attribute-timeout=0", "--use-readdirp=no"];
+/// Disables caching, so that every lookup reaches the brick.
+const UNCACHED_READ_ONLY: [&str; 4] = ["--read-only", "--entry-timeout=0", "--attribute-timeout=0", "--use-readdirp=no"];
 const LIMIT: Duration = Duration::from_secs(30);
 
 /// Unmounted when it is dropped.
-pub(super) struct Aside {
+pub(super) struct TemporaryMount {
     pub point: PathBuf,
     client: Option<Running>,
 }
 
-impl Aside {
-    /// This host's replica set, without a quorum.
+impl TemporaryMount {
+    /// Mounts this host's replica set, without a quorum.
     pub fn of_set(point: &Path) -> Result<Self, String> {
         Self::mount(JOIN, &[REPLACING], point)
     }
 
-    /// Another brick of it, as it is.
+    /// Mounts a single brick of the set, read-only.
     pub fn of_brick(place: usize, point: &Path) -> Result<Self, String> {
-        Self::mount(&alone(place), &LOOKING, point)
+        Self::mount(&alone(place), &UNCACHED_READ_ONLY, point)
     }
 
     fn mount(volfile: &str, options: &[&str], point: &Path) -> Result<Self, String> {
-        // A program that was killed has left it mounted.
+        // A killed process may have left it mounted.
         let _ = umount2(point, MntFlags::MNT_DETACH);
         DirBuilder::new().recursive(true).mode(0o700).create(point).map_err(|e| e.to_string())?;
         let (volfile, at) = (format!("--volfile={BRICK_DIR}/{volfile}"), point.to_string_lossy());
         let always = ["--no-daemon", "--log-file=-", "--log-level=ERROR", &volfile];
-        let words = [&program::words(&[CLIENT_PROGRAM])[..], &always, options, &[&at]].concat();
+        let words = [&program::command_line(&[CLIENT_PROGRAM])[..], &always, options, &[&at]].concat();
         let client =
             Running::start(words[0], &words[1..], &[], Stdio::null(), Stdio::null()).map_err(|e| e.to_string())?;
         Ok(Self { point: point.to_owned(), client: Some(client) })
@@ -62,13 +62,13 @@ impl Aside {
         self.reaches(subvolumes)
     }
 
-    /// Has the bricks that are connected, however few, note that this one's entries of a directory must all be healed.
+    /// Makes the connected bricks, however few, record that all entries of a directory must be healed on `subvolume`.
     pub fn blame(&self, subvolume: &str, directory: &Path) -> io::Result<()> {
         Ok(lsetxattr(self.point.join(directory), "trusted.replace-brick", subvolume.as_bytes(), XattrFlags::empty())?)
     }
 }
 
-impl Drop for Aside {
+impl Drop for TemporaryMount {
     fn drop(&mut self) {
         let _ = umount2(&self.point, MntFlags::MNT_DETACH);
         drop(self.client.take());

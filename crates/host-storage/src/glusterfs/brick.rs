@@ -1,4 +1,4 @@
-//! A brick's directory: what is in it, and making an empty one part of the volume.
+//! Inspects a brick's directory, and adds an empty one to the volume.
 
 use std::collections::BTreeMap;
 use std::fs::{self, DirBuilder};
@@ -12,15 +12,15 @@ use wire::Note;
 use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID, Watch};
 
 use super::OWN;
-use super::aside::Aside;
+use super::aside::TemporaryMount;
 use super::ledger::{self, LedgerFile};
 
 const ID: &str = "trusted.glusterfs.volume-id";
-/// With a subvolume behind it, at the top of the volume: the generation of the latest brick at that place.
+/// An attribute of the volume's root, followed by a subvolume: the generation of the latest brick at that place.
 const LATEST: &str = "trusted.quorate.";
-/// Beside a brick its own generation, and on the system's disk that of the last one that was made on this host.
+/// The brick's own generation, stored next to it. `LAST_CREATED` has that of the last brick created on this host.
 const GENERATION: &str = "generation";
-const LAST_MADE: &str = "/var/lib/quorate/brick-generation";
+const LAST_CREATED: &str = "/var/lib/quorate/brick-generation";
 const JOIN_POINT: &str = "/run/quorate/brick-join";
 
 fn volume_id() -> [u8; 16] {
@@ -32,8 +32,8 @@ fn prepared(data: &Path) -> bool {
     getxattr(data, ID, &mut id).is_ok() && id == volume_id()
 }
 
-/// A directory that cannot be read is not taken for empty.
-pub(super) fn filled(data: &Path) -> bool {
+/// Whether the directory has user files. An unreadable one does not count as empty.
+pub(super) fn has_files(data: &Path) -> bool {
     let own = |name: &str| name.starts_with(OWN) || name == "lost+found";
     match fs::read_dir(data) {
         Ok(mut entries) => entries.any(|entry| !entry.is_ok_and(|entry| own(&entry.file_name().to_string_lossy()))),
@@ -50,7 +50,7 @@ pub(super) fn generation(directory: &Path) -> u64 {
 }
 
 pub(super) fn configuration() -> Result<Watch, Error> {
-    crate::told(BRICK_DIR).map_err(|_| Error::Noted(Note::new("brick-not-configured")))
+    crate::read_config(BRICK_DIR).map_err(|_| Error::Noted(Note::new("brick-not-configured")))
 }
 
 pub(super) fn generations(data: &Path) -> BTreeMap<String, u64> {
@@ -68,7 +68,7 @@ pub fn facts(directory: &Path) -> BrickFacts {
     BrickFacts {
         place: fs::read_to_string(directory.join(PLACE)).ok().map(|place| net::tame(&place)),
         prepared: prepared(&data),
-        filled: filled(&data),
+        filled: has_files(&data),
         generation: generation(directory),
         generations: generations(&data),
         system_disk: disk::own_disk(&data),
@@ -76,41 +76,41 @@ pub fn facts(directory: &Path) -> BrickFacts {
     }
 }
 
-/// Where this host has shared files.
+/// The brick's data directory, if it has files.
 pub fn data() -> Option<std::path::PathBuf> {
-    crate::told(BRICK_DIR).ok().map(|told| told.directory.join(DATA)).filter(|data| filled(data))
+    crate::read_config(BRICK_DIR).ok().map(|config| config.directory.join(DATA)).filter(|data| has_files(data))
 }
 
-/// Before each start of its unit.
+/// Runs before each start of the brick's unit.
 pub(crate) fn starting(directory: &Path) -> Result<(), Error> {
     if !prepared(&directory.join(DATA)) {
         return Err(Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display())));
     }
-    // A disk that was replaced, and has been put back.
-    if generation(directory) < number(Path::new(LAST_MADE)) {
+    // A replaced disk has been reinstalled.
+    if generation(directory) < number(Path::new(LAST_CREATED)) {
         return Err(Error::Noted(Note::new("brick-outdated").with("path", directory.join(DATA).display())));
     }
     Ok(())
 }
 
-/// What lets it start comes last: cut off before that, nothing was done.
+/// The volume ID that lets the brick start is set last, so an interrupted call has no effect.
 pub fn prepare(brick: &NewBrick) -> Result<(), Error> {
     let data = brick.directory.join(DATA);
-    if filled(&data) {
+    if has_files(&data) {
         let note = Note::new("brick-of-another").with("path", data.display());
         return Err(Error::Noted(note.with("wanted", &brick.place).with("found", "none")));
     }
     if !brick.sources.is_empty() {
         let counter = (brick.subvolume.clone(), brick.generation);
-        call_empty(Path::new(JOIN_POINT), &brick.subvolume, &brick.sources, counter)
+        mark_empty(Path::new(JOIN_POINT), &brick.subvolume, &brick.sources, counter)
             .map_err(|why| Error::Noted(Note::new("brick-not-noted").with("why", why)))?;
     }
     create_directory(&data, 0o755)?;
     store::replace(&brick.directory.join(PLACE), format!("{}\n", brick.place).as_bytes(), 0o644)?;
     let generation = format!("{}\n", brick.generation);
     store::replace(&brick.directory.join(GENERATION), generation.as_bytes(), 0o644)?;
-    if brick.generation != number(Path::new(LAST_MADE)) {
-        store::replace(Path::new(LAST_MADE), generation.as_bytes(), 0o644)?;
+    if brick.generation != number(Path::new(LAST_CREATED)) {
+        store::replace(Path::new(LAST_CREATED), generation.as_bytes(), 0o644)?;
     }
     initialize(&data, &ledger::initial(brick.generation))
 }
@@ -128,15 +128,15 @@ pub(super) fn initialize(data: &Path, ledger: &Ledger) -> Result<(), Error> {
     fs::File::open(data).and_then(|data| data.sync_all()).map_err(Error::file("cannot write", data))
 }
 
-/// Has every brick with the files note that this one lacks them all.
-/// `counter` is stored at the top of the volume, where a change restarts the self-heal daemons.
-pub(super) fn call_empty(
+/// Makes the source bricks record that this brick lacks all files. `counter` is stored on the volume's root, where a
+/// change restarts the self-heal daemons.
+pub(super) fn mark_empty(
     point: &Path,
     subvolume: &str,
     sources: &[String],
     counter: (String, u64),
 ) -> Result<(), String> {
-    let set = Aside::of_set(point)?;
+    let set = TemporaryMount::of_set(point)?;
     set.wait_for(sources)?;
     let (latest, generation) = (format!("{LATEST}{}", counter.0), counter.1.to_be_bytes());
     setxattr(&set.point, latest, &generation, XattrFlags::empty()).map_err(|e| e.to_string())?;
@@ -149,7 +149,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_directory_without_anybodys_files_becomes_a_brick() {
+    fn only_an_empty_directory_becomes_a_brick() {
         if !without_lab::is_privileged() {
             return;
         }

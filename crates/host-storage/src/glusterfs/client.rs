@@ -1,4 +1,4 @@
-//! GlusterFS's client: what the mount's unit runs around it, and what it says of itself.
+//! The GlusterFS client: the hooks of its mount unit, and its connection state.
 
 use std::path::Path;
 
@@ -19,13 +19,13 @@ pub fn starting(path: &Path) -> Result<(), Error> {
     if let Some(note) = shared_mount::held() {
         return Err(Error::Noted(note));
     }
-    // The watcher says what fails, and tries again.
-    let _ = names::keep();
+    // The watcher reports a failure, and retries.
+    let _ = names::restore_entries();
     Ok(())
 }
 
-/// A kubelet binds a volume's `subPath` once for the life of its pod, and starts no container on one whose client has ended.
-/// Where there is none, it binds it again.
+/// A kubelet bind-mounts a volume's `subPath` once per pod, and cannot start a container on a stale mount. It recreates
+/// a missing one.
 fn release_subpaths() {
     let of_kubelet = |mount: &Mount| mount.point.iter().any(|part| part == "volume-subpaths");
     for mount in mounts::all().into_iter().filter(|mount| is_shared(mount) && of_kubelet(mount)) {
@@ -33,14 +33,14 @@ fn release_subpaths() {
     }
 }
 
-/// What comes after the unit finds it mounted.
+/// Waits for the mount, so that dependent units start after it.
 pub fn started() {
     while shared_mount::mounted().is_none() {
         std::thread::sleep(PAUSE);
     }
 }
 
-/// Of the hosts with a brick, by their places, those that it is not connected to.
+/// The hosts whose bricks the client is not connected to. `bricks` is indexed by place.
 pub(crate) fn unreached(mount: &Path, bricks: &[String]) -> Vec<String> {
     let lacks = |(place, _): &(usize, &String)| connected(mount, &subvolume(*place)) != Some(true);
     bricks.iter().enumerate().filter(lacks).map(|(_, host)| host.clone()).collect()

@@ -1,4 +1,4 @@
-//! This host's part when the volume gets further replica sets.
+//! This host's steps when replica sets are added to the volume.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -13,9 +13,9 @@ use wire::storage::{DATA, Growth, HELD, MOUNT_UNIT, PLACE, STOPPED};
 
 use super::OWN;
 
-/// At the top: all names belong to this set.
+/// For the root: the whole hash range belongs to this set.
 const LAYOUT: (&str, &[u8]) = ("trusted.glusterfs.dht", &[0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255]);
-/// Below it: this set knows the directory's owner and mode.
+/// For other directories: this set is the source of the owner and mode.
 const SOURCE: (&str, &[u8]) = ("trusted.glusterfs.dht.mds", &[0; 4]);
 
 /// Clients of a single set write neither attribute. Those of several then find no source for a directory's owner and mode, and
@@ -39,7 +39,7 @@ fn mark(top: &Path) -> Result<(), Error> {
             std::io::Result::Ok(())
         };
         match one() {
-            // Clients may still be at work.
+            // Clients may still be deleting directories.
             Err(error)
                 if directory != top && [ErrorKind::NotFound, ErrorKind::NotADirectory].contains(&error.kind()) => {}
             ended => ended.map_err(Error::file("cannot set an attribute of", &directory))?,
@@ -55,7 +55,7 @@ pub fn perform(growth: &Growth) -> Result<(), Error> {
         Growth::Place { directory, place } => replace(&directory.join(PLACE), format!("{place}\n").as_bytes(), 0o644),
         Growth::Hold => {
             replace(held, b"", 0o644)?;
-            // The services that use it end first.
+            // systemd first stops the services that use the mount.
             systemctl("stop", MOUNT_UNIT)?;
             replace(held, STOPPED.as_bytes(), 0o644)
         }

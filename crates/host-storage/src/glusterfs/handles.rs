@@ -1,5 +1,5 @@
-//! What a full disk or a sudden end leaves undone in a brick. GlusterFS makes a file, and then a link to it under the file's
-//! identifier. Where it did not come to that, healing never finds the file, and the brick stays behind for good.
+//! Repairs the GFID links that a full disk or a crash leaves missing. GlusterFS creates a file first and then its link.
+//! Without the link, healing never finds the file, and the brick stays behind forever.
 
 use std::fs;
 use std::io;
@@ -10,12 +10,12 @@ use host_system::store;
 use rustix::fs::lgetxattr;
 use wire::storage::BRICK_UNIT;
 
-/// On another disk than the brick, and there after a reboot.
+/// Not on the brick's disk, and survives a reboot.
 const WAS_FULL: &str = "/var/lib/quorate/brick-was-full";
-/// Seconds: GlusterFS may still be at work on what is younger.
+/// In seconds. GlusterFS may still be creating younger files.
 const SETTLED: i64 = 5;
 
-/// Whether less is free than the hundredth at which GlusterFS stops writing, when it notices in time.
+/// Whether less than 1% is free. GlusterFS stops writing at that point, if it notices in time.
 fn full(data: &Path) -> bool {
     host_system::disk::under(data).is_some_and(|disk| disk.free < disk.size / 100)
 }
@@ -26,8 +26,8 @@ pub(super) fn note_if_full(data: &Path) {
     }
 }
 
-/// After each start of the brick, and once there is room again. It reads the whole brick's directories. `repaired`: the start
-/// after which that was done last.
+/// Walks the whole brick after each start, and when a full disk has space again. `repaired` is the invocation of the
+/// unit after which that was last done.
 pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
     let start = host_system::systemd::invocation(BRICK_UNIT);
     let started = start.is_some() && start != *repaired;
@@ -43,7 +43,7 @@ pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
     }
 }
 
-/// The identifier as GlusterFS writes it, below its two directories.
+/// The relative path of a file's GFID link.
 pub(super) fn handle(path: &Path) -> Option<PathBuf> {
     let mut id = [0; 16];
     lgetxattr(path, "trusted.gfid", &mut id).ok()?;
@@ -52,10 +52,10 @@ pub(super) fn handle(path: &Path) -> Option<PathBuf> {
     Some([&hex[..2], &hex[2..4], &name].iter().collect())
 }
 
-/// Makes the links that are missing, and changes nothing else; whether none was too young for that.
+/// Creates the missing links, and changes nothing else. Returns `false` if a file was too young to repair.
 fn repair(data: &Path, changed_before: i64) -> io::Result<bool> {
     let (own, mut open, mut all) = (data.join(".glusterfs"), vec![data.to_owned()], true);
-    // Clients go on removing what is being looked at.
+    // Clients may delete files during the walk.
     while let Some(directory) = open.pop() {
         for entry in fs::read_dir(&directory).into_iter().flatten().flatten().filter(|entry| entry.path() != own) {
             let (path, Ok(metadata)) = (entry.path(), entry.metadata()) else { continue };
@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_and_directories_are_found_by_their_identifiers_again() {
+    fn missing_gfid_links_are_recreated() {
         if !without_lab::is_privileged() {
             return;
         }
@@ -105,7 +105,7 @@ mod tests {
             setxattr(data.join(name), "trusted.gfid", &id.to_be_bytes(), XattrFlags::empty()).unwrap();
         }
         let file = own.join("cd/ef/cdef0000-0000-0000-0000-000000000002");
-        assert!(!repair(data, 0).unwrap() && !file.exists(), "too young");
+        assert!(!repair(data, 0).unwrap() && !file.exists(), "the files are too recent");
         assert!(repair(data, i64::MAX).unwrap());
         assert_eq!(fs::metadata(&file).unwrap().nlink(), 2);
         assert_eq!(fs::read_to_string(own.join("ab/00/ab000000-0000-0000-0000-000000000000/file")).unwrap(), "content");

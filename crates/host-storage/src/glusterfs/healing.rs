@@ -1,5 +1,5 @@
-//! What a brick has noted of the others: which of them lack changes, of how many files, and where nobody can say which copy is
-//! right.
+//! The brick's watcher and probe: which other bricks lack changes, how many files are unhealed, and which are in
+//! split-brain.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -21,29 +21,29 @@ use wire::storage::{
 use wire::{BEHIND, COPY, Note};
 
 use super::{admission, brick, changelog, handles, isolation, peers, program, refill, removals, scrub, withdrawal};
-use crate::told;
+use crate::read_config;
 
 /// The note of a brick that serves, but is suspended repeatedly.
 pub const STALLING: &str = "brick-stalling";
 const SEEN: &str = "/run/quorate-brick/seen.json";
-/// Files are counted up to here each second, and of so many it is read who lacks them.
-const COUNTED: usize = 20_000;
+/// The maximum number of files that are counted each second. The attributes of `SAMPLE` of them are read.
+const MAX_COUNTED: usize = 20_000;
 const SAMPLE: usize = 200;
-/// Clients try a brick every three seconds; their watchers tell a second later.
+/// Clients retry a brick every three seconds, and their watchers report a second later.
 const CONNECTING: Duration = Duration::from_secs(5);
-/// After so long the watcher's word is no longer of now.
+/// The watcher's report is stale after this time.
 const FRESH: Duration = Duration::from_secs(5);
-/// So long healing must have got no further before GlusterFS is asked about the files, which locks each one.
+/// How long healing must stall before the split-brain check runs, because the check locks each file.
 const SPLIT_EVERY: Duration = Duration::from_secs(10);
 const SPLIT_LIMIT: Duration = Duration::from_secs(120);
-/// Where distributions have GlusterFS's own judge of copies.
-const JUDGES: [&str; 3] = [
+/// The paths of `glfsheal` in different distributions.
+const GLFSHEAL_PATHS: [&str; 3] = [
     "/usr/libexec/glusterfs/glfsheal",
     "/usr/lib/x86_64-linux-gnu/glusterfs/glfsheal",
     "/usr/lib/aarch64-linux-gnu/glusterfs/glfsheal",
 ];
 const REPAIR_EVERY: Duration = Duration::from_secs(3);
-const NAMED: usize = 5;
+const MAX_NAMED: usize = 5;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct HealingFacts {
@@ -53,9 +53,9 @@ struct HealingFacts {
     split: usize,
 }
 
-fn look(watch: &Watch) -> HealingFacts {
+fn observe(watch: &Watch) -> HealingFacts {
     let data = watch.directory.join(DATA);
-    let files = changelog::waiting(&data).take(COUNTED).count();
+    let files = changelog::waiting(&data).take(MAX_COUNTED).count();
     let mut behind = BTreeSet::new();
     for file in changelog::pending_files(&data).take(SAMPLE.min(files)) {
         let blamed = (0..watch.bricks.len()).filter(|place| changelog::blames(&file, *place));
@@ -66,10 +66,10 @@ fn look(watch: &Watch) -> HealingFacts {
 
 /// The places of the bricks that lack changes which this brick has.
 pub(super) fn blamed(watch: &Watch) -> BTreeSet<usize> {
-    watched().unwrap_or_else(|| look(watch)).behind.iter().filter_map(|host| watch.place_of(host)).collect()
+    recent_facts().unwrap_or_else(|| observe(watch)).behind.iter().filter_map(|host| watch.place_of(host)).collect()
 }
 
-fn watched() -> Option<HealingFacts> {
+fn recent_facts() -> Option<HealingFacts> {
     read::<HealingFacts>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH)
 }
 
@@ -78,7 +78,7 @@ fn split_files(printed: &str) -> BTreeSet<String> {
     printed.lines().filter(|line| line.starts_with(['/', '<'])).map(net::tame).collect()
 }
 
-/// Their names are for root alone.
+/// The file names, which only root may read.
 fn split_list() -> std::path::PathBuf {
     Path::new(SEEN).with_file_name("split-brain")
 }
@@ -93,19 +93,19 @@ fn find_split(seen: &Mutex<HealingFacts>) {
             let begun = clock::now();
             let volfile = format!("{BRICK_DIR}/{CLIENT}");
             let question = [VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile];
-            let words = [&program::words(&JUDGES)[..], &question].concat();
+            let words = [&program::command_line(&GLFSHEAL_PATHS)[..], &question].concat();
             let Ok(output) = command::run(words[0], &words[1..], SPLIT_LIMIT) else { continue };
             let files = split_files(&output.stdout);
-            let named = files.iter().take(NAMED).cloned().collect::<Vec<_>>().join(", ");
+            let named = files.iter().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
             let _ = host_system::store::replace(&split_list(), named.as_bytes(), 0o600);
             lock().split = files.len();
-            // A tenth of the time at most: while a host is away, nothing gets further.
+            // Use at most a tenth of the time: healing stalls for as long as a host is offline.
             std::thread::sleep(clock::now().saturating_sub(begun) * 9);
         }
     }
 }
 
-/// The self-heal daemon makes a directory of its own in each brick, once. Without it, it heals no renamed file there.
+/// The self-heal daemon creates its own directory in each brick only once. Without it, renamed files are not healed.
 fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<String, u64>) {
     if *known != now {
         match command::succeed("systemctl", &["try-restart", "--no-block", HEAL_UNIT], command::SHORT) {
@@ -115,13 +115,13 @@ fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<Stri
     }
 }
 
-/// Runs until the program is replaced.
+/// Runs until the binary is replaced.
 pub fn watch() -> Result<(), Error> {
     let seen = Arc::new(Mutex::new(HealingFacts::default()));
     let shared = Arc::clone(&seen);
     std::thread::spawn(move || find_split(&shared));
-    let data = told(BRICK_DIR)?.directory.join(DATA);
-    admission::monitor(&told(BRICK_DIR)?);
+    let data = read_config(BRICK_DIR)?.directory.join(DATA);
+    admission::monitor(&read_config(BRICK_DIR)?);
     std::thread::spawn(refill::watch);
     std::thread::spawn(withdrawal::watch);
     std::thread::spawn(isolation::watch);
@@ -139,7 +139,7 @@ pub fn watch() -> Result<(), Error> {
     while !binary_was_replaced() {
         handles::note_if_full(&data);
         restart_for_a_new_brick(&mut generations, brick::generations(&data));
-        let now = look(&told(BRICK_DIR)?);
+        let now = observe(&read_config(BRICK_DIR)?);
         {
             let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
             *seen = HealingFacts { split: seen.split.min(now.unhealed), ..now };
@@ -163,15 +163,15 @@ fn can_read_attributes() -> bool {
 }
 
 pub fn probe() -> ProbeResult {
-    let told = match brick::configuration() {
-        Ok(told) => told,
+    let config = match brick::configuration() {
+        Ok(config) => config,
         Err(error) => return ProbeResult::bad(error.note()),
     };
-    let (watched, report, scrub) = (watched(), peers::local().unwrap_or_default(), scrub::summary());
+    let (watched, report, scrub) = (recent_facts(), peers::local().unwrap_or_default(), scrub::summary());
     let split = watched.as_ref().map_or(0, |seen| seen.split);
-    // The guard is told what is, and not what was a second ago.
-    let seen = can_read_attributes().then(|| look(&told)).or(watched).unwrap_or_default();
-    let directory = &told.directory;
+    // The quorum guard needs the current state, not that of a second ago.
+    let seen = can_read_attributes().then(|| observe(&config)).or(watched).unwrap_or_default();
+    let directory = &config.directory;
     let runs = unit::active(BRICK_UNIT);
     let mut helpers = [(HEAL_UNIT, "heal"), (BRICK_WATCH_UNIT, "watch")].into_iter();
     let remark = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
@@ -183,16 +183,16 @@ pub fn probe() -> ProbeResult {
     } else if withdrawal::is_stalling() {
         remark(Note::new(STALLING))
     } else if split > 0 && seen.unhealed > 0 {
-        let judge = program::words(&JUDGES).join(" ");
+        let judge = program::command_line(&GLFSHEAL_PATHS).join(" ");
         let keep = format!("{judge} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
         let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());
         remark(note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("command", keep))
     } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::active(unit).ok) {
         remark(Note::new("brick-unaided").with("unit", unit).with("task", task))
     } else {
-        scrub.note(&told).map_or_else(ProbeResult::good, remark)
+        scrub.note(&config).map_or_else(ProbeResult::good, remark)
     };
-    let rolled_back = told.hosts(&report.rolled_back);
+    let rolled_back = config.hosts(&report.rolled_back);
     // The pending heals of an excluded brick are as outdated as its files.
     let is_excluded = report.brick.is_some_and(|brick| brick.ledger.excluded.is_some());
     let behind: BTreeSet<_> = seen.behind.into_iter().filter(|_| !is_excluded).chain(rolled_back.clone()).collect();
@@ -205,7 +205,7 @@ pub fn probe() -> ProbeResult {
         .reading("splitBrain", split)
         .reading(ROLLED_BACK, rolled_back.join(" "))
         .reading("staleBricks", rolled_back.len())
-        .reading(UNCHECKED, told.hosts(&report.unreachable).join(" "))
+        .reading(UNCHECKED, config.hosts(&report.unreachable).join(" "))
         .reading(DIVERGENT, scrub.divergent.len())
         .reading(SAVED, saved.join(", "))
 }
@@ -217,7 +217,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_lacks_changes_is_read_from_files_and_directories() {
+    fn pending_heals_are_read_from_files_and_directories() {
         if !without_lab::is_privileged() {
             return;
         }
@@ -245,10 +245,10 @@ mod tests {
         let note = |name: &str, place: usize, changes: u8| {
             let counters = [0, 0, 0, changes, 0, 0, 0, 0, 0, 0, 0, 0];
             setxattr(data.join(name), changelog::blame_attribute(place), &counters, XattrFlags::empty()).unwrap();
-            let seen = look(&watch);
+            let seen = observe(&watch);
             (seen.unhealed, seen.behind.into_iter().collect::<String>())
         };
-        assert_eq!(note("file", 1, 0), (0, String::new()), "healed, and not struck out yet");
+        assert_eq!(note("file", 1, 0), (0, String::new()), "healed, but still in the index");
         assert_eq!(note("file", 1, 3), (2, "b".to_owned()));
         assert_eq!(note("folder", 2, 1), (2, "bc".to_owned()));
     }
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_both_bricks_name_is_one() {
+    fn a_split_brain_file_listed_by_both_bricks_counts_once() {
         let brick =
             "Brick 10.0.0.1:brick\n/a\u{1b}[2J\n<gfid:1>\nStatus: Connected\nNumber of entries in split-brain: 2\n\n";
         assert_eq!(split_files(&brick.repeat(2)), ["/a [2J".to_owned(), "<gfid:1>".to_owned()].into());

@@ -21,7 +21,7 @@ use wire::Note;
 use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, PORT, Watch};
 
 use super::{admission, changelog, peers};
-use crate::told;
+use crate::read_config;
 
 /// Contains the arbiter's incarnation at the time of the partition. It survives a reboot of the isolated host.
 const MARKER: &str = "/var/lib/quorate/brick-isolated.json";
@@ -35,7 +35,7 @@ const MAX_FILES: usize = 200;
 pub(super) fn watch() {
     let mut detector = IsolationDetector::default();
     loop {
-        if let Ok(watch) = told(BRICK_DIR)
+        if let Ok(watch) = read_config(BRICK_DIR)
             && let Some((arbiter, other)) = roles(&watch)
         {
             let files = Vec::from_iter(changelog::pending_files(&watch.directory.join(DATA)).take(MAX_FILES + 1));

@@ -21,7 +21,7 @@ mod withdrawal;
 use std::fs;
 use std::path::Path;
 
-/// What GlusterFS keeps in a brick for itself begins so.
+/// The prefix of GlusterFS's internal entries in a brick.
 const OWN: &str = ".glusterfs";
 
 /// The client's state dump for one brick.
@@ -29,7 +29,7 @@ fn client_state(mount: &Path, subvolume: &str) -> Option<String> {
     fs::read_to_string(mount.join(".meta/graphs/active").join(subvolume).join("private")).ok()
 }
 
-/// Whether the client at this mount point is connected to a brick, by its own word.
+/// Whether the client at this mount point reports a connection to a brick.
 fn connected(mount: &Path, subvolume: &str) -> Option<bool> {
     let state = client_state(mount, subvolume)?;
     state.lines().find_map(|line| line.strip_prefix("connected = ")).map(|connected| connected == "1")

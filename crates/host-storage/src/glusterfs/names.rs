@@ -1,5 +1,5 @@
-//! The names by which a mount finds its bricks. It looks them up for each connection, so another host can take a brick's place
-//! while the client goes on as it is.
+//! The hosts file entries by which a mount finds its bricks. The client resolves them for each connection, so a brick
+//! can move to another host without a remount.
 
 use std::fs;
 use std::io;
@@ -13,21 +13,21 @@ use rustix::process::{Pid, Signal, kill_process};
 use wire::Note;
 use wire::storage::{MOUNT_DIR, NAMES, NAMES_MARKER, PORT};
 
-const AT_REST: Duration = Duration::from_secs(1);
+const MIN_FILE_AGE: Duration = Duration::from_secs(1);
 
 fn configured() -> Result<String, Error> {
     let path = Path::new(MOUNT_DIR).join(NAMES);
     fs::read_to_string(&path).map_err(Error::file("cannot read", &path))
 }
 
-/// Puts them back where something has rewritten the hosts file, as cloud-init does at a boot: no brick would be reached again.
-/// Why it cannot.
-pub(crate) fn keep() -> Option<Note> {
+/// Restores the entries if the hosts file was rewritten, as cloud-init does at boot. Without them, the client cannot
+/// reconnect to any brick. Returns the reason for a failure.
+pub(crate) fn restore_entries() -> Option<Note> {
     let file = Path::new(components::HOSTS_FILE);
     let names = configured().ok().filter(|names| !holds_block(file, NAMES_MARKER, names))?;
-    // One that somebody is just writing may be empty for a moment, and would stay so.
+    // A file that another process is writing may be empty for a moment, and would lose its other entries.
     let age = fs::metadata(file).and_then(|file| file.modified()).ok().and_then(|at| at.elapsed().ok());
-    if age.is_some_and(|age| age < AT_REST) {
+    if age.is_some_and(|age| age < MIN_FILE_AGE) {
         return None;
     }
     let put = put_block(file, NAMES_MARKER, &names);
@@ -36,12 +36,12 @@ pub(crate) fn keep() -> Option<Note> {
         .map(|error| Note::new("mount-names").with_note("why", &error.note()))
 }
 
-/// After they have changed. A replaced brick that still runs would go on taking writes, and nobody would note that its successor
-/// lacks them.
+/// Disconnects the client from replaced bricks. One that still runs would keep accepting writes, and no brick would
+/// record that its successor lacks them.
 pub fn changed(client: i32) -> Result<(), Error> {
     let Some(client) = Pid::from_raw(client) else { return Ok(()) };
     let bricks: Vec<IpAddr> = configured()?.lines().filter_map(|line| line.split(' ').next()?.parse().ok()).collect();
-    if let Err(error) = hang_up_on_all_but(client, &bricks, PORT) {
+    if let Err(error) = disconnect_all_but(client, &bricks, PORT) {
         // Before Linux 5.6.
         tracing::warn!("cannot close the connection to a replaced brick ({error}); remounting the storage");
         let _ = kill_process(client, Signal::TERM);
@@ -49,7 +49,7 @@ pub fn changed(client: i32) -> Result<(), Error> {
     Ok(())
 }
 
-fn hang_up_on_all_but(process: Pid, servers: &[IpAddr], port: u16) -> io::Result<()> {
+fn disconnect_all_but(process: Pid, servers: &[IpAddr], port: u16) -> io::Result<()> {
     let process = process.as_raw_nonzero().get().cast_unsigned();
     network::shut_down([process], |socket| socket.peer.port() == port && !servers.contains(&socket.peer.ip()))
 }
@@ -69,7 +69,7 @@ mod tests {
         let another = TcpListener::bind("127.0.0.2:0").unwrap();
         let mut connections =
             [&brick, &replaced, &another].map(|to| TcpStream::connect(to.local_addr().unwrap()).unwrap());
-        hang_up_on_all_but(rustix::process::getpid(), &["127.0.0.1".parse().unwrap()], port).unwrap();
+        disconnect_all_but(rustix::process::getpid(), &["127.0.0.1".parse().unwrap()], port).unwrap();
         assert_eq!(connections.each_mut().map(|connection| connection.write(b"x").is_ok()), [true, false, true]);
     }
 }

@@ -16,7 +16,7 @@ use wire::storage::{BRICK_DIR, DATA, MOUNT_DIR, PLACE, Watch, subvolume};
 use wire::{AGENT_PORT, Note};
 
 use super::{connected, scrub};
-use crate::told;
+use crate::read_config;
 
 pub const ROUTE: &str = "/brick";
 const PUBLISHED: &str = "/run/quorate-brick/report.json";
@@ -56,7 +56,7 @@ pub fn local() -> Option<Report> {
             let exists = watch.directory.join(PLACE).try_exists().unwrap_or(true);
             !watch.addresses.is_empty() && (exists || mounts::unmounted(&watch.directory.join(DATA)).is_some())
         };
-        (!told(BRICK_DIR).is_ok_and(has_ledger)).then(Report::default)
+        (!read_config(BRICK_DIR).is_ok_and(has_ledger)).then(Report::default)
     })
 }
 
@@ -124,7 +124,7 @@ pub(super) fn query_all(watch: &Watch) -> BTreeMap<usize, Peer> {
 
 /// Fails if this mount reads from a brick that is stale, or that serves alone and cannot know whether it is.
 pub fn ensure_current(mount: &Path) -> Result<(), Note> {
-    let Ok(watch) = told(MOUNT_DIR) else { return Ok(()) };
+    let Ok(watch) = read_config(MOUNT_DIR) else { return Ok(()) };
     let in_use = |place: &usize| connected(mount, &subvolume(*place)) == Some(true);
     let reports = (0..watch.addresses.len()).filter(in_use).filter_map(|place| fetch(&watch, place));
     let stale = reports.flat_map(possibly_stale).find(in_use);

@@ -14,7 +14,7 @@ use wire::Note;
 use wire::storage::{BRICK_DIR, DATA, Watch, subvolume};
 
 use super::{admission, brick, peers};
-use crate::told;
+use crate::read_config;
 
 /// Name prefixes in the brick's directory: data that only the operator deletes, and data that the other bricks supersede.
 pub(super) const KEPT: &str = "quorate-kept-";
@@ -52,7 +52,7 @@ pub(super) fn watch() {
     let mut decided = None;
     loop {
         std::thread::sleep(ROUND);
-        let (Ok(watch), Some(report)) = (told(BRICK_DIR), peers::local()) else { continue };
+        let (Ok(watch), Some(report)) = (read_config(BRICK_DIR), peers::local()) else { continue };
         if report.brick.is_none_or(|brick| brick.ledger.excluded.is_none()) {
             decided = None;
             let _ = fs::remove_file(FAILURE);
@@ -90,7 +90,7 @@ fn recover(watch: &Watch, decided: &mut Option<(Recovery, Duration)>) -> Result<
             drop(file);
             let (own, sources) = (subvolume(view.own.place), sources.into_iter().map(subvolume).collect::<Vec<_>>());
             let counter = (format!("refills-{own}"), ledger.incarnation.refills);
-            brick::call_empty(Path::new(MOUNT_POINT), &own, &sources, counter).map_err(Error::Damaged)?;
+            brick::mark_empty(Path::new(MOUNT_POINT), &own, &sources, counter).map_err(Error::Damaged)?;
             // The operator may have accepted this brick, or changed its disk, meanwhile.
             let (_lock, now) = admission::load(watch, view.peers)?;
             if now.own.ledger == view.own.ledger { replace(&watch.directory, &ledger, redundant) } else { Ok(()) }
@@ -105,7 +105,7 @@ fn replace(directory: &Path, ledger: &Ledger, redundant: bool) -> Result<(), Err
     if data.is_symlink() {
         return Err(Error::Damaged(format!("{} is a symbolic link", data.display())));
     }
-    let prefix = if redundant || !brick::filled(&data) { REDUNDANT } else { KEPT };
+    let prefix = if redundant || !brick::has_files(&data) { REDUNDANT } else { KEPT };
     let aside = directory.join(format!("{prefix}{}", now_ms()));
     fs::create_dir(&aside).map_err(Error::file("cannot create", &aside))?;
     let exchanged = brick::initialize(&aside, ledger).and_then(|()| {
@@ -121,7 +121,7 @@ fn replace(directory: &Path, ledger: &Ledger, redundant: bool) -> Result<(), Err
 pub fn accept() -> Result<(), Error> {
     let watch = brick::configuration()?;
     let (file, view) = admission::load(&watch, peers::query_all(&watch))?;
-    if view.own.arbiter || !brick::filled(&watch.directory.join(DATA)) {
+    if view.own.arbiter || !brick::has_files(&watch.directory.join(DATA)) {
         return Err(Error::Noted(Note::new("brick-has-no-data")));
     }
     if view.recovery() == Some(Recovery::Replaced) {

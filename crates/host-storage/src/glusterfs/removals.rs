@@ -1,8 +1,10 @@
-//! Directories that were removed from some bricks only. GlusterFS notes every change that a brick has refused, but for one:
-//! "Directory not empty". A brick that is being healed may so keep a directory that the others have removed, or remove one that
-//! they keep. Healing never learns of that, and what was moved out of such a directory is never healed.
+//! Finds directories that were removed from only some bricks. GlusterFS records every change that a brick has refused,
+//! except for "Directory not empty". A brick that is being healed can therefore keep a directory that the others
+//! removed, or remove one that they keep. Self-heal does not detect that, and never heals files that were moved out of
+//! such a directory.
 //!
-//! So the bricks are compared while something is healed. Nothing is removed here: the odd one is blamed, and GlusterFS heals it.
+//! The bricks are therefore compared during healing. Nothing is removed here: the deviating brick is blamed, and
+//! GlusterFS heals it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsString;
@@ -17,33 +19,33 @@ use rustix::io::Errno;
 use wire::storage::{BRICK_DIR, DATA, subvolume};
 
 use super::OWN;
-use super::aside::Aside;
+use super::aside::TemporaryMount;
 use super::changelog::{INDEX, waiting};
-use crate::told;
+use crate::read_config;
 
 const POINTS: &str = "/run/quorate-brick/compared";
-/// A change that is under way differs for a moment; what differs twice in a row is blamed.
+/// A change in progress differs briefly, so only a difference seen twice in a row is blamed.
 const EVERY: Duration = Duration::from_secs(2);
-/// Seconds: a watcher may restart in the middle of healing.
-const BEFORE_THE_START: i64 = 600;
+/// In seconds. The watcher may restart in the middle of healing.
+const STARTUP_LOOKBACK_S: i64 = 600;
 
-/// A brick, and a directory that it should have and has not, or the other way round.
-type Odd = (usize, PathBuf);
+/// A brick, and a directory that it wrongly has or lacks.
+type Deviation = (usize, PathBuf);
 
 /// The subdirectories of one directory, by the place of the brick.
 type Listed = BTreeMap<usize, BTreeSet<OsString>>;
 
-/// The bricks of a replica set by their places, each as a directory of this host.
+/// The root directories of a replica set's bricks on this host, by place.
 struct Set {
     own: usize,
-    tops: BTreeMap<usize, PathBuf>,
+    roots: BTreeMap<usize, PathBuf>,
 }
 
 impl Set {
-    /// How many changes of a directory the brick at `place` lacks, as `noted_by` has it: of content, attributes and entries.
+    /// The changes of a directory that `noted_by` records as pending for `place`: data, metadata and entries.
     fn lacks(&self, noted_by: usize, directory: &Path, place: usize) -> io::Result<[u8; 12]> {
         let (mut changes, name) = ([0; 12], format!("trusted.afr.{}", subvolume(place)));
-        match lgetxattr(self.tops[&noted_by].join(directory), name, &mut changes) {
+        match lgetxattr(self.roots[&noted_by].join(directory), name, &mut changes) {
             Ok(_) | Err(Errno::NODATA) => Ok(changes),
             Err(error) => Err(error.into()),
         }
@@ -51,17 +53,17 @@ impl Set {
 
     fn blamed(&self, by: usize, directory: &Path) -> io::Result<BTreeSet<usize>> {
         let mut blamed = BTreeSet::new();
-        for place in self.tops.keys().filter(|place| **place != by) {
+        for place in self.roots.keys().filter(|place| **place != by) {
             blamed.extend((self.lacks(by, directory, *place)? != [0; 12]).then_some(*place));
         }
         Ok(blamed)
     }
 
-    /// The same of a directory and all that is in it.
+    /// Like [`Self::blamed`], but recursive.
     fn blamed_within(&self, by: usize, directory: PathBuf) -> io::Result<BTreeSet<usize>> {
         let (mut blamed, mut open) = (self.blamed(by, &directory)?, vec![directory]);
         while let Some(directory) = open.pop() {
-            for entry in fs::read_dir(self.tops[&by].join(&directory))? {
+            for entry in fs::read_dir(self.roots[&by].join(&directory))? {
                 let entry = entry?;
                 let path = directory.join(entry.file_name());
                 blamed.extend(self.blamed(by, &path)?);
@@ -73,7 +75,7 @@ impl Set {
 
     fn subdirectories(&self, place: usize, directory: &Path) -> io::Result<BTreeSet<OsString>> {
         let mut names = BTreeSet::new();
-        for entry in fs::read_dir(self.tops[&place].join(directory))? {
+        for entry in fs::read_dir(self.roots[&place].join(directory))? {
             let entry = entry?;
             let is_own = directory == Path::new(".") && entry.file_name().to_string_lossy().starts_with(OWN);
             names.extend((entry.file_type()?.is_dir() && !is_own).then(|| entry.file_name()));
@@ -81,15 +83,15 @@ impl Set {
         Ok(names)
     }
 
-    /// Where a removal may have parted the bricks: what has changed here, and above a directory that waits for healing.
-    fn worth_a_look(&self, since: i64) -> BTreeSet<PathBuf> {
+    /// The directories to compare: those changed on this brick, and the parents of those with pending heals.
+    fn candidates(&self, since: i64) -> BTreeSet<PathBuf> {
         let (mut open, mut found) = (vec![(PathBuf::from("."), BTreeSet::new())], BTreeSet::new());
-        // Clients go on removing what is being looked at.
+        // Clients may delete directories during the walk.
         while let Some((directory, above)) = open.pop() {
-            let Ok(metadata) = fs::symlink_metadata(self.tops[&self.own].join(&directory)) else { continue };
+            let Ok(metadata) = fs::symlink_metadata(self.roots[&self.own].join(&directory)) else { continue };
             let blamed = self.blamed(self.own, &directory).unwrap_or_default();
             found.extend(parent(&directory).filter(|_| !blamed.is_subset(&above)));
-            // With two links it has no subdirectory, however many files.
+            // A directory with two links has no subdirectories, so its files need not be listed.
             if metadata.nlink() != 2 {
                 let names = self.subdirectories(self.own, &directory).unwrap_or_default();
                 open.extend(names.into_iter().map(|name| (directory.join(name), blamed.clone())));
@@ -99,12 +101,12 @@ impl Set {
         found
     }
 
-    /// Whether nothing would be lost if the brick at `place` were made equal to any other one in this directory. GlusterFS
-    /// removes what it has more without a look at what is noted there.
+    /// Whether the brick at `place` can be healed from any other in this directory without data loss. GlusterFS removes
+    /// its extra entries without checking them for pending heals.
     fn may_be_blamed(&self, place: usize, directory: &Path, listed: &Listed) -> io::Result<bool> {
         let more = listed[&place].iter().filter(|name| listed.values().any(|names| !names.contains(*name)));
         for name in more {
-            // One of two takes writes alone, so it may get an only copy there before it is healed.
+            // With two bricks, one accepts writes alone, so it could receive the only copy of a file before the heal.
             if listed.len() == 2 || !self.blamed_within(place, directory.join(name))?.is_empty() {
                 return Ok(false);
             }
@@ -112,14 +114,14 @@ impl Set {
         Ok(self.blamed(place, directory)?.is_empty())
     }
 
-    fn odd_in(&self, directory: &Path, listed: &Listed, place: usize) -> io::Result<Vec<Odd>> {
+    fn deviations_in(&self, directory: &Path, listed: &Listed, place: usize) -> io::Result<Vec<Deviation>> {
         let (here, there, mut odd) = (&listed[&self.own], &listed[&place], Vec::new());
         let noted = self.lacks(self.own, directory, place)?;
-        // Healing goes through all entries already where it finds a change of content noted.
+        // Self-heal already checks all entries of a directory with a pending data change.
         for name in here.symmetric_difference(there).filter(|_| noted[..4] == [0; 4]) {
             let as_here = listed.values().filter(|names| names.contains(name) == here.contains(name)).count();
             let path = directory.join(name);
-            // What it lacks is this brick's to give if something in it waits for that, and healing has no way to it.
+            // A missing directory counts only if this brick has pending heals in it that self-heal cannot reach.
             if (listed.len() == 2 || as_here * 2 > listed.len())
                 && (there.contains(name)
                     || (noted == [0; 12] && self.blamed_within(self.own, path.clone())?.contains(&place)))
@@ -130,14 +132,14 @@ impl Set {
         Ok(if odd.is_empty() || self.may_be_blamed(place, directory, listed)? { odd } else { vec![] })
     }
 
-    fn odd(&self, mut directories: BTreeSet<PathBuf>) -> BTreeSet<Odd> {
+    fn deviations(&self, mut directories: BTreeSet<PathBuf>) -> BTreeSet<Deviation> {
         let mut odd = BTreeSet::new();
         while let Some(directory) = directories.pop_last() {
-            let listed = self.tops.keys().map(|place| Ok((*place, self.subdirectories(*place, &directory)?)));
+            let listed = self.roots.keys().map(|place| Ok((*place, self.subdirectories(*place, &directory)?)));
             match listed.collect::<io::Result<Listed>>() {
-                // What cannot be read is not blamed.
+                // An unreadable brick is not blamed.
                 Ok(listed) => {
-                    odd.extend(listed.keys().flat_map(|place| self.odd_in(&directory, &listed, *place)).flatten());
+                    odd.extend(listed.keys().flat_map(|place| self.deviations_in(&directory, &listed, *place)).flatten());
                 }
                 // A brick lacks it.
                 Err(_) => directories.extend(parent(&directory)),
@@ -152,17 +154,17 @@ fn parent(path: &Path) -> Option<PathBuf> {
 }
 
 fn now() -> i64 {
-    // The time of a file is coarser than the clock.
+    // File timestamps are coarser than the clock.
     host_system::clock::now_ms() / 1000 - 1
 }
 
-/// Whether something waits for healing, or did since then.
+/// Whether a heal is pending, or was at any time after `since`.
 fn is_due(data: &Path, since: i64) -> bool {
     waiting(data).next().is_some() || fs::metadata(data.join(INDEX)).is_ok_and(|index| index.mtime() >= since)
 }
 
 pub(super) fn watch(data: &Path) {
-    let mut since = now() - BEFORE_THE_START;
+    let mut since = now() - STARTUP_LOOKBACK_S;
     loop {
         std::thread::sleep(EVERY);
         let begun = now();
@@ -174,25 +176,25 @@ pub(super) fn watch(data: &Path) {
     }
 }
 
-/// `since`: what has not changed from then on was compared.
+/// `since`: directories that have not changed after this time are already compared.
 fn compare_while_due(since: &mut i64) -> Result<(), String> {
-    let told = told(BRICK_DIR).map_err(|e| e.to_string())?;
-    let places: Vec<_> = told.peers().into_iter().chain(told.place()).collect();
-    let (own, data) = (told.place().ok_or("this host has no brick")?, told.directory.join(DATA));
+    let config = read_config(BRICK_DIR).map_err(|e| e.to_string())?;
+    let places: Vec<_> = config.peers().into_iter().chain(config.place()).collect();
+    let (own, data) = (config.place().ok_or("this host has no brick")?, config.directory.join(DATA));
 
     let point = |name: &str| Path::new(POINTS).join(name);
-    let mount = |place: &usize| Ok((*place, Aside::of_brick(*place, &point(&subvolume(*place)))?));
+    let mount = |place: &usize| Ok((*place, TemporaryMount::of_brick(*place, &point(&subvolume(*place)))?));
     let others = places.iter().filter(|place| **place != own).map(mount).collect::<Result<Vec<_>, String>>()?;
     others.iter().try_for_each(|(place, brick)| brick.wait_for(&[subvolume(*place)]))?;
-    let tops = others.iter().map(|(place, brick)| (*place, brick.point.clone())).chain([(own, data.clone())]);
-    let set = Set { own, tops: tops.collect() };
+    let roots = others.iter().map(|(place, brick)| (*place, brick.point.clone())).chain([(own, data.clone())]);
+    let set = Set { own, roots: roots.collect() };
 
-    let (mut from, mut before) = (*since, BTreeSet::<Odd>::new());
+    let (mut from, mut before) = (*since, BTreeSet::<Deviation>::new());
     while is_due(&data, from) || !before.is_empty() {
         let (begun, started) = (now(), clock::now());
-        let mut directories = set.worth_a_look(from);
+        let mut directories = set.candidates(from);
         directories.extend(before.iter().filter_map(|(_, path)| parent(path)));
-        let odd = set.odd(directories);
+        let odd = set.deviations(directories);
         others.iter().try_for_each(|(place, brick)| brick.reaches(&[subvolume(*place)]))?;
         // A tenth of the time at most.
         let pause = EVERY.max(clock::now().saturating_sub(started) * 9);
@@ -207,12 +209,12 @@ fn compare_while_due(since: &mut i64) -> Result<(), String> {
     Ok(())
 }
 
-/// `odd`: bricks, each with a directory that is to be healed whole.
+/// `odd`: bricks, each with a directory that needs a full entry heal.
 fn blame(odd: &BTreeSet<(usize, PathBuf)>, places: &[usize], point: &Path) -> Result<(), String> {
     if odd.is_empty() {
         return Ok(());
     }
-    let set = Aside::of_set(point)?;
+    let set = TemporaryMount::of_set(point)?;
     set.wait_for(&places.iter().copied().map(subvolume).collect::<Vec<_>>())?;
     for (place, directory) in odd {
         let brick = subvolume(*place);
@@ -232,7 +234,7 @@ mod tests {
 
     use super::*;
 
-    /// Which bricks have `p/d/e/file`; who blames whom for what; which bricks the first one finds odd.
+    /// Name, the bricks that have `p/d/e/file`, blame as (by, path, blamed), and the deviations that brick 0 finds.
     type Case = (&'static str, &'static [bool], &'static [(usize, &'static str, usize)], &'static [usize]);
 
     const CASES: &[Case] = &[
@@ -254,20 +256,20 @@ mod tests {
     ];
 
     fn set(root: &Path, has: &[bool]) -> Set {
-        let tops: BTreeMap<_, _> = (0..has.len()).map(|place| (place, root.join(place.to_string()))).collect();
-        for (top, has) in tops.values().zip(has) {
+        let roots: BTreeMap<_, _> = (0..has.len()).map(|place| (place, root.join(place.to_string()))).collect();
+        for (top, has) in roots.values().zip(has) {
             fs::create_dir_all(top.join(if *has { "p/d/e" } else { "p" })).unwrap();
             if *has {
                 fs::write(top.join("p/d/e/file"), "").unwrap();
             }
         }
-        fs::create_dir(tops[&1].join(".glusterfs-anonymous-inode")).unwrap();
-        Set { own: 0, tops }
+        fs::create_dir(roots[&1].join(".glusterfs-anonymous-inode")).unwrap();
+        Set { own: 0, roots }
     }
 
     fn note(set: &Set, (by, directory, place): (usize, &str, usize), changes: [u8; 12]) {
         let name = format!("trusted.afr.{}", subvolume(place));
-        setxattr(set.tops[&by].join(directory), name, &changes, XattrFlags::empty()).unwrap();
+        setxattr(set.roots[&by].join(directory), name, &changes, XattrFlags::empty()).unwrap();
     }
 
     const ENTRY: [u8; 12] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1];
@@ -282,44 +284,44 @@ mod tests {
             let set = set(root.path(), has);
             blames.iter().for_each(|blame| note(&set, *blame, ENTRY));
             let expected = expected.iter().map(|place| (*place, PathBuf::from("./p/d"))).collect();
-            assert_eq!(set.odd(set.worth_a_look(0)), expected, "{name}");
+            assert_eq!(set.deviations(set.candidates(0)), expected, "{name}");
         }
     }
 
     #[test]
-    fn one_only_copy_protects_its_whole_directory() {
+    fn a_sole_copy_prevents_blame_for_its_whole_directory() {
         if !without_lab::is_privileged() {
             return;
         }
         let root = tempfile::tempdir().unwrap();
         let set = set(root.path(), &[true, false, true]);
         note(&set, (0, "p/d", 1), ENTRY);
-        ["p/stale", "p/theirs"].iter().for_each(|name| fs::create_dir(set.tops[&1].join(name)).unwrap());
-        assert_eq!(set.odd(set.worth_a_look(0)).len(), 3);
+        ["p/stale", "p/theirs"].iter().for_each(|name| fs::create_dir(set.roots[&1].join(name)).unwrap());
+        assert_eq!(set.deviations(set.candidates(0)).len(), 3);
         note(&set, (1, "p/theirs", 0), ENTRY);
-        assert_eq!(set.odd(set.worth_a_look(0)), BTreeSet::new());
+        assert_eq!(set.deviations(set.candidates(0)), BTreeSet::new());
     }
 
     #[test]
-    fn what_is_healed_whole_already_is_not_blamed_again() {
+    fn a_directory_with_a_pending_full_heal_is_not_blamed_again() {
         if !without_lab::is_privileged() {
             return;
         }
         let root = tempfile::tempdir().unwrap();
         let set = set(root.path(), &[false, true, false]);
         note(&set, (0, "p", 1), [0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 1]);
-        assert_eq!(set.odd(set.worth_a_look(0)), BTreeSet::new());
+        assert_eq!(set.deviations(set.candidates(0)), BTreeSet::new());
     }
 
     #[test]
-    fn what_has_not_changed_here_is_compared_only_above_a_directory_that_waits() {
+    fn an_unchanged_directory_is_compared_only_if_a_child_has_a_pending_heal() {
         if !without_lab::is_privileged() {
             return;
         }
         let root = tempfile::tempdir().unwrap();
         let set = set(root.path(), &[true, false, true]);
-        assert_eq!(set.worth_a_look(i64::MAX), BTreeSet::new());
+        assert_eq!(set.candidates(i64::MAX), BTreeSet::new());
         note(&set, (0, "p/d", 1), ENTRY);
-        assert_eq!(set.worth_a_look(i64::MAX), [PathBuf::from("./p")].into());
+        assert_eq!(set.candidates(i64::MAX), [PathBuf::from("./p")].into());
     }
 }

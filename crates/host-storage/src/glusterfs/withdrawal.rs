@@ -13,7 +13,7 @@ use wire::Note;
 use wire::storage::{BRICK_DIR, BRICK_UNIT, Watch};
 
 use super::{admission, healing};
-use crate::told;
+use crate::read_config;
 
 const MARKER: &str = "/run/quorate-brick/withdrawn.json";
 const INTERVAL: Duration = Duration::from_secs(1);
@@ -53,7 +53,7 @@ pub(super) fn watch() {
 }
 
 fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
-    let Ok(watch) = told(BRICK_DIR) else { return Ok(()) };
+    let Ok(watch) = read_config(BRICK_DIR) else { return Ok(()) };
     let peers = || watch.peers().into_iter().filter_map(|place| watch.addresses.get(place).copied()).collect();
     let Some(report) = network_quality::own(&watch.host, peers) else { return Ok(()) };
     let impaired = report.own_impairment().map(|it| Note::new("brick-withdrawn").with_note("fault", &it.note()));

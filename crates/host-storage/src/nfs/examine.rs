@@ -1,7 +1,7 @@
-//! Checks an export before a host is told to mount it (R517-7).
+//! Checks an export before a host mounts it (R517-7).
 //!
-//! A process of its own does that, in a mount namespace of its own: it can be killed where the server hangs, and however it
-//! ends nothing stays mounted.
+//! The check runs in a separate process and mount namespace, so it can be killed if the server hangs, and never leaves
+//! a mount behind.
 
 use std::fs::{self, File};
 use std::io;
@@ -19,18 +19,18 @@ use wire::{Note, code};
 use super::{attach, locks};
 use crate::writing::OWN;
 
-/// Less than a host has for all its facts.
+/// Shorter than the timeout for all of a host's facts.
 const LIMIT: Duration = Duration::from_secs(25);
-/// Is on every host, and nobody else sees that it is covered.
+/// Exists on every host. The mount that covers it is private to the namespace.
 const PLACE: &str = "/tmp";
-/// Gives up after seconds, and sees at once what the partner writes.
-const BRIEFLY: [&str; 5] = ["soft", "timeo=50", "retrans=1", "noac", "lookupcache=none"];
-/// With the host's name behind it.
+/// Fails within seconds, and sees the partner's writes at once.
+const CHECK_OPTIONS: [&str; 5] = ["soft", "timeo=50", "retrans=1", "noac", "lookupcache=none"];
+/// Followed by the host's name.
 const FILE: &str = ".quorate.check-";
-/// For a partner that was asked in the same moment.
+/// How long to wait for the partner, whose check starts at the same time.
 const PARTNER: Duration = Duration::from_secs(10);
 
-/// A server that fails later is a matter for `status`, and keeps no other work from being done.
+/// Skips an export that is already configured: `status` reports a later failure, which must not block other work.
 pub fn unless_mounted(examination: &Examination) -> Option<Examined> {
     if json_file::read::<Export>(Path::new(CONFIGURATION)).as_ref() == Some(&examination.export) {
         return None;
@@ -47,38 +47,38 @@ pub fn unless_mounted(examination: &Examination) -> Option<Examined> {
     })
 }
 
-/// The work of that process: from an [`Examination`] to what was [`Examined`], both as JSON.
+/// The entry point of the check's process. Takes an [`Examination`] and returns [`Examined`], both as JSON.
 pub fn answer(asked: &str) -> Result<String, Error> {
     let examination = serde_json::from_str(asked).map_err(|error| Error::Damaged(error.to_string()))?;
-    Ok(serde_json::to_string(&examined(&examination)).unwrap_or_default())
+    Ok(serde_json::to_string(&run_checks(&examination)).unwrap_or_default())
 }
 
-fn examined(Examination { export, host, partner }: &Examination) -> Examined {
+fn run_checks(Examination { export, host, partner }: &Examination) -> Examined {
     let none = None::<&str>;
     unshare(CloneFlags::CLONE_NEWNS)
         .and_then(|()| mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none))
         .map_err(|error| Note::new("export-not-mounted").with("export", export.source()).with("error", error.desc()))?;
     let place = Path::new(PLACE);
     let locking = !export.needs_statd() || systemd::unit(STATD).active == "active";
-    let options = [&BRIEFLY[..], if locking { &[] } else { &["nolock"] }].concat();
+    let options = [&CHECK_OPTIONS[..], if locking { &[] } else { &["nolock"] }].concat();
     let version = attach(export, place, &options).map_err(|refusal| with_other_version(export, refusal))?;
 
     let own = place.join(format!("{FILE}{host}"));
     let unwritable = |error: io::Error| {
         Note::new("export-unwritable").with("export", export.source()).with("error", tame(&error.to_string()))
     };
-    // Of a check that was cut off.
+    // An interrupted check may have left it.
     let _ = fs::remove_file(&own);
     let file = File::options().write(true).create_new(true).mode(0o600).open(&own).map_err(unwritable)?;
-    // One that has it mounted was checked then, and does not come.
+    // A partner that has already mounted the export does not run the check.
     let partner = partner.as_ref().filter(|partner| !place.join(format!("{OWN}{partner}")).exists());
     let found = file.write_all_at(b"\n", 0).and_then(|()| file.sync_data()).map(|()| Found {
         version,
-        root_stays: root_stays(&file),
+        root_stays: is_root_unsquashed(&file),
         round_trip_us: round_trip_us(place),
         disk: disk::room(place).unwrap_or_default(),
         locks: match locking {
-            true => locks::tried(&file, partner.map(|it| place.join(format!("{FILE}{it}"))).as_deref(), PARTNER),
+            true => locks::check(&file, partner.map(|it| place.join(format!("{FILE}{it}"))).as_deref(), PARTNER),
             false => Locks::Untried,
         },
     });
@@ -87,26 +87,26 @@ fn examined(Examination { export, host, partner }: &Examination) -> Examined {
     found.map_err(unwritable)
 }
 
-/// Many servers have one version only, or another path for each.
+/// Tries the other NFS version for a better error. Many servers support only one, or use different paths for each.
 fn with_other_version(export: &Export, refusal: Note) -> Note {
     let (version, options): (_, &[&str]) = if export.needs_statd() { ("4", &[]) } else { ("3", &["nolock"]) };
     let other = Export { version: version.to_owned(), ..export.clone() };
     let worth_it = [code::EXPORT_VERSION, code::EXPORT_DENIED].contains(&refusal.code.as_str());
-    if worth_it && attach(&other, Path::new(PLACE), &[&BRIEFLY[..], options].concat()).is_ok() {
+    if worth_it && attach(&other, Path::new(PLACE), &[&CHECK_OPTIONS[..], options].concat()).is_ok() {
         let note = Note::new("export-other-version").with("export", export.source());
         return note.with("version", &export.version).with("other", version);
     }
     refusal
 }
 
-fn root_stays(file: &File) -> bool {
+fn is_root_unsquashed(file: &File) -> bool {
     let owner = || file.metadata().ok().map(|metadata| metadata.uid());
     let stays = owner() == Some(0) && fchown(file, Some(1), None).is_ok() && owner() == Some(1);
     let _ = fchown(file, Some(0), None);
     stays
 }
 
-/// No client answers this question from its cache.
+/// NFS clients never answer this call from their cache.
 fn round_trip_us(place: &Path) -> u64 {
     let once = |_| {
         let begun = Instant::now();

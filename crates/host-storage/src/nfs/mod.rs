@@ -1,7 +1,7 @@
-//! Somebody else's NFS server, through the kernel's own client.
+//! Mounts an external NFS server with the kernel's client.
 //!
-//! The kernel is asked directly and not through `mount.nfs`: so a server can be checked before anything is installed, and version
-//! 4 needs no package at all.
+//! It calls the kernel directly instead of `mount.nfs`, so a server can be checked before anything is installed, and
+//! NFSv4 needs no package.
 
 pub mod examine;
 mod locks;
@@ -20,7 +20,7 @@ use wire::{Note, code};
 /// The kernel would try for minutes.
 const CONNECT: Duration = Duration::from_secs(3);
 
-/// The address at which the server answers, and this host's own on the way there.
+/// The server's reachable address, and this host's source address for it.
 fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
     let port = export
         .options
@@ -43,7 +43,7 @@ fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
     })
 }
 
-/// Mounts it, with these options behind its own; the version that was agreed on.
+/// Mounts the export with `further` appended to its options. Returns the negotiated version.
 fn attach(export: &Export, at: &Path, further: &[&str]) -> Result<String, Note> {
     let addresses = reach(export)?;
     let versions = if export.version == "4" { &["4.2", "4.1", "4.0"][..] } else { &[export.version.as_str()] };
@@ -55,7 +55,7 @@ fn attach(export: &Export, at: &Path, further: &[&str]) -> Result<String, Note> 
             Ok(()) => return Ok((*version).to_owned()),
             Err(error) => refused = error,
         }
-        // The second is an older kernel's word for a minor version that it does not know.
+        // Older kernels return `EINVAL` for an unknown minor version.
         if ![Errno::EPROTONOSUPPORT, Errno::EINVAL].contains(&refused) {
             break;
         }
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn the_kernel_is_told_what_mount_nfs_would_tell_it() {
+    fn the_mount_options_match_those_of_mount_nfs() {
         let of = |server: &str, version, own: &str| {
             options(&export(server, &["noac"]), version, (server.parse().unwrap(), own.parse().unwrap()), &["soft"])
         };

@@ -1,6 +1,6 @@
-//! What the mount's unit runs: it mounts the export as soon as the server lets it, and again if somebody unmounts it.
+//! The process of the NFS mount's unit. It mounts the export as soon as possible, and again after any unmount.
 //!
-//! The mount is hard, so what programs write waits for a server that is away, and is not lost. Nothing here touches it.
+//! It is a hard mount, so writes wait for an unreachable server and are not lost. This module never accesses it.
 
 use std::fs;
 use std::path::Path;
@@ -14,7 +14,7 @@ use wire::storage::nfs::{CONFIGURATION, Export};
 use crate::point::{self, PAUSE};
 
 const DIRECTORY: &str = "/run/quorate-mount";
-/// What starts after the mount waits so long for a server that accepts connections and says nothing.
+/// How long dependent units wait for a server that accepts connections but does not respond.
 const BOOT: Duration = Duration::from_secs(10);
 
 /// Runs until it is stopped.
@@ -38,7 +38,7 @@ pub fn keep(path: &Path) -> Result<(), Error> {
     }
 }
 
-/// What comes after the unit finds it mounted, where the server allows that. No boot waits for one that does not.
+/// Waits for the first mount attempt, so that dependent units start after it. A failing server does not block the boot.
 pub fn tried() {
     let begun = Instant::now();
     while shared_mount::mounted().is_none() && attempt().is_none_or(|it| it.failure.is_none()) && begun.elapsed() < BOOT

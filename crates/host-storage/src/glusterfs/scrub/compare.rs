@@ -15,7 +15,7 @@ use wire::storage::{DATA, Watch, subvolume};
 
 use super::verdict::{Replica, Replicas, Verdict, judge, unreadable};
 use crate::glusterfs::OWN;
-use crate::glusterfs::aside::Aside;
+use crate::glusterfs::aside::TemporaryMount;
 use crate::glusterfs::handles;
 
 #[derive(PartialEq)]
@@ -32,7 +32,7 @@ pub(super) struct MountedSet {
     pub own: usize,
     pub data: PathBuf,
     pub points: PathBuf,
-    peers: BTreeMap<usize, Aside>,
+    peers: BTreeMap<usize, TemporaryMount>,
 }
 
 fn is_internal(directory: &Path, name: &OsStr) -> bool {
@@ -90,7 +90,7 @@ impl MountedSet {
     /// `user` keeps the mount points of concurrent users apart.
     pub fn mount(watch: &Watch, user: &str) -> io::Result<Self> {
         let points = Path::new("/run/quorate-brick/scrub").join(user);
-        let mount = |place| Ok((place, Aside::of_brick(place, &points.join(subvolume(place)))?));
+        let mount = |place| Ok((place, TemporaryMount::of_brick(place, &points.join(subvolume(place)))?));
         let peers: Result<BTreeMap<_, _>, String> = watch.peers().into_iter().map(mount).collect();
         let peers = peers.map_err(io::Error::other)?;
         peers.iter().try_for_each(|(place, peer)| peer.wait_for(&[subvolume(*place)])).map_err(io::Error::other)?;

@@ -29,7 +29,7 @@ use wire::storage::{BRICK_DIR, DATA, Watch};
 use self::compare::{Comparison, MountedSet, walk};
 use self::verdict::{Replicas, Verdict, judge, places};
 use super::{brick, peers, refill};
-use crate::told;
+use crate::read_config;
 
 const SUSPECTS: &str = "/var/lib/quorate/brick-suspects";
 const CHANGES_SCANNED: &str = "/var/lib/quorate/brick-changes-scanned";
@@ -91,7 +91,7 @@ impl Summary {
 
 /// Differences are expected while a brick is offline or healing.
 fn when_in_sync() -> Option<Watch> {
-    peers::local().filter(|report| report.in_sync).and_then(|_| told(BRICK_DIR).ok())
+    peers::local().filter(|report| report.in_sync).and_then(|_| read_config(BRICK_DIR).ok())
 }
 
 /// Compares the selected paths, and adds those that differ to the suspects.

@@ -12,7 +12,7 @@ use wire::storage::{DATA, Watch, subvolume};
 
 use super::compare::{MountedSet, has_pending, own_handle};
 use crate::glusterfs::OWN;
-use crate::glusterfs::aside::Aside;
+use crate::glusterfs::aside::TemporaryMount;
 use crate::glusterfs::changelog::{INDEX, waiting};
 use crate::glusterfs::refill::KEPT;
 
@@ -71,7 +71,7 @@ impl MountedSet {
     }
 
     pub fn heal_entries(&self, directory: &Path, places: &[usize]) -> io::Result<()> {
-        let set = Aside::of_set(&self.points.join("set")).map_err(io::Error::other)?;
+        let set = TemporaryMount::of_set(&self.points.join("set")).map_err(io::Error::other)?;
         let all: Vec<_> = self.watch.peers().into_iter().chain([self.own]).map(subvolume).collect();
         set.wait_for(&all).map_err(io::Error::other)?;
         tracing::warn!(?directory, ?places, "healing the entries of a directory");
