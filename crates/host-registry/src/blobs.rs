@@ -1,4 +1,4 @@
-//! The blobs of a bootstrap host. One gets its place only when it is whole, on the disk, and has its digest.
+//! The blob store of a bootstrap host. A blob is moved into place only when it is complete, verified and synced.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, Permissions};
@@ -12,25 +12,25 @@ use net::hash;
 use wire::registry::Digest;
 use wire::{Note, code};
 
-/// Left free beside what comes: for a generation's links, and for whatever else writes to that disk.
-pub(super) const SPARE: u64 = 64 << 20;
-/// What a blob takes beside its bytes: its directory, and its names in two generations.
-const EACH: u64 = 32 << 10;
+/// Space that stays free after a transfer, for a generation's links and for other users of the disk.
+pub(super) const RESERVED_SPACE: u64 = 64 << 20;
+/// The overhead of a blob: its directory, and its links in two generations.
+const BLOB_OVERHEAD: u64 = 32 << 10;
 
-/// The directory with all that a bootstrap host keeps.
+/// The content store of a bootstrap host.
 #[derive(Clone, Debug)]
 pub struct Depot {
     pub(super) root: PathBuf,
 }
 
-/// Makes directories that nginx and the registry can enter, whatever the caller's umask.
+/// Creates directories that nginx and the registry can enter, whatever the caller's umask.
 pub(super) fn make(directory: &Path) -> io::Result<()> {
     let missing: Vec<_> = directory.ancestors().take_while(|path| !path.is_dir()).collect();
     fs::create_dir_all(directory)?;
     missing.into_iter().try_for_each(|path| fs::set_permissions(path, Permissions::from_mode(0o755)))
 }
 
-/// In pieces as they come: `io::copy` would make 128 writes of each megabyte.
+/// Writes whole buffers, because `io::copy` would need 128 writes per megabyte.
 fn append(from: &mut impl BufRead, to: &mut File) -> io::Result<u64> {
     let mut written = 0;
     loop {
@@ -68,13 +68,13 @@ impl Depot {
         self.root.join("incoming")
     }
 
-    /// Whether a blob has begun to come, or got its place, so short a time ago.
+    /// Whether a blob transfer has started or finished within this time.
     pub(super) fn received_within(&self, time: Duration) -> bool {
         let changed = fs::metadata(self.incoming()).and_then(|directory| directory.modified());
         changed.is_ok_and(|at| at.elapsed().is_ok_and(|age| age < time))
     }
 
-    /// Every blob that is here.
+    /// All stored blobs.
     pub(super) fn held(&self) -> impl Iterator<Item = Digest> + use<> {
         entries(&self.blobs().join("sha256")).flat_map(|some| entries(&some)).filter_map(|path| named(&path))
     }
@@ -83,7 +83,7 @@ impl Depot {
         fs::metadata(self.blob(digest)).is_ok_and(|file| file.len() == size)
     }
 
-    /// Those of these blobs that are not here, each with the bytes that have come of it.
+    /// The missing ones of these blobs, each with the number of bytes received so far.
     pub(super) fn lacking(&self, blobs: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
         let begun = |digest: &Digest| fs::metadata(self.incoming().join(digest.hex())).map_or(0, |file| file.len());
         let lacking = blobs.iter().filter(|(digest, size)| !self.has(digest, **size));
@@ -94,11 +94,11 @@ impl Depot {
         host_system::disk::room(&self.root).map_or(u64::MAX, |disk| disk.free)
     }
 
-    /// The room that it takes to get them.
+    /// The disk space needed to receive these blobs.
     fn needed(&self, blobs: &BTreeMap<Digest, u64>) -> u64 {
         let to_come =
-            self.lacking(blobs).into_iter().map(|(digest, here)| (blobs[&digest] - here).saturating_add(EACH));
-        to_come.fold(SPARE, u64::saturating_add)
+            self.lacking(blobs).into_iter().map(|(digest, here)| (blobs[&digest] - here).saturating_add(BLOB_OVERHEAD));
+        to_come.fold(RESERVED_SPACE, u64::saturating_add)
     }
 
     pub(super) fn no_room(&self, needed: u64) -> Error {
@@ -106,31 +106,31 @@ impl Depot {
         Error::Noted(note.with("free", self.free() >> 20).with("needed", needed >> 20))
     }
 
-    /// Those that are lacking, where they fit.
+    /// Like [`Self::lacking`], but fails if the missing blobs do not fit on the disk.
     pub(super) fn fitting(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
         let (lacking, needed) = (self.lacking(blobs), self.needed(blobs));
         if lacking.is_empty() || self.free() >= needed { Ok(lacking) } else { Err(self.no_room(needed)) }
     }
 
-    /// The same for a generation. If they do not fit, what other pushes have left unfinished goes; and the generation
-    /// before, if that is enough, for the next flip would drop it anyway.
+    /// Like [`Self::fitting`], but frees space if necessary. It deletes the leftovers of unfinished pushes, and then
+    /// the previous generation if that is enough, because the next flip would drop it anyway.
     pub(super) fn make_room(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
         if let Ok(lacking) = self.fitting(blobs) {
             return Ok(lacking);
         }
-        let _turn = self.turn()?;
+        let _lock = self.lock()?;
         self.collect(blobs.keys().cloned().collect());
-        let (before, needed, free) = (self.of_previous_alone(blobs), self.needed(blobs), self.free());
+        let (before, needed, free) = (self.only_in_previous(blobs), self.needed(blobs), self.free());
         if free < needed && before.values().fold(free, |sum, size| sum.saturating_add(*size)) >= needed {
             before.keys().for_each(|digest| drop(self.remove(digest)));
         }
         self.fitting(blobs)
     }
 
-    /// The blobs here that the generation before needs, and neither what is served nor these.
-    pub(super) fn of_previous_alone(&self, wanted: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
+    /// The stored blobs that only the previous generation needs, excluding `wanted`.
+    pub(super) fn only_in_previous(&self, wanted: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
         let both = self.current().and_then(|now| self.needs(&now.previous?).ok().zip(self.needs(&now.content).ok()));
-        let ((mut before, served), uploaded) = both.zip(self.of_uploads()).unwrap_or_default();
+        let ((mut before, served), uploaded) = both.zip(self.upload_blobs()).unwrap_or_default();
         before.retain(|digest, size| {
             let needed = served.contains_key(digest) || wanted.contains_key(digest) || uploaded.contains(digest);
             !needed && self.has(digest, *size)
@@ -138,8 +138,8 @@ impl Depot {
         before
     }
 
-    /// Takes bytes of a blob from `at` on; how many are here then, and whether it is whole. Bytes for another place than its
-    /// end are left: the sender goes on from there.
+    /// Appends bytes of a blob from offset `at`. Returns the stored length, and whether the blob is complete. Bytes for
+    /// another offset than its end are ignored, and the sender resumes from the returned length.
     pub(super) fn receive(
         &self,
         digest: &Digest,
@@ -151,7 +151,7 @@ impl Depot {
         let failed = || Error::file("cannot write", &path);
         make(&self.incoming()).map_err(failed())?;
         let mut file = File::options().create(true).read(true).append(true).open(&path).map_err(failed())?;
-        // The keeper may be fetching the same.
+        // The daemon may be fetching the same blob.
         file.lock().map_err(failed())?;
         if self.has(digest, size) {
             let _ = fs::remove_file(&path);
@@ -167,7 +167,7 @@ impl Depot {
         self.place(&mut file, &path, digest).map(|size| (size, true))
     }
 
-    /// Makes a blob of a file that has this digest, and removes one that has another. Its size.
+    /// Moves a file into the store if it has this digest, and deletes it otherwise. Returns its size.
     pub(super) fn place(&self, file: &mut File, path: &Path, digest: &Digest) -> Result<u64, Error> {
         let (failed, place) = (|| Error::file("cannot write", path), self.blob(digest));
         let (found, size) = file.rewind().and_then(|()| hash::all(file)).map_err(failed())?;
@@ -180,7 +180,7 @@ impl Depot {
             .and_then(|()| place.parent().map_or(Ok(()), make))
             .and_then(|()| fs::rename(path, &place))
             .map_err(failed())?;
-        // The next blob takes its pages, and not those of what else runs here.
+        // Free its page cache, so that the next blob does not evict that of other processes.
         let _ = rustix::fs::fadvise(&*file, 0, None, rustix::fs::Advice::DontNeed);
         Ok(size)
     }
@@ -192,16 +192,16 @@ impl Depot {
         removed.or_else(|error| if path.exists() { Err(error) } else { Ok(()) })
     }
 
-    /// The blobs of the two generations that are kept, and of the uploads. `None`: a list is damaged, so nobody knows.
+    /// The blobs of the two retained generations and of the uploads. `None` if a list is damaged.
     pub(super) fn in_use(&self) -> Option<BTreeSet<Digest>> {
-        let mut blobs = self.of_uploads()?;
+        let mut blobs = self.upload_blobs()?;
         let Some(current) = self.current() else { return (!self.is_flipped()).then_some(blobs) };
         blobs.extend(self.needs(&current.content).ok()?.into_keys());
         blobs.extend(current.previous.and_then(|content| self.needs(&content).ok()).unwrap_or_default().into_keys());
         Some(blobs)
     }
 
-    /// Removes all blobs, whole or begun, but these and those in use.
+    /// Deletes all complete and partial blobs except `kept` and those in use.
     pub(super) fn collect(&self, mut kept: BTreeSet<Digest>) {
         let Some(in_use) = self.in_use() else { return };
         kept.extend(in_use);

@@ -1,5 +1,5 @@
-//! The generations of a bootstrap host. Each is a directory of links to blobs, made ready beside the one that is served; one
-//! rename of the link `current` puts it in that one's place.
+//! The generations of a bootstrap host. Each is a directory of links to blobs. It is staged alongside the served one,
+//! and activated by atomically replacing the `current` symlink.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -15,10 +15,10 @@ use super::blobs::{Depot, entries};
 use super::{publish, read, tree};
 
 const CURRENT: &str = "current";
-/// What a generation's own catalogue is called among the things that are damaged.
+/// The name under which a damaged catalogue is reported.
 const CATALOGUE: &str = "catalogue";
 
-pub(super) fn not_whole(names: &[String]) -> Error {
+pub(super) fn incomplete_error(names: &[String]) -> Error {
     Error::Noted(Note::new("bootstrap-not-whole").with("names", abbreviated_list(names)))
 }
 
@@ -28,7 +28,7 @@ impl Depot {
         read(self.root.join(CURRENT).join(GENERATION))
     }
 
-    /// Whether there is one, even if it cannot be read.
+    /// Whether a generation is active, even if it cannot be read.
     pub(super) fn is_flipped(&self) -> bool {
         self.root.join(CURRENT).is_symlink()
     }
@@ -41,8 +41,8 @@ impl Depot {
         self.generations().join(format!("{}-{}", generation.number, generation.pushed_ms))
     }
 
-    /// Helper and keeper change generations one at a time.
-    pub(super) fn turn(&self) -> Result<File, Error> {
+    /// Serializes changes between the helper and the daemon.
+    pub(super) fn lock(&self) -> Result<File, Error> {
         File::open(&self.root)
             .and_then(|root| root.lock().map(|()| root))
             .map_err(Error::file("cannot open", &self.root))
@@ -51,33 +51,33 @@ impl Depot {
     pub(super) fn catalogue(&self, digest: &Digest) -> Result<Catalogue, Error> {
         let bytes = fs::read(self.blob(digest)).ok().filter(|bytes| hash::of(bytes) == *digest);
         let catalogue = bytes.and_then(|bytes| serde_json::from_slice::<Catalogue>(&bytes).ok());
-        let catalogue = catalogue.ok_or_else(|| not_whole(&[CATALOGUE.to_owned()]))?;
+        let catalogue = catalogue.ok_or_else(|| incomplete_error(&[CATALOGUE.to_owned()]))?;
         catalogue.check().map_err(Error::Noted)?;
         Ok(catalogue)
     }
 
-    /// Every blob of a content, with its size.
+    /// All blobs of `content`, with their sizes.
     pub(super) fn needs(&self, content: &Content) -> Result<BTreeMap<Digest, u64>, Error> {
         let mut blobs = self.catalogue(&content.catalogue)?.sizes;
         blobs.insert(content.catalogue.clone(), content.catalogue_size);
         Ok(blobs)
     }
 
-    /// The images and files of a content of which something is not here.
+    /// The images and files of `content` that have missing blobs.
     fn missing(&self, content: &Content) -> Vec<String> {
         let Ok(catalogue) = self.catalogue(&content.catalogue) else { return vec![CATALOGUE.to_owned()] };
         catalogue.needing(&self.lacking(&catalogue.sizes).into_keys().collect())
     }
 
-    /// The same of all that is served.
+    /// The served images and files that have missing blobs, including uploads.
     pub(super) fn damaged(&self) -> Vec<String> {
         [self.current().map(|current| self.missing(&current.content)).unwrap_or_default(), self.damaged_uploads()]
             .concat()
     }
 
-    fn whole(&self, content: &Content) -> Result<(), Error> {
+    fn require_complete(&self, content: &Content) -> Result<(), Error> {
         let missing = self.missing(content);
-        if missing.is_empty() { Ok(()) } else { Err(not_whole(&missing)) }
+        if missing.is_empty() { Ok(()) } else { Err(incomplete_error(&missing)) }
     }
 
     pub(super) fn is_staged(&self, generation: &Generation) -> bool {
@@ -90,7 +90,7 @@ impl Depot {
         tree::make(self, directory, &catalogue, before.as_ref()).map_err(Error::file("cannot write", directory))
     }
 
-    /// Uploads come and go in a generation that is served already.
+    /// Applies changed uploads to a generation, which may already be served.
     pub(super) fn link_uploads(&self, generation: &Generation, uploads: &Uploads, news: &Uploads) -> Result<(), Error> {
         if news.0.is_empty() {
             return Ok(());
@@ -104,16 +104,16 @@ impl Depot {
         self.link_uploads(generation, &uploads, &uploads)
     }
 
-    /// Makes those links of the served generation again that are missing or wrong.
+    /// Recreates the missing or wrong links of the served generation.
     pub(super) fn relink(&self) -> Result<(), Error> {
-        let _turn = self.turn()?;
+        let _lock = self.lock()?;
         let Some(current) = self.current() else { return Ok(()) };
         self.link(&current, &self.directory(&current)).and_then(|()| self.link_all_uploads(&current))
     }
 
     pub(super) fn stage(&self, generation: &Generation) -> Result<(), Error> {
-        let turn = self.turn()?;
-        self.whole(&generation.content)?;
+        let lock = self.lock()?;
+        self.require_complete(&generation.content)?;
         if self.is_staged(generation) {
             return self.link(generation, &self.directory(generation));
         }
@@ -122,8 +122,8 @@ impl Depot {
         let made =
             self.link(generation, &new).and_then(|()| publish(new.join(GENERATION), generation)).and_then(|()| {
                 let _ = fs::remove_dir_all(&place);
-                // All links are on the disk before the directory counts.
-                let synced = rustix::fs::syncfs(&turn).map_err(std::io::Error::from);
+                // Sync all links before the directory counts as staged.
+                let synced = rustix::fs::syncfs(&lock).map_err(std::io::Error::from);
                 synced.and_then(|()| fs::rename(&new, &place)).map_err(Error::file("cannot write", &place))
             });
         if made.is_err() {
@@ -132,15 +132,15 @@ impl Depot {
         made
     }
 
-    /// Serves a generation that was staged, if it `follows` the one that is served.
+    /// Activates a staged generation, if it `follows` the current one.
     pub(super) fn flip(&self, generation: &Generation, follows: impl Fn(&Generation) -> bool) -> Result<(), Error> {
-        let turn = self.turn()?;
+        let lock = self.lock()?;
         if let Some(current) = self.current().filter(|current| current != generation && !follows(current)) {
             return Err(Error::Noted(Note::new("bootstrap-overtaken").with("number", current.number)));
         }
-        self.whole(&generation.content)?;
+        self.require_complete(&generation.content)?;
         if !self.is_staged(generation) {
-            return Err(not_whole(&[GENERATION.to_owned()]));
+            return Err(incomplete_error(&[GENERATION.to_owned()]));
         }
         self.link_all_uploads(generation)?;
         let (place, next, current) = (self.directory(generation), self.root.join("next"), self.root.join(CURRENT));
@@ -149,7 +149,7 @@ impl Depot {
             .and_then(|generations| generations.sync_all())
             .and_then(|()| symlink(&place, &next))
             .and_then(|()| fs::rename(&next, &current))
-            .and_then(|()| turn.sync_all())
+            .and_then(|()| lock.sync_all())
             .map_err(Error::file("cannot replace", current))?;
         for other in entries(&self.generations()).filter(|other| *other != place && other.join(GENERATION).exists()) {
             let _ = fs::remove_dir_all(other);

@@ -1,7 +1,7 @@
-//! The keeper of a bootstrap host. It finds out whether the host has the newest generation, and lets it serve only then; hashes
-//! its blobs again; fetches from the other host what is damaged or was missed; and points the name where that is by DNS.
+//! The daemon of a bootstrap host. It lets the host serve only with the newest generation, scrubs its blobs, fetches
+//! damaged or missed ones from the peer, and updates the DNS record if the pair has one.
 //!
-//! Each of these has a thread, so that a long copy holds up no failover.
+//! Each task has its own thread, so that a long copy does not delay a failover.
 
 use std::fs;
 use std::io::ErrorKind;
@@ -25,40 +25,41 @@ use super::blobs::Depot;
 use super::name::{self, Round};
 use super::revision::{self, UPLOADS_BEHIND};
 use super::{
-    NEWEST, WITHHELD, connect, newest, order, publish, read, repair, runtime, scrub, settings, status, withhold,
+    NEWEST, WITHHELD, connect, newest, switchover, publish, read, repair, runtime, scrub, settings, status, withhold,
     witness,
 };
 
 const ROUND: Duration = Duration::from_millis(400);
-/// So long the other host may fail before the name leaves it.
-const PATIENCE: Duration = Duration::from_millis(1500);
-/// So long not even its kernel may be silent, which answers on a busy host and during a restart. Clients add a TTL to every wait.
-const SILENCE: Duration = Duration::from_millis(700);
-/// A lost packet costs one knock.
-const KNOCK: Duration = Duration::from_millis(200);
-/// So long it is believed that the other host serves, while it answers and says the same. It tries that itself all the time.
-const BELIEVED: Duration = Duration::from_secs(3);
-/// So long a host that has just booted waits for somebody to tell it the newest generation.
+/// How long the peer may fail before the name fails over.
+const FAILOVER_DELAY: Duration = Duration::from_millis(1500);
+/// How long the peer may ignore TCP handshakes, which its kernel answers even under load and during a service restart.
+/// It is short, because clients also wait for the TTL.
+const UNRESPONSIVE_AFTER: Duration = Duration::from_millis(700);
+/// A lost packet costs one attempt.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_millis(200);
+/// How long a successful fetch from the peer is cached while its status is unchanged. The peer also probes itself.
+const PEER_CACHE_TTL: Duration = Duration::from_secs(3);
+/// How long a host waits after boot for another host to report the newest generation.
 const AFTER_BOOT: Duration = Duration::from_secs(30);
-/// So long a damaged host keeps the name while it fetches from the other one.
+/// How long a damaged host keeps the name while it fetches from the peer.
 const REPAIRS_WITHIN: Duration = Duration::from_secs(15);
-/// Between two looks for what has changed or is missing, at least.
+/// The minimum interval between scans for changed or missing blobs.
 const PAUSE: Duration = Duration::from_secs(2);
-/// Every blob is hashed so often.
+/// The interval of full scrubs.
 const SCRUB_S: i64 = 86_400;
-/// For so long at most a push goes before that.
-const SPARES_PUSH_S: i64 = 600;
-/// In the depot: when hashing them all was begun last, and the choice.
+/// The longest time for which a push postpones a scrub.
+const MAX_SCRUB_DELAY_S: i64 = 600;
+/// Files in the depot: the start time of the last full scrub, and the choice of the active host.
 const SCRUBBED: &str = "scrubbed";
 const CHOICE: &str = "choice.json";
 /// In the depot: the revision that this host was found to lack.
 const REQUIRED: &str = "required-revision.json";
-/// So many damaged things are named.
-const NAMED: usize = 6;
+/// The maximum number of damaged items that are reported by name.
+const MAX_NAMED: usize = 6;
 
-/// What the threads tell each other.
+/// State shared between the threads.
 #[derive(Default)]
-struct Board {
+struct SharedState {
     status: DaemonStatus,
     /// The other host's generation, while it is the newer one.
     wanted: Option<Generation>,
@@ -66,74 +67,74 @@ struct Board {
     their_uploads: Option<Digest>,
     /// Its [`Revision::uploads`].
     their_count: u64,
-    /// Whether those have been compared with this host's since the keeper started.
+    /// Whether those have been compared with this host's since the daemon started.
     uploads_compared: bool,
     /// Whether uploads that this host has lost are being copied.
     copying_uploads: bool,
-    /// Since when no knock at the other host was answered.
+    /// Since when the peer has answered no TCP handshake.
     silent: Option<Instant>,
 }
 
-/// When things were last so.
-struct Since {
+/// Timestamps that persist between rounds.
+struct Timers {
     begun: Instant,
     peer_served: Option<Instant>,
-    /// Things were fetched from the other host, which said this.
+    /// The last successful fetch from the peer, and its status at that time.
     fetched: Option<(Instant, PeerFacts)>,
-    /// This host has been damaged, and the other one whole.
+    /// Since when this host has been damaged while the peer is intact.
     worse: Option<Instant>,
 }
 
-struct Keeper {
+struct Daemon {
     depot: Depot,
-    board: Mutex<Board>,
+    state: Mutex<SharedState>,
 }
 
-/// Runs until the program on the host is another one. `take_uploads` gets a thread too.
+/// Runs until the binary is replaced. `take_uploads` gets its own thread.
 ///
 /// # Errors
-/// When it has no settings, or cannot say what it has found.
+/// When the settings are missing, or the status cannot be published.
 pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     settings()?;
-    let board = Board { status: status().unwrap_or_default(), ..Board::default() };
-    let keeper: &Keeper = Box::leak(Box::new(Keeper { depot: Depot::at(DIRECTORY), board: Mutex::new(board) }));
+    let state = SharedState { status: status().unwrap_or_default(), ..SharedState::default() };
+    let daemon: &Daemon = Box::leak(Box::new(Daemon { depot: Depot::at(DIRECTORY), state: Mutex::new(state) }));
     let helpers =
-        [Keeper::scrub, Keeper::repair, Keeper::knock, Keeper::point].map(|work| thread::spawn(move || work(keeper)));
+        [Daemon::scrub, Daemon::repair, Daemon::probe_peer, Daemon::point].map(|work| thread::spawn(move || work(daemon)));
     let uploads =
         thread::spawn(move || take_uploads().unwrap_or_else(|error| tracing::error!(%error, "cannot serve uploads")));
     let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
     let (started_as, mut since) =
-        (program(), Since { begun: Instant::now(), peer_served: None, fetched: None, worse: None });
+        (program(), Timers { begun: Instant::now(), peer_served: None, fetched: None, worse: None });
     while program() == started_as && !helpers.iter().chain([&uploads]).any(thread::JoinHandle::is_finished) {
-        keeper.round(&settings()?, &mut since)?;
+        daemon.round(&settings()?, &mut since)?;
         sleep(ROUND);
     }
     Ok(())
 }
 
-/// What a host says, and whether it serves.
-fn ask(settings: &Settings, address: IpAddr, fetched: &mut Option<(Instant, PeerFacts)>) -> Option<(PeerFacts, bool)> {
+/// A host's status, and whether it serves.
+fn query_peer(settings: &Settings, address: IpAddr, fetched: &mut Option<(Instant, PeerFacts)>) -> Option<(PeerFacts, bool)> {
     let client = connect(&settings.service, address, LIMIT);
     let last = fetched.take();
     let seen = client.look().ok()?;
-    *fetched = last.filter(|(when, then)| when.elapsed() < BELIEVED && *then == seen);
+    *fetched = last.filter(|(when, then)| when.elapsed() < PEER_CACHE_TTL && *then == seen);
     if fetched.is_none() && client.serves(&seen).is_ok() {
         *fetched = Some((Instant::now(), seen.clone()));
     }
     Some((seen, fetched.is_some()))
 }
 
-impl Keeper {
-    fn board(&self) -> MutexGuard<'_, Board> {
-        self.board.lock().unwrap_or_else(PoisonError::into_inner)
+impl Daemon {
+    fn state(&self) -> MutexGuard<'_, SharedState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn round(&self, settings: &Settings, since: &mut Since) -> Result<(), Error> {
-        let in_doubt = settings.peer.is_some() && (since.peer_served.is_none() || !self.board().status.peer_serves);
+    fn round(&self, settings: &Settings, since: &mut Timers) -> Result<(), Error> {
+        let in_doubt = settings.peer.is_some() && (since.peer_served.is_none() || !self.state().status.peer_serves);
         let (peer, answers) = thread::scope(|scope| {
             let witnesses = settings.witnesses.iter().filter(|_| in_doubt);
             let asked: Vec<_> = witnesses.map(|address| scope.spawn(|| witness::fetch(*address))).collect();
-            let peer = settings.peer.as_ref().and_then(|peer| ask(settings, peer.address, &mut since.fetched));
+            let peer = settings.peer.as_ref().and_then(|peer| query_peer(settings, peer.address, &mut since.fetched));
             (peer, asked.into_iter().filter_map(|asked| asked.join().ok()).collect::<Vec<_>>())
         });
         let reports: Vec<_> = answers.iter().flatten().copied().collect();
@@ -161,13 +162,13 @@ impl Keeper {
         // The lists also reveal what no revision has recorded, such as uploads of an earlier release.
         let their_uploads = peer.as_ref().and_then(|seen| seen.status.uploads.clone());
         let uploads = self.depot.uploads_digest();
-        let unverified = !flag.exists() && !self.board().uploads_compared;
+        let unverified = !flag.exists() && !self.state().uploads_compared;
         let outdated =
-            their_uploads.is_some() && their_uploads != uploads && (unverified || self.board().copying_uploads);
+            their_uploads.is_some() && their_uploads != uploads && (unverified || self.state().copying_uploads);
         let defers = outdated && (peer_serves || since.begun.elapsed() < AFTER_BOOT);
         let withheld = withheld.or_else(|| defers.then(|| Note::new(UPLOADS_BEHIND)));
         let peer_whole = peer_serves && peer.as_ref().is_some_and(|seen| seen.status.damaged_count == 0);
-        let worse = peer_whole && self.board().status.damaged_count > 0;
+        let worse = peer_whole && self.state().status.damaged_count > 0;
         since.worse = worse.then(|| since.worse.unwrap_or_else(Instant::now));
         let yields = since.worse.is_some_and(|since| since.elapsed() > REPAIRS_WITHIN);
         match (behind || withheld.is_some(), flag.exists()) {
@@ -175,16 +176,16 @@ impl Keeper {
             (false, false) => publish(&flag, &true)?,
             _ => {}
         }
-        let overdue = in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > PATIENCE;
-        let gone = self.board().silent.is_some_and(|since| since.elapsed() > SILENCE);
+        let overdue = in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > FAILOVER_DELAY;
+        let gone = self.state().silent.is_some_and(|since| since.elapsed() > UNRESPONSIVE_AFTER);
         let peer_lost = !peer_serves && (overdue || (gone && since.peer_served.is_some()));
         let choice = self.choose(settings, peer.and_then(|seen| seen.status.choice), peer_serves, peer_lost);
         let host = settings.me.host.clone();
         let on_standby = choice.host == host && host != settings.primary;
         let now = {
-            let mut board = self.board();
-            let (status, choice) = (board.status.clone(), Some(choice));
-            *board = Board {
+            let mut state = self.state();
+            let (status, choice) = (state.status.clone(), Some(choice));
+            *state = SharedState {
                 status: DaemonStatus {
                     host,
                     newest,
@@ -202,11 +203,11 @@ impl Keeper {
                 wanted,
                 their_uploads,
                 their_count,
-                uploads_compared: board.uploads_compared,
-                copying_uploads: board.copying_uploads,
-                silent: board.silent,
+                uploads_compared: state.uploads_compared,
+                copying_uploads: state.copying_uploads,
+                silent: state.silent,
             };
-            board.status.clone()
+            state.status.clone()
         };
         if status().as_ref() != Some(&now) {
             tracing::info!(newest, behind, peer_serves, on_standby, damaged = now.damaged_count);
@@ -215,17 +216,17 @@ impl Keeper {
         Ok(())
     }
 
-    /// The newest generation that anybody knows of; and the other host's, if it has yet to be fetched.
+    /// The newest known generation number, and the peer's generation if it must still be fetched.
     fn compare(&self, peer: Option<&PeerFacts>, told: Option<u64>) -> (u64, Option<Generation>) {
         let own = self.depot.current();
         let newer = |theirs: &Generation| own.as_ref().is_none_or(|own| theirs.rank() > own.rank());
-        // The second host of a push has all at hand, and must not stop serving for the moment between the two flips.
+        // The second host of a push has the generation staged, and must keep serving between the two flips.
         let followed =
             |theirs: &Generation| self.depot.is_staged(theirs) && repair::follow(&self.depot, theirs).is_ok();
         let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|theirs| newer(theirs) && !followed(theirs));
         let heard = peer.map(|seen| seen.number().max(seen.status.newest)).max(told).unwrap_or(0);
-        // A full disk must not make it forget.
-        let (known, heard) = (newest(), heard.max(self.board().status.newest));
+        // Also use the value in memory, because a full disk may have prevented recording it.
+        let (known, heard) = (newest(), heard.max(self.state().status.newest));
         if heard > known {
             let _ = publish(self.depot.root.join(NEWEST), &heard);
         }
@@ -237,7 +238,7 @@ impl Keeper {
     fn revisions(&self, peer: Option<&DaemonStatus>, reports: &[witness::Report]) -> (Revision, Revision) {
         let (own, path) = (self.depot.revision(), self.depot.root.join(REQUIRED));
         let required: Revision = read(&path).unwrap_or_default();
-        let known = required.max(self.board().status.replicated);
+        let known = required.max(self.state().status.replicated);
         let recorded = reports.iter().map(|report| report.replicated).fold(known, Revision::max);
         let replicated = revision::replicated(own, peer, recorded);
         // The host must stay out of service after a reboot, when the hosts with the evidence may be offline.
@@ -251,7 +252,7 @@ impl Keeper {
         let (path, me) = (self.depot.root.join(CHOICE), settings.me.host.as_str());
         let peer = settings.peer.as_ref().map(|peer| peer.host.as_str());
         let kept = read::<Choice>(&path);
-        let all = [kept.clone(), self.board().status.choice.clone(), theirs].into_iter().flatten();
+        let all = [kept.clone(), self.state().status.choice.clone(), theirs].into_iter().flatten();
         let known = all.filter(|choice| choice.host == me || Some(choice.host.as_str()) == peer).max();
         let known = known.unwrap_or_else(|| Choice { since_ms: 0, host: settings.primary.clone() });
         let choice = match settings.front {
@@ -259,9 +260,9 @@ impl Keeper {
             Front::Vip(_) | Front::Outside => known,
             Front::Dns { .. } => {
                 let fetched = connect(&settings.service, settings.me.address, LIMIT).fetch();
-                let (serves, order) = (fetched.is_ok_and(|seen| !seen.status.yields), order());
+                let (serves, switchover) = (fetched.is_ok_and(|seen| !seen.status.yields), switchover());
                 let round =
-                    Round { me, peer, serves, peer_serves, peer_lost, order: order.as_deref(), now_ms: now_ms() };
+                    Round { me, peer, serves, peer_serves, peer_lost, switchover: switchover.as_deref(), now_ms: now_ms() };
                 name::choose(known, round)
             }
         };
@@ -275,23 +276,23 @@ impl Keeper {
         let path = self.depot.root.join(SCRUBBED);
         let mut whole_s: i64 = read(&path).unwrap_or(0);
         let mut looked_s = whole_s;
-        // Their list is on the disk before their links are.
+        // The list of uploads is written before their links, so a crash can leave links missing.
         if self.depot.uploads_digest().is_some() {
             let _ = self.depot.relink();
         }
         loop {
             let now_s = now_ms() / 1000;
             let due = !(0..SCRUB_S).contains(&(now_s - whole_s));
-            // What has just come was hashed on its way, and the push needs the disk and the processor.
-            if self.depot.received_within(PAUSE) && (0..SPARES_PUSH_S).contains(&(now_s - looked_s)) {
+            // New blobs were hashed on arrival, and the push needs the disk and the CPU.
+            if self.depot.received_within(PAUSE) && (0..MAX_SCRUB_DELAY_S).contains(&(now_s - looked_s)) {
                 sleep(PAUSE);
                 continue;
             }
             let begun = Instant::now();
-            // A quarter of the time, so that clients do not notice. A file's time may be a tick behind the clock.
+            // Use a quarter of the time, so that clients do not notice. File timestamps can lag the clock by a tick.
             let passed = scrub::pass(&self.depot, (!due).then_some(looked_s - 1), |took| sleep(3 * took));
             looked_s = now_s;
-            self.depot.forget_unused(SystemTime::now());
+            self.depot.remove_expired(SystemTime::now());
             if passed.map_err(withhold).is_ok() && due {
                 whole_s = now_s;
                 let _ = publish(&path, &whole_s);
@@ -300,31 +301,31 @@ impl Keeper {
         }
     }
 
-    /// Looks what is missing; whether anything is.
+    /// Records the damaged items in the status, and returns whether there are any.
     fn count_damage(&self) -> bool {
         let mut damaged = self.depot.damaged();
-        // Until it has copied them, the other host must not go.
-        let none_yet = self.board().their_uploads.is_some() && self.depot.uploads_size() == 0;
+        // The peer must not be stopped until this host has copied its uploads.
+        let none_yet = self.state().their_uploads.is_some() && self.depot.uploads_size() == 0;
         damaged.extend(none_yet.then(|| UPLOADS.to_owned()));
         let count = damaged.len();
-        damaged.truncate(NAMED);
-        let status = &mut self.board().status;
+        damaged.truncate(MAX_NAMED);
+        let status = &mut self.state().status;
         (status.damaged, status.damaged_count) = (damaged, count);
         count > 0
     }
 
-    /// Takes over the other host's uploads where they are not those that it has seen last, or its own list is lost.
+    /// Merges the peer's uploads if they have changed, or if the local list is lost.
     fn follow_uploads(&self, settings: &Settings, damaged: bool, seen: &mut Option<Digest>) -> Result<(), Error> {
-        let their_count = self.board().their_count;
-        let (theirs, own) = (self.board().their_uploads.clone(), self.depot.uploads_digest());
+        let their_count = self.state().their_count;
+        let (theirs, own) = (self.state().their_uploads.clone(), self.depot.uploads_digest());
         let is_lost = || own.is_none() || (damaged && self.depot.uploads().is_none());
         let lags = their_count > self.depot.revision().uploads;
         if lags || (theirs.is_some() && ((theirs != *seen && theirs != own) || is_lost())) {
-            let merged = repair::uploads(&self.depot, settings, || self.board().copying_uploads = true);
-            self.board().copying_uploads &= merged.is_err();
+            let merged = repair::uploads(&self.depot, settings, || self.state().copying_uploads = true);
+            self.state().copying_uploads &= merged.is_err();
             merged?;
             self.depot.adopt_uploads_count(their_count)?;
-            self.board().uploads_compared = true;
+            self.state().uploads_compared = true;
             *seen = theirs;
         }
         let lacking = damaged.then(|| self.depot.uploads().unwrap_or_default().catalogue().sizes);
@@ -336,7 +337,7 @@ impl Keeper {
         while let Ok(settings) = settings() {
             let begun = Instant::now();
             let (damaged, looking) = (self.count_damage(), begun.elapsed());
-            let wanted = self.board().wanted.clone();
+            let wanted = self.state().wanted.clone();
             let repaired = match (&wanted, self.depot.current()) {
                 (Some(wanted), _) => repair::catch_up(&self.depot, &settings, wanted),
                 (None, Some(current)) if damaged => repair::complete(&self.depot, &settings, &current.content),
@@ -344,51 +345,51 @@ impl Keeper {
             };
             let repaired = repaired.and(self.follow_uploads(&settings, damaged, &mut seen));
             let well = repaired.is_ok();
-            self.board().status.unmended = repaired.err().map(|error| error.note());
+            self.state().status.unmended = repaired.err().map(|error| error.note());
             if let Some(before) = wanted.and_then(|wanted| wanted.previous).filter(|_| well) {
-                // The way back, where there is room for it and the other host still has it.
+                // Fetch the rollback generation, if there is space and the peer still has it.
                 let _ = repair::complete(&self.depot, &settings, &before);
             }
             sleep(if well { ROUND } else { PAUSE }.max(20 * looking));
         }
     }
 
-    /// Beside the rounds, in which a question to a lost host takes a second.
-    fn knock(&self) {
+    /// Separate from the rounds, in which a request to a lost host takes a second.
+    fn probe_peer(&self) {
         while let Ok(Settings { service, peer, front, .. }) = settings() {
             let begun = Instant::now();
-            let knocked = peer
+            let failure = peer
                 .filter(|_| matches!(front, Front::Dns { .. }))
-                .and_then(|peer| TcpStream::connect_timeout(&SocketAddr::new(peer.address, service.port), KNOCK).err());
-            let unanswered = knocked.is_some_and(|error| error.kind() != ErrorKind::ConnectionRefused);
-            let mut board = self.board();
-            board.silent = unanswered.then(|| board.silent.unwrap_or(begun));
-            drop(board);
-            sleep(KNOCK.saturating_sub(begun.elapsed()));
+                .and_then(|peer| TcpStream::connect_timeout(&SocketAddr::new(peer.address, service.port), HANDSHAKE_TIMEOUT).err());
+            let unanswered = failure.is_some_and(|error| error.kind() != ErrorKind::ConnectionRefused);
+            let mut state = self.state();
+            state.silent = unanswered.then(|| state.silent.unwrap_or(begun));
+            drop(state);
+            sleep(HANDSHAKE_TIMEOUT.saturating_sub(begun.elapsed()));
         }
     }
 
     fn point(&self) {
         let mut last: Option<(IpAddr, Instant)> = None;
         while let Ok(Settings { service, me, peer, front, .. }) = settings() {
-            let chosen = self.board().status.choice.clone();
+            let chosen = self.state().status.choice.clone();
             let to = chosen.and_then(|choice| [Some(me), peer].into_iter().flatten().find(|m| m.host == choice.host));
             let due = |to: &IpAddr| last.is_none_or(|(was, when)| was != *to || when.elapsed() > PAUSE);
             match (front, to.map(|member| member.address).filter(due)) {
                 (Front::Dns { server, ttl_s, key }, Some(to)) => {
                     if last.is_none_or(|(was, _)| was != to) {
-                        name::note_for_bind(to);
+                        name::save_for_bind(to);
                     }
-                    // The other keeper may have made the same change in the same moment.
+                    // Retry once, because the peer's daemon may have made the same update concurrently.
                     let point = || name::point(&service.name, to, server, (ttl_s, &key));
                     let note =
                         Note::new(wire::code::BOOTSTRAP_UNPOINTED).with("name", &service.name).with("server", server);
                     let unpointed = point().or_else(|_| point()).err().map(|error| note.with("error", error));
-                    self.board().status.unpointed = unpointed;
+                    self.state().status.unpointed = unpointed;
                     last = Some((to, Instant::now()));
                 }
                 (Front::Dns { .. }, None) => {}
-                _ => self.board().status.unpointed = None,
+                _ => self.state().status.unpointed = None,
             }
             sleep(ROUND / 4);
         }

@@ -1,4 +1,4 @@
-//! A host of the bootstrap pair: its blobs and generations, the keeper that holds it equal to the other host, and the probes.
+//! Drives a host of the bootstrap pair: its blobs and generations, the daemon that syncs it with its peer, and probes.
 
 mod blobs;
 mod generations;
@@ -30,14 +30,14 @@ use wire::{Note, STATE_DIR};
 pub use blobs::Depot;
 pub use probe::probe;
 
-/// In [`STATE_DIR`] of any host, and in the depot: the newest generation that was heard of.
+/// In [`STATE_DIR`] of any host, and in the depot: the newest known generation.
 const NEWEST: &str = "bootstrap-generation";
-/// In [`RUNTIME`]: the host that the operator wants the name to lead to.
-const ORDER: &str = "order";
+/// In [`RUNTIME`]: the host to which the operator has requested a switchover.
+const SWITCHOVER: &str = "order";
 /// In [`RUNTIME`]: why nothing is served until the next boot.
 const WITHHELD: &str = "withheld";
-/// An operator who has gone away leaves no order standing.
-const ORDER_LASTS: Duration = Duration::from_secs(20);
+/// A switchover request expires, in case the operator's command was interrupted.
+const SWITCHOVER_TTL: Duration = Duration::from_secs(20);
 
 fn runtime(name: &str) -> PathBuf {
     Path::new(RUNTIME).join(name)
@@ -56,24 +56,24 @@ fn status() -> Option<DaemonStatus> {
     read(runtime(STATUS))
 }
 
-/// The newest generation that this host has heard of, from an operator, by its keeper or as a witness.
+/// The newest generation that this host knows of, from a push, from its daemon or as a witness.
 fn newest() -> u64 {
     let noted = [STATE_DIR, DIRECTORY].into_iter().filter_map(|place| read(Path::new(place).join(NEWEST)));
     noted.fold(witness::recorded().generation, u64::max)
 }
 
-/// Has the keeper take this host out of service.
+/// Makes the daemon take this host out of service.
 fn withhold(why: Note) -> Note {
     let _ = publish(runtime(WITHHELD), &why);
     why
 }
 
-fn order() -> Option<String> {
-    let age = fs::metadata(runtime(ORDER)).ok()?.modified().ok()?.elapsed().unwrap_or_default();
-    read::<Option<String>>(runtime(ORDER))?.filter(|_| age < ORDER_LASTS)
+fn switchover() -> Option<String> {
+    let age = fs::metadata(runtime(SWITCHOVER)).ok()?.modified().ok()?.elapsed().unwrap_or_default();
+    read::<Option<String>>(runtime(SWITCHOVER))?.filter(|_| age < SWITCHOVER_TTL)
 }
 
-/// Where blobs lie on this host, if any do: they stay when the cluster goes.
+/// The blob directory, if it has blobs. They are kept when the cluster is destroyed.
 pub fn data() -> Option<&'static str> {
     Depot::at(DIRECTORY).held().next().map(|_| DIRECTORY)
 }
@@ -94,7 +94,7 @@ pub fn answer(ask: BootstrapRequest) -> Result<BootstrapReply, Error> {
             return Ok(BootstrapReply::Holding { generation, newest: newest(), uploaded, misses_uploads });
         }
         BootstrapRequest::Catalogue(digest) => return depot.catalogue(&digest).map(BootstrapReply::Catalogue),
-        BootstrapRequest::Uploads => return depot.whole_uploads().map(BootstrapReply::Uploads),
+        BootstrapRequest::Uploads => return depot.require_uploads().map(BootstrapReply::Uploads),
         BootstrapRequest::Lacks(blobs) => return depot.make_room(&blobs).map(BootstrapReply::Lacking),
         BootstrapRequest::Put { digest, size, at, data } => {
             let (bytes, whole) = depot.receive(&digest, size, at, &mut data.as_slice())?;
@@ -104,11 +104,11 @@ pub fn answer(ask: BootstrapRequest) -> Result<BootstrapReply, Error> {
             scrub::pass(&depot, None, |_| ()).map_err(|why| Error::Noted(withhold(why)))?;
             return Ok(BootstrapReply::Damaged(depot.damaged()));
         }
-        BootstrapRequest::Borrow(blobs) => repair::borrow(&depot, &settings()?, &blobs)?,
+        BootstrapRequest::Borrow(blobs) => repair::fetch_with_space(&depot, &settings()?, &blobs)?,
         BootstrapRequest::Stage(generation) => depot.stage(&generation)?,
         BootstrapRequest::Flip(generation) => depot.flip(&generation, |current| generation.number > current.number)?,
         BootstrapRequest::Pushed(number) => publish(Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
-        BootstrapRequest::Order(host) => publish(runtime(ORDER), &host)?,
+        BootstrapRequest::Order(host) => publish(runtime(SWITCHOVER), &host)?,
     }
     Ok(BootstrapReply::Done)
 }

@@ -1,6 +1,6 @@
-//! The pair's name: which host it is to lead to, and pointing it in DNS.
+//! Chooses the host to which the pair's name points, and updates its DNS record.
 //!
-//! No quorum decides. Both hosts serve the same and take no writes, so two answers at once do no harm; and a host that is
+//! No quorum is needed. Both hosts serve the same content read-only, so two active hosts do no harm, and a host that is
 //! behind serves nothing.
 
 use std::collections::BTreeSet;
@@ -17,23 +17,23 @@ use super::runtime;
 
 const LIMIT: Duration = Duration::from_secs(5);
 
-/// What a keeper knows in one round.
+/// The daemon's observations in one round.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Round<'a> {
     pub me: &'a str,
     pub peer: Option<&'a str>,
     pub serves: bool,
     pub peer_serves: bool,
-    /// It has not served for longer than a restart takes.
+    /// The peer has not served for longer than a restart takes.
     pub peer_lost: bool,
-    pub order: Option<&'a str>,
+    pub switchover: Option<&'a str>,
     pub now_ms: i64,
 }
 
-/// The choice after a round. It stays with a host that serves: the way back is the operator's.
+/// The choice after a round. It stays with a host that serves: only the operator fails back.
 pub(super) fn choose(known: Choice, round: Round<'_>) -> Choice {
-    let to_me = round.serves && (round.peer_lost || round.order == Some(round.me));
-    let to_peer = round.peer_serves && (!round.serves || round.order == round.peer);
+    let to_me = round.serves && (round.peer_lost || round.switchover == Some(round.me));
+    let to_peer = round.peer_serves && (!round.serves || round.switchover == round.peer);
     match (to_me, round.peer.filter(|_| to_peer)) {
         (true, _) => moved(known, round.me, round.now_ms),
         (false, Some(peer)) => moved(known, peer, round.now_ms),
@@ -41,7 +41,7 @@ pub(super) fn choose(known: Choice, round: Round<'_>) -> Choice {
     }
 }
 
-/// Later than the one before, whatever the clocks say.
+/// The new choice is newer than `known`, even with clock skew.
 pub(super) fn moved(known: Choice, host: &str, now_ms: i64) -> Choice {
     if known.host == host { known } else { Choice { since_ms: now_ms.max(known.since_ms + 1), host: host.to_owned() } }
 }
@@ -50,12 +50,12 @@ fn kind(address: IpAddr) -> &'static str {
     if address.is_ipv4() { "A" } else { "AAAA" }
 }
 
-/// So that a BIND which starts on this host never gives the primary's address while the name leads elsewhere.
-pub(super) fn note_for_bind(to: IpAddr) {
+/// Saves the record, so that a BIND starting on this host does not return the primary's address after a failover.
+pub(super) fn save_for_bind(to: IpAddr) {
     let _ = replace(&runtime(RECORD), format!("@ {} {to}\n", kind(to)).as_bytes(), 0o644);
 }
 
-/// Changes the record unless it is right; only if nobody else has changed it since it was read.
+/// Updates the record if it is wrong. The update fails if the record has changed since it was read.
 pub(super) fn point(name: &str, to: IpAddr, server: IpAddr, (ttl_s, key): (u32, &str)) -> Result<(), String> {
     let said = |output: command::Output| match output.success {
         true => Ok(output.stdout),
@@ -90,23 +90,23 @@ fn update(name: &str, found: &BTreeSet<IpAddr>, to: IpAddr, server: IpAddr, ttl_
 mod tests {
     use super::*;
 
-    const WELL: Round<'_> =
-        Round { me: "b", peer: Some("a"), serves: true, peer_serves: true, peer_lost: false, order: None, now_ms: 5 };
+    const HEALTHY: Round<'_> =
+        Round { me: "b", peer: Some("a"), serves: true, peer_serves: true, peer_lost: false, switchover: None, now_ms: 5 };
 
     #[test]
-    fn the_name_goes_to_a_host_that_serves_and_stays_there() {
-        let lost = Round { peer_serves: false, peer_lost: true, ..WELL };
+    fn the_name_fails_over_to_a_serving_host_and_does_not_fail_back() {
+        let lost = Round { peer_serves: false, peer_lost: true, ..HEALTHY };
         for (before, round, after) in [
-            ("a", WELL, "a"),
-            ("b", WELL, "b"),
-            ("a", Round { peer_serves: false, ..WELL }, "a"),
+            ("a", HEALTHY, "a"),
+            ("b", HEALTHY, "b"),
+            ("a", Round { peer_serves: false, ..HEALTHY }, "a"),
             ("a", lost, "b"),
             ("a", Round { serves: false, ..lost }, "a"),
-            ("b", Round { serves: false, ..WELL }, "a"),
-            ("b", Round { order: Some("a"), ..WELL }, "a"),
-            ("b", Round { order: Some("a"), ..lost }, "b"),
-            ("a", Round { order: Some("b"), ..WELL }, "b"),
-            ("a", Round { order: Some("b"), serves: false, ..WELL }, "a"),
+            ("b", Round { serves: false, ..HEALTHY }, "a"),
+            ("b", Round { switchover: Some("a"), ..HEALTHY }, "a"),
+            ("b", Round { switchover: Some("a"), ..lost }, "b"),
+            ("a", Round { switchover: Some("b"), ..HEALTHY }, "b"),
+            ("a", Round { switchover: Some("b"), serves: false, ..HEALTHY }, "a"),
         ] {
             let known = Choice { since_ms: 9, host: before.to_owned() };
             let chosen = choose(known.clone(), round);
@@ -116,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn an_update_holds_only_for_the_record_that_was_read() {
+    fn a_dns_update_is_conditional_on_the_record_that_was_read() {
         let [old, new, server] = [1, 2, 53].map(|last| IpAddr::from([10, 0, 0, last]));
         assert!(
             update("b.example", &[old].into(), new, server, 5).contains("\nprereq yxrrset b.example. A 10.0.0.1\n")

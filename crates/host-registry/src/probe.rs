@@ -15,9 +15,9 @@ use wire::transfer::Kind;
 use wire::{Note, code};
 
 use super::revision::{UPLOADS_BEHIND, UPLOADS_MISSING};
-use super::{connect, newest, order, status};
+use super::{connect, newest, switchover, status};
 
-/// For a reverse record. Where there is none, a lost resolver is waited for so long.
+/// The timeout of a reverse lookup. Without a record, an unreachable resolver delays the probe this long.
 const REVERSE: Duration = Duration::from_millis(500);
 const CATCHING_UP: [&str; 3] = [code::BOOTSTRAP_BEHIND, UPLOADS_BEHIND, UPLOADS_MISSING];
 
@@ -33,7 +33,7 @@ pub fn probe(check: &Check) -> ProbeResult {
         Check::ByName { service, by_dns, resolvers } => by_name(service, *by_dns, resolvers),
         Check::Whole => status().map_or_else(|| ProbeResult::bad(Note::new(code::BOOTSTRAP_NO_KEEPER)), |s| whole(&s)),
         Check::Stands => {
-            let told = |here: &DaemonStatus| here.peer_serves && order().is_some_and(|host| host != here.host);
+            let told = |here: &DaemonStatus| here.peer_serves && switchover().is_some_and(|host| host != here.host);
             let yields = status().is_some_and(|here| here.yields || told(&here));
             if yields { ProbeResult::bad(Note::new("bootstrap-yields")) } else { ProbeResult::good() }
         }
@@ -67,7 +67,7 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
     } else if let [only] = asked[..]
         && seen.ok
         && by_dns
-        // One on the host itself passes questions on, and a single bootstrap host is no pair.
+        // A local resolver forwards queries, and a single bootstrap host has no peer to list.
         && !only.is_loopback()
         && !resolvers.contains(&only)
     {

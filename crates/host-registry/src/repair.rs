@@ -1,4 +1,4 @@
-//! Getting from the other host what this one lacks: blobs that were damaged, or a whole generation that it has missed.
+//! Fetches from the peer what this host lacks: damaged blobs, or a whole generation that it has missed.
 
 use std::collections::BTreeMap;
 use std::io::BufReader;
@@ -14,16 +14,16 @@ use wire::transfer::Kind;
 use super::blobs::Depot;
 use super::connect;
 
-/// What is asked for at once, and how long that may take.
-const PIECE: u64 = 16 << 20;
+/// The size of one range request. `LIMIT` is its timeout.
+const CHUNK_BYTES: u64 = 16 << 20;
 const LIMIT: Duration = Duration::from_secs(30);
 
-/// Fetches those of these blobs of a generation that are not here.
-pub(super) fn borrow(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+/// Frees space for these blobs of a generation, and fetches the missing ones.
+pub(super) fn fetch_with_space(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
     depot.make_room(blobs).and_then(|_| fetch(depot, settings, blobs))
 }
 
-/// The same without making room. One that the other host lacks too does not keep the rest away.
+/// Fetches the missing blobs without freeing space. A blob that the peer also lacks does not block the others.
 pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
     let mut outcome = Ok(());
     let peer = settings.peer.as_ref().map(|peer| connect(&settings.service, peer.address, LIMIT));
@@ -35,7 +35,7 @@ pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest,
     let mut meter = Meter::start(Kind::RegistrySync, Some(total));
     for (digest, here) in lacking {
         let peer = peer.as_ref().ok_or_else(|| Error::Noted(Note::new("bootstrap-no-peer")))?;
-        match one(depot, peer, &digest, blobs[&digest], here, &mut meter) {
+        match fetch_blob(depot, peer, &digest, blobs[&digest], here, &mut meter) {
             Err(Error::Noted(note)) if note.code != SILENT => outcome = Err(Error::Noted(note)),
             other => other?,
         }
@@ -43,8 +43,8 @@ pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest,
     outcome
 }
 
-/// Takes over what the other host knows of uploads. Those whose blobs cannot be had count as damaged from then on.
-/// `on_copy` is called first if blobs must be copied, which can take long.
+/// Merges the peer's list of uploads. Those whose blobs cannot be fetched then count as damaged. `on_copy` is called
+/// first if blobs must be copied, which can take long.
 pub(super) fn uploads(depot: &Depot, settings: &Settings, on_copy: impl FnOnce()) -> Result<(), Error> {
     let Some(peer) = &settings.peer else { return Ok(()) };
     let list = connect(&settings.service, peer.address, LIMIT).upload_list().map_err(Error::Noted)?;
@@ -59,10 +59,10 @@ pub(super) fn uploads(depot: &Depot, settings: &Settings, on_copy: impl FnOnce()
     }
 }
 
-fn one(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64, meter: &mut Meter) -> Result<(), Error> {
+fn fetch_blob(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64, meter: &mut Meter) -> Result<(), Error> {
     loop {
         let (here, whole) = if at < size {
-            let piece = peer.blob(digest, (at, size.min(at + PIECE) - 1)).map_err(Error::Noted)?;
+            let piece = peer.blob(digest, (at, size.min(at + CHUNK_BYTES) - 1)).map_err(Error::Noted)?;
             depot.receive(digest, size, at, &mut BufReader::with_capacity(1 << 20, meter.wrap(piece)))?
         } else {
             depot.receive(digest, size, at, &mut std::io::empty())?
@@ -74,13 +74,13 @@ fn one(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64, me
     }
 }
 
-/// Fetches all that is missing of a content.
+/// Fetches all missing blobs of `content`.
 pub(super) fn complete(depot: &Depot, settings: &Settings, content: &Content) -> Result<(), Error> {
-    borrow(depot, settings, &[(content.catalogue.clone(), content.catalogue_size)].into())?;
-    borrow(depot, settings, &depot.needs(content)?)
+    fetch_with_space(depot, settings, &[(content.catalogue.clone(), content.catalogue_size)].into())?;
+    fetch_with_space(depot, settings, &depot.needs(content)?)
 }
 
-/// Comes to serve a generation that the other host serves.
+/// Fetches, stages and activates the peer's generation.
 pub(super) fn catch_up(depot: &Depot, settings: &Settings, generation: &Generation) -> Result<(), Error> {
     complete(depot, settings, &generation.content)?;
     uploads(depot, settings, || ())?;
@@ -88,7 +88,7 @@ pub(super) fn catch_up(depot: &Depot, settings: &Settings, generation: &Generati
     follow(depot, generation)
 }
 
-/// The same where it is staged already.
+/// Activates the peer's generation, which must be staged.
 pub(super) fn follow(depot: &Depot, generation: &Generation) -> Result<(), Error> {
     depot.flip(generation, |current| generation.rank() > current.rank())
 }

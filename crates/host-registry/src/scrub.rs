@@ -1,4 +1,4 @@
-//! Hashing blobs again. One that has another digest, or cannot be read, is removed: so it is not served, and is fetched again.
+//! Rehashes blobs. One that is corrupt or unreadable is removed, so that it is not served and is fetched again.
 
 use std::fs::File;
 use std::os::unix::fs::MetadataExt;
@@ -11,10 +11,10 @@ use wire::Note;
 
 use super::blobs::Depot;
 
-/// Hashes every blob, or those that were written to since that second. `rest` is told how long each piece took.
+/// Hashes all blobs, or those changed since `since_s`. `rest` receives the duration of each chunk, for throttling.
 ///
 /// # Errors
-/// When a damaged one is still there: a disk with errors is often made read-only.
+/// When a damaged blob cannot be removed. A disk with errors is often remounted read-only.
 pub(super) fn pass(depot: &Depot, since_s: Option<i64>, mut rest: impl FnMut(Duration)) -> Result<(), Note> {
     for digest in depot.held() {
         let path = depot.blob(&digest);
@@ -24,7 +24,7 @@ pub(super) fn pass(depot: &Depot, since_s: Option<i64>, mut rest: impl FnMut(Dur
         else {
             continue;
         };
-        // The disk is what is asked, not its copy in memory.
+        // Read from the disk, not from the page cache.
         let _ = fadvise(&file, 0, None, Advice::DontNeed);
         let mut begun = Instant::now();
         let found = hash::through(&mut file, &mut |_| {

@@ -1,4 +1,4 @@
-//! A depot in a directory of its own, stopped at each stage of a push.
+//! Tests a depot in a temporary directory, at each stage of a push.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -18,7 +18,7 @@ pub(super) fn put(depot: &Depot, bytes: &[u8]) {
     assert_eq!(depot.receive(&hash::of(bytes), size, 0, &mut &*bytes).unwrap(), (size, true));
 }
 
-/// The next generation, with one file. Its catalogue is put, and the file is not.
+/// The next generation, with one file. Its catalogue is stored, but the file is not.
 pub(super) fn next(depot: &Depot, path: &str, text: &str) -> Generation {
     let digest = hash::of(text.as_bytes());
     let (files, sizes) = ([(path.to_owned(), digest.clone())].into(), [(digest, text.len() as u64)].into());
@@ -47,7 +47,7 @@ fn served(depot: &Depot) -> Option<String> {
 }
 
 #[test]
-fn nothing_half_is_served_and_what_has_come_is_kept() {
+fn a_partial_push_is_not_served_and_can_be_resumed() {
     let directory = tempfile::tempdir().unwrap();
     let depot = Depot::at(directory.path());
     push(&depot, "one");
@@ -80,7 +80,7 @@ fn of_two_pushes_at_once_one_is_refused() {
 }
 
 #[test]
-fn two_generations_are_kept_and_nothing_of_others_is_removed() {
+fn two_generations_and_foreign_files_are_kept() {
     let directory = tempfile::tempdir().unwrap();
     let depot = Depot::at(directory.path());
     push(&depot, "one");
@@ -96,8 +96,8 @@ fn two_generations_are_kept_and_nothing_of_others_is_removed() {
     assert_eq!(code(depot.make_room(&[(hash::of(b"huge"), u64::MAX)].into())), "bootstrap-no-room");
     assert_eq!(served(&depot).unwrap(), "three");
     let two = hash::of(b"two");
-    assert!(depot.of_previous_alone(&[].into()).contains_key(&two), "the way back is not given up in vain");
-    assert!(!depot.of_previous_alone(&[(two.clone(), 3)].into()).contains_key(&two));
+    assert!(depot.only_in_previous(&[].into()).contains_key(&two), "the rollback copy is kept");
+    assert!(!depot.only_in_previous(&[(two.clone(), 3)].into()).contains_key(&two));
 }
 
 #[test]
@@ -119,7 +119,7 @@ fn a_flipped_bit_is_found_and_not_served() {
 }
 
 #[test]
-fn the_host_refuses_a_name_that_climbs_whoever_sends_it() {
+fn path_traversal_in_a_catalogue_is_rejected() {
     let directory = tempfile::tempdir().unwrap();
     let depot = Depot::at(directory.path());
     let generation = next(&depot, "files/../../../../out", "one");

@@ -1,4 +1,4 @@
-//! A catalogue as the servers read it: the registry's own layout, and a directory for nginx. Both only point to blobs.
+//! Lays out a catalogue for the servers: the registry's storage tree, and a directory for nginx. Both link to blobs.
 
 use std::collections::BTreeSet;
 use std::fs::{self, Permissions};
@@ -14,7 +14,7 @@ const REGISTRY: &str = "registry/docker/registry/v2";
 const REVISIONS: &str = "_manifests/revisions/sha256";
 const TAGS: &str = "_manifests/tags";
 
-/// What is right already stays as it is.
+/// Creates the tree. Correct links are not touched.
 pub(super) fn make(
     depot: &Depot,
     directory: &Path,
@@ -34,14 +34,14 @@ pub(super) fn make(
         known.insert(Image::split(name).0);
         by_name(&repositories, name, image)?;
     }
-    // A pull that has read its tag just before the flip gets the rest of that image.
+    // A pull that resolved its tag just before the flip must still get the rest of that image.
     let former = before.iter().flat_map(|before| &before.images).map(|(name, image)| (Image::split(name).0, image));
     former
         .filter(|(name, _)| known.contains(name))
         .try_for_each(|(name, image)| by_digest(&repositories.join(name), image))
 }
 
-/// Brings the names in `news` to what `uploads` say of them. What the bundle names stays as it is.
+/// Updates the names in `news` to their state in `uploads`. The bundle's names are not touched.
 pub(super) fn uploads(directory: &Path, bundle: &Catalogue, uploads: &Uploads, news: &Uploads) -> io::Result<()> {
     let repositories = directory.join(REGISTRY).join("repositories");
     let images = bundle.images.iter().chain(uploads.live().map(|(name, is)| (name, &is.image)));
@@ -53,7 +53,7 @@ pub(super) fn uploads(directory: &Path, bundle: &Catalogue, uploads: &Uploads, n
         let is_empty = needed.range((repository, "")..).next().is_none_or(|(next, _)| *next != repository);
         let gone = match (&upload.is, Image::split(name).1) {
             (Some(is), _) => by_name(&repositories, name, &is.image).map(|()| vec![])?,
-            // Other repositories may lie below it.
+            // Other repositories may be nested in it.
             (None, _) if is_empty => vec!["_manifests".into(), "_layers".into()],
             (None, Some(tag)) => vec![Path::new(TAGS).join(tag)],
             (None, None) if needed.contains(&(repository, hex)) => vec![],
@@ -65,7 +65,7 @@ pub(super) fn uploads(directory: &Path, bundle: &Catalogue, uploads: &Uploads, n
     Ok(())
 }
 
-/// The tag last: who finds it, finds all.
+/// Links the tag last, so that a client which finds it finds the whole image.
 fn by_name(repositories: &Path, name: &str, image: &Image) -> io::Result<()> {
     let (repository, tag) = Image::split(name);
     let repository = repositories.join(repository);

@@ -1,5 +1,5 @@
-//! Who may upload. Pulls need no account, and Docker sends none unless everybody is asked for a token: so there is one
-//! for nobody, which nginx hands out, and this one.
+//! Authenticates uploads. Pulls need no account, but Docker sends credentials only if all clients are asked for a
+//! token. So there are two tokens: an anonymous one, which nginx issues, and this one.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -7,11 +7,11 @@ use net::hash;
 use wire::registry::{Digest, UPLOADER};
 
 pub(super) struct Account {
-    /// Follows from the password, so both hosts take it, and it ends with that.
+    /// Derived from the password, so both hosts accept it, and a new password invalidates it.
     token: Digest,
 }
 
-/// Of a form or a query.
+/// A field of a form or query string.
 pub(super) fn field<'f>(form: &'f str, name: &str) -> Option<&'f str> {
     form.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
 }
@@ -25,7 +25,7 @@ impl Account {
         self.token.hex()
     }
 
-    /// By the header `Authorization`.
+    /// Checks an `Authorization` header.
     pub(super) fn admits(&self, header: &str) -> bool {
         let shown = match header.split_once(' ') {
             Some((scheme, token)) if scheme.eq_ignore_ascii_case("bearer") => Some(token.to_owned()),
@@ -37,13 +37,13 @@ impl Account {
         shown.is_some_and(|shown| self.is(&shown))
     }
 
-    /// By OAuth's form, as Helm and containerd ask. A generated password has nothing that a form would escape.
+    /// Checks an OAuth form, as Helm and containerd send it. A generated password needs no form escaping.
     pub(super) fn admits_form(&self, form: &str) -> bool {
         let password = field(form, "password").filter(|_| field(form, "username") == Some(UPLOADER));
         password.is_some_and(|password| self.is(Self::new(password).token()))
     }
 
-    /// By their digests, so that the time of the comparison tells nothing.
+    /// Compares digests, so that the timing reveals nothing.
     fn is(&self, token: &str) -> bool {
         hash::of(token.as_bytes()) == hash::of(self.token().as_bytes())
     }

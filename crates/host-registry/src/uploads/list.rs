@@ -1,4 +1,4 @@
-//! The list of uploads on a host, and the blobs that it keeps from being removed.
+//! A host's list of uploads, and the blobs that it protects from garbage collection.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -12,23 +12,23 @@ use net::hash;
 use wire::registry::{Digest, Image, Revision, UPLOADS, Uploads, is_repository, is_tag};
 
 use crate::blobs::{entries, make, named};
-use crate::generations::not_whole;
+use crate::generations::incomplete_error;
 use crate::{Depot, publish};
 
-/// So long a blob stays that no image names: its manifest is still to come, or a pull is under way.
-const HELD: Duration = Duration::from_secs(3600);
+/// How long an unreferenced blob is kept: its manifest may still arrive, or a pull may be in progress.
+const HOLD_TIME: Duration = Duration::from_secs(3600);
 const DIGITS: usize = 64;
 /// In the depot: [`Revision::uploads`]. It is written after the list, so it never counts an upload that the list lacks.
 const COUNT: &str = "uploads-count";
 
-/// `None`: it is damaged.
+/// `None` if the list is damaged.
 pub(crate) fn read(file: &[u8]) -> Option<Uploads> {
     let (digest, list) = (file.get(..DIGITS)?, file.get(DIGITS + 1..)?);
-    serde_json::from_slice(list).ok().filter(|uploads| hash::of(list).hex().as_bytes() == digest && is_sound(uploads))
+    serde_json::from_slice(list).ok().filter(|uploads| hash::of(list).hex().as_bytes() == digest && has_valid_names(uploads))
 }
 
-/// Whether every name may become a path.
-pub(super) fn is_sound(uploads: &Uploads) -> bool {
+/// Whether every name is safe to use as a path.
+pub(super) fn has_valid_names(uploads: &Uploads) -> bool {
     let is_pinned = |name: &str| name.split_once('@').is_some_and(|(_, it)| Digest::try_from(it.to_owned()).is_ok());
     uploads.0.keys().all(|name| {
         let (repository, tag) = Image::split(name);
@@ -49,11 +49,11 @@ impl Depot {
         }
     }
 
-    pub(crate) fn whole_uploads(&self) -> Result<Uploads, Error> {
-        self.uploads().ok_or_else(|| not_whole(&[UPLOADS.to_owned()]))
+    pub(crate) fn require_uploads(&self) -> Result<Uploads, Error> {
+        self.uploads().ok_or_else(|| incomplete_error(&[UPLOADS.to_owned()]))
     }
 
-    /// Without reading them.
+    /// Reads only the digest at the start of the list.
     pub(crate) fn uploads_digest(&self) -> Option<Digest> {
         let mut digits = [0; DIGITS];
         File::open(self.root.join(UPLOADS)).ok()?.read_exact(&mut digits).ok()?;
@@ -74,7 +74,7 @@ impl Depot {
 
     /// Raises the count to one that the other host reported before its list was merged.
     pub(crate) fn adopt_uploads_count(&self, theirs: u64) -> Result<(), Error> {
-        let _turn = self.turn()?;
+        let _lock = self.lock()?;
         if theirs > self.uploads_count() { publish(self.root.join(COUNT), &theirs) } else { Ok(()) }
     }
 
@@ -84,23 +84,23 @@ impl Depot {
     }
 
     /// The blobs that uploads need or hold.
-    pub(crate) fn of_uploads(&self) -> Option<BTreeSet<Digest>> {
+    pub(crate) fn upload_blobs(&self) -> Option<BTreeSet<Digest>> {
         let held = entries(&self.holds()).filter_map(|path| named(&path));
         Some(self.uploads()?.catalogue().sizes.into_keys().chain(held).collect())
     }
 
-    /// Keeps these blobs for a while, though no image may name them.
+    /// Keeps these blobs for [`HOLD_TIME`], even if no image references them.
     pub(crate) fn hold<'d>(&self, blobs: impl IntoIterator<Item = &'d Digest>) -> Result<(), Error> {
         let hold = |digest: &Digest| File::create(self.holds().join(digest.hex()))?.set_modified(SystemTime::now());
         let held = make(&self.holds()).and_then(|()| blobs.into_iter().try_for_each(hold));
         held.map_err(Error::file("cannot write", self.holds()))
     }
 
-    /// Removes what uploads have left behind. Other blobs without a name are a push's, which may go on.
-    pub(crate) fn forget_unused(&self, now: SystemTime) {
+    /// Removes expired sessions and unreferenced uploaded blobs. Other unreferenced blobs belong to a resumable push.
+    pub(crate) fn remove_expired(&self, now: SystemTime) {
         let is_old = |path: &PathBuf| {
             let age = path.metadata().and_then(|file| file.modified()).ok().and_then(|at| now.duration_since(at).ok());
-            age.is_some_and(|age| age > HELD)
+            age.is_some_and(|age| age > HOLD_TIME)
         };
         let old =
             |directory: PathBuf| entries(&directory).filter(is_old).filter_map(|path| Some((named(&path)?, path)));
@@ -108,43 +108,43 @@ impl Depot {
         if old(self.holds()).next().is_none() || self.in_use().is_none() {
             return;
         }
-        let Ok(_turn) = self.turn() else { return };
+        let Ok(_lock) = self.lock() else { return };
         let freed: Vec<_> = old(self.holds()).filter(|(_, path)| fs::remove_file(path).is_ok()).collect();
         let Some(in_use) = self.in_use() else { return };
         freed.iter().filter(|(digest, _)| !in_use.contains(digest)).for_each(|(digest, _)| drop(self.remove(digest)));
     }
 
-    /// Serves these from now on, if all of them is here.
+    /// Starts serving these uploads. Fails if a blob is missing.
     pub(super) fn take_uploads(&self, news: &Uploads) -> Result<(), Error> {
-        let turn = self.turn()?;
-        let (own, wanted) = (self.whole_uploads()?, news.catalogue());
+        let lock = self.lock()?;
+        let (own, wanted) = (self.require_uploads()?, news.catalogue());
         match wanted.needing(&self.lacking(&wanted.sizes).into_keys().collect())[..] {
-            [] => self.merge(&turn, Some(own), news)?,
-            ref missing => return Err(not_whole(missing)),
+            [] => self.merge(&lock, Some(own), news)?,
+            ref missing => return Err(incomplete_error(missing)),
         }
-        // Also if the keeper has merged them already: an earlier snapshot must have a lower count.
+        // Also if the daemon has merged them already: an earlier snapshot must have a lower count.
         publish(self.root.join(COUNT), &self.uploads_count().saturating_add(1))
     }
 
-    /// The same of the other host's whole list, which also takes the place of a damaged one.
+    /// Merges the peer's whole list, which also replaces a damaged local one.
     pub(crate) fn restore_uploads(&self, theirs: &Uploads) -> Result<(), Error> {
-        let turn = self.turn()?;
-        self.merge(&turn, self.uploads(), theirs)
+        let lock = self.lock()?;
+        self.merge(&lock, self.uploads(), theirs)
     }
 
-    fn merge(&self, turn: &File, own: Option<Uploads>, other: &Uploads) -> Result<(), Error> {
+    fn merge(&self, lock: &File, own: Option<Uploads>, other: &Uploads) -> Result<(), Error> {
         let (is_whole, mut uploads) = (own.is_some(), own.unwrap_or_default());
         let (news, path) = (uploads.news(other), self.root.join(UPLOADS));
         if !is_whole || !news.0.is_empty() {
             let former = news.0.iter().filter_map(|(name, upload)| uploads.0.insert(name.clone(), upload.clone())?.is);
             let former: Vec<_> = former.flat_map(|is| is.sizes.into_keys()).collect();
             self.hold(&former)?;
-            // The blobs' names are on the disk before a list counts on them.
-            rustix::fs::syncfs(turn).map_err(|errno| Error::file("cannot write", &path)(errno.into()))?;
+            // Sync the blobs' directory entries before the list refers to them.
+            rustix::fs::syncfs(lock).map_err(|errno| Error::file("cannot write", &path)(errno.into()))?;
             let list = serde_json::to_vec(&uploads.without_old_tombstones()).unwrap_or_default();
             replace(&path, &[hash::of(&list).hex().as_bytes(), b"\n", &list].concat(), 0o644)?;
         }
-        // Also those that were known: an earlier try may have ended before their links.
+        // Also relink known uploads: an earlier attempt may have stopped before their links.
         let named = other.0.keys().filter_map(|name| Some((name.clone(), uploads.0.get(name)?.clone())));
         self.current().map_or(Ok(()), |current| self.link_uploads(&current, &uploads, &Uploads(named.collect())))
     }

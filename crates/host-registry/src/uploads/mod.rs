@@ -1,5 +1,5 @@
-//! Uploads to the pair, by the distribution protocol. The registry itself only reads: what it took, the other host would
-//! lack. So nginx leads whatever writes to the keeper, which acknowledges an image when both hosts have all of it.
+//! Accepts uploads by the OCI distribution protocol. The registry is read-only, because it would not replicate writes.
+//! nginx routes them to the daemon, which acknowledges an image when both hosts have all of it.
 
 mod account;
 mod list;
@@ -26,29 +26,29 @@ use self::refusal::Refusal;
 use super::{Depot, connect, repair, settings, status};
 
 /// For the other host to copy an image.
-const COPIES: Duration = Duration::from_secs(3600);
-/// So long it may seem away meanwhile: the copy keeps it busy.
+const COPY_TIMEOUT: Duration = Duration::from_secs(3600);
+/// How long the peer may seem unavailable during the copy, which keeps it busy.
 const PATIENCE_S: u32 = 10;
 
 /// The other host.
 trait Peer {
-    /// Refuses while it is known to be away.
-    fn is_there(&self) -> Result<(), Refusal>;
-    /// Has it take these over, with their blobs.
+    /// Fails while the peer is known to be unavailable.
+    fn require_available(&self) -> Result<(), Refusal>;
+    /// Replicates these uploads and their blobs to the peer.
     fn offer(&self, news: &Uploads, account: &Account) -> Result<(), Refusal>;
-    /// Gets from it those of these blobs that the depot lacks.
-    fn lend(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error>;
+    /// Fetches the blobs that the depot lacks from the peer.
+    fn fetch_blobs(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error>;
 }
 
 impl Peer for Settings {
-    fn is_there(&self) -> Result<(), Refusal> {
+    fn require_available(&self) -> Result<(), Refusal> {
         let away = self.peer.as_ref().filter(|_| !status().is_some_and(|here| here.peer_serves));
         away.map_or(Ok(()), |peer| Err(Refusal::without(&peer.host)))
     }
 
     fn offer(&self, news: &Uploads, account: &Account) -> Result<(), Refusal> {
         let Some(peer) = &self.peer else { return Ok(()) };
-        let (client, (told, answer)) = (connect(&self.service, peer.address, COPIES), mpsc::channel());
+        let (client, (told, answer)) = (connect(&self.service, peer.address, COPY_TIMEOUT), mpsc::channel());
         let (news, token) = (news.clone(), account.token().to_owned());
         // A host that is frozen or cut off closes no connection.
         std::thread::spawn(move || told.send(client.offer(&news, &token)));
@@ -58,13 +58,13 @@ impl Peer for Settings {
                 Ok(Ok((204, _))) => return Ok(()),
                 Ok(Ok((status, said))) => return Err(Refusal::of_peer(&peer.host, status, &said)),
                 Ok(Err(_)) | Err(RecvTimeoutError::Disconnected) => break,
-                Err(RecvTimeoutError::Timeout) => away = if self.is_there().is_ok() { 0 } else { away + 1 },
+                Err(RecvTimeoutError::Timeout) => away = if self.require_available().is_ok() { 0 } else { away + 1 },
             }
         }
         Err(Refusal::without(&peer.host))
     }
 
-    fn lend(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+    fn fetch_blobs(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
         repair::fetch(to, self, blobs)
     }
 }

@@ -1,4 +1,4 @@
-//! The requests of the OCI's distribution protocol that write, and the token for them.
+//! The write requests of the OCI distribution protocol, and their token endpoint.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -19,13 +19,13 @@ use super::sessions::Session;
 use super::{Account, Peer, list};
 use crate::Depot;
 
-/// Of tags and digests. The whole list is written for each that comes.
-pub(super) const MOST_NAMES: usize = 10_000;
+/// The limit of tags and digests. Each upload rewrites the whole list.
+pub(super) const MAX_NAMES: usize = 10_000;
 /// Where nginx sends clients for a token.
 const TOKEN: &str = "/quorate/token";
 const NO_IMAGE: &str =
     "the manifest is neither an image nor an index of 1 to 64 images; BuildKit's cache needs `image-manifest=true`";
-const LONGEST_FORM: u64 = 16 << 10;
+const MAX_FORM_BYTES: u64 = 16 << 10;
 
 type Answer = Result<Response<Vec<u8>>, Refusal>;
 
@@ -65,7 +65,7 @@ fn parameter<'h>(head: &'h Parts, name: &str) -> Option<&'h str> {
     field(head.uri.query()?, name)
 }
 
-fn all_of(body: &mut dyn Read, longest: u64) -> Result<Vec<u8>, Refusal> {
+fn read_limited(body: &mut dyn Read, longest: u64) -> Result<Vec<u8>, Refusal> {
     let mut bytes = Vec::new();
     body.take(longest + 1).read_to_end(&mut bytes).map_err(|error| Refusal::new(400, "MANIFEST_INVALID", error))?;
     if bytes.len() as u64 > longest {
@@ -78,7 +78,7 @@ fn all_of(body: &mut dyn Read, longest: u64) -> Result<Vec<u8>, Refusal> {
     Ok(bytes)
 }
 
-/// The repository, the kind of thing in it, and which.
+/// Splits a path into repository, resource kind and reference.
 fn route(path: &str) -> Option<(&str, &'static str, &str)> {
     let (before, last) = path.strip_prefix("/v2/")?.rsplit_once('/')?;
     let of = |kind| Some((before.strip_suffix(kind)?.strip_suffix('/')?, kind, last));
@@ -94,7 +94,7 @@ impl Registry<'_> {
     fn serve(&self, head: &Parts, body: &mut dyn Read) -> Answer {
         let (method, path) = (head.method.as_str(), head.uri.path());
         let admitted = match (method, path) {
-            ("POST", TOKEN) => self.account.admits_form(&String::from_utf8_lossy(&all_of(body, LONGEST_FORM)?)),
+            ("POST", TOKEN) => self.account.admits_form(&String::from_utf8_lossy(&read_limited(body, MAX_FORM_BYTES)?)),
             _ => header(head, "authorization").is_some_and(|shown| self.account.admits(shown)),
         };
         if !admitted {
@@ -110,14 +110,14 @@ impl Registry<'_> {
             }
             ("HEAD", _, Some((_, "blobs", which))) => self.has(&digest(which)?),
             ("POST", _, Some((repository, "blobs/uploads", ""))) => self.begin(repository, head, body),
-            (_, _, Some((repository, "blobs/uploads", id))) => go_on(repository, self.depot.session(id)?, head, body),
-            ("PUT", _, Some((repository, "manifests", which))) => self.put(repository, which, &all_of(body, LONGEST)?),
+            (_, _, Some((repository, "blobs/uploads", id))) => continue_upload(repository, self.depot.session(id)?, head, body),
+            ("PUT", _, Some((repository, "manifests", which))) => self.put(repository, which, &read_limited(body, LONGEST)?),
             ("DELETE", _, Some((repository, "manifests", which))) => self.delete(repository, which),
             _ => Err(Refusal::unsupported("blobs are removed automatically when their manifests are deleted")),
         }
     }
 
-    /// Of any repository, for whoever uploads may pull all. The client counts on it from then on.
+    /// Ignores the repository, because an uploader may pull everything. Holds the blob, which the client now relies on.
     fn has(&self, digest: &Digest) -> Answer {
         let size = || fs::metadata(self.depot.blob(digest)).map(|file| file.len());
         let unknown = |_| Refusal::new(404, "BLOB_UNKNOWN", digest);
@@ -127,27 +127,27 @@ impl Registry<'_> {
         respond(200, &[("content-length", size.to_string()), ("docker-content-digest", digest.to_string())])
     }
 
-    /// Before gigabytes are sent in vain.
-    fn is_open(&self) -> Result<(), Refusal> {
+    /// Rejects an upload early, before gigabytes are sent in vain.
+    fn require_writable(&self) -> Result<(), Refusal> {
         if self.depot.current().is_none() {
             return Err(Refusal::denied("no bundle has been pushed yet: run `quorate bootstrap push`"));
         }
-        self.peer.is_there()
+        self.peer.require_available()
     }
 
     fn begin(&self, repository: &str, head: &Parts, body: &mut dyn Read) -> Answer {
-        self.is_open()?;
+        self.require_writable()?;
         if let Some(known) = parameter(head, "mount").and_then(|it| digest(it).ok()).filter(|it| self.has(it).is_ok()) {
             return created(repository, "blobs", &known);
         }
         let session = self.depot.begin(self.now_ms)?;
         match parameter(head, "digest") {
-            Some(_) => go_on(repository, session, head, body),
+            Some(_) => continue_upload(repository, session, head, body),
             None => progress(202, repository, &session),
         }
     }
 
-    /// The name of a manifest, and its tag if that is what it is known by.
+    /// The full name of a manifest, and its tag if it is referenced by one.
     fn name<'n>(repository: &str, which: &'n str) -> Result<(String, Option<&'n str>), Refusal> {
         match is_tag(which) {
             true => Ok((format!("{repository}:{which}"), Some(which))),
@@ -155,7 +155,7 @@ impl Registry<'_> {
         }
     }
 
-    /// What the bundle has under a name.
+    /// The digest of the bundle's image with this name.
     fn bundled(&self, name: &str) -> Result<Option<Digest>, Refusal> {
         let Some(current) = self.depot.current() else { return Ok(None) };
         Ok(self.depot.catalogue(&current.content.catalogue)?.images.remove(name).map(|image| image.manifest))
@@ -168,7 +168,7 @@ impl Registry<'_> {
     }
 
     fn put(&self, repository: &str, which: &str, bytes: &[u8]) -> Answer {
-        self.is_open()?;
+        self.require_writable()?;
         let ((name, tag), top) = (Self::name(repository, which)?, hash::of(bytes));
         if tag.is_none() && digest(which)? != top {
             return Err(Refusal::new(
@@ -180,11 +180,11 @@ impl Registry<'_> {
         if self.bundled(&name)?.is_some_and(|signed| signed != top) {
             return Err(Refusal::denied(format!("{name} comes from the signed bundle: use another tag")));
         }
-        let (is, listed) = (self.whole(&top, bytes)?, self.listed()?);
+        let (is, listed) = (self.complete_image(&top, bytes)?, self.listed()?);
         let news = listed.with(repository, tag, &is, self.now_ms);
         let names = listed.live().filter(|(name, _)| !news.0.contains_key(*name)).count() + news.0.len();
         // The other host must be able to read the whole list, also after one more.
-        if names > MOST_NAMES || self.depot.uploads_size() > LONGEST_LIST / 2 {
+        if names > MAX_NAMES || self.depot.uploads_size() > LONGEST_LIST / 2 {
             return Err(Refusal::denied(format!("the list of uploads is full, with {} names: delete some", names - 1)));
         }
         self.depot.hold(is.sizes.keys())?;
@@ -193,8 +193,8 @@ impl Registry<'_> {
         created(repository, "manifests", &top)
     }
 
-    /// The image of a manifest, if all that it names has come.
-    fn whole(&self, top: &Digest, bytes: &[u8]) -> Result<Uploaded, Refusal> {
+    /// The image of a manifest. Fails if a blob that it references is missing.
+    fn complete_image(&self, top: &Digest, bytes: &[u8]) -> Result<Uploaded, Refusal> {
         const ABSENT: &str = "absent";
         let mut sizes = BTreeMap::new();
         let mut read = |manifest: &Descriptor| {
@@ -203,7 +203,7 @@ impl Registry<'_> {
                 return Ok(bytes.to_vec());
             }
             let file = fs::File::open(self.depot.blob(&manifest.digest)).ok();
-            let bytes = file.and_then(|mut file| all_of(&mut file, LONGEST).ok());
+            let bytes = file.and_then(|mut file| read_limited(&mut file, LONGEST).ok());
             bytes.ok_or_else(|| Note::new(ABSENT).with("digest", &manifest.digest))
         };
         let walked = oci::walk_for(&Descriptor::new("", (top.clone(), bytes.len() as u64)), None, &mut read);
@@ -229,7 +229,7 @@ impl Registry<'_> {
     }
 
     fn delete(&self, repository: &str, which: &str) -> Answer {
-        self.is_open()?;
+        self.require_writable()?;
         let (name, _) = Self::name(repository, which)?;
         let news = self.listed()?.without(&name, self.now_ms);
         if news.0.is_empty() {
@@ -242,27 +242,27 @@ impl Registry<'_> {
         self.publish(&news).and_then(|()| respond(202, &[]))
     }
 
-    /// The other host first: what it refuses is served nowhere, and what it has taken this one would take over anyway.
+    /// The peer goes first: what it rejects is served nowhere, and what it accepts reaches this host anyway.
     fn publish(&self, news: &Uploads) -> Result<(), Refusal> {
         self.peer.offer(news, self.account)?;
         Ok(self.depot.take_uploads(news)?)
     }
 
     fn offered(&self, body: &mut dyn Read) -> Answer {
-        let news = serde_json::from_slice(&all_of(body, LONGEST_LIST)?).ok().filter(list::is_sound);
+        let news = serde_json::from_slice(&read_limited(body, LONGEST_LIST)?).ok().filter(list::has_valid_names);
         let news = news.ok_or_else(|| Refusal::new(400, "MANIFEST_INVALID", "invalid list of uploads"))?;
         let blobs = news.catalogue().sizes;
         self.depot.hold(blobs.keys())?;
         self.depot
             .has_room(self.depot.lacking(&blobs).keys().map(|digest| blobs[digest]).fold(0, u64::saturating_add))?;
-        self.peer.lend(self.depot, &blobs)?;
+        self.peer.fetch_blobs(self.depot, &blobs)?;
         self.depot.take_uploads(&news)?;
         respond(204, &[])
     }
 }
 
-/// A request of an upload that was begun.
-fn go_on(repository: &str, mut session: Session<'_>, head: &Parts, body: &mut dyn Read) -> Answer {
+/// Handles a request in an existing upload session.
+fn continue_upload(repository: &str, mut session: Session<'_>, head: &Parts, body: &mut dyn Read) -> Answer {
     let first = |range: &str| range.trim_start_matches("bytes ").split('-').next()?.parse::<u64>().ok();
     match head.method.as_str() {
         "GET" | "HEAD" => progress(204, repository, &session),

@@ -1,4 +1,4 @@
-//! Errors as clients of a registry read them, and show them to whoever uploads.
+//! Errors in the registry protocol's format, which clients show to the user.
 
 use host_system::Error;
 use serde_json::{Value, json};
@@ -8,7 +8,7 @@ use wire::{Note, code};
 #[derive(Debug)]
 pub(super) struct Refusal {
     status: u16,
-    /// One of the protocol's.
+    /// An error code of the protocol.
     code: &'static str,
     message: String,
 }
@@ -22,7 +22,7 @@ impl Refusal {
         Self::new(405, "UNSUPPORTED", message)
     }
 
-    /// What only an operator can repair. Clients print no message with a status from 500 on, and try again for minutes.
+    /// A failure that only an operator can fix. With a 5xx status, clients hide the message and retry for minutes.
     pub(super) fn denied(message: impl ToString) -> Self {
         Self::new(403, "DENIED", message)
     }

@@ -1,4 +1,4 @@
-//! A blob on its way from a client, which says its digest last. What has come stays, so the client can go on from there.
+//! Upload sessions for blobs. The client sends the digest last. Received bytes are kept, so that it can resume.
 
 use std::fs::{self, File};
 use std::io::{self, Read, Write};
@@ -11,12 +11,12 @@ use wire::registry::Digest;
 
 use super::refusal::Refusal;
 use crate::Depot;
-use crate::blobs::{SPARE, make};
+use crate::blobs::{RESERVED_SPACE, make};
 
-/// The disk is looked at after so many bytes.
-const PIECE: u64 = 4 << 20;
+/// Free space is checked after this many bytes.
+const CHUNK_BYTES: u64 = 4 << 20;
 
-/// Locked: of two requests for it, one waits.
+/// Holds a file lock, so concurrent requests for a session are serialized.
 pub(super) struct Session<'d> {
     pub(super) id: Digest,
     depot: &'d Depot,
@@ -28,10 +28,10 @@ impl Depot {
         self.root.join("sessions")
     }
 
-    /// Uploads leave a tenth of the disk, which may be the system's or etcd's: nobody watches a build pipeline.
+    /// Uploads leave a tenth of the disk free: the system or etcd may share it, and build pipelines run unattended.
     pub(super) fn has_room(&self, bytes: u64) -> Result<(), Error> {
         let needed =
-            host_system::disk::room(&self.root).map_or(0, |disk| disk.size / 10).max(SPARE).saturating_add(bytes);
+            host_system::disk::room(&self.root).map_or(0, |disk| disk.size / 10).max(RESERVED_SPACE).saturating_add(bytes);
         if bytes == 0 || self.free() >= needed { Ok(()) } else { Err(self.no_room(needed)) }
     }
 
@@ -55,7 +55,7 @@ impl Depot {
         let id = Digest::from_hex(id).ok_or_else(unknown)?;
         let path = self.sessions().join(id.hex());
         let file = File::options().read(true).append(true).open(&path).and_then(|file| file.lock().map(|()| file));
-        // The request before may have made a blob of it.
+        // The previous request may have completed the upload.
         Ok(Session { id, depot: self, file: file.ok().filter(|_| path.exists()).ok_or_else(unknown)? })
     }
 }
@@ -69,19 +69,19 @@ impl Session<'_> {
         self.file.metadata().map_or(0, |file| file.len())
     }
 
-    /// One that does not fit is given up, so that it leaves the disk no fuller.
+    /// Cancels an upload that does not fit, so that it takes no disk space.
     pub(super) fn append(&mut self, from: &mut dyn Read) -> Result<(), Refusal> {
         let mut piece = Vec::new();
         loop {
             piece.clear();
-            let read = from.take(PIECE).read_to_end(&mut piece);
+            let read = from.take(CHUNK_BYTES).read_to_end(&mut piece);
             let written = self
                 .depot
                 .has_room(piece.len() as u64)
                 .and_then(|()| self.file.write_all(&piece).map_err(Error::file("cannot write", self.path())));
             if let Err(error) = written {
                 self.cancel();
-                // A client that is still sending would see a broken connection, and not why.
+                // Drain the body, or a client that is still sending would see a broken connection instead of the error.
                 let _ = self.file.set_len(0).and_then(|()| io::copy(from, &mut io::sink()));
                 return Err(error.into());
             }

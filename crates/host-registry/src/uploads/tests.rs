@@ -1,4 +1,4 @@
-//! Two depots in directories of their own, and a client that writes to the first.
+//! Tests uploads with two depots in temporary directories, and a client that writes to the first.
 
 use std::cell::Cell;
 use std::fs;
@@ -16,12 +16,12 @@ use crate::tests::{flip, next, push, put};
 struct Pair {
     _directories: [tempfile::TempDir; 2],
     depots: [Depot; 2],
-    /// The second host goes while it is offered an image.
+    /// The second host fails while it is offered an image.
     breaks: Cell<bool>,
 }
 
 impl Peer for Pair {
-    fn is_there(&self) -> Result<(), Refusal> {
+    fn require_available(&self) -> Result<(), Refusal> {
         Ok(())
     }
 
@@ -31,7 +31,7 @@ impl Peer for Pair {
         if taken { Ok(()) } else { Err(Refusal::without("second")) }
     }
 
-    fn lend(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
+    fn fetch_blobs(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
         blobs.keys().for_each(|digest| put(to, &fs::read(self.depots[0].blob(digest)).unwrap()));
         Ok(())
     }
@@ -82,7 +82,7 @@ impl Pair {
         self.status("PUT", &format!("/v2/a/b/manifests/{which}"), &manifest(layer))
     }
 
-    /// What each host's registry finds there.
+    /// The content of this link in each host's registry.
     fn linked(&self, path: &str) -> [Option<String>; 2] {
         let path = format!("current/registry/docker/registry/v2/repositories/a/b/_manifests/{path}/link");
         self.depots.each_ref().map(|depot| fs::read_to_string(depot.root.join(&path)).ok())
@@ -99,7 +99,7 @@ impl Pair {
     }
 
     fn a_day_later(&self) {
-        self.depots.iter().for_each(|depot| depot.forget_unused(SystemTime::now() + Duration::from_secs(86_400)));
+        self.depots.iter().for_each(|depot| depot.remove_expired(SystemTime::now() + Duration::from_secs(86_400)));
     }
 }
 
@@ -113,7 +113,7 @@ impl Read for Broken {
 }
 
 #[test]
-fn a_blob_comes_in_chunks_and_goes_on_where_it_broke() {
+fn a_chunked_upload_resumes_after_a_broken_connection() {
     let pair = Pair::new();
     let place = header(&pair.at(0, "POST", "/v2/a/blobs/uploads/", &[], b""), "location");
     assert_eq!(header(&pair.at(0, "PATCH", &place, &[("content-range", "0-2")], b"one"), "range"), "0-2");
@@ -157,7 +157,7 @@ fn an_image_is_on_both_hosts_or_on_neither_and_outlives_generations() {
 }
 
 #[test]
-fn what_is_deleted_or_never_named_makes_room_and_nothing_else() {
+fn only_deleted_and_unreferenced_uploads_are_collected() {
     let pair = Pair::new();
     assert_eq!([pair.upload("1", b"one"), pair.upload("1", b"two"), pair.upload("2", b"first")], [201; 3]);
     assert_eq!(pair.status("POST", &format!("/v2/a/blobs/uploads/?digest={}", hash::of(b"lone")), b"lone"), 201);
@@ -196,7 +196,7 @@ fn a_tag_of_the_bundle_is_not_moved() {
 }
 
 #[test]
-fn a_damaged_list_costs_no_blob_and_comes_back_from_the_other_host() {
+fn a_damaged_list_loses_no_blob_and_is_restored_from_the_peer() {
     let pair = Pair::new();
     assert_eq!(pair.upload("1", b"one"), 201);
     let [first, second] = &pair.depots;
@@ -213,7 +213,7 @@ fn a_damaged_list_costs_no_blob_and_comes_back_from_the_other_host() {
 }
 
 #[test]
-fn strangers_and_wrong_input_are_refused() {
+fn wrong_credentials_and_invalid_requests_are_rejected() {
     let pair = Pair::new();
     let basic = |login: &str| format!("Basic {}", base64::engine::general_purpose::STANDARD.encode(login));
     let token = |shown: &str| {
@@ -273,7 +273,7 @@ fn past_the_limit_tags_may_only_move() {
     let pair = Pair::new();
     assert_eq!(pair.upload("1", b"one"), 201);
     let one = pair.depots[0].uploads().unwrap().0.remove("a/b:1").unwrap();
-    let many = (2..protocol::MOST_NAMES).map(|n| (format!("a/b:{n}"), one.clone()));
+    let many = (2..protocol::MAX_NAMES).map(|n| (format!("a/b:{n}"), one.clone()));
     fs::remove_file(pair.depots[0].root.join("current")).unwrap();
     pair.depots[0].take_uploads(&Uploads(many.collect())).unwrap();
     let generation = crate::blobs::entries(&pair.depots[0].root.join("generations")).next().unwrap();
