@@ -1,5 +1,5 @@
-//! Helm's charts into a bundle. Each is served twice: by `index.yaml`, and as an OCI artifact. The index is recreated, so no
-//! address of the repository that a chart came from is in it.
+//! Adds Helm charts to a bundle. Each is served both through `index.yaml` and as an OCI artifact. The index is
+//! regenerated, so it has no URL of the source repository.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -23,10 +23,10 @@ use crate::bundles::{helm, images};
 
 const CONFIG: &str = "application/vnd.cncf.helm.config.v1+json";
 const CONTENT: &str = "application/vnd.cncf.helm.chart.content.v1.tar+gzip";
-/// Of a chart, packed or not, as Helm has it; and of a repository's index.
-const LARGEST: u64 = 100 << 20;
+/// Helm's size limit for a chart, packed or unpacked. Also applies to a repository's index.
+const MAX_CHART_BYTES: u64 = 100 << 20;
 
-/// What a repository's index says of a chart: its Chart.yaml, and where it is.
+/// A chart's entry in a repository index: its Chart.yaml and its URLs.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct Listed {
@@ -54,10 +54,10 @@ pub struct Listed {
     digest: Option<String>,
 }
 
-/// What Rancher's and DCE's catalogues go by. It is read by itself, so that one odd chart spoils no index.
+/// The fields that Rancher's and DCE's catalogues use. Parsed separately, so that one malformed chart breaks no index.
 #[derive(Default, Deserialize)]
 #[serde(default)]
-struct Marks {
+struct CatalogueFields {
     keywords: Vec<String>,
     annotations: BTreeMap<String, String>,
 }
@@ -80,9 +80,9 @@ fn yaml<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Note> {
     serde_saphyr::from_str_with_options(&String::from_utf8_lossy(bytes), options).map_err(no_chart)
 }
 
-/// A packed chart's Chart.yaml. All of it is read, so that what would burst on a host does here.
-fn described(packed: &[u8]) -> Result<Listed, Note> {
-    let mut unpacked = MultiGzDecoder::new(packed).take(LARGEST);
+/// Reads a packed chart's Chart.yaml. The whole archive is read, so that an oversized chart fails here, not on a host.
+fn read_metadata(packed: &[u8]) -> Result<Listed, Note> {
+    let mut unpacked = MultiGzDecoder::new(packed).take(MAX_CHART_BYTES);
     let mut read = || -> std::io::Result<Option<Vec<u8>>> {
         let mut found = None;
         for entry in tar::Archive::new(&mut unpacked).entries()? {
@@ -99,15 +99,15 @@ fn described(packed: &[u8]) -> Result<Listed, Note> {
     };
     let found = read();
     if unpacked.limit() == 0 {
-        return Err(Note::new("bundle-chart-bursts").with("mib", LARGEST >> 20));
+        return Err(Note::new("bundle-chart-bursts").with("mib", MAX_CHART_BYTES >> 20));
     }
     let text = found.map_err(no_chart)?.ok_or_else(|| no_chart("Chart.yaml"))?;
-    let Marks { keywords, annotations } = yaml(&text).unwrap_or_default();
+    let CatalogueFields { keywords, annotations } = yaml(&text).unwrap_or_default();
     Ok(Listed { keywords, annotations, urls: vec![], digest: None, ..yaml(&text)? })
 }
 
 fn fetch(into: &Collector<'_>, client: &Client<'_>, url: &Url, digest: Option<&Digest>) -> Result<Vec<u8>, Note> {
-    into.fetch(&mut |headers| client.get(url.as_str(), headers), digest, LARGEST).map_err(|note| {
+    into.fetch(&mut |headers| client.get(url.as_str(), headers), digest, MAX_CHART_BYTES).map_err(|note| {
         match note.args.get("status").map(String::as_str) {
             Some(status @ ("401" | "403")) => Note::new("bundle-chart-denied")
                 .with("server", url.origin().ascii_serialization())
@@ -154,7 +154,7 @@ fn from_registry(into: &mut Collector<'_>, name: &str) -> Result<Vec<u8>, Note> 
         let manifest = Manifest::read(&images::resolve(into, from, &reference)?)?;
         let digest =
             &manifest.blobs().find(|layer| layer.media_type == CONTENT).ok_or_else(|| no_chart(CONTENT))?.digest;
-        into.fetch(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(digest), LARGEST)
+        into.fetch(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(digest), MAX_CHART_BYTES)
     })
 }
 
@@ -170,7 +170,7 @@ pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> R
                 &format!("{}{}{}", place.trim_end_matches('/'), name.unwrap_or_default(), version.unwrap_or_default()),
             )?
         }
-        (None, None, None) if into.here(from).is_dir() => {
+        (None, None, None) if into.resolve_path(from).is_dir() => {
             return Err(no_chart(format!("{}/", from.trim_end_matches('/'))));
         }
         (None, Some(name), Some(version)) if is_url(from) => from_index(into, from, name, version)?,
@@ -179,13 +179,13 @@ pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> R
             fetch(into, &client, &url, None)?
         }
         (None, None, None) => {
-            let path = into.here(from);
-            File::open(&path).and_then(|file| at_most(LARGEST, file)).map_err(unreadable(&path))?
+            let path = into.resolve_path(from);
+            File::open(&path).and_then(|file| at_most(MAX_CHART_BYTES, file)).map_err(unreadable(&path))?
         }
         _ => return Err(Note::new("bundle-chart-keys")),
     };
-    let listed = described(&packed)?;
-    // A tag has no plus sign; Helm writes it so too.
+    let listed = read_metadata(&packed)?;
+    // A tag cannot contain a plus sign. Helm replaces it in the same way.
     let (repository, tag) = (format!("{CHARTS}{}", listed.name), listed.version.replace('+', "_"));
     if listed.name.contains('/') || !is_repository(&repository) || !is_tag(&tag) {
         return Err(
@@ -200,7 +200,7 @@ pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> R
     Ok(Listed { urls: vec![file], digest: Some(blob.0.hex().to_owned()), ..listed })
 }
 
-/// In JSON, which is YAML, and which Helm reads faster.
+/// Writes `index.yaml` as JSON, which is valid YAML, and which Helm parses faster.
 pub fn index(into: &mut Collector<'_>, charts: Vec<Listed>) -> Result<(), Note> {
     let mut index = Index { api_version: "v1".to_owned(), entries: BTreeMap::new() };
     for chart in charts {

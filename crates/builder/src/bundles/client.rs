@@ -12,7 +12,7 @@ use ureq::http::{Method, Response};
 use url::{Origin, Url};
 use wire::Note;
 
-use crate::bundles::download::{PATIENCE, failed};
+use crate::bundles::download::{RESPONSE_TIMEOUT, failed};
 
 /// How long a request is retried if the server sends `Retry-After`, and if it does not.
 const REQUESTED_RETRY: Duration = Duration::from_secs(300);
@@ -31,7 +31,7 @@ pub struct Client<'o> {
 }
 
 fn downloader(authorities: &[u8]) -> Downloader {
-    Downloader::new(PATIENCE, TrustStore::new(authorities), ProxyRules::from_environment())
+    Downloader::new(RESPONSE_TIMEOUT, TrustStore::new(authorities), ProxyRules::from_environment())
 }
 
 pub fn invalid_url(error: url::ParseError) -> Note {

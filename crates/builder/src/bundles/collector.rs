@@ -1,4 +1,4 @@
-//! What every kind of source needs while a bundle is made: a way for blobs into it, once each, and the names that they get.
+//! Collects the blobs of a bundle from all sources, deduplicates them, and records their names.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -28,11 +28,11 @@ pub struct Collector<'o> {
     pub client: Client<'o>,
     /// By registry.
     pub mirrors: BTreeMap<String, Mirror>,
-    /// Where downloads lie until they are whole.
+    /// The directory for partial downloads.
     pub work: PathBuf,
     pub platforms: Vec<String>,
     pub writer: Writer,
-    /// Whether a file here may be known already, so that it is hashed before it is copied.
+    /// Whether a local file may be known already, so that it is hashed before it is copied.
     pub may_know: bool,
     pub carried: BTreeSet<Digest>,
     pub left_out: BTreeSet<Digest>,
@@ -46,8 +46,8 @@ fn differs(expected: &Digest, found: &Digest) -> Note {
 }
 
 impl Collector<'_> {
-    /// A path of the recipe.
-    pub fn here(&self, path: impl AsRef<Path>) -> PathBuf {
+    /// Resolves a path in the recipe.
+    pub fn resolve_path(&self, path: impl AsRef<Path>) -> PathBuf {
         let path = path.as_ref();
         path.strip_prefix("~").map_or_else(|_| self.order.directory.join(path), |rest| self.order.home.join(rest))
     }
@@ -63,7 +63,7 @@ impl Collector<'_> {
         if let Some(mirror) = self.mirrors.get(&image.registry) {
             let (copy, plain) = (mirror.locate(image), mirror.is_plain_http());
             match pull(self, &mut open(&copy, plain).mirroring(&image.registry)) {
-                Err(why) if !crate::bundles::ends_all(&why) => {
+                Err(why) if !crate::bundles::is_fatal(&why) => {
                     let note = Note::new("bundle-mirror-failed").with("mirror", copy.registry);
                     (order.warns)(note.with("registry", &image.registry).with_note("why", &why));
                 }
@@ -73,7 +73,7 @@ impl Collector<'_> {
         pull(self, &mut open(image, order.recipe.plain_http.contains(&image.registry)))
     }
 
-    /// Takes a blob that need not be fetched: the site has it from the former bundle, or this one has it already.
+    /// Includes a blob that need not be fetched, because the previous bundle or this one already has it.
     pub fn known(&mut self, digest: &Digest) -> Option<Blob> {
         let before = self.order.former.and_then(|former| former.catalogue.sizes.get(digest)).copied();
         let size = before.or_else(|| self.writer.size(digest))?;
@@ -81,7 +81,7 @@ impl Collector<'_> {
         Some((digest.clone(), size))
     }
 
-    /// Carries a blob in any case, as manifests are.
+    /// Stores a blob even if the previous bundle has it, as for manifests.
     pub fn carry(&mut self, bytes: &[u8]) -> Result<Blob, Note> {
         let blob = (hash::of(bytes), bytes.len() as u64);
         if self.writer.size(&blob.0).is_none() {
@@ -95,7 +95,7 @@ impl Collector<'_> {
         self.known(&hash::of(bytes)).map_or_else(|| self.carry(bytes), Ok)
     }
 
-    /// `path`: what a failure names.
+    /// `path` is only for error messages.
     pub fn stream(&mut self, from: &mut dyn Read, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
         let blob = self.writer.add(from)?.map_err(unreadable(path))?;
         match expected {
@@ -124,17 +124,17 @@ impl Collector<'_> {
         download::to_file(request, &spool, expected.is_some(), most)?;
         let taken =
             File::open(&spool).map_err(unwritable).and_then(|mut file| self.stream(&mut file, &spool, expected));
-        if !taken.as_ref().is_err_and(crate::bundles::ends_all) {
+        if !taken.as_ref().is_err_and(crate::bundles::is_fatal) {
             let _ = fs::remove_file(&spool);
         }
         taken
     }
 
-    /// Something small, which is looked into.
+    /// Downloads a small file into memory.
     pub fn fetch(&self, request: Request<'_>, expected: Option<&Digest>, most: u64) -> Result<Vec<u8>, Note> {
         let spool = self.work.join("download");
         let _ = fs::remove_file(&spool);
-        // Only a digest tells that two parts are of the same thing.
+        // Resuming is safe only if a digest verifies the result.
         download::to_file(request, &spool, expected.is_some(), most)?;
         let bytes = fs::read(&spool).and_then(|bytes| fs::remove_file(&spool).map(|()| bytes)).map_err(unwritable)?;
         checked(bytes, expected)
@@ -145,11 +145,11 @@ impl Collector<'_> {
             return Err(Note::new("bundle-twice").with("name", name));
         }
         self.images.insert(name, manifest);
-        self.has_room()
+        self.check_item_limit()
     }
 
-    /// Refuses a path that no file can have, before anything is fetched for it.
-    pub fn may_name(&self, path: &str) -> Result<(), Note> {
+    /// Rejects an invalid or conflicting path before anything is fetched for it.
+    pub fn check_path(&self, path: &str) -> Result<(), Note> {
         if !is_path(path) {
             return Err(Note::new("bundle-name-refused").with("name", path.escape_debug()));
         }
@@ -160,15 +160,15 @@ impl Collector<'_> {
     }
 
     pub fn name_file(&mut self, path: String, blob: Blob) -> Result<(), Note> {
-        self.may_name(&path)?;
+        self.check_path(&path)?;
         if self.files.get(&path).is_some_and(|other| *other != blob) {
             return Err(Note::new("bundle-twice").with("name", path));
         }
         self.files.insert(path, blob);
-        self.has_room()
+        self.check_item_limit()
     }
 
-    fn has_room(&self) -> Result<(), Note> {
+    fn check_item_limit(&self) -> Result<(), Note> {
         let full = self.images.len() + self.files.len() > MOST_ITEMS;
         if full { Err(Note::new("bundle-too-large").with("most", MOST_ITEMS)) } else { Ok(()) }
     }

@@ -1,5 +1,5 @@
-//! Making a bundle of a recipe. What fails does not stop the rest, and what was fetched stays beside the bundle's place until a
-//! run ends well.
+//! Creates a bundle from a recipe. A failed item does not stop the others, and downloads are kept next to the output
+//! until a run succeeds.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -14,26 +14,26 @@ use wire::{Architecture, Note, code};
 
 use crate::bundles::client::Client;
 use crate::bundles::collector::Collector;
-use crate::bundles::download::shown;
+use crate::bundles::download::redact_url;
 use crate::bundles::mirror::Mirror;
 use crate::bundles::order::Order;
-use crate::bundles::packages::{self, Apt, Listed};
+use crate::bundles::packages::{self, Apt, Stanza};
 use crate::bundles::recipe::{Packages, PlatformSources};
 use crate::bundles::release::{self, Platform};
 use crate::bundles::writer::Writer;
-use crate::bundles::{charts, cluster, ends_all, files, images, kubernetes, platforms, unwritable, upstream};
+use crate::bundles::{charts, cluster, is_fatal, files, images, kubernetes, platforms, unwritable, upstream};
 
-/// Everything that could not be had.
+/// The errors of the items that could not be fetched.
 #[derive(Default)]
-struct Failed(Vec<Note>);
+struct ItemErrors(Vec<Note>);
 
-impl Failed {
-    fn of<T>(&mut self, what: &str, done: Result<T, Note>) -> Result<Option<T>, Note> {
+impl ItemErrors {
+    fn record<T>(&mut self, what: &str, done: Result<T, Note>) -> Result<Option<T>, Note> {
         match done {
             Ok(value) => Ok(Some(value)),
-            Err(note) if ends_all(&note) => Err(note),
+            Err(note) if is_fatal(&note) => Err(note),
             Err(why) => {
-                self.0.push(Note::new("bundle-item").with("item", shown(what)).with_note("why", &why));
+                self.0.push(Note::new("bundle-item").with("item", redact_url(what)).with_note("why", &why));
                 Ok(None)
             }
         }
@@ -41,16 +41,16 @@ impl Failed {
 }
 
 /// # Errors
-/// All that went wrong; there is no bundle then.
+/// All errors of the run. No bundle is created then.
 pub fn create(order: &Order<'_>) -> Result<Bundle, Vec<Note>> {
-    let mut failed = Failed::default();
+    let mut failed = ItemErrors::default();
     match make(order, &mut failed) {
         Ok(bundle) => Ok(bundle),
         Err(last) => Err(failed.0.into_iter().chain([last]).collect()),
     }
 }
 
-fn make(order: &Order<'_>, failed: &mut Failed) -> Result<Bundle, Note> {
+fn make(order: &Order<'_>, failed: &mut ItemErrors) -> Result<Bundle, Note> {
     if let Some(key) = order.recipe.key_that_needs_linux().filter(|_| !cfg!(target_os = "linux")) {
         return Err(Note::new("bundle-needs-linux").with("key", key));
     }
@@ -113,15 +113,15 @@ fn collector<'o>(order: &'o Order<'o>, work: &Path, mirrors: BTreeMap<String, Mi
         images: BTreeMap::new(),
         files: BTreeMap::new(),
     };
-    if let Some(path) = order.recipe.authorities.as_ref().map(|path| into.here(path)) {
+    if let Some(path) = order.recipe.authorities.as_ref().map(|path| into.resolve_path(path)) {
         into.client.trust(&fs::read(&path).map_err(unreadable(&path))?);
     }
     Ok(into)
 }
 
-fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
+fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
     let Order { recipe, begins, .. } = into.order;
-    let begin = |what: &str| begins(&shown(what));
+    let begin = |what: &str| begins(&redact_url(what));
     let lists =
         [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len(), recipe.kubernetes.len()];
     if lists == [0; 5] && recipe.packages.is_none() && recipe.engines.is_empty() {
@@ -131,19 +131,19 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
     for release in &recipe.kubernetes {
         let what = format!("kubernetes {}", release.version);
         begin(&what);
-        for image in failed.of(&what, kubernetes::add(into, release))?.into_iter().flatten() {
+        for image in failed.record(&what, kubernetes::add(into, release))?.into_iter().flatten() {
             wanted.extend((!wanted.contains(&image)).then_some(image));
         }
         for (project, version) in upstream::wanted(&release.upstream) {
             let what = format!("{} {version}", project.name());
             begin(&what);
-            failed.of(&what, upstream::add(into, project, version, release.upstream.from.as_deref()))?;
+            failed.record(&what, upstream::add(into, project, version, release.upstream.from.as_deref()))?;
         }
     }
     let platform = into.order.cluster.and_then(Platform::of);
     if let Some(platform) = platform {
         begin(&platform.title());
-        for image in failed.of(&platform.title(), release::add(into, platform))?.into_iter().flatten() {
+        for image in failed.record(&platform.title(), release::add(into, platform))?.into_iter().flatten() {
             wanted.extend((!wanted.contains(&image) && !recipe.supplies(&image)).then_some(image));
         }
     }
@@ -151,38 +151,38 @@ fn collect(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
         begin(image);
         let other = wire::kubernetes::nested(image).filter(|_| !recipe.images.contains(image));
         let pulled = images::pull(into, image);
-        failed.of(image, pulled.or_else(|why| other.and_then(|other| images::pull(into, &other).ok()).ok_or(why)))?;
+        failed.record(image, pulled.or_else(|why| other.and_then(|other| images::pull(into, &other).ok()).ok_or(why)))?;
     }
     for archive in &recipe.archives {
         let what = archive.from.display().to_string();
         begin(&what);
-        failed.of(&what, images::load(into, archive))?;
+        failed.record(&what, images::load(into, archive))?;
     }
     platform.map(|platform| release::keep_previous(into, platform)).transpose()?;
     let mut listed = Vec::new();
     for chart in &recipe.charts {
-        let what = [Some(shown(&chart.from)), chart.name.clone(), chart.version.clone()]
+        let what = [Some(redact_url(&chart.from)), chart.name.clone(), chart.version.clone()]
             .into_iter()
             .flatten()
             .collect::<Vec<_>>()
             .join(" ");
         begin(&what);
-        listed.extend(failed.of(&what, charts::add(into, chart))?);
+        listed.extend(failed.record(&what, charts::add(into, chart))?);
     }
     charts::index(into, listed)?;
     for file in &recipe.files {
         begin(&file.from);
-        failed.of(&file.from, files::add(into, file))?;
+        failed.record(&file.from, files::add(into, file))?;
     }
     if !recipe.engines.is_empty() {
         let what = recipe.engines.join(", ");
         begin(&what);
-        failed.of(&what, files::engines(into, &recipe.engines))?;
+        failed.record(&what, files::engines(into, &recipe.engines))?;
     }
     collect_packages(into, failed)
 }
 
-fn collect_packages(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(), Note> {
+fn collect_packages(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
     let Order { recipe, begins, .. } = into.order;
     let mut listed = Vec::new();
     let mut wanted = recipe.packages.clone().unwrap_or_default();
@@ -197,13 +197,13 @@ fn collect_packages(into: &mut Collector<'_>, failed: &mut Failed) -> Result<(),
     for architecture in host_architectures(&into.platforms).into_iter().filter(|_| !wanted.names.is_empty()) {
         let what = format!("{} ({architecture})", wire::registry::abbreviated_list(&wanted.names));
         begins(&what);
-        let fetched = of_debian(into, &wanted, architecture, failed);
-        listed.extend(failed.of(&what, fetched)?.into_iter().flatten());
+        let fetched = fetch_packages(into, &wanted, architecture, failed);
+        listed.extend(failed.record(&what, fetched)?.into_iter().flatten());
     }
     packages::repository(into, &listed)
 }
 
-/// Those of the platforms on which Quorate runs, or else this machine's.
+/// The supported architectures among these platforms, or else this machine's.
 fn host_architectures(platforms: &[String]) -> BTreeSet<Architecture> {
     let named =
         platforms.iter().filter_map(|platform| platform.strip_prefix("linux/")?.split('/').next()?.parse().ok());
@@ -211,12 +211,12 @@ fn host_architectures(platforms: &[String]) -> BTreeSet<Architecture> {
     if named.is_empty() { [Architecture::NATIVE].into() } else { named }
 }
 
-fn of_debian(
+fn fetch_packages(
     into: &mut Collector<'_>,
     wanted: &Packages,
     architecture: Architecture,
-    failed: &mut Failed,
-) -> Result<Vec<Listed>, Note> {
+    failed: &mut ItemErrors,
+) -> Result<Vec<Stanza>, Note> {
     let apt = Apt::new(into, wanted, architecture)?;
     let mut exact = BTreeSet::new();
     match apt.closure(&wanted.names) {
@@ -224,7 +224,7 @@ fn of_debian(
         // Some are unknown, or are for different hosts and exclude each other.
         Err(_) => {
             for name in &wanted.names {
-                exact.extend(failed.of(name, apt.closure(std::slice::from_ref(name)))?.into_iter().flatten());
+                exact.extend(failed.record(name, apt.closure(std::slice::from_ref(name)))?.into_iter().flatten());
             }
         }
     }
@@ -242,7 +242,7 @@ fn seal(mut into: Collector<'_>) -> Result<Parts, Note> {
     let images = std::mem::take(&mut into.images).into_iter().map(|(name, image)| image.with(oci::NAME, &name));
     let said = [
         (oci::TITLE, recipe.name.clone()),
-        // Later than the one that it follows, whatever the clocks say.
+        // Later than the previous bundle, even with clock skew.
         (oci::CREATED, former.map_or(*now_s, |former| (former.created_s + 1).max(*now_s)).to_string()),
         (oci::PLATFORMS, into.platforms.join(" ")),
         (LEFT_OUT, into.left_out.difference(&into.carried).map(|digest| digest.hex()).collect::<Vec<_>>().join(" ")),

@@ -1,4 +1,4 @@
-//! Getting one thing over HTTP: tried again where it breaks off, from where it has got to if its digest will tell.
+//! Downloads one file over HTTP, with retries. It resumes at the last offset if a digest can verify the result.
 
 use std::fs::File;
 use std::io::{Read, Write};
@@ -13,20 +13,20 @@ use wire::{Note, code};
 
 use crate::bundles::unwritable;
 
-/// So long a server may say nothing.
-pub const PATIENCE: Duration = Duration::from_secs(30);
+/// How long a server may be unresponsive.
+pub const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a download is retried before its first byte. Afterwards the server exists, and may be restarting.
 const FIRST_CONTACT: Duration = Duration::from_secs(1);
 
-/// Asks with these further headers.
+/// Sends the request with these additional headers.
 pub type Request<'r> = &'r mut dyn FnMut(&[(&str, String)]) -> Result<Response<Body>, Note>;
 
 pub fn is_url(text: &str) -> bool {
     text.starts_with("https://") || text.starts_with("http://")
 }
 
-/// An address without the account and the query, in which secrets stand.
-pub fn shown(url: &str) -> String {
+/// The URL without its credentials and query, which may contain secrets.
+pub fn redact_url(url: &str) -> String {
     let Some((scheme, rest)) = url.split_once("://") else { return url.to_owned() };
     // A password with an unescaped `/`, `?` or `#` makes the URL invalid, and looks like its path or query.
     let rest = if url::Url::parse(url).is_ok() { rest } else { rest.rsplit('@').next().unwrap_or_default() };
@@ -39,7 +39,7 @@ pub fn failed(error: impl ToString) -> Note {
     Note::new(code::BUNDLE_DOWNLOAD).with("error", error)
 }
 
-/// Into a file. `resume`: what the file has is the beginning of the same thing.
+/// `resume`: the file's content is a prefix of this download.
 pub fn to_file(request: Request<'_>, path: &Path, resume: bool, most: u64) -> Result<(), Note> {
     let mut file = File::options().create(true).append(true).open(path).map_err(unwritable)?;
     let length = |file: &File| file.metadata().map(|file| file.len()).map_err(unwritable);
@@ -52,7 +52,7 @@ pub fn to_file(request: Request<'_>, path: &Path, resume: bool, most: u64) -> Re
             backoff = Backoff::default();
         }
         furthest = furthest.max(got);
-        match backoff.next_pause(if furthest > 0 { PATIENCE } else { FIRST_CONTACT }, None) {
+        match backoff.next_pause(if furthest > 0 { RESPONSE_TIMEOUT } else { FIRST_CONTACT }, None) {
             Some(pause) if note.code == code::BUNDLE_DOWNLOAD => thread::sleep(pause),
             _ => return Err(note),
         }
@@ -64,13 +64,13 @@ fn from(request: Request<'_>, file: &mut File, at: u64, most: u64) -> Result<(),
     let answer = request(&range)?;
     let mut at = match answer.status().as_u16() {
         206 if at > 0 => at,
-        // All of it is here already.
+        // The file is already complete.
         416 if at > 0 => return Ok(()),
         200 => file.set_len(0).map(|()| 0).map_err(unwritable)?,
         status => return Err(Note::new("bundle-download-status").with("status", status)),
     };
     let (mut body, mut piece) =
-        (net::web::Flowing::new(answer.into_body().into_reader(), PATIENCE), vec![0; 128 << 10]);
+        (net::web::Flowing::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT), vec![0; 128 << 10]);
     loop {
         let count = body.read(&mut piece).map_err(failed)?;
         if count == 0 {
@@ -89,8 +89,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_secret_of_an_address_is_shown() {
-        assert_eq!(shown("https://me:p/s#s@example.com/c.iso"), "https://example.com/c.iso");
-        assert_eq!(shown("https://me:p@ss@example.com/a@b/c.iso?token=x#y"), "https://example.com/a@b/c.iso");
+    fn credentials_and_queries_are_redacted_from_urls() {
+        assert_eq!(redact_url("https://me:p/s#s@example.com/c.iso"), "https://example.com/c.iso");
+        assert_eq!(redact_url("https://me:p@ss@example.com/a@b/c.iso?token=x#y"), "https://example.com/a@b/c.iso");
     }
 }

@@ -1,4 +1,4 @@
-//! Files into a bundle: from this machine, whole directories too, or from an address; and Quorate's engines.
+//! Adds local files and directories, downloaded files and engine images to a bundle.
 
 use std::fs;
 use std::os::unix::fs::MetadataExt;
@@ -10,34 +10,34 @@ use wire::Note;
 use wire::registry::{Digest, FILES};
 
 use crate::bundles::collector::Collector;
-use crate::bundles::download::{is_url, shown};
+use crate::bundles::download::{is_url, redact_url};
 use crate::bundles::recipe::File;
 
 pub fn add(into: &mut Collector<'_>, File { from, name, sha256 }: &File) -> Result<(), Note> {
     let written = sha256.as_ref().map(|hex| hex.trim().trim_start_matches("sha256:").to_ascii_lowercase());
     let expected = written.map(|hex| Digest::from_hex(&hex).ok_or_else(|| Note::new("bundle-sha256"))).transpose()?;
-    let place = shown(from);
+    let place = redact_url(from);
     let own = place.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
     let own = if is_url(from) { percent_decode_str(own).decode_utf8_lossy() } else { own.into() };
     let path = match name.as_deref() {
-        Some(folder) if folder.ends_with('/') && (is_url(from) || !into.here(from).is_dir()) => {
+        Some(folder) if folder.ends_with('/') && (is_url(from) || !into.resolve_path(from).is_dir()) => {
             format!("{FILES}{folder}{own}")
         }
         name => format!("{FILES}{}", name.unwrap_or(&own).trim_end_matches('/')),
     };
     if !is_url(from) {
-        return local(into, &into.here(from), path, expected.as_ref(), &mut vec![]);
+        return local(into, &into.resolve_path(from), path, expected.as_ref(), &mut vec![]);
     }
     if expected.is_none() && from.starts_with("http://") {
         return Err(Note::new("bundle-sha256"));
     }
-    into.may_name(&path)?;
+    into.check_path(&path)?;
     let client = into.client.clone();
     let blob = into.download(&mut |headers| client.get(from, headers), expected.as_ref(), u64::MAX)?;
     into.name_file(path, blob)
 }
 
-/// Links are followed. `within`: the directories that it lies in, one of which a link may lead back to.
+/// Follows symlinks. `within` has the ancestor directories, to detect loops.
 fn local(
     into: &mut Collector<'_>,
     from: &Path,
@@ -55,7 +55,7 @@ fn local(
         return Err(Note::new("bundle-own-key").with("path", from.display()));
     }
     if file.is_file() {
-        into.may_name(&path)?;
+        into.check_path(&path)?;
         return into.local(from, expected).and_then(|blob| into.name_file(path, blob));
     }
     if !file.is_dir() || within.contains(&this) || expected.is_some() {
@@ -78,7 +78,7 @@ fn local(
 }
 
 pub fn engines(into: &mut Collector<'_>, from: &[String]) -> Result<(), Note> {
-    let paths: Vec<_> = from.iter().map(|path| into.here(path)).collect();
+    let paths: Vec<_> = from.iter().map(|path| into.resolve_path(path)).collect();
     for file in engine_image::open_all(&paths).map_err(|error| error.note())? {
         let blob = into.local(&file.path, Digest::from_hex(&file.image.digest).as_ref())?;
         into.name_file(wire::registry::engine_image(file.image.architecture).to_owned(), blob)?;

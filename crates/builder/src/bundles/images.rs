@@ -1,4 +1,4 @@
-//! Images into a bundle: from a registry, or from an OCI image layout on this machine. No byte of them changes, so no digest does.
+//! Adds images from a registry or a local OCI image layout to a bundle. They are copied unchanged, so digests are kept.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -20,7 +20,7 @@ use crate::bundles::registry::Repository;
 use crate::bundles::unwritable;
 
 /// Where `docker save` and containerd write an image's whole name.
-const WHOLE_NAME: &str = "io.containerd.image.name";
+const FULL_NAME: &str = "io.containerd.image.name";
 
 fn manifest_path(into: &Collector<'_>, digest: &Digest) -> PathBuf {
     into.work.join(format!("manifest-{}", digest.hex()))
@@ -67,7 +67,7 @@ fn copy(into: &mut Collector<'_>, from: &mut Repository<'_>, reference: &Referen
     Ok(top)
 }
 
-/// Warns where an image is not made for every platform of the recipe. No failure: few sites run every image on every host.
+/// Warns if an image lacks a platform of the recipe. It is no error, because few sites run every image on every host.
 fn compare_platforms(into: &Collector<'_>, name: &str, top: &Descriptor) {
     let Some(manifest) = into.writer.read(&top.digest).and_then(|bytes| Manifest::read(&bytes).ok()) else { return };
     let own =
@@ -110,20 +110,20 @@ impl Layout {
 }
 
 pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
-    let (reference, path) = (Reference::parse(&archive.name)?, into.here(&archive.from));
+    let (reference, path) = (Reference::parse(&archive.name)?, into.resolve_path(&archive.from));
     let layout = Layout::at(&path)?;
     let index = layout.open(archive::INDEX).and_then(|index| at_most(oci::LONGEST_LIST, index));
     let all = Manifest::read(&index.map_err(|_| Note::new("bundle-no-layout"))?)?.manifests.unwrap_or_default();
     let named = |said: &str| Reference::parse(said).as_ref() == Ok(&reference);
-    let by_name = all.iter().find(|image| [WHOLE_NAME, oci::NAME].iter().filter_map(|key| image.says(key)).any(named));
+    let by_name = all.iter().find(|image| [FULL_NAME, oci::NAME].iter().filter_map(|key| image.says(key)).any(named));
     let by_tag = || {
-        all.iter().find(|image| image.says(WHOLE_NAME).is_none() && image.says(oci::NAME) == reference.tag.as_deref())
+        all.iter().find(|image| image.says(FULL_NAME).is_none() && image.says(oci::NAME) == reference.tag.as_deref())
     };
     let top = by_name.or_else(by_tag).or(all.first().filter(|_| all.len() == 1));
     let top =
         top.filter(|top| reference.digest.as_ref().is_none_or(|digest| *digest == top.digest)).ok_or_else(|| {
             let names =
-                all.iter().map(|image| image.says(WHOLE_NAME).or(image.says(oci::NAME)).unwrap_or("-").to_owned());
+                all.iter().map(|image| image.says(FULL_NAME).or(image.says(oci::NAME)).unwrap_or("-").to_owned());
             Note::new("bundle-which-image").with("names", wire::registry::abbreviated_list(&names.collect::<Vec<_>>()))
         })?;
     let (_, blobs) = oci::walk(top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {

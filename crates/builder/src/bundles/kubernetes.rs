@@ -1,4 +1,4 @@
-//! A release of Kubernetes into a bundle: its programs with their sums, and the images that its own kubeadm asks for.
+//! Adds a Kubernetes release to a bundle: its binaries with their checksums, and the images that its kubeadm lists.
 #![allow(clippy::disallowed_methods, reason = "only kubeadm knows the images of its release")]
 
 use std::fs::{self, File};
@@ -17,7 +17,7 @@ use crate::bundles::recipe::Kubernetes;
 use crate::bundles::reference::Reference;
 use crate::bundles::unwritable;
 
-/// The programs; the images that are still to be fetched for them.
+/// Adds the binaries, and returns the images that the caller must add.
 pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>, Note> {
     let version = format!("v{}", wanted.version.trim().trim_start_matches('v'));
     let numbers: Vec<_> = version[1..].split('.').map(str::parse::<u32>).collect();
@@ -38,14 +38,14 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
             let blob = if is_url(from) {
                 into.download(&mut |headers| client.get(&source, headers), Some(&sum), u64::MAX)?
             } else {
-                into.local(&into.here(&source), Some(&sum))?
+                into.local(&into.resolve_path(&source), Some(&sum))?
             };
             into.name_file(format!("{FILES}{FOLDER}/{path}"), blob)?;
             let blob = into.bytes(sum.hex().as_bytes())?;
             into.name_file(format!("{FILES}{FOLDER}/{path}.sha256"), blob)?;
         }
     }
-    let listed = ask(
+    let listed = list_images(
         into,
         &format!("{from}/{}", program(&version, wire::Architecture::NATIVE.debian(), "kubeadm")),
         &version,
@@ -54,26 +54,26 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
     Ok(images(&listed, repository, true).into_iter().filter(|image| !into.order.recipe.supplies(image)).collect())
 }
 
-/// What is published beside a program.
+/// Reads a binary's published `.sha256` file.
 fn sum(into: &Collector<'_>, program: &str) -> Result<Digest, Note> {
     let source = format!("{program}.sha256");
     let text = if is_url(program) {
         into.fetch(&mut |headers| into.client.get(&source, headers), None, 1024)?
     } else {
-        fs::read(into.here(&source)).map_err(unreadable(&into.here(&source)))?
+        fs::read(into.resolve_path(&source)).map_err(unreadable(&into.resolve_path(&source)))?
     };
     let hex = String::from_utf8_lossy(&text).split_whitespace().next().unwrap_or_default().to_ascii_lowercase();
     Digest::from_hex(&hex).ok_or_else(|| Note::new("bundle-sha256"))
 }
 
-/// Runs the kubeadm for this machine, once it has its sum.
-fn ask(into: &Collector<'_>, source: &str, version: &str, repository: &str) -> Result<String, Note> {
+/// Verifies the kubeadm for this machine, and runs it to list the images.
+fn list_images(into: &Collector<'_>, source: &str, version: &str, repository: &str) -> Result<String, Note> {
     let (expected, kubeadm) = (sum(into, source)?, into.work.join("kubeadm"));
     let _ = fs::remove_file(&kubeadm);
     if is_url(source) {
         download::to_file(&mut |headers| into.client.get(source, headers), &kubeadm, false, u64::MAX)?;
     } else {
-        fs::copy(into.here(source), &kubeadm).map_err(unreadable(&into.here(source)))?;
+        fs::copy(into.resolve_path(source), &kubeadm).map_err(unreadable(&into.resolve_path(source)))?;
     }
     let (found, _) = File::open(&kubeadm).and_then(|mut file| net::hash::all(&mut file)).map_err(unwritable)?;
     if found != expected {

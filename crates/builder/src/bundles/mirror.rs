@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use url::Url;
 use wire::{Note, code};
 
-use crate::bundles::download::shown;
-use crate::bundles::reference::{Reference, USUAL, USUAL_SERVER};
+use crate::bundles::download::redact_url;
+use crate::bundles::reference::{Reference, DOCKER_HUB, DOCKER_HUB_SERVER};
 
 pub struct Mirror(Url);
 
@@ -16,8 +16,8 @@ impl Mirror {
         let parse = |(registry, url): (&String, &String)| {
             let registry = registry.to_ascii_lowercase();
             // Images name Docker Hub `docker.io`, whichever of its servers the recipe names.
-            let registry = if [USUAL_SERVER, "index.docker.io"].contains(&registry.as_str()) {
-                USUAL.to_owned()
+            let registry = if [DOCKER_HUB_SERVER, "index.docker.io"].contains(&registry.as_str()) {
+                DOCKER_HUB.to_owned()
             } else {
                 registry
             };
@@ -31,7 +31,7 @@ impl Mirror {
                 {
                     Ok((registry, Self(url)))
                 }
-                _ => Err(Note::new(code::BUNDLE_MIRROR).with("registry", shown(&registry))),
+                _ => Err(Note::new(code::BUNDLE_MIRROR).with("registry", redact_url(&registry))),
             }
         };
         written.iter().map(parse).collect()
@@ -61,7 +61,7 @@ mod tests {
     fn every_name_of_docker_hub_selects_its_mirror() {
         for name in ["docker.io", "index.docker.io", "registry-1.docker.io"] {
             let mirrors = Mirror::parse_all(&[(name.to_owned(), "mirror.example.com".to_owned())].into()).unwrap();
-            assert!(mirrors.contains_key(USUAL), "{name}");
+            assert!(mirrors.contains_key(DOCKER_HUB), "{name}");
         }
     }
 }

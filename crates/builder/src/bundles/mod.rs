@@ -30,11 +30,11 @@ pub use order::Order;
 pub use recipe::Recipe;
 pub use release::{check_platform, dropped_platform};
 
-/// The bundle cannot be written: unlike the failure of one thing, that ends the work.
+/// A failure to write the bundle. Unlike a failed item, it aborts the run.
 fn unwritable(error: std::io::Error) -> Note {
     Note::new(code::BUNDLE_UNWRITABLE).with("error", error)
 }
 
-fn ends_all(note: &Note) -> bool {
+fn is_fatal(note: &Note) -> bool {
     note.code == code::BUNDLE_UNWRITABLE
 }

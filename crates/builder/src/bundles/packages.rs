@@ -1,5 +1,5 @@
-//! Debian's packages into a bundle, with all that they need, as a flat repository that the bundle's key signs. apt chooses,
-//! fetches and checks them, with lists of its own and as if nothing were installed.
+//! Adds Debian packages and their dependencies to a bundle, as a flat repository signed with the bundle's key. apt
+//! resolves, fetches and verifies them, with private lists and as if nothing were installed.
 #![allow(clippy::disallowed_methods, reason = "apt is the one that knows what a package needs")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,22 +16,22 @@ use crate::bundles::collector::Collector;
 use crate::bundles::recipe::Packages;
 use crate::bundles::unwritable;
 
-/// Small packages are fetched together, up to so many bytes.
+/// Small packages are fetched in batches of this many bytes.
 const BATCH: u64 = 32 << 20;
 
 pub struct Apt {
     directory: PathBuf,
 }
 
-/// A package's paragraph in a list.
-pub struct Listed(String);
+/// A package's stanza in a `Packages` index.
+pub struct Stanza(String);
 
-impl Listed {
+impl Stanza {
     fn field(&self, name: &str) -> &str {
         self.0.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": ")).unwrap_or_default()
     }
 
-    /// As apt is asked for it.
+    /// `NAME=VERSION`, as an argument for apt.
     fn exact(&self) -> String {
         format!("{}={}", self.field("Package"), self.field("Version"))
     }
@@ -56,7 +56,7 @@ impl Apt {
     pub fn new(into: &Collector<'_>, wanted: &Packages, architecture: Architecture) -> Result<Self, Note> {
         let architecture = architecture.debian();
         let directory = std::path::absolute(into.work.join(format!("apt-{architecture}"))).map_err(unwritable)?;
-        let (name, sources) = match wanted.sources.as_ref().map(|path| into.here(path)) {
+        let (name, sources) = match wanted.sources.as_ref().map(|path| into.resolve_path(path)) {
             Some(path) => {
                 let text = fs::read_to_string(&path).map_err(unreadable(&path))?;
                 (if text.lines().any(|line| line.starts_with("Types:")) { "from.sources" } else { "from.list" }, text)
@@ -95,7 +95,7 @@ impl Apt {
         Err(failed(unmet.chain(errors).take(4).map(str::trim).collect::<Vec<_>>().join("; ")))
     }
 
-    /// These, and all that they need, each with its version.
+    /// These packages and all their dependencies, with versions.
     pub fn closure(&self, names: &[String]) -> Result<Vec<String>, Note> {
         let said = self.run(
             "apt-get",
@@ -110,15 +110,15 @@ impl Apt {
         Ok(said.lines().filter_map(exact).collect())
     }
 
-    pub fn fetch(&self, into: &mut Collector<'_>, exact: &BTreeSet<String>) -> Result<Vec<Listed>, Note> {
+    pub fn fetch(&self, into: &mut Collector<'_>, exact: &BTreeSet<String>) -> Result<Vec<Stanza>, Note> {
         if exact.is_empty() {
             return Ok(vec![]);
         }
         let shown = self.run("apt-cache", &["show"], &exact.iter().cloned().collect::<Vec<_>>(), &self.directory)?;
-        let all = shown.split("\n\n").map(|paragraph| Listed(paragraph.trim().to_owned()));
+        let all = shown.split("\n\n").map(|paragraph| Stanza(paragraph.trim().to_owned()));
         let all: BTreeMap<_, _> =
             all.map(|listed| (listed.exact(), listed)).filter(|(name, _)| exact.contains(name)).collect();
-        let digest = |listed: &Listed| Digest::from_hex(listed.field("SHA256")).ok_or_else(|| failed(listed.exact()));
+        let digest = |listed: &Stanza| Digest::from_hex(listed.field("SHA256")).ok_or_else(|| failed(listed.exact()));
         let (mut batch, mut bytes) = (Vec::new(), 0);
         for listed in all.values() {
             if into.known(&digest(listed)?).is_none() {
@@ -131,13 +131,13 @@ impl Apt {
             }
         }
         self.download(into, &batch)?;
-        let place = |listed: Listed| {
+        let place = |listed: Stanza| {
             let blob = into.known(&digest(&listed)?).ok_or_else(|| failed(listed.exact()))?;
             let (theirs, version) =
                 (listed.field("Filename"), listed.field("Version").rsplit(':').next().unwrap_or_default());
             let ours = format!("pool/{}_{version}_{}.deb", listed.field("Package"), listed.field("Architecture"));
             into.name_file(format!("{PACKAGES}{ours}"), blob)?;
-            Ok(Listed(listed.0.replace(&format!("\nFilename: {theirs}"), &format!("\nFilename: {ours}"))))
+            Ok(Stanza(listed.0.replace(&format!("\nFilename: {theirs}"), &format!("\nFilename: {ours}"))))
         };
         all.into_values().map(place).collect()
     }
@@ -156,14 +156,14 @@ impl Apt {
     }
 }
 
-/// Every bundle has one, also without packages: the hosts' apt asks for it.
-pub fn repository(into: &mut Collector<'_>, packages: &[Listed]) -> Result<(), Note> {
+/// Adds the repository's index. Every bundle has one, even without packages, because apt on the hosts requests it.
+pub fn repository(into: &mut Collector<'_>, packages: &[Stanza]) -> Result<(), Note> {
     // A package for all architectures is listed once.
     let mut seen = BTreeSet::new();
     let unique = packages.iter().filter(|listed| seen.insert(listed.field("Filename").to_owned()));
     let list = unique.fold(String::new(), |list, listed| list + &listed.0 + "\n\n");
     let (digest, size) = into.bytes(list.as_bytes())?;
-    // apt would refuse an earlier date, and with it the way back to the generation before.
+    // The date is fixed: apt rejects an earlier one, which would prevent a rollback to the previous generation.
     let mut release = format!("Origin: Quorate\nLabel: Quorate\nDate: {}\nSHA256:\n", signer::RELEASE_DATE);
     let _ = writeln!(release, " {} {size} Packages", digest.hex());
     let signed = into.bytes(signer::in_release(into.order.key.pair(), &release).as_bytes())?;

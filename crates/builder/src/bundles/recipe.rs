@@ -1,4 +1,4 @@
-//! What goes into a bundle, as the operator writes it. Paths begin at the recipe's directory.
+//! The recipe: the operator's list of a bundle's contents. Paths are relative to the recipe's directory.
 
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
@@ -22,15 +22,15 @@ pub struct Recipe {
     /// For container images, Kubernetes and packages; this machine's if there is none.
     #[serde(default)]
     pub platforms: Vec<String>,
-    /// In registries.
+    /// Images to pull from registries.
     #[serde(default)]
     pub images: Vec<String>,
     /// Images on this machine.
     #[serde(default)]
     pub archives: Vec<Archive>,
-    #[serde(default, deserialize_with = "with_or_without_keys")]
+    #[serde(default, deserialize_with = "with_shorthand")]
     pub charts: Vec<Chart>,
-    #[serde(default, deserialize_with = "with_or_without_keys")]
+    #[serde(default, deserialize_with = "with_shorthand")]
     pub files: Vec<File>,
     pub packages: Option<Packages>,
     /// Releases of Kubernetes, each with its programs and images, and the packages that nodes need.
@@ -39,9 +39,9 @@ pub struct Recipe {
     /// Images of `quorate engines build`, one for each architecture.
     #[serde(default, deserialize_with = "engine_images")]
     pub engines: Vec<String>,
-    /// Certificates of authorities beside this machine's.
+    /// CA certificates to trust in addition to this machine's.
     pub authorities: Option<PathBuf>,
-    /// Registries that speak no TLS.
+    /// Registries without TLS.
     #[serde(default)]
     pub plain_http: Vec<String>,
     /// For each registry, the URL of a mirror that is tried first.
@@ -65,7 +65,7 @@ impl Recipe {
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Kubernetes {
     pub version: String,
-    /// An address or a directory with releases as Kubernetes publishes them.
+    /// A URL or a directory with releases in Kubernetes' published layout.
     pub programs: Option<String>,
     pub image_repository: Option<String>,
     #[serde(default)]
@@ -110,7 +110,7 @@ pub struct Archive {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Chart {
-    /// A packed chart, here or at an address; or with `name` and `version`, a repository (`https://`, `oci://`).
+    /// The path or URL of a packed chart. With `name` and `version`, a repository (`https://`, `oci://`).
     pub from: String,
     pub name: Option<String>,
     pub version: Option<String>,
@@ -119,9 +119,9 @@ pub struct Chart {
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct File {
-    /// A file or a directory here, or an address.
+    /// A local file or directory, or a URL.
     pub from: String,
-    /// Its path below `files/`; its own name otherwise.
+    /// Its path below `files/`. Defaults to its own name.
     #[serde(rename = "as")]
     pub name: Option<String>,
     pub sha256: Option<String>,
@@ -132,7 +132,7 @@ pub struct File {
 pub struct Packages {
     #[serde(default)]
     pub names: Vec<String>,
-    /// Of Debian; bookworm otherwise.
+    /// The Debian release. Defaults to bookworm.
     pub release: Option<String>,
     /// An apt source list, in place of this machine's own.
     pub sources: Option<PathBuf>,
@@ -148,7 +148,7 @@ fn engine_images<'de, D: Deserializer<'de>>(value: D) -> Result<Vec<String>, D::
 }
 
 /// A list in which `a` stands for `{ from: a }`. Unlike an untagged enum, it keeps the errors of the keys.
-fn with_or_without_keys<'de, D: Deserializer<'de>, T: Deserialize<'de>>(list: D) -> Result<Vec<T>, D::Error> {
+fn with_shorthand<'de, D: Deserializer<'de>, T: Deserialize<'de>>(list: D) -> Result<Vec<T>, D::Error> {
     struct Entry<T>(T);
     struct Either<T>(PhantomData<T>);
 

@@ -1,11 +1,11 @@
-//! The name of an image, as container runtimes read it.
+//! Parses image references as container runtimes do.
 
 use wire::Note;
 use wire::registry::{Digest, is_repository, is_tag};
 
-/// The registry of names that have none, and the server that answers for it.
-pub const USUAL: &str = "docker.io";
-pub const USUAL_SERVER: &str = "registry-1.docker.io";
+/// The default registry, and its API server.
+pub const DOCKER_HUB: &str = "docker.io";
+pub const DOCKER_HUB_SERVER: &str = "registry-1.docker.io";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reference {
@@ -27,9 +27,9 @@ impl Reference {
             None => (name, digest.is_none().then_some("latest")),
         };
         let named = name.split_once('/').filter(|(first, _)| first.contains(['.', ':']) || *first == "localhost");
-        let (registry, path) = named.unwrap_or((USUAL, name));
+        let (registry, path) = named.unwrap_or((DOCKER_HUB, name));
         let repository =
-            if registry == USUAL && !path.contains('/') { format!("library/{path}") } else { path.to_owned() };
+            if registry == DOCKER_HUB && !path.contains('/') { format!("library/{path}") } else { path.to_owned() };
         let reference =
             Self { registry: registry.to_ascii_lowercase(), repository, tag: tag.map(str::to_owned), digest };
         (is_repository(&reference.place()) && tag.is_none_or(is_tag)).then_some(reference).ok_or_else(wrong)
@@ -48,7 +48,7 @@ impl Reference {
     }
 
     pub fn server(&self) -> &str {
-        if self.registry == USUAL { USUAL_SERVER } else { &self.registry }
+        if self.registry == DOCKER_HUB { DOCKER_HUB_SERVER } else { &self.registry }
     }
 }
 
@@ -61,8 +61,8 @@ mod tests {
         let digest = Digest::new([1; 32]);
         let served = |text: &str| Reference::parse(text).ok().map(|reference| reference.served(&digest));
         for (written, expected) in [
-            ("web".to_owned(), format!("{USUAL}/library/web:latest")),
-            ("team/web:1".to_owned(), format!("{USUAL}/team/web:1")),
+            ("web".to_owned(), format!("{DOCKER_HUB}/library/web:latest")),
+            ("team/web:1".to_owned(), format!("{DOCKER_HUB}/team/web:1")),
             ("Hub.example.com:5000/a/b".to_owned(), "hub.example.com-5000/a/b:latest".to_owned()),
             (format!("localhost/a@{digest}"), format!("localhost/a@{digest}")),
             (format!("localhost/a:2@{digest}"), "localhost/a:2".to_owned()),
@@ -78,7 +78,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn what_is_read_is_a_name_that_hosts_take(text in "[a-cA0:/@._-]{0,12}|\\PC{0,8}") {
+        fn every_parsed_reference_has_a_valid_served_name(text in "[a-cA0:/@._-]{0,12}|\\PC{0,8}") {
             let Ok(reference) = Reference::parse(&text) else { return Ok(()) };
             let name = reference.served(&Digest::new([1; 32]));
             let (repository, tag) = wire::registry::Image::split(&name);

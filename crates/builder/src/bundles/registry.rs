@@ -1,4 +1,4 @@
-//! One repository of a registry, asked as the distribution protocol has it: a 401 says how to log in, and tokens end.
+//! A client for one repository of a registry. It authenticates after each 401 challenge, because tokens expire.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -15,7 +15,7 @@ use wire::Note;
 use wire::registry::Digest;
 
 use crate::bundles::client::Client;
-use crate::bundles::reference::{Reference, USUAL};
+use crate::bundles::reference::{Reference, DOCKER_HUB};
 
 pub struct Repository<'c> {
     client: &'c Client<'c>,
@@ -24,7 +24,7 @@ pub struct Repository<'c> {
     scope: String,
     /// Appended to each request for a manifest or blob.
     query: String,
-    /// As it follows the word Basic.
+    /// The encoded credentials for Basic authentication.
     account: Option<Secret>,
     authorization: Option<Secret>,
 }
@@ -34,8 +34,8 @@ fn account(logins: &[PathBuf], registry: &str) -> Option<Secret> {
     let is_it = |key: &str| {
         let server = key.rsplit("://").next().unwrap_or_default().split('/').next().unwrap_or_default();
         server == registry
-            || (registry == USUAL
-                && ["index.", "registry-1."].iter().any(|alias| server.strip_prefix(alias) == Some(USUAL)))
+            || (registry == DOCKER_HUB
+                && ["index.", "registry-1."].iter().any(|alias| server.strip_prefix(alias) == Some(DOCKER_HUB)))
     };
     logins.iter().find_map(|path| {
         let saved: Value = serde_json::from_slice(&std::fs::read(path).ok()?).ok()?;
@@ -121,7 +121,7 @@ impl<'c> Repository<'c> {
         if scheme != "bearer" {
             return basic.map(Secret::new).ok_or_else(|| self.denied());
         }
-        // No password goes out in the clear where the registry itself is not asked so.
+        // Never send a password over plain HTTP, unless the registry itself uses it.
         let realm =
             parameters.remove("realm").filter(|realm| realm.starts_with("https://") || self.url.starts_with("http://"));
         let realm = realm.ok_or_else(|| self.denied())?;

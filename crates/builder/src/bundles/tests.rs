@@ -1,4 +1,4 @@
-//! Bundles that their signer has made wrong, and archives that were cut at any place.
+//! Tests with malformed but signed bundles, and with truncated archives.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -16,12 +16,12 @@ use crate::bundles::create::sign;
 use crate::bundles::writer::Writer;
 use crate::bundles::{Order, Recipe, create, recipe};
 
-/// The code of what lies behind it all.
+/// The code of the root cause.
 fn cause(note: &Note) -> String {
     note.inner("why").map_or_else(|| note.code.clone(), |why| cause(&why))
 }
 
-/// Opens a bundle with one manifest, whose only layer is changed so.
+/// Opens a bundle with one manifest, whose only layer `change` modifies. Returns the error code.
 fn opened(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
     let place = tempfile::tempdir().unwrap();
     let path = place.path().join("b.tar");
@@ -41,7 +41,7 @@ fn opened(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
 }
 
 #[test]
-fn a_signature_excuses_nothing() {
+fn a_signed_but_malformed_bundle_is_rejected() {
     assert_eq!([opened(None, |_| ()), opened(Some("a:1"), |_| ())], ["", ""]);
     assert_eq!(
         opened(None, |layer| layer["annotations"][oci::TITLE] = "files/../../../etc/passwd".into()),
@@ -82,7 +82,7 @@ fn of_files(names: &[&str]) -> Recipe {
 }
 
 #[test]
-fn a_run_that_was_cut_anywhere_ends_with_the_same_bytes() {
+fn an_interrupted_build_resumes_to_identical_bytes() {
     let place = tempfile::tempdir().unwrap();
     let place = place.path();
     for (name, size) in [("dropped", 900), ("a", 700), ("b", 0), ("c", 1024)] {
@@ -105,7 +105,7 @@ fn a_run_that_was_cut_anywhere_ends_with_the_same_bytes() {
 }
 
 #[test]
-fn no_changed_byte_passes_for_content() {
+fn corruption_and_truncation_are_detected() {
     let place = tempfile::tempdir().unwrap();
     fs::write(place.path().join("a"), "some text").unwrap();
     let sound = made(place.path(), &of_files(&["a"]), None).unwrap();
@@ -130,7 +130,7 @@ fn no_changed_byte_passes_for_content() {
 }
 
 #[test]
-fn a_chart_that_would_burst_and_the_key_itself_stay_out() {
+fn an_oversized_chart_and_the_signing_key_are_rejected() {
     let place = tempfile::tempdir().unwrap();
     let packed = |bytes: &[u8]| {
         let mut packed = flate2::write::GzEncoder::new(vec![], flate2::Compression::fast());

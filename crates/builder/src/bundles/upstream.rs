@@ -30,7 +30,7 @@ pub fn add(into: &mut Collector<'_>, project: Project, version: &str, from: Opti
         let blob = if is_url(from) {
             into.download(&mut |headers| client.get(&source, headers), Some(&sum), u64::MAX)?
         } else {
-            into.local(&into.here(&source), Some(&sum))?
+            into.local(&into.resolve_path(&source), Some(&sum))?
         };
         into.name_file(format!("{FILES}{FOLDER}/{}", asset.path), blob)?;
         let blob = into.bytes(&checksums)?;
@@ -45,7 +45,7 @@ pub fn checksums(into: &Collector<'_>, asset: &Asset, from: &str) -> Result<(Vec
     let checksums = if is_url(from) {
         into.fetch(&mut |headers| into.client.get(&source, headers), None, Asset::CHECKSUMS_LIMIT)?
     } else {
-        fs::read(into.here(&source)).map_err(unreadable(&into.here(&source)))?
+        fs::read(into.resolve_path(&source)).map_err(unreadable(&into.resolve_path(&source)))?
     };
     let sum = asset.checksum(&String::from_utf8_lossy(&checksums)).and_then(|hex| Digest::from_hex(&hex));
     Ok((checksums, sum.ok_or_else(|| Note::new("bundle-upstream-unlisted").with("file", &asset.path))?))

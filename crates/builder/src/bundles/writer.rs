@@ -1,5 +1,5 @@
-//! A bundle that is being made. A blob's header is written after its bytes, when its digest is known; so what an interrupted run
-//! has left is read again up to the first blob that is not whole.
+//! Writes a bundle's archive. A blob's header is written after its content, when the digest is known. An interrupted
+//! archive can therefore be resumed from its first incomplete blob.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read};
@@ -38,14 +38,14 @@ impl Writer {
         self.blobs.get(digest).map(|entry| entry.size)
     }
 
-    /// A small blob that it has.
+    /// Reads a small blob back.
     pub fn read(&self, digest: &Digest) -> Option<Vec<u8>> {
         self.blobs
             .get(digest)
             .and_then(|entry| archive::at_most(net::oci::LONGEST, self.parts.read(entry.at, entry.size)).ok())
     }
 
-    /// Takes all that there is to read as a blob, unless it has that one. The inner error is the reader's.
+    /// Adds the reader's content as a blob, unless it is a duplicate. The inner error is the reader's.
     pub fn add(&mut self, from: &mut dyn Read) -> Result<io::Result<(Digest, u64)>, Note> {
         let (mut at, mut failed) = (self.end + BLOCK, None);
         self.parts.write(self.end, &[0; BLOCK as usize]).map_err(unwritable)?;
@@ -65,7 +65,7 @@ impl Writer {
         Ok(read)
     }
 
-    /// Makes an entry of the bytes behind the end.
+    /// Completes the entry whose content was written after `self.end`.
     fn close(&mut self, name: &str, size: u64) -> io::Result<Entry> {
         let entry = Entry { name: name.to_owned(), kind: tar::EntryType::Regular, at: self.end + BLOCK, size };
         let padding = usize::try_from(entry.end() - entry.at - size).unwrap_or_default();
@@ -75,7 +75,7 @@ impl Writer {
         Ok(entry)
     }
 
-    /// Drops the blobs that an earlier recipe asked for and this one does not, and ends the archive with these files.
+    /// Drops the blobs that only an earlier recipe needed, and ends the archive with these files.
     pub fn finish(mut self, carried: &BTreeSet<Digest>, files: &[(&str, &[u8])]) -> io::Result<Parts> {
         let kept = std::mem::take(&mut self.blobs).into_iter().filter(|(digest, _)| carried.contains(digest));
         let mut kept: Vec<_> = kept.map(|(_, entry)| entry).collect();

@@ -1,5 +1,5 @@
-//! Making an image: Debian's packages are fetched and unpacked beside its file, none of their scripts is run, and nothing of
-//! this machine's own packages is touched.
+//! Builds an engine image. Debian packages are fetched and unpacked next to the output. No maintainer script runs, and
+//! this machine's own packages are not touched.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -14,30 +14,30 @@ use model::Cluster;
 use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, OF_SERVICES, Packaged};
 use wire::{Architecture, Note};
 
-/// What the hooks in a service's unit call.
-const BESIDE_SERVICES: [&str; 2] = ["coreutils", "dash"];
-/// The tree with the programs that the scripts run, next to the others.
+/// Packages that the hooks in a service's unit need.
+const HOOK_PACKAGES: [&str; 2] = ["coreutils", "dash"];
+/// The tree with the tools that the build scripts run.
 const TOOLS: &str = "tools";
-/// Beyond this it gets slower and hardly smaller.
+/// Higher zstd levels are slower and hardly smaller.
 const LEVEL: i32 = 12;
-/// An image with more bytes is worth some minutes at a higher level.
+/// A larger image is worth some minutes at a higher level.
 const LARGE: u64 = 100_000_000;
 const LEVEL_OF_LARGE: i32 = 18;
-/// MariaDB's programs have much in common, and lie far apart. A host needs two to this power in bytes of memory to unpack it.
+/// MariaDB's binaries share much content, but are far apart. A host needs 2^`WINDOW_LOG` bytes of memory to unpack it.
 const WINDOW_LOG: u32 = 26;
 
-/// What an image is made of, and who signs it.
+/// The inputs and signing key of an image.
 pub struct Recipe<'a> {
     pub release: Release,
     pub architecture: Architecture,
     /// An apt source list, in place of this machine's own.
     pub sources: Option<&'a Path>,
     pub key: &'a Key,
-    /// It also gets what only these need.
+    /// The image also gets the packages that only these clusters need.
     pub clusters: &'a [Cluster],
 }
 
-/// Makes an image of Debian's packages at `output`, where nothing may be yet.
+/// Builds an image from Debian packages at `output`, which must not exist.
 pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<Carried, Error> {
     if output.exists() {
         return Err(Error::Noted(Note::new("engines-exists").with("path", output.display())));
@@ -47,7 +47,7 @@ pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<Carried, Error> {
     }
     let name = output.file_name().unwrap_or_default().to_string_lossy();
     let beside = output.with_file_name(format!(".{name}.quorate-building"));
-    // What an interrupted one has left.
+    // An interrupted build may have left it.
     let _ = fs::remove_dir_all(&beside);
     fs::create_dir(&beside).map_err(Error::file("cannot create the directory", &beside))?;
     let made = make(&beside, recipe).and_then(|file| {
@@ -94,7 +94,7 @@ fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error>
     let text = serde_json::to_vec_pretty(&image).unwrap_or_default();
     let _ = description.parent().map(fs::create_dir_all);
     fs::write(&description, text).map_err(Error::file("cannot write", &description))?;
-    // What hosts get of /etc, where they have nothing there.
+    // Default files for /etc, for hosts that lack them.
     for name in image.packages.values().flat_map(|p| &p.setup.configuration) {
         let (from, to) = (tree.join("etc").join(name), tree.join("usr/share/quorate/etc").join(name));
         // Not every release has all of it.
@@ -114,16 +114,16 @@ fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error>
     if is_large { pack(beside, &tree, &image, recipe.key, LEVEL_OF_LARGE) } else { Ok(file) }
 }
 
-/// In a root of their own, from which nothing is pruned: nobody knows what a service needs.
+/// Services get a separate root that is not pruned, because their needs are unknown.
 fn add_services(recipe: &Recipe<'_>, names: &BTreeSet<String>, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
     let (own, place) = (tree.with_file_name("services"), tree.join(OF_SERVICES));
-    let names: Vec<&str> = names.iter().map(String::as_str).chain(BESIDE_SERVICES).collect();
+    let names: Vec<&str> = names.iter().map(String::as_str).chain(HOOK_PACKAGES).collect();
     let versions = extract(recipe, &names, include_str!("services.sh"), &own)?;
     let moved = fs::create_dir(&place).and_then(|()| fs::rename(own.join("usr"), place.join("usr")));
     moved.map_err(Error::file("cannot move the services' packages to", &place)).map(|()| versions)
 }
 
-/// Makes a tree of packages and runs a script in it; the version of every package there.
+/// Unpacks packages into a tree, and runs a script in it. Returns the version of each package.
 fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Result<BTreeMap<String, String>, Error> {
     let work = tree.with_extension("work");
     fs::create_dir(&work).map_err(Error::file("cannot create the directory", &work))?;
@@ -137,7 +137,7 @@ fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Re
     Ok(text.lines().filter_map(|l| l.split_once(' ')).map(|(n, v)| (n.to_owned(), v.to_owned())).collect())
 }
 
-/// apt names the packages that it does not know among much else.
+/// Extracts the unknown packages from apt's verbose output.
 fn explained(error: lab::Error, release: Release) -> Error {
     let said = error.to_string();
     let unknown: Vec<_> =
@@ -163,11 +163,11 @@ fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key, level: i32) -> Res
     Ok(path)
 }
 
-/// Passes a tar archive of the tree to `read`. The same tree gives the same bytes: names in order, one time, one owner.
+/// Passes a tar archive of the tree to `read`. It is reproducible: sorted names, a fixed time and a fixed owner.
 fn archive<T>(tree: &Path, read: impl FnOnce(&mut ChildStdout) -> io::Result<T>) -> io::Result<T> {
     let mut tar = Command::new("tar")
         .args(["--create", "--sort=name", "--mtime=@0", "--owner=0", "--group=0", "--numeric-owner"])
-        // Whatever the umask of whoever builds it.
+        // Independent of the builder's umask.
         .args(["--mode=a+rX,go-w", "--directory"])
         .arg(tree)
         .arg("usr")

@@ -16,7 +16,7 @@ use wire::upstream::HELM_ORIGIN;
 use super::{MAX_BYTES, Platform, path, this_machine, verify};
 use crate::bundles::cluster::mirror;
 use crate::bundles::collector::{Collector, checked};
-use crate::bundles::download::{is_url, shown};
+use crate::bundles::download::{is_url, redact_url};
 use crate::bundles::upstream;
 
 /// Returns the platform's images, which the caller must add.
@@ -84,11 +84,11 @@ fn chart(into: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Res
         _ if platform.has_local_chart() => platform.local_chart(release),
         Some(url) if is_url(url) => {
             // Messages name the source, whose URL may have a password.
-            let public = shown(url);
+            let public = redact_url(url);
             download(into, &from(Source::Archive { url: public.clone() }), |it| it.replacen(&public, url, 1))
         }
         Some(file) => {
-            let path = into.here(file);
+            let path = into.resolve_path(file);
             let note = Note::new("bundle-platform-chart-unreadable").with("path", path.display());
             verify(&release.chart, file, &fs::read(&path).map_err(|error| note.with("error", error))?)
         }
@@ -110,14 +110,14 @@ fn download(into: &Collector<'_>, chart: &Chart, locate: impl Fn(&str) -> String
 }
 
 fn read(into: &Collector<'_>, file: &str) -> Result<Vec<u8>, Note> {
-    let path = into.here(file);
+    let path = into.resolve_path(file);
     fs::read(&path).map_err(unreadable(&path))
 }
 
 /// Names the download that failed.
 fn about(source: &str, why: Note) -> Note {
-    if crate::bundles::ends_all(&why) || !is_url(source) {
+    if crate::bundles::is_fatal(&why) || !is_url(source) {
         return why;
     }
-    Note::new("bundle-item").with("item", shown(source)).with_note("why", &why)
+    Note::new("bundle-item").with("item", redact_url(source)).with_note("why", &why)
 }
