@@ -1,4 +1,4 @@
-//! Where the files of a tar archive lie in it. Nothing is ever unpacked.
+//! Locates the entries of a tar archive without unpacking it.
 
 use std::io::{self, Read};
 
@@ -17,7 +17,7 @@ const BLOBS: &str = "blobs/sha256/";
 pub struct Entry {
     pub name: String,
     pub kind: EntryType,
-    /// Of its content.
+    /// The offset of its content.
     pub at: u64,
     pub size: u64,
 }
@@ -27,7 +27,7 @@ impl Entry {
         Digest::from_hex(self.name.strip_prefix(BLOBS)?).filter(|_| self.kind.is_file())
     }
 
-    /// Where the next header is.
+    /// The offset of the next header.
     pub fn end(&self) -> u64 {
         self.at.saturating_add(self.size.checked_next_multiple_of(BLOCK).unwrap_or(u64::MAX))
     }
@@ -37,7 +37,7 @@ pub fn name_of(blob: &Digest) -> String {
     format!("{BLOBS}{}", blob.hex())
 }
 
-/// The same content gives the same bytes: no time, no owner.
+/// A reproducible header, without a time or an owner.
 pub fn header(name: &str, size: u64) -> io::Result<Header> {
     let mut header = Header::new_gnu();
     header.set_path(name)?;
@@ -50,7 +50,7 @@ pub fn header(name: &str, size: u64) -> io::Result<Header> {
     Ok(header)
 }
 
-/// The entry whose header is there; `None` at the archive's end.
+/// The entry whose header is at this offset. `None` at the end of the archive.
 pub(crate) fn entry(parts: &Parts, at: u64) -> io::Result<Option<Entry>> {
     let mut header = Header::new_old();
     parts.read(at, BLOCK).read_exact(header.as_mut_bytes())?;
@@ -67,7 +67,7 @@ pub(crate) fn entry(parts: &Parts, at: u64) -> io::Result<Option<Entry>> {
     Ok(Some(Entry { name, kind: header.entry_type(), at: at + BLOCK, size: header.entry_size()? }))
 }
 
-/// All of them, up to the end or to the first that cannot be read, with its place.
+/// Iterates until the end, or until the first unreadable entry, whose offset is returned with the error.
 pub fn entries(parts: &Parts) -> impl Iterator<Item = Result<Entry, (u64, io::Error)>> {
     let mut next = Some(0);
     std::iter::from_fn(move || {
@@ -78,7 +78,7 @@ pub fn entries(parts: &Parts) -> impl Iterator<Item = Result<Entry, (u64, io::Er
     })
 }
 
-/// All of a reader, unless that is more than so much.
+/// Reads to the end. Fails if there are more than `most` bytes.
 pub fn at_most(most: u64, from: impl Read) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     from.take(most + 1).read_to_end(&mut bytes)?;

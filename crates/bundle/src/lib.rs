@@ -1,7 +1,8 @@
-//! Bundles: all that a site without internet needs, in one archive on the operator's machine.
+//! Reads and verifies bundles: archives with everything that an air-gapped site needs.
 //!
-//! A bundle is an OCI image layout in a tar archive, perhaps cut into parts. Its index is signed, and names everything else by
-//! digest. Files, packages and Quorate's engines are the layers of one more manifest. Errors are [`wire::Note`]s.
+//! A bundle is an OCI image layout in a tar archive, optionally split into parts. Its index is signed, and references
+//! everything else by digest. Files, packages and engine images are the layers of one additional manifest. Errors are
+//! [`wire::Note`]s.
 
 pub mod archive;
 mod open;
@@ -13,7 +14,7 @@ use std::path::Path;
 
 use wire::Note;
 
-/// Something that a recipe names, or a bundle, cannot be read.
+/// The error for a bundle or recipe input that cannot be read.
 pub fn unreadable(path: &Path) -> impl FnOnce(std::io::Error) -> Note + use<> {
     let note = Note::new("bundle-unreadable").with("path", path.display());
     move |error| note.with("error", error)

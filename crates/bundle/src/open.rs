@@ -1,4 +1,4 @@
-//! Reading a bundle. Its signature is checked first; all that is read afterwards is what the index names by digest.
+//! Opens a bundle. Its signature is verified first, and then only content that the index references by digest is read.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read};
@@ -15,12 +15,12 @@ use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, at_most};
 use crate::parts::Parts;
 use crate::unreadable;
 
-/// Images and files; each of them takes an inode or a few on the hosts.
+/// The limit of images and files. Each takes one or a few inodes on the hosts.
 pub const MOST_ITEMS: usize = 100_000;
-/// Blobs in the archive, and layers of all images together.
-const MOST_BLOBS: usize = 400_000;
-/// Bytes of all manifests that are read, the same one as often as it is named.
-const MOST_MANIFESTS: u64 = 512 << 20;
+/// The limit of blobs in the archive, and of the layers of all images together.
+const MAX_BLOBS: usize = 400_000;
+/// The limit of manifest bytes that are read. A manifest counts once per reference.
+const MAX_MANIFEST_BYTES: u64 = 512 << 20;
 const IN_URL: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
 
 /// The file `signature.json`.
@@ -36,9 +36,9 @@ pub struct Bundle {
     pub created_s: i64,
     pub signer: String,
     pub catalogue: Catalogue,
-    /// Those for which it was created, such as `linux/amd64`.
+    /// The platforms for which it was created, such as `linux/amd64`.
     pub platforms: Vec<String>,
-    /// Blobs that it names and does not carry, for the bundle that it was made from does.
+    /// Blobs that it references but omits, because the previous bundle has them.
     pub left_out: BTreeSet<Digest>,
     parts: Parts,
     blobs: BTreeMap<Digest, Entry>,
@@ -47,13 +47,13 @@ pub struct Bundle {
 /// The annotation of the index that names [`Bundle::left_out`].
 pub const LEFT_OUT: &str = "dev.quorate.left-out";
 
-/// What one catalogue has and another one has not.
+/// The difference between two catalogues.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Difference {
     pub added: Vec<String>,
     pub changed: Vec<String>,
     pub removed: Vec<String>,
-    /// Of the blobs that are new.
+    /// The size of the new blobs.
     pub bytes: u64,
 }
 
@@ -79,10 +79,10 @@ fn too_large() -> Note {
 }
 
 impl Bundle {
-    /// `trusted`: who must have signed it.
+    /// `trusted` is the required signer, if any.
     ///
     /// # Errors
-    /// What makes it no bundle, or none to be taken.
+    /// If the file is not a bundle, or is damaged or untrusted.
     pub fn open(path: &Path, trusted: Option<&str>) -> Result<Self, Note> {
         let parts = Parts::find(path).map_err(unreadable(path))?;
         Self::read(parts, trusted)
@@ -132,7 +132,7 @@ impl Bundle {
                     let bytes = self.manifest(manifest, oci::LONGEST)?;
                     read += manifest.size;
                     catalogue.sizes.insert(manifest.digest.clone(), manifest.size);
-                    if read > MOST_MANIFESTS { Err(too_large()) } else { Ok(bytes) }
+                    if read > MAX_MANIFEST_BYTES { Err(too_large()) } else { Ok(bytes) }
                 })?;
                 catalogue.images.insert(name.to_owned(), image);
                 blobs
@@ -146,8 +146,8 @@ impl Bundle {
             };
             layers += blobs.len();
             catalogue.sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
-            if layers > MOST_BLOBS
-                || read > MOST_MANIFESTS
+            if layers > MAX_BLOBS
+                || read > MAX_MANIFEST_BYTES
                 || catalogue.images.len() + catalogue.files.len() > MOST_ITEMS
             {
                 return Err(too_large());
@@ -168,7 +168,7 @@ impl Bundle {
         })
     }
 
-    /// Names what needs these blobs.
+    /// Reports the images and files that need these damaged blobs.
     ///
     /// # Errors
     /// If there are any.
@@ -177,10 +177,10 @@ impl Bundle {
         if names.is_empty() { Ok(()) } else { Err(Note::new("bundle-damaged").with("names", abbreviated_list(&names))) }
     }
 
-    /// Hashes every blob; their bytes together.
+    /// Hashes every blob, and returns their total size.
     ///
     /// # Errors
-    /// What is damaged.
+    /// If a blob is damaged.
     pub fn verify(&self) -> Result<u64, Note> {
         let mut blobs: Vec<_> = self.blobs.iter().collect();
         blobs.sort_by_key(|(_, entry)| entry.at);
@@ -191,7 +191,7 @@ impl Bundle {
         Ok(self.bytes())
     }
 
-    /// Of the blobs that it carries.
+    /// The total size of the blobs in the archive.
     pub fn bytes(&self) -> u64 {
         self.blobs.values().map(|entry| entry.size).sum()
     }
@@ -204,12 +204,12 @@ impl Bundle {
         self.blobs.contains_key(digest)
     }
 
-    /// A blob's bytes as they are: whoever keeps them checks their digest.
+    /// Reads a blob without verifying it. The receiver must check its digest.
     pub fn blob(&self, digest: &Digest) -> Option<impl Read> {
         self.blobs.get(digest).map(|entry| self.parts.read(entry.at, entry.size))
     }
 
-    /// At most so many of them, from a place on.
+    /// Reads at most `most` bytes of a blob from offset `from`.
     ///
     /// # Errors
     /// When the bundle's files cannot be read.
@@ -221,7 +221,7 @@ impl Bundle {
         Ok(bytes)
     }
 
-    /// What a generation says of it, and the bytes of its catalogue.
+    /// The bundle's description for a generation, and its serialized catalogue.
     pub fn content(&self) -> (Content, Vec<u8>) {
         let bytes = serde_json::to_vec(&self.catalogue).unwrap_or_default();
         let (catalogue, catalogue_size) = (hash::of(&bytes), bytes.len() as u64);
@@ -232,7 +232,7 @@ impl Bundle {
 
 type Contents = (BTreeMap<Digest, Entry>, BTreeMap<String, Entry>);
 
-/// The blobs of an archive, and its three other files. Whoever unpacks a bundle by hand gets nothing else.
+/// The blobs of an archive, and its three other files. Other entries are rejected, so manual unpacking is safe.
 fn contents(parts: &Parts) -> Result<Contents, Note> {
     let (mut blobs, mut files) = Contents::default();
     if let Some(part) = parts.faulty() {
@@ -248,7 +248,7 @@ fn contents(parts: &Parts) -> Result<Contents, Note> {
             _ => unreadable(&parts.file_of(at))(error),
         })?;
         let folder = entry.kind.is_dir() && ["", "blobs/", "blobs/sha256/"].contains(&entry.name.as_str());
-        if count > MOST_BLOBS {
+        if count > MAX_BLOBS {
             return Err(too_large());
         } else if let Some(digest) = entry.blob() {
             blobs.insert(digest, entry);
@@ -261,7 +261,7 @@ fn contents(parts: &Parts) -> Result<Contents, Note> {
     Ok((blobs, files))
 }
 
-/// A manifest, a layer, a chart, a file and a package, as far as there are any.
+/// Paths for probes: one manifest, layer, chart, file and package, if the catalogue has them.
 fn samples(catalogue: &Catalogue) -> Vec<String> {
     let filled = |digest: &Digest| catalogue.sizes.get(digest).is_some_and(|size| *size > 0);
     let image = catalogue.images.iter().min_by_key(|(name, _)| name.starts_with(CHARTS)).into_iter().flat_map(

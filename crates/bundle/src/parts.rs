@@ -1,4 +1,4 @@
-//! One run of bytes in one file or in several: `site.tar`, or `site.tar.001`, `site.tar.002` and so on, as `cat` joins them.
+//! A byte stream in one file or several: `site.tar`, or `site.tar.001`, `site.tar.002` and so on, as `cat` joins them.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -8,18 +8,18 @@ use std::path::{Path, PathBuf};
 #[derive(Clone, Debug)]
 pub struct Parts {
     path: PathBuf,
-    /// Of every part but the last; `None`: it is one file.
+    /// The size of every part but the last. `None` for a single file.
     size: Option<u64>,
 }
 
-/// Some of the bytes.
-pub struct Stretch<'p> {
+/// A reader for a byte range.
+pub struct RangeReader<'p> {
     parts: &'p Parts,
     at: u64,
     end: u64,
 }
 
-impl Read for Stretch<'_> {
+impl Read for RangeReader<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         let wanted = usize::try_from(self.end - self.at).map_or(buffer.len(), |left| left.min(buffer.len()));
         if wanted == 0 {
@@ -37,7 +37,7 @@ impl Parts {
         Self { path: path.to_owned(), size }
     }
 
-    /// Those that are there, by the whole's name or by the first part's.
+    /// Finds the existing parts, from the name of the archive or of its first part.
     pub fn find(path: &Path) -> io::Result<Self> {
         let whole =
             if path.extension().is_some_and(|end| end == "001") { path.with_extension("") } else { path.to_owned() };
@@ -53,7 +53,7 @@ impl Parts {
         self.size.map_or_else(|| self.path.clone(), |_| self.path.with_added_extension(format!("{:03}", number + 1)))
     }
 
-    /// The part that has a byte, the byte's place in it, and the room from there.
+    /// The part that contains an offset, the offset within it, and the bytes from there to its end.
     fn place(&self, at: u64) -> (u64, u64, u64) {
         let size = self.size.unwrap_or(u64::MAX);
         (at / size, at % size, size - at % size)
@@ -72,11 +72,11 @@ impl Parts {
         (1..10).any(|later| self.part(number + later).exists()).then(|| self.part(number))
     }
 
-    pub fn read(&self, at: u64, size: u64) -> Stretch<'_> {
-        Stretch { parts: self, at, end: at.saturating_add(size) }
+    pub fn read(&self, at: u64, size: u64) -> RangeReader<'_> {
+        RangeReader { parts: self, at, end: at.saturating_add(size) }
     }
 
-    /// The file in which a byte is, or should be.
+    /// The file that contains this offset, even if it is missing.
     pub fn file_of(&self, at: u64) -> PathBuf {
         self.part(self.place(at).0)
     }
@@ -108,7 +108,7 @@ impl Parts {
         Ok(())
     }
 
-    /// Gives them another name, once they are on the disk. The first comes last, for by it a bundle is found.
+    /// Syncs and renames the parts. The first part is renamed last, because a bundle is found by it.
     pub fn rename(&self, to: &Path) -> io::Result<()> {
         let (new, files) = (Self::new(to, self.size), self.files());
         files.iter().try_for_each(|path| File::open(path)?.sync_all())?;
