@@ -1,4 +1,4 @@
-//! What can go wrong with an image, in words of codes.
+//! Errors of reading or building an engine image.
 
 use std::path::{Path, PathBuf};
 
@@ -21,7 +21,7 @@ impl Error {
         move |source| Self::File { what, path, source }
     }
 
-    /// As the operator is told.
+    /// The message for the operator.
     pub fn note(&self) -> Note {
         match self {
             Self::Noted(note) => note.clone(),

@@ -1,4 +1,4 @@
-//! The file of an image: what it says of itself, and its digest.
+//! The format of an image file: its description, signature and digest.
 
 use std::fs::File;
 use std::io::{self, BufReader, Read, Write};
@@ -11,15 +11,15 @@ use wire::engines::{CONTENTS, Image};
 use crate::Error;
 use crate::signature::{self, Key};
 
-/// The first of the frames that zstd skips (RFC 8878).
-const SKIPPED: [u8; 4] = [0x50, 0x2a, 0x4d, 0x18];
-/// Stands at the end, with the digest of all before it: a file that was cut off or has changed is known by it.
+/// The magic number of zstd's first skippable frame type (RFC 8878).
+const SKIPPABLE_MAGIC: [u8; 4] = [0x50, 0x2a, 0x4d, 0x18];
+/// The header of the last frame. That frame has the digest of all preceding bytes, to detect truncation and corruption.
 const END: [u8; 8] = [0x51, 0x2a, 0x4d, 0x18, 32, 0, 0, 0];
 const CLOSING: usize = END.len() + 32;
-/// What an image says of itself is a few units' text.
-const LONGEST: u32 = 1 << 20;
+/// The size limit of the description, which contains a few unit files.
+const MAX_DESCRIPTION_BYTES: u32 = 1 << 20;
 
-/// By ring, which has vector code for processors without SHA instructions.
+/// Uses ring, which has vector code for processors without SHA instructions.
 pub(crate) struct Sha256(Context);
 
 impl Sha256 {
@@ -53,7 +53,7 @@ impl Write for Sha256 {
     }
 }
 
-/// An image in the operator's hand.
+/// A verified image file on the operator's machine.
 #[derive(Clone, Debug)]
 pub struct Carried {
     pub image: Image,
@@ -62,13 +62,13 @@ pub struct Carried {
 }
 
 impl Carried {
-    /// Every package that it was made of, a line each, with its version.
+    /// Its packages and their versions, one per line.
     pub fn contents(&self) -> Result<String, Error> {
         let read = || {
             for entry in tar::Archive::new(zstd::Decoder::new(File::open(&self.path)?)?).entries()? {
                 let entry = entry?;
                 if entry.path()? == Path::new(CONTENTS) {
-                    return io::read_to_string(entry.take(LONGEST.into()));
+                    return io::read_to_string(entry.take(MAX_DESCRIPTION_BYTES.into()));
                 }
             }
             Err(io::ErrorKind::NotFound.into())
@@ -85,7 +85,7 @@ pub fn open(path: &Path) -> Result<Carried, Error> {
     let (mut magic, mut length_bytes) = ([0; 4], [0; 4]);
     let begun = file.read_exact(&mut magic).and_then(|()| file.read_exact(&mut length_bytes));
     let length = u32::from_le_bytes(length_bytes);
-    if begun.is_err() || magic != SKIPPED || length > LONGEST {
+    if begun.is_err() || magic != SKIPPABLE_MAGIC || length > MAX_DESCRIPTION_BYTES {
         return Err(refused("engines-no-image"));
     }
     let mut description = vec![0; length as usize];
@@ -132,12 +132,12 @@ pub fn open_all(paths: &[PathBuf]) -> Result<Vec<Carried>, Error> {
 pub fn begin(output: &mut impl Write, image: &Image) -> io::Result<()> {
     let description = serde_json::to_vec(image)?;
     let length = u32::try_from(description.len()).unwrap_or(u32::MAX);
-    output.write_all(&SKIPPED)?;
+    output.write_all(&SKIPPABLE_MAGIC)?;
     output.write_all(&length.to_le_bytes())?;
     output.write_all(&description)
 }
 
-/// Signs and closes a file that is written otherwise.
+/// Appends the signature and the closing frame to an otherwise complete file.
 pub fn end(path: &Path, key: &Key) -> io::Result<()> {
     let mut hash = Sha256::of(&[]);
     io::copy(&mut File::open(path)?, &mut hash)?;
@@ -158,7 +158,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_image_tells_what_it_is_and_others_are_refused() {
+    fn an_image_round_trips_and_damaged_files_are_rejected() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("image");
         let code = |path: &Path| open(path).unwrap_err().note().code;
@@ -182,7 +182,7 @@ mod tests {
         closed.truncate(closed.len() - CLOSING - signature::LENGTH);
         let closing = closing_of(&Sha256::of(&closed));
         std::fs::write(&path, [closed.clone(), closing].concat()).unwrap();
-        assert_eq!(open(&path).unwrap().image.signer, None, "as images were once made");
+        assert_eq!(open(&path).unwrap().image.signer, None, "an unsigned image of an earlier release");
         let forged = [closed, key.frame(&[0; 32])].concat();
         let closing = closing_of(&Sha256::of(&forged));
         std::fs::write(&path, [forged, closing].concat()).unwrap();

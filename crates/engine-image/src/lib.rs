@@ -1,8 +1,8 @@
-//! The image with all engines: built by `builder` from Debian's packages, carried in one file, unpacked on hosts that
-//! install nothing.
+//! Reads and verifies engine images. An image is one file with all engines. `builder` builds it from Debian packages,
+//! and hosts unpack it instead of installing them.
 //!
-//! The file is a tar archive, compressed with zstd, behind a frame that decompressors skip: what the image says of itself.
-//! So it can be looked into with `tar` alone.
+//! The file is a zstd-compressed tar archive, preceded by a skippable frame with the image's description. Plain `tar`
+//! can therefore read it.
 
 mod content;
 mod error;

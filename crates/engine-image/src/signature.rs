@@ -1,4 +1,4 @@
-//! Who made an image: a key that stays with whoever builds images, and its signature in the file.
+//! The builder's signing key, and the signature frame of an image.
 
 use std::fs;
 use std::path::Path;
@@ -20,7 +20,7 @@ pub(crate) const LENGTH: usize = FRAME.len() + 96;
 pub struct Key(Ed25519KeyPair);
 
 impl Key {
-    /// Reads the key, or makes one where there is none.
+    /// Reads the key, or generates it if it does not exist.
     pub fn at(path: &Path) -> Result<Self, Error> {
         let refused = || Error::Noted(Note::new("engines-no-key").with("path", path.display()));
         if !path.exists() {
@@ -36,12 +36,12 @@ impl Key {
         Ed25519KeyPair::from_pkcs8_maybe_unchecked(&key).map(Self).map_err(|_| refused())
     }
 
-    /// For what else is signed with it.
+    /// For signing other artifacts, such as bundles.
     pub fn pair(&self) -> &Ed25519KeyPair {
         &self.0
     }
 
-    /// The frame for a file that had this digest before.
+    /// The signature frame for a file whose preceding bytes have this digest.
     pub(crate) fn frame(&self, digest: &[u8]) -> Vec<u8> {
         [&FRAME[..], self.0.public_key().as_ref(), self.0.sign(digest).as_ref()].concat()
     }
@@ -52,7 +52,7 @@ pub(crate) fn is_frame(bytes: &[u8]) -> bool {
     bytes.len() == LENGTH && bytes.starts_with(&FRAME)
 }
 
-/// Whose signature it is, as it stands in cluster files; nobody's, where it is not that of this digest.
+/// The signer's public key, as written in cluster files. `None` if the signature does not match the digest.
 pub(crate) fn signer(frame: &[u8], digest: &[u8]) -> Option<String> {
     let (public, signature) = frame.get(FRAME.len()..)?.split_at_checked(PUBLIC)?;
     UnparsedPublicKey::new(&ED25519, public).verify(digest, signature).ok().map(|()| STANDARD.encode(public))
