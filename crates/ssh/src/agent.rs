@@ -1,4 +1,4 @@
-//! The operator's ssh-agent: which keys it holds, and signatures with them. The private halves never come here.
+//! The ssh-agent client: lists keys and requests signatures. Private keys never leave the agent.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -14,36 +14,35 @@ use tokio::net::UnixStream;
 
 use crate::channel::within;
 
-/// An agent that works answers at once.
-const LISTING: Duration = Duration::from_secs(5);
+/// A working agent responds immediately.
+const LIST_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// It may ask its user to confirm, or to touch a key; servers hang up after two minutes.
-const SIGNING: Duration = Duration::from_secs(120);
+/// The agent may wait for a confirmation or for a touch of a hardware key. Servers disconnect after two minutes.
+const SIGN_TIMEOUT: Duration = Duration::from_secs(120);
 
-/// What is known of the agent.
+/// The result of listing the agent's keys.
 #[derive(Debug, Clone)]
 pub(crate) enum Agent {
-    /// No socket was named.
+    /// No socket is configured.
     None,
-    /// It does not answer.
-    Silent(String),
-    Holds(Arc<Path>, Vec<AgentIdentity>),
+    Unresponsive(String),
+    Available(Arc<Path>, Vec<AgentIdentity>),
 }
 
 impl Agent {
-    pub(crate) async fn ask(socket: Option<PathBuf>) -> Self {
+    pub(crate) async fn query(socket: Option<PathBuf>) -> Self {
         let Some(socket) = socket else { return Self::None };
         let listing = async { AgentClient::connect_uds(&socket).await?.request_identities().await };
-        match within(LISTING, listing).await {
-            Some(Ok(held)) => Self::Holds(socket.into(), held),
-            Some(Err(error)) => Self::Silent(error.to_string()),
-            None => Self::Silent(format!("{} s", LISTING.as_secs())),
+        match within(LIST_TIMEOUT, listing).await {
+            Some(Ok(held)) => Self::Available(socket.into(), held),
+            Some(Err(error)) => Self::Unresponsive(error.to_string()),
+            None => Self::Unresponsive(format!("{} s", LIST_TIMEOUT.as_secs())),
         }
     }
 
-    /// Its keys, or those with one public half; certificates first, as `ssh` offers them.
+    /// All identities, or those with the public key `of`. Certificates come first, as with `ssh`.
     pub(crate) fn keys(&self, of: Option<&PublicKey>) -> Vec<(Arc<Path>, AgentIdentity)> {
-        let Self::Holds(socket, held) = self else { return Vec::new() };
+        let Self::Available(socket, held) = self else { return Vec::new() };
         let wanted =
             |identity: &&AgentIdentity| of.is_none_or(|public| identity.public_key().key_data() == public.key_data());
         let mut keys: Vec<_> = held.iter().filter(wanted).map(|i| (socket.clone(), i.clone())).collect();
@@ -52,41 +51,41 @@ impl Agent {
     }
 }
 
-/// How many signatures are being waited for: as long as there is one, it is not the host that takes its time.
+/// Counts pending signature requests. While there is one, the login does not time out: the delay is not the host's.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Waiting(Arc<AtomicUsize>);
+pub(crate) struct PendingSignatures(Arc<AtomicUsize>);
 
-impl Waiting {
-    pub(crate) fn is_on(&self) -> bool {
+impl PendingSignatures {
+    pub(crate) fn is_pending(&self) -> bool {
         self.0.load(Ordering::Relaxed) > 0
     }
 }
 
-/// The agent, for one login.
-pub(crate) struct Asked {
+/// Signs through ssh-agent during one login.
+pub(crate) struct AgentSigner {
     client: AgentClient<UnixStream>,
     /// The entry that signs. The agent need not hold the certificate that is offered.
     key: AgentIdentity,
-    waiting: Waiting,
+    waiting: PendingSignatures,
 }
 
-impl Asked {
+impl AgentSigner {
     pub(crate) async fn connect(
         socket: &Path,
         key: AgentIdentity,
         handle: &Handle<impl Handler>,
-        waiting: Waiting,
+        waiting: PendingSignatures,
     ) -> Result<Self, russh::keys::Error> {
         let mut client = AgentClient::connect_uds(socket).await?;
-        // Keys that may be used for some hosts only (`ssh-add -h`) want to know the host; other agents decline.
+        // Destination-constrained keys (`ssh-add -h`) need the session binding. Agents without support decline it.
         if let Some(binding) = handle.agent_session_binding() {
-            let _ = within(LISTING, client.bind_session(binding, false)).await;
+            let _ = within(LIST_TIMEOUT, client.bind_session(binding, false)).await;
         }
         Ok(Self { client, key, waiting })
     }
 }
 
-impl Signer for Asked {
+impl Signer for AgentSigner {
     type Error = AgentAuthError;
 
     async fn auth_sign(
@@ -96,7 +95,7 @@ impl Signer for Asked {
         data: Vec<u8>,
     ) -> Result<Vec<u8>, AgentAuthError> {
         self.waiting.0.fetch_add(1, Ordering::Relaxed);
-        let signed = within(SIGNING, self.client.sign_request(&self.key, hash, data)).await;
+        let signed = within(SIGN_TIMEOUT, self.client.sign_request(&self.key, hash, data)).await;
         self.waiting.0.fetch_sub(1, Ordering::Relaxed);
         signed.unwrap_or(Err(russh::keys::Error::AgentFailure)).map_err(AgentAuthError::Key)
     }

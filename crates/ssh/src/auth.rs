@@ -1,4 +1,4 @@
-//! Logging in with what the target names, and the server's refusals in the operator's words.
+//! User authentication with keys, certificates or a password.
 
 use std::path::Path;
 
@@ -11,16 +11,16 @@ use russh::{AgentAuthError, MethodKind, MethodSet, Signer};
 use secret::Secret;
 use wire::Note;
 
-use crate::agent::{Asked, Waiting};
-use crate::error::{Error, Tried, foreign};
+use crate::agent::{AgentSigner, PendingSignatures};
+use crate::error::{Error, Tried, external_note};
 use crate::keys::{Identity, Key};
 use crate::target::{Auth, Target};
 use crate::verifier::Verifier;
 
-/// Logs in with what the target names; `waiting` tells whether the operator's agent is being waited for.
-pub(crate) async fn log_in(handle: &mut Handle<Verifier>, target: &Target, waiting: &Waiting) -> Result<(), Error> {
+/// Logs in with the target's credentials. `waiting` counts the pending ssh-agent signatures.
+pub(crate) async fn log_in(handle: &mut Handle<Verifier>, target: &Target, waiting: &PendingSignatures) -> Result<(), Error> {
     let host = || target.host.clone();
-    let lost = |error: russh::Error| Error::Lost { host: host(), reason: foreign(error) };
+    let lost = |error: russh::Error| Error::Lost { host: host(), reason: external_note(error) };
     let (result, tried) = match &target.auth {
         Auth::Keys(keys) => {
             let result = offer(handle, target, keys, waiting).await?;
@@ -34,7 +34,7 @@ pub(crate) async fn log_in(handle: &mut Handle<Verifier>, target: &Target, waiti
                 AuthResult::Failure { remaining_methods, partial_success: false }
                     if remaining_methods.contains(&MethodKind::KeyboardInteractive) =>
                 {
-                    answer(handle, &target.user, password).await.map_err(lost)?
+                    keyboard_interactive(handle, &target.user, password).await.map_err(lost)?
                 }
                 other => other,
             };
@@ -44,7 +44,7 @@ pub(crate) async fn log_in(handle: &mut Handle<Verifier>, target: &Target, waiti
     };
     match result {
         AuthResult::Success => Ok(()),
-        // The library reports a connection that ended in the middle as an empty refusal.
+        // russh reports a connection that closed during the login as a refusal with no remaining methods.
         AuthResult::Failure { remaining_methods, .. } if remaining_methods.is_empty() && handle.is_closed() => {
             Err(Error::Lost { host: host(), reason: Note::new("ssh-login-cut").with("user", &target.user) })
         }
@@ -58,15 +58,15 @@ pub(crate) async fn log_in(handle: &mut Handle<Verifier>, target: &Target, waiti
     }
 }
 
-/// Offers one key after another until one is taken, or the server wants something else.
+/// Offers the keys in order until the server accepts one or requires another method.
 async fn offer(
     handle: &mut Handle<Verifier>,
     target: &Target,
     keys: &[Identity],
-    waiting: &Waiting,
+    waiting: &PendingSignatures,
 ) -> Result<AuthResult, Error> {
     let host = || target.host.clone();
-    let lost = |error: russh::Error| Error::Lost { host: host(), reason: foreign(error) };
+    let lost = |error: russh::Error| Error::Lost { host: host(), reason: external_note(error) };
     let user = &target.user;
     let mut last = AuthResult::Failure { remaining_methods: MethodSet::empty(), partial_success: false };
     let mut not_signed = None;
@@ -87,9 +87,9 @@ async fn offer(
         };
         last = match result {
             Ok(result) => result,
-            Err(AgentAuthError::Send(error)) => return Err(Error::Lost { host: host(), reason: foreign(error) }),
+            Err(AgentAuthError::Send(error)) => return Err(Error::Lost { host: host(), reason: external_note(error) }),
             Err(AgentAuthError::Key(error)) => {
-                let (key, reason) = (identity.name.clone(), foreign(error));
+                let (key, reason) = (identity.name.clone(), external_note(error));
                 not_signed.get_or_insert(Error::NotSigned { host: host(), key, reason });
                 continue;
             }
@@ -100,7 +100,7 @@ async fn offer(
             _ => return Ok(last),
         }
     }
-    // A key that the server would have taken counts for more than those that it refused.
+    // A signing failure takes precedence over refusals, because the server would have accepted that key.
     not_signed.map_or(Ok(last), Err)
 }
 
@@ -110,9 +110,9 @@ async fn by_agent(
     socket: &Path,
     held: &AgentIdentity,
     certificate: Option<&Certificate>,
-    waiting: &Waiting,
+    waiting: &PendingSignatures,
 ) -> Result<AuthResult, AgentAuthError> {
-    let mut agent = Asked::connect(socket, held.clone(), handle, waiting.clone()).await.map_err(AgentAuthError::Key)?;
+    let mut agent = AgentSigner::connect(socket, held.clone(), handle, waiting.clone()).await.map_err(AgentAuthError::Key)?;
     let hash = rsa_hash(handle, &held.public_key().algorithm()).await;
     match certificate {
         Some(certificate) => handle.authenticate_certificate_with(user, certificate.clone(), hash, &mut agent).await,
@@ -142,7 +142,7 @@ impl Signer for FileSigner<'_> {
     }
 }
 
-/// Servers that do not say which signatures they take are old, but all that live know SHA-256; SHA-1 is not offered.
+/// Defaults to SHA-256, which even servers too old to advertise their algorithms support. SHA-1 is never offered.
 async fn rsa_hash(handle: &Handle<Verifier>, algorithm: &Algorithm) -> Option<HashAlg> {
     if !matches!(algorithm, Algorithm::Rsa { .. }) {
         return None;
@@ -153,9 +153,8 @@ async fn rsa_hash(handle: &Handle<Verifier>, algorithm: &Algorithm) -> Option<Ha
     }
 }
 
-/// Answers the one hidden question of a PAM conversation; a second round means that the answer was wrong or that a
-/// second factor is asked for.
-async fn answer(handle: &mut Handle<Verifier>, user: &str, password: &Secret) -> Result<AuthResult, russh::Error> {
+/// Answers the password prompt of a PAM conversation. A second round means a wrong password or a second factor.
+async fn keyboard_interactive(handle: &mut Handle<Verifier>, user: &str, password: &Secret) -> Result<AuthResult, russh::Error> {
     let mut response = handle.authenticate_keyboard_interactive_start(user, None).await?;
     let mut answered = false;
     loop {

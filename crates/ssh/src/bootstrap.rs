@@ -1,5 +1,5 @@
-//! The script before the helper: its text for the available binaries, what it prints, and what went wrong if it prints nothing.
-//! Decisions only; `upload` does the talking.
+//! The bootstrap script that starts the helper: builds its command line, parses its output and diagnoses failures. No
+//! I/O; see `upload`.
 
 use wire::Note;
 
@@ -9,7 +9,7 @@ use crate::host_binaries::HostBinaries;
 use crate::program::Program;
 use crate::target::{Sudo, Target};
 
-/// What sudo is told to ask with: nothing else prints it, so the password is sent only when sudo waits for it.
+/// The prompt given to sudo. Nothing else prints it, so the password is sent only when sudo waits for it.
 pub(crate) const PROMPT: &str = "quorate-sudo-password:";
 
 const SCRIPT: &str = include_str!("bootstrap.sh");
@@ -34,15 +34,17 @@ fn case_branch(program: &Program) -> String {
     format!("{pattern}) sha256={sha256} size={size} hashes_itself={hashes_itself} ;;")
 }
 
-/// A command that says the same first line once sudo has let it run, and is in the account's own locale again.
-pub(crate) fn announced(command: &str, sudo: &Sudo) -> String {
+/// Wraps `command` in sudo. The wrapper prints the ready line once sudo has authorized it, and restores the account's
+/// locale.
+pub(crate) fn with_ready_line(command: &str, sudo: &Sudo) -> String {
     let script = r#"printf "\nquorate-ready 0 any have\n"; unset LC_ALL; exec "$@""#;
     format!("{}sh -c '{script}' sh {command}", as_root(Some(sudo)))
 }
 
-/// What stands before a command that root is to run.
+/// The prefix that runs a command as root.
 fn as_root(sudo: Option<&Sudo>) -> String {
-    // `env` because not every login shell sets a variable for one command; the C locale because answers are read.
+    // `env`, because not every login shell supports `NAME=value command`. The C locale, because sudo's output is
+    // parsed.
     match sudo {
         None => String::new(),
         Some(Sudo::NoPassword) => "env LC_ALL=C sudo -n ".to_owned(),
@@ -58,8 +60,8 @@ pub(crate) struct Ready {
     pub have: bool,
 }
 
-/// Finds the first line that begins with `word`, after whatever a login shell may have printed; returns the rest of it
-/// and how many bytes are used up.
+/// Finds the first line that begins with `word`, skipping any login shell output. Returns the rest of that line and the
+/// number of bytes consumed.
 pub(crate) fn find_line(text: &[u8], word: &str) -> Option<(String, usize)> {
     let mut start = 0;
     for (end, _) in text.iter().enumerate().filter(|(_, byte)| **byte == b'\n') {
@@ -80,7 +82,7 @@ impl Ready {
     }
 }
 
-/// How often sudo has asked: a second time means that the first answer was wrong.
+/// Counts sudo's prompts. A second prompt means that the password was wrong.
 pub(crate) fn prompts(stderr: &str) -> usize {
     stderr.matches(PROMPT).count()
 }
@@ -107,7 +109,7 @@ fn sudo_reason(exit: &Exit, stderr: &str) -> Option<SudoReason> {
     if said("you must have a tty").is_some() {
         return Some(SudoReason::NeedsTty);
     }
-    // The last of them, and "interactive authentication" below, are the words of sudo-rs.
+    // The last message, and "interactive authentication" below, come from sudo-rs.
     for refusal in ["is not in the sudoers file", "is not allowed to", "may not run sudo", "afraid I can't do that"] {
         if let Some(line) = said(refusal) {
             return Some(SudoReason::NotAllowed(line.trim().to_owned()));
@@ -126,7 +128,7 @@ fn sudo_reason(exit: &Exit, stderr: &str) -> Option<SudoReason> {
     said("sudo:").map(|line| SudoReason::Other(line.trim().to_owned()))
 }
 
-/// The end of what a tool said, short enough for one message.
+/// The tail of a command's output, short enough for an error message.
 pub(crate) fn tail(text: &str) -> String {
     const LINES: usize = 6;
     const CHARS: usize = 600;
@@ -172,7 +174,7 @@ mod tests {
     #[case("/with space")]
     #[case("/with'quote")]
     #[case("/with$dollar")]
-    fn refuses_a_directory_that_a_shell_would_read(#[case] dir: &str) {
+    fn refuses_a_directory_with_shell_metacharacters(#[case] dir: &str) {
         let binaries = HostBinaries::from(&Program::new(b"x".as_slice()));
         assert!(matches!(command(&binaries, dir, None), Err(Error::Input(_))));
     }

@@ -1,8 +1,7 @@
-//! One running command: its input, its output, the end of its stderr and how it ended.
+//! A running remote command: stdin, stdout, the tail of stderr and the exit status.
 //!
-//! A task per channel drains what the host sends. Without it a command that ends while its caller still writes would
-//! leave the caller waiting for ever for room in the window, and output that nobody reads yet would stop the signs of
-//! life of the whole connection.
+//! One task per channel drains the host's messages. Otherwise a caller that writes to an exited command would wait
+//! forever for window space, and unread output would block the keepalives of the whole connection.
 
 use std::future::Future;
 use std::io;
@@ -27,7 +26,6 @@ const STDERR_KEPT: usize = 64 * 1024;
 /// How a command ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Exit {
-    /// It ended by itself.
     Status(u32),
     /// A signal ended it (`TERM`, `KILL`, …).
     Signal(String),
@@ -50,9 +48,9 @@ impl Exit {
 
 /// A running command. Dropping all its parts closes the channel, which ends most programs.
 pub struct Exec {
-    /// What it reads; shut it down to let the command see the end of it.
+    /// Shut it down to send EOF.
     pub stdin: Stdin,
-    /// What it writes. It is kept in memory until it is read, so that no channel holds up another.
+    /// Buffered in memory until it is read, so that no channel blocks another.
     pub stdout: Stdout,
     pub(crate) control: Control,
 }
@@ -79,19 +77,19 @@ impl Exec {
         self.control.stderr()
     }
 
-    /// Waits for the command's end.
+    /// Waits for the command to exit.
     pub async fn wait(&mut self) -> Exit {
         self.control.exit().await
     }
 
-    /// Tells the command that its terminal has another size.
+    /// Resizes the command's terminal.
     pub async fn resize(&self, (columns, rows): (u32, u32)) {
         // A command that has ended needs no terminal.
         let _ = self.control.write.window_change(columns, rows, 0, 0).await;
     }
 }
 
-/// What all parts of a running command share.
+/// State shared by all parts of a running command.
 #[derive(Clone)]
 pub(crate) struct Control {
     shared: Arc<Shared>,
@@ -113,8 +111,8 @@ impl Control {
         String::from_utf8_lossy(&kept).into_owned()
     }
 
-    /// Forgets what was said up to the end of these words, if they were said.
-    pub(crate) fn forget_stderr_up_to(&self, words: &str) {
+    /// Discards stderr up to and including the first occurrence of `words`, if any.
+    pub(crate) fn discard_stderr_through(&self, words: &str) {
         let mut kept = self.shared.stderr.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(at) = kept.windows(words.len()).position(|said| said == words.as_bytes()) {
             kept.drain(..at + words.len());
@@ -132,7 +130,7 @@ impl Control {
         exit.ok().and_then(|exit| exit.clone()).unwrap_or_else(|| Exit::Lost(Note::new("ssh-closed")))
     }
 
-    /// Sends without copying; fails with how the command ended if it ended.
+    /// Sends without copying. Fails with the exit status if the command has exited.
     pub(crate) async fn send(&self, bytes: Bytes) -> Result<(), Exit> {
         let sent = tokio::select! {
             sent = self.write.data_bytes(bytes) => sent.is_ok(),
@@ -192,11 +190,11 @@ async fn drain(
             }
         }
     }
-    // The order matters: who sees the end of stdout finds the reason there.
+    // The order matters: a reader that sees EOF on stdout must find the exit status already set.
     let exit = exit.unwrap_or_else(|| Exit::Lost(Note::new("ssh-closed")));
     shared.exit.send_replace(Some(exit));
     shared.over.cancel();
-    // Unread messages would block the connection, and with it the closing.
+    // Unread messages would block the connection, and therefore the close.
     drop((stdout, read));
     let _ = write.close().await;
 }
@@ -261,8 +259,8 @@ impl Stdout {
         Self { queue, chunk: Bytes::new(), _control: control }
     }
 
-    /// Leaves to a reader what was taken too much with [`Self::next`].
-    pub(crate) fn put_back(&mut self, rest: Bytes) {
+    /// Returns the unconsumed part of a chunk from [`Self::next`] to the stream.
+    pub(crate) fn unread(&mut self, rest: Bytes) {
         self.chunk = rest;
     }
 
@@ -288,7 +286,7 @@ impl AsyncRead for Stdout {
     }
 }
 
-/// Waits for `work` at most `limit`.
+/// Runs `work` with a timeout; `None` if it expires.
 pub(crate) async fn within<T>(limit: Duration, work: impl Future<Output = T>) -> Option<T> {
     tokio::time::timeout(limit, work).await.ok()
 }

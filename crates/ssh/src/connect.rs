@@ -1,5 +1,5 @@
-//! From a target to a session: the TCP connection or the channel through a bastion, the key exchange with the host's key
-//! checked against the pinned one, and the login, each within its limit.
+//! Opens a session: TCP connection or bastion tunnel, key exchange with host key verification, and login. Each phase
+//! has a timeout.
 
 use std::collections::HashMap;
 use std::pin::Pin;
@@ -13,10 +13,10 @@ use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use wire::{Note, code};
 
-use crate::agent::Waiting;
+use crate::agent::PendingSignatures;
 use crate::auth::log_in;
 use crate::channel::within;
-use crate::error::{Error, Phase, foreign};
+use crate::error::{Error, Phase, external_note};
 use crate::guard::Guarded;
 use crate::session::Session;
 use crate::target::{Auth, Limits, Target};
@@ -39,7 +39,7 @@ impl Connector {
         Self { trust, limits, bastions: Default::default() }
     }
 
-    /// The pinned keys, for pinning what [`Error::UnknownHostKey`] showed.
+    /// The pinned keys. Use it to pin the key from [`Error::UnknownHostKey`].
     pub fn trust(&self) -> &Trust {
         &self.trust
     }
@@ -91,7 +91,7 @@ impl Connector {
         self.handshake(target, channel.into_stream(), None, Some(via)).await
     }
 
-    /// The session with a bastion, made by the first who needs it.
+    /// The shared session with a bastion, opened on first use.
     fn bastion<'a>(&'a self, target: &'a Target) -> Pin<Box<dyn Future<Output = Result<Session, Error>> + Send + 'a>> {
         Box::pin(async move {
             let slot = {
@@ -125,7 +125,7 @@ impl Connector {
     {
         let lost = Arc::new(Mutex::new(None));
         let verifier = Verifier { target: target.clone(), trust: self.trust.clone(), lost: lost.clone() };
-        // Dropped on every early return, and with this future: no half-made connection outlives its limit.
+        // Dropped on every early return and with this future, so an incomplete connection never outlives its timeout.
         let (stream, keep_open) = Guarded::new(stream, via.as_ref().map(Session::keep_open));
 
         let connecting = client::connect_stream(Arc::new(self.config(target)), stream, verifier);
@@ -138,13 +138,13 @@ impl Connector {
             }
             None => return Err(timeout(target, Phase::Connect, self.limits.exchange)),
         };
-        let waiting = Waiting::default();
+        let waiting = PendingSignatures::default();
         {
             let mut login = std::pin::pin!(log_in(&mut handle, target, &waiting));
             loop {
                 match within(self.limits.login, &mut login).await {
                     Some(result) => break result?,
-                    None if waiting.is_on() => {}
+                    None if waiting.is_pending() => {}
                     None => return Err(timeout(target, Phase::Login, self.limits.login)),
                 }
             }
@@ -172,7 +172,7 @@ impl Connector {
     }
 }
 
-/// The pinned kinds first; SHA-1 signatures never.
+/// Prefers the algorithms of the pinned keys, and excludes SHA-1 signatures.
 fn host_key_order(pinned: &[Algorithm]) -> Vec<Algorithm> {
     let rsa = |a: &Algorithm| matches!(a, Algorithm::Rsa { .. });
     let same_kind = |a: &Algorithm, b: &Algorithm| a == b || (rsa(a) && rsa(b));
@@ -195,7 +195,7 @@ fn network(error: &std::io::Error) -> Note {
         ErrorKind::ConnectionRefused => Note::new(code::SSH_CONNECTION_REFUSED),
         ErrorKind::HostUnreachable => Note::new("ssh-no-route"),
         ErrorKind::NetworkUnreachable => Note::new("ssh-no-network"),
-        _ => foreign(error),
+        _ => external_note(error),
     }
 }
 
@@ -205,7 +205,7 @@ mod tests {
     use russh::keys::HashAlg;
 
     #[test]
-    fn pinned_kinds_are_asked_for_first() {
+    fn pinned_algorithms_are_preferred() {
         let rsa = Algorithm::Rsa { hash: None };
         let order = host_key_order(&[rsa]);
         assert_eq!(order.first(), Some(&Algorithm::Rsa { hash: Some(HashAlg::Sha512) }));

@@ -1,5 +1,5 @@
-//! What can go wrong between here and a running helper. The words are in the program's catalogues: [`Error::note`] gives
-//! the code and the arguments, [`Error::host`] whom it concerns.
+//! Transport errors. [`Error::note`] gives the code and arguments for the message catalogues, and [`Error::host`] the
+//! affected host.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -14,62 +14,62 @@ use crate::host_key::HostKey;
 pub enum Error {
     /// No TCP connection.
     Unreachable { host: String, address: String, reason: Note },
-    /// Nothing came back in time.
     Timeout { host: String, address: String, phase: Phase, after: Duration },
-    /// Something answers, but no SSH connection comes of it.
+    /// TCP is connected, but the SSH handshake failed.
     Handshake { host: String, address: String, reason: Note },
     /// First contact: the key must be confirmed and pinned before anything is sent.
     UnknownHostKey(Box<HostKey>),
-    /// Another key than the pinned ones (their lines and fingerprints); nothing was sent.
+    /// The key differs from the pinned ones (line numbers and fingerprints); nothing was sent.
     HostKeyChanged { offered: Box<HostKey>, pinned: Vec<(usize, String)>, file: PathBuf },
-    /// The file says that this key must not be accepted; nothing was sent.
+    /// The key is revoked in known_hosts; nothing was sent.
     HostKeyRevoked { offered: Box<HostKey>, file: PathBuf, line: usize },
-    /// A line that may speak of the host cannot be read, so nobody knows whether its key is the right one.
+    /// A known_hosts line that may refer to the host is malformed, so the key cannot be verified.
     HostKeyUnclear { offered: Box<HostKey>, file: PathBuf, line: usize },
     /// The file of pinned keys cannot be read or written.
     KnownHosts { path: PathBuf, reason: Note },
     /// The key cannot be used.
     KeyFile { path: PathBuf, reason: KeyFileReason },
-    /// The host does not let the account in.
+    /// Authentication failed.
     AuthRefused {
         host: String,
         user: String,
         /// The keys that were offered, or [`Tried::Password`].
         tried: Tried,
-        /// What the server would accept instead, in the protocol's names.
+        /// The authentication methods that the server would accept instead.
         methods_left: Vec<String>,
         /// The server accepted what was tried but wants a second factor as well.
         partial: bool,
     },
     /// ssh-agent holds the key and did not sign with it.
     NotSigned { host: String, key: String, reason: Note },
-    /// The way to the host leads through a bastion, and it failed there.
+    /// The connection failed at a bastion.
     Bastion { host: String, bastion: String, source: Box<Error> },
-    /// The operator's SSH configuration at `path` has a say. The notes describe its settings and the other routes.
+    /// The operator's SSH configuration at `path` is involved. The notes describe its settings and the other routes.
     Configured { host: String, source: Box<Error>, path: PathBuf, notes: Vec<Note> },
-    /// The connection ended under way.
+    /// An established connection was lost.
     Lost { host: String, reason: Note },
     /// The server runs no commands for this account.
     Refused { host: String, user: String, reason: Note },
-    /// The account's shell ended, or talked without end, before our script ran. `output` is the last that it wrote.
+    /// The login shell exited, or printed too much, before the bootstrap script ran. `output` is the tail of its
+    /// output.
     Shell { host: String, user: String, exit: Exit, output: String },
     /// The account is not root and has no sudo.
     NotRoot { host: String, user: String },
-    /// sudo does not make the account root.
+    /// sudo failed.
     Sudo { host: String, user: String, reason: SudoReason },
     /// This machine has no usable binary for the host's architecture.
     Architecture { host: String, reason: Note },
-    /// The program could not be put on the host; `step` is the bootstrap script's word for what failed.
+    /// The binary could not be installed. `step` is the failed step of the bootstrap script.
     Upload { host: String, dir: String, step: String, output: String },
-    /// The helper ended. `output` is the last that it wrote to stderr.
+    /// The helper exited. `output` is the tail of its stderr.
     Helper { host: String, exit: Exit, output: String },
-    /// What came from the helper is no frame, or what was to be sent is too large for one.
+    /// The helper sent an invalid frame, or an outgoing frame is too large.
     Frame { host: String, reason: Note },
-    /// A caller's mistake, found before anything was sent.
+    /// Invalid input, detected before anything was sent.
     Input(Note),
 }
 
-/// What an account tried to log in with.
+/// The credentials of a failed login.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Tried {
     Password,
@@ -77,25 +77,25 @@ pub enum Tried {
     Keys(Vec<String>),
 }
 
-/// What was waited for when the time was up.
+/// The phase that timed out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Phase {
     /// TCP and key exchange.
     Connect,
     /// Authentication.
     Login,
-    /// The script before the helper.
+    /// The bootstrap script.
     Start,
     /// The upload made no progress.
     Upload,
-    /// The helper was asked to end.
+    /// Waiting for the helper to exit.
     Finish,
 }
 
 /// Why a key cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum KeyFileReason {
-    /// It is the public half, and the private one is neither in the agent nor beside it.
+    /// The file is a public key, and the private key is neither in the agent nor next to it.
     PublicKey(Without),
     /// There is no such file.
     Missing,
@@ -107,7 +107,7 @@ pub enum KeyFileReason {
     Encrypted,
     /// The passphrase is wrong.
     WrongPassphrase,
-    /// It is encrypted in a way of old that is not supported.
+    /// It uses an unsupported legacy encryption.
     OldEncryption,
     /// It is not a key.
     NotAKey,
@@ -115,38 +115,38 @@ pub enum KeyFileReason {
     Damaged(String),
 }
 
-/// Why ssh-agent does not have the private half of a key.
+/// Why ssh-agent cannot supply a private key.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Without {
-    /// None was named (`SSH_AUTH_SOCK`).
+    /// `SSH_AUTH_SOCK` is not set.
     Agent,
-    /// It does not answer.
+    /// The agent does not respond.
     Answer(String),
-    /// It holds other keys, or none.
+    /// The agent does not hold the key.
     Key,
 }
 
-/// Why sudo does not make the account root.
+/// Why sudo failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SudoReason {
     /// `sudo -n` was refused.
     PasswordNeeded,
-    /// It asked again after the password.
+    /// sudo prompted again after the password.
     PasswordWrong,
-    /// The account may not; what sudo said.
+    /// The account is not authorized; contains sudo's message.
     NotAllowed(String),
     /// `requiretty` is set.
     NeedsTty,
     /// sudo is not installed.
     Missing,
-    /// It neither ran the command nor refused; what it said.
+    /// sudo neither ran the command nor refused it; contains its output.
     Stuck(String),
     /// Anything else.
     Other(String),
 }
 
 impl Error {
-    /// The host could not be talked to at all: it counts as absent, which does not stop the others.
+    /// Whether the host is unreachable, which does not stop work on the other hosts.
     pub fn is_absent(&self) -> bool {
         match self {
             Self::Unreachable { .. } | Self::Timeout { .. } | Self::Lost { .. } => true,
@@ -155,7 +155,7 @@ impl Error {
         }
     }
 
-    /// The key to show, confirm and pin, if that is all that is missing (of the host or of a bastion before it).
+    /// The unknown key of the host or of one of its bastions, if that caused the error.
     pub fn unknown_host_key(&self) -> Option<&HostKey> {
         match self {
             Self::UnknownHostKey(key) => Some(key),
@@ -164,7 +164,7 @@ impl Error {
         }
     }
 
-    /// The host that it concerns, in front of the message; what is wrong on this machine concerns all.
+    /// The affected host, which prefixes the message. `None` for local errors, which affect all hosts.
     pub fn host(&self) -> Option<&str> {
         match self {
             Self::UnknownHostKey(key) => Some(&key.host),
@@ -191,7 +191,7 @@ impl Error {
         }
     }
 
-    /// What to tell the operator; the host is not part of it.
+    /// The message for the operator, without the host.
     pub fn note(&self) -> Note {
         match self {
             Self::Unreachable { address, reason, .. } => {
@@ -204,20 +204,20 @@ impl Error {
             Self::Handshake { address, reason, .. } => {
                 Note::new(code::SSH_HANDSHAKE).with("address", address).with_note("error", reason)
             }
-            Self::UnknownHostKey(key) => of_key("ssh-host-key-unknown", key),
+            Self::UnknownHostKey(key) => host_key_note("ssh-host-key-unknown", key),
             Self::HostKeyChanged { offered, pinned, file } => {
                 let fingerprints: Vec<_> = pinned.iter().map(|(_, fingerprint)| fingerprint.as_str()).collect();
                 let lines: Vec<_> = pinned.iter().map(|(line, _)| line.to_string()).collect();
-                of_key("ssh-host-key-changed", offered)
+                host_key_note("ssh-host-key-changed", offered)
                     .with("pinned", fingerprints.join(", "))
                     .with("file", file.display())
                     .with("line", lines.join(", "))
             }
             Self::HostKeyRevoked { offered, file, line } => {
-                of_key("ssh-host-key-revoked", offered).with("file", file.display()).with("line", line)
+                host_key_note("ssh-host-key-revoked", offered).with("file", file.display()).with("line", line)
             }
             Self::HostKeyUnclear { offered, file, line } => {
-                of_key("ssh-host-key-unclear", offered).with("file", file.display()).with("line", line)
+                host_key_note("ssh-host-key-unclear", offered).with("file", file.display()).with("line", line)
             }
             Self::KnownHosts { path, reason } => {
                 Note::new("ssh-known-hosts").with("path", path.display()).with_note("error", reason)
@@ -252,17 +252,17 @@ impl Error {
                 Note::new("ssh-no-command").with("user", user).with_note("error", reason)
             }
             Self::Shell { user, exit, output, .. } => {
-                said(Note::new("ssh-shell").with("user", user).with_note("exit", &exit.note()), output)
+                with_output(Note::new("ssh-shell").with("user", user).with_note("exit", &exit.note()), output)
             }
             Self::NotRoot { user, .. } => Note::new("ssh-not-root").with("user", user),
             Self::Sudo { user, reason, .. } => {
                 Note::new("ssh-sudo").with("user", user).with_note("error", &reason.note())
             }
             Self::Upload { dir, step, output, .. } => {
-                said(Note::new("ssh-upload").with("directory", dir).with("step", step), output)
+                with_output(Note::new("ssh-upload").with("directory", dir).with("step", step), output)
             }
             Self::Helper { exit, output, .. } => {
-                said(Note::new("ssh-helper-ended").with_note("exit", &exit.note()), output)
+                with_output(Note::new("ssh-helper-ended").with_note("exit", &exit.note()), output)
             }
             Self::Architecture { reason, .. } | Self::Frame { reason, .. } | Self::Input(reason) => reason.clone(),
         }
@@ -305,7 +305,7 @@ impl KeyFileReason {
             }
             Self::Missing => Note::new("ssh-key-missing"),
             Self::MissingIdentityFile => Note::new("ssh-config-key-missing"),
-            Self::Unreadable(error) => foreign(error),
+            Self::Unreadable(error) => external_note(error),
             Self::Encrypted => Note::new("ssh-key-encrypted"),
             Self::WrongPassphrase => Note::new("ssh-key-wrong-passphrase"),
             Self::OldEncryption => Note::new("ssh-key-old-encryption"),
@@ -329,12 +329,12 @@ impl SudoReason {
     }
 }
 
-/// What somebody else said in their own words: the system, a library, a server.
-pub(crate) fn foreign(text: impl ToString) -> Note {
+/// Wraps untranslated text from the operating system, a library or a server.
+pub(crate) fn external_note(text: impl ToString) -> Note {
     Note::new("ssh-said").with("text", text)
 }
 
-/// Why a file is no text.
+/// The note for a text decoding error.
 pub(crate) fn not_text(error: &textfile::NotText) -> Note {
     use textfile::NotText;
     let other = |line: usize, encoding: &str| Note::new("ssh-not-utf8").with("line", line).with("encoding", encoding);
@@ -349,12 +349,12 @@ pub(crate) fn not_text(error: &textfile::NotText) -> Note {
     }
 }
 
-fn of_key(code: &str, key: &HostKey) -> Note {
+fn host_key_note(code: &str, key: &HostKey) -> Note {
     let note = Note::new(code).with("location", key.location());
     note.with("algorithm", &key.algorithm).with("fingerprint", &key.fingerprint)
 }
 
-fn said(note: Note, output: &str) -> Note {
+fn with_output(note: Note, output: &str) -> Note {
     let output = output.trim();
     note.with("said", if output.is_empty() { "no" } else { "yes" }).with("output", output)
 }

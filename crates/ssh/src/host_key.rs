@@ -16,7 +16,7 @@ pub struct HostKey {
     pub hostname: Option<String>,
     /// The port that offered it.
     pub port: u16,
-    /// `ssh-ed25519` and the like.
+    /// For example, `ssh-ed25519`.
     pub algorithm: String,
     /// `SHA256:…`, as `ssh-keygen -lf` prints it.
     pub fingerprint: String,

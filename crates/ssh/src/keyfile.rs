@@ -1,4 +1,4 @@
-//! What a key file holds, however it was saved, and which of the usual mistakes was made where it is no use.
+//! Parses key files in any common format and encoding, and diagnoses the usual mistakes.
 
 use std::path::{Path, PathBuf};
 
@@ -9,20 +9,19 @@ use secret::Secret;
 
 use crate::error::{KeyFileReason, Without};
 
-/// One half of a key, or both.
 #[derive(Debug)]
-pub(crate) enum Held {
+pub(crate) enum KeyFileContent {
     Public(PublicKey),
     Private(Box<PrivateKey>),
-    /// A private key with a passphrase; its public half is known where the format keeps it in the clear.
+    /// An encrypted private key, with its public key if the format stores that unencrypted.
     Locked(Secret, Option<PublicKey>),
 }
 
-pub(crate) fn read(path: &Path) -> Result<Held, KeyFileReason> {
+pub(crate) fn read(path: &Path) -> Result<KeyFileContent, KeyFileReason> {
     decode(&text(path)?)
 }
 
-/// Opens what [`Held::Locked`] has. This takes about a second of CPU by design.
+/// Decrypts the text of [`KeyFileContent::Locked`]. This takes about a second of CPU by design.
 pub(crate) fn unlock(text: &Secret, passphrase: &Secret) -> Result<PrivateKey, KeyFileReason> {
     match decode_secret_key(text.expose(), Some(passphrase.expose())) {
         Ok(key) if !key.is_encrypted() => Ok(key),
@@ -30,12 +29,12 @@ pub(crate) fn unlock(text: &Secret, passphrase: &Secret) -> Result<PrivateKey, K
     }
 }
 
-/// The public key beside a private one, where there is one.
+/// Reads `PATH.pub`, if it exists.
 pub(crate) fn public_beside(path: &Path) -> Option<PublicKey> {
     public(&text(&with_suffix(path, ".pub")).ok()?)
 }
 
-/// The certificate beside a private key, if it is of this key.
+/// Reads `PATH-cert.pub`, if it certifies this key.
 pub(crate) fn certificate_beside(path: &Path, key: &PublicKey) -> Option<Certificate> {
     let text = text(&with_suffix(path, "-cert.pub")).ok()?;
     Certificate::from_openssh(text.trim()).ok().filter(|c| c.public_key() == key.key_data())
@@ -55,9 +54,10 @@ fn text(path: &Path) -> Result<String, KeyFileReason> {
     textfile::decode(&bytes).map_err(|_| KeyFileReason::NotAKey)
 }
 
-fn decode(text: &str) -> Result<Held, KeyFileReason> {
+fn decode(text: &str) -> Result<KeyFileContent, KeyFileReason> {
     let text = text.replace("\r\n", "\n").replace('\r', "\n");
-    // PuTTY signs its lines with their blanks; in the others a blank at either end was put there by an editor or a mail.
+    // PuTTY's MAC covers whitespace. In other formats, leading and trailing whitespace comes from an editor or an
+    // email.
     let text = if text.trim_start().starts_with("PuTTY-User-Key-File-") {
         text.trim_start().to_owned()
     } else {
@@ -66,7 +66,7 @@ fn decode(text: &str) -> Result<Held, KeyFileReason> {
     let private = text.contains("PRIVATE KEY-----") || text.starts_with("PuTTY-User-Key-File-");
     if !private {
         let damaged = if looks_public(&text) { KeyFileReason::PublicKey(Without::Key) } else { KeyFileReason::NotAKey };
-        return public(&text).map(Held::Public).ok_or(damaged);
+        return public(&text).map(KeyFileContent::Public).ok_or(damaged);
     }
     if text.contains("Proc-Type: 4,ENCRYPTED")
         && !(text.contains("BEGIN RSA PRIVATE KEY") && text.contains("DEK-Info: AES-128-CBC"))
@@ -74,29 +74,29 @@ fn decode(text: &str) -> Result<Held, KeyFileReason> {
         return Err(KeyFileReason::OldEncryption);
     }
     match decode_secret_key(&text, None) {
-        Ok(key) if !key.is_encrypted() => return Ok(Held::Private(Box::new(key))),
+        Ok(key) if !key.is_encrypted() => return Ok(KeyFileContent::Private(Box::new(key))),
         Ok(_) | Err(keys::Error::KeyIsEncrypted) => {}
         Err(_) if text.contains("ENCRYPTED") || text.contains("Encryption: aes") => {}
         Err(error) => return Err(KeyFileReason::Damaged(error.to_string())),
     }
-    let public = public_half(&text);
-    Ok(Held::Locked(Secret::new(text), public))
+    let public = embedded_public_key(&text);
+    Ok(KeyFileContent::Locked(Secret::new(text), public))
 }
 
-/// OpenSSH's format keeps the public half of an encrypted key readable.
-fn public_half(text: &str) -> Option<PublicKey> {
+/// OpenSSH's format stores the public key unencrypted.
+fn embedded_public_key(text: &str) -> Option<PublicKey> {
     let body = text.split_once("-----BEGIN OPENSSH PRIVATE KEY-----")?.1.split_once("-----END")?.0;
     let body: String = body.split_whitespace().collect();
     Some(PrivateKey::from_bytes(&STANDARD.decode(body).ok()?).ok()?.public_key().clone())
 }
 
-/// A public key in another format, or a damaged one: no agent can be asked for it.
+/// Detects a damaged public key, or one in another format. Neither can be looked up in the agent.
 fn looks_public(text: &str) -> bool {
     let kinds = ["ssh-", "ecdsa-sha2-", "sk-"];
     kinds.iter().any(|kind| text.trim_start().starts_with(kind)) || text.contains(" PUBLIC KEY-----")
 }
 
-/// The first line that is no comment, as in `id_ed25519.pub`.
+/// Parses the first non-comment line as an OpenSSH public key.
 fn public(text: &str) -> Option<PublicKey> {
     let line = text.lines().map(str::trim).find(|line| !line.is_empty() && !line.starts_with('#'))?;
     let mut fields = line.split_whitespace();
@@ -120,20 +120,20 @@ mod tests {
         "-----BEGIN EC PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\nDEK-Info: AES-256-CBC,00\n\nAAAA\n-----END EC PRIVATE KEY-----\n",
         KeyFileReason::OldEncryption
     )]
-    fn usual_mistakes_are_named(#[case] text: &str, #[case] expected: KeyFileReason) {
+    fn common_mistakes_are_diagnosed(#[case] text: &str, #[case] expected: KeyFileReason) {
         assert_eq!(decode(text).unwrap_err(), expected);
     }
 
     #[test]
-    fn a_cut_key_is_damaged() {
+    fn a_truncated_key_is_damaged() {
         let text = "-----BEGIN OPENSSH PRIVATE KEY-----\nb3BlbnNzaC1rZXkt\n-----END OPENSSH PRIVATE KEY-----\n";
         assert!(matches!(decode(text), Err(KeyFileReason::Damaged(_))));
     }
 
     #[test]
-    fn a_public_key_is_one_however_it_is_saved() {
+    fn a_public_key_is_recognized_despite_comments_and_line_endings() {
         for text in [PUBLIC.to_owned(), format!("# mine\r\n\r\n  {PUBLIC}"), PUBLIC.replace('\n', "\r")] {
-            assert!(matches!(decode(&text), Ok(Held::Public(_))), "{text:?}");
+            assert!(matches!(decode(&text), Ok(KeyFileContent::Public(_))), "{text:?}");
         }
     }
 }

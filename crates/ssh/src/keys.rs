@@ -1,5 +1,5 @@
-//! The keys that an operator logs in with. Each file is read and decrypted once, before anything is connected; what the
-//! ssh-agent holds needs no passphrase.
+//! The operator's login keys. Each file is read and decrypted once, before connecting. Keys in ssh-agent need no
+//! passphrase.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -13,15 +13,15 @@ use wire::Note;
 use crate::agent::Agent;
 use crate::config::KeyRequest;
 use crate::error::{Error, KeyFileReason, Without};
-use crate::keyfile::{self, Held};
+use crate::keyfile::{self, KeyFileContent};
 
-/// Says the passphrase of a key file; the number counts the wrong ones before. `None`: there is no further one.
+/// Supplies a key file's passphrase, given the number of failed attempts. `None` gives up.
 pub type Passphrase<'a> = dyn FnMut(&Path, usize) -> Result<Option<Secret>, Note> + 'a;
 
-/// A key that can prove itself to a host; cheap to clone.
+/// A key to authenticate with; cheap to clone.
 #[derive(Clone)]
 pub struct Identity {
-    /// The file, or what the agent calls it.
+    /// The file's path, or the agent's comment.
     pub(crate) name: String,
     pub(crate) key: Key,
 }
@@ -48,12 +48,12 @@ pub struct Keys {
 }
 
 impl Keys {
-    /// `agent` is the socket that `SSH_AUTH_SOCK` names.
+    /// `agent` is the value of `SSH_AUTH_SOCK`.
     pub async fn new(agent: Option<PathBuf>) -> Self {
-        Self { agent: Agent::ask(agent).await, opened: BTreeMap::new(), usual: None }
+        Self { agent: Agent::query(agent).await, opened: BTreeMap::new(), usual: None }
     }
 
-    /// The key of one file and no other. The file may be the public half of a key in the agent.
+    /// Only the key of this file, which may be the public key of a key in the agent.
     pub fn named(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
         if let Some(opened) = self.opened.get(path) {
             return Ok(opened.clone());
@@ -63,7 +63,7 @@ impl Keys {
         Ok(opened)
     }
 
-    /// What `ssh` offers by itself: the key in the usual file, and those in the agent.
+    /// The keys that `ssh` offers by default: the one at `path`, and those in the agent.
     pub fn usual(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
         if let Some(keys) = &self.usual {
             return keys.clone();
@@ -100,8 +100,8 @@ impl Keys {
     fn open(&self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
         let fail = |reason| Error::KeyFile { path: path.to_owned(), reason };
         let key = match keyfile::read(path) {
-            Ok(Held::Private(key)) => *key,
-            Ok(Held::Public(public)) => {
+            Ok(KeyFileContent::Private(key)) => *key,
+            Ok(KeyFileContent::Public(public)) => {
                 let held = self.through_agent(&private_path(path).unwrap_or_else(|| path.to_owned()), &public);
                 if !held.is_empty() {
                     return Ok(held);
@@ -111,7 +111,7 @@ impl Keys {
                     None => Err(fail(KeyFileReason::PublicKey(self.without()))),
                 };
             }
-            Ok(Held::Locked(text, public)) => {
+            Ok(KeyFileContent::Locked(text, public)) => {
                 let public = public.or_else(|| keyfile::public_beside(path));
                 let held = public.map(|public| self.through_agent(path, &public)).unwrap_or_default();
                 if !held.is_empty() {
@@ -127,7 +127,7 @@ impl Keys {
                     }
                 }
             }
-            // As with `ssh`, the public key is enough beside a private one that only the agent has.
+            // As with `ssh`, the `.pub` file is enough if the agent has the private key.
             Err(KeyFileReason::Missing) => {
                 let held = keyfile::public_beside(path).map(|public| self.through_agent(path, &public));
                 return held.filter(|held| !held.is_empty()).ok_or(fail(KeyFileReason::Missing));
@@ -154,12 +154,12 @@ impl Keys {
         keys
     }
 
-    /// Why the agent does not help.
+    /// Why the agent cannot supply the private key.
     fn without(&self) -> Without {
         match &self.agent {
             Agent::None => Without::Agent,
-            Agent::Silent(error) => Without::Answer(error.clone()),
-            Agent::Holds(..) => Without::Key,
+            Agent::Unresponsive(error) => Without::Answer(error.clone()),
+            Agent::Available(..) => Without::Key,
         }
     }
 
@@ -192,7 +192,7 @@ fn add_new(keys: &mut Vec<Identity>, others: Vec<Identity>) {
     }
 }
 
-/// A private key, with its certificate before it where one lies beside it.
+/// The identities of a private key file: its certificate, if there is one, and then the plain key.
 fn private(path: &Path, key: PrivateKey) -> Vec<Identity> {
     let name = path.display().to_string();
     let certificate = keyfile::certificate_beside(path, key.public_key());

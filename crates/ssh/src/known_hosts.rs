@@ -1,8 +1,8 @@
-//! The lines of a known_hosts file, read as OpenSSH reads them (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"), and what they
-//! say of a key that a host offers. No I/O.
+//! Parses a known_hosts file as OpenSSH does (sshd(8), "SSH_KNOWN_HOSTS FILE FORMAT"), and matches host keys against
+//! it. No I/O.
 //!
-//! In one thing this is stricter than OpenSSH, which passes over lines that it cannot read: such a line may hold the
-//! host's key or revoke it, so a host that it may speak of is never taken for a new one.
+//! Unlike OpenSSH, this does not skip malformed lines. Such a line may pin or revoke a key, so a host that it may refer
+//! to is never treated as new.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -26,7 +26,7 @@ struct Entry {
     text: String,
     marker: Marker,
     names: Names,
-    /// `None`: there is none that can be read.
+    /// `None` if it is missing or malformed.
     key: Option<PublicKey>,
 }
 
@@ -34,7 +34,7 @@ struct Entry {
 enum Marker {
     /// The key is the host's own.
     None,
-    /// The key signs certificates of hosts. They are not asked for, and the key itself is no host's.
+    /// A CA key. Host certificates are never requested, and the CA key itself is not a host key.
     Authority,
     Revoked,
     Unknown,
@@ -47,17 +47,17 @@ enum Names {
     Unreadable,
 }
 
-/// What the file says of a key that a host offers.
+/// The result of looking up a host's key.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum KeyMatch<'a> {
     Known,
-    /// Nothing speaks of this host.
+    /// No entry matches the host.
     New,
-    /// Other keys stand there for it.
+    /// Other keys are pinned for the host, on these lines.
     Changed(Vec<(usize, &'a PublicKey)>),
     /// The line that revokes it.
     Revoked(usize),
-    /// The line that may speak of this host and cannot be read.
+    /// A malformed line that may refer to the host.
     Unreadable(usize),
 }
 
@@ -68,7 +68,7 @@ impl KnownHosts {
         known
     }
 
-    /// Follows a change of the file. Each new host appends a line, and parsing all keys each time would be quadratic.
+    /// Parses only the appended lines if possible. Each new host appends one, so parsing everything would be quadratic.
     pub(crate) fn update(&mut self, text: &str) {
         if !(self.text.ends_with('\n') && text.starts_with(&self.text)) {
             *self = Self::default();
@@ -79,7 +79,7 @@ impl KnownHosts {
     }
 
     /// `location` is the address, or `[address]:port` where the port is not 22.
-    pub(crate) fn judge(&self, location: &str, offered: &PublicKey) -> KeyMatch<'_> {
+    pub(crate) fn match_key(&self, location: &str, offered: &PublicKey) -> KeyMatch<'_> {
         let same = |key: &PublicKey| key.key_data() == offered.key_data();
         for entry in self.entries.iter().filter(|e| matches!(e.marker, Marker::Revoked | Marker::Unknown)) {
             match &entry.key {
@@ -89,7 +89,7 @@ impl KnownHosts {
                         return KeyMatch::Revoked(entry.line);
                     }
                 }
-                _ if entry.may_speak_of(location) => return KeyMatch::Unreadable(entry.line),
+                _ if entry.may_refer_to(location) => return KeyMatch::Unreadable(entry.line),
                 _ => {}
             }
         }
@@ -101,11 +101,11 @@ impl KnownHosts {
             return KeyMatch::Changed(pinned);
         }
         let unreadable =
-            self.entries.iter().find(|e| e.marker == Marker::None && e.is_unreadable() && e.may_speak_of(location));
+            self.entries.iter().find(|e| e.marker == Marker::None && e.is_unreadable() && e.may_refer_to(location));
         unreadable.map_or(KeyMatch::New, |entry| KeyMatch::Unreadable(entry.line))
     }
 
-    /// The kinds of the keys that stand there for a host.
+    /// The algorithms of the keys that are pinned for a host.
     pub(crate) fn algorithms(&self, location: &str) -> Vec<Algorithm> {
         self.pinned(location).map(|(_, key)| key.algorithm()).collect()
     }
@@ -127,7 +127,7 @@ impl KnownHosts {
         })
     }
 
-    /// The lines that cannot be read, whomever they speak of.
+    /// The numbers of all malformed lines.
     pub(crate) fn unreadable(&self) -> impl Iterator<Item = usize> {
         self.entries.iter().filter(|e| e.is_unreadable()).map(|e| e.line)
     }
@@ -141,7 +141,7 @@ impl KnownHosts {
 impl Entry {
     /// `None` for comments and blank lines.
     fn parse(line: usize, text: &str) -> Option<Self> {
-        // Files that were joined have their byte order marks in the middle, and pasted lines what nobody sees.
+        // Concatenated files contain byte order marks in the middle, and pasted lines contain invisible characters.
         let text = text.replace(|c| matches!(c, '\u{feff}' | '\u{200b}'..='\u{200f}' | '\u{2060}'), "");
         let text = text.trim_matches(BLANK);
         if text.is_empty() || text.starts_with('#') {
@@ -163,8 +163,8 @@ impl Entry {
         self.key.is_none() || self.marker == Marker::Unknown || matches!(self.names, Names::Unreadable)
     }
 
-    /// Of a line that cannot be read: its fields may be divided wrongly, so a name anywhere in it counts.
-    fn may_speak_of(&self, location: &str) -> bool {
+    /// For a malformed line. Its fields may be split incorrectly, so the location counts anywhere in it.
+    fn may_refer_to(&self, location: &str) -> bool {
         self.names.matches(location) != Some(false) || self.text.contains(location)
     }
 }
@@ -180,7 +180,7 @@ impl Names {
         }
     }
 
-    /// Whether they name a location; `None` when that cannot be told.
+    /// Whether the names match a location; `None` if they are malformed.
     fn matches(&self, location: &str) -> Option<bool> {
         match self {
             Self::Unreadable => None,
@@ -190,8 +190,8 @@ impl Names {
             }
             Self::Patterns(patterns) => {
                 let (refused, named): (Vec<_>, Vec<_>) = patterns.split(',').partition(|p| p.starts_with('!'));
-                let refused = refused.iter().filter_map(|p| p.strip_prefix('!')).any(|p| fits(p, location));
-                Some(!refused && named.iter().any(|p| fits(p, location)))
+                let refused = refused.iter().filter_map(|p| p.strip_prefix('!')).any(|p| matches_glob(p, location));
+                Some(!refused && named.iter().any(|p| matches_glob(p, location)))
             }
         }
     }
@@ -223,10 +223,10 @@ fn field(text: &str) -> (&str, &str) {
 }
 
 /// `*` stands for any characters, `?` for one.
-fn fits(pattern: &str, text: &str) -> bool {
+fn matches_glob(pattern: &str, text: &str) -> bool {
     let (pattern, text) = (pattern.as_bytes(), text.as_bytes());
     let (mut p, mut t) = (0, 0);
-    // Where the last star stood, and how far it reaches by now.
+    // The position of the last `*` in the pattern, and the end of its match in the text.
     let mut star: Option<(usize, usize)> = None;
     while t < text.len() {
         match (pattern.get(p), star) {

@@ -12,8 +12,8 @@ fn key(openssh: &str) -> PublicKey {
 }
 
 /// The verdict on key A, in a word.
-fn says(text: &str, location: &str) -> &'static str {
-    match KnownHosts::parse(text).judge(location, &key(A)) {
+fn verdict(text: &str, location: &str) -> &'static str {
+    match KnownHosts::parse(text).match_key(location, &key(A)) {
         KeyMatch::Known => "known",
         KeyMatch::New => "new",
         KeyMatch::Changed(_) => "changed",
@@ -52,15 +52,15 @@ fn says(text: &str, location: &str) -> &'static str {
 #[case::not_ours("hello\n10.0.0.2 ssh-ed25519 AAAA", "new")]
 #[case::damaged_hash("|1|abc|def {B}", "unreadable")]
 fn lines_are_read_as_openssh_does(#[case] text: &str, #[case] expected: &str) {
-    assert_eq!(says(&text.replace("{A}", A).replace("{B}", B), "10.0.0.1"), expected);
+    assert_eq!(verdict(&text.replace("{A}", A).replace("{B}", B), "10.0.0.1"), expected);
 }
 
 /// Made by `ssh-keygen -H`.
 #[test]
 fn hashed_names_are_found() {
     let text = format!("|1|JhX7jUDC3q3SNT1+lPJrGZaiW4M=|FfwNReAb84oFox+aGiItIW+SnNI= {B}");
-    assert_eq!(says(&text, "192.168.1.61"), "changed");
-    assert_eq!(says(&text, "192.168.1.62"), "new");
+    assert_eq!(verdict(&text, "192.168.1.61"), "changed");
+    assert_eq!(verdict(&text, "192.168.1.62"), "new");
 }
 
 const HOSTS: [&str; 4] = ["10.0.0.1", "10.0.0.2", "[10.0.0.1]:2222", "fd00::1"];
@@ -90,40 +90,40 @@ fn lines() -> impl Strategy<Value = Vec<String>> {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 2000, rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() })]
 
-    /// How a file is laid out changes nothing of what it says.
+    /// Whitespace, comments and line endings do not change the result.
     #[test]
-    fn layout_says_nothing(lines in lines(), blank in "[ \t]{1,3}", end in "[ \t]{0,2}\r?\n(#.*\n|[ \t]*\n)?") {
+    fn layout_does_not_change_the_result(lines in lines(), blank in "[ \t]{1,3}", end in "[ \t]{0,2}\r?\n(#.*\n|[ \t]*\n)?") {
         let clean = lines.join("\n");
         let laid_out: String = lines.iter().map(|l| format!("{blank}{}{end}", l.replace(' ', &blank))).collect();
         for host in HOSTS {
-            prop_assert_eq!(says(&clean, host), says(&laid_out, host), "{}", host);
+            prop_assert_eq!(verdict(&clean, host), verdict(&laid_out, host), "{}", host);
         }
     }
 
-    /// Whatever is done to one line, a host with another key than before is not taken for a new one because of it.
+    /// Corrupting a pinned line never makes a changed key look like a new host.
     #[test]
     fn a_damaged_line_never_widens_trust(at in 0..100usize, noise in "[^\r\n]{1,3}", lines in lines()) {
         let pin = format!("10.0.0.1 {B}");
-        // Behind the name: who damages the name itself speaks of another host.
+        // Only after the name: a line with a corrupted name refers to another host.
         let named = "10.0.0.1 ".len();
         let place = named + at % (pin.len() - named);
         let damaged = format!("{}{noise}{}", &pin[..place], &pin[place + 1..]);
-        // Lines that speak of the host by themselves could know the key.
-        let others: Vec<_> = lines.into_iter().filter(|l| says(l, "10.0.0.1") == "new").collect();
+        // Other lines that match the host could pin the key.
+        let others: Vec<_> = lines.into_iter().filter(|l| verdict(l, "10.0.0.1") == "new").collect();
         let text = format!("{}\n{damaged}\n", others.join("\n"));
-        prop_assert!(["changed", "unreadable"].contains(&says(&text, "10.0.0.1")), "{}", text);
+        prop_assert!(["changed", "unreadable"].contains(&verdict(&text, "10.0.0.1")), "{}", text);
     }
 
     #[test]
-    fn any_text_is_survived(text in ".{0,200}", lines in lines()) {
+    fn arbitrary_text_does_not_panic(text in ".{0,200}", lines in lines()) {
         let text = format!("{text}\n{}", lines.join("\n"));
         for host in HOSTS {
-            says(&text, host);
+            verdict(&text, host);
         }
     }
 
     #[test]
-    fn patterns_fit_as_a_plain_search_does(pattern in "[ab*?]{0,8}", text in "[ab]{0,8}") {
+    fn globs_match_like_a_naive_implementation(pattern in "[ab*?]{0,8}", text in "[ab]{0,8}") {
         fn plain(pattern: &[u8], text: &[u8]) -> bool {
             match (pattern.first(), text.first()) {
                 (None, None) => true,
@@ -132,7 +132,7 @@ proptest! {
                 _ => false,
             }
         }
-        prop_assert_eq!(fits(&pattern, &text), plain(pattern.as_bytes(), text.as_bytes()));
+        prop_assert_eq!(matches_glob(&pattern, &text), plain(pattern.as_bytes(), text.as_bytes()));
     }
 }
 

@@ -1,11 +1,11 @@
-//! The way to a host: one SSH connection, one channel, one `sudo`, one helper.
+//! The SSH transport. Each host uses one connection, one channel, one `sudo` and one helper.
 //!
-//! [`Connector::connect`] authenticates the host by its pinned key ([`Trust`]) and the operator by key ([`Keys`]) or password,
-//! directly or through a bastion. [`Session::start_helper`] puts the program on the host if it is not there yet and
-//! starts it as the helper; from then on the channel carries length-delimited frames ([`HelperPipe`]). What the frames
-//! say belongs to the crate `wire`; how often they go back and forth is counted above.
+//! [`Connector::connect`] authenticates the host by its pinned key ([`Trust`]) and the operator by key ([`Keys`]) or
+//! password, directly or through a bastion. [`Session::start_helper`] uploads the binary if necessary and starts it as
+//! the helper. The channel then carries length-delimited frames ([`HelperPipe`]), whose content the crate `wire`
+//! defines. Higher layers count the round trips.
 //!
-//! Nothing secret is ever part of a command line, and nothing is sent to a host whose key is not the pinned one.
+//! Secrets never appear in a command line, and nothing is sent to a host whose key differs from the pinned one.
 
 mod agent;
 mod auth;

@@ -22,12 +22,10 @@ pub struct HelperPipe {
     uploaded: Option<u64>,
 }
 
-/// The half that sends.
 pub struct HelperSender {
     link: Link,
 }
 
-/// The half that receives.
 pub struct HelperReceiver {
     link: Link,
     stdout: Stdout,
@@ -48,7 +46,7 @@ struct Counters {
     received: AtomicU64,
 }
 
-/// Bytes of frames, lengths included; what SSH adds is not counted.
+/// Frame bytes, including length prefixes but not SSH overhead.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Traffic {
     /// To the helper.
@@ -67,7 +65,7 @@ impl HelperPipe {
         Self { sender: HelperSender { link }, receiver, uploaded }
     }
 
-    /// How many bytes the upload of the program took, if it had to be uploaded.
+    /// The size of the binary's upload in bytes, if one was necessary.
     pub fn uploaded(&self) -> Option<u64> {
         self.uploaded
     }
@@ -87,18 +85,17 @@ impl HelperPipe {
         self.receiver.stderr()
     }
 
-    /// What went to and fro until now.
+    /// The bytes sent and received so far.
     pub fn traffic(&self) -> Traffic {
         self.receiver.traffic()
     }
 
-    /// Two halves for two tasks.
+    /// Splits the pipe for use by two tasks.
     pub fn split(self) -> (HelperSender, HelperReceiver) {
         (self.sender, self.receiver)
     }
 
-    /// Lets the helper see the end of its input and waits until it has ended; an exit status other than 0 is an error.
-    /// Frames that are still unread are dropped.
+    /// Sends EOF and waits for the helper to exit. A non-zero exit status is an error. Unread frames are dropped.
     pub async fn finish(mut self) -> Result<(), Error> {
         self.sender.finish().await?;
         let limit = self.receiver.link.session.limits().start;
@@ -112,13 +109,13 @@ impl HelperPipe {
 }
 
 impl HelperSender {
-    /// Sends one frame of at most [`MAX_FRAME`] bytes. Not cancel-safe: half a frame may be sent, so use the pipe no
-    /// more after giving up on it.
+    /// Sends one frame of at most [`MAX_FRAME`] bytes. Not cancel-safe: a partial frame may be sent, so do not use the
+    /// pipe after a cancellation.
     pub async fn send(&mut self, frame: Vec<u8>) -> Result<(), Error> {
         self.send_both(frame, vec![]).await
     }
 
-    /// The same of a frame in two parts, of which the second is not copied.
+    /// Sends `head` and `tail` as one frame, without copying `tail`.
     pub async fn send_both(&mut self, head: Vec<u8>, tail: Vec<u8>) -> Result<(), Error> {
         let (host, bytes) = (|| self.link.session.target().host.clone(), head.len() + tail.len());
         let Some(length) = u32::try_from(bytes).ok().filter(|_| bytes <= MAX_FRAME) else {
@@ -136,14 +133,14 @@ impl HelperSender {
         Ok(())
     }
 
-    /// Lets the helper see the end of its input.
+    /// Sends EOF to the helper.
     pub async fn finish(&mut self) -> Result<(), Error> {
         self.link.control.end_of_input().await.map_err(|exit| self.link.ended(exit))
     }
 }
 
 impl HelperReceiver {
-    /// The next frame; `None` when the helper has ended well. Cancel-safe.
+    /// The next frame; `None` once the helper has exited successfully. Cancel-safe.
     pub async fn recv(&mut self) -> Result<Option<Vec<u8>>, Error> {
         loop {
             match self.codec.decode(&mut self.buffer) {
@@ -171,7 +168,7 @@ impl HelperReceiver {
         self.link.control.stderr()
     }
 
-    /// What went to and fro until now.
+    /// The bytes sent and received so far.
     pub fn traffic(&self) -> Traffic {
         let Counters { sent, received } = self.link.traffic.as_ref();
         Traffic { sent: sent.load(Ordering::Relaxed), received: received.load(Ordering::Relaxed) }

@@ -1,5 +1,4 @@
-//! The program that is put on the hosts: its bytes, its name by content, and its compressed form, made at most once for
-//! all hosts.
+//! A binary to upload to hosts, with its hash and compressed form. Each is computed at most once for all hosts.
 
 use std::fmt::Write as _;
 use std::fs::{self, File, OpenOptions};
@@ -68,7 +67,6 @@ impl Cache {
 }
 
 impl Program {
-    /// Takes an executable's content.
     pub fn new(bytes: impl Into<Bytes>) -> Self {
         let bytes = bytes.into();
         let size = bytes.len() as u64;
@@ -93,7 +91,7 @@ impl Program {
         Ok(Self(Arc::new(Inner { content, size: m.size(), summary, gzip: OnceCell::new() })))
     }
 
-    /// The hash that names it on the hosts, in hexadecimal. The first time it costs a few milliseconds per MB.
+    /// The hexadecimal hash in the binary's file name on hosts. The first call takes a few milliseconds per MB.
     pub fn sha256(&self) -> &str {
         &self.summary().sha256
     }
@@ -125,11 +123,10 @@ impl Program {
         matches!(self.0.content, Content::File { .. })
     }
 
-    /// Its content.
     pub fn bytes(&self) -> &Bytes {
         match &self.0.content {
             Content::Bytes(bytes) => bytes,
-            // What could not be read whole fails the checksum over there.
+            // A partial read fails the checksum on the host.
             Content::File { file, read, .. } => read.get_or_init(|| {
                 let mut bytes = Vec::with_capacity(usize::try_from(self.0.size).unwrap_or(0));
                 let mut file = file;
@@ -139,7 +136,7 @@ impl Program {
         }
     }
 
-    /// How many bytes it has.
+    /// In bytes.
     pub fn size(&self) -> u64 {
         self.0.size
     }
@@ -154,7 +151,7 @@ impl Program {
         }
     }
 
-    /// What `uname -m` says on machines that run it, if it is an ELF executable of a known kind.
+    /// The architecture as `uname -m` prints it, if this is an ELF executable for a known one.
     pub fn architecture(&self) -> Option<&'static str> {
         let header = self.header()?;
         let (magic, rest) = header.split_at(4);
@@ -183,7 +180,7 @@ impl Program {
         field(40, 8).saturating_add(field(58, 2) * field(60, 2)) <= self.0.size
     }
 
-    /// The compressed form. The fastest level: the gain of slower ones is less than the time they take.
+    /// Uses the fastest level, because higher ones cost more time than they save.
     pub(crate) async fn gzip(&self) -> Bytes {
         let compress = || async {
             let bytes = self.bytes().clone();
@@ -195,7 +192,7 @@ impl Program {
             .await
             .map_err(std::io::Error::other)?
         };
-        // Writing into memory cannot fail; should the task be cancelled, an empty body fails the checksum over there.
+        // Writing to memory cannot fail. If the task is cancelled, the empty body fails the checksum on the host.
         self.0.gzip.get_or_try_init(compress).await.cloned().unwrap_or_default()
     }
 }
@@ -211,7 +208,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn knows_its_name_and_machine() {
+    fn a_script_has_a_hash_but_no_architecture() {
         let script = Program::new(b"#!/bin/sh\n".as_slice());
         assert_eq!(script.sha256().len(), 64);
         assert_eq!(script.architecture(), None);
@@ -219,7 +216,7 @@ mod tests {
 
     #[test]
     #[cfg(target_os = "linux")]
-    fn its_own_hash_is_noted_until_somebody_touches_it() {
+    fn the_hash_is_cached_until_the_file_changes() {
         let directory = tempfile::tempdir().unwrap();
         let noted = directory.path().join("program");
         let own = Program::current(&noted).unwrap().unwrap();

@@ -8,7 +8,7 @@ use russh::{Channel, Disconnect};
 use wire::Note;
 
 use crate::channel::{Exec, within};
-use crate::error::{Error, Phase, foreign};
+use crate::error::{Error, Phase, external_note};
 use crate::guard::KeepOpen;
 use crate::target::{Limits, Target};
 use crate::verifier::Verifier;
@@ -40,12 +40,10 @@ impl Session {
         Self(Arc::new(Inner { handle, target, limits, lost, round_trip, _via: via, keep_open }))
     }
 
-    /// Whom it is connected to.
     pub fn target(&self) -> &Target {
         &self.0.target
     }
 
-    /// Its limits.
     pub fn limits(&self) -> Limits {
         self.0.limits
     }
@@ -60,12 +58,12 @@ impl Session {
         !self.0.handle.is_closed()
     }
 
-    /// Runs a command of the account's login shell, without sudo. Never put a secret into it: `ps` shows it.
+    /// Runs a command in the account's login shell, without sudo. Never put a secret into it: `ps` shows it.
     pub async fn exec(&self, command: &str) -> Result<Exec, Error> {
         self.start(command, None).await
     }
 
-    /// The same at a terminal of this kind and size, which the host makes for it.
+    /// Like [`Self::exec`], with a pseudo-terminal of this type (`TERM`) and size.
     pub async fn exec_at_terminal(&self, command: &str, kind: &str, size: (u32, u32)) -> Result<Exec, Error> {
         self.start(command, Some((kind, size))).await
     }
@@ -87,12 +85,12 @@ impl Session {
                 user: target.user.clone(),
                 reason: Note::new("ssh-no-channel").with("error", format!("{reason:?}")),
             }),
-            Some(Err(error)) => Err(Error::Lost { host: target.host.clone(), reason: foreign(error) }),
+            Some(Err(error)) => Err(Error::Lost { host: target.host.clone(), reason: external_note(error) }),
             None => Err(self.timeout(Phase::Start)),
         }
     }
 
-    /// Says goodbye; channels that are still open end.
+    /// Disconnects, which closes any open channels.
     pub async fn close(&self) {
         let goodbye = self.0.handle.disconnect(Disconnect::ByApplication, "", "en");
         let _ = within(Duration::from_millis(500), goodbye).await;

@@ -1,4 +1,4 @@
-//! Whom to connect to and with what patience: plain data, filled from the cluster file by the caller.
+//! Connection parameters and timeouts, which the caller takes from the cluster file.
 
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
@@ -20,11 +20,10 @@ pub struct Target {
     pub port: u16,
     /// The account that logs in.
     pub user: String,
-    /// What the account authenticates with.
     pub auth: Auth,
     /// How the account becomes root; `None` when it is root.
     pub sudo: Option<Sudo>,
-    /// The host in between, if the address is not reachable from here. Its `sudo` is not used.
+    /// The jump host, if the address is not directly reachable. Its `sudo` is not used.
     pub bastion: Option<Box<Target>>,
     pub routing: Routing,
 }
@@ -63,7 +62,7 @@ impl Target {
     }
 }
 
-/// What an account authenticates with.
+/// An account's credentials.
 #[derive(Debug, Clone)]
 pub enum Auth {
     /// Keys, in the order in which they are offered.
@@ -77,26 +76,26 @@ pub enum Auth {
 /// How an account becomes root.
 #[derive(Debug, Clone)]
 pub enum Sudo {
-    /// sudo asks nothing (`NOPASSWD`).
+    /// Passwordless sudo (`NOPASSWD`).
     NoPassword,
     /// sudo asks for this password; it is sent only after sudo has asked.
     Password(Secret),
 }
 
-/// How long each part may take before it is an error.
+/// The timeouts of a connection.
 #[derive(Debug, Clone, Copy)]
 pub struct Limits {
     /// The TCP connection. A host that is switched off costs this time.
     pub connect: Duration,
-    /// Key exchange and check of the host key, which a busy host is slow at.
+    /// Key exchange and host key verification, which are slow on a busy host.
     pub exchange: Duration,
     /// Authentication; servers wait about two seconds before they refuse a password.
     pub login: Duration,
-    /// From the command to the helper's start, each pause of an upload, and the helper's end.
+    /// Applies to the helper's start, to each chunk of an upload, and to the helper's exit.
     pub start: Duration,
-    /// Pause between two signs of life; the connection is given up after [`Limits::keepalive_max`] without an answer.
+    /// The keepalive interval.
     pub keepalive: Duration,
-    /// How many signs of life may stay unanswered.
+    /// The number of unanswered keepalives after which the connection is closed.
     pub keepalive_max: usize,
 }
 

@@ -1,8 +1,8 @@
-//! Host keys, pinned at first use in a file of OpenSSH's known_hosts format, so that `ssh -o UserKnownHostsFile=…`
-//! shares it and an operator can read it.
+//! Host keys, pinned on first use. The file has OpenSSH's known_hosts format, so that it is readable and works with
+//! `ssh -o UserKnownHostsFile=…`.
 //!
-//! A first key is shown or, by an explicit choice, accepted; another key than the pinned one is never accepted, nor one
-//! that is revoked. What is added is a plain line, and the file is then in UTF-8 with Unix line ends, whatever it was.
+//! An unknown key needs confirmation, or an explicit option to accept it. A changed or revoked key is never accepted.
+//! New entries are not hashed, and adding one converts the file to UTF-8 with Unix line endings.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ use russh::keys::{Algorithm, HashAlg, PublicKey};
 use wire::Note;
 
 use crate::config::memory::{Remembered, RouteMemory};
-use crate::error::{Error, foreign, not_text};
+use crate::error::{Error, external_note, not_text};
 use crate::host_key::{HostKey, location};
 use crate::known_hosts::{KeyMatch, KnownHosts};
 use crate::target::Target;
@@ -24,7 +24,7 @@ pub enum OnUnknownKey {
     Refuse,
     /// The same, and the caller will show the key that the error carries, and pin it.
     Ask,
-    /// The key is pinned without a question, as automation wants it.
+    /// The key is pinned without a prompt, for automation.
     AcceptNew,
 }
 
@@ -52,14 +52,14 @@ pub struct Trust {
 }
 
 impl Trust {
-    /// Reads `path`, which need not exist yet; its directory is made when the first key is pinned.
+    /// Reads `path`, which need not exist yet. Its directory is created when the first key is pinned.
     pub fn open(path: impl Into<PathBuf>, unknown: OnUnknownKey) -> Result<Self, Error> {
         let path = path.into();
         let known = Mutex::new(KnownHosts::parse(&read(&path)?));
         Ok(Self { routes: RouteMemory::beside(&path), path, unknown, known })
     }
 
-    /// Lines that cannot be read: they trust nobody, and whoever may be meant by them is refused.
+    /// Warnings about malformed lines. Such a line trusts no key, and a host that it may refer to is refused.
     pub fn remarks(&self) -> Vec<Note> {
         let note = |line| Note::new("known-hosts-line").with("path", self.path.display()).with("line", line);
         self.lock().unreadable().map(note).collect()
@@ -71,7 +71,7 @@ impl Trust {
             let mut known = self.lock();
             known.update(text);
             for key in keys {
-                // Somebody else may have pinned another one meanwhile.
+                // Another process may have pinned a different key in the meantime.
                 if self.is_known(&known, key)? {
                     continue;
                 }
@@ -128,7 +128,7 @@ impl Trust {
         })
     }
 
-    /// Accepts, pins or refuses what a host offers.
+    /// Accepts, pins or refuses a host's key.
     pub(crate) fn check(&self, offered: HostKey) -> Result<(), Error> {
         if self.is_known(&self.lock(), &offered)? {
             return Ok(());
@@ -143,10 +143,10 @@ impl Trust {
         }
     }
 
-    /// Whether the key is pinned, or new; anything else is the error.
+    /// `true` if the key is pinned, `false` if the host is new, and an error otherwise.
     fn is_known(&self, known: &KnownHosts, key: &HostKey) -> Result<bool, Error> {
         let (offered, file) = (Box::new(key.clone()), self.path.clone());
-        Err(match known.judge(&key.location(), &key.key) {
+        Err(match known.match_key(&key.location(), &key.key) {
             KeyMatch::Known => return Ok(true),
             KeyMatch::New => return Ok(false),
             KeyMatch::Changed(pinned) => {
@@ -158,8 +158,8 @@ impl Trust {
         })
     }
 
-    /// The kinds of key to ask a host for first: a server offers one of many, and another kind than the pinned one
-    /// would look like a change.
+    /// The host key algorithms to prefer. A server presents only one of its keys, and one of another type would look
+    /// like a changed key.
     pub(crate) fn algorithms(&self, target: &Target) -> Vec<Algorithm> {
         let pinned_at = match target.routing.same_key_as {
             Some(known) => location(known.ip(), known.port()),
@@ -168,7 +168,7 @@ impl Trust {
         self.lock().algorithms(&pinned_at)
     }
 
-    /// Other processes of the operator may pin at the same time: hence the lock, the second reading and the rename.
+    /// Locks, rereads and atomically replaces the file, because other processes may pin keys concurrently.
     fn edit(&self, change: impl FnOnce(&mut String) -> Result<(), Error>) -> Result<(), Error> {
         let failed = |e: std::io::Error| self.failed(&e);
         if let Some(dir) = self.path.parent() {
@@ -192,11 +192,11 @@ impl Trust {
     }
 
     fn failed(&self, reason: &dyn std::fmt::Display) -> Error {
-        Error::KnownHosts { path: self.path.clone(), reason: foreign(reason) }
+        Error::KnownHosts { path: self.path.clone(), reason: external_note(reason) }
     }
 }
 
-/// The file's text with plain line ends; a carriage return alone would hide the lines behind it.
+/// Reads the file and normalizes its line endings. A bare carriage return would hide the lines after it.
 fn read(path: &Path) -> Result<String, Error> {
     let failed = |reason| Error::KnownHosts { path: path.to_owned(), reason };
     match fs::read(path) {
@@ -205,7 +205,7 @@ fn read(path: &Path) -> Result<String, Error> {
             Ok(text.replace("\r\n", "\n").replace('\r', "\n"))
         }
         Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
-        Err(e) => Err(failed(foreign(e))),
+        Err(e) => Err(failed(external_note(e))),
     }
 }
 
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn first_key_asks_then_holds_and_another_is_refused() {
+    fn a_confirmed_key_is_pinned_and_a_changed_key_is_refused() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("state/known_hosts");
         let trust = Trust::open(&path, OnUnknownKey::Refuse).unwrap();
@@ -256,7 +256,7 @@ mod tests {
         }
     }
 
-    /// However the file was saved, another key is another key, and what is added later is read by everybody.
+    /// A changed key is detected in every encoding, and pinning a key normalizes the file.
     #[test]
     fn no_encoding_switches_the_check_off() {
         let dir = tempfile::tempdir().unwrap();
@@ -294,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_that_refuse_are_named() {
+    fn revoked_and_malformed_lines_are_reported() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("known_hosts");
         fs::write(&path, format!("# ours\n@revoked * {B}\n10.0.0.1 ssh-ed25519 AAAA\n")).unwrap();

@@ -1,7 +1,7 @@
-//! The conversation with the bootstrap script: sudo's question, the ready line, the upload if it is needed.
+//! The client side of the bootstrap script: the sudo prompt, the ready line and, if necessary, the upload.
 //!
-//! Nothing but the password is sent before the ready line, and nothing after the program before its receipt, so no tool
-//! on the host can read bytes that are meant for the next one.
+//! Only the password is sent before the ready line, and nothing follows the binary until it is acknowledged. This
+//! prevents a process on the host from consuming input that is meant for the next one.
 
 use std::time::Duration;
 
@@ -18,20 +18,20 @@ use crate::program::Program;
 use crate::session::Session;
 use crate::target::{Sudo, Target};
 
-/// More than any login banner; a shell that prints this much before our line is not one that we can use.
+/// Exceeds any login banner. A shell that prints more before the ready line is unusable.
 const NOISE_MAX: usize = 256 * 1024;
 
-/// Beyond this round trip the link is assumed to be slower than compressing is. Within one site it is below a millisecond,
-/// and appears longer while this machine is busy.
-const NEAR: Duration = Duration::from_millis(20);
+/// Above this round-trip time, the upload is compressed. Within one site it is below a millisecond, but it appears
+/// longer while this machine is busy.
+const LAN_ROUND_TRIP: Duration = Duration::from_millis(20);
 
-/// How much is sent between two looks at the clock.
-const STRIDE: usize = 1024 * 1024;
+/// The timeout applies to each chunk of this size.
+const CHUNK_SIZE: usize = 1024 * 1024;
 
 /// Unpacking and hashing the binary may take this many times the limit of a start. Keepalives detect a lost host meanwhile.
 const INSTALL_FACTOR: u32 = 6;
 
-/// Uploads share this machine's link. Hundreds at once would each be too slow to send a [`STRIDE`] within the time limit.
+/// Uploads share this machine's link. Hundreds at once would each be too slow to send a [`CHUNK_SIZE`] within the time limit.
 static UPLOADS: Semaphore = Semaphore::const_new(16);
 
 impl Session {
@@ -46,7 +46,7 @@ impl Session {
         let mut starting = Starting { session: self, target, exec, output: BytesMut::new() };
 
         let limit = self.limits().start;
-        let ready = within(limit, starting.ready()).await.ok_or_else(|| starting.silence())??;
+        let ready = within(limit, starting.ready()).await.ok_or_else(|| starting.start_timeout())??;
         let host = || target.host.clone();
         if !ready.root {
             return Err(Error::NotRoot { host: host(), user: target.user.clone() });
@@ -60,16 +60,15 @@ impl Session {
         Ok(HelperPipe::new(self.clone(), starting.exec, starting.output, uploaded))
     }
 
-    /// Runs a program with its arguments, quoted for a shell, as root. sudo gets the target's password if it asks, and the
-    /// program never does.
+    /// Runs a shell-quoted command as root. If sudo prompts, it gets the target's password; the command never does.
     pub async fn exec_as_root(&self, command: &str) -> Result<Exec, Error> {
         let target = self.target();
         let Some(sudo) = &target.sudo else { return self.exec(command).await };
-        let exec = self.exec(&bootstrap::announced(command, sudo)).await?;
+        let exec = self.exec(&bootstrap::with_ready_line(command, sudo)).await?;
         let mut starting = Starting { session: self, target, exec, output: BytesMut::new() };
-        within(self.limits().start, starting.ready()).await.ok_or_else(|| starting.silence())??;
-        starting.exec.stdout.put_back(starting.output.freeze());
-        starting.exec.control.forget_stderr_up_to(bootstrap::PROMPT);
+        within(self.limits().start, starting.ready()).await.ok_or_else(|| starting.start_timeout())??;
+        starting.exec.stdout.unread(starting.output.freeze());
+        starting.exec.control.discard_stderr_through(bootstrap::PROMPT);
         Ok(starting.exec)
     }
 }
@@ -88,10 +87,10 @@ impl Starting<'_> {
         loop {
             if let Some((rest, used)) = find_line(&self.output, "quorate-ready") {
                 let _ = self.output.split_to(used);
-                return Ready::parse(&rest).ok_or_else(|| self.noise());
+                return Ready::parse(&rest).ok_or_else(|| self.unexpected_output());
             }
             if self.output.len() > NOISE_MAX {
-                return Err(self.noise());
+                return Err(self.unexpected_output());
             }
             tokio::select! {
                 chunk = self.exec.stdout.next() => match chunk {
@@ -102,7 +101,7 @@ impl Starting<'_> {
                     (1, Some(Sudo::Password(password))) if !answered => {
                         answered = true;
                         let line = Bytes::from(format!("{}\n", password.expose()));
-                        // A failure shows as the end of the output, with the reason beside it.
+                        // A failure is detected at EOF on stdout, together with its reason.
                         let _ = self.exec.control.send(line).await;
                     }
                     (0 | 1, _) => {}
@@ -112,10 +111,10 @@ impl Starting<'_> {
         }
     }
 
-    /// Returns how many bytes went over the wire.
+    /// Returns the number of bytes sent.
     async fn upload(&mut self, program: &Program, dir: &str) -> Result<u64, Error> {
         let _turn = UPLOADS.acquire().await;
-        let near = self.session.round_trip().is_some_and(|time| time < NEAR);
+        let near = self.session.round_trip().is_some_and(|time| time < LAN_ROUND_TRIP);
         let (how, body) = if near { ("plain", program.bytes().clone()) } else { ("gzip", program.gzip().await) };
         tracing::debug!(host = self.target.host, how, bytes = body.len(), "uploading the helper");
 
@@ -127,8 +126,8 @@ impl Starting<'_> {
             let mut next = Bytes::from(format!("{how} {size}\n"));
             while !next.is_empty() {
                 match within(limit, control.send(next)).await {
-                    Some(Ok(())) => next = rest.split_to(rest.len().min(STRIDE)),
-                    // The script has ended; its last words say why.
+                    Some(Ok(())) => next = rest.split_to(rest.len().min(CHUNK_SIZE)),
+                    // The script has exited, and its output has the reason.
                     Some(Err(_)) => return true,
                     None => return false,
                 }
@@ -164,7 +163,7 @@ impl Starting<'_> {
     }
 
     async fn not_installed(&mut self, dir: &str, step: &str) -> Error {
-        // What the tools said may still be on its way.
+        // Stderr may still be in transit.
         let _ = within(Duration::from_secs(1), self.exec.wait()).await;
         let (host, dir) = (self.target.host.clone(), dir.to_owned());
         Error::Upload { host, dir, step: step.to_owned(), output: tail(&self.exec.stderr()) }
@@ -175,8 +174,8 @@ impl Starting<'_> {
         diagnose(self.target, exit, &String::from_utf8_lossy(&self.output), &self.exec.stderr())
     }
 
-    /// Nothing recognisable within the limit: what was said may tell an operator more than the clock does.
-    fn silence(&self) -> Error {
+    /// The error for a missing ready line. Any output from sudo is more useful than a plain timeout.
+    fn start_timeout(&self) -> Error {
         let said = tail(&format!("{}\n{}", String::from_utf8_lossy(&self.output), self.exec.stderr()));
         if self.target.sudo.is_some() && !said.is_empty() {
             return self.sudo(SudoReason::Stuck(said));
@@ -184,7 +183,7 @@ impl Starting<'_> {
         self.session.timeout(Phase::Start)
     }
 
-    fn noise(&self) -> Error {
+    fn unexpected_output(&self) -> Error {
         let output = tail(&String::from_utf8_lossy(&self.output));
         let exit = Exit::Lost(Note::new("ssh-shell-noise"));
         Error::Shell { host: self.target.host.clone(), user: self.target.user.clone(), exit, output }

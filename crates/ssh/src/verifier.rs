@@ -6,19 +6,19 @@ use russh::client::{self, DisconnectReason};
 use russh::keys::PublicKeyOrCertificate;
 use wire::Note;
 
-use crate::error::{Error, foreign};
+use crate::error::{Error, external_note};
 use crate::host_key::HostKey;
 use crate::target::Target;
 use crate::trust::Trust;
 
-/// Checks the host's key in the middle of the key exchange and remembers why a connection ended.
+/// Verifies the host key during the key exchange, and records why the connection ended.
 pub(crate) struct Verifier {
     pub target: Target,
     pub trust: Arc<Trust>,
     pub lost: Arc<Mutex<Option<Note>>>,
 }
 
-/// What a handshake fails with: an error that is already told to the operator, or the library's.
+/// A handshake error, from this crate or from russh.
 #[derive(Debug)]
 pub(crate) enum Failure {
     Known(Box<Error>),
@@ -53,7 +53,7 @@ impl client::Handler for Verifier {
 
     async fn disconnected(&mut self, reason: DisconnectReason<Failure>) -> Result<(), Failure> {
         let (text, result) = match reason {
-            DisconnectReason::ReceivedDisconnect(info) => (foreign(&info.message), Ok(())),
+            DisconnectReason::ReceivedDisconnect(info) => (external_note(&info.message), Ok(())),
             DisconnectReason::Error(Failure::Ssh(error)) => (protocol(&error), Err(Failure::Ssh(error))),
             DisconnectReason::Error(Failure::Known(error)) => (error.note(), Err(Failure::Known(error))),
         };
@@ -69,6 +69,6 @@ pub(crate) fn protocol(error: &russh::Error) -> Note {
         russh::Error::NoCommonAlgo { kind, theirs, .. } => {
             Note::new("ssh-nothing-common").with("kind", format!("{kind:?}")).with("theirs", theirs.join(", "))
         }
-        other => foreign(other),
+        other => external_note(other),
     }
 }

@@ -22,7 +22,7 @@ const REFUSED_RETRY: Duration = Duration::from_secs(300);
 /// Failures in this process that need not be repeated, by the cluster file's address and port.
 #[derive(Default)]
 pub(super) struct History {
-    /// Those before a route that waits for the confirmation of a host key.
+    /// The failures that preceded a route that awaits host key confirmation.
     suspended: HashMap<SocketAddr, Vec<Failure>>,
     refused: Vec<(SocketAddr, Instant, Failure)>,
 }

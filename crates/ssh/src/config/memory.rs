@@ -12,7 +12,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 /// In the directory of the pinned host keys.
 pub const ROUTES_FILE: &str = "ssh-routes";
 
-/// No host name or address.
+/// Cannot be a host name or an address.
 const UNPROVEN: &str = "?";
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -20,7 +20,7 @@ use wire::text::printable;
 
 use super::settings::Settings;
 use crate::channel::within;
-use crate::error::foreign;
+use crate::error::external_note;
 
 /// `Match exec` and `CanonicalizeHostname` can block.
 const LIMIT: Duration = Duration::from_secs(20);
@@ -124,23 +124,23 @@ impl Config {
     /// The file in a form that OpenSSH accepts, and whether that took a conversion, such as removing a byte order mark.
     fn read(&self, local_user: &str) -> Result<(Vec<u8>, bool), Note> {
         // It can run commands, and `ssh` skips its own check for a file that is named with -F.
-        let file = self.path.metadata().map_err(foreign)?;
+        let file = self.path.metadata().map_err(external_note)?;
         let groups = std::fs::read_to_string("/etc/group").unwrap_or_default();
         let user = (local_user, rustix::process::getuid().as_raw());
         if others_can_modify((file.uid(), file.gid(), file.mode()), user, &groups) {
             return Err(Note::new("ssh-config-writable").with("path", self.path.display()));
         }
-        let bytes = std::fs::read(&self.path).map_err(foreign)?;
+        let bytes = std::fs::read(&self.path).map_err(external_note)?;
         // OpenSSH accepts comments in any legacy encoding.
         let text = textfile::decode(&bytes).map_or_else(|_| bytes.clone(), String::into_bytes);
         let was_converted = text != bytes;
         Ok((text, was_converted))
     }
 
-    /// A pipe would not do: for `Match final` and `CanonicalizeHostname`, `ssh` reads the file twice.
+    /// Uses a temporary file, not a pipe: for `Match final` and `CanonicalizeHostname`, `ssh` reads the file twice.
     async fn run_on_copy(&self, text: &[u8], alias: &str, login: Option<&str>) -> Result<Settings, Note> {
-        let mut copy = NamedTempFile::new().map_err(foreign)?;
-        copy.write_all(text).map_err(foreign)?;
+        let mut copy = NamedTempFile::new().map_err(external_note)?;
+        copy.write_all(text).map_err(external_note)?;
         let path = copy.into_temp_path();
         self.run(&path, alias, login).await
     }
@@ -153,18 +153,18 @@ impl Config {
         let spawned = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn();
         let child = spawned.map_err(|error| match error.kind() {
             ErrorKind::NotFound => Note::new("ssh-config-no-client"),
-            _ => foreign(error),
+            _ => external_note(error),
         })?;
         let output = within(LIMIT, child.wait_with_output()).await;
         let timeout = || Note::new("ssh-config-timeout").with("alias", alias).with("seconds", LIMIT.as_secs());
-        let output = output.ok_or_else(timeout)?.map_err(foreign)?;
+        let output = output.ok_or_else(timeout)?.map_err(external_note)?;
         if output.status.success() {
             return Ok(Settings::parse(alias, &String::from_utf8_lossy(&output.stdout)));
         }
         let said =
             String::from_utf8_lossy(&output.stderr).replace(&*file.to_string_lossy(), &self.path.to_string_lossy());
         let said = said.lines().next().map_or_else(|| output.status.to_string(), str::to_owned);
-        Err(foreign(printable(said.trim())))
+        Err(external_note(printable(said.trim())))
     }
 }
 

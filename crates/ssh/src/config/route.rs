@@ -9,7 +9,7 @@ use wire::Note;
 use super::attempt::History;
 use super::query::Config;
 use super::settings::{Hop, Omitted, SSH_PORT, Settings, expand};
-use crate::error::{Error, KeyFileReason, foreign};
+use crate::error::{Error, KeyFileReason, external_note};
 use crate::keys::Identity;
 use crate::target::{Auth, Routing, Sudo, Target};
 
@@ -288,7 +288,7 @@ impl Fallback {
         work: impl FnOnce(&dyn Local) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         let local = Arc::clone(&self.local);
-        tokio::task::spawn_blocking(move || work(local.as_ref())).await.map_err(|error| Error::Input(foreign(error)))?
+        tokio::task::spawn_blocking(move || work(local.as_ref())).await.map_err(|error| Error::Input(external_note(error)))?
     }
 }
 

@@ -1,4 +1,4 @@
-//! Logging in with the keys that people have: files as they were saved, passphrases, ssh-agent, certificates.
+//! Key authentication: file encodings, passphrases, ssh-agent and certificates.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -50,7 +50,7 @@ impl Drop for Agent {
     }
 }
 
-fn nobody(_: &Path, _: usize) -> Result<Option<Secret>, wire::Note> {
+fn no_passphrase(_: &Path, _: usize) -> Result<Option<Secret>, wire::Note> {
     Ok(None)
 }
 
@@ -75,7 +75,7 @@ async fn a_key_logs_in_however_its_file_was_saved() {
         let auth = server.open(name, None).unwrap_or_else(|e| panic!("{name}: {e}"));
         connector.connect(&server.target("root", auth, None)).await.unwrap_or_else(|e| panic!("{name}: {e}"));
     }
-    // Its private half lies beside it.
+    // The private key is next to the public one.
     connector.connect(&server.target("root", server.file("ed25519.pub"), None)).await.unwrap();
     for name in ["alone", "ALONE.PUB"] {
         fs::write(server.path(name), format!("\u{feff}{public}")).unwrap();
@@ -113,7 +113,7 @@ async fn a_passphrase_is_asked_for_once_and_not_at_all_with_an_agent() {
     }
 
     let agent = Agent::start(&server);
-    // As ssh-add would hold it, without a terminal to type the passphrase at.
+    // Adds a decrypted copy, because ssh-add has no terminal for the passphrase.
     fs::copy(server.path("locked"), server.path("open")).unwrap();
     let opened = Command::new("ssh-keygen")
         .args(["-q", "-p", "-P", "open sesame", "-N", "", "-f"])
@@ -122,7 +122,7 @@ async fn a_passphrase_is_asked_for_once_and_not_at_all_with_an_agent() {
         .status();
     assert!(opened.unwrap().success());
     agent.add(&server.path("open"));
-    let auth = Auth::Keys(agent.keys().await.named(&server.path("locked"), &mut nobody).unwrap());
+    let auth = Auth::Keys(agent.keys().await.named(&server.path("locked"), &mut no_passphrase).unwrap());
     server.connector().connect(&server.target("root", auth, None)).await.unwrap();
 }
 
@@ -134,28 +134,28 @@ async fn the_agents_keys_log_in_also_through_a_bastion() {
         server.key(kind);
         agent.add(&server.path(kind));
         fs::remove_file(server.path(kind)).unwrap();
-        // Its private half is nowhere else; the public one is named, or was beside it.
+        // Only the agent has the private key. Either path identifies it through the `.pub` file.
         for name in [kind.to_owned(), format!("{kind}.pub")] {
-            let auth = Auth::Keys(agent.keys().await.named(&server.path(&name), &mut nobody).unwrap());
+            let auth = Auth::Keys(agent.keys().await.named(&server.path(&name), &mut no_passphrase).unwrap());
             server.connector().connect(&server.target("root", auth, None)).await.unwrap();
         }
     }
     fs::copy(server.path("authorized"), door.path("authorized")).unwrap();
-    // Nothing is named, and there is no key of one's own.
-    let usual = Auth::Keys(agent.keys().await.usual(&server.path("none"), &mut nobody).unwrap());
+    // No key is configured, and the default key file does not exist.
+    let usual = Auth::Keys(agent.keys().await.usual(&server.path("none"), &mut no_passphrase).unwrap());
     let bastion = Target { host: "door".into(), ..door.target("root", usual.clone(), None) };
     let behind = Target { bastion: Some(Box::new(bastion)), ..server.target("root", usual, None) };
     server.connector().connect(&behind).await.unwrap();
 
-    // An agent that no longer signs is named, and one that does not hold the key as well.
-    let auth = Auth::Keys(agent.keys().await.named(&server.path("rsa.pub"), &mut nobody).unwrap());
+    // An agent that fails to sign, or that lacks the key, is reported as the cause.
+    let auth = Auth::Keys(agent.keys().await.named(&server.path("rsa.pub"), &mut no_passphrase).unwrap());
     agent.run(&["-D"]);
     let error = server.connector().connect(&server.target("root", auth, None)).await.unwrap_err();
     assert!(matches!(error, Error::NotSigned { .. }), "{error}");
-    let error = agent.keys().await.named(&server.path("rsa.pub"), &mut nobody).unwrap_err();
+    let error = agent.keys().await.named(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
     assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(Without::Key), .. }), "{error}");
     drop(agent);
-    let error = Keys::new(Some(server.path("agent"))).await.named(&server.path("rsa.pub"), &mut nobody).unwrap_err();
+    let error = Keys::new(Some(server.path("agent"))).await.named(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
     assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(Without::Answer(_)), .. }), "{error}");
 }
 
@@ -196,7 +196,7 @@ async fn a_certificate_beside_the_key_logs_in() {
         site.log_in(server.file(kind)).await.unwrap();
         agent.add(&server.path(kind));
         fs::remove_file(server.path(kind)).unwrap();
-        site.log_in(Auth::Keys(agent.keys().await.named(&server.path(kind), &mut nobody).unwrap())).await.unwrap();
+        site.log_in(Auth::Keys(agent.keys().await.named(&server.path(kind), &mut no_passphrase).unwrap())).await.unwrap();
     }
 }
 
@@ -214,7 +214,7 @@ async fn a_renewed_certificate_on_disk_logs_in_with_the_key_in_the_agent() {
         assert!(encrypt.status().unwrap().success());
         site.sign(kind, "root");
         for name in [kind.to_owned(), format!("{kind}.pub")] {
-            let keys = agent.keys().await.named(&server.path(&name), &mut nobody).unwrap();
+            let keys = agent.keys().await.named(&server.path(&name), &mut no_passphrase).unwrap();
             site.log_in(Auth::Keys(keys)).await.unwrap_or_else(|error| panic!("{name}: {error}"));
         }
     }
@@ -229,7 +229,7 @@ async fn a_certificate_only_in_the_agent_logs_in_although_its_key_is_on_disk() {
     agent.add(&key);
     fs::remove_file(site.server.path("id-cert.pub")).unwrap();
     let mut keys = agent.keys().await;
-    for offered in [keys.usual(&key, &mut nobody).unwrap(), keys.named(&key, &mut nobody).unwrap()] {
+    for offered in [keys.usual(&key, &mut no_passphrase).unwrap(), keys.named(&key, &mut no_passphrase).unwrap()] {
         assert_eq!(offered.len(), 2, "the key and the certificate, once each");
         site.log_in(Auth::Keys(offered)).await.unwrap();
     }

@@ -50,8 +50,8 @@ async fn helper(session: &Session, server: &Server, program: &Program) -> Helper
     session.start_helper(program, &server.bin()).await.unwrap()
 }
 
-/// The mark that a helper is verified is set once it is safe on disk, a moment after it has started.
-async fn settled(server: &Server, program: &Program) -> PathBuf {
+/// Waits for the mtime that marks a helper as verified. It is set once the file is synced, shortly after the start.
+async fn wait_until_verified(server: &Server, program: &Program) -> PathBuf {
     let path = PathBuf::from(server.bin()).join(format!("quorate-{}", program.sha256()));
     let marked = std::time::UNIX_EPOCH + Duration::from_secs(1_000_000_000);
     for _ in 0..500 {
@@ -130,7 +130,7 @@ async fn unknown_key_is_shown_then_pinned_and_a_changed_one_is_refused() {
 
     connector.trust().pin(std::slice::from_ref(&key)).unwrap();
     connector.connect(&server.root()).await.unwrap();
-    // What is pinned is read again, and the server's second key, of another kind, is no change.
+    // The pin is persisted, and the server's second key, of another type, does not count as a change.
     server.connector_with(OnUnknownKey::Refuse).connect(&server.root()).await.unwrap();
 
     let old = server.port;
@@ -152,7 +152,7 @@ async fn unknown_key_is_shown_then_pinned_and_a_changed_one_is_refused() {
 }
 
 #[tokio::test]
-async fn nobody_there_is_found_out_within_the_limit() {
+async fn an_unreachable_host_fails_within_the_timeout() {
     let server = Server::start();
     let trust = Arc::new(Trust::open(server.path("state/known_hosts"), OnUnknownKey::AcceptNew).unwrap());
     let limit = Duration::from_millis(500);
@@ -169,7 +169,7 @@ async fn nobody_there_is_found_out_within_the_limit() {
     for target in [
         // A host that is off: packets vanish, as they do at a listener whose queue is full.
         at([127, 0, 0, 1], full.local_addr().unwrap().port()),
-        // A frozen host: the kernel takes the connection and nobody greets.
+        // A frozen host: the kernel accepts the connection, but no banner follows.
         at([127, 0, 0, 1], mute.local_addr().unwrap().port()),
         at([127, 0, 0, 1], closed),
     ] {
@@ -186,7 +186,7 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     let session = server.connector().connect(&server.root()).await.unwrap();
     let program = large(2, 1);
     let mut pipe = helper(&session, &server, &program).await;
-    // A busy machine may seem far away: then it goes compressed.
+    // On a busy machine, the round trip may be slow enough to enable compression.
     let whole = program.bytes().len() as u64;
     assert!(pipe.uploaded().is_some_and(|bytes| (whole / 2..=whole).contains(&bytes)), "{:?}", pipe.uploaded());
     for size in [0, 1, 3, 70_000, 5_000_000] {
@@ -196,7 +196,7 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     assert_eq!(pipe.stderr(), "the helper runs\n");
     pipe.finish().await.unwrap();
 
-    let path = settled(&server, &program).await;
+    let path = wait_until_verified(&server, &program).await;
     let again = async || {
         let mut pipe = helper(&session, &server, &program).await;
         exchange(&mut pipe, 100).await;
@@ -213,7 +213,7 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
     for (what, damage) in damages {
         damage();
         assert!(again().await, "{what}: uploaded again");
-        settled(&server, &program).await;
+        wait_until_verified(&server, &program).await;
         assert!(fs::read(&path).unwrap() == *program.bytes(), "{what}: whole again");
         assert!(!again().await, "{what}: settled");
     }
@@ -222,7 +222,7 @@ async fn helper_is_uploaded_once_and_replaced_when_damaged() {
 }
 
 #[tokio::test]
-async fn a_talkative_profile_is_skipped() {
+async fn shell_profile_output_is_skipped() {
     let server =
         Server::with("", Some("echo welcome to $HOSTNAME; printf 'no line end: '; seq 20000; echo oops >&2\n"));
     let session = server.connector().connect(&server.root()).await.unwrap();
@@ -234,7 +234,7 @@ async fn a_talkative_profile_is_skipped() {
 #[case::ends("echo go away; exit 3\n", "go away")]
 #[case::endless("yes talk\n", "talk")]
 #[tokio::test]
-async fn a_shell_that_does_not_obey_is_quoted(#[case] bashrc: &str, #[case] said: &str) {
+async fn a_broken_shell_is_reported_with_its_output(#[case] bashrc: &str, #[case] said: &str) {
     let server = Server::with("", Some(bashrc));
     let session = server.connector().connect(&server.root()).await.unwrap();
     let error = session.start_helper(&echo(), &server.bin()).await.err().unwrap();
@@ -252,7 +252,7 @@ async fn a_helper_that_fails_is_quoted() {
         matches!(&error, Error::Helper { exit: Exit::Status(9), output, .. } if output == "no such luck"),
         "{error}"
     );
-    // More than the channel's window, to nobody: an error and no wait for ever.
+    // Sending more than the channel's window to an exited helper fails instead of hanging.
     let sending = tokio::time::timeout(Duration::from_secs(5), pipe.send(vec![0; 8 << 20])).await.expect("it hangs");
     assert!(matches!(sending, Err(Error::Helper { exit: Exit::Status(9), .. })));
 
@@ -332,7 +332,7 @@ async fn sudo_with_and_without_a_password() {
 
     start("ops", with(PASSWORD)).await.unwrap();
     start("free", Some(Sudo::NoPassword)).await.unwrap();
-    // Given but not asked for: it must not end up in front of the frames.
+    // An unused password must not be sent ahead of the frames.
     start("free", with(PASSWORD)).await.unwrap();
 
     assert_eq!(refused("ops", with("wrong")).await, SudoReason::PasswordWrong);
@@ -367,7 +367,7 @@ async fn through_a_bastion() {
     let behind = Target { bastion: Some(Box::new(door.clone())), ..server.root() };
     let (one, two) = tokio::join!(connector.connect(&behind), connector.connect(&behind));
     let (one, _two) = (one.unwrap(), two.unwrap());
-    // Behind a bastion the way is taken for a slow one: this is the compressed upload.
+    // Uploads through a bastion are always compressed.
     let program = large(1, 3);
     let mut pipe = helper(&one, &server, &program).await;
     assert!(pipe.uploaded().is_some_and(|sent| sent < program.bytes().len() as u64));
@@ -385,7 +385,7 @@ async fn through_a_bastion() {
 }
 
 #[tokio::test]
-async fn a_helper_that_never_ends_does_not_hold_us() {
+async fn finishing_a_hung_helper_times_out() {
     let server = Server::start();
     let trust = Arc::new(Trust::open(server.path("state/known_hosts"), OnUnknownKey::AcceptNew).unwrap());
     let limits = Limits { start: Duration::from_secs(1), ..Limits::default() };
@@ -397,12 +397,12 @@ async fn a_helper_that_never_ends_does_not_hold_us() {
 }
 
 #[tokio::test]
-async fn a_host_that_freezes_is_given_up() {
+async fn keepalives_detect_a_frozen_host() {
     let server = Server::start();
     let trust = Arc::new(Trust::open(server.path("state/known_hosts"), OnUnknownKey::AcceptNew).unwrap());
     let limits = Limits { keepalive: Duration::from_millis(200), keepalive_max: 2, ..Limits::default() };
     let session = Connector::new(trust, limits).connect(&server.root()).await.unwrap();
-    // It stops the sshd that serves it, and lets it go on once we have had time to notice.
+    // The helper stops its sshd, and resumes it after the keepalives have expired.
     let program = Program::new(b"#!/bin/sh\nsleep 0.5; kill -STOP $PPID; sleep 3; kill -CONT $PPID\n".as_slice());
     let mut pipe = helper(&session, &server, &program).await;
     let started = Instant::now();
@@ -422,5 +422,5 @@ async fn two_operators_upload_at_once() {
         exchange(&mut helper(&session, &server, &program).await, 1000).await;
     };
     tokio::join!(one(), one(), one());
-    assert!(fs::read(settled(&server, &program).await).unwrap() == *program.bytes());
+    assert!(fs::read(wait_until_verified(&server, &program).await).unwrap() == *program.bytes());
 }

@@ -1,5 +1,5 @@
-//! A real sshd on a loopback port, in a mount namespace of its own: accounts, sudoers and home directories are made in
-//! copies, so that nothing on the machine is changed. Needs root, openssh-server, sudo and util-linux.
+//! A real sshd on a loopback port. It has its own mount namespace with private accounts, sudoers and home directories,
+//! so the machine is not changed. Needs root, openssh-server, sudo and util-linux.
 
 use std::fs::{self, OpenOptions};
 use std::io::Write;
@@ -59,7 +59,7 @@ impl Server {
         assert!(Path::new("/usr/sbin/sshd").exists(), "these tests need openssh-server");
         assert!(Path::new("/usr/bin/sudo").exists(), "these tests need sudo");
         let dir = tempfile::tempdir().unwrap();
-        // sshd and the accounts look into it.
+        // sshd and the test accounts must be able to read it.
         fs::set_permissions(dir.path(), fs::Permissions::from_mode(0o755)).unwrap();
         keygen(dir.path(), "host", "ed25519", "");
         keygen(dir.path(), "host_other", "ecdsa", "");
@@ -92,12 +92,12 @@ impl Server {
         self.dir.path().join(name)
     }
 
-    /// Where helpers go; made by the script.
+    /// The helper directory, which the bootstrap script creates.
     pub fn bin(&self) -> String {
         self.path("lib/bin").display().to_string()
     }
 
-    /// A key that may log in, made when it is first asked for.
+    /// An authorized key, generated on first use.
     pub fn key(&self, kind: &str) -> Auth {
         let path = self.path(kind);
         if !path.exists() {
@@ -113,12 +113,12 @@ impl Server {
         file.write_all(&public).unwrap();
     }
 
-    /// A key file without an agent and without anybody to ask.
+    /// Opens a key file without an agent or a passphrase.
     pub fn file(&self, name: &str) -> Auth {
         self.open(name, None).unwrap()
     }
 
-    /// A key file; the answer is given to the first question for a passphrase.
+    /// Opens a key file, and answers the first passphrase prompt.
     pub fn open(&self, name: &str, passphrase: Option<&str>) -> Result<Auth, Error> {
         let mut say = |_: &Path, wrong| Ok(passphrase.filter(|_| wrong == 0).map(|text| Secret::new(text.into())));
         let keys = ready(Keys::new(None)).named(&self.path(name), &mut say)?;
@@ -159,7 +159,7 @@ impl Drop for Server {
     }
 }
 
-/// What waits for nothing, as without an agent.
+/// Resolves a future that is immediately ready, such as `Keys::new` without an agent.
 fn ready<T>(future: impl Future<Output = T>) -> T {
     match std::pin::pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(value) => value,
