@@ -1,4 +1,4 @@
-//! Questions to DNS servers themselves, past `/etc/hosts` and whatever this machine's resolver is.
+//! Direct DNS queries, which bypass `/etc/hosts` and the system resolver.
 
 use std::io::{self, Read, Write};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpStream, UdpSocket};
@@ -9,14 +9,14 @@ use simple_dns::rdata::RData;
 use simple_dns::{CLASS, Name, Packet, PacketFlag, Question, TYPE};
 
 pub const PORT: u16 = 53;
-/// Without EDNS no datagram is longer.
+/// The maximum size of a UDP message without EDNS.
 const DATAGRAM: usize = 512;
 
-/// Sends a question and returns the answer.
+/// Sends a query and returns the response.
 type Exchange = fn(SocketAddr, &[u8], Duration) -> io::Result<Vec<u8>>;
 
-/// A name's address of the servers' own family, and for how long it may be remembered. By TCP, for a managed firewall opens UDP
-/// to the cluster's hosts alone.
+/// Resolves a name to an address of the servers' family, with its TTL. Uses TCP, because a managed firewall allows UDP
+/// only from the cluster's hosts.
 pub fn address(servers: &[SocketAddr], name: &str, limit: Duration) -> Option<(IpAddr, Duration)> {
     let kind = if servers.first()?.is_ipv4() { TYPE::A } else { TYPE::AAAA };
     ask(servers, (name, kind), tcp, limit, |data| match data {
@@ -31,13 +31,14 @@ pub fn resolves(servers: &[SocketAddr], name: &str, limit: Duration) -> bool {
     ask(servers, (name, TYPE::A), udp, limit, |data| matches!(data, RData::A(_)).then_some(())).is_some()
 }
 
-/// An address's name. By UDP, as the C library asks.
+/// Reverse lookup. Uses UDP, like the C library.
 pub fn name(servers: &[SocketAddr], address: IpAddr, limit: Duration) -> Option<String> {
     let pointer = |data: &RData<'_>| if let RData::PTR(name) = data { Some(name.0.to_string()) } else { None };
     ask(servers, (&wire::registry::reverse(address), TYPE::PTR), udp, limit, pointer).map(|(name, _)| name)
 }
 
-/// Asks all at once, so that a lost one costs no time. The first record that `read` takes counts.
+/// Queries all servers in parallel, so that an unreachable one adds no delay. Returns the first record that `read`
+/// accepts.
 fn ask<T: Send + 'static>(
     servers: &[SocketAddr],
     (name, kind): (&str, TYPE),
@@ -94,7 +95,7 @@ mod tests {
 
     const LIMIT: Duration = Duration::from_secs(20);
 
-    /// Answers one question: with a name, or with no record.
+    /// Answers one query, with a name or with no record.
     fn server(name: Option<&'static str>, id: fn(u16) -> u16) -> SocketAddr {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         let address = socket.local_addr().unwrap();
@@ -112,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_server_that_knows_counts() {
+    fn the_first_matching_record_is_used() {
         let ask = |servers: &[SocketAddr]| name(servers, [10, 88, 0, 11].into(), LIMIT);
         let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
         let servers = [silent.local_addr().unwrap(), server(None, |id| id), server(Some("pair.example"), |id| id)];

@@ -1,12 +1,12 @@
-//! Digests of what passes by. By ring, which has vector code for processors without SHA instructions.
+//! SHA-256 digests. Uses ring, which has SIMD code for processors without SHA instructions.
 
 use std::io::{self, Read};
 
 use ring::digest::{Context, SHA256};
 use wire::registry::Digest;
 
-/// What is read at once; it stays in the processor's cache until it is passed on.
-const PIECE: usize = 256 << 10;
+/// The read size. A chunk stays in the CPU cache until it is passed on.
+const CHUNK_SIZE: usize = 256 << 10;
 
 pub fn of(bytes: &[u8]) -> Digest {
     let mut hash = Context::new(&SHA256);
@@ -20,12 +20,12 @@ fn finish(hash: Context) -> Digest {
     Digest::new(bytes)
 }
 
-/// The digest and the size of all that there is to read; `each` gets every piece.
+/// Reads to EOF, passes every chunk to `each`, and returns the digest and the size.
 ///
 /// # Errors
-/// Those of the reader and of `each`.
+/// If the reader or `each` fails.
 pub fn through(from: &mut dyn Read, each: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<(Digest, u64)> {
-    let (mut hash, mut size, mut buffer) = (Context::new(&SHA256), 0, vec![0; PIECE]);
+    let (mut hash, mut size, mut buffer) = (Context::new(&SHA256), 0, vec![0; CHUNK_SIZE]);
     loop {
         match from.read(&mut buffer) {
             Ok(0) => return Ok((finish(hash), size)),
@@ -40,10 +40,10 @@ pub fn through(from: &mut dyn Read, each: &mut dyn FnMut(&[u8]) -> io::Result<()
     }
 }
 
-/// The same where the pieces are not needed.
+/// Like [`through`], but discards the data.
 ///
 /// # Errors
-/// Those of the reader.
+/// If the reader fails.
 pub fn all(from: &mut dyn Read) -> io::Result<(Digest, u64)> {
     through(from, &mut |_| Ok(()))
 }

@@ -10,7 +10,7 @@ use ureq::typestate::AgentScope;
 use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout, TcpConnector};
 
-/// For what goes out and for what comes in, on each connection: all of it is resident. The headers of an answer must fit.
+/// The size of each connection's input and output buffers, which stay resident. The response headers must fit.
 const BUFFER: usize = 16 * 1024;
 
 /// A plain HTTP `GET` request on a connection of its own.
@@ -61,7 +61,7 @@ fn classify(error: ureq::Error) -> io::Error {
     }
 }
 
-/// How to go to exactly the address that is given: no proxy of the environment, no redirects.
+/// A configuration for direct requests, which ignores proxy variables and follows no redirects.
 pub fn straight(limit: Duration) -> ConfigBuilder<AgentScope> {
     ureq::Agent::config_builder()
         .proxy(None)
@@ -73,12 +73,12 @@ pub fn straight(limit: Duration) -> ConfigBuilder<AgentScope> {
         .user_agent("quorate")
 }
 
-/// A client that knows addresses only, and looks no name up.
+/// A client that accepts only IP addresses, and never resolves names.
 pub fn client(config: Config) -> ureq::Agent {
     ureq::Agent::with_parts(config, DefaultConnector::default(), Literal)
 }
 
-/// A client that connects to one address, whatever the URL names.
+/// A client that connects to one address, regardless of the URL's host.
 pub(crate) fn client_at(address: SocketAddr, config: Config) -> ureq::Agent {
     ureq::Agent::with_parts(config, DefaultConnector::default(), Fixed(address))
 }
@@ -94,8 +94,8 @@ impl Resolver for Fixed {
     }
 }
 
-/// Reads the address that stands in the place of a name. ureq's own resolver starts a thread for each question, also
-/// where there is nothing to look up: fourteen a second on an idle host of a replicated database.
+/// Parses the URL's authority as a socket address. ureq's resolver starts a thread per request even for an IP address:
+/// 14 per second on an idle host of a replicated database.
 #[derive(Debug)]
 struct Literal;
 

@@ -1,9 +1,8 @@
-//! Whether a port can be reached, without whoever listens there noticing.
+//! Half-open TCP probes, which the listening process does not notice.
 //!
-//! Agents ask this of each other's published ports every second. A connection that ends before a login is a line in the
-//! log of a database, and a place taken from its clients. So the handshake is left unfinished: the other side's kernel
-//! answers only where somebody listens and no packet filter is in the way, our answer to that is held back, and the
-//! connection is reset, which its listener never hears of.
+//! Agents probe each other's published ports every second. A database logs each connection that closes before the
+//! login, and the connection takes a client's slot. So the handshake is never completed: a SYN-ACK proves that a
+//! process listens and that no packet filter blocks the port, and the final ACK is replaced by a reset.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -21,7 +20,7 @@ pub enum Handshake {
     Unanswered,
 }
 
-/// Tries all of them at the same time; `true` where the way is free and somebody listens.
+/// Probes all addresses in parallel; `true` means that the port is open.
 pub fn knock(doors: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
     // After a local error, all ports count as closed.
     let mut results = handshakes(&Vec::from_iter(doors.iter().copied()), limit).unwrap_or_default().into_iter();
@@ -70,9 +69,9 @@ fn begin(door: SocketAddr) -> io::Result<TcpStream> {
 
     let family = if door.is_ipv4() { AddressFamily::INET } else { AddressFamily::INET6 };
     let socket = socket_with(family, SocketType::STREAM, SocketFlags::NONBLOCK | SocketFlags::CLOEXEC, None)?;
-    // The last part of the handshake waits for data to go with; there will be none.
+    // Delays the final ACK until there is data, which is never sent.
     sockopt::set_tcp_quickack(&socket, false)?;
-    // Closing means a reset, at once.
+    // Closing the socket sends an immediate reset.
     sockopt::set_socket_linger(&socket, Some(Duration::ZERO))?;
     match connect(&socket, &door) {
         Ok(()) | Err(Errno::INPROGRESS) => Ok(TcpStream::from_std(socket.into())),
@@ -87,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_open_port_is_told_from_a_closed_one_and_its_listener_hears_nothing() {
+    fn an_open_port_is_detected_without_reaching_its_listener() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let open = listener.local_addr().unwrap();
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
@@ -100,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_to_try_takes_no_time() {
+    fn an_empty_set_returns_immediately() {
         let since = Instant::now();
         assert!(knock(&BTreeSet::new(), Duration::from_secs(5)).is_empty());
         assert!(since.elapsed() < Duration::from_secs(1));

@@ -10,8 +10,8 @@ use wire::Note;
 use crate::{http, mtls, tame, web};
 
 const PAGE: usize = 500;
-/// A page of nodes, with the images that each lists.
-const LONGEST: u64 = 64 << 20;
+/// The maximum response size. It must fit a page of nodes, including their image lists.
+const MAX_BODY: u64 = 64 << 20;
 pub const MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";
 
 #[derive(Clone)]
@@ -21,10 +21,10 @@ pub struct Api {
     address: String,
 }
 
-/// A status, and the text that came with it.
+/// A response's status and body.
 pub type Answer = (u16, String);
 
-fn proving(authority: &[u8], identity: &[u8], limit: Duration) -> Result<ureq::config::Config, Note> {
+fn mtls_config(authority: &[u8], identity: &[u8], limit: Duration) -> Result<ureq::config::Config, Note> {
     let read = || {
         let (roots, chain) = (mtls::certificates(authority)?, mtls::certificates(identity)?);
         Ok(mtls::settings(&roots, &chain, mtls::private_key(identity)?, limit))
@@ -33,17 +33,17 @@ fn proving(authority: &[u8], identity: &[u8], limit: Duration) -> Result<ureq::c
 }
 
 impl Api {
-    /// `identity`: a certificate and its key, as PEM. `limit`: for each question.
+    /// `identity` is a PEM certificate with its key. `limit` is the timeout of each request.
     ///
     /// # Errors
-    /// When they cannot be read.
+    /// If a certificate or the key cannot be parsed.
     pub fn new(address: SocketAddr, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
-        Ok(Self { agent: http::client(proving(authority, identity, limit)?), address: address.to_string() })
+        Ok(Self { agent: http::client(mtls_config(authority, identity, limit)?), address: address.to_string() })
     }
 
     /// Like [`Self::new`], for a `HOST:PORT` whose host may be a name.
     pub fn by_name(endpoint: &str, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
-        Ok(Self { agent: web::by_name(proving(authority, identity, limit)?), address: endpoint.to_owned() })
+        Ok(Self { agent: web::by_name(mtls_config(authority, identity, limit)?), address: endpoint.to_owned() })
     }
 
     /// A client without a certificate, which may only check readiness.
@@ -60,7 +60,7 @@ impl Api {
             }
             None => self.agent.run(request.body(())?),
         }?;
-        Ok((answer.status().as_u16(), answer.body_mut().with_config().limit(LONGEST).read_to_string()?))
+        Ok((answer.status().as_u16(), answer.body_mut().with_config().limit(MAX_BODY).read_to_string()?))
     }
 
     pub fn silent(&self, error: &ureq::Error) -> Note {
@@ -79,7 +79,7 @@ impl Api {
         note.with("status", status).with("said", tame(&said))
     }
 
-    /// `None`: it has answered with one of the statuses that are `expected` beside success.
+    /// Sends a request and parses the response. `None` if the status is one of the `expected` errors.
     pub fn ask(
         &self,
         method: &str,
@@ -102,7 +102,7 @@ impl Api {
         self.list_as(path, |item| item)
     }
 
-    /// Page by page, with no more of each than `keep` leaves.
+    /// Lists objects page by page, and reduces each one with `keep`.
     pub fn list_as(&self, path: &str, keep: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
         self.list_in_pages(path, PAGE, keep)
     }
@@ -133,7 +133,7 @@ impl Api {
         self.ask("PATCH", path, Some(("merge-patch+json", patch)), &[]).map(drop)
     }
 
-    /// Makes an object, or makes it so.
+    /// Creates or updates an object with server-side apply.
     pub fn apply(&self, path: &str, object: &Value) -> Result<(), Note> {
         let path = format!("{path}?fieldManager=quorate&force=true");
         self.ask("PATCH", &path, Some(("apply-patch+yaml", object)), &[]).map(drop)
@@ -142,7 +142,7 @@ impl Api {
     /// Writes a text into a ConfigMap of Quorate's in `kube-system`.
     ///
     /// # Errors
-    /// When that is not acknowledged.
+    /// If the API server does not acknowledge the write.
     pub fn write(&self, name: &str, text: &str) -> Result<(), Note> {
         let map =
             json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": name }, "data": { "value": text } });

@@ -8,8 +8,8 @@ use ureq::tls::{Certificate, ClientCert, PemItem, PrivateKey, RootCerts, TlsConf
 
 use crate::http;
 
-/// A client that proves itself by `chain` and `key`, and trusts `roots` alone; `limit` for each question, unless it has one
-/// of its own.
+/// A client that authenticates with `chain` and `key`, and trusts only `roots`. `limit` is the default timeout of a
+/// request.
 pub fn connect(
     roots: &[Certificate<'static>],
     chain: &[Certificate<'static>],
@@ -31,11 +31,11 @@ pub(crate) fn settings(
         .root_certs(RootCerts::new_with_certs(roots))
         .client_cert(Some(ClientCert::new_with_certs(chain, key)))
         .build();
-    // By a header "Accept" etcd knows that a question came through its gateway, and logs a warning for each one.
+    // etcd recognizes a gateway request by its `Accept` header, and logs a warning for each one.
     http::straight(limit).tls_config(tls).accept(AutoHeaderValue::None).build()
 }
 
-/// All certificates of a text; the error is in words.
+/// Parses all certificates in PEM data. Fails if there is none.
 pub fn certificates(pem: &[u8]) -> Result<Vec<Certificate<'static>>, String> {
     let mut found = Vec::new();
     for item in parse_pem(pem) {
@@ -46,7 +46,7 @@ pub fn certificates(pem: &[u8]) -> Result<Vec<Certificate<'static>>, String> {
     if found.is_empty() { Err("holds no certificate".to_owned()) } else { Ok(found) }
 }
 
-/// The private key of a text.
+/// Parses a PEM private key.
 pub fn private_key(pem: &[u8]) -> Result<PrivateKey<'static>, String> {
     PrivateKey::from_pem(pem).map_err(|e| e.to_string())
 }

@@ -1,4 +1,4 @@
-//! Manifests and indexes of the OCI image specification, as far as they say what belongs to an image. Docker's have the same form.
+//! The parts of OCI manifests and indexes that list an image's content. Docker's formats have the same structure.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,10 +13,10 @@ pub const FILES: &str = "application/vnd.quorate.files.v1+json";
 /// Annotations: an image's name in a layout, and a file's path.
 pub const NAME: &str = "org.opencontainers.image.ref.name";
 pub const TITLE: &str = "org.opencontainers.image.title";
-/// Those of a bundle's index.
+/// Annotations of a bundle's index.
 pub const CREATED: &str = "dev.quorate.created";
 pub const PLATFORMS: &str = "dev.quorate.platforms";
-/// Of an image's manifest, as registries have it; and of an index or a manifest of all files.
+/// Size limits: for an image manifest, as in registries, and for an index or the manifest of all files.
 pub const LONGEST: u64 = 4 << 20;
 pub const LONGEST_LIST: u64 = 64 << 20;
 
@@ -91,14 +91,14 @@ impl std::fmt::Display for Platform {
     }
 }
 
-/// A platform as images name it, also where it is written as `uname` does.
+/// Normalizes a platform to its OCI name. Also accepts the architecture names of `uname`.
 pub fn platform(written: &str) -> String {
     let written = written.trim().to_ascii_lowercase();
     let name = Architecture::ALL.into_iter().fold(written, |name, known| name.replace(known.name(), known.debian()));
     if name.contains('/') { name } else { format!("linux/{name}") }
 }
 
-/// That an image is made for these platforms, and not for those.
+/// The error for an image that lacks the wanted platforms.
 pub fn lacks<'p>(wanted: &[String], has: impl Iterator<Item = &'p Platform>) -> Note {
     let has: BTreeSet<_> = has.map(Platform::to_string).filter(|name| name != "unknown/unknown").collect();
     Note::new("bundle-no-platform").with("platforms", wanted.join(", ")).with("has", Vec::from_iter(has).join(", "))
@@ -115,7 +115,7 @@ impl Manifest {
         }
     }
 
-    /// Refuses what would send a client to another address.
+    /// Parses a manifest. Refuses foreign layers, whose URLs would send a client to another server.
     pub fn read(bytes: &[u8]) -> Result<Self, Note> {
         let unknown = |error: String| Note::new("bundle-manifest").with("error", error);
         let manifest: Self = serde_json::from_slice(bytes).map_err(|error| unknown(error.to_string()))?;
@@ -131,7 +131,7 @@ impl Manifest {
         serde_json::to_vec(self).unwrap_or_default()
     }
 
-    /// What it is, where it does not say so.
+    /// The media type, which is inferred if the field is missing.
     pub fn kind(&self) -> &str {
         match (self.media_type.as_str(), &self.manifests) {
             ("", Some(_)) => INDEX,
@@ -145,8 +145,8 @@ impl Manifest {
     }
 }
 
-/// What an image consists of for these platforms, and its layers and configurations. An index stays as it is, so that its
-/// digest does. `read` gives the bytes of a manifest.
+/// Collects an image's manifests for these platforms, and their layers and configurations. The index is not filtered,
+/// so its digest is preserved. `read` fetches a manifest.
 pub fn walk(
     top: &Descriptor,
     platforms: &[String],
@@ -155,7 +155,7 @@ pub fn walk(
     walk_for(top, Some(platforms), read)
 }
 
-/// `None`: for all that it has.
+/// Like [`walk`]; `None` selects all platforms.
 pub fn walk_for(
     top: &Descriptor,
     platforms: Option<&[String]>,

@@ -1,4 +1,4 @@
-//! Asking one bootstrap host over HTTPS, under the pair's name and by the cluster's authority.
+//! The HTTPS client for one bootstrap host. It uses the pair's name and trusts the cluster CA.
 
 use std::io::Read;
 use std::net::{IpAddr, SocketAddr};
@@ -14,9 +14,9 @@ use super::oci::{LONGEST, LONGEST_LIST};
 use crate::http::{client_at, straight};
 use crate::web;
 
-/// The code of the note that a host does not answer.
+/// The note code for an unresponsive host.
 pub const SILENT: &str = "bootstrap-silent";
-/// Where one host offers the other what a client has brought.
+/// The endpoint at which a host offers its clients' uploads to its peer.
 pub const OFFER: &str = "/quorate/offer";
 const MANIFESTS: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
     application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
@@ -27,7 +27,7 @@ pub struct Client {
     address: IpAddr,
 }
 
-/// What a host says of itself.
+/// The state that a bootstrap host reports.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PeerFacts {
     pub status: DaemonStatus,
@@ -41,10 +41,10 @@ impl PeerFacts {
 }
 
 impl Client {
-    /// What clients of a registry say that they take.
+    /// The `Accept` header of registry clients.
     pub const ACCEPT: &str = MANIFESTS;
 
-    /// `limit`: for each request, with all of its answer.
+    /// `limit` is the timeout of each request, including the response body.
     pub fn new(service: &Service, address: IpAddr, authority: &[u8], limit: Duration) -> Self {
         let config = straight(limit).tls_config(web::trusting(authority)).build();
         Self { agent: client_at(SocketAddr::new(address, service.port), config), service: service.clone(), address }
@@ -78,7 +78,7 @@ impl Client {
         }
     }
 
-    /// `None`: there is no such thing.
+    /// `None` for status 404.
     fn body(&self, path: &str, range: Option<(u64, u64)>) -> Result<Option<Vec<u8>>, Note> {
         let mut answer = self.get(path, range)?;
         let body = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
@@ -94,12 +94,12 @@ impl Client {
     }
 
     pub fn look(&self) -> Result<PeerFacts, Note> {
-        // In this order: what its keeper knows is then never newer than what it has just flipped to.
+        // The status is read first, so that it is never newer than the active generation.
         let status = self.json(STATUS)?.ok_or_else(|| Note::new(code::BOOTSTRAP_NO_KEEPER))?;
         Ok(PeerFacts { status, generation: self.json(GENERATION)? })
     }
 
-    /// Fetches one thing of each kind, after [`Self::look`].
+    /// Checks that the host serves one sample of each kind of content. `seen` comes from [`Self::look`].
     pub fn serves(&self, seen: &PeerFacts) -> Result<(), Note> {
         if seen.status.behind {
             let note = Note::new(code::BOOTSTRAP_BEHIND).with("host", &seen.status.host);
@@ -110,7 +110,7 @@ impl Client {
         }
         let samples = seen.generation.iter().flat_map(|generation| &generation.content.samples);
         for path in std::iter::once("v2/").chain(samples.map(String::as_str)) {
-            // Damage is told by itself; all that is whole is served meanwhile.
+            // Damage is reported separately, and intact content is still served.
             if self.body(path, Some((0, 0)))?.is_none() && seen.status.damaged_count == 0 {
                 return Err(self.about(Note::new(code::BOOTSTRAP_STATUS), path).with("status", 404));
             }
@@ -118,14 +118,14 @@ impl Client {
         Ok(())
     }
 
-    /// Both; who has served, and which generation.
+    /// Runs [`Self::look`] and [`Self::serves`]. The result identifies the host and its generation.
     ///
     /// # Errors
-    /// What was not served.
+    /// If any request fails.
     pub fn fetch(&self) -> Result<PeerFacts, Note> {
         let seen = self.look()?;
         match self.serves(&seen) {
-            // A flip may have come in between.
+            // Another generation may have been activated in between.
             Err(note) if note.code == code::BOOTSTRAP_STATUS => {
                 self.look().and_then(|seen| self.serves(&seen).map(|()| seen))
             }
@@ -147,7 +147,7 @@ impl Client {
         }
     }
 
-    /// Has it take uploads over from this host; its status, and what it has said.
+    /// Asks the peer to copy uploads from this host. Returns the response's status and body.
     pub fn offer(&self, news: &Uploads, token: &str) -> Result<(u16, String), Note> {
         let request = self.agent.post(format!("https://{}{}", self.service, OFFER));
         let request = request.header("authorization", format!("Bearer {token}"));
@@ -155,7 +155,7 @@ impl Client {
         Ok((answer.status().as_u16(), answer.body_mut().read_to_string().unwrap_or_default()))
     }
 
-    /// Bytes of a blob, from the first to the last.
+    /// Reads an inclusive byte range of a blob.
     pub fn blob(&self, digest: &Digest, range: (u64, u64)) -> Result<impl Read + use<>, Note> {
         let path = format!("quorate/blobs/{}", digest.place());
         let answer = self.get(&path, Some(range))?;

@@ -1,13 +1,13 @@
-//! As much of ONC RPC over TCP (RFC 5531) as a call without arguments, and an answer to one, take.
+//! Minimal ONC RPC over TCP (RFC 5531): sends and answers calls without arguments.
 
 use std::io::{self, Read, Write};
 
-/// Marks the last piece of a record; nobody here sends several.
-const LAST: u32 = 1 << 31;
-/// No record that is read here is longer.
-const LONGEST: u32 = 1 << 16;
-/// Behind a reply's identifier: a reply, accepted, without a verifier, done.
-const DONE: [u32; 5] = [1, 0, 0, 0, 0];
+/// Marks the last fragment of a record. All records here have a single fragment.
+const LAST_FRAGMENT: u32 = 1 << 31;
+/// The maximum size of a received record.
+const MAX_RECORD: u32 = 1 << 16;
+/// The words after a reply's XID: `REPLY`, `MSG_ACCEPTED`, an empty verifier and `SUCCESS`.
+const SUCCESS_REPLY: [u32; 5] = [1, 0, 0, 0, 0];
 
 pub fn words(words: &[u32]) -> Vec<u8> {
     words.iter().flat_map(|word| word.to_be_bytes()).collect()
@@ -17,7 +17,7 @@ pub fn length(bytes: &[u8]) -> u32 {
     u32::try_from(bytes.len()).unwrap_or(0)
 }
 
-/// Bytes with their number, filled up to whole words.
+/// XDR opaque data: the length, then the bytes, padded to a multiple of four.
 pub fn opaque(bytes: &[u8]) -> Vec<u8> {
     let mut all = [&length(bytes).to_be_bytes(), bytes].concat();
     all.resize(all.len().next_multiple_of(4), 0);
@@ -25,7 +25,7 @@ pub fn opaque(bytes: &[u8]) -> Vec<u8> {
 }
 
 fn send(stream: &mut impl Write, record: &[u8]) -> io::Result<()> {
-    stream.write_all(&[&(LAST | length(record)).to_be_bytes(), record].concat())
+    stream.write_all(&[&(LAST_FRAGMENT | length(record)).to_be_bytes(), record].concat())
 }
 
 /// The first six words of the next record.
@@ -33,7 +33,7 @@ fn receive(stream: &mut impl Read) -> io::Result<[u32; 6]> {
     let mut mark = [0; 4];
     stream.read_exact(&mut mark)?;
     let mut record = Vec::new();
-    stream.take((u32::from_be_bytes(mark) & !LAST).min(LONGEST).into()).read_to_end(&mut record)?;
+    stream.take((u32::from_be_bytes(mark) & !LAST_FRAGMENT).min(MAX_RECORD).into()).read_to_end(&mut record)?;
     let first: Vec<u32> = record.as_chunks().0.iter().take(6).map(|word| u32::from_be_bytes(*word)).collect();
     first.try_into().map_err(|_| io::ErrorKind::InvalidData.into())
 }
@@ -42,13 +42,13 @@ fn receive(stream: &mut impl Read) -> io::Result<[u32; 6]> {
 pub fn call(stream: &mut (impl Read + Write), [program, version, procedure]: [u32; 3]) -> io::Result<()> {
     send(stream, &words(&[1, 0, 2, program, version, procedure, 0, 0, 0, 0]))?;
     let [_, reply @ ..] = receive(stream)?;
-    if reply == DONE { Ok(()) } else { Err(io::Error::other("the call was refused")) }
+    if reply == SUCCESS_REPLY { Ok(()) } else { Err(io::Error::other("the call was refused")) }
 }
 
-/// Answers the next call, by its program and procedure.
+/// Answers the next call with `result(program, procedure)`.
 pub fn answer(stream: &mut (impl Read + Write), result: impl Fn(u32, u32) -> Vec<u8>) -> io::Result<()> {
     let [id, _, _, program, _, procedure] = receive(stream)?;
-    send(stream, &[words(&[id]), words(&DONE), result(program, procedure)].concat())
+    send(stream, &[words(&[id]), words(&SUCCESS_REPLY), result(program, procedure)].concat())
 }
 
 #[cfg(test)]
@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_an_answer_is_taken_for_one() {
+    fn only_a_valid_reply_is_accepted() {
         let (mut client, mut server) = UnixStream::pair().unwrap();
         let serving = std::thread::spawn(move || {
             answer(&mut server, |program, procedure| words(&[program, procedure])).unwrap();

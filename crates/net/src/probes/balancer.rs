@@ -1,4 +1,4 @@
-//! Somebody else's load balancer, tried as its clients use it.
+//! Probes an external load balancer as a client would use it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read};
@@ -13,37 +13,37 @@ use wire::balancer::{ANSWERED, Address, ExpectedResponse, OPEN, UNRESOLVED};
 use super::{LIMIT, ProbeResult, http, listens};
 use crate::probes::greeting;
 
-/// For how long a name's addresses, and an agent's success, stand.
-const FRESH: Duration = Duration::from_secs(10);
-/// For a knock, and for asking who else answers.
-const BRIEF: Duration = Duration::from_millis(400);
-/// Requests for each gateway. Other clients take turns between ours.
-const TURNS: usize = 6;
+/// How long resolved addresses and an agent's successful probe are cached.
+const CACHE_TTL: Duration = Duration::from_secs(10);
+/// The timeout of a port check, and the time budget for discovering additional gateways.
+const SHORT_TIMEOUT: Duration = Duration::from_millis(400);
+/// The maximum number of requests per gateway. Other clients' requests also advance the balancer's rotation.
+const REQUESTS_PER_GATEWAY: usize = 6;
 
 pub(super) fn serves(address: &Address, sign: &ExpectedResponse) -> ProbeResult {
-    let found = address.literal().map_or_else(|| looked_up(&address.host), |at| vec![at.ip()]);
+    let found = address.literal().map_or_else(|| resolve_cached(&address.host), |at| vec![at.ip()]);
     let found: BTreeSet<_> = found.into_iter().map(|ip| SocketAddr::new(ip, address.port)).collect();
     let Some(first) = found.first().copied() else {
         return ProbeResult::bad(Note::new(UNRESOLVED).with("name", &address.host));
     };
-    // Clients go on to a name's next address.
-    let tried = (found.len() > 1).then(|| crate::knock(&found, BRIEF));
+    // Clients fall back to a name's next address.
+    let tried = (found.len() > 1).then(|| crate::knock(&found, SHORT_TIMEOUT));
     let at = tried.into_iter().flatten().find_map(|(at, open)| open.then_some(at)).unwrap_or(first);
     match sign {
         ExpectedResponse::Connection => listens(at),
-        ExpectedResponse::KeptConnection => keeps(at),
+        ExpectedResponse::KeptConnection => keeps_connection(at),
         ExpectedResponse::SqlGreeting => greeting::greets(at),
         ExpectedResponse::Page { site, path, tls, cluster, gateways } => {
             let address = &Address { host: site.clone(), port: address.port };
-            Page { address, at, path, cluster }.asked(*tls, *gateways)
+            Page { address, at, path, cluster }.probe(*tls, *gateways)
         }
     }
 }
 
-pub(super) fn served_lately(address: &Address, sign: &ExpectedResponse) -> ProbeResult {
+pub(super) fn serves_cached(address: &Address, sign: &ExpectedResponse) -> ProbeResult {
     static SERVED: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
     let served = || SERVED.lock().unwrap_or_else(PoisonError::into_inner);
-    if served().get(&address.to_string()).is_some_and(|at| at.elapsed() < FRESH) {
+    if served().get(&address.to_string()).is_some_and(|at| at.elapsed() < CACHE_TTL) {
         return ProbeResult::good();
     }
     let seen = serves(address, sign);
@@ -51,9 +51,9 @@ pub(super) fn served_lately(address: &Address, sign: &ExpectedResponse) -> Probe
     seen
 }
 
-fn keeps(at: SocketAddr) -> ProbeResult {
+fn keeps_connection(at: SocketAddr) -> ProbeResult {
     let kept = TcpStream::connect_timeout(&at, LIMIT).and_then(|mut stream| {
-        stream.set_read_timeout(Some(BRIEF / 2))?;
+        stream.set_read_timeout(Some(SHORT_TIMEOUT / 2))?;
         stream.read_exact(&mut [0])
     });
     match kept {
@@ -65,38 +65,38 @@ fn keeps(at: SocketAddr) -> ProbeResult {
 }
 
 pub(super) fn doors(doors: &[SocketAddr]) -> ProbeResult {
-    let tried = crate::knock(&doors.iter().copied().collect(), BRIEF);
+    let tried = crate::knock(&doors.iter().copied().collect(), SHORT_TIMEOUT);
     let open: Vec<_> = tried.into_iter().filter(|(_, open)| *open).map(|(door, _)| door.to_string()).collect();
     ProbeResult::good().reading(OPEN, open.join(" "))
 }
 
-/// A name's addresses as last known. Only the first lookup is waited for: a resolver that is slow or down is no outage
-/// of the balancer.
-fn looked_up(name: &str) -> Vec<IpAddr> {
+/// Resolves a name through a cache that is refreshed in the background. Only the first lookup blocks, because a slow or
+/// failed resolver is not an outage of the balancer.
+fn resolve_cached(name: &str) -> Vec<IpAddr> {
     #[derive(Default)]
     struct Known {
         asked: Option<Instant>,
         addresses: Option<Vec<IpAddr>>,
     }
     static KNOWN: Mutex<BTreeMap<String, Known>> = Mutex::new(BTreeMap::new());
-    static NEWS: Condvar = Condvar::new();
+    static RESOLVED: Condvar = Condvar::new();
     let lock = || KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
     let mut all = lock();
     let known = all.entry(name.to_owned()).or_default();
-    if known.asked.is_none_or(|asked| asked.elapsed() > FRESH) {
+    if known.asked.is_none_or(|asked| asked.elapsed() > CACHE_TTL) {
         known.asked = Some(Instant::now());
         let name = name.to_owned();
         std::thread::spawn(move || {
-            if let Some(addresses) = crate::web::look_up(&name, FRESH) {
+            if let Some(addresses) = crate::web::look_up(&name, CACHE_TTL) {
                 let mut all = lock();
                 let known = &mut all.entry(name).or_default().addresses;
                 *known = known.take().filter(|_| addresses.is_empty()).or(Some(addresses));
-                NEWS.notify_all();
+                RESOLVED.notify_all();
             }
         });
     }
     let addresses = |all: &BTreeMap<String, Known>| all.get(name)?.addresses.clone();
-    let waited = NEWS.wait_timeout_while(all, LIMIT, |all| addresses(all).is_none());
+    let waited = RESOLVED.wait_timeout_while(all, LIMIT, |all| addresses(all).is_none());
     addresses(&waited.unwrap_or_else(PoisonError::into_inner).0).unwrap_or_default()
 }
 
@@ -108,20 +108,20 @@ struct Page<'a> {
 }
 
 impl Page<'_> {
-    fn asked(&self, tls: bool, gateways: usize) -> ProbeResult {
+    fn probe(&self, tls: bool, gateways: usize) -> ProbeResult {
         let begun = Instant::now();
         let left = || LIMIT.saturating_sub(begun.elapsed());
         let first = match self.gateway(tls, left()) {
-            // The balancer may end TLS itself.
+            // The balancer may terminate TLS.
             Err(note) if !tls => self.gateway(true, left()).map(|gateway| (true, gateway)).map_err(|_| note),
             answer => answer.map(|gateway| (tls, gateway)),
         };
         match first {
             Ok((tls, Some(gateway))) => {
                 let mut answered = BTreeSet::from([gateway]);
-                for _ in 1..gateways * TURNS {
-                    if answered.len() < gateways && begun.elapsed() < BRIEF {
-                        answered.extend(self.gateway(tls, BRIEF).ok().flatten());
+                for _ in 1..gateways * REQUESTS_PER_GATEWAY {
+                    if answered.len() < gateways && begun.elapsed() < SHORT_TIMEOUT {
+                        answered.extend(self.gateway(tls, SHORT_TIMEOUT).ok().flatten());
                     }
                 }
                 ProbeResult::good().reading(ANSWERED, answered.into_iter().collect::<Vec<_>>().join(" "))
@@ -131,16 +131,16 @@ impl Page<'_> {
         }
     }
 
-    /// Who answers a new connection; `None` where the balancer itself sends clients on, or asks who they are.
+    /// The gateway that serves a new connection; `None` if the balancer redirects or requires authentication.
     fn gateway(&self, tls: bool, limit: Duration) -> Result<Option<String>, Note> {
         let url = format!("{}://{}{}", if tls { "https" } else { "http" }, self.address, self.path);
-        // Nothing is sent but the URL, so any certificate will do.
+        // Only the URL is sent, so the certificate is not verified.
         let any = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
         let config = crate::http::straight(limit).tls_config(any).build();
         let client = crate::http::client_at(self.at, config);
         let note = |code: &str| Note::new(code).with("url", &url);
         let answer = http::get_by(&client, &url);
-        // It may want a client's certificate, or a name that the file does not have.
+        // The balancer may require a client certificate, or a server name that the cluster file does not have.
         let excused = |alert| alert != rustls::AlertDescription::UnrecognisedName || self.address.literal().is_some();
         if answer.as_ref().err().and_then(alert).is_some_and(excused) {
             return Ok(None);
@@ -156,7 +156,7 @@ impl Page<'_> {
     }
 }
 
-/// Why the other side, which speaks TLS, has refused this client.
+/// The TLS alert that the server sent, if any.
 fn alert(error: &ureq::Error) -> Option<rustls::AlertDescription> {
     let ureq::Error::Io(error) = error else { return None };
     let rustls::Error::AlertReceived(alert) = error.get_ref()?.downcast_ref()? else { return None };
@@ -170,7 +170,7 @@ mod tests {
 
     use super::*;
 
-    /// What the probe makes of a server that gives these answers in turn.
+    /// The probe's result for a server that cycles through these responses.
     fn seen(answers: &'static [(u16, &'static str)]) -> String {
         seen_by(false, answers)
     }
@@ -211,12 +211,12 @@ mod tests {
                 io::copy(&mut stream, &mut io::sink())
             });
             let address = &Address { host: "a".to_owned(), port: at.port() };
-            assert_eq!(Page { address, at, path: "/", cluster: "demo" }.asked(true, 1).ok, ok);
+            assert_eq!(Page { address, at, path: "/", cluster: "demo" }.probe(true, 1).ok, ok);
         }
     }
 
     #[test]
-    fn it_is_asked_by_its_name_until_all_gateways_have_answered() {
+    fn requests_repeat_until_all_gateways_have_answered() {
         assert_eq!(seen(&[(200, "demo a\n"), (200, "demo a\n"), (200, "demo b\n")]), "a b");
         assert_eq!(seen(&[(200, "demo a\n")]), "a");
         assert_eq!(seen(&[(200, "demo2 a\n")]), "http-stranger");

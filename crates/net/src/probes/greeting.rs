@@ -1,4 +1,4 @@
-//! Whether a MariaDB server greets: seen through whatever stands in between, such as a load balancer.
+//! Probes a MariaDB server by reading its greeting, which also works through a load balancer.
 
 use std::io::{self, Read};
 use std::net::{SocketAddr, TcpStream};
@@ -8,21 +8,21 @@ use wire::Note;
 
 use crate::probes::{LIMIT, ProbeResult};
 
-/// First byte of a greeting (the protocol's version), and of an error in its place.
+/// The first byte of a greeting (the protocol version) and of an error packet.
 const VERSION_10: u8 = 10;
 const ERROR: u8 = 0xff;
-/// "Host is not allowed to connect": the server is there, no account of it is for this host.
-const NO_ACCOUNT_HERE: u16 = 1130;
+/// "Host is not allowed to connect": the server is up, but has no account for this host.
+const ER_HOST_NOT_PRIVILEGED: u16 = 1130;
 
 pub fn greets(address: SocketAddr) -> ProbeResult {
     let deadline = Instant::now() + LIMIT;
     let stream = TcpStream::connect_timeout(&address, LIMIT);
     let connected = stream.is_ok();
-    let result = judge(address, stream.and_then(|stream| first_packet(stream, deadline)));
+    let result = parse_greeting(address, stream.and_then(|stream| first_packet(stream, deadline)));
     if connected && !result.ok { result.reading(wire::reach::CONNECTED, "yes") } else { result }
 }
 
-fn judge(address: SocketAddr, packet: io::Result<Vec<u8>>) -> ProbeResult {
+fn parse_greeting(address: SocketAddr, packet: io::Result<Vec<u8>>) -> ProbeResult {
     match packet {
         Err(error) => ProbeResult::bad(Note::new("sql-silent").with("address", address).with("error", error)),
         Ok(packet) => match packet.split_first() {
@@ -30,8 +30,8 @@ fn judge(address: SocketAddr, packet: io::Result<Vec<u8>>) -> ProbeResult {
                 let version: Vec<_> = rest.iter().copied().take_while(|b| *b != 0).collect();
                 ProbeResult::good().reading("version", String::from_utf8_lossy(&version))
             }
-            // An error packet: its number in two bytes, then words.
-            Some((&ERROR, [low, high, ..])) if u16::from_le_bytes([*low, *high]) == NO_ACCOUNT_HERE => {
+            // An error packet: a two-byte error number, then the message.
+            Some((&ERROR, [low, high, ..])) if u16::from_le_bytes([*low, *high]) == ER_HOST_NOT_PRIVILEGED => {
                 ProbeResult::good()
             }
             Some((&ERROR, rest)) => {
@@ -44,7 +44,7 @@ fn judge(address: SocketAddr, packet: io::Result<Vec<u8>>) -> ProbeResult {
 }
 
 fn first_packet(mut stream: TcpStream, deadline: Instant) -> io::Result<Vec<u8>> {
-    // A deadline that has passed leaves the shortest wait there is: none at all would mean for ever.
+    // At least 1 ms, because a socket timeout cannot be zero.
     let left = deadline.saturating_duration_since(Instant::now()).max(std::time::Duration::from_millis(1));
     stream.set_read_timeout(Some(left))?;
     let mut header = [0; 4];

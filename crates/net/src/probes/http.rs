@@ -1,4 +1,4 @@
-//! What answers over HTTP: the gateway and the agent.
+//! HTTP probes of the gateway and the agent.
 
 use std::net::SocketAddr;
 
@@ -7,8 +7,8 @@ use wire::Note;
 use super::{LIMIT, ProbeResult};
 use crate::http::{client, straight};
 
-/// Nothing that a probe reads is longer.
-const LONGEST: u64 = 64 * 1024;
+/// The maximum size of a response body.
+const MAX_BODY: u64 = 64 * 1024;
 
 pub fn answers(address: SocketAddr, path: &str, contains: &str) -> ProbeResult {
     let url = format!("http://{address}{path}");
@@ -20,11 +20,11 @@ pub fn answers(address: SocketAddr, path: &str, contains: &str) -> ProbeResult {
     }
 }
 
-/// Whether a page is there, whatever it says.
+/// Checks that the status is below 400, and ignores the body.
 pub fn healthy(address: SocketAddr, path: &str, host: Option<&str>) -> Result<(), Note> {
     let url = format!("http://{address}{path}");
     let status = status(&client(straight(LIMIT).build()), &url, host);
-    judge(&url, status.map_err(|error| Note::new("service-page-silent").with("url", &url).with("error", error))?)
+    check_status(&url, status.map_err(|error| Note::new("service-page-silent").with("url", &url).with("error", error))?)
 }
 
 pub(super) fn status(client: &ureq::Agent, url: &str, host: Option<&str>) -> Result<u16, ureq::Error> {
@@ -33,12 +33,12 @@ pub(super) fn status(client: &ureq::Agent, url: &str, host: Option<&str>) -> Res
         request = request.header("host", host);
     }
     let mut answer = request.call()?;
-    // A server that is hung up on in the middle writes that into its log.
-    let _ = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
+    // Reads the body, because servers log a connection that closes during a response.
+    let _ = answer.body_mut().with_config().limit(MAX_BODY).read_to_vec();
     Ok(answer.status().as_u16())
 }
 
-pub(super) fn judge(url: &str, status: u16) -> Result<(), Note> {
+pub(super) fn check_status(url: &str, status: u16) -> Result<(), Note> {
     if status < 400 { Ok(()) } else { Err(Note::new("service-page-status").with("url", url).with("status", status)) }
 }
 
@@ -59,12 +59,12 @@ pub(super) fn agent(address: SocketAddr) -> ProbeResult {
     }
 }
 
-/// What an agent tells of its member, in Prometheus' text format.
+/// An agent's metrics, in the Prometheus text format.
 pub fn metrics(address: SocketAddr) -> Option<String> {
     body(address, "/metrics")
 }
 
-/// What an agent answers to a question that it knows.
+/// The body of an agent's response, if its status is 200.
 pub fn body(address: SocketAddr, path: &str) -> Option<String> {
     match get(&format!("http://{address}{path}")) {
         Ok((200, body)) => Some(body),
@@ -85,7 +85,7 @@ pub fn get(url: &str) -> Result<(u16, String), ureq::Error> {
 pub(super) fn get_by(client: &ureq::Agent, url: &str) -> Result<(u16, String), ureq::Error> {
     let mut response = client.get(url).call()?;
     let status = response.status().as_u16();
-    Ok((status, response.body_mut().with_config().limit(LONGEST).read_to_string()?))
+    Ok((status, response.body_mut().with_config().limit(MAX_BODY).read_to_string()?))
 }
 
 #[cfg(test)]
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn the_answer_must_be_200_and_name_who_answers() {
+    fn the_response_must_be_200_and_identify_the_server() {
         let good = server("HTTP/1.1 200 OK\r\ncontent-length: 10\r\nconnection: close\r\n\r\ndemo node1");
         assert_eq!(answers(good, "/healthz", "demo node1"), ProbeResult::good());
         assert_eq!(code(&answers(good, "/healthz", "demo node2")), "http-stranger");

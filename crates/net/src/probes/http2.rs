@@ -1,4 +1,4 @@
-//! As much of an HTTP/2 client (RFC 9113) as a health check needs: a ping, and one call of the gRPC health service.
+//! A minimal HTTP/2 client (RFC 9113) for health checks: a ping, and one call of the gRPC health service.
 //!
 //! Response headers are skipped, so no HPACK decoder is needed: a successful call has a message, and a failed one has
 //! none.

@@ -14,30 +14,28 @@ use std::time::Duration;
 pub use rounds::{Prober, Rounds};
 use wire::{Note, Probe, ProbeKind, ProbeReport, code};
 
-/// What a probe may take by itself.
+/// The timeout of one probe.
 pub const LIMIT: Duration = Duration::from_secs(1);
 
-/// What a probe saw, before it is named and timed.
+/// A probe's outcome, without its name and duration.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ProbeResult {
     pub ok: bool,
-    /// Why not, or what is noteworthy.
+    /// The reason for a failure, or a remark.
     pub note: Option<Note>,
     pub readings: BTreeMap<String, String>,
 }
 
 impl ProbeResult {
-    /// All is as it should be.
     pub fn good() -> Self {
         Self { ok: true, ..Self::default() }
     }
 
-    /// It does not work, and why.
     pub fn bad(note: Note) -> Self {
         Self { note: Some(note), ..Self::default() }
     }
 
-    /// The same with one more reading.
+    /// Adds a reading.
     #[must_use]
     pub fn reading(mut self, name: &str, value: impl ToString) -> Self {
         self.readings.insert(name.to_owned(), value.to_string());
@@ -66,7 +64,7 @@ fn perform_over_network(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Listens { address } => listens(*address),
         ProbeKind::Nfs { address } => nfs::answers(*address).map_or_else(ProbeResult::bad, |()| ProbeResult::good()),
         ProbeKind::Balancer { address, sign, seldom: false } => balancer::serves(address, sign),
-        ProbeKind::Balancer { address, sign, seldom: true } => balancer::served_lately(address, sign),
+        ProbeKind::Balancer { address, sign, seldom: true } => balancer::serves_cached(address, sign),
         ProbeKind::Doors { doors } => balancer::doors(doors),
         ProbeKind::Agent { address } => http::agent(*address),
         ProbeKind::SqlGreeting { address } => greeting::greets(*address),

@@ -1,4 +1,4 @@
-//! Running probes: side by side, and again and again.
+//! Runs a set of probes in parallel and repeatedly.
 
 use std::sync::mpsc::{Receiver, Sender, TryRecvError, channel};
 use std::time::{Duration, Instant};
@@ -7,8 +7,8 @@ use wire::{Probe, ProbeKind, ProbeReport};
 
 use super::ProbeResult;
 
-/// When a probe that hangs beyond its own limit (in a call that has none) is given up.
-const GIVEN_UP: Duration = Duration::from_millis(1500);
+/// The deadline for a probe that exceeds its own timeout, because it is blocked in a call that has none.
+const HANG_TIMEOUT: Duration = Duration::from_millis(1500);
 
 /// How a machine runs probes.
 #[derive(Clone, Copy)]
@@ -18,20 +18,20 @@ pub struct Prober {
     pub timed_out: fn(&ProbeKind) -> ProbeResult,
 }
 
-/// Probes, each with a thread of its own for as long as this lives. One that hangs is waited for in one round; the next
-/// ones report it without another thread.
+/// A set of probes, each with its own worker thread. A hung probe delays one round; later rounds report it without
+/// waiting or starting another thread.
 pub struct Rounds {
     lanes: Vec<Lane>,
 }
 
 impl Rounds {
-    /// Nothing is started yet.
+    /// The threads start with the first round.
     pub fn new(prober: Prober, probes: &[Probe]) -> Self {
-        let lane = |probe: &Probe| Lane { prober, probe: probe.clone(), worker: None, owes: false, asked: false };
+        let lane = |probe: &Probe| Lane { prober, probe: probe.clone(), worker: None, is_pending: false, asked: false };
         Self { lanes: probes.iter().map(lane).collect() }
     }
 
-    /// Runs all of them once; the reports come in the probes' order, all within 1.5 s.
+    /// Runs each probe once. Returns the reports in the probes' order within 1.5 s.
     pub fn run(&mut self) -> Vec<ProbeReport> {
         let since = Instant::now();
         for lane in &mut self.lanes {
@@ -45,9 +45,9 @@ struct Lane {
     prober: Prober,
     probe: Probe,
     worker: Option<Worker>,
-    /// Whether an answer has yet to come.
-    owes: bool,
-    /// Whether it is this round's.
+    /// Whether a result is outstanding.
+    is_pending: bool,
+    /// Whether the probe was started in this round.
     asked: bool,
 }
 
@@ -58,17 +58,17 @@ struct Worker {
 
 impl Lane {
     fn ask(&mut self, since: Instant) {
-        // What an earlier round asked for says nothing of now.
+        // Discards a late result from an earlier round, which is stale.
         let late = |worker: &Worker| matches!(worker.seen.try_recv(), Err(TryRecvError::Empty));
-        self.asked = !(self.owes && self.worker.as_ref().is_some_and(late));
+        self.asked = !(self.is_pending && self.worker.as_ref().is_some_and(late));
         if self.asked {
             let known = self.worker.take().filter(|worker| worker.ask.send(since).is_ok());
             self.worker = known.or_else(|| self.start().filter(|worker| worker.ask.send(since).is_ok()));
-            self.owes = true;
+            self.is_pending = true;
         }
     }
 
-    /// Without a thread, the probe is reported as one that does not answer.
+    /// If the thread cannot be spawned, the probe is reported as timed out.
     fn start(&self) -> Option<Worker> {
         let (ask, asked) = channel::<Instant>();
         let (answer, seen) = channel();
@@ -86,9 +86,9 @@ impl Lane {
     }
 
     fn report(&mut self, since: Instant) -> ProbeReport {
-        let left = GIVEN_UP.saturating_sub(since.elapsed());
+        let left = HANG_TIMEOUT.saturating_sub(since.elapsed());
         let answer = self.worker.as_ref().filter(|_| self.asked).and_then(|worker| worker.seen.recv_timeout(left).ok());
-        self.owes &= answer.is_none();
+        self.is_pending &= answer.is_none();
         let (seen, took) = answer.unwrap_or_else(|| ((self.prober.timed_out)(&self.probe.kind), since.elapsed()));
         seen.into_report(&self.probe, took)
     }
@@ -99,21 +99,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_that_hangs_is_left_alone_until_it_comes_back() {
+    fn a_hung_probe_is_not_restarted_until_it_returns() {
         let (ask, asked) = channel();
         let (answer, seen) = channel();
         let prober = Prober { perform: |_| ProbeResult::good().reading("thread", "new"), ..super::super::NETWORK };
         let probe = Probe { component: "vip".into(), name: "a".into(), kind: ProbeKind::Fence };
-        let lane = Lane { prober, probe, worker: Some(Worker { ask, seen }), owes: false, asked: false };
+        let lane = Lane { prober, probe, worker: Some(Worker { ask, seen }), is_pending: false, asked: false };
         let mut rounds = Rounds { lanes: vec![lane] };
         let code = |reports: &[ProbeReport]| reports[0].note.as_ref().map(|n| n.code.clone());
         let since = Instant::now();
         assert_eq!(code(&rounds.run()).as_deref(), Some("probe-hangs"));
         let waited = since.elapsed();
         assert_eq!(code(&rounds.run()).as_deref(), Some("probe-hangs"));
-        assert!(waited >= GIVEN_UP && since.elapsed() < waited + GIVEN_UP / 2, "only the first round waits");
+        assert!(waited >= HANG_TIMEOUT && since.elapsed() < waited + HANG_TIMEOUT / 2, "only the first round waits");
         assert_eq!(asked.try_iter().count(), 1);
-        // The late answer is no answer to the next question.
+        // The late result must not count for the next round.
         answer.send((ProbeResult::good(), Duration::ZERO)).unwrap();
         let other = std::thread::spawn(move || {
             asked.recv().unwrap();

@@ -40,7 +40,7 @@ pub fn passes(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Re
             http::status(&client, &url, host.as_deref())
                 .map_err(web::plain)
                 .map_err(failed)
-                .and_then(|status| http::judge(&url, status))
+                .and_then(|status| http::check_status(&url, status))
         }
         (Exchange::Handshake, _) => with_stream(address, tls, None, |_| Ok(())).map_err(failed),
         (Exchange::Ping, _) => with_stream(address, tls, Some(H2), http2::ping).map_err(failed),

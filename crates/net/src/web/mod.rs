@@ -1,4 +1,5 @@
-//! The way to servers outside the cluster: the host's own resolver and authorities, and errors without secrets.
+//! HTTP clients for servers outside the cluster. They use the system's resolver and CAs, and keep secrets out of
+//! errors.
 
 mod download;
 mod platform;
@@ -42,21 +43,21 @@ pub fn client(answer: Duration, whole: Duration, proxy: Option<&str>) -> io::Res
     Ok(ureq::Agent::with_parts(config.build(), transport::connector(TrustStore::new(&[])), HostsResolver))
 }
 
-/// A client that looks names up as the host does.
+/// A client that uses the system resolver.
 pub(crate) fn by_name(config: ureq::config::Config) -> ureq::Agent {
     ureq::Agent::with_parts(config, DefaultConnector::default(), HostsResolver)
 }
 
-/// A body whose reading fails when nothing comes for a while: a server that is gone says nothing, and the client has a limit for
-/// a whole answer only, which no download should have.
+/// A body reader with an idle timeout, to detect a dead server. ureq only has a timeout for the whole body, which does
+/// not suit downloads.
 pub struct Flowing {
     pieces: Receiver<io::Result<Vec<u8>>>,
     piece: io::Cursor<Vec<u8>>,
-    patience: Duration,
+    idle_timeout: Duration,
 }
 
 impl Flowing {
-    pub fn new(mut body: impl Read + Send + 'static, patience: Duration) -> Self {
+    pub fn new(mut body: impl Read + Send + 'static, idle_timeout: Duration) -> Self {
         let (sender, pieces) = sync_channel(16);
         std::thread::spawn(move || {
             loop {
@@ -68,14 +69,14 @@ impl Flowing {
                 }
             }
         });
-        Self { pieces, piece: io::Cursor::default(), patience }
+        Self { pieces, piece: io::Cursor::default(), idle_timeout }
     }
 }
 
 impl Read for Flowing {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if self.piece.position() == self.piece.get_ref().len() as u64 {
-            self.piece = io::Cursor::new(match self.pieces.recv_timeout(self.patience) {
+            self.piece = io::Cursor::new(match self.pieces.recv_timeout(self.idle_timeout) {
                 Ok(piece) => piece?,
                 Err(RecvTimeoutError::Disconnected) => vec![],
                 Err(RecvTimeoutError::Timeout) => {
@@ -87,7 +88,7 @@ impl Read for Flowing {
     }
 }
 
-/// These authorities, and no others.
+/// A TLS configuration that trusts only these CAs.
 pub(crate) fn trusting(pem: &[u8]) -> TlsConfig {
     let of = |item| match item {
         Ok(PemItem::Certificate(certificate)) => Some(certificate),
@@ -97,8 +98,8 @@ pub(crate) fn trusting(pem: &[u8]) -> TlsConfig {
     TlsConfig::builder().provider(TlsProvider::Rustls).root_certs(RootCerts::new_with_certs(&roots)).build()
 }
 
-/// The status of a page, and how it begins. Platforms sign their own certificates, and nothing is sent but the URL, so any
-/// certificate will do.
+/// Returns a page's status and the start of its body. The certificate is not verified: platforms use self-signed ones,
+/// and only the URL is sent.
 pub fn page(url: &str) -> io::Result<(u16, String)> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
     let config = crate::http::straight(PAGE).tls_config(tls).build();
@@ -107,17 +108,17 @@ pub fn page(url: &str) -> io::Result<(u16, String)> {
         ureq::Error::Rustls(error) => io::Error::other(error),
         other => plain(other),
     });
-    answer.map(beginning)
+    answer.map(status_and_excerpt)
 }
 
-/// The same of a server that one of the host's authorities vouches for.
+/// Like [`page`], but verifies the certificate against the system's CAs.
 pub fn trusted_page(url: &str) -> io::Result<(u16, String)> {
-    client(CONNECT, 2 * CONNECT, None)?.get(url).call().map(beginning).map_err(plain)
+    client(CONNECT, 2 * CONNECT, None)?.get(url).call().map(status_and_excerpt).map_err(plain)
 }
 
-fn beginning(mut answer: ureq::http::Response<ureq::Body>) -> (u16, String) {
+fn status_and_excerpt(mut answer: ureq::http::Response<ureq::Body>) -> (u16, String) {
     let mut body = Vec::new();
-    // A server that is hung up on in the middle writes that into its log.
+    // Reads the body, because servers log a connection that closes during a response.
     let _ = answer.body_mut().as_reader().take(1 << 16).read_to_end(&mut body);
     (answer.status().as_u16(), crate::tame(&String::from_utf8_lossy(&body)))
 }
@@ -131,7 +132,7 @@ pub fn explain(error: ureq::Error, proxy: Option<&ureq::Proxy>) -> io::Error {
     }
 }
 
-/// An error without the address that was asked: signatures and tokens stand in it.
+/// Converts an error without the URL, which may contain signatures and tokens.
 pub fn plain(error: ureq::Error) -> io::Error {
     match error {
         ureq::Error::Io(error) => error,
@@ -143,10 +144,10 @@ pub fn plain(error: ureq::Error) -> io::Error {
     }
 }
 
-/// Looks a name up as the host does; `None` without an answer in time. The C library's own look-up loads code at run time,
-/// which a static program should not.
+/// Resolves a name with the system resolver; `None` on timeout. On Linux it runs `getent`, because the C library's
+/// lookup loads code at run time, which a static binary must avoid.
 pub fn look_up(host: &str, limit: Duration) -> Option<Vec<IpAddr>> {
-    // Such names are this host's, whatever its resolver knows (RFC 6761).
+    // These names always mean the loopback address (RFC 6761).
     let host = if host.ends_with(".localhost") { "127.0.0.1" } else { host };
     if let Ok(address) = host.parse() {
         return Some(vec![address]);
@@ -184,7 +185,6 @@ fn getent(host: &str, limit: Duration) -> Option<String> {
     printed.ok().flatten()
 }
 
-/// Where a port of a name is.
 pub fn resolve(host: &str, port: u16) -> Vec<SocketAddr> {
     look_up(host, CONNECT).into_iter().flatten().map(|address| SocketAddr::new(address, port)).collect()
 }
