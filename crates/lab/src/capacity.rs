@@ -10,7 +10,7 @@ const MIB_PER_HOST: u64 = 32;
 
 struct Limit {
     key: &'static str,
-    /// What the lab raises it to at least, so that there is room for several labs.
+    /// The minimum value to set, which leaves room for several labs.
     floor: u64,
     per_host: u64,
 }

@@ -1,8 +1,8 @@
-//! One cgroup per host: what makes killing and freezing a host mean all of its processes, and only them.
+//! One cgroup per host, so that killing or freezing a host affects exactly its processes.
 //!
-//! A process is put into its host's cgroup before it becomes systemd-nspawn, so there is never a process of a lab that
-//! the lab's cgroup does not hold. On machines with the hybrid layout systemd-nspawn wants the same place in the
-//! `name=systemd` hierarchy too; killing and freezing need cgroup2 only.
+//! The launcher joins the host's cgroup before it executes systemd-nspawn, so no process of a lab is ever outside the
+//! lab's cgroup. With the hybrid layout, systemd-nspawn also needs the same path in the `name=systemd` hierarchy.
+//! Killing and freezing need only cgroup2.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 use crate::error::IoContext;
 use crate::{Error, Result, names, nested};
 
-/// How long killed processes may take to end: a process in the middle of a disk write ends after it.
-const DEATH: Duration = Duration::from_secs(20);
+/// The timeout for killed processes to exit. A process first completes any disk write in progress.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(20);
 const STEP: Duration = Duration::from_millis(5);
 
 /// The cgroups of a lab, or of one host in it.
@@ -21,7 +21,7 @@ const STEP: Duration = Duration::from_millis(5);
 pub struct Cgroup {
     what: String,
     unified: PathBuf,
-    /// The same place in the hierarchies that systemd-nspawn uses, the unified one among them.
+    /// The cgroup's directory in each hierarchy that systemd-nspawn uses, including the unified one.
     all: Vec<PathBuf>,
 }
 
@@ -41,13 +41,13 @@ impl Cgroup {
         dirs.filter(|e| e.path().is_dir()).filter_map(|e| e.file_name().into_string().ok()).collect()
     }
 
-    /// The same with its places in further hierarchies.
+    /// Adds the cgroup's directories in other hierarchies.
     pub fn also_in(mut self, further: Option<&[PathBuf]>) -> Self {
         self.all.extend_from_slice(further.unwrap_or_default());
         self
     }
 
-    /// The part of one host.
+    /// The child cgroup of one host.
     pub fn host(&self, index: usize) -> Self {
         let name = format!("{index:03}");
         Self {
@@ -61,21 +61,21 @@ impl Cgroup {
     pub fn create(&self) -> Result<&[PathBuf]> {
         for dir in &self.all {
             if dir.iter().any(|name| name == "cpuset") {
-                nested::with_processors(dir)?;
+                nested::create_cpuset(dir)?;
             }
             fs::create_dir_all(dir).doing("cannot create the cgroup", dir)?;
         }
         Ok(&self.all)
     }
 
-    /// A cgroup beside the host's own processes, for a command that is run in the host from outside.
+    /// Creates the child cgroup for commands that are run in the host from outside.
     pub fn visitors(&self) -> Result<PathBuf> {
         let dir = self.unified.join("visitors");
         fs::create_dir_all(&dir).doing("cannot create the cgroup", &dir)?;
         Ok(dir)
     }
 
-    /// A cgroup beside the hosts', for processes that watch over this lab and end with it.
+    /// Creates the child cgroup for undo supervisors, which end with the lab.
     pub fn supervisors(&self) -> Result<PathBuf> {
         let dir = self.unified.join("supervisors");
         fs::create_dir_all(&dir).doing("cannot create the cgroup", &dir)?;
@@ -97,24 +97,25 @@ impl Cgroup {
         events.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix(' ').map(|v| v == "1"))
     }
 
-    /// SIGKILLs all of its processes at once, frozen ones too, and waits until they are gone. Fine when there are none.
+    /// Sends SIGKILL to all its processes, including frozen ones, and waits until they have exited. Succeeds if there
+    /// are none.
     pub fn kill(&self) -> Result<()> {
         if !self.unified.exists() {
             return Ok(());
         }
         let file = self.unified.join("cgroup.kill");
         fs::write(&file, "1").doing("cannot kill through", &file)?;
-        self.wait(DEATH, |c| !c.populated())
+        self.wait(EXIT_TIMEOUT, |c| !c.populated())
     }
 
-    /// Stops (or lets go on) all of its processes, and waits until that is so.
+    /// Freezes or thaws all its processes, and waits for completion.
     pub fn freeze(&self, stop: bool) -> Result<()> {
         let file = self.unified.join("cgroup.freeze");
         fs::write(&file, if stop { "1" } else { "0" }).doing("cannot freeze through", &file)?;
-        self.wait(DEATH, |c| c.frozen() == stop)
+        self.wait(EXIT_TIMEOUT, |c| c.frozen() == stop)
     }
 
-    /// Removes it with all below; its processes must be gone.
+    /// Removes it recursively. Its processes must have exited.
     pub fn remove(&self) -> Result<()> {
         for dir in &self.all {
             remove_tree(dir)?;
@@ -129,7 +130,7 @@ impl Cgroup {
         }
     }
 
-    /// The pid, as this machine sees it, of the host's own pid 1.
+    /// The PID of the host's init process in this machine's namespace.
     pub fn leader(&self) -> Option<u32> {
         let payload = self.unified.join("payload");
         [payload.join("init.scope"), payload].iter().find_map(|dir| {
@@ -138,7 +139,7 @@ impl Cgroup {
         })
     }
 
-    /// The pid of the one process that an emulated host is to this machine.
+    /// The PID of an emulated host's QEMU process.
     pub fn emulator(&self) -> Option<u32> {
         fs::read_to_string(self.unified.join("cgroup.procs")).ok()?.lines().next()?.parse().ok()
     }
@@ -169,11 +170,11 @@ fn remove_tree(dir: &Path) -> Result<()> {
     for entry in entries.flatten().filter(|e| e.path().is_dir()) {
         remove_tree(&entry.path())?;
     }
-    // The kernel lets go of a cgroup a moment after its last process.
+    // A cgroup stays busy briefly after its last process has exited.
     let start = Instant::now();
     loop {
         match fs::remove_dir(dir) {
-            Err(e) if e.raw_os_error() == Some(nix::libc::EBUSY) && start.elapsed() < DEATH => thread::sleep(STEP),
+            Err(e) if e.raw_os_error() == Some(nix::libc::EBUSY) && start.elapsed() < EXIT_TIMEOUT => thread::sleep(STEP),
             Err(e) if e.kind() == std::io::ErrorKind::NotFound => return Ok(()),
             other => return other.doing("cannot remove the cgroup", dir),
         }

@@ -1,4 +1,4 @@
-//! Running system programs: one way to say which one failed, at what, and which package it comes from.
+//! Runs external commands. Errors name the command and the operation, or the package of a missing tool.
 
 use std::ffi::OsString;
 use std::io::Write;
@@ -8,7 +8,7 @@ use std::thread;
 use crate::emulator::Emulator;
 use crate::{Architecture, Error, Result};
 
-/// What a command left: its exit code and what it printed.
+/// A command's exit code and output.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Output {
     /// The exit code; 128 + N if signal N ended it.
@@ -24,7 +24,7 @@ impl Output {
     }
 }
 
-/// Programs that are not on every Debian machine, and the packages that bring them.
+/// Tools that a Debian machine may lack, and their packages.
 const PACKAGES: [(&str, &str); 10] = [
     ("mmdebstrap", "mmdebstrap"),
     ("systemd-nspawn", "systemd-container"),
@@ -38,14 +38,14 @@ const PACKAGES: [(&str, &str); 10] = [
     ("chroot", "coreutils"),
 ];
 
-/// Refuses early, before anything is made, when a program is missing. `vms` is the architecture of the emulated hosts.
+/// Fails if a tool is missing, before anything is created. `vms` is the architecture of the emulated hosts.
 pub fn check_tools(vms: Option<Architecture>) -> Result<()> {
     let emulator = vms.map(Emulator::of).into_iter();
     let further = emulator.flat_map(|emulator| [(emulator.program, emulator.package), ("ssh", "openssh-client")]);
     PACKAGES.into_iter().chain(further).try_for_each(|(tool, package)| check(tool, package))
 }
 
-/// The same for one program.
+/// Fails if this tool is missing.
 pub(crate) fn check(tool: &'static str, package: &'static str) -> Result<()> {
     let there = std::env::split_paths(&search_path()).any(|dir| dir.join(tool).is_file());
     if there { Ok(()) } else { Err(Error::MissingTool { tool, package }) }
@@ -58,14 +58,14 @@ fn search_path() -> OsString {
     path
 }
 
-/// A command that finds system programs wherever the caller came from.
+/// A command whose PATH includes the sbin directories.
 pub(crate) fn program(name: &str) -> Command {
     let mut command = Command::new(name);
     command.env("PATH", search_path());
     command
 }
 
-/// Runs a program to its end; anything but exit code 0 is an error that says what was being done.
+/// Runs a command to completion. A non-zero exit code is an error that mentions the operation `doing`.
 pub(crate) fn run(doing: &str, name: &str, args: &[&str], stdin: &[u8]) -> Result<Output> {
     let mut command = program(name);
     command.args(args);
@@ -81,7 +81,7 @@ pub(crate) fn run(doing: &str, name: &str, args: &[&str], stdin: &[u8]) -> Resul
     })
 }
 
-/// Runs a prepared command, feeds it, and returns what it left, whatever its exit code.
+/// Runs a prepared command with this input, and returns its output regardless of the exit code.
 pub(crate) fn capture(doing: &str, command: &mut Command, stdin: &[u8]) -> Result<Output> {
     let failed = |e: std::io::Error, command: &Command| Error::Command {
         doing: doing.to_owned(),
@@ -95,7 +95,7 @@ pub(crate) fn capture(doing: &str, command: &mut Command, stdin: &[u8]) -> Resul
     let output = thread::scope(|scope| {
         scope.spawn(move || {
             if let Some(mut pipe) = pipe {
-                // A command may well end without reading all that it is given.
+                // A command may exit without reading all its input.
                 let _ = pipe.write_all(stdin);
             }
         });
@@ -109,13 +109,13 @@ pub(crate) fn capture(doing: &str, command: &mut Command, stdin: &[u8]) -> Resul
     })
 }
 
-/// The exit code as a shell would say it.
+/// The exit code as a shell reports it.
 pub(crate) fn code(status: ExitStatus) -> i32 {
     use std::os::unix::process::ExitStatusExt;
     status.code().or_else(|| status.signal().map(|s| 128 + s)).unwrap_or(1)
 }
 
-/// The last lines of a long output: where the reason usually stands.
+/// The last lines of the output, which usually contain the cause of a failure.
 pub(crate) fn tail(text: &str, count: usize) -> String {
     let lines: Vec<&str> = text.trim().lines().collect();
     lines[lines.len().saturating_sub(count)..].join("\n")

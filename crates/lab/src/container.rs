@@ -13,9 +13,8 @@ use crate::names::Names;
 use crate::state::{HostState, State};
 use crate::{Error, Result, links, nested, network};
 
-/// Joins the cgroups given first, so that nothing of the host is ever outside them; hides from the machine, in a mount
-/// namespace of its own, the overlay and what systemd-nspawn would leave in /run; then runs
-/// systemd-nspawn until the host is switched off.
+/// Joins the given cgroups, so that no process of the host is ever outside them. Then runs systemd-nspawn until the
+/// host powers off, in a mount namespace that hides the overlay and systemd-nspawn's files in /run from the machine.
 const LAUNCH: &str = r#"
 set -eu
 while [ "$1" != -- ]; do echo $$ > "$1/cgroup.procs"; shift; done
@@ -57,10 +56,10 @@ exit "$code"
 /// Shared storage is mounted through it.
 const FUSE: &str = "/dev/fuse";
 
-/// Joins the cgroup given first and becomes the command after it.
-const VISIT: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
+/// Joins the cgroup in the first argument, and executes the remaining arguments.
+const JOIN_CGROUP: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
 
-/// Starts a host in the background, detached from this process; it boots on its own.
+/// Starts a host, detached from this process. Does not wait for it to boot.
 pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> Result<()> {
     let disk = Disk::of(lab_dir, host.index);
     let cgroup = Cgroup::of_lab(&names.bridge())?.also_in(state.nested.as_deref()).host(host.index);
@@ -72,7 +71,7 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
     let saved = state.saved.iter().map(|saved| Disk::of(saved, host.index).upper);
     let below = saved.chain(state.layer.clone()).chain([state.root.clone()]);
     let (flushes, images) = if state.volatile { (",volatile", "loop,nobarrier") } else { ("", "loop") };
-    disk.trust()?;
+    disk.clear_volatile_marker()?;
     let overlay = format!(
         "lowerdir={},upperdir={},workdir={},redirect_dir=on,index=off{flushes}",
         below.map(|dir| dir.display().to_string()).collect::<Vec<_>>().join(":"),
@@ -113,13 +112,13 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
         status: e.to_string(),
         stderr: String::new(),
     })?;
-    // Somebody must reap it if it dies while this process lives on, as in a test.
+    // Reaps the child if it exits while this process is running, as in a test.
     thread::spawn(move || child.wait());
     Ok(())
 }
 
 /// The command line that runs `argv` in a host as root, with all of the host's namespaces and its cgroup for cleaning up.
-pub fn visit(names: &Names, state: &State, host: &HostState, argv: &[&str]) -> Result<Command> {
+pub fn exec_command(names: &Names, state: &State, host: &HostState, argv: &[&str]) -> Result<Command> {
     let cgroup = Cgroup::of_lab(&names.bridge())?.host(host.index);
     let wrong = |state_name, hint| Error::WrongState {
         lab: state.name.clone(),
@@ -132,7 +131,7 @@ pub fn visit(names: &Names, state: &State, host: &HostState, argv: &[&str]) -> R
     }
     let leader = cgroup.leader().ok_or_else(|| wrong("dead", "start it first"))?;
     let mut command = program("sh");
-    command.args(["-c", VISIT, "visit"]).arg(cgroup.visitors()?);
+    command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.visitors()?);
     // As the parent, nsenter would stop with its child and never continue. A host that shuts down stops all its
     // processes for a moment, and would then wait for that child forever. So `timeout` is the parent, without a limit.
     command.args(["nsenter", "--target", &leader.to_string(), "--all", "--no-fork", "--"]);

@@ -10,7 +10,7 @@ use crate::{Architecture, Release, Result, Site, root};
 
 /// How an entry is built.
 pub(crate) struct Recipe {
-    /// What is being done, for the log and for errors.
+    /// The operation, for the log and for errors.
     pub(crate) doing: &'static str,
     pub(crate) release: Release,
     /// The architecture of the packages that the script downloads.
@@ -44,7 +44,7 @@ impl Recipe {
             format!("--architectures={}", self.architecture.debian()),
             // No program of another architecture is executed.
             "--skip=check/qemu".to_owned(),
-            // What the script mounts disappears with it, however it ends.
+            // The script's mounts disappear when it exits, even on failure.
             format!("--extract-hook=unshare --mount --propagation private {script} \"$1\" {base} {output}"),
         ];
         args.extend(root::acquire_options().into_iter().map(|option| format!("--aptopt={option}")));

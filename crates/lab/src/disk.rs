@@ -1,10 +1,9 @@
-//! What distinguishes one host's disk from another's: its name, address, machine-id, keys.
+//! The per-host files of a disk: hostname, address, machine-id and keys.
 //!
-//! A host's disk is an overlay whose upper directory is an ordinary directory on the machine's disk: an fsync in a
-//! host is an fsync of the machine, unless the lab is volatile, and a killed host finds its files again. The overlay is
-//! mounted in the host's own mount namespace, so it ends with the host and no crash can leave a mount behind; these files
-//! are therefore written into the upper directory before the host starts. A directory with a filesystem of limited size is
-//! an ext4 image beside it, mounted in the same namespace.
+//! A host's disk is an overlay whose upper directory is an ordinary directory on the machine. An fsync in a host
+//! therefore reaches the machine's disk, unless the lab is volatile, and a killed host keeps its files. The overlay is
+//! mounted only in the host's mount namespace, so a crash cannot leak a mount, and these files are written to the upper
+//! directory before the host starts. A size-limited filesystem is an ext4 image that is mounted in the same namespace.
 
 use std::fs;
 use std::io::Write;
@@ -20,7 +19,7 @@ use crate::site::make_dir;
 use crate::state::{HostState, State, key_file, password_file};
 use crate::{Result, links, names};
 
-/// The user with a password, as the root's recipe makes it.
+/// The account with a password, created by the root filesystem's recipe.
 pub const OPS_USER: &str = "ops";
 const OPS_ID: u32 = 1000;
 
@@ -42,39 +41,39 @@ impl Disk {
         Self { upper, work, mount, console }
     }
 
-    /// Makes an empty one.
+    /// Creates the empty directories.
     pub fn create(&self) -> Result<()> {
         [&self.upper, &self.work, &self.mount].into_iter().try_for_each(|dir| make_dir(dir, 0o755))
     }
 
-    /// The kernel refuses an overlay that was mounted volatile before, for the machine may have crashed since. A lab
-    /// does not outlive its machine.
-    pub fn trust(&self) -> Result<()> {
+    /// Removes the marker of a volatile mount. The kernel refuses to mount such an overlay again, because the machine
+    /// may have crashed since, but a lab never survives a reboot of the machine.
+    pub fn clear_volatile_marker(&self) -> Result<()> {
         let mark = self.work.join("work/incompat");
         if mark.exists() { fs::remove_dir_all(&mark).doing("cannot remove", &mark) } else { Ok(()) }
     }
 
-    /// For the filesystem with this number: its image, and where that is mounted in the host's own mount namespace
-    /// before it appears in its directory.
+    /// The image of a size-limited filesystem, and its mount point in the host's mount namespace, from which it is
+    /// bind-mounted to its directory.
     pub fn filesystem(&self, number: usize) -> (PathBuf, PathBuf) {
         (self.mount.with_file_name(format!("fs{number}.img")), self.mount.with_file_name(format!("fs{number}")))
     }
 }
 
-/// What all hosts of a lab share: who may log in.
+/// The credentials that all hosts of a lab accept.
 pub struct Logins {
-    /// What every `authorized_keys` holds.
+    /// The content of every `authorized_keys`.
     public_keys: String,
     /// The hash of the password of ops.
     hash: String,
 }
 
 impl Logins {
-    /// Makes the lab's key and password, and keeps them in its directory, readable by root only. `further` are public
-    /// keys that may log in too.
-    pub fn create(lab_dir: &Path, root: &Path, further: &[String]) -> Result<Self> {
+    /// Generates the lab's key and password, and stores them in its directory, readable by root only. `additional` are
+    /// public keys that may also log in.
+    pub fn create(lab_dir: &Path, root: &Path, additional: &[String]) -> Result<Self> {
         let mut public_keys = keygen(&key_file(lab_dir), "quorate-lab")?;
-        public_keys.extend(further.iter().map(|k| format!("{}\n", k.trim())));
+        public_keys.extend(additional.iter().map(|k| format!("{}\n", k.trim())));
         let password: String = rand::rng().sample_iter(Alphanumeric).take(20).map(char::from).collect();
         write(&password_file(lab_dir), 0o600, format!("{password}\n").as_bytes())?;
         let root_path = root.to_string_lossy();
@@ -110,11 +109,11 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, log
         let (image, at) = disk.filesystem(number);
         make_dir(&at, 0o755)?;
         let file = fs::File::create_new(&image).doing("cannot write", &image)?;
-        // Takes space on the machine's disk only as it is written to.
+        // The image is sparse.
         file.set_len(filesystem.mib << 20).doing("cannot write", &image)?;
         run("creating a host's filesystem", "mkfs.ext4", &["-q", "-F", &image.to_string_lossy()], &[])?;
     }
-    // Directories must look as the root's do: an overlay shows the upper one's owner and mode.
+    // Owners and modes must match the root filesystem's, because an overlay shows those of the upper directory.
     let dirs = ["etc", "etc/ssh", "home", "home/ops", "root", "root/.ssh", "home/ops/.ssh"];
     for (dir, mode) in dirs.into_iter().zip([0o755, 0o755, 0o755, 0o755, 0o700, 0o700, 0o700]) {
         make_dir(&disk.upper.join(dir), mode)?;
@@ -153,7 +152,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, log
     Ok(())
 }
 
-/// Makes an ed25519 key pair and returns its public half.
+/// Generates an ed25519 key pair and returns the public key.
 fn keygen(key: &Path, comment: &str) -> Result<String> {
     let path = key.to_string_lossy();
     run("generating an SSH key", "ssh-keygen", &["-q", "-t", "ed25519", "-N", "", "-C", comment, "-f", &path], &[])?;

@@ -1,4 +1,4 @@
-//! Taking a lab down completely, whatever state it is in, and finding what a crash left.
+//! Removes labs in any state, and the leftovers of crashes.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -39,8 +39,8 @@ fn remove(dir: &Path) -> Result<()> {
     }
 }
 
-/// Takes all labs of this site down, with what was saved of them, and whatever labs left on this machine that no lab
-/// directory stands for any more. Returns the names of what was removed. Goes on after an error and returns the first.
+/// Removes all labs of this site, their saved disks, and any lab resources on this machine that have no lab directory.
+/// Returns the names of the removed labs. Continues after an error and returns the first.
 pub fn down_all(site: &Site) -> Result<Vec<String>> {
     let mut removed = Vec::new();
     let mut failed = None;
@@ -51,22 +51,22 @@ pub fn down_all(site: &Site) -> Result<Vec<String>> {
     for name in site.lab_names() {
         note(name.clone(), down(site, &name).map(drop));
     }
-    // A bridge that is being made has no owner yet.
+    // Checks again under the lock, because a bridge that is being created has no owner yet.
     let left = if leftovers().is_empty() { BTreeSet::new() } else { site.lock().map(|_choosing| leftovers())? };
     for bridge in left {
         if let Some(names) = Names::of_leftover(&bridge) {
             note(bridge, sweep(&names));
         }
     }
-    // What was saved is of no use to anybody any more, and of use to a lab that could not be taken down.
+    // A lab that could not be removed may still need the saved disks.
     if failed.is_none() {
         remove(&site.saved())?;
     }
     failed.map_or(Ok(removed), Err)
 }
 
-/// Bridges' names of labs that are on this machine without a lab directory. A lab of another site has one: its bridge
-/// says where.
+/// The bridge names of the labs that have resources on this machine but no directory. A lab of another site is
+/// recognized by the directory in its bridge's alias.
 fn leftovers() -> BTreeSet<String> {
     let of_links = network::interfaces().into_iter().map(|i| names::first_bridge_of(&i).unwrap_or(&i).to_owned());
     let found = of_links.chain(Cgroup::labs()).chain(faults::tables());
@@ -74,14 +74,14 @@ fn leftovers() -> BTreeSet<String> {
     found.filter(|b| Names::of_leftover(b).is_some() && !alive(b)).collect()
 }
 
-/// Removes everything of a lab that is not in its directory. The network goes first: nobody says goodbye.
+/// Removes a lab's resources outside its directory. The network goes first, so that dying hosts send no packets.
 fn sweep(names: &Names) -> Result<()> {
     network::remove(names)?;
     let cgroup = Cgroup::of_lab(&names.bridge())?;
     cgroup.kill()?;
     cgroup.remove()?;
     cgroup.remove_parent_if_empty();
-    // Once more: a host that was just starting may have plugged in again.
+    // Again, because a starting host may have recreated its interface.
     network::remove(names)?;
     faults::remove(names)
 }

@@ -1,4 +1,4 @@
-//! What can go wrong with a lab, said to the person who has to put it right.
+//! Lab errors.
 
 use std::io;
 use std::net::Ipv4Addr;
@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use ipnet::Ipv4Net;
 
-/// Why a lab operation did not do what was asked.
+/// A failed lab operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("lab hosts need root to create containers, bridges and mounts; run this as root")]
@@ -136,7 +136,7 @@ pub enum Error {
     BadState { name: String, path: PathBuf, why: String },
 }
 
-/// Adds what was being done, and to which path, to an I/O error.
+/// Adds the operation and the path to an I/O error.
 pub(crate) trait IoContext<T> {
     fn doing(self, doing: &'static str, path: impl Into<PathBuf>) -> crate::Result<T>;
 }

@@ -1,4 +1,4 @@
-//! Cuts and pauses as data, and the one ruleset that follows from them.
+//! Network faults, and the nftables ruleset that implements them.
 //!
 //! The ruleset is rendered from the whole state and replaced in one transaction, so cutting, healing and restarting
 //! hosts in any order cannot leave a rule behind. Interfaces are matched by name: a cut outlives the host's restart.
@@ -20,7 +20,7 @@ pub const OPERATOR: &str = "operator";
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Cut {
-    /// The host reaches nobody, the operator's machine included.
+    /// The host is isolated, also from the operator's machine.
     Host(String),
     /// No host of one side reaches a host of the other. [`OPERATOR`] may be on a side.
     Between(Vec<String>, Vec<String>),
@@ -44,7 +44,7 @@ impl Cut {
     }
 }
 
-/// Whether the host is separated from everybody: cut off, or silent because it is paused or dead.
+/// Whether all the host's traffic is dropped, because it is cut off, paused or dead.
 pub fn isolated(host: &HostState, cuts: &[Cut]) -> bool {
     host.power != Power::On || cuts.iter().any(|c| matches!(c, Cut::Host(name) if *name == host.name))
 }
@@ -54,7 +54,7 @@ pub fn is_link_cut(name: &str, number: usize, cuts: &[Cut]) -> bool {
     cuts.iter().any(|cut| matches!(cut, Cut::Link { host, network, .. } if host == name && *network == number))
 }
 
-/// Whom a host does not reach because of a cut between sides.
+/// The peers from which a [`Cut::Between`] separates a host.
 pub fn cut_from(host: &str, cuts: &[Cut]) -> Vec<String> {
     let mut others = BTreeSet::new();
     for cut in cuts {
@@ -68,7 +68,7 @@ pub fn cut_from(host: &str, cuts: &[Cut]) -> Vec<String> {
     others.into_iter().collect()
 }
 
-/// The nftables input that makes the network be as the state says.
+/// Renders the nftables ruleset for these hosts and cuts.
 pub fn ruleset(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> String {
     let table = names.bridge();
     let cable = |name: &str, network: usize| {
@@ -155,13 +155,13 @@ fn quoted(name: &str) -> String {
     format!("\"{name}\"")
 }
 
-/// Makes the network be as the state says.
+/// Replaces the lab's nftables ruleset.
 pub fn apply(names: &Names, hosts: &[HostState], cuts: &[Cut]) -> Result<()> {
     run("updating the lab's network partitions", "nft", &["-f", "-"], ruleset(names, hosts, cuts).as_bytes())?;
     Ok(())
 }
 
-/// Removes the lab's table. Fine when there is none.
+/// Removes the lab's table, if it exists.
 pub fn remove(names: &Names) -> Result<()> {
     apply(names, &[], &[])
 }
@@ -244,7 +244,7 @@ table bridge LAB {
     }
 
     #[test]
-    fn whoever_is_not_on_is_silent_and_stays_cut_afterwards() {
+    fn a_paused_host_is_isolated_and_cuts_outlast_its_resumption() {
         let mut hosts = hosts();
         hosts[1].power = Power::Paused;
         let cuts = [Cut::Host("node1".into())];

@@ -1,19 +1,18 @@
-//! A lab that goes when a test ends, however it ends.
+//! A guard that removes a test's lab, even if the test panics.
 
 use std::ops::{Deref, DerefMut};
 
 use crate::{Lab, Options, Result, down};
 
-/// Takes its lab down when dropped, unless the environment variable `QUORATE_LAB_KEEP` is set: then a failed test's
-/// hosts can be looked at.
+/// Takes its lab down when dropped. Set `QUORATE_LAB_KEEP` to keep the hosts for inspection.
 #[derive(Debug)]
 pub struct LabGuard {
     lab: Lab,
 }
 
 impl LabGuard {
-    /// Makes a lab for as long as the guard lives. A lab of this name that an earlier run left is taken down first; one
-    /// that cannot be made is taken down too.
+    /// Creates a lab, after removing any earlier one of the same name. If the creation fails, the partial lab is
+    /// removed.
     pub fn up(options: Options) -> Result<Self> {
         if options.site.lab_dir(&options.name).exists() {
             down::down(&options.site, &options.name)?;

@@ -1,6 +1,7 @@
 //! Debian's kernel for emulated hosts, and the layer that it needs over the lab's root: cached beside the roots.
 //!
-//! Containers need neither, so the root's recipe knows nothing of it and it is fetched only for labs with such a host.
+//! Containers need neither, so they are not part of the root's recipe, and are fetched only for labs with an emulated
+//! host.
 
 use std::path::{Path, PathBuf};
 

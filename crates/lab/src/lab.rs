@@ -1,4 +1,4 @@
-//! A lab that is up: looking at it, running commands in its hosts, breaking them.
+//! A running lab: status, command execution and fault injection.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -17,11 +17,11 @@ use crate::names::Names;
 use crate::state::{self, HostState, Kind, Power, State, lock_lab};
 use crate::{Error, Result, Site, container, down, network, ready, vm};
 
-/// How long a host that is started again may take.
+/// The boot timeout of a restarted host.
 const START: Duration = Duration::from_secs(60);
 
-/// A lab. Any number of these, in any number of processes, may stand for the same lab: each change is made under the
-/// lab's lock, on the state as it is on disk.
+/// A handle to a lab. Several processes may hold handles to the same lab, because each change takes the lab's lock and
+/// rereads its state.
 #[derive(Clone, Debug)]
 pub struct Lab {
     pub(crate) site: Site,
@@ -30,16 +30,15 @@ pub struct Lab {
     pub(crate) state: State,
 }
 
-/// How a host is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Health {
     Running,
-    /// Its processes are stopped, and nobody reaches it.
+    /// Frozen and unreachable.
     Paused,
-    /// It runs, and nobody reaches it.
+    /// Running but unreachable.
     Cut,
-    /// Nothing of it runs: killed, or powered off from inside.
+    /// Killed, or powered off from inside.
     Dead,
 }
 
@@ -62,7 +61,7 @@ pub struct HostStatus {
     pub name: String,
     pub address: Ipv4Addr,
     pub health: Health,
-    /// The host's pid 1, as this machine counts; of a virtual machine, the emulator's.
+    /// The PID on this machine of the host's init process, or of QEMU for a virtual machine.
     pub pid: Option<u32>,
     /// The hosts (or the operator) that it is cut from by [`Cut::Between`].
     pub cut_from: Vec<String>,
@@ -75,13 +74,12 @@ pub struct HostStatus {
 }
 
 impl Lab {
-    /// A lab that is up already.
+    /// Opens an existing lab.
     pub fn open(site: &Site, name: &str) -> Result<Self> {
         let state = State::load(site, name)?;
         Ok(Self { site: site.clone(), dir: site.lab_dir(name), names: Names::new(&site.state, name), state })
     }
 
-    /// The lab's name.
     pub fn name(&self) -> &str {
         &self.state.name
     }
@@ -121,30 +119,31 @@ impl Lab {
         state::password_file(&self.dir)
     }
 
-    /// Where a container's journal lies on this machine, for `journalctl --directory`: also while it is off or paused.
+    /// A container's journal directory on this machine, for `journalctl --directory`. Also readable while the host is
+    /// off or paused.
     pub fn journal(&self, host: &str) -> Result<PathBuf> {
         Ok(crate::disk::Disk::of(&self.dir, self.host(host)?.index).upper.join("var/log/journal"))
     }
 
-    /// What a host's console printed.
+    /// The path of a host's console log.
     pub fn console(&self, host: &str) -> Result<PathBuf> {
         Ok(crate::disk::Disk::of(&self.dir, self.host(host)?.index).console)
     }
 
-    /// Runs a command as root in a host, and returns what it left, whatever its exit code.
+    /// Runs a command as root in a host, and returns its output regardless of the exit code.
     pub fn exec(&self, host: &str, argv: &[&str]) -> Result<Output> {
         self.exec_with_stdin(host, argv, &[])
     }
 
-    /// The same, with something to read.
+    /// Like [`Self::exec`], with input.
     pub fn exec_with_stdin(&self, host: &str, argv: &[&str], stdin: &[u8]) -> Result<Output> {
-        let mut command = self.visit(host, argv)?;
+        let mut command = self.exec_command(host, argv)?;
         capture(&format!("running a command in host {host}"), &mut command, stdin)
     }
 
-    /// The same, on this process's own terminal; returns the exit code.
+    /// Like [`Self::exec`], but attached to this process's terminal. Returns the exit code.
     pub fn exec_attached(&self, host: &str, argv: &[&str]) -> Result<i32> {
-        let mut command = self.visit(host, argv)?;
+        let mut command = self.exec_command(host, argv)?;
         command.stdin(Stdio::inherit()).stdout(Stdio::inherit()).stderr(Stdio::inherit());
         let status = command.status().map_err(|e| Error::Command {
             doing: format!("running a command in host {host}"),
@@ -155,24 +154,24 @@ impl Lab {
         Ok(code(status))
     }
 
-    /// Switches a host off without warning: nobody hears from it, then all its processes end at once. Its disk stays;
-    /// of a virtual machine, what has reached the disk.
+    /// Simulates a power loss: isolates the host, then kills all its processes. Its disk is kept, but a virtual machine
+    /// loses its page cache.
     pub fn kill(&mut self, host: &str) -> Result<()> {
         self.kill_all(&[host])
     }
 
-    /// Switches hosts off at the same moment: all are silent before the first process ends.
+    /// Kills several hosts. All are isolated before the first process is killed.
     pub fn kill_all(&mut self, hosts: &[&str]) -> Result<()> {
         let (_held, cgroups) = self.set_power(hosts, Power::Off)?;
         cgroups.iter().try_for_each(Cgroup::kill)
     }
 
-    /// Switches a host on again, with the disk it had, and waits until its sshd answers.
+    /// Boots a host from its existing disk, and waits until its sshd answers.
     pub fn start(&mut self, host: &str) -> Result<()> {
         self.start_all(&[host])
     }
 
-    /// Switches hosts on at once and waits until all of them answer. One that runs already is left alone.
+    /// Boots hosts in parallel, and waits until all answer. Running hosts are not restarted.
     pub fn start_all(&mut self, hosts: &[&str]) -> Result<()> {
         let paused = self.status()?.into_iter().find(|h| h.health == Health::Paused && hosts.contains(&&*h.name));
         if let Some(host) = paused {
@@ -188,24 +187,24 @@ impl Lab {
         ready::wait(self, &started, START)
     }
 
-    /// Stops a host in the middle of whatever it does: nobody hears from it, not even ARP, and its time stands still.
+    /// Freezes a host's processes and drops all its traffic, including ARP.
     pub fn pause(&mut self, host: &str) -> Result<()> {
         self.pause_all(&[host])
     }
 
-    /// Stops hosts at the same moment.
+    /// Pauses several hosts at the same time.
     pub fn pause_all(&mut self, hosts: &[&str]) -> Result<()> {
         self.require_alive(hosts, "start it first")?;
         let (_held, cgroups) = self.set_power(hosts, Power::Paused)?;
         cgroups.iter().try_for_each(|c| c.freeze(true))
     }
 
-    /// Lets a paused host go on, and then puts it back on the network.
+    /// Thaws a paused host, and then reconnects it.
     pub fn resume(&mut self, host: &str) -> Result<()> {
         self.resume_all(&[host])
     }
 
-    /// Lets paused hosts go on, and then puts all of them back on the network.
+    /// Thaws paused hosts, and then reconnects all of them.
     pub fn resume_all(&mut self, hosts: &[&str]) -> Result<()> {
         for cgroup in self.require_alive(hosts, "start it instead")? {
             cgroup.freeze(false)?;
@@ -233,7 +232,7 @@ impl Lab {
         self.retain_cuts(|_| false)
     }
 
-    /// Undoes this cut, and leaves all others. Fine when it is undone already.
+    /// Undoes only this cut. Succeeds if it is already undone.
     pub fn heal_cut(&mut self, cut: &Cut) -> Result<()> {
         self.retain_cuts(|c| c != cut)
     }
@@ -262,7 +261,7 @@ impl Lab {
         }
     }
 
-    /// How each host is, in order, as it is now.
+    /// The current status of each host, in order.
     pub fn status(&self) -> Result<Vec<HostStatus>> {
         let state = State::load(&self.site, &self.state.name)?;
         let of_host = |host: &HostState| {
@@ -294,7 +293,7 @@ impl Lab {
         state.hosts.iter().map(of_host).collect()
     }
 
-    /// Takes the lab down: nothing of it is left.
+    /// Removes the lab completely.
     pub fn down(self) -> Result<()> {
         down::down(&self.site, &self.state.name).map(drop)
     }
@@ -308,11 +307,11 @@ impl Lab {
     }
 
     /// The command line that runs a command in a host.
-    fn visit(&self, host: &str, argv: &[&str]) -> Result<Command> {
+    fn exec_command(&self, host: &str, argv: &[&str]) -> Result<Command> {
         let host = self.host(host)?;
         match host.kind {
-            Kind::Container => container::visit(&self.names, &self.state, host, argv),
-            Kind::Vm => vm::visit(&self.dir, &self.names, &self.state, host, argv),
+            Kind::Container => container::exec_command(&self.names, &self.state, host, argv),
+            Kind::Vm => vm::exec_command(&self.dir, &self.names, &self.state, host, argv),
         }
     }
 
@@ -331,7 +330,8 @@ impl Lab {
         Ok(held)
     }
 
-    /// Notes the hosts' power and makes the network follow. Returns the lab's lock, and the hosts' cgroups in order.
+    /// Records the hosts' power state and updates the nftables rules. Returns the lab's lock, and the hosts' cgroups in
+    /// order.
     fn set_power(&mut self, hosts: &[&str], power: Power) -> Result<(File, Vec<Cgroup>)> {
         let held = self.refresh()?;
         let mut cgroups = Vec::new();

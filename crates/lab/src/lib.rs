@@ -1,17 +1,17 @@
 //! Test hosts with real systemd on one machine, and faults from outside them.
 //!
 //! A lab is a bridge with N systemd-nspawn containers on it: real systemd, sshd, Debian packages, VRRP, multicast. Some
-//! of them may be virtual machines instead, which are slow and lose what a power loss loses.
-//! Faults are as unkind as real ones: a killed or frozen host is cut from the network first, so that no kernel says
-//! goodbye for it. The operator's machine is the bridge's own address.
+//! hosts may be virtual machines instead, which are slow but lose unflushed data when killed. A host is isolated before
+//! it is killed or frozen, so that, as in a real failure, the kernel does not close its connections. The operator's
+//! machine is the bridge's own address.
 //!
-//! Everything that a lab makes lives in one directory, one cgroup, one bridge and one nftables table, whose names all
-//! derive from the lab's name. A lab can therefore be taken down after any crash, by anyone, without a list of what
-//! had been done; and no process is ever found by a pid that could have been recycled.
+//! A lab consists of one directory, one cgroup, one bridge and one nftables table, whose names all derive from the
+//! lab's name. Any process can therefore remove it after a crash, without a record of what was created and without
+//! relying on PIDs, which may have been reused.
 //!
 //! | file | purpose |
 //! |---|---|
-//! | [`options`] | what a lab should be |
+//! | [`options`] | a lab's specification |
 //! | [`site`] | where labs and roots live on this machine |
 //! | [`root`] | the Debian tree that all hosts share: recipe, cache |
 //! | `system`, `derived` | the root filesystems of profiles and of ARM hosts, derived from that tree |
@@ -22,13 +22,13 @@
 //! | `host_faults` | stalling processes and exhausted inodes |
 //! | `containment` | keeps traffic on this machine, also after a lab is removed |
 //! | [`cgroup`] | one cgroup per host: kill and freeze |
-//! | [`disk`] | what distinguishes one host's disk from another's |
+//! | [`disk`] | the per-host files of a disk |
 //! | [`container`] | starting a host, running a command in it |
 //! | [`vm`], [`kernel`] | the same for a virtual machine, and the kernel that it boots |
 //! | [`undo`] | processes that undo a fault when its operator is gone |
-//! | [`state`] | what is known on disk |
-//! | [`saved`] | disks that were kept, for other labs to go on from |
-//! | [`up`], [`down`] | the life of a lab |
+//! | [`state`] | the state file |
+//! | [`saved`] | disk snapshots from which other labs start |
+//! | [`up`], [`down`] | creation and removal |
 #![allow(clippy::disallowed_methods)] // Containers, bridges and rulesets are made by system programs: this crate's whole purpose.
 
 mod capacity;

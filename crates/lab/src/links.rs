@@ -20,10 +20,10 @@ use crate::{Error, Lab, Result, network};
 /// The name of network number 0, which every lab has.
 pub const FIRST_NETWORK: &str = "cluster";
 /// The number is one digit in interface names.
-const MOST: usize = 9;
+const MAX_NETWORKS: usize = 9;
 
-/// systemd-nspawn creates the additional cables each time that the host boots, and attaches them to no bridge. This script
-/// attaches each `CABLE=BRIDGE` of its first argument in the background, and becomes the command after it.
+/// systemd-nspawn creates the additional veth interfaces at each boot, but attaches them to no bridge. This script
+/// attaches each `INTERFACE=BRIDGE` of its first argument in the background, and executes the remaining arguments.
 const ATTACH: &str = r#"
 for pair in $1; do
   ( (
@@ -81,7 +81,7 @@ pub(crate) fn allocate(
     let mut networks: Vec<Network> = Vec::new();
     for (spec, number) in specs.iter().zip(1..) {
         names::check("network", &spec.name, 63)?;
-        if number > MOST || spec.name == FIRST_NETWORK || networks.iter().any(|other| other.name == spec.name) {
+        if number > MAX_NETWORKS || spec.name == FIRST_NETWORK || networks.iter().any(|other| other.name == spec.name) {
             return Err(Error::BadNetwork(spec.name.clone()));
         }
         let subnet = network::choose(spec.subnet, &used)?;

@@ -29,7 +29,7 @@ impl Names {
         Self { tag }
     }
 
-    /// The names behind a bridge, a cgroup or a table found on the machine; `None` for what no lab made.
+    /// Recovers the names from a bridge, cgroup or table found on the machine; `None` if it is not a lab's.
     pub fn of_leftover(found: &str) -> Option<Self> {
         let tag = found.strip_prefix(PREFIX)?;
         let ours = tag.len() == 4 && tag.bytes().all(|b| b.is_ascii_digit() || (b'a'..=b'f').contains(&b));
@@ -46,7 +46,7 @@ impl Names {
         format!("{PREFIX}{}-{index:03}", self.tag)
     }
 
-    /// The machine's end of the host's network cable: what systemd-nspawn calls it.
+    /// The machine's end of the host's veth pair, as systemd-nspawn names it.
     pub fn link(&self, index: usize) -> String {
         format!("vb-{}", self.machine(index))
     }
@@ -73,7 +73,7 @@ impl Names {
     }
 }
 
-/// The first bridge of the lab that would name a cable or an additional bridge like this.
+/// Given the name of a host's interface or of an additional bridge, returns that of its lab's first bridge.
 pub fn first_bridge_of(interface: &str) -> Option<&str> {
     let is_number = |c: char| c.is_ascii_digit();
     match interface.strip_prefix('v') {
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn labs_of_one_name_in_two_places_do_not_meet() {
+    fn names_depend_on_the_site_and_the_lab() {
         assert_ne!(Names::new(Path::new("/a"), "default"), Names::new(Path::new("/b"), "default"));
         assert_ne!(Names::new(Path::new("/a"), "one"), Names::new(Path::new("/a"), "two"));
     }

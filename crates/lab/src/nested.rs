@@ -1,5 +1,5 @@
-//! Hosts that run containers of their own, as a kubelet does: they need cgroups that they may write to, and rights that other
-//! lab hosts do not get. So they are walled off from this machine less than those.
+//! Hosts that run their own containers, for example with a kubelet. They need writable cgroups and additional
+//! privileges, so they are less isolated from this machine than other lab hosts.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,8 +9,8 @@ use crate::error::IoContext;
 use crate::options::Filesystem;
 use crate::{Result, names};
 
-/// The host's first process. systemd-nspawn has mounted the controllers read-only, and systemd looks at them once. The kubelet
-/// insists on kernel settings that are this machine's: it is shown files instead.
+/// The host's first process. It remounts the cgroup controllers read-write before systemd inspects them, which happens
+/// only once. The kubelet requires machine-wide sysctl values, so plain files are mounted over those.
 const INIT: &str = r#"
 set -eu
 for controller in /sys/fs/cgroup/*/; do mount -o remount,bind,rw "$controller" 2>/dev/null || true; done
@@ -25,13 +25,13 @@ done
 exec /lib/systemd/systemd
 "#;
 
-/// Images are unpacked to overlays, which cannot lie on the overlay that a host's root is. The kubelet evicts all pods
-/// when its filesystem is 90 % full, so it must not see this machine's disk.
+/// containerd unpacks images to overlays, which cannot be stacked on the host's root overlay. The kubelet evicts all
+/// pods when its filesystem is 90 % full, so it must not see this machine's disk.
 pub fn filesystems() -> [Filesystem; 2] {
     ["/var/lib/containerd", "/var/lib/kubelet"].map(|path| Filesystem { path: path.into(), mib: 4096 })
 }
 
-/// What systemd-nspawn is told last, instead of `--boot`.
+/// Appends the final arguments of systemd-nspawn, which replace `--boot`.
 pub fn boot(command: &mut Command) {
     command.args(["--capability=all", "--system-call-filter=bpf perf_event_open @keyring"]);
     // The kubelet follows the kernel's log, which is this machine's.
@@ -53,13 +53,14 @@ fn below(own: &str, bridge: &str) -> Vec<PathBuf> {
     own.lines().filter_map(place).collect()
 }
 
-/// Makes a cgroup of `cpuset` with its parents. A new one has no processor and no memory until it is given its parent's.
-pub fn with_processors(cgroup: &Path) -> Result<()> {
+/// Creates a `cpuset` cgroup and its parents. Each copies its parent's CPUs and memory nodes, because a new one has
+/// none.
+pub fn create_cpuset(cgroup: &Path) -> Result<()> {
     let Some(parent) = cgroup.parent() else { return Ok(()) };
     if fs::read_to_string(cgroup.join("cpuset.mems")).is_ok_and(|mems| !mems.trim().is_empty()) {
         return Ok(());
     }
-    with_processors(parent)?;
+    create_cpuset(parent)?;
     fs::create_dir_all(cgroup).doing("cannot create the cgroup", cgroup)?;
     for file in ["cpuset.cpus", "cpuset.mems"] {
         let inherited = fs::read(parent.join(file)).and_then(|value| fs::write(cgroup.join(file), value));
@@ -73,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn hosts_stay_below_the_limits_of_whoever_starts_them() {
+    fn lab_cgroups_are_children_of_the_callers_cgroups() {
         let own = "9:name=systemd:/\n4:memory:/jobs/7\n1:cpu,cpuacct:/\n0::/\n";
         let place = |path: &str| PathBuf::from(format!("/sys/fs/cgroup/{path}/{}-b", names::PREFIX));
         assert_eq!(below(own, "b"), [place("memory/jobs/7"), place("cpu,cpuacct")]);

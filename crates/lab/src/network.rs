@@ -12,7 +12,7 @@ use crate::names::Names;
 use crate::options::candidate_subnets;
 use crate::{Error, Result, containment};
 
-/// Subnets that are in use on the machine, each with who uses it.
+/// The subnets in use on the machine, each with a description of its user.
 pub fn used_subnets() -> Vec<(Ipv4Net, String)> {
     let Ok(addresses) = getifaddrs() else { return Vec::new() };
     let used = addresses.filter_map(|a| {
@@ -24,7 +24,7 @@ pub fn used_subnets() -> Vec<(Ipv4Net, String)> {
     used.collect()
 }
 
-/// The asked-for subnet if nobody uses it, else the first free one.
+/// The requested subnet, which must be free, or by default the first free one.
 pub fn choose(asked: Option<Ipv4Net>, used: &[(Ipv4Net, String)]) -> Result<Ipv4Net> {
     let conflict = |n: &Ipv4Net| used.iter().find(|(u, _)| u.contains(n) || n.contains(u));
     match asked {
@@ -36,12 +36,12 @@ pub fn choose(asked: Option<Ipv4Net>, used: &[(Ipv4Net, String)]) -> Result<Ipv4
     }
 }
 
-/// Makes the bridge with the operator's address on it, and writes the owner on it for those who find it later.
+/// Creates the bridge with the operator's address, and records the lab's directory in its alias.
 pub fn create_bridge(names: &Names, network: usize, subnet: Ipv4Net, operator: Ipv4Addr, owner: &Path) -> Result<()> {
     let bridge = names.bridge_of(network);
     let [_, _, third, fourth] = operator.octets();
     let tag = u16::from_str_radix(names.bridge().trim_start_matches(crate::names::PREFIX), 16).unwrap_or_default();
-    // Without a fixed address a bridge takes the lowest of its ports', and the operator's would change with each host.
+    // Without a fixed MAC address, a bridge takes the lowest one of its ports, which would change with each host.
     let mac = format!("02:51:{:02x}:{:02x}:{third:02x}:{fourth:02x}", tag >> 8, tag & 0xff);
     let prefix = subnet.prefix_len();
     // VRRP and other multicast must reach hosts that never sent an IGMP report.
@@ -57,9 +57,9 @@ pub fn create_bridge(names: &Names, network: usize, subnet: Ipv4Net, operator: I
     containment::disable_forwarding(&bridge)
 }
 
-/// Lays the cable of an emulated host: its machine's end is on the bridge before the host is there. A container's is
-/// laid by systemd-nspawn.
-pub fn lay_cable(names: &Names, index: usize, network: usize) -> Result<()> {
+/// Creates the TAP device of an emulated host and attaches it to the bridge, before the host starts. For a container,
+/// systemd-nspawn creates the interface.
+pub fn create_tap(names: &Names, index: usize, network: usize) -> Result<()> {
     let (link, bridge) = (names.cable(index, network), names.bridge_of(network));
     remove_link(&link)?;
     let script = format!("tuntap add dev {link} mode tap\nlink set dev {link} master {bridge} up\n");
@@ -67,13 +67,13 @@ pub fn lay_cable(names: &Names, index: usize, network: usize) -> Result<()> {
     Ok(())
 }
 
-/// Gives a container's cable a carrier, or takes it away. Fine if the host is dead and has no cable.
+/// Sets a container's veth interface up or down. Succeeds if the host is dead and has no interface.
 pub fn set_carrier(cable: &str, carrier: bool) -> Result<()> {
     let set = run("switching a cable", "ip", &["link", "set", "dev", cable, if carrier { "up" } else { "down" }], &[]);
     if Path::new("/sys/class/net").join(cable).exists() { set.map(drop) } else { Ok(()) }
 }
 
-/// The state directory of the lab that a bridge belongs to, as the bridge says.
+/// The state directory of the lab that owns a bridge, from the bridge's alias.
 pub fn owner(bridge: &str) -> Option<String> {
     let alias = fs::read_to_string(format!("/sys/class/net/{bridge}/ifalias")).ok()?;
     Some(alias.trim().to_owned()).filter(|a| !a.is_empty())
@@ -85,14 +85,14 @@ pub fn interfaces() -> Vec<String> {
     entries.flatten().filter_map(|e| e.file_name().into_string().ok()).collect()
 }
 
-/// Removes the bridge and whatever cables of the lab are left. Fine when there are none.
+/// Removes the lab's bridges and remaining interfaces, if any.
 pub fn remove(names: &Names) -> Result<()> {
     let bridge = names.bridge();
     interfaces().iter().filter(|i| names.owns_link(i) || **i == bridge).try_for_each(|i| remove_link(i))
 }
 
-/// Removes an interface if it is there. The cable of a host that has died goes with it, but at its own pace, and until
-/// then its name is taken.
+/// Removes an interface if it exists. The kernel removes a dead host's interface asynchronously, and until then its
+/// name is taken.
 pub fn remove_link(interface: &str) -> Result<()> {
     let there = || Path::new("/sys/class/net").join(interface).exists();
     if !there() {
@@ -125,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn an_asked_for_subnet_is_taken_or_refused() {
+    fn a_requested_subnet_is_used_unless_it_overlaps() {
         let asked = Some("10.7.0.5/24".parse().unwrap());
         assert_eq!(choose(asked, &[]).unwrap().to_string(), "10.7.0.0/24");
         let error = choose(asked, &used(&["10.7.0.0/16"])).unwrap_err().to_string();

@@ -1,4 +1,4 @@
-//! What a lab should be, and the checks that need nothing but the wish itself.
+//! A lab's specification and its validation.
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Architecture, Error, NetworkSpec, Profile, Release, Result, Site, Size, names};
 
-/// A host as somebody else named it, such as a cluster file.
+/// A host with a given name and address, for example from a cluster file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HostSpec {
     pub name: String,
@@ -21,24 +21,24 @@ pub struct HostSpec {
 /// Which hosts a lab has.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Hosts {
-    /// node1 to nodeN at addresses .11, .12, … of the subnet: of this one, or of a free one.
+    /// node1 to nodeN at addresses .11, .12, … of the given subnet, or of a free one.
     Count(usize, Option<Ipv4Net>),
-    /// These, on this subnet.
+    /// The given hosts on the given subnet.
     Listed {
         subnet: Ipv4Net,
         hosts: Vec<HostSpec>,
         /// Addresses that must stay free for others, such as virtual IPs: the operator's machine takes none of them.
         reserved: Vec<Ipv4Addr>,
     },
-    /// Those of a lab that was saved here, with the disks that they had, on the network that they know.
+    /// The hosts of the lab saved in this directory, with their disks and their subnet.
     Saved(PathBuf),
 }
 
-/// A directory of every host that is a filesystem of its own, of limited size, so that it can run full without taking
-/// the host or this machine with it.
+/// A directory of every host that is a separate, size-limited filesystem. It can fill up without affecting the host's
+/// root or this machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Filesystem {
-    /// Absolute, such as /var/lib/mysql. What the root has there is copied into it.
+    /// Absolute, such as /var/lib/mysql. The directory's original content is copied into it.
     pub path: PathBuf,
     pub mib: u64,
 }
@@ -49,7 +49,7 @@ const FILESYSTEM_MIB: std::ops::RangeInclusive<u64> = 32..=16 * 1024;
 impl FromStr for Filesystem {
     type Err = Error;
 
-    /// `PATH=SIZE`, the size in MiB, or with M or G behind it.
+    /// `PATH=SIZE`. The size is in MiB, or has the suffix M or G.
     fn from_str(text: &str) -> Result<Self> {
         let parse = || {
             let (path, size) = text.rsplit_once('=')?;
@@ -74,7 +74,7 @@ impl Filesystem {
     }
 }
 
-/// What to make.
+/// The specification of a lab.
 #[derive(Clone, Debug)]
 pub struct Options {
     pub site: Site,
@@ -83,13 +83,13 @@ pub struct Options {
     pub hosts: Hosts,
     /// Networks in addition to that of [`Self::hosts`].
     pub networks: Vec<NetworkSpec>,
-    /// Public SSH keys that may log in beside the lab's own, one line each.
+    /// Additional authorized SSH keys, one line each.
     pub authorized: Vec<String>,
     /// Directories of each host that get a filesystem of limited size.
     pub filesystems: Vec<Filesystem>,
-    /// The hosts that are virtual machines: for these a kill is a power loss, which takes what was not on the disk.
+    /// The hosts that are virtual machines. Killing one is a power loss, which discards its page cache.
     pub vms: Vec<String>,
-    /// Of each of those.
+    /// The size of each virtual machine.
     pub vm_size: Size,
     /// The architecture of the virtual machines. ARM hosts are always bare.
     pub vm_architecture: Architecture,
@@ -99,15 +99,15 @@ pub struct Options {
     pub release: Release,
     /// Hosts with systemd and sshd, and neither engines nor a package manager.
     pub bare: bool,
-    /// A flush in a container returns at once, so that no host waits for what others have written to the machine's one
-    /// disk. A killed container loses nothing either way; a crash of the machine spoils the lab. Not for measurements.
+    /// Makes fsync in containers a no-op, so that no host waits for other hosts' writes to the shared disk. A killed
+    /// container still loses nothing, but a crash of the machine corrupts the lab. Not for measurements.
     pub volatile: bool,
-    /// A directory whose files every container has from the start, over those of the root. Nothing is copied, so it must
-    /// stay as it is for as long as the lab lives, and what is saved of it.
+    /// A directory that is layered over the root filesystem of every container. It is not copied, so it must not change
+    /// while the lab or its saved disks exist.
     pub layer: Option<PathBuf>,
     /// Hosts that can run containers, as Kubernetes does.
     pub nested: bool,
-    /// How long every host may take until it answers on SSH.
+    /// The timeout for each host to answer on SSH.
     pub deadline: Duration,
 }
 
@@ -173,7 +173,7 @@ impl Options {
 /// The subnet of the first lab on a machine; examples use its addresses.
 pub const FIRST_SUBNET: Ipv4Net = Ipv4Net::new_assert(Ipv4Addr::new(10, 88, 0, 0), 24);
 
-/// The subnets to try, in this order, when nobody asked for a certain one.
+/// The subnets to try, in order, if none was requested.
 pub fn candidate_subnets() -> impl Iterator<Item = Ipv4Net> {
     let further = (0..=255).map(|third| Ipv4Net::new_assert(Ipv4Addr::new(10, 89, third, 0), 24));
     std::iter::once(FIRST_SUBNET).chain(further)
@@ -212,7 +212,7 @@ pub fn check_hosts(subnet: Ipv4Net, hosts: &[HostSpec]) -> Result<()> {
     Ok(())
 }
 
-/// The operator's address: the first of the subnet that nobody else has.
+/// The operator's address: the first free one of the subnet.
 pub fn operator_address(subnet: Ipv4Net, hosts: &[HostSpec], reserved: &[Ipv4Addr]) -> Result<Ipv4Addr> {
     let taken = |a: &Ipv4Addr| hosts.iter().any(|h| h.address == *a) || reserved.contains(a);
     let room = subnet.hosts().count().saturating_sub(1);
@@ -278,7 +278,7 @@ mod tests {
     }
 
     #[test]
-    fn filesystems_are_read_as_people_write_sizes() {
+    fn filesystem_sizes_accept_unit_suffixes() {
         let cases = [("/var/lib/mysql=400", 400), ("/var/lib/mysql=400M", 400), ("/var/lib/mysql=2G", 2048)];
         for (text, mib) in cases {
             assert_eq!(text.parse::<Filesystem>().unwrap(), Filesystem { path: "/var/lib/mysql".into(), mib });

@@ -14,14 +14,14 @@ use crate::state::{HostState, Kind};
 use crate::{Error, Result, faults, vm};
 
 const STEP: Duration = Duration::from_millis(20);
-/// How long a container may take to have its first process.
+/// The timeout for a container's first process to start.
 const LAUNCH: Duration = Duration::from_secs(5);
 const CONNECT: Duration = Duration::from_secs(1);
 /// How long sshd may take to send its banner. It starts a process for each connection, which takes seconds on a busy
 /// emulated host. Reconnecting sooner would add to that load, and no attempt would ever succeed.
 const BANNER: Duration = Duration::from_secs(30);
 
-/// How far a host has come.
+/// A host's boot progress.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Stage {
     Launching,
@@ -31,9 +31,8 @@ enum Stage {
     Dead,
 }
 
-/// Waits until sshd of every one of these hosts answers with its banner. A host that is cut off cannot answer: for it,
-/// listening is enough. A virtual machine may take longer, and shows itself on the network only: one that is cut off is
-/// not waited for.
+/// Waits until each host's sshd sends its banner. For a container that is cut off, a listening sshd is enough. A
+/// virtual machine gets more time. It can only be observed over the network, so it is skipped if it is cut off.
 pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result<()> {
     let start = Instant::now();
     // The hosts boot at the same time, and share the processors.
@@ -76,8 +75,8 @@ pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result
     Ok(())
 }
 
-/// Looks from inside until sshd listens, and only then knocks: a first packet to an address that nobody has yet would
-/// wait a whole second for its next try.
+/// Connects only once a container's socket table shows that sshd listens. A packet to an address that is not yet
+/// configured would only be retried after a full second.
 fn observe(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, may_launch: bool) -> Stage {
     if !cgroup.populated() {
         return if before == Stage::Launching && may_launch { Stage::Launching } else { Stage::Dead };
@@ -107,7 +106,7 @@ fn has_listener(table: &str, port: u16) -> bool {
     })
 }
 
-/// How far the SSH server at this address has come.
+/// Connects to sshd and waits for its banner.
 fn probe_ssh(address: SocketAddr) -> Stage {
     let Ok(mut stream) = TcpStream::connect_timeout(&address, CONNECT) else { return Stage::Booting };
     let mut start = [0; 4];
@@ -136,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn a_listener_is_told_from_a_connection() {
+    fn only_listening_sockets_count() {
         let table = "\
   sl  local_address rem_address   st tx_queue
    0: 00000000:0016 00000000:0000 0A 00000000:00000000

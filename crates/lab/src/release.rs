@@ -17,10 +17,10 @@ pub enum Release {
 }
 
 impl Release {
-    /// Those with engines, the default first.
+    /// The releases with usable engines, the default first.
     pub const ALL: [Self; 2] = [Self::Bookworm, Self::Trixie];
 
-    /// Any that hosts can run, by its name.
+    /// Parses the name of any release that hosts can run, including those without engines.
     pub fn of_hosts(text: &str) -> Result<Self> {
         if text == Self::Bullseye.suite() { Ok(Self::Bullseye) } else { text.parse() }
     }

@@ -1,8 +1,8 @@
-//! The Debian tree that all hosts share: its recipe, and the cache of what was built from it.
+//! Builds and caches the Debian root filesystem that all hosts share.
 //!
-//! The recipe is [`packages`] and `customize.sh`; a change of either gives another root. Roots are built beside the
-//! cache's finished ones and renamed into place, under a lock: labs that start at once build once, and a crash leaves
-//! no half of a root under a finished one's name.
+//! The recipe is [`packages`] and `customize.sh`; changing either yields a new root. A root is built in a work
+//! directory and renamed into place under a lock, so concurrent labs build it once and a crash never leaves a partial
+//! root.
 
 use std::fs::{self, File};
 use std::io::Write;
@@ -18,18 +18,17 @@ use crate::site::{lock_dir, make_dir};
 use crate::{Error, Release, Result, Site, state};
 
 const CUSTOMIZE: &str = include_str!("customize.sh");
-/// What every host has.
+/// The packages of every host.
 const SYSTEM: &str = "systemd systemd-sysv dbus libnss-systemd openssh-server sudo iproute2 iputils-arping \
     iputils-ping procps ca-certificates less";
-/// What tests use on hosts that have the engines.
+/// The tools that tests use on hosts with engines.
 const TOOLS: &str = "openssl rsync zstd python3 bind9 bind9-dnsutils skopeo";
 const BARE: &str = "\nrm -rf \"$root\"/usr/bin/apt* \"$root\"/usr/bin/dpkg* \"$root/srv/debian\"\n";
-/// Raise it when the way of building changes the result in a way that the recipe does not show.
+/// Increment it when a change to the build affects the result but not the recipe.
 const EDITION: &str = "1";
-/// Finished roots to keep, the most recently used first: a branch with another recipe should not cost a rebuild, nor a lab
-/// of another release or profile.
+/// The number of most recently used roots to keep, so that switching the branch, release or profile needs no rebuild.
 const KEEP: usize = 8;
-/// What test hosts never read, left out to keep the root small.
+/// Unused paths, excluded to keep the root small.
 const EXCLUDED: [&str; 4] = ["/usr/share/man/*", "/usr/share/locale/*", "/usr/share/doc/*", "/usr/share/info/*"];
 
 /// Identifies a recipe.
@@ -45,7 +44,8 @@ pub fn recipe_hash(release: Release, packages: &str, customize: &str) -> String 
     hash.finalize().iter().take(6).map(|b| format!("{b:02x}")).collect()
 }
 
-/// What is installed on hosts that are not bare: they have no package source, so all that components usually need.
+/// The packages of hosts that are not bare. They have no package source, so this includes all that components usually
+/// need.
 pub fn packages() -> Vec<&'static str> {
     let mut names: Vec<_> = components::installed::packages_for(&[]).iter().map(|package| package.name).collect();
     names.extend(SYSTEM.split_whitespace().chain(TOOLS.split_whitespace()));
@@ -53,7 +53,7 @@ pub fn packages() -> Vec<&'static str> {
     names
 }
 
-/// Its packages, and the script that makes hosts of them.
+/// The package list and the customization script.
 fn recipe(bare: bool) -> (String, String) {
     if bare {
         (format!("{SYSTEM} kmod"), CUSTOMIZE.to_owned() + BARE)
@@ -115,8 +115,8 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Unpacks packages of a release into a tree, with all that they depend on. None of their scripts is run; `script` is, on
-/// the tree, while the packages' files are still in its `/var/cache/apt/archives`.
+/// Unpacks packages of a release and their dependencies into `tree`, without running maintainer scripts. Then runs the
+/// script `text` on the tree, while the package files are still in its `/var/cache/apt/archives`.
 ///
 /// They come from this machine's own sources, or from those of an apt source list.
 pub fn extract(
@@ -159,7 +159,7 @@ pub(crate) fn script(work: &Path, name: &str, text: &str) -> Result<PathBuf> {
     Ok(path)
 }
 
-/// How this machine reaches its package sources (proxies, checks), as options for building.
+/// This machine's apt options for proxies and verification, to be used in the build.
 pub(crate) fn acquire_options() -> Vec<String> {
     let Ok(output) = program("apt-config").arg("dump").output() else { return Vec::new() };
     let wanted = |l: &&str| {
@@ -182,8 +182,8 @@ pub(crate) fn acquire_options() -> Vec<String> {
     text.lines().filter(wanted).map(|l| l.trim_end_matches(';').to_owned()).collect()
 }
 
-/// This machine's own Debian sources, and no others: third-party repositories have no business in a lab. A machine of
-/// another release gets its packages from the same places, under the wanted one's name.
+/// This machine's Debian sources, without third-party repositories. If it runs another release, the same mirrors are
+/// used with the suites of `release`.
 pub fn debian_sources(release: Release) -> Result<String> {
     let dir = Path::new("/etc/apt/sources.list.d");
     let mut files: Vec<PathBuf> = fs::read_dir(dir).into_iter().flatten().flatten().map(|e| e.path()).collect();
@@ -203,14 +203,13 @@ pub fn debian_sources(release: Release) -> Result<String> {
     found.ok_or(Error::NoSources { suite: release.suite() })
 }
 
-/// The suite that is to be taken in the place of one that is there: the same part of the wanted release. `None` for what is
-/// not Debian's.
-fn taken(suite: &str, there: Release, wanted: Release) -> Option<String> {
+/// Maps a suite of the release `there` to the corresponding suite of `wanted`. `None` for any other suite.
+fn map_suite(suite: &str, there: Release, wanted: Release) -> Option<String> {
     let part = suite.strip_prefix(there.suite())?.trim_end_matches('/');
     ["", "-updates", "-security"].contains(&part).then(|| format!("{}{part}", wanted.suite()))
 }
 
-/// The Debian stanzas of a deb822 file, with only the suites that are meant.
+/// The Debian stanzas of a deb822 file, with their suites mapped to the wanted release.
 fn stanza_sources(text: &str, there: Release, wanted: Release) -> String {
     let mut found = String::new();
     let lines: Vec<&str> = text.lines().filter(|l| !l.starts_with('#')).collect();
@@ -218,7 +217,7 @@ fn stanza_sources(text: &str, there: Release, wanted: Release) -> String {
         let field =
             |name: &str| stanza.iter().find_map(|l| l.strip_prefix(name)?.strip_prefix(':')).unwrap_or_default();
         let has = |name: &str, value: &str| field(name).split_whitespace().any(|v| v == value);
-        let suites: Vec<_> = field("Suites").split_whitespace().filter_map(|s| taken(s, there, wanted)).collect();
+        let suites: Vec<_> = field("Suites").split_whitespace().filter_map(|s| map_suite(s, there, wanted)).collect();
         if suites.is_empty() || !has("Types", "deb") || !has("Components", "main") || has("Enabled", "no") {
             continue;
         }
@@ -247,7 +246,7 @@ fn one_line_sources(text: &str, there: Release, wanted: Release) -> String {
         };
         let mut words = rest.split_whitespace();
         let (Some(uri), Some(suite)) = (words.next(), words.next()) else { continue };
-        let Some(suite) = taken(suite, there, wanted).filter(|_| words.any(|c| c == "main")) else { continue };
+        let Some(suite) = map_suite(suite, there, wanted).filter(|_| words.any(|c| c == "main")) else { continue };
         let key = options.split_whitespace().find_map(|o| o.strip_prefix("signed-by="));
         let key = key.map(|k| format!("Signed-By: {k}\n")).unwrap_or_default();
         found.push_str(&format!("Types: deb\nURIs: {uri}\nSuites: {suite}\nComponents: main\n{key}\n"));
@@ -264,18 +263,18 @@ pub(crate) fn mark_used(root: &Path) -> Result<()> {
     fs::write(&marker, "").doing("cannot write", &marker)
 }
 
-/// Labs with another state directory are not known here: what was used so lately may be theirs.
-const LATELY: Duration = Duration::from_secs(24 * 3600);
+/// Roots used within this time are kept, because labs with another state directory may need them.
+const RECENT_USE: Duration = Duration::from_secs(24 * 3600);
 
-/// Whether a process names it: the hosts of a lab are started with it.
-fn serves(root: &Path) -> bool {
+/// Whether the root appears in a process's command line, as it does for a running host.
+fn is_used_by_process(root: &Path) -> bool {
     let root = root.as_os_str().as_encoded_bytes();
     let processes = fs::read_dir("/proc").into_iter().flatten().flatten();
     let lines = processes.filter_map(|process| fs::read(process.path().join("cmdline")).ok());
     lines.into_iter().any(|line| line.windows(root.len()).any(|part| part == root))
 }
 
-/// Removes roots that nobody needs: not those of labs here, not the most recently used ones.
+/// Removes the roots that are neither in use nor recently used.
 fn prune(site: &Site, current: &Path) {
     let Ok(entries) = fs::read_dir(&site.cache) else { return };
     let is_root =
@@ -284,8 +283,8 @@ fn prune(site: &Site, current: &Path) {
     let used = |root: &PathBuf| fs::metadata(marker(root)).and_then(|m| m.modified()).unwrap_or(SystemTime::UNIX_EPOCH);
     roots.sort_by_key(|r| std::cmp::Reverse(used(r)));
     let in_use = state::roots_in_use(site);
-    let lately = |root: &PathBuf| used(root).elapsed().is_ok_and(|age| age < LATELY);
-    let needed = |root: &PathBuf| root == current || in_use.contains(root) || lately(root) || serves(root);
+    let lately = |root: &PathBuf| used(root).elapsed().is_ok_and(|age| age < RECENT_USE);
+    let needed = |root: &PathBuf| root == current || in_use.contains(root) || lately(root) || is_used_by_process(root);
     for root in roots.into_iter().skip(KEEP).filter(|root| !needed(root)) {
         let _ = fs::remove_file(marker(&root));
         if let Err(error) = fs::remove_dir_all(&root) {

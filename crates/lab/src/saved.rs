@@ -1,9 +1,8 @@
-//! Hosts' disks kept as they are at a moment, for other labs to go on from.
+//! Snapshots of the hosts' disks, from which other labs can start.
 //!
-//! Deploying takes a busy machine half a minute; hosts that find everything on their disks have booted in seconds. What is
-//! kept is what a power loss of all hosts at once leaves. Nothing is copied: the disks of those who go on lie over it, so it
-//! must stay for as long as they live. Names, addresses and keys are on the disks, hence labs that go on from the same place
-//! cannot be up at the same time.
+//! A deployment takes half a minute on a busy machine, whereas deployed hosts boot in seconds. A snapshot is the state
+//! after a simultaneous power loss of all hosts. It is not copied but used as a lower layer, so it must outlive the
+//! labs that start from it. It contains names, addresses and keys, so only one such lab can run at a time.
 
 use std::fs;
 use std::path::Path;
@@ -16,8 +15,8 @@ use crate::state::{Kind, State, key_file, password_file};
 use crate::{Error, Lab, Result};
 
 impl Lab {
-    /// Switches all hosts off at once, keeps their disks in this directory, and goes on from there itself. A directory
-    /// without the lab's state in it was not finished.
+    /// Kills all hosts, moves their disks to this directory, and restarts the hosts from the snapshot. The state file
+    /// is written last, so a snapshot without it is incomplete.
     pub fn save(&mut self, to: &Path) -> Result<()> {
         let names: Vec<String> = self.hosts().iter().map(|h| h.name.clone()).collect();
         let names: Vec<&str> = names.iter().map(String::as_str).collect();
@@ -28,7 +27,7 @@ impl Lab {
         self.kill_all(&names)?;
         let held = self.refresh()?;
         make_dir(to, 0o700)?;
-        take_logins(&self.dir, to)?;
+        copy_logins(&self.dir, to)?;
         for host in &self.state.hosts {
             let (own, kept) = (Disk::of(&self.dir, host.index), Disk::of(to, host.index));
             make_dir(kept.upper.parent().unwrap_or(to), 0o755)?;
@@ -45,14 +44,14 @@ impl Lab {
     }
 }
 
-/// Prepares the disks of a new lab that goes on from a saved one.
-pub(crate) fn go_on(lab_dir: &Path, state: &State, saved: &Path) -> Result<()> {
-    take_logins(saved, lab_dir)?;
+/// Prepares the disks of a new lab that starts from a snapshot.
+pub(crate) fn prepare_from_saved(lab_dir: &Path, state: &State, saved: &Path) -> Result<()> {
+    copy_logins(saved, lab_dir)?;
     state.hosts.iter().try_for_each(|host| Disk::of(lab_dir, host.index).create())
 }
 
-/// Gives back what files take that engines have filled with zeros for later: two thirds, and whoever goes on from them
-/// would have to copy it.
+/// Makes large files sparse. Two thirds of the data are zeros preallocated by engines, which each lab that starts from
+/// the snapshot would have to copy.
 fn shrink(saved: &Path) -> Result<()> {
     let path = saved.to_string_lossy();
     let large = [&*path, "-type", "f", "-size", "+4M", "-exec", "fallocate", "--dig-holes", "{}", ";"];
@@ -60,7 +59,7 @@ fn shrink(saved: &Path) -> Result<()> {
 }
 
 /// Copies the key and the password that the hosts accept.
-fn take_logins(from: &Path, to: &Path) -> Result<()> {
+fn copy_logins(from: &Path, to: &Path) -> Result<()> {
     let key = [key_file(from), key_file(to)];
     let public = key.each_ref().map(|k| k.with_extension("pub"));
     for [from, to] in [key, public, [password_file(from), password_file(to)]] {

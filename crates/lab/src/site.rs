@@ -13,7 +13,7 @@ use crate::error::IoContext;
 const SAVED: &str = ".saved";
 const MACHINE_LOCK: &str = "/run/quorate-lab.lock";
 
-/// The two directories that the lab owns. Tests use their own, so that they never meet somebody else's labs.
+/// The state and cache directories. Tests use their own, to avoid conflicts with other labs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Site {
     /// One directory per lab: state, keys, disks, console logs.
@@ -35,8 +35,8 @@ impl Site {
         }
     }
 
-    /// Held while a lab's name, subnet and bridge are chosen: two labs starting at once must not choose the same, also
-    /// where their directories are different ones, for subnets and bridges are the machine's.
+    /// Held while a lab's name, subnet and bridge are chosen, so that concurrent labs do not choose the same. It
+    /// includes a machine-wide lock, because labs of different sites also share subnets and bridge names.
     pub(crate) fn lock(&self) -> Result<[File; 2]> {
         make_dir(&self.state, 0o755)?;
         let machine = Path::new(MACHINE_LOCK);
@@ -50,13 +50,13 @@ impl Site {
         self.state.join(name)
     }
 
-    /// Where labs are saved for others to go on from, until all labs are taken down.
+    /// The directory of saved labs. It is removed when all labs are taken down.
     pub fn saved(&self) -> PathBuf {
         self.state.join(SAVED)
     }
 
-    /// The names of all labs that have a directory here, sorted; also those whose state is unreadable. What else lies here is
-    /// somebody's own.
+    /// The sorted names of this site's labs, including those whose state is unreadable. Directories without a state
+    /// file are ignored.
     pub fn lab_names(&self) -> Vec<String> {
         let Ok(entries) = fs::read_dir(&self.state) else { return Vec::new() };
         let mut names: Vec<String> = entries
@@ -76,7 +76,7 @@ impl Default for Site {
     }
 }
 
-/// Creates a directory and its parents; the mode holds for those that are new.
+/// Creates a directory and its parents. The mode applies only to new directories.
 pub(crate) fn make_dir(path: &Path, mode: u32) -> Result<()> {
     fs::DirBuilder::new().recursive(true).mode(mode).create(path).doing("cannot create the directory", path)
 }
@@ -87,7 +87,7 @@ pub(crate) fn lock_dir(path: &Path) -> Result<File> {
         let file = File::open(path).doing("cannot open", path)?;
         FileExt::lock_exclusive(&file).doing("cannot lock", path)?;
         let held = file.metadata().doing("cannot inspect", path)?;
-        // While we waited the directory may have been removed, and made again by somebody else.
+        // Another process may have removed and recreated the directory during the wait.
         match fs::metadata(path) {
             Ok(now) if (now.dev(), now.ino()) != (held.dev(), held.ino()) => {}
             other => return other.map(|_| file).doing("cannot inspect", path),

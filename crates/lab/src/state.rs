@@ -1,4 +1,4 @@
-//! What is known about a lab on disk: written before the effect, replaced as a whole, read by every command.
+//! A lab's state file. It is written before each change takes effect, replaced atomically, and read by every command.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -17,7 +17,7 @@ use crate::{Architecture, Error, Result, Site};
 
 pub(crate) const FILE: &str = "lab.json";
 
-/// What somebody last did to a host's power. Whether the host lives is seen from its processes.
+/// The last requested power state. Whether a host is alive is determined from its processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Power {
@@ -26,18 +26,18 @@ pub enum Power {
     Off,
 }
 
-/// What a host is made of.
+/// The virtualization type of a host.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Kind {
     /// A systemd-nspawn container: quick, but with this machine's kernel, clock and page cache.
     #[default]
     Container,
-    /// A virtual machine under software emulation: slow, with all of its own.
+    /// A software-emulated virtual machine: slow, but with its own kernel, clock and page cache.
     Vm,
 }
 
-/// What an emulated host has.
+/// The resources of an emulated host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Size {
     pub processors: u32,
@@ -100,13 +100,13 @@ pub struct State {
     /// Directories of each host with a filesystem of limited size.
     #[serde(default)]
     pub filesystems: Vec<Filesystem>,
-    /// Where disks are kept that the hosts' own lie over.
+    /// The directory of the saved disks that are the lower layers of the hosts' disks.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub saved: Option<PathBuf>,
     /// See [`crate::Options::volatile`].
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub volatile: bool,
-    /// Where hosts run containers ([`crate::Options::nested`]): the lab's cgroups in the controllers of cgroup v1.
+    /// If hosts run containers ([`crate::Options::nested`]): the lab's cgroups in the cgroup v1 controllers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nested: Option<Vec<PathBuf>>,
 }
@@ -126,7 +126,7 @@ impl State {
         serde_json::from_slice(&bytes).map_err(|e| bad(path, e.to_string()))
     }
 
-    /// Replaces what is on disk; a reader sees the old or the new state, never half of one.
+    /// Replaces the state file atomically.
     pub fn save(&self, site: &Site) -> Result<()> {
         self.write(&site.lab_dir(&self.name))
     }
@@ -147,7 +147,6 @@ impl State {
         self.hosts.iter().find(|h| h.name == name).ok_or_else(|| self.no_such_host(name))
     }
 
-    /// The same, to be changed.
     pub fn host_mut(&mut self, name: &str) -> Result<&mut HostState> {
         let error = self.no_such_host(name);
         self.hosts.iter_mut().find(|h| h.name == name).ok_or(error)
@@ -159,7 +158,7 @@ impl State {
     }
 }
 
-/// Held by whoever changes a lab.
+/// The lock that every change to a lab requires.
 pub(crate) fn lock_lab(site: &Site, name: &str) -> Result<File> {
     let dir = site.lab_dir(name);
     // It fails when the lab is taken down while we wait.
@@ -182,7 +181,7 @@ pub(crate) fn lab_subnets(site: &Site) -> Vec<(Ipv4Net, String)> {
     labs.flat_map(of_lab).collect()
 }
 
-/// The roots that labs here stand on.
+/// The root filesystems that this site's labs use.
 pub(crate) fn roots_in_use(site: &Site) -> Vec<PathBuf> {
     let labs = site.lab_names().into_iter().filter_map(|n| State::load(site, &n).ok());
     labs.map(|s| s.root).collect()

@@ -1,10 +1,9 @@
-//! Undoing a fault from outside when whoever injected it is gone.
+//! Reverts a fault even if the process that injected it has died.
 //!
-//! A host that is killed or paused cannot undo that itself. Before such a fault, a supervisor is started beside the lab:
-//! a process in a session of its own, in the lab's cgroup and not in the operator's, so that it outlives the operator's
-//! death and ends with the lab. It waits, and then undoes exactly what it was told to, unless its order has been taken
-//! back. The order is a file in the lab's directory; the supervisor that holds its lock is alive, and no process is
-//! known by its number.
+//! A killed or paused host cannot recover by itself, so a supervisor process is started before such a fault. It has its
+//! own session and runs in the lab's cgroup, so it outlives the operator's process and ends with the lab. After a
+//! delay, it executes its undo order, unless that was cancelled. The order is a file in the lab's directory. The
+//! supervisor locks it while it is alive, so no PID is needed.
 
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write};
@@ -22,13 +21,11 @@ use crate::faults::Cut;
 use crate::lab::Lab;
 use crate::{Error, Result, Site};
 
-/// What a supervisor puts right.
+/// The action that reverts a fault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Undo {
-    /// Switch these hosts on again.
     Start(Vec<String>),
-    /// Let these hosts go on.
     Resume(Vec<String>),
     /// Undo this cut and no other.
     Heal(Cut),
@@ -41,8 +38,8 @@ struct Order {
     after_ms: u64,
 }
 
-/// The program that becomes the supervisor. It calls [`supervise`] with the lab and the order that it finds in
-/// [`ORDER`], besides the site that the environment names.
+/// The supervisor's command. It must call [`supervise`] with the site from the environment; the lab and the order are
+/// in [`ORDER`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Supervisor {
     pub program: PathBuf,
@@ -52,16 +49,17 @@ pub struct Supervisor {
 /// The environment variable with a supervisor's lab and order: `LAB/ORDER`.
 pub const ORDER: &str = "QUORATE_LAB_UNDO";
 
-/// How long a supervisor may take until it is seen waiting.
+/// The timeout for a supervisor to lock its order.
 const STARTUP: Duration = Duration::from_secs(10);
 const STEP: Duration = Duration::from_millis(20);
-/// How often a supervisor tries, a second apart, before it gives up and leaves its order and its log to be found.
+/// The number of attempts, one per second. After the last, the order and the log are kept for inspection.
 const TRIES: usize = 60;
 
-/// Joins the cgroup given first and leaves the operator's session; the shell is done when that has happened.
+/// Joins the cgroup in the first argument, and forks the command into a new session. The shell then exits.
 const LAUNCH: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec setsid --fork "$@""#;
 
-/// A supervisor that waits. Dropping this leaves it waiting, as the death of the operator does.
+/// The handle of a waiting supervisor. Dropping it does not cancel the order, and neither does the death of this
+/// process.
 #[derive(Debug)]
 #[must_use = "the fault is undone when the time has come, unless the order is taken back"]
 pub struct Armed {
@@ -70,8 +68,8 @@ pub struct Armed {
 }
 
 impl Armed {
-    /// Takes the order back, once the fault has been undone: afterwards nothing more comes from this supervisor.
-    /// One that is just undoing it is waited for.
+    /// Cancels the order after the caller has reverted the fault. Waits for the supervisor to exit, so that an undo in
+    /// progress completes first.
     pub fn disarm(self) -> Result<()> {
         remove(&self.path)?;
         // The supervisor holds the lock for as long as it lives.
@@ -81,24 +79,24 @@ impl Armed {
 }
 
 impl Supervisor {
-    /// This very program, as `quorate lab supervise`.
-    fn myself(lab: &str) -> Result<Self> {
+    /// The running binary, as `quorate lab supervise`.
+    fn current_binary(lab: &str) -> Result<Self> {
         let program = std::env::current_exe().doing("cannot find", "/proc/self/exe")?;
         Ok(Self { program, args: ["lab", "--name", lab, "supervise"].map(str::to_owned).into() })
     }
 }
 
 impl Lab {
-    /// Starts a supervisor that undoes a fault when this time has passed, and returns when it is seen waiting. To be
-    /// called before the fault, by the program `quorate`; others name the program in [`Lab::arm_undo_by`].
+    /// Starts a supervisor that reverts a fault after this delay, and waits until it is ready. Call it before injecting
+    /// the fault. Binaries other than `quorate` must use [`Lab::arm_undo_by`].
     pub fn arm_undo(&self, after: Duration, what: Undo) -> Result<Armed> {
-        self.arm_undo_by(&Supervisor::myself(self.name())?, after, what)
+        self.arm_undo_by(&Supervisor::current_binary(self.name())?, after, what)
     }
 
-    /// The same, by a program that the caller names.
+    /// Like [`Lab::arm_undo`], with a custom supervisor command.
     ///
     /// # Errors
-    /// When no supervisor waits; then there is no order either.
+    /// If the supervisor does not start. The order is then removed.
     pub fn arm_undo_by(&self, supervisor: &Supervisor, after: Duration, what: Undo) -> Result<Armed> {
         match &what {
             Undo::Start(hosts) | Undo::Resume(hosts) => hosts.iter().try_for_each(|h| self.host(h).map(drop))?,
@@ -144,8 +142,7 @@ impl Lab {
         Err(Error::NotArmed { lab: self.name().to_owned(), said })
     }
 
-    /// The orders of this lab that nobody has taken back, and that no supervisor has carried out: what a check for
-    /// residue looks at.
+    /// The IDs of the orders that were neither cancelled nor executed, for residue checks.
     pub fn undo_orders(&self) -> Vec<String> {
         let entries = fs::read_dir(&self.dir).into_iter().flatten().flatten();
         let ids = entries
@@ -179,10 +176,10 @@ impl Lab {
     }
 }
 
-/// The supervisor's whole life: waits until the time of the order in [`ORDER`] has come and carries it out.
+/// The supervisor's entry point: waits until the order in [`ORDER`] is due, and executes it.
 ///
 /// # Errors
-/// When there is no such order, or after many tries it cannot be carried out.
+/// If the order does not exist, or all attempts fail.
 pub fn supervise(site: &Site) -> Result<()> {
     let named = std::env::var(ORDER).unwrap_or_default();
     let (lab, id) = named.split_once('/').unwrap_or((&named, ""));

@@ -1,4 +1,4 @@
-//! From a wish to hosts that answer.
+//! Creates and boots a lab.
 
 use crate::lab::Lab;
 use crate::names::Names;
@@ -8,8 +8,8 @@ use crate::state::{Emulation, HostState, Kind, Power, State, lab_subnets, lock_l
 use crate::{Error, Profile, Result, command, disk, faults, links, network, ready, saved, vm};
 
 impl Lab {
-    /// Makes a lab and returns when sshd of every host answers. What was made until an error stays for a look at it;
-    /// take it down with [`Lab::down`] or by name.
+    /// Creates a lab and waits until every host's sshd answers. After an error, the partial lab is kept for inspection;
+    /// remove it with [`Lab::down`] or by name.
     pub fn up(options: Options) -> Result<Self> {
         options.check()?;
         if !nix::unistd::geteuid().is_root() {
@@ -23,7 +23,7 @@ impl Lab {
         };
         let (lab, held) = Self::reserve(&options, root)?;
         if let Some(saved) = &lab.state.saved {
-            saved::go_on(&lab.dir, &lab.state, saved)?;
+            saved::prepare_from_saved(&lab.dir, &lab.state, saved)?;
         } else {
             let logins = disk::Logins::create(&lab.dir, &lab.state.root, &options.authorized)?;
             for host in &lab.state.hosts {
@@ -41,7 +41,7 @@ impl Lab {
         Ok(lab)
     }
 
-    /// Takes the name, the subnet and the bridge, so that nobody else does: state first, then the bridge.
+    /// Reserves the name, the subnet and the bridge. The state is written before the bridge is created.
     fn reserve(options: &Options, root: std::path::PathBuf) -> Result<(Self, std::fs::File)> {
         let site = &options.site;
         let _choosing = site.lock()?;
@@ -120,7 +120,7 @@ impl Lab {
         make_dir(&dir, 0o700)?;
         let held = lock_lab(site, &options.name)?;
         state.save(site)?;
-        // A crash may have left things of an earlier lab of this name whose directory somebody removed by hand.
+        // An earlier lab of this name may have crashed and had its directory removed manually.
         network::remove(&names)?;
         faults::remove(&names)?;
         network::create_bridge(&names, 0, subnet, operator, &dir)?;

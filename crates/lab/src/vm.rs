@@ -1,12 +1,11 @@
-//! Emulated hosts: a whole machine in one process, with a kernel, a clock and a page cache of its own.
+//! Emulated hosts: QEMU virtual machines with their own kernel, clock and page cache.
 //!
-//! What this is for is the loss of power. A killed container's writes are in this machine's page cache and are all found
-//! again. Here SIGKILL takes the guest's memory: what nobody in it has had written to its disk is gone, and its
-//! filesystem is as the last flush and the writes behind it have left it. Writes that have reached the disk stay even
-//! if they were not flushed: the disk has no cache that would be lost.
+//! They exist to test power loss. A killed container's writes survive in this machine's page cache, whereas killing
+//! QEMU discards the guest's memory, including all data not yet written to its disk. Writes that have reached the disk
+//! survive even without a flush, because the disk has no volatile cache.
 //!
-//! The machine is emulated in software, since test machines rarely offer more: it is many times slower than a container
-//! beside it.
+//! Emulation is in software, because test machines rarely offer hardware virtualization. It is many times slower than a
+//! container.
 
 use std::fs::{self, File};
 use std::path::{Path, PathBuf};
@@ -24,19 +23,18 @@ use crate::names::Names;
 use crate::state::{HostState, State, key_file};
 use crate::{Error, Result, faults, names, network};
 
-/// How long an emulated host may take to answer after it was switched on. It takes 15 s on a machine that has nothing
-/// else to do, and this one has.
+/// The boot timeout. Booting takes 15 s on an idle machine, but test machines are busy.
 pub const BOOT: Duration = Duration::from_secs(240);
 
-/// What the kernel is told. Nobody attacks this machine, and emulated, mitigations cost most: a program at another address
-/// is translated again for each start. What nobody flushes stays in memory for ten minutes instead of half of one: it is what a
-/// power loss is to take.
-const KERNEL: &str = "root=/dev/nvme0n1 rw net.ifnames=0 loglevel=4 mitigations=off nokaslr norandmaps \
+/// The kernel command line. Mitigations and address randomization are off: a test host needs neither, and QEMU would
+/// translate a relocated program again at each start. Dirty pages expire after 10 minutes instead of 30 s, so that a
+/// power loss discards unflushed data.
+const KERNEL_CMDLINE: &str = "root=/dev/nvme0n1 rw net.ifnames=0 loglevel=4 mitigations=off nokaslr norandmaps \
                       sysctl.vm.dirty_expire_centisecs=60000";
 
-/// Makes the disk out of the layers that a container would see, in a mount namespace of its own: no crash leaves a
-/// mount. The file takes space on this machine's disk only as it is written to. With SELinux, the root is already
-/// labelled, but the host's own files and the kernel's layer are not.
+/// Builds a sparse disk image from the layers that a container would see. It runs in its own mount namespace, so a
+/// crash leaks no mount. With SELinux, the root is already labelled, but the host's own files and the kernel's layer
+/// are not.
 const MAKE_DISK: &str = r#"
 set -eu
 mount -t overlay overlay -o "$1" "$2"
@@ -49,9 +47,9 @@ fi
 exec mke2fs -q -F -t ext4 -i 131072 -J size=64 -d "$2" "$3" 32G
 "#;
 
-/// Joins the cgroups given first, so that no process of the host is ever outside them, and becomes the machine, with the
-/// niceness given next as far as this machine lets it. Where the kernel weighs sessions, a process's own niceness counts
-/// among its session only.
+/// Joins the given cgroups, so that no process of the host is ever outside them, and executes QEMU with the given
+/// niceness, if permitted. It also sets the autogroup's niceness, because with autogrouping that of a process counts
+/// only within its session.
 const LAUNCH: &str = r#"
 set -eu
 while [ "$1" != -- ]; do echo $$ > "$1/cgroup.procs"; shift; done
@@ -62,14 +60,14 @@ exec nice -n "$@"
 ' launch "$@"
 "#;
 
-/// An emulated host comes before the hosts beside it, which do the same in a dozenth of the time: three times as much as each,
-/// and more where they are many.
+/// Prioritizes an emulated host over the containers, which are about 12 times faster. It gets three times the CPU share
+/// of each, and more in a large lab.
 fn niceness(hosts: usize) -> String {
     format!("-{}", 5 + hosts.saturating_sub(6).min(5))
 }
 
-/// Joins the cgroup given first and becomes the command after it.
-const VISIT: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
+/// Joins the cgroup in the first argument, and executes the remaining arguments.
+const JOIN_CGROUP: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec "$@""#;
 
 /// The files of one emulated host.
 struct Files {
@@ -85,7 +83,7 @@ impl Files {
     }
 }
 
-/// Makes the host's disk, once its own files have been written.
+/// Builds the host's disk image. Its own files must have been written.
 pub fn prepare(lab_dir: &Path, host: &HostState, root: &Path, kernel: &Kernel) -> Result<()> {
     let (disk, files) = (Disk::of(lab_dir, host.index), Files::of(lab_dir, host));
     fs::copy(&kernel.image, &files.kernel).doing("cannot write", &files.kernel)?;
@@ -105,12 +103,12 @@ pub fn prepare(lab_dir: &Path, host: &HostState, root: &Path, kernel: &Kernel) -
     run("creating the disk of an emulated host", "unshare", &args, &[]).map(drop)
 }
 
-/// Switches the host on, in the background and detached from this process; it boots on its own.
+/// Starts the host, detached from this process. Does not wait for it to boot.
 pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> Result<()> {
     let (disk, files) = (Disk::of(lab_dir, host.index), Files::of(lab_dir, host));
     let cgroup = Cgroup::of_lab(&names.bridge())?.host(host.index);
     cgroup.remove()?;
-    host.networks().try_for_each(|number| network::lay_cable(names, host.index, number))?;
+    host.networks().try_for_each(|number| network::create_tap(names, host.index, number))?;
     let log = File::options().create(true).append(true).open(&disk.console).doing("cannot open", &disk.console)?;
     let errors = log.try_clone().doing("cannot open", &disk.console)?;
     let Emulator { program: emulator, hardware, threads, console, .. } = Emulator::of(state.emulation.architecture);
@@ -122,7 +120,7 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
         .args(["-smp", &host.size.processors.to_string(), "-m", &host.size.mib.to_string(), "-kernel"])
         .arg(&files.kernel);
     let security = if state.emulation.selinux { " security=selinux" } else { "" };
-    command.args(["-append", &format!("{KERNEL} console={console}{security}")]);
+    command.args(["-append", &format!("{KERNEL_CMDLINE} console={console}{security}")]);
     command.args(["-chardev", &format!("file,id=console,append=on,path={}", option(&disk.console))]);
     command.args(["-serial", "chardev:console"]);
     // The guest sees a disk with a cache that it must flush; a flush is an fsync of this machine.
@@ -140,18 +138,18 @@ pub fn start(lab_dir: &Path, names: &Names, state: &State, host: &HostState) -> 
         status: e.to_string(),
         stderr: String::new(),
     })?;
-    // Somebody must reap it if it dies while this process lives on, as in a test.
+    // Reaps the child if it exits while this process is running, as in a test.
     thread::spawn(move || child.wait());
     Ok(())
 }
 
-/// A path within one of QEMU's options, in which a comma would begin the next.
+/// Escapes the commas of a path for use in a QEMU option.
 fn option(path: &Path) -> String {
     path.to_string_lossy().replace(',', ",,")
 }
 
-/// The command line that runs `argv` in the host as root. There is no other way in than the lab's network.
-pub fn visit(lab_dir: &Path, names: &Names, state: &State, host: &HostState, argv: &[&str]) -> Result<Command> {
+/// The command that runs `argv` in the host as root. It uses SSH, because the network is the only access.
+pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostState, argv: &[&str]) -> Result<Command> {
     let cgroup = Cgroup::of_lab(&names.bridge())?.host(host.index);
     let why = if cgroup.frozen() {
         Some(("paused", "resume it first"))
@@ -166,7 +164,7 @@ pub fn visit(lab_dir: &Path, names: &Names, state: &State, host: &HostState, arg
         return Err(Error::WrongState { lab: state.name.clone(), host: host.name.clone(), state: is, hint });
     }
     let mut command = program("sh");
-    command.args(["-c", VISIT, "visit"]).arg(cgroup.visitors()?);
+    command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.visitors()?);
     let known = Files::of(lab_dir, host).known_hosts;
     command.arg("ssh").arg("-i").arg(key_file(lab_dir)).args([
         "-F",
@@ -195,13 +193,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_reach_the_host_as_they_are() {
+    fn arguments_are_shell_quoted() {
         let line = remote(&["echo", "it's $HOME", "a  b", ""]);
         assert!(line.ends_with(r#" 'echo' 'it'\''s $HOME' 'a  b' ''"#), "{line}");
     }
 
     #[test]
-    fn a_comma_in_a_path_is_no_further_option() {
+    fn commas_in_paths_are_escaped() {
         assert_eq!(option(Path::new("/a,b/disk")), "/a,,b/disk");
     }
 }

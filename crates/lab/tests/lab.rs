@@ -1,6 +1,6 @@
-//! Real containers: what a lab promises is seen from outside it.
+//! Black-box tests of labs with real containers.
 //!
-//! The labs of this test live in a site of their own, so that `down --all` meets nobody else's.
+//! These tests use their own site, so that `down --all` removes no other labs.
 
 #![allow(clippy::unwrap_used, clippy::disallowed_methods)] // A test that looks at the machine with its own programs.
 
@@ -40,7 +40,7 @@ fn ping(lab: &Lab, from: &str, to: &str) -> bool {
     lab.exec(from, &["ping", "-c1", "-W1", &to.to_string()]).unwrap().ok()
 }
 
-/// ARP asks once a second: after a cut, the first ping may wait out its own second for the next question.
+/// ARP retries once per second, so the first ping after a cut may time out.
 fn reaches(lab: &Lab, from: &str, to: &str) -> bool {
     (0..3).any(|_| ping(lab, from, to))
 }
@@ -50,7 +50,8 @@ fn greets(lab: &Lab, host: &str) -> bool {
     (0..3).any(|_| banner(lab, host))
 }
 
-/// `down_all` also sweeps what others have left, and one test wants to find that itself.
+/// A lock that serializes the tests around `down_all`, which also removes other tests' leftovers. One test must find
+/// its own.
 fn sweeping() -> fs::File {
     let program = fs::File::open(std::env::current_exe().unwrap()).unwrap();
     program.lock().unwrap();
@@ -61,7 +62,7 @@ fn health(lab: &Lab) -> Vec<Health> {
     lab.status().unwrap().into_iter().map(|h| h.health).collect()
 }
 
-/// What of a lab is still on the machine: everything that its names could be found in.
+/// All remnants of a lab on the machine, found by its names.
 fn traces(names: &Names, site: &Site) -> Vec<String> {
     let output = |program: &str, args: &[&str]| {
         String::from_utf8(Command::new(program).args(args).output().unwrap().stdout).unwrap()
@@ -77,7 +78,7 @@ fn traces(names: &Names, site: &Site) -> Vec<String> {
     look("nft", &output("nft", &["list", "tables"]));
     look("mount", &fs::read_to_string("/proc/mounts").unwrap());
     look("cgroup", &output("find", &["/sys/fs/cgroup", "-type", "d", "-name", "qlab*"]));
-    // A process that has ended counts no more, whenever its parent may come to see to it.
+    // A zombie counts as exited.
     let processes = output("ps", &["-eo", "stat,pid,args,cgroup"]);
     look("process", &processes.lines().filter(|l| !l.starts_with('Z')).collect::<Vec<_>>().join("\n"));
     look("file", &output("find", &[state, "-mindepth", "1"]));
@@ -86,12 +87,12 @@ fn traces(names: &Names, site: &Site) -> Vec<String> {
 }
 
 #[test]
-fn a_lab_does_what_it_promises() {
+fn a_lab_supports_commands_faults_and_removal() {
     let (_dir, site) = site();
     let mut lab = LabGuard::up(options(&site, "whole", 3)).unwrap();
     let names = Names::new(&site.state, "whole");
 
-    // Every host answers, as itself, with nothing running that nobody deployed.
+    // Every host answers, has its own identity, and runs no engine.
     for host in ["node1", "node2", "node3"] {
         assert!(banner(&lab, host), "{host}");
         assert_eq!(lab.exec(host, &["hostname"]).unwrap().stdout.trim(), host);
@@ -128,7 +129,7 @@ fn a_lab_does_what_it_promises() {
     assert_eq!(lab.exec_with_stdin("node2", &sudo, &password).unwrap().stdout, "0\n");
     assert!(!lab.exec_with_stdin("node2", &sudo, b"wrong\n").unwrap().ok());
 
-    // Killed and started again: the same disk. An open connection hears nothing.
+    // A killed host restarts with the same disk. An open connection is not closed.
     let written = lab.exec("node2", &["sh", "-c", "echo kept > /root/kept; mv /var/lib/mysql /var/lib/elsewhere"]);
     assert!(written.unwrap().ok());
     let mut open = TcpStream::connect((lab.hosts()[1].address, 22)).unwrap();
@@ -163,7 +164,7 @@ fn a_lab_does_what_it_promises() {
         thread::sleep(Duration::from_millis(100));
     }
 
-    // Paused: not even ARP; time stands still; a cut of before is a cut after.
+    // A paused host does not even answer ARP, and its processes continue after it is resumed.
     lab.exec("node3", &["sh", "-c", "while sleep 0.05; do date +%s%N > /run/tick; done >/dev/null 2>&1 &"]).unwrap();
     lab.pause("node3").unwrap();
     assert_eq!(health(&lab)[2], Health::Paused);
@@ -249,7 +250,7 @@ fn checks_the_routes_of_a_lab() {
 }
 
 #[test]
-fn labs_live_side_by_side() {
+fn concurrent_labs_are_independent() {
     // In directories of their own: what they share is the machine.
     let ((_dir, site), (_other_dir, elsewhere)) = (site(), site());
     let (first, second) = thread::scope(|s| {
@@ -275,11 +276,11 @@ fn labs_live_side_by_side() {
 }
 
 #[test]
-fn a_lab_goes_on_from_what_was_saved() {
+fn a_lab_starts_from_saved_disks() {
     let (_dir, site) = site();
     let saved = site.saved().join("one");
     let sh = |lab: &Lab, script: &str| lab.exec("node2", &["sh", "-c", script]).unwrap().stdout;
-    // The last network that another lab would choose, for it is free between these two.
+    // The subnet that other labs choose last, because it is briefly free between these two labs.
     let hosts = Hosts::Count(2, Some("10.89.255.0/24".parse().unwrap()));
     let layer = tempfile::tempdir().unwrap();
     for file in ["given", "changed"] {
@@ -300,7 +301,7 @@ fn a_lab_goes_on_from_what_was_saved() {
     sh(&first, "echo changed > /root/word; touch /etc/motd");
     let [key, password] = [first.key_file(), first.password_file()].map(|f| fs::read(f).unwrap());
     drop(first);
-    // What somebody did since is theirs alone.
+    // Changes made after the snapshot do not affect it.
     let second = LabGuard::up(again()).unwrap();
     assert_eq!(sh(&second, look), now);
     assert_eq!(sh(&second, "cat /given /changed"), "of the layer\nof the host\n");
@@ -313,7 +314,7 @@ fn a_lab_goes_on_from_what_was_saved() {
 }
 
 #[test]
-fn a_volatile_host_that_is_killed_finds_its_files_again() {
+fn a_killed_volatile_host_keeps_its_files() {
     let (_dir, site) = site();
     let filesystems = vec!["/mnt=32".parse().unwrap()];
     let mut lab = LabGuard::up(Options { volatile: true, filesystems, ..options(&site, "volatile", 1) }).unwrap();
@@ -327,10 +328,10 @@ fn a_volatile_host_that_is_killed_finds_its_files_again() {
 }
 
 #[test]
-fn what_a_killed_process_left_is_removed() {
+fn leftovers_of_a_killed_process_are_removed() {
     let _alone = sweeping();
     let (_dir, site) = site();
-    // This test's own executable makes the lab in a process of its own, which is killed in the middle of it.
+    // A child process creates the lab, and is killed halfway through.
     let me = std::env::current_exe().unwrap();
     let mut child = Command::new(me)
         .args(["--exact", "makes_a_lab_until_killed", "--ignored"])
@@ -351,7 +352,7 @@ fn what_a_killed_process_left_is_removed() {
     assert!(lab::down_all(&site).unwrap().contains(&"orphan".to_owned()));
     assert_eq!(traces(&names, &site), [] as [String; 0]);
 
-    // Without a directory to know it by, it is still found by its names; a lab of another site is left alone.
+    // A lab without a directory is still found by its names. A lab of another site is not removed.
     let (_other_dir, other_site) = self::site();
     let neighbour = LabGuard::up(options(&other_site, "neighbour", 1)).unwrap();
     std::mem::forget(LabGuard::up(options(&site, "orphan", 1)).unwrap());

@@ -1,5 +1,5 @@
-//! A fault from outside ends although its operator is dead: seen on real containers, with an operator that is killed
-//! together with its whole process group. And a filesystem of limited size keeps what was written through a kill.
+//! Supervisors revert faults on real containers after the operator's whole process group is killed. Also checks that a
+//! size-limited filesystem survives a kill.
 
 #![allow(clippy::unwrap_used, clippy::disallowed_methods)] // A test that kills processes of its own.
 
@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use lab::{Cut, Health, Lab, LabGuard, Options, Site, Supervisor, Undo};
 
-/// Until the fault is undone: long enough to see it, and to see who has been killed.
+/// The undo delay: long enough to observe the faults after the operator is killed.
 const AFTER: Duration = Duration::from_secs(8);
 
 fn site() -> (tempfile::TempDir, Site) {
@@ -79,7 +79,7 @@ fn a_dead_operator_leaves_nothing_broken() {
     let mut lab = LabGuard::up(Options { site: site.clone(), filesystems, ..Options::new("undo", 3) }).unwrap();
     let sh = |lab: &Lab, host: &str, script: &str| lab.exec(host, &["sh", "-c", script]).unwrap();
 
-    // Filesystems of their own, with what the root has there, as its owner has it.
+    // The separate filesystems have the content and the owner of the original directories.
     let seen = sh(
         &lab,
         "node1",
@@ -106,7 +106,7 @@ fn a_dead_operator_leaves_nothing_broken() {
     assert_eq!(sh(&lab, "node1", "cat /var/lib/etcd/kept").stdout, "kept\n");
     eventually("no supervisor is left", Duration::from_secs(5), || !supervised(&lab));
 
-    // An order that was taken back does nothing, and one cut is healed without the other.
+    // A cancelled order does nothing, and healing one cut leaves the other.
     let (one, other) = (Cut::Host("node1".into()), Cut::Host("node2".into()));
     let armed = lab.arm_undo_by(&supervisor(), AFTER / 2, Undo::Heal(other.clone())).unwrap();
     lab.cut(one.clone()).unwrap();
@@ -117,7 +117,7 @@ fn a_dead_operator_leaves_nothing_broken() {
     thread::sleep(AFTER / 2 + Duration::from_millis(200));
     assert_eq!(health(&lab), [Health::Running, Health::Cut, Health::Running]);
 
-    // A program that does not supervise is no supervisor, and one that waits ends with the lab.
+    // Arming fails if the command does not lock the order. A waiting supervisor ends with the lab.
     let wrong = Supervisor { program: "/bin/false".into(), args: vec![] };
     let refused = lab.arm_undo_by(&wrong, AFTER, Undo::Start(vec!["node1".into()])).unwrap_err();
     assert!(refused.to_string().contains("no fault was injected"), "{refused}");
@@ -126,12 +126,12 @@ fn a_dead_operator_leaves_nothing_broken() {
     let processes = supervisors(&lab);
     assert_eq!(processes.len(), 1);
     drop(lab);
-    // One that has ended counts no more, whenever its parent may come to see to it.
+    // A zombie counts as exited.
     let status = std::fs::read_to_string(format!("/proc/{}/status", processes[0])).unwrap_or_default();
     assert!(status.is_empty() || status.contains("\nState:\tZ"), "{status}");
 }
 
-/// The processes beside the lab's hosts.
+/// The PIDs of the lab's supervisors.
 fn supervisors(lab: &Lab) -> Vec<String> {
     let site = lab.dir().parent().unwrap();
     let bridge = lab::names::Names::new(site, lab.name()).bridge();

@@ -1,4 +1,4 @@
-//! An emulated host beside a container: the same to whoever uses it, except for what a power loss takes.
+//! An emulated host behaves like a container, except that a power loss discards its unflushed data.
 
 #![allow(clippy::unwrap_used)]
 
@@ -15,7 +15,7 @@ fn private_site() -> (tempfile::TempDir, Site) {
 }
 
 #[test]
-fn an_emulated_host_loses_what_a_power_loss_takes() {
+fn a_killed_emulated_host_loses_unflushed_writes() {
     behaves_like_a_machine(Architecture::X86_64);
 }
 
@@ -70,7 +70,7 @@ fn behaves_like_a_machine(vm_architecture: Architecture) {
     assert_eq!(sh(&lab, "node1", "echo \"it's $HOME\" >&2; exit 7").code, 7);
     assert_eq!(sh(&lab, "node1", "echo \"it's $HOME\"; hostname; pwd").stdout, "it's /root\nnode1\n/\n");
     assert_eq!(lab.exec_with_stdin("node1", &["cat"], b"through").unwrap().stdout, "through");
-    // What its kernel has in modules is there when it is asked for.
+    // Kernel modules load on demand.
     assert!(sh(&lab, "node1", "ip link add kept type dummy && ip link delete kept").ok());
     // ARM hosts are bare, and have no nft.
     if vm_architecture == Architecture::X86_64 {
@@ -81,7 +81,7 @@ fn behaves_like_a_machine(vm_architecture: Architecture) {
         assert!(sh(&lab, "node1", patch).ok());
     }
 
-    // The network's faults; there is no way in but the network.
+    // Network faults also block `exec`, which uses SSH.
     lab.cut(Cut::Host("node1".into())).unwrap();
     assert!(!sh(&lab, "node2", &format!("ping -c1 -W2 {first}")).ok());
     assert!(matches!(lab.exec("node1", &["true"]), Err(Error::WrongState { .. })));
@@ -94,7 +94,7 @@ fn behaves_like_a_machine(vm_architecture: Architecture) {
 
     // The loss of power.
     let write = "echo kept > /root/flushed; sync /root/flushed; head -c 1M /dev/urandom > /root/unflushed";
-    // However long this takes on a busy machine, its kernel must not write by itself meanwhile.
+    // Disables background writeback, because this may take long on a busy machine.
     assert!(sh(&lab, "node1", "sysctl -qw vm.dirty_writeback_centisecs=0 vm.dirty_expire_centisecs=360000").ok());
     assert!(sh(&lab, "node1", write).ok());
     assert_eq!(sh(&lab, "node1", "wc -c < /root/unflushed").stdout.trim(), "1048576");
