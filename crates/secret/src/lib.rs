@@ -1,5 +1,5 @@
-//! A string that cannot be printed by accident: passwords and passphrases live in it from where they are read to where
-//! they are used, so that no log line, error, plan or panic message can carry one.
+//! A string that cannot be printed by accident. Passwords and passphrases stay in it until they are used, so that they
+//! cannot leak into logs, errors, plans or panic messages.
 
 mod redact;
 
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn travels_in_frames() {
+    fn serializes_as_plain_text() {
         let text = serde_json::to_string(&Secret::new("hunter2".into())).unwrap();
         assert_eq!(text, "\"hunter2\"");
         assert_eq!(serde_json::from_str::<Secret>(&text).unwrap().expose(), "hunter2");
