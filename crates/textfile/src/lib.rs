@@ -1,5 +1,5 @@
-//! Text files as people and their programs save them: with a byte order mark, or in UTF-16 as Windows calls "Unicode".
-//! Every file that an operator hands over is read through here. No I/O.
+//! Decodes text files in UTF-8 or UTF-16 ("Unicode" on Windows), with or without a byte order mark. All of the
+//! operator's files are decoded here. No I/O.
 
 use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use encoding_rs::Encoding;
@@ -7,10 +7,10 @@ use encoding_rs::Encoding;
 /// Why a file's bytes are not text.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotText {
-    /// Another encoding; the line, from 1, where the first character of it stands, and which one it probably is.
+    /// The probable encoding, and the first line (from 1) that is not UTF-8.
     #[error("line {line} is not in UTF-8 but probably in {encoding}: save the file as UTF-8")]
     OtherEncoding { line: usize, encoding: &'static str },
-    /// Saving it as UTF-8 would spoil the lines that are in UTF-8 already.
+    /// Converting the whole file would corrupt the lines that are already UTF-8.
     #[error("line {line} is probably in {encoding}, and other lines are in UTF-8: type that line again")]
     Mixed { line: usize, encoding: &'static str },
     #[error("line {line} ends in the middle of a character: the file is truncated, so copy or save it again")]
@@ -28,7 +28,7 @@ pub enum NotText {
 /// The text, without a byte order mark. UTF-16 is recognised by its mark, or by the zeroes between its characters.
 ///
 /// # Errors
-/// Bytes in another encoding: they are not guessed at, for a wrong guess is another text.
+/// If the bytes are in another encoding. They are not converted, because a wrong guess would change the text.
 pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     if let [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] = bytes {
         return Err(NotText::OtherEncoding { line: 1, encoding: "UTF-32" });
@@ -48,7 +48,7 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     }
 }
 
-/// The bytes of a text in the encoding of those that [`decode`] has read, with their byte order mark.
+/// Encodes `text` with the encoding and byte order mark that [`decode`] detects in `former`.
 pub fn encode_like(former: &[u8], text: &str) -> Vec<u8> {
     let marks: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
     let mut bytes = marks.into_iter().find(|mark| former.starts_with(mark)).unwrap_or_default().to_vec();
@@ -75,13 +75,13 @@ fn other_encoding(bytes: &[u8], line: usize) -> NotText {
 /// The text of an XML document, which may declare its encoding.
 ///
 /// # Errors
-/// As [`decode`], and a declaration that is unknown or not true.
+/// As [`decode`], or if the declared encoding is unknown or wrong.
 pub fn decode_xml(bytes: &[u8]) -> Result<String, NotText> {
     let Some(label) = declared(bytes).filter(|_| utf16(bytes).is_none()) else { return decode(bytes) };
     let Some(encoding) = Encoding::for_label(label) else {
         return Err(NotText::UnknownEncoding { encoding: String::from_utf8_lossy(label).into_owned() });
     };
-    // A declaration of UTF-16 that could be read is in ASCII, and so is not true.
+    // The declaration was readable as ASCII, so a declared UTF-16 is wrong.
     if [encoding_rs::UTF_8, encoding_rs::UTF_16LE, encoding_rs::UTF_16BE].contains(&encoding) {
         return decode(bytes);
     }
@@ -135,7 +135,8 @@ fn utf16(bytes: &[u8]) -> Option<Order> {
     match bytes {
         [0xff, 0xfe, ..] => Some(Order::Little),
         [0xfe, 0xff, ..] => Some(Order::Big),
-        // Nothing that is read here begins with a character beyond ASCII and holds zeroes otherwise.
+        // Without a byte order mark, UTF-16 is recognized only if the first character is ASCII, as in all expected
+        // files.
         [1..=0x7f, 0, ..] => Some(Order::Little),
         [0, 1..=0x7f, ..] => Some(Order::Big),
         _ => None,
@@ -160,7 +161,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_text_in_every_encoding_that_marks_itself() {
+    fn utf8_and_utf16_round_trip_with_and_without_a_bom() {
         let text = "name: 集群\nhosts: []\n";
         let little: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
         let big: Vec<u8> = text.encode_utf16().flat_map(u16::to_be_bytes).collect();
@@ -179,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_text_is_said_with_its_line() {
+    fn decoding_errors_report_the_encoding_and_line() {
         let other = |encoding: &'static Encoding, text: &str| decode(&encoding.encode(text).0);
         let text = "name: demo\n# 集群文件：三台主机，每台都运行数据库\n";
         assert_eq!(other(encoding_rs::GBK, text), Err(NotText::OtherEncoding { line: 2, encoding: "GBK" }));
