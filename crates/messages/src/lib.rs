@@ -1,4 +1,4 @@
-//! The words: every text that an operator reads, in English and Chinese, from the catalogues under `locales`.
+//! All messages for operators, in English and Chinese, from the catalogues under `locales`.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -9,18 +9,18 @@ use fluent_bundle::{FluentArgs, FluentResource, FluentValue};
 use wire::Note;
 use wire::note::{FILE_KEY, INSTEAD_OF_APPLY};
 
-/// The program's own texts of a language.
+/// Embeds the catalogues of one language, except those of components.
 macro_rules! catalogue {
     ($language:literal: $($name:literal)*) => {
         [$(($name, include_str!(concat!("../locales/", $language, "/", $name, ".ftl")))),*]
     };
 }
 
-const OF_ENGLISH: [(&str, &str); 34] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics"
+const ENGLISH_CATALOGUES: [(&str, &str); 34] = catalogue!("en": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics"
     "drill" "engines" "firewall" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach"
     "restore" "survive" "terminal" "typed" "dashboard" "database-tls"
     "import" "import-check" "import-dump" "import-job" "import-publish" "import-rows");
-const OF_CHINESE: [(&str, &str); 34] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "diagnostics"
+const CHINESE_CATALOGUES: [(&str, &str); 34] = catalogue!("zh-CN": "backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "diagnostics"
     "drill" "engines" "firewall" "help" "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems"
     "reach" "restore" "survive" "terminal" "typed" "dashboard" "database-tls"
     "import" "import-check" "import-dump" "import-job" "import-publish" "import-rows");
@@ -41,10 +41,10 @@ impl Language {
         }
     }
 
-    /// The program's own texts and those of all components.
+    /// The Fluent bundle with this crate's messages and those of all components.
     fn texts(self) -> &'static Bundle {
-        static ENGLISH: LazyLock<Bundle> = LazyLock::new(|| Language::English.gather());
-        static CHINESE: LazyLock<Bundle> = LazyLock::new(|| Language::Chinese.gather());
+        static ENGLISH: LazyLock<Bundle> = LazyLock::new(|| Language::English.build_bundle());
+        static CHINESE: LazyLock<Bundle> = LazyLock::new(|| Language::Chinese.build_bundle());
         match self {
             Self::English => &ENGLISH,
             Self::Chinese => &CHINESE,
@@ -53,8 +53,8 @@ impl Language {
 
     fn sources(self) -> Vec<&'static str> {
         let own = match self {
-            Self::English => OF_ENGLISH,
-            Self::Chinese => OF_CHINESE,
+            Self::English => ENGLISH_CATALOGUES,
+            Self::Chinese => CHINESE_CATALOGUES,
         };
         let of_components = components::words().map(|w| match self {
             Self::English => w.english,
@@ -63,12 +63,12 @@ impl Language {
         own.into_iter().map(|(_, text)| text).chain(of_components).collect()
     }
 
-    fn gather(self) -> Bundle {
+    fn build_bundle(self) -> Bundle {
         let mut bundle = FluentBundle::new_concurrent(self.tag().parse().into_iter().collect());
         // The marks that isolate arguments for right-to-left scripts would end up in terminals and copied commands.
         bundle.set_use_isolating(false);
         for source in self.sources() {
-            // What cannot be read of a text is left out, and then shown by its identifier; a test reads them all.
+            // A malformed message is skipped, and later shown as its identifier. A test parses all catalogues.
             let resource = FluentResource::try_new(source.to_owned()).unwrap_or_else(|(read, _)| read);
             bundle.add_resource_overriding(resource);
         }
@@ -78,7 +78,7 @@ impl Language {
 
 type Values<'v> = HashMap<Cow<'static, str>, FluentValue<'v>>;
 
-/// A text; English where the language lacks it. `id` may name an attribute of a message, such as `problem-x.hint`.
+/// Formats a message, with English as the fallback. `id` may name an attribute, such as `problem-x.hint`.
 fn look_up(language: Language, id: &str, values: &Values<'_>) -> Option<String> {
     let (message, attribute) = id.split_once('.').map_or((id, None), |(message, attribute)| (message, Some(attribute)));
     let arguments: FluentArgs<'_> = values.iter().map(|(k, v)| (k.clone(), v.clone())).collect();
@@ -93,8 +93,8 @@ fn look_up(language: Language, id: &str, values: &Values<'_>) -> Option<String> 
     })
 }
 
-/// Digits are a number, by which a text can choose between "step" and "steps"; what a number would not give back as it
-/// was, such as `007` or a transaction's identifier, is text.
+/// Converts digits to a number, so that a message can select a plural form. Values that would not round-trip, such as
+/// `007` or a transaction ID, remain strings.
 fn value(text: &str) -> FluentValue<'_> {
     let number =
         text.len() <= 15 && text.bytes().all(|b| b.is_ascii_digit()) && (text == "0" || !text.starts_with('0'));
@@ -104,7 +104,7 @@ fn value(text: &str) -> FluentValue<'_> {
     }
 }
 
-/// A time of day in UTC from milliseconds since 1970.
+/// Formats milliseconds since 1970 as a UTC date and time.
 pub fn clock(ms: i64) -> String {
     time::OffsetDateTime::from_unix_timestamp(ms / 1000)
         .map(|t| {
@@ -121,7 +121,7 @@ pub fn clock(ms: i64) -> String {
         .unwrap_or_default()
 }
 
-/// What is done to every text before it is shown.
+/// A rewrite that is applied to every message before it is shown.
 type Revise = Arc<dyn Fn(&str) -> String + Send + Sync>;
 
 /// The texts in one language.
@@ -134,7 +134,7 @@ pub struct Texts {
 }
 
 impl Texts {
-    /// The language that was asked for, or that the environment suggests.
+    /// Selects the requested language, or else that of the locale variables.
     pub fn choose(asked: Option<&str>) -> Self {
         let from_environment = ["LC_ALL", "LC_MESSAGES", "LANG"]
             .iter()
@@ -176,7 +176,7 @@ impl Texts {
         }
     }
 
-    /// What a host leads, in words: an address, a service that runs once, a component, or the writing to the database.
+    /// The display name of an active role: a virtual IP, a singleton service, a component or the database writer.
     pub fn role(&self, choice: &str) -> String {
         match choice.split_once('-') {
             Some(("vip", endpoint)) => self.get("leads-address", &[("endpoint", endpoint.to_owned())]),
@@ -186,7 +186,7 @@ impl Texts {
         }
     }
 
-    /// The same texts, revised before they are shown.
+    /// Sets a rewrite that is applied to every message.
     #[must_use]
     pub fn revised(self, revise: impl Fn(&str) -> String + Send + Sync + 'static) -> Self {
         Self { revise: Some(Arc::new(revise)), ..self }
@@ -198,7 +198,7 @@ impl Texts {
         Self { revise: self.revise.clone(), ..Self::choose(Some(language)) }
     }
 
-    /// Applies the revision to a text that was worded without it.
+    /// Applies the revision to text that was formatted without it.
     pub fn revise(&self, text: &str) -> String {
         self.revise.as_ref().map_or_else(|| text.to_owned(), |revise| revise(text))
     }
@@ -216,7 +216,7 @@ impl Texts {
         note.args.get("lines").into_iter().flat_map(|lines| lines.lines()).map(|line| self.command(line)).collect()
     }
 
-    /// A text with its arguments. A text that the catalogue lacks shows its identifier: seen in tests, never fatal.
+    /// Formats a message. A missing message yields its identifier, which tests detect and which is never fatal.
     pub fn get(&self, id: &str, arguments: &[(&'static str, String)]) -> String {
         self.find(id, arguments).unwrap_or_else(|| id.to_owned())
     }
@@ -226,7 +226,7 @@ impl Texts {
         self.get(id, &[])
     }
 
-    /// A text that the catalogue may lack.
+    /// Like [`Self::get`], but `None` if the message is missing.
     pub fn find(&self, id: &str, arguments: &[(&'static str, String)]) -> Option<String> {
         let values: Values<'_> = arguments.iter().map(|(k, v)| (Cow::Borrowed(*k), value(v))).collect();
         self.look_up(id, &values)
@@ -240,15 +240,15 @@ impl Texts {
         })
     }
 
-    /// What a host or a decision had to say.
+    /// Translates a note, including its causes.
     pub fn note(&self, note: &Note) -> String {
-        // What lies behind it is a note too, and is worded in its place.
+        // An argument may be a nested note, which is translated in place.
         let worded = |name: &str, text| match note.inner(name) {
             Some(inner) => FluentValue::from(self.note(&inner)),
             None if name == "lines" && str::contains(text, "quorate ") => {
                 FluentValue::from(self.commands(note).join("\n"))
             }
-            None => self.word(name, text).map_or_else(|| value(text), FluentValue::from),
+            None => self.translate_code(name, text).map_or_else(|| value(text), FluentValue::from),
         };
         let mut values: Values<'_> = note.args.iter().map(|(k, v)| (Cow::Owned(k.clone()), worded(k, v))).collect();
         for (milliseconds, name) in [("at_ms", "at"), ("since_ms", "since")] {
@@ -272,10 +272,10 @@ impl Texts {
         key.into_iter().chain([text]).chain(causes).collect()
     }
 
-    /// The text of a code that an argument carries, or of a phrase that the program itself uses for an error.
-    fn word(&self, argument: &str, code: &str) -> Option<String> {
+    /// Translates an argument whose value is a code, or one of Quorate's own error phrases.
+    fn translate_code(&self, argument: &str, code: &str) -> Option<String> {
         let list = |kind| {
-            let words = code.split(", ").map(|one| self.word(kind, one).unwrap_or_else(|| one.to_owned()));
+            let words = code.split(", ").map(|one| self.translate_code(kind, one).unwrap_or_else(|| one.to_owned()));
             Some(words.collect::<Vec<_>>().join(", "))
         };
         let services_only = self.control.get().is_some_and(|subjects| subjects.iter().all(|id| id.contains('/')));
@@ -307,9 +307,9 @@ impl Texts {
         plain.then(|| self.find(&format!("{kind}-{}", code.replace(' ', "-")), &[])).flatten()
     }
 
-    /// Why a database server is not what it should be, from the agent's code; one that is not known stays as it is.
+    /// Translates the agent's reason code for a database server's state. An unknown code is returned unchanged.
     pub fn reason(&self, code: &str) -> String {
-        self.word("why", code).unwrap_or_else(|| code.to_owned())
+        self.translate_code("why", code).unwrap_or_else(|| code.to_owned())
     }
 
     /// The first clause of a note, without its consequence, remedy or parenthesized error.
@@ -319,12 +319,11 @@ impl Texts {
         end.and_then(|end| whole.get(..end)).unwrap_or(&whole).to_owned()
     }
 
-    /// Whether texts are English.
     pub fn is_english(&self) -> bool {
         self.language == Language::English
     }
 
-    /// As pages and programs name the language.
+    /// The BCP 47 language tag.
     pub fn language_tag(&self) -> &'static str {
         self.language.tag()
     }
@@ -342,7 +341,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn problems_are_worded_in_both_languages() {
+    fn problems_are_translated_in_both_languages() {
         let problem = model::parse("apiVersion: x\n").unwrap_err().0.remove(0);
         for language in ["en", "zh_CN.UTF-8"] {
             let texts = Texts::choose(Some(language));
@@ -436,7 +435,7 @@ mod tests {
     }
 
     #[test]
-    fn one_is_not_several() {
+    fn counts_select_the_plural_form() {
         let texts = Texts::choose(Some("en"));
         let said = |hosts: &str| texts.get("plan-empty", &[("hosts", hosts.to_owned())]);
         assert_eq!([said("1"), said("3")], ["nothing to change on 1 host", "nothing to change on 3 hosts"]);
@@ -487,7 +486,7 @@ mod tests {
     }
 
     #[test]
-    fn the_words_of_components_are_read_and_there_in_both_languages() {
+    fn catalogues_parse_and_components_have_both_languages() {
         let keys = |text: &str| {
             let key = |l: &str| Some(l.split_once(" =")?.0.to_owned()).filter(|k| !k.starts_with(' '));
             text.lines().filter_map(key).collect::<std::collections::BTreeSet<_>>()
@@ -495,7 +494,7 @@ mod tests {
         for words in components::words() {
             assert_eq!(keys(words.english), keys(words.chinese));
         }
-        for (language, own) in [(Language::English, OF_ENGLISH), (Language::Chinese, OF_CHINESE)] {
+        for (language, own) in [(Language::English, ENGLISH_CATALOGUES), (Language::Chinese, CHINESE_CATALOGUES)] {
             for text in language.sources() {
                 assert!(FluentResource::try_new(text.to_owned()).is_ok(), "{text}");
             }
@@ -524,7 +523,7 @@ mod tests {
     }
 
     #[test]
-    fn codes_inside_a_note_are_worded() {
+    fn codes_inside_a_note_are_translated() {
         let fenced = Note::new("replication-fenced").with("why", "lease-over");
         let silent = Note::new("database-silent").with("error", "no answer in time");
         let unit = Note::new("unit-failed").with("unit", "nginx").with("verb", "start").with("log", "-");
@@ -541,9 +540,9 @@ mod tests {
         assert!(english.note(&other).contains("(another code)"));
     }
 
-    /// An error of a connection is worded whole, whatever lies behind it.
+    /// A connection error is fully translated, including its nested notes.
     #[test]
-    fn what_lies_behind_a_note_is_worded_too() {
+    fn nested_notes_are_translated() {
         let refused = Note::new("ssh-unreachable").with("address", "10.0.0.1:22");
         let refused = refused.with_note("error", &Note::new("ssh-connection-refused"));
         let bastion = Note::new("ssh-bastion").with("bastion", "10.0.0.9").with_note("error", &refused);
