@@ -1,4 +1,4 @@
-//! Breaks a running cluster on purpose and puts what happened beside what was predicted.
+//! Injects faults into a running cluster, and compares the observed effects with the predicted ones.
 
 pub mod conduct;
 mod lab;
@@ -12,7 +12,7 @@ pub use lab::{CancelUndo, Lab, LabFault};
 pub use prediction::{Expected, Holders, Holding, Prediction, Promise, Reads};
 pub use report::{Gaps, NotTested, Outcome, Report, Settings, Span, Timeline, TrialReport};
 pub use soak::soak;
-pub use trial::{EXERCISED, How, Means, Misunderstood, Partition, Strike, Trial, parse, trials};
+pub use trial::{EXERCISED, How, Means, ParseFaultError, Partition, Strike, Trial, parse, trials};
 pub use verdict::{
     CapabilityObservation, DataObservation, Difference, HolderObservation, Observation, Observed, as_promised,
     differences,

@@ -1,5 +1,5 @@
-//! What is promised before a fault is injected. A prediction is a value: once it is made and saved, the drill works from
-//! it alone and never asks the rules again.
+//! Predicts the effects of a fault. Once the prediction is saved, the drill uses only that, and does not evaluate the
+//! rules again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -11,7 +11,7 @@ use survival::{Loss, Lost};
 
 use crate::trial::{EXERCISED, Trial};
 
-/// The promise for one trial.
+/// The prediction for one trial.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Prediction {
@@ -25,7 +25,7 @@ pub struct Prediction {
     pub serve_if_standby: Vec<Capability>,
 }
 
-/// What becomes of a capability while the fault lasts, once failovers are over.
+/// The expected state of a capability during the fault, after failovers have finished.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Promise {
@@ -38,9 +38,9 @@ pub struct Promise {
 pub enum Expected {
     Serves,
     Lost,
-    /// Lost if one of the addresses is held by one of its hosts when the fault comes; otherwise it serves.
+    /// Lost only if one of the addresses is on one of the listed hosts when the fault is injected.
     LostIfHeld(Vec<Held>),
-    /// It may serve or be lost: that depends on what the hosts did just then, and no rule says who leads.
+    /// Either outcome is valid. It depends on the hosts' roles at that time, which the rules do not determine.
     Open,
 }
 
@@ -48,7 +48,7 @@ pub enum Expected {
 pub type Holding = BTreeMap<IpAddr, BTreeSet<HostName>>;
 
 impl Expected {
-    /// Whether it is to serve, seen who held the addresses when the fault came; `None`: either will do.
+    /// Whether it should serve, given the address holders at the time of the fault. `None` if either outcome is valid.
     pub fn serves(&self, holding: &Holding) -> Option<bool> {
         match self {
             Self::Serves => Some(true),
@@ -65,28 +65,29 @@ impl Expected {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Holders {
-    /// One at every moment, and none while it moves.
+    /// One at a time, and none while the address moves.
     One,
-    /// Two, as long as one of them does not hear the other, and for so many milliseconds after that.
+    /// Two while one cannot hear the other, and for `within_ms` afterwards.
     TwoUntilHeard { within_ms: u64 },
 }
 
-/// Whether what was acknowledged is read by everybody from then on.
+/// Whether every read sees all previously acknowledged writes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Reads {
     #[default]
     Current,
-    /// Some may be as of before the fault; they are counted.
+    /// Some reads may return data from before the fault. They are still counted.
     MayBeLate,
 }
 
-/// Until a host that comes back hears its peer. Advertisements come five times a second (keepalived.conf); the rest is
-/// for a machine that is busy coming back.
+/// How long a returning host may take to hear its peer. Advertisements are sent five times a second (keepalived.conf);
+/// the rest is headroom for a host that is busy recovering.
 const HEARD_MS: u64 = 3000;
 
 impl Prediction {
-    /// What the rules say of a trial. `rules` are those of the cluster; a parameter so that a lie can be told, and caught.
+    /// Evaluates the cluster's `rules` for a trial. They are a parameter so that tests can check that wrong rules are
+    /// caught.
     pub fn new(cluster: &Cluster, rules: &[(Capability, Rule)], trial: Trial) -> Self {
         let used = crate::workload::service(cluster).map(|(service, _)| service);
         let mounted = crate::workload::storage(cluster);
@@ -113,7 +114,7 @@ impl Prediction {
                     used,
                     &trial,
                     match expected(cluster, *capability, rule, &trial) {
-                        by_rules if written(capability) => as_told_by(cluster, &mounted, &trial, by_rules),
+                        by_rules if written(capability) => as_reported_by_agents(cluster, &mounted, &trial, by_rules),
                         by_rules if in_pods(capability) => as_served_by_pods(cluster, &workers, rule, &trial, by_rules),
                         by_rules if *capability == Capability::Platform => {
                             as_served_by_platform(cluster, &trial, by_rules)
@@ -124,8 +125,8 @@ impl Prediction {
             })
             .collect();
         let holders =
-            if trial.may_double_holders() { Holders::TwoUntilHeard { within_ms: HEARD_MS } } else { Holders::One };
-        let late = trial.going_on().any(|(host, unit)| components::answers_late(cluster, host, unit));
+            if trial.may_duplicate_vip() { Holders::TwoUntilHeard { within_ms: HEARD_MS } } else { Holders::One };
+        let late = trial.resuming_with_stale_state().any(|(host, unit)| components::answers_late(cluster, host, unit));
         let reads = if late { Reads::MayBeLate } else { Reads::Current };
         let prediction = Self { trial, capabilities, holders, reads, serve_if_standby: vec![] };
         if prediction.trial.is_partial() { prediction.of_partial_fault(cluster, rules) } else { prediction }
@@ -171,14 +172,14 @@ impl Prediction {
         down.filter_map(|scope| scope.subject.service).collect()
     }
 
-    /// Whether some capability may be lost: such a trial is run only on the operator's word.
+    /// Whether a capability may be lost. Such a trial needs the operator's consent.
     pub fn expects_loss(&self) -> bool {
         self.capabilities.iter().any(|p| p.expected != Expected::Serves)
     }
 }
 
-/// Of a capability that services give, clients see one page. It is gone with that service's servers; whether it misses the
-/// database or another service nobody knows.
+/// Clients measure a capability of services through one service's page. The page is lost with that service's servers.
+/// Whether it also depends on the database or another service is unknown.
 fn with_services(
     cluster: &Cluster,
     capability: Capability,
@@ -196,14 +197,14 @@ fn with_services(
     };
     match by_rules {
         _ if used.is_some_and(gone) => Expected::Lost,
-        // The way to it may have an address that a host that receives nothing keeps.
+        // A host that receives nothing may keep an address on the route to the service.
         Expected::Serves if trial.inbound_blocked().next().is_none() && trial.partition.is_none() => Expected::Serves,
         _ => Expected::Open,
     }
 }
 
-/// The storage's clients are on the hosts, on both sides of a cut, and their agents speak for them.
-fn as_told_by(cluster: &Cluster, mounted: &[&Host], trial: &Trial, by_rules: Expected) -> Expected {
+/// The storage's clients are the hosts, on both sides of a partition, and their agents report for them.
+fn as_reported_by_agents(cluster: &Cluster, mounted: &[&Host], trial: &Trial, by_rules: Expected) -> Expected {
     let lost = Lost::new(cluster, &trial.losses);
     let tells = |host: &&Host| ["agent", components::MOUNT].iter().all(|component| lost.leaves(component, &host.name));
     match by_rules {
@@ -247,14 +248,14 @@ fn as_served_by_platform(cluster: &Cluster, trial: &Trial, by_rules: Expected) -
 
 fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Trial) -> Expected {
     let lost = Lost::new(cluster, &trial.losses);
-    // Faults come in one moment.
+    // The faults are simultaneous.
     let holds_with = |losses, lost: &Lost<'_>| rule.holds(losses, &|c, h| lost.leaves(c, h));
     let holds = |lost: &Lost<'_>| holds_with(Losses::AtOnce, lost);
     if !holds(&lost) {
         return if holds_with(Losses::AtOnceAtBest, &lost) { Expected::Open } else { Expected::Lost };
     }
-    // A host in neither group reaches both. Where either group could go on with it and only one may, the one that led
-    // before goes on, and if it is the near one, the clients are without it.
+    // A host in neither group reaches both. If either group could form a quorum with it, the previous leader's group
+    // continues. If that is the near group, the clients lose the capability.
     if let Some(cut) = &trial.partition {
         let near = beyond(cluster, &cut.far);
         let could_lead = rule.contenders().iter().any(|host| cut.near.contains(host));
@@ -271,7 +272,7 @@ fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Tria
     if captured.is_empty() {
         return Expected::Serves;
     }
-    // Where something else happens in the same moment, who holds the address before says little of who does then.
+    // With a second simultaneous fault, the holder before the faults does not predict the holder after them.
     let more = trial.strikes.len() > 1 || trial.partition.is_some();
     if more { Expected::Open } else { Expected::LostIfHeld(captured) }
 }

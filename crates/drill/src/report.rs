@@ -1,4 +1,4 @@
-//! What a drill found: predicted beside observed, trial by trial, and what was never tried.
+//! A drill's report: the prediction and observation of each trial, and the list of untested cases.
 
 use std::collections::BTreeMap;
 
@@ -9,34 +9,34 @@ use wire::code;
 use crate::prediction::Prediction;
 use crate::verdict::{Difference, Observation};
 
-/// The whole drill. It is what `--json` prints and what the page is drawn from.
+/// The result of a drill. `--json` prints it, and the HTML report renders it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
     pub cluster: String,
-    /// Version of the program.
+    /// The version of the binary.
     pub program: String,
     /// UTC, RFC 3339.
     pub started: String,
     pub settings: Settings,
-    /// Host → what it runs: operating system, kernel, engines.
+    /// The operating system, kernel and engine versions of each host.
     pub versions: BTreeMap<String, Vec<String>>,
     pub trials: Vec<TrialReport>,
     /// Never counted as passed.
     pub not_tested: Vec<NotTested>,
 }
 
-/// How the drill went about it.
+/// The repetitions and timing of a drill.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Settings {
-    /// How often every trial was made.
+    /// How often each trial runs.
     pub rounds: usize,
     /// Milliseconds for which a fault lasts.
     pub hold_ms: u64,
-    /// Milliseconds at the end of that time in which it is judged whether a capability serves.
+    /// The length of the evaluation window at the end of the fault, in milliseconds.
     pub judged_ms: u64,
-    /// Milliseconds that the cluster may take to be whole again.
+    /// The recovery timeout, in milliseconds.
     pub patience_ms: u64,
     /// Milliseconds after which a host undoes its fault by itself.
     pub undo_after_ms: u64,
@@ -48,15 +48,15 @@ pub struct TrialReport {
     pub round: usize,
     pub prediction: Prediction,
     pub outcome: Outcome,
-    /// `None` when the trial was not carried through.
+    /// `None` if the trial did not complete.
     pub observation: Option<Observation>,
     pub differences: Vec<Difference>,
     pub timeline: Timeline,
 }
 
 impl TrialReport {
-    /// What was promised of a capability, now that it is known who held the addresses: to serve, to be lost, or either;
-    /// `None` where nothing was said of it.
+    /// Whether the capability should have served, given the observed address holders. `Some(None)` if either outcome is
+    /// valid, and `None` if there is no prediction for it.
     pub fn promised(&self, capability: Capability) -> Option<Option<bool>> {
         let promise = self.prediction.capabilities.iter().find(|p| p.capability == capability)?;
         let holding = self.observation.as_ref().map(|o| o.holders.at_fault.clone()).unwrap_or_default();
@@ -69,13 +69,13 @@ impl TrialReport {
 pub enum Outcome {
     /// Everything was as predicted.
     Passed,
-    /// Something was not.
+    /// An observation differed from its prediction.
     Failed,
-    /// It was stopped, or never began: why.
+    /// The trial was stopped or never started, for this reason.
     NotRun(wire::Note),
 }
 
-/// Something that the drill says nothing about, and why.
+/// A trial or capability that was not tested, with the reason.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NotTested {
@@ -93,7 +93,7 @@ pub struct Timeline {
     pub capabilities: Vec<(Capability, Vec<Span>)>,
 }
 
-/// A stretch of operations that ended alike.
+/// Consecutive operations that all succeeded or all failed.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Span {
@@ -102,7 +102,7 @@ pub struct Span {
     pub good: bool,
 }
 
-/// The time without service of one capability, over all trials in which it was promised to serve. Milliseconds.
+/// The downtime of one capability in milliseconds, over all trials in which it was predicted to serve.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Gaps {
@@ -123,7 +123,8 @@ impl Report {
         !self.trials.is_empty() && !cut_short && self.trials.iter().all(|t| t.outcome == Outcome::Passed)
     }
 
-    /// How long each capability was away when its own rule said that it would serve; a trial without a gap counts as 0.
+    /// The downtime of each capability in the trials in which it was predicted to serve. A trial without a gap counts
+    /// as 0.
     pub fn gaps(&self) -> Vec<Gaps> {
         let mut found: BTreeMap<Capability, Vec<f64>> = BTreeMap::new();
         for trial in &self.trials {

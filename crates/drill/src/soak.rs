@@ -1,4 +1,4 @@
-//! What a soak breaks: faults drawn at random, the same for the same seed.
+//! Selects random faults for a soak test. The same seed gives the same faults.
 
 use model::{Cluster, HostName};
 use rand::rngs::StdRng;
@@ -7,33 +7,32 @@ use wire::Fault;
 
 use crate::trial::{Means, Trial, parse};
 
-/// Of so many trials one breaks two things at once.
+/// One in this many trials injects two faults at once.
 const DOUBLE: u32 = 3;
 
-/// Draws so many trials. Two at once are two of those that are drawn alone.
+/// Draws `count` trials. A double fault combines two single ones.
 pub fn soak(cluster: &Cluster, seed: u64, count: usize, means: Means) -> Vec<Trial> {
-    let pool: Vec<Trial> = words(cluster).iter().filter_map(|w| parse(w, cluster, means).ok()).collect();
+    let pool: Vec<Trial> = single_faults(cluster).iter().filter_map(|w| parse(w, cluster, means).ok()).collect();
     if pool.is_empty() {
         return vec![];
     }
-    let mut dice = StdRng::seed_from_u64(seed);
+    let mut rng = StdRng::seed_from_u64(seed);
     let mut drawn = Vec::with_capacity(count);
     while drawn.len() < count {
-        let first = &pool[dice.random_range(0..pool.len())];
-        if dice.random_range(0..DOUBLE) > 0 {
+        let first = &pool[rng.random_range(0..pool.len())];
+        if rng.random_range(0..DOUBLE) > 0 {
             drawn.push(first.clone());
             continue;
         }
-        // Not every two go together; what does not is drawn again.
-        let second = &pool[dice.random_range(0..pool.len())];
+        // Some faults cannot be combined. The loop then draws again.
+        let second = &pool[rng.random_range(0..pool.len())];
         drawn.extend(parse(&format!("{} + {}", first.name, second.name), cluster, means));
     }
     drawn
 }
 
-/// Everything that can be broken alone, as an operator would write it. Disks are not filled: that needs filesystems
-/// that nobody else uses.
-fn words(cluster: &Cluster) -> Vec<String> {
+/// All single faults, in `--fault` syntax. Filling a disk is excluded, because it needs a dedicated filesystem.
+fn single_faults(cluster: &Cluster) -> Vec<String> {
     let names: Vec<&HostName> = cluster.hosts.iter().map(|h| &h.name).collect();
     let mut words = Vec::new();
     for name in &names {
@@ -81,14 +80,14 @@ mod tests {
     }
 
     #[test]
-    fn a_seed_draws_the_same_again() {
+    fn the_same_seed_draws_the_same_trials() {
         assert_eq!(names(7, 40), names(7, 40));
         assert_ne!(names(7, 40), names(8, 40));
         assert_eq!(names(7, 40)[..10], names(7, 10));
     }
 
     #[test]
-    fn everything_is_drawn_sometime() {
+    fn all_kinds_of_faults_are_drawn() {
         let drawn = names(1, 3000);
         assert_eq!(drawn.len(), 3000);
         for part in

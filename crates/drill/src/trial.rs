@@ -1,4 +1,4 @@
-//! What a drill breaks: one or more strikes in the same moment, and which losses of the fault tree they stand for.
+//! A trial: one or more simultaneous faults, and the basic events of the fault tree that they correspond to.
 
 use components::Capability;
 use model::{Cluster, Host, HostName};
@@ -15,33 +15,32 @@ pub struct Strike {
     pub how: How,
 }
 
-/// Where a strike comes from.
+/// How a fault is injected.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum How {
-    /// The host is switched off from outside: test hosts only.
+    /// Powers the host off from outside. Test hosts only.
     Kill,
-    /// The host stands still: test hosts only.
+    /// Pauses the host. Test hosts only.
     Pause,
     /// By the host's own helper.
     Fault(Fault),
 }
 
-/// What is tried, before anybody says how it will end.
+/// The faults of one test, without their predicted effects.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Trial {
-    /// As an operator would write it after `--fault`.
+    /// In `--fault` syntax.
     pub name: String,
     pub strikes: Vec<Strike>,
-    /// The basic events that happen; none for a fault that the host's own service manager repairs in a moment.
+    /// The basic events that occur. There is none for a fault that the host's service manager repairs immediately.
     pub losses: Vec<Loss>,
-    /// A link that is cut between two groups.
     #[serde(default)]
     pub partition: Option<Partition>,
 }
 
-/// A cut between two groups of hosts. The clients are with the far one, and so is the operator's machine.
+/// A network partition between two groups of hosts. The clients and the operator's machine are on the far side.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Partition {
@@ -49,7 +48,7 @@ pub struct Partition {
     pub far: Vec<HostName>,
 }
 
-/// What a drill may do.
+/// The injection methods that a drill may use.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Means {
     /// The hosts are test hosts on this machine: they can be killed and paused from outside.
@@ -59,7 +58,7 @@ pub struct Means {
 }
 
 impl Trial {
-    /// The loss of whole hosts in the same moment, by the hardest means there are.
+    /// The simultaneous loss of these hosts, by the most severe method available.
     pub fn of_hosts(cluster: &Cluster, hosts: &[HostName], means: Means) -> Self {
         let (verb, how): (_, fn() -> How) = match means {
             Means { lab: true, .. } => ("kill", || How::Kill),
@@ -75,7 +74,7 @@ impl Trial {
         }
     }
 
-    /// The loss of one component on one host; `None` where nothing of it can be broken.
+    /// The loss of one component on one host, or `None` if it supports no faults.
     pub fn of_component(cluster: &Cluster, component: &str, host: &Host) -> Option<Self> {
         let failures = failures(cluster, component, host);
         Some(Self::of_fault(component, host, failures.into_iter().next()?))
@@ -92,7 +91,7 @@ impl Trial {
         }
     }
 
-    /// Both at once.
+    /// Combines two trials into simultaneous faults.
     fn and(mut self, other: Self) -> Self {
         self.name = format!("{} + {}", self.name, other.name);
         self.strikes.extend(other.strikes);
@@ -113,7 +112,7 @@ impl Trial {
         self.degrades_member() || self.strikes.iter().any(|s| matches!(s.how, How::Fault(Fault::Impair { .. })))
     }
 
-    /// The hosts that send and hear nobody any more.
+    /// The hosts that can send packets but receive none.
     pub fn inbound_blocked(&self) -> impl Iterator<Item = &HostName> {
         let inbound_blocked = |s: &&Strike| match &s.how {
             How::Fault(Fault::Cut(cut)) => cut.direction == Direction::In && cut.from.is_empty(),
@@ -122,8 +121,8 @@ impl Trial {
         self.strikes.iter().filter(inbound_blocked).map(|s| &s.host)
     }
 
-    /// What stands still or hears nothing, and then goes on with what it knew: whole hosts, or units on them.
-    pub fn going_on(&self) -> impl Iterator<Item = (&HostName, Option<&str>)> {
+    /// The hosts, or units on them, that are paused or isolated and later resume with stale state.
+    pub fn resuming_with_stale_state(&self) -> impl Iterator<Item = (&HostName, Option<&str>)> {
         let sides = self.partition.iter().flat_map(|p| p.near.iter().chain(&p.far));
         let struck = self.strikes.iter().filter_map(|s| match &s.how {
             How::Pause | How::Fault(Fault::Cut(_) | Fault::Impair { .. } | Fault::ReadLock) => Some((&s.host, None)),
@@ -133,8 +132,8 @@ impl Trial {
         struck.chain(sides.map(|host| (host, None)))
     }
 
-    /// Whether some host falls silent or stands still with a virtual IP that it may still believe to hold.
-    pub fn may_double_holders(&self) -> bool {
+    /// Whether a host may keep a virtual IP while it is isolated or paused.
+    pub fn may_duplicate_vip(&self) -> bool {
         let holds = |unit: &str| unit.trim_end_matches(".service") == components::VIP_UNIT.trim_end_matches(".service");
         let silent = |s: &Strike| match &s.how {
             How::Pause | How::Fault(Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. }) => true,
@@ -172,15 +171,15 @@ fn impairment(words: &[&str]) -> Option<Impairment> {
     })
 }
 
-/// No packets between a host and anybody.
+/// Isolates a host from all other machines.
 fn cut(direction: Direction) -> How {
-    // Whose connection is spared is known only when it stands.
+    // The SSH exemption is set at injection time, when the operator's address is known.
     How::Fault(Fault::Cut(Cut { from: vec![], direction, except_ssh_of: None }))
 }
 
-/// Why a fault could not be understood: what was written, and what would do.
+/// An invalid fault specification.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Misunderstood {
+pub enum ParseFaultError {
     #[error("`{0}` is not a valid fault; examples: {EXAMPLES}")]
     Grammar(String),
     #[error("there is no host `{name}` in the file; there are {hosts}")]
@@ -208,18 +207,18 @@ const EXAMPLES: &str = "kill host node2, pause host node2, cut host node2 [in|ou
                         inodes galera node3, lock galera node3, misconfigure galera node3; \
                         several at once with +";
 
-/// Reads a fault as an operator writes it.
+/// Parses a fault in `--fault` syntax.
 ///
 /// # Errors
-/// What cannot be understood, names what the file does not have, or needs means that are not there.
-pub fn parse(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Misunderstood> {
+/// If the syntax is invalid, a name is not in the cluster file, or `means` does not allow the fault.
+pub fn parse(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, ParseFaultError> {
     let mut parts = text.split('+').map(|part| parse_one(part.trim(), cluster, means));
-    let first = parts.next().ok_or_else(|| Misunderstood::Grammar(text.to_owned()))??;
+    let first = parts.next().ok_or_else(|| ParseFaultError::Grammar(text.to_owned()))??;
     let trial = parts.try_fold(first, |trial, part| {
         let part = part?;
-        // Both would be counted as losses, and one be made.
+        // Both partitions would count as losses, but only one would be injected.
         if trial.partition.is_some() && part.partition.is_some() {
-            return Err(Misunderstood::TwoCuts);
+            return Err(ParseFaultError::TwoCuts);
         }
         Ok(trial.and(part))
     })?;
@@ -227,15 +226,15 @@ pub fn parse(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Misun
     for (place, one) in trial.strikes.iter().enumerate() {
         let mut others = trial.strikes[..place].iter().filter(|s| s.host == one.host);
         if others.any(|other| other == one || total(&one.how) || total(&other.how)) {
-            return Err(Misunderstood::Twice(one.host.to_string()));
+            return Err(ParseFaultError::Twice(one.host.to_string()));
         }
     }
     Ok(trial)
 }
 
-fn parse_one(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Misunderstood> {
+fn parse_one(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, ParseFaultError> {
     let host = |name: &str| {
-        cluster.host(&name.into()).ok_or_else(|| Misunderstood::Host {
+        cluster.host(&name.into()).ok_or_else(|| ParseFaultError::Host {
             name: name.to_owned(),
             hosts: cluster.hosts.iter().map(|h| h.name.as_str()).collect::<Vec<_>>().join(", "),
         })
@@ -245,23 +244,23 @@ fn parse_one(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Misun
         [verb @ ("kill" | "pause"), "host", name] => {
             let how = if *verb == "kill" { How::Kill } else { How::Pause };
             if !means.lab {
-                return Err(Misunderstood::LabOnly((*verb).to_owned() + " host"));
+                return Err(ParseFaultError::LabOnly((*verb).to_owned() + " host"));
             }
             Ok(whole_host(text, host(name)?, how))
         }
         ["reset", "host", name] if means.power => Ok(whole_host(text, host(name)?, How::Fault(Fault::Reset))),
-        ["reset", "host", _] => Err(Misunderstood::Power),
+        ["reset", "host", _] => Err(ParseFaultError::Power),
         ["cut", "host", name, rest @ ..] => {
             let direction = match rest {
                 [] => Direction::Both,
                 ["in"] => Direction::In,
                 ["out"] => Direction::Out,
-                _ => return Err(Misunderstood::Grammar(text.to_owned())),
+                _ => return Err(ParseFaultError::Grammar(text.to_owned())),
             };
             Ok(whole_host(text, host(name)?, cut(direction)))
         }
         ["impair", "host", name, rest @ ..] => {
-            let impairment = impairment(rest).ok_or_else(|| Misunderstood::Grammar(text.to_owned()))?;
+            let impairment = impairment(rest).ok_or_else(|| ParseFaultError::Grammar(text.to_owned()))?;
             let others = cluster.hosts.iter().filter(|other| other.name.as_str() != *name);
             let peers = others.flat_map(Host::own_addresses).collect();
             Ok(whole_host(text, host(name)?, How::Fault(Fault::Impair { impairment, peers, except_ssh_of: None })))
@@ -270,17 +269,17 @@ fn parse_one(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Misun
             let list = |names: &str| names.split(',').map(host).collect::<Result<Vec<&Host>, _>>();
             let (near, far) = (list(near)?, list(far)?);
             match near.iter().find(|n| far.iter().any(|f| f.name == n.name)) {
-                Some(both) => Err(Misunderstood::Itself(both.name.to_string())),
+                Some(both) => Err(ParseFaultError::Itself(both.name.to_string())),
                 None => Ok(between(text, &near, &far)),
             }
         }
         // Other verbs mean components.
-        [_, "host", _] => Err(Misunderstood::Grammar(text.to_owned())),
+        [_, "host", _] => Err(ParseFaultError::Grammar(text.to_owned())),
         [verb, component, name] => {
             let host = host(name)?;
             component_fault(verb, component, cluster, host)
         }
-        _ => Err(Misunderstood::Grammar(text.to_owned())),
+        _ => Err(ParseFaultError::Grammar(text.to_owned())),
     }
 }
 
@@ -293,7 +292,7 @@ fn whole_host(name: &str, host: &Host, how: How) -> Trial {
     }
 }
 
-/// What the near group does is lost to everybody else.
+/// A partition. For all other machines, the near hosts are lost.
 fn between(name: &str, near: &[&Host], far: &[&Host]) -> Trial {
     let names = |of: &[&Host]| of.iter().map(|h| h.name.clone()).collect();
     Trial {
@@ -304,7 +303,7 @@ fn between(name: &str, near: &[&Host], far: &[&Host]) -> Trial {
     }
 }
 
-/// Everything that fails by itself, with its hosts.
+/// All parts that can fail independently, with their hosts.
 fn parts(cluster: &Cluster) -> impl Iterator<Item = (String, Vec<&Host>)> {
     components::all().iter().flat_map(|c| c.parts(cluster))
 }
@@ -321,12 +320,12 @@ fn failures(cluster: &Cluster, part: &str, host: &Host) -> Vec<Fault> {
     modes.into_iter().chain(partial).collect()
 }
 
-fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) -> Result<Trial, Misunderstood> {
+fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) -> Result<Trial, ParseFaultError> {
     let known = failures(cluster, component, host);
     if known.is_empty() {
         let running: Vec<_> =
             parts(cluster).map(|(id, _)| id).filter(|id| !failures(cluster, id, host).is_empty()).collect();
-        return Err(Misunderstood::Component {
+        return Err(ParseFaultError::Component {
             component: component.to_owned(),
             host: host.name.to_string(),
             running: running.join(", "),
@@ -334,12 +333,11 @@ fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) 
     }
     let fault = known.into_iter().find(|fault| verb_of(fault) == verb);
     let wrong =
-        || Misunderstood::Verb { component: component.to_owned(), host: host.name.to_string(), verb: verb.to_owned() };
+        || ParseFaultError::Verb { component: component.to_owned(), host: host.name.to_string(), verb: verb.to_owned() };
     fault.map(|fault| Trial::of_fault(component, host, fault)).ok_or_else(wrong)
 }
 
-/// The trials of a drill: every loss of order one, whether it is survived or not; with order two, every pair of hosts
-/// as well.
+/// The trials of a drill: every single failure, whether it is tolerated or not, and from order 2 every pair of hosts.
 pub fn trials(cluster: &Cluster, order: usize, with_components: bool, means: Means) -> Vec<Trial> {
     let hosts: Vec<&HostName> = cluster.hosts.iter().map(|h| &h.name).collect();
     let mut trials: Vec<Trial> =

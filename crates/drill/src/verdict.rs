@@ -1,4 +1,4 @@
-//! Whether what happened is what was predicted. Pure: from a saved prediction and what was observed.
+//! Compares the observation of a trial with its saved prediction. No I/O.
 
 use components::Capability;
 use serde::{Deserialize, Serialize};
@@ -6,7 +6,7 @@ use wire::Note;
 
 use crate::prediction::{Holders, Holding, Prediction, Reads};
 
-/// How a capability was while the fault lasted, after the time that a failover may take.
+/// The state of a capability during the fault, after the time allowed for a failover.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Observed {
@@ -14,43 +14,43 @@ pub enum Observed {
     Served,
     /// No operation succeeded.
     Lost,
-    /// Some did, some did not, to the end.
+    /// Operations failed intermittently until the end.
     Unsteady,
-    /// Nothing asked it.
+    /// No client used it.
     NotAsked,
 }
 
-/// What was seen of one capability in one trial.
+/// The observation of one capability in one trial.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CapabilityObservation {
     pub capability: Capability,
     pub observed: Observed,
-    /// Milliseconds from the first failed operation to the first good one, of the longest gap. `None`: no gap was seen.
+    /// The longest gap, from the first failed operation to the next successful one. `None` if there was no gap.
     pub gap_ms: Option<f64>,
-    /// How long the outage can have been at most: from the last good operation to the next good one.
+    /// The upper bound of that outage: from the last successful operation to the next one.
     pub gap_at_most_ms: Option<f64>,
 }
 
-/// What became of the data.
+/// The result of the data consistency checks.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct DataObservation {
     pub acknowledged: u64,
-    /// Acknowledged and not there afterwards.
+    /// Acknowledged writes that are missing.
     pub lost: Vec<String>,
-    /// There, and never sent.
+    /// Stored values that were never sent.
     pub invented: Vec<String>,
-    /// There twice.
+    /// Duplicated values.
     pub twice: Vec<String>,
-    /// Reads that went back in time, or missed what was acknowledged before they were sent.
+    /// Non-monotonic and stale reads.
     pub back_in_time: Vec<String>,
     /// Two hosts that acknowledged writes at the same time.
     pub two_writers: Vec<String>,
-    /// Sent, and nobody knew whether they were written: how many were, and how many were not.
+    /// Writes with an unknown outcome: how many took effect, and how many did not.
     pub unknown_written: u64,
     pub unknown_not_written: u64,
-    /// Copies that were not read back: nothing is known of them.
+    /// Copies that were not read back, and so are unverified.
     #[serde(default)]
     pub unread: Vec<String>,
 }
@@ -62,29 +62,29 @@ pub struct HolderObservation {
     pub samples: u64,
     /// The longest time for which two hosts held the same address while they could hear each other, in milliseconds.
     pub two_ms: u64,
-    /// The same while they could not.
+    /// The same while they could not hear each other.
     pub two_apart_ms: u64,
-    /// When the fault came.
+    /// The holders when the fault was injected.
     pub at_fault: Holding,
 }
 
-/// Everything that was seen of one trial.
+/// All observations of one trial.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Observation {
     pub capabilities: Vec<CapabilityObservation>,
     pub data: DataObservation,
     pub holders: HolderObservation,
-    /// Milliseconds until the cluster was whole again after the fault was undone; `None`: not within the time allowed.
+    /// Milliseconds from the end of the fault until the cluster was healthy, or `None` after a timeout.
     pub whole_after_ms: Option<u64>,
-    /// What was not well when that time was over, and where.
+    /// The problems that remained at the timeout, each with its location.
     #[serde(default)]
     pub not_well: Vec<(String, Note)>,
-    /// What the drill left behind, in words.
+    /// Descriptions of the drill's leftovers.
     pub residue: Vec<String>,
 }
 
-/// One thing that was not as predicted.
+/// A deviation from the prediction.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Difference {
@@ -93,7 +93,7 @@ pub enum Difference {
         predicted_to_serve: bool,
         observed: Observed,
     },
-    /// Asked by clients, and the prediction says nothing of it.
+    /// Clients used a capability that has no prediction.
     NotPredicted {
         capability: Capability,
     },
@@ -116,7 +116,7 @@ pub enum Difference {
         ms: u64,
         allowed_ms: u64,
     },
-    /// Nothing is known of what is there.
+    /// Copies that were not read back.
     Unread {
         what: Vec<String>,
     },
@@ -128,7 +128,7 @@ pub enum Difference {
     },
 }
 
-/// Whether a capability was as it was promised; `None` promises one or the other.
+/// Whether the observed state matches the prediction. `None` allows either stable state.
 pub fn as_promised(serves: Option<bool>, observed: Observed) -> bool {
     match observed {
         Observed::NotAsked => true,
@@ -138,7 +138,7 @@ pub fn as_promised(serves: Option<bool>, observed: Observed) -> bool {
     }
 }
 
-/// Compares; empty: everything was as predicted, and nothing that was acknowledged is missing.
+/// Lists the deviations. Empty if everything was as predicted and no acknowledged write is missing.
 pub fn differences(prediction: &Prediction, observation: &Observation) -> Vec<Difference> {
     let mut found = Vec::new();
     for seen in &observation.capabilities {

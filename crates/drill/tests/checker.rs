@@ -1,11 +1,11 @@
-//! The checker, on histories with planted faults: each kind is found, and only it.
+//! Runs the checker on histories with planted anomalies. It must find each kind, and no other.
 
 use crate::common::*;
 use components::Capability;
 use drill::checker::{Contradiction, Findings, Gap, Spread, Tally, check, percentile, tally};
 use drill::history::{Copy, Final, History, Kind, Outcome};
 
-/// Three writes by one host, and one whose fate is unknown.
+/// Three acknowledged writes by one host, and one with an unknown outcome.
 fn four() -> History {
     of(vec![
         write(SESSION, 1, 0, 10, ok("a")),
@@ -22,7 +22,7 @@ fn found(history: &History, last: &Final) -> (Findings, Vec<Contradiction>) {
 }
 
 #[test]
-fn nothing_is_found_where_nothing_is_wrong() {
+fn a_consistent_history_has_no_anomalies() {
     for rest in [&[1, 2, 3, 4][..], &[1, 2, 4]] {
         let (findings, faults) = found(&four(), &there(&once(SESSION, rest)));
         assert_eq!((faults, findings.unread.len()), (vec![], 0));
@@ -32,7 +32,7 @@ fn nothing_is_found_where_nothing_is_wrong() {
 }
 
 #[test]
-fn an_acknowledged_write_that_is_not_there_is_lost() {
+fn a_missing_acknowledged_write_is_lost() {
     let (findings, faults) = found(&four(), &there(&once(SESSION, &[1, 4])));
     assert_eq!(faults, [Contradiction::Lost]);
     let lost = &findings.lost[0];
@@ -55,7 +55,7 @@ fn a_write_that_one_copy_lacks_is_lost_there() {
 }
 
 #[test]
-fn what_nobody_sent_and_what_was_refused_must_not_be_there() {
+fn stored_values_that_were_unsent_or_refused_are_reported() {
     let mut history = four();
     history.operations.push(write(SESSION, 5, 80, 81, no()));
     let (_, faults) = found(&history, &there(&once(SESSION, &[1, 2, 4])));
@@ -65,18 +65,18 @@ fn what_nobody_sent_and_what_was_refused_must_not_be_there() {
         assert_eq!(faults, [Contradiction::Stranger]);
         assert_eq!((findings.strangers[0].value.sequence, findings.strangers[0].refused), (sequence, refused));
     }
-    // A value of etcd's client has no business in the database.
+    // A value of etcd's client must not appear in the database.
     history.operations.push(write(PUTTER, 1, 90, 91, unknown()));
     let (_, faults) = found(&history, &there(&[once(SESSION, &[1, 2, 4]), once(PUTTER, &[1])].concat()));
     assert_eq!(faults, [Contradiction::Stranger]);
 }
 
 #[test]
-fn what_is_there_twice_was_repeated() {
+fn duplicate_values_are_reported() {
     let twice = (value(SESSION, 3), 2);
     let (findings, faults) = found(&four(), &there(&[once(SESSION, &[1, 2, 4]), vec![twice]].concat()));
     assert_eq!((faults, findings.repeated[0].times), (vec![Contradiction::Repeated], 2));
-    // Seen on the way, and gone in the end.
+    // A duplicate that a read saw, but that is absent from the final state.
     let mut history = four();
     history.operations.push(times(100, 110, value(SESSION, 1), 2));
     let (_, faults) = found(&history, &there(&once(SESSION, &[1, 2, 4])));
@@ -84,7 +84,7 @@ fn what_is_there_twice_was_repeated() {
 }
 
 #[test]
-fn what_was_not_read_back_is_not_known_to_be_there() {
+fn a_copy_that_was_not_read_back_is_reported_as_unread() {
     let (findings, faults) = found(&four(), &Final::default());
     assert_eq!((faults, findings.unread.len()), (vec![], 1));
     let unread = Copy { capability: Capability::Database, host: None, values: Err("no login".into()) };
@@ -93,32 +93,32 @@ fn what_was_not_read_back_is_not_known_to_be_there() {
 }
 
 #[test]
-fn reads_are_judged_by_what_was_known_when_they_were_sent() {
+fn reads_are_checked_against_earlier_acknowledgements() {
     let read = |reads: &[drill::history::Operation]| {
         let mut history = four();
         history.operations.extend_from_slice(reads);
         found(&history, &there(&once(SESSION, &[1, 2, 4]))).1
     };
-    // What was acknowledged while the read was on its way may be seen or not.
+    // A read may or may not see a write that was acknowledged while it was in flight.
     assert_eq!(read(&[highest(25, 65, &[(SESSION, 1)]), highest(61, 100, &[(SESSION, 4)])]), []);
     assert_eq!(read(&[highest(31, 35, &[(SESSION, 1)])]), [Contradiction::Stale]);
     assert_eq!(read(&[times(31, 35, value(SESSION, 2), 0)]), [Contradiction::Stale]);
     assert_eq!(read(&[times(29, 35, value(SESSION, 2), 0)]), []);
-    // The reader had seen more, though nobody had been told.
+    // The reader had seen a later value, although it was not acknowledged yet.
     assert_eq!(read(&[highest(22, 25, &[(SESSION, 2)]), highest(26, 29, &[(SESSION, 1)])]), [Contradiction::WentBack]);
     assert_eq!(
         read(&[times(22, 25, value(SESSION, 2), 1), times(26, 29, value(SESSION, 2), 0)]),
         [Contradiction::WentBack]
     );
-    // Both at once is told once.
+    // A read that is both non-monotonic and stale is reported once.
     assert_eq!(read(&[highest(71, 75, &[(SESSION, 4)]), highest(76, 79, &[(SESSION, 0)])]), [Contradiction::WentBack]);
-    // What comes from nowhere does not make what is right look old.
+    // A phantom does not make the next correct read look non-monotonic.
     assert_eq!(read(&[highest(71, 75, &[(SESSION, 9)]), highest(76, 79, &[(SESSION, 4)])]), [Contradiction::Phantom]);
     assert_eq!(read(&[times(10, 15, value(SESSION, 2), 1)]), [Contradiction::Phantom]);
 }
 
 #[test]
-fn what_fell_once_is_told_once() {
+fn a_non_monotonic_read_is_reported_once() {
     let mut history = four();
     history.operations.extend((0..5).map(|n| highest(21 + n, 22 + n, &[(SESSION, if n == 0 { 2 } else { 1 })])));
     let (findings, _) = found(&history, &there(&once(SESSION, &[1, 2, 4])));
@@ -132,7 +132,7 @@ fn a_read_that_misses_a_lost_write_is_part_of_the_loss() {
     assert_eq!(found(&history, &there(&once(SESSION, &[1, 2]))).1, [Contradiction::Lost]);
 }
 
-/// One write each 20 ms, of two clients in turn, by these hosts.
+/// One write every 20 ms from two alternating clients, acknowledged by these hosts.
 fn by(hosts: &str) -> History {
     let writes = hosts.chars().enumerate().filter(|(_, h)| *h != '.').map(|(n, host)| {
         let (client, at) = ([SESSION, VISITOR][n % 2], n as u64 * 20_000);
@@ -147,7 +147,7 @@ fn two_hosts_that_acknowledge_in_turn_are_two_writers() {
     let cases = [
         ("aaaabbbb".to_owned(), 0),
         ("aaaa....bbbb".to_owned(), 0),
-        // There and back again, each as fast as a failover can be.
+        // A failover and a failback, each as fast as possible.
         (format!("aaa{second}bb{second}aaa"), 0),
         ("abababab".to_owned(), 6),
         // One late acknowledgement of the old primary.
@@ -165,7 +165,7 @@ fn two_hosts_that_acknowledge_in_turn_are_two_writers() {
 }
 
 #[test]
-fn an_acknowledgement_that_took_long_says_not_when_it_was() {
+fn slow_acknowledgements_do_not_prove_two_writers() {
     let history = of(vec![
         write(SESSION, 1, 0, 10, ok("a")),
         write(VISITOR, 1, 5, 900_000, ok("b")),
@@ -174,7 +174,7 @@ fn an_acknowledgement_that_took_long_says_not_when_it_was() {
     assert_eq!(check(&history, None).faults(), []);
 }
 
-/// The page's gaps, of probes that were sent and ended at these milliseconds, failed ones marked by `false`.
+/// The gaps in probes given as start and end in milliseconds, and success.
 fn gaps(probes: &[(u64, u64, bool)]) -> Vec<Gap> {
     let probes = probes
         .iter()
@@ -193,10 +193,10 @@ fn a_gap_is_from_the_first_failure_to_the_next_success() {
     let gap = gaps(&[(0, 1, true), (20, 21, false), (40, 41, false), (60, 62, true), (80, 81, true)]);
     // The last failed one was sent at 40, the first one should have been served by 22: usual is 2 ms here.
     assert_eq!(gap.iter().map(ms).collect::<Vec<_>>(), [(20, 42, 19, 62, 2)]);
-    // That the failed ones waited out their patience says nothing of the service.
+    // The length of the timeouts does not affect the gap.
     let gap = gaps(&[(0, 1, true), (20, 1020, false), (40, 1040, false), (60, 61, true)]);
     assert_eq!(gap.iter().map(ms).collect::<Vec<_>>(), [(20, 41, 19, 61, 2)]);
-    // One that was sent before and ended first, for it was sent to a service that was back.
+    // A probe that was sent later ends first, because it reached the recovered service.
     let gap = gaps(&[(0, 1, true), (20, 1020, false), (40, 95, true), (60, 61, true), (61, 62, true)]);
     assert_eq!(gap.iter().map(ms).collect::<Vec<_>>(), [(20, 41, 0, 61, 1)]);
     let two = gaps(&[(0, 1, true), (20, 21, false), (40, 41, true), (60, 61, false), (80, 81, true)]);
@@ -209,12 +209,12 @@ fn a_gap_may_have_no_beginning_and_no_end() {
     assert_eq!((ms(&gap[0]), gap[0].end), ((20, 21, 0, 41, 1), Some(41_000)));
     let gap = gaps(&[(0, 1, true), (20, 21, false), (40, 100, false)]);
     assert_eq!((ms(&gap[0]), gap[0].end), ((20, 80, 19, 100, 2), None));
-    // A success in no time at the moment of the failure.
+    // An instant success at the time of the failure.
     assert_eq!(gaps(&[(20, 20, false), (20, 20, true), (20, 30, false)]).len(), 2);
 }
 
 #[test]
-fn clients_of_one_member_say_nothing_of_the_service() {
+fn single_member_clients_do_not_affect_availability() {
     let history = of(vec![
         write(PUTTER, 1, 0, 10, ok("node1")),
         write(MEMBER, 1, 0, 10, no()),
@@ -229,7 +229,7 @@ fn clients_of_one_member_say_nothing_of_the_service() {
 }
 
 #[test]
-fn what_fails_after_the_end_counts_only_where_nothing_was_served() {
+fn a_failure_after_the_window_counts_only_if_nothing_succeeded() {
     let counted = |operations| tally(&of(operations), Capability::Ingress, 0, 1000);
     assert_eq!(counted(vec![probe(0, 10, ok("")), probe(900, 1400, no())]), Tally { good: 1, failed: 0 });
     assert_eq!(counted(vec![probe(0, 10, ok("")), probe(400, 900, no())]), Tally { good: 1, failed: 1 });
@@ -237,12 +237,12 @@ fn what_fails_after_the_end_counts_only_where_nothing_was_served() {
 }
 
 #[test]
-fn one_silence_is_one_failure_and_a_refusal_always_is() {
+fn overlapping_timeouts_count_once_and_refusals_count_each() {
     let failed = |operations: &[(u64, u64)]| {
         let history = of(operations.iter().map(|(sent, ended)| probe(*sent, *ended, no())).collect());
         tally(&history, Capability::Ingress, 0, 10_000).failed
     };
-    // Three asked in the same second; a fourth after the first one knew.
+    // Three probes overlap; a fourth is sent after the first has failed.
     assert_eq!(failed(&[(0, 1000), (50, 1050), (950, 1950)]), 1);
     assert_eq!(failed(&[(0, 1000), (50, 1050), (1000, 2000), (1050, 2050)]), 2);
     assert_eq!(failed(&[(0, 1), (50, 51), (100, 101)]), 3);
@@ -260,7 +260,7 @@ fn an_operation_that_was_not_sent_is_a_lag_and_no_failure() {
 }
 
 #[test]
-fn the_middle_and_the_worst_of_rounds() {
+fn spread_has_the_median_and_the_maximum() {
     assert_eq!(Spread::of(&[]), None);
     assert_eq!(Spread::of(&[7]), Some(Spread { p50: 7, max: 7, rounds: 1 }));
     assert_eq!(Spread::of(&[4, 1, 3, 2]), Some(Spread { p50: 2, max: 4, rounds: 4 }));
@@ -269,7 +269,7 @@ fn the_middle_and_the_worst_of_rounds() {
 }
 
 #[test]
-fn a_history_is_kept_as_lines_and_a_cut_one_is_refused() {
+fn a_history_is_saved_as_json_lines_and_a_truncated_one_is_rejected() {
     let mut history = by("aab");
     history.operations.push(probe(1, 2, Outcome::Unsent));
     history.operations.push(times(1, 2, value(SESSION, 1), 1));

@@ -1,5 +1,5 @@
-//! The probes against a server of the test's own that stops and comes back. Databases and etcd are real ones only, in
-//! the drills on lab hosts.
+//! Runs the probes against a local test server that stops and returns. The database and etcd clients are tested only
+//! against real servers, in the drills on lab hosts.
 
 #![allow(clippy::unwrap_used, clippy::panic)] // helpers of tests, not only the tests themselves
 
@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use components::Capability;
 use drill::checker::{Gap, check, tally};
 use drill::history::{History, Kind};
-use drill::workload::{Error, Ingress, Pace, Targets, Traces, Workload};
+use drill::workload::{Error, Ingress, Pace, Targets, WorkloadData, Workload};
 
 const PAGE: &str = "HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\ndemo node7";
 
@@ -22,7 +22,7 @@ fn listen(address: &str) -> TcpListener {
     socket
 }
 
-/// Serves a page until `stop`; connections that come while `mute` are kept and never answered.
+/// Serves a page until `stop`. While `mute` is set, new connections stay open without a response.
 fn serve(socket: TcpListener, stop: Arc<AtomicBool>, mute: Arc<AtomicBool>) -> std::thread::JoinHandle<()> {
     std::thread::spawn(move || {
         let mut kept = Vec::new();
@@ -52,7 +52,7 @@ fn pace() -> Pace {
     Pace { patience: Duration::from_millis(300), ..Pace::default() }
 }
 
-/// The longest gap of the pages: a busy machine may make short ones of its own.
+/// The longest gap of the page probes. A busy machine may cause additional short ones.
 fn gap(history: &History) -> Gap {
     let findings = check(history, None);
     let service = findings.service(Capability::Ingress).unwrap();
@@ -114,7 +114,7 @@ fn a_server_that_hangs_delays_no_other_probe() {
     stop.store(true, Ordering::Relaxed);
     server.join().unwrap();
 
-    // As many as were due, though each took its whole patience.
+    // All due probes were sent, although each one timed out.
     let pages = check(&history, None).services.into_iter().find(|s| s.kind == Kind::Http).unwrap();
     assert!(pages.failed >= 15, "{pages:?}");
     assert_eq!(history.operations.iter().filter(|o| o.outcome == drill::history::Outcome::Unsent).count(), 0);
@@ -124,12 +124,12 @@ fn a_server_that_hangs_delays_no_other_probe() {
 }
 
 #[test]
-fn names_that_cannot_name_a_table_are_refused() {
+fn invalid_drill_names_are_rejected() {
     let address = SocketAddr::from(([127, 0, 0, 1], 9));
     for name in ["", "D", "a b", "a'b", "a/b", &"a".repeat(41)] {
-        assert!(matches!(Traces::new(name, &targets(address)), Err(Error::Name(_))), "{name}");
+        assert!(matches!(WorkloadData::new(name, &targets(address)), Err(Error::Name(_))), "{name}");
     }
-    assert!(matches!(Traces::new("d", &Targets::default()), Err(Error::NoTargets)));
-    let traces = Traces::new("d", &targets(address)).unwrap();
+    assert!(matches!(WorkloadData::new("d", &Targets::default()), Err(Error::NoTargets)));
+    let traces = WorkloadData::new("d", &targets(address)).unwrap();
     assert!(traces.residue().unwrap().is_empty() && traces.read_back().copies.is_empty() && traces.clean_up().is_ok());
 }

@@ -1,4 +1,4 @@
-//! What is promised of a trial, calculated by hand for the presets and examples.
+//! The expected predictions for the presets and examples.
 
 use components::{Capability, Rule};
 use drill::{EXERCISED, Expected, Holders, Means, Prediction, Reads, parse, trials};
@@ -6,7 +6,7 @@ use model::Cluster;
 
 const ALL: Means = Means { lab: true, power: true };
 
-/// With all its addresses Quorate's own, for drills send nothing to the platform's.
+/// Loads an example with all addresses managed by Quorate, because drills send nothing to the platform's addresses.
 fn example(name: &str) -> Cluster {
     let path = format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"));
     model::parse(&std::fs::read_to_string(path).unwrap().replace(" by: platform,", "")).unwrap()
@@ -16,7 +16,7 @@ fn predicted(cluster: &Cluster, fault: &str) -> Prediction {
     Prediction::new(cluster, &components::capabilities(cluster), parse(fault, cluster, ALL).unwrap())
 }
 
-/// The capabilities that are said to be lost, in one line.
+/// The capabilities that are predicted to be lost, in one line.
 fn lost(prediction: &Prediction) -> String {
     let lost = prediction.capabilities.iter().filter(|p| p.expected == Expected::Lost).map(|p| p.capability.id());
     lost.collect::<Vec<_>>().join(" ")
@@ -53,7 +53,7 @@ fn losses_calculated_by_hand() {
     }
 }
 
-/// The conditions under which something is lost: capability and the hosts that must not hold its address; `*`: open.
+/// The conditional losses: each capability with the hosts that must not hold its address, or `*` for an open outcome.
 fn conditions(prediction: &Prediction) -> String {
     let of = |promise: &drill::Promise| match &promise.expected {
         Expected::Serves | Expected::Lost => None,
@@ -67,13 +67,13 @@ fn conditions(prediction: &Prediction) -> String {
 }
 
 #[test]
-fn a_host_that_hears_nobody_keeps_the_addresses_of_keepalived() {
+fn a_host_with_inbound_traffic_blocked_keeps_its_keepalived_addresses() {
     let cases = [
         ("three-node", "cut host node1 in", "database:node1 ingress:node1"),
         ("three-node", "cut host node3 in", "database:node3 ingress:node3"),
         ("three-node", "cut host node3", ""),
         ("three-node", "cut host node3 out", ""),
-        // Who holds an address after two faults, nobody knows who sees the first moment.
+        // After two simultaneous faults, the holder of an address is unpredictable.
         ("three-node", "cut host node3 in + kill vip node1", "database:* ingress:*"),
         // The primary of a replicated database loses its address with its lease.
         ("cloudpods-3", "cut host node1 in", "ingress:node1"),
@@ -88,14 +88,14 @@ fn a_host_that_hears_nobody_keeps_the_addresses_of_keepalived() {
 }
 
 #[test]
-fn a_host_that_reaches_both_groups_leaves_open_who_leads() {
+fn a_partial_partition_has_an_open_outcome() {
     let cases = [
         ("three-node", "cut node1 from node2", "database:*"),
         ("three-node", "cut node1 from node2,node3", ""),
         ("cloudpods-3", "cut node1 from node2", "database:*"),
-        // It is none of those that may be the primary.
+        // node3 cannot be the primary.
         ("cloudpods-3", "cut node3 from node1", ""),
-        // Without etcd nobody leads, whoever else is reached.
+        // Without etcd, db1 cannot be the primary, whichever other hosts it reaches.
         ("cloudpods-5", "cut db1 from node1,node2,node3", ""),
         ("cloudpods-5", "cut db1 from db2", "database:*"),
     ];
@@ -105,10 +105,10 @@ fn a_host_that_reaches_both_groups_leaves_open_who_leads() {
     }
 }
 
-/// Of three hosts with replication two may be lost that are not the primary and the one that confirms its writes; what
-/// waits for a confirmation, or has no third host, does not serve in any case.
+/// With replication on three hosts, the loss of two may be tolerated, unless they are the primary and its synchronous
+/// replica. It is never tolerated if writes block without a replica, or if there is no third host.
 #[test]
-fn what_depends_on_roles_is_told_from_what_is_lost_for_sure() {
+fn role_dependent_outcomes_are_distinguished_from_certain_losses() {
     let mut cluster = example("replication");
     let said = |cluster: &Cluster, fault: &str| {
         let prediction = predicted(cluster, fault);
@@ -130,7 +130,7 @@ fn what_depends_on_roles_is_told_from_what_is_lost_for_sure() {
 }
 
 #[test]
-fn a_unit_that_is_started_again_loses_nothing() {
+fn killing_a_unit_that_restarts_loses_no_capability() {
     let single = example("single");
     for component in ["etcd", "mariadb", "agent", "balancer", "gateway", "vip"] {
         let prediction = predicted(&single, &format!("kill {component} node1"));
@@ -148,7 +148,7 @@ fn every_component_of_a_single_host_is_needed() {
 }
 
 #[test]
-fn only_what_the_clients_can_ask_is_promised() {
+fn only_capabilities_with_a_client_are_predicted() {
     for name in ["three-node", "cloudpods-3", "cloudpods-4", "rainbond-5.1-split", "rancher-1.6"] {
         let cluster = example(name);
         let first = cluster.hosts[0].name.clone();
@@ -179,7 +179,7 @@ fn pods_serve_while_a_worker_is_up_and_need_no_control_plane() {
 }
 
 #[test]
-fn shared_files_are_written_while_two_of_three_bricks_are_there() {
+fn storage_serves_while_two_of_three_bricks_are_up() {
     let cluster = example("rainbond-5.1-split");
     for (fault, expected) in [
         ("kill host storage1", Expected::Serves),
@@ -198,9 +198,9 @@ fn shared_files_are_written_while_two_of_three_bricks_are_there() {
     }
 }
 
-/// The door of a replicated database shuts by itself; a Galera member answers until it notices.
+/// A replicated database closes its client port by itself. A Galera member responds until it detects the fault.
 #[test]
-fn only_galera_may_read_what_was_before() {
+fn only_galera_may_serve_stale_reads() {
     for (fault, late) in [
         ("pause host node1", true),
         ("cut host node1", true),
@@ -217,7 +217,7 @@ fn only_galera_may_read_what_was_before() {
 }
 
 #[test]
-fn two_holders_are_allowed_only_to_those_who_do_not_hear() {
+fn two_holders_are_allowed_only_for_isolated_or_paused_hosts() {
     let three = example("three-node");
     for (fault, two) in [
         ("kill host node1", false),
@@ -238,7 +238,7 @@ fn two_holders_are_allowed_only_to_those_who_do_not_hear() {
 }
 
 #[test]
-fn a_lie_about_the_rules_is_told_as_it_is() {
+fn a_prediction_uses_the_rules_that_it_is_given() {
     let three = example("three-node");
     let rules = [(Capability::Database, Rule::Any(vec![]))];
     let trial = parse("stop gateway node1", &three, ALL).unwrap();
@@ -246,7 +246,7 @@ fn a_lie_about_the_rules_is_told_as_it_is() {
 }
 
 #[test]
-fn a_saved_prediction_is_read_back_as_it_was() {
+fn a_prediction_round_trips_through_json() {
     for name in ["single", "three-node", "five-node", "cloudpods-4"] {
         let cluster = example(name);
         let rules = components::capabilities(&cluster);

@@ -1,5 +1,4 @@
-//! Random histories of a cluster that does what it should: nothing is found; and with one fault planted, that fault and
-//! no other.
+//! Random histories of a correct cluster have no anomalies. With one planted anomaly, exactly that one is found.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +8,7 @@ use drill::history::{Act, Final, History, Operation, Outcome, Value};
 use proptest::prelude::*;
 use proptest::sample::Index;
 
-/// One operation of a closed-loop client, before it is known what comes of it. Times in microseconds.
+/// The parameters of one operation of a closed-loop client. Times are in microseconds.
 #[derive(Clone, Debug)]
 struct Step {
     client: u16,
@@ -26,7 +25,8 @@ fn steps(client: u16) -> impl Strategy<Value = Vec<Step>> {
     prop::collection::vec(step, 2..60)
 }
 
-/// The primary at a time. Between two nobody is, and it takes longer than a handover until one is it again.
+/// The primary at a given time. There is none during a failover, and a host's turn recurs only after more than
+/// `HANDOVER`.
 fn primary(at: u64) -> Option<&'static str> {
     match at % 2_100_000 {
         0..650_000 => Some("a"),
@@ -36,7 +36,7 @@ fn primary(at: u64) -> Option<&'static str> {
     }
 }
 
-/// What happens to one store that keeps all it is given, in the order of time.
+/// Simulates a store that never loses a write, in chronological order.
 fn live(clients: Vec<Vec<Step>>) -> (History, Final) {
     let mut events: Vec<(u64, Operation)> = Vec::new();
     let mut late_effects = Vec::new();
@@ -56,7 +56,7 @@ fn live(clients: Vec<Vec<Step>>) -> (History, Final) {
                 (_, None) | (0..80, _) => (no(), None),
                 (80..88, _) => (unknown(), None),
                 (88..94, _) => (unknown(), Some(effect)),
-                // Done long after the client gave up.
+                // It takes effect long after the client's timeout.
                 _ => (unknown(), Some(ended + 70_000)),
             };
             let operation = Operation { client: step.client, sent, ended, late: 0, act, outcome };
@@ -79,7 +79,7 @@ fn live(clients: Vec<Vec<Step>>) -> (History, Final) {
     let mut late = late_effects.into_iter().peekable();
     let effects_of = |operation: &Operation, at: u64| match operation.outcome {
         Outcome::Acknowledged { .. } => true,
-        // Those that had their effect stand before their end, or at it by chance.
+        // An operation that took effect is scheduled before its end, or at its end by chance.
         Outcome::Unknown(_) => at < operation.ended,
         _ => false,
     };
@@ -113,7 +113,7 @@ prop_compose! {
     }
 }
 
-/// Plants a fault at a place; `false` when the history has no place for it.
+/// Plants an anomaly. Returns false if the history has no suitable operation.
 fn plant(fault: Contradiction, history: &mut History, last: &mut Final, at: Index) -> bool {
     let values = last.copies[0].values.as_mut().unwrap();
     let pick = |of: Vec<usize>| (!of.is_empty()).then(|| of[at.index(of.len())]);
@@ -213,7 +213,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(400))]
 
     #[test]
-    fn nothing_is_found_in_what_is_right((history, last) in lives()) {
+    fn correct_histories_have_no_anomalies((history, last) in lives()) {
         let findings = check(&history, Some(&last));
         prop_assert_eq!(findings.faults(), vec![], "{:?}", findings);
         prop_assert!(findings.lags.is_empty() && findings.unread.is_empty());
@@ -240,7 +240,7 @@ proptest! {
     }
 
     #[test]
-    fn a_history_survives_being_kept((history, _) in lives()) {
+    fn a_history_round_trips((history, _) in lives()) {
         let mut text = Vec::new();
         history.save(&mut text).unwrap();
         prop_assert_eq!(History::load(&text[..]).unwrap(), history);

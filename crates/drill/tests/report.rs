@@ -1,4 +1,4 @@
-//! What a report sums up: whether the drill passed, and how long nothing served.
+//! The summary of a report: whether the drill passed, and the downtime.
 
 use components::Capability::{self, Database, Ingress};
 use drill::{
@@ -7,7 +7,7 @@ use drill::{
 };
 use wire::Note;
 
-/// One trial: per capability whether it is promised to serve, how it was, and its gap.
+/// A trial with, per capability, whether it is predicted to serve, its observed state and its gap.
 fn trial(outcome: Outcome, seen: &[(Capability, bool, Observed, Option<f64>)]) -> TrialReport {
     let capabilities = seen.iter().map(|(capability, _, observed, gap_ms)| CapabilityObservation {
         capability: *capability,
@@ -99,7 +99,7 @@ fn gaps_calculated_by_hand() {
         (&[None], 0.0, 0.0),
         (&[Some(700.0)], 700.0, 700.0),
         (&[Some(900.0), Some(100.0), Some(500.0)], 500.0, 900.0),
-        // Of two in the middle the shorter one.
+        // The median of an even number is the lower middle value.
         (&[Some(40.0), Some(10.0), Some(30.0), Some(20.0)], 20.0, 40.0),
         (&[Some(800.0), None, None], 0.0, 800.0),
     ];
@@ -110,7 +110,7 @@ fn gaps_calculated_by_hand() {
 }
 
 #[test]
-fn what_was_said_to_be_lost_or_never_asked_is_no_gap() {
+fn gaps_exclude_predicted_losses_and_unused_capabilities() {
     let mut not_run = gap(Some(7000.0));
     not_run.observation = None;
     let trials = vec![
@@ -133,7 +133,7 @@ fn what_was_said_to_be_lost_or_never_asked_is_no_gap() {
 }
 
 #[test]
-fn a_report_is_read_back_as_it_was() {
+fn a_report_round_trips_through_json() {
     let mut report = report(vec![gap(Some(12.5)), passed(Outcome::NotRun(Note::new("drill-stopped").with("what", 1)))]);
     report.trials[0].timeline.marks.push((1.5, "inject".into()));
     let saved = serde_json::to_string(&report).unwrap();

@@ -1,7 +1,6 @@
-//! What an operator may write after `--fault`, as data: every form, everything that is misunderstood, and which trials a
-//! drill makes by itself.
+//! The `--fault` syntax: every valid form, the errors, and the default trials of a drill.
 
-use drill::{How, Means, Misunderstood, Trial, parse, trials};
+use drill::{How, Means, ParseFaultError, Trial, parse, trials};
 use model::{Cluster, HostName, Preset, preset};
 use proptest::prelude::*;
 use survival::Loss;
@@ -20,7 +19,7 @@ fn three() -> Cluster {
     cluster(Preset::ThreeNode)
 }
 
-/// A trial in one line: strikes, then what is lost, then the groups of a cut.
+/// A trial in one line: its faults, its losses, and the sides of its partition.
 fn words(trial: &Trial) -> String {
     let how = |how: &How| match how {
         How::Kill => "kill".to_owned(),
@@ -55,7 +54,7 @@ fn words(trial: &Trial) -> String {
     [strikes, losses, groups.unwrap_or_default()].join("; ")
 }
 
-/// What each form means.
+/// Each form, with the trial that it parses to.
 const FORMS: [(&str, &str); 16] = [
     ("kill host node2", "node2: kill; host node2; "),
     ("pause host node2", "node2: pause; host node2; "),
@@ -82,7 +81,7 @@ const FORMS: [(&str, &str); 16] = [
 ];
 
 #[test]
-fn every_form_is_understood() {
+fn every_form_parses() {
     for (text, expected) in FORMS {
         let trial = parse(text, &three(), ALL).unwrap();
         assert_eq!(words(&trial), expected, "{text}");
@@ -91,14 +90,14 @@ fn every_form_is_understood() {
 }
 
 #[test]
-fn spaces_make_no_difference_to_what_is_broken() {
+fn extra_whitespace_is_ignored() {
     let cluster = three();
     let spaced = parse("  stop   etcd node1+cut  host node2 ", &cluster, NOTHING).unwrap();
     assert_eq!(words(&spaced), words(&parse("stop etcd node1 + cut host node2", &cluster, NOTHING).unwrap()));
 }
 
 #[test]
-fn what_needs_no_test_hosts_is_understood_without_them() {
+fn faults_for_real_hosts_parse_without_a_lab() {
     for (text, expected) in FORMS.iter().filter(|(t, _)| !["kill host", "pause", "reset"].iter().any(|f| t.contains(f)))
     {
         assert_eq!(words(&parse(text, &three(), NOTHING).unwrap()), *expected, "{text}");
@@ -106,8 +105,8 @@ fn what_needs_no_test_hosts_is_understood_without_them() {
 }
 
 #[test]
-fn what_cannot_be_done_is_refused_by_its_reason() {
-    use Misunderstood::{Component, Grammar, Host, Itself, LabOnly, Power, Twice, TwoCuts, Verb};
+fn invalid_faults_return_specific_errors() {
+    use ParseFaultError::{Component, Grammar, Host, Itself, LabOnly, Power, Twice, TwoCuts, Verb};
     let grammar = |text: &str| Grammar(text.to_owned());
     let host = |name: &str| Host { name: name.to_owned(), hosts: "node1, node2, node3".to_owned() };
     let component = |component: &str| Component {
@@ -120,7 +119,7 @@ fn what_cannot_be_done_is_refused_by_its_reason() {
         host: "node1".to_owned(),
         verb: verb.to_owned(),
     };
-    let cases: Vec<(&str, Means, Misunderstood)> = vec![
+    let cases: Vec<(&str, Means, ParseFaultError)> = vec![
         ("", ALL, grammar("")),
         ("kill", ALL, grammar("kill")),
         ("kill node1", ALL, grammar("kill node1")),
@@ -160,8 +159,8 @@ fn what_cannot_be_done_is_refused_by_its_reason() {
 }
 
 #[test]
-fn the_grammars_own_examples_are_understood() {
-    let message = Misunderstood::Grammar(String::new()).to_string();
+fn the_examples_in_the_syntax_error_parse() {
+    let message = ParseFaultError::Grammar(String::new()).to_string();
     let examples = message.split("examples: ").nth(1).unwrap().split(';').next().unwrap();
     for part in examples.trim().split(", ") {
         // An option in brackets is left out.
@@ -177,12 +176,12 @@ fn a_component_is_known_only_where_it_runs() {
     assert!(parse("stop galera node4", &five, ALL).is_ok());
     let refused = parse("stop galera node1", &five, ALL);
     assert!(
-        matches!(&refused, Err(Misunderstood::Component { running, .. }) if !running.contains("galera")),
+        matches!(&refused, Err(ParseFaultError::Component { running, .. }) if !running.contains("galera")),
         "{refused:?}"
     );
     let single = cluster(Preset::Single);
     assert!(parse("stop mariadb node1", &single, ALL).is_ok());
-    assert!(matches!(parse("stop galera node1", &single, ALL), Err(Misunderstood::Component { .. })));
+    assert!(matches!(parse("stop galera node1", &single, ALL), Err(ParseFaultError::Component { .. })));
 }
 
 /// How many trials there are: hosts, components on hosts, pairs of hosts.
@@ -204,7 +203,7 @@ fn every_loss_of_order_one_is_tried_and_every_pair_on_request() {
 }
 
 #[test]
-fn hosts_are_lost_by_the_hardest_means_there_are() {
+fn host_trials_use_the_most_severe_available_method() {
     let verbs = |means| {
         let all = trials(&three(), 2, false, means);
         all.iter().map(|t| t.name.split(' ').next().unwrap().to_owned()).collect::<std::collections::BTreeSet<_>>()
@@ -232,14 +231,14 @@ fn names_of_trials_parse_back_to_the_same_trial() {
 }
 
 #[test]
-fn two_may_hold_an_address_only_where_somebody_falls_silent() {
+fn only_pauses_and_cuts_may_duplicate_an_address() {
     for (text, _) in FORMS {
         let silent = ["pause", "cut", "freeze"].iter().any(|verb| text.contains(verb));
-        assert_eq!(parse(text, &three(), ALL).unwrap().may_double_holders(), silent, "{text}");
+        assert_eq!(parse(text, &three(), ALL).unwrap().may_duplicate_vip(), silent, "{text}");
     }
 }
 
-/// Words of the grammar in any order, and anything else.
+/// Keywords of the grammar in any order, mixed with arbitrary text.
 fn texts() -> impl Strategy<Value = String> {
     let word = prop_oneof![
         prop::sample::select(vec![
@@ -271,10 +270,10 @@ fn texts() -> impl Strategy<Value = String> {
 
 proptest! {
     #[test]
-    fn nothing_that_is_written_panics(text in prop_oneof![any::<String>(), texts()], lab: bool, power: bool) {
+    fn parsing_never_panics(text in prop_oneof![any::<String>(), texts()], lab: bool, power: bool) {
         let (cluster, means) = (three(), Means { lab, power });
         match parse(&text, &cluster, means) {
-            // Whatever is understood breaks something, and says so again by its name.
+            // Every valid trial injects a fault, and its name parses to the same trial.
             Ok(trial) => {
                 prop_assert!(!trial.strikes.is_empty() || trial.partition.is_some());
                 prop_assert_eq!(parse(&trial.name, &cluster, means), Ok(trial));

@@ -1,4 +1,4 @@
-//! What counts as a difference between a prediction and what was seen: each kind alone, and none where all is well.
+//! Each kind of difference between a prediction and an observation is detected on its own.
 
 use components::Capability::{Coordination, Database, Ingress, Storage};
 use drill::{
@@ -7,7 +7,7 @@ use drill::{
 };
 use wire::Note;
 
-/// The database is said to be lost, everything else to serve.
+/// Predicts that the database is lost and everything else serves.
 fn prediction(holders: Holders) -> Prediction {
     let expected = |capability| if capability == Database { Expected::Lost } else { Expected::Serves };
     let promise = |capability| Promise { capability, expected: expected(capability) };
@@ -24,9 +24,8 @@ fn seen(capability: components::Capability, observed: Observed) -> CapabilityObs
     CapabilityObservation { capability, observed, gap_ms: Some(900.0), gap_at_most_ms: Some(1000.0) }
 }
 
-/// A promise that depends on who holds an address, and what comes of it.
 #[test]
-fn who_holds_an_address_decides() {
+fn a_conditional_loss_depends_on_the_address_holder() {
     let (address, other) = ("10.88.0.100".parse().unwrap(), "10.88.0.101".parse().unwrap());
     let node = |name: &str| model::HostName::from(name);
     let held = components::Held { address, by: vec![node("node2"), node("node3")] };
@@ -40,7 +39,7 @@ fn who_holds_an_address_decides() {
 }
 
 #[test]
-fn either_is_steady() {
+fn an_open_prediction_accepts_only_stable_states() {
     let fits = |serves, observed| as_promised(serves, observed);
     assert!(fits(None, Observed::Served) && fits(None, Observed::Lost) && !fits(None, Observed::Unsteady));
     assert!(fits(Some(true), Observed::Served) && !fits(Some(true), Observed::Lost));
@@ -70,13 +69,13 @@ fn found(holders: Holders, change: impl FnOnce(&mut Observation)) -> Vec<Differe
 }
 
 #[test]
-fn what_was_predicted_is_no_difference() {
+fn a_matching_observation_has_no_differences() {
     for holders in [Holders::One, Holders::TwoUntilHeard { within_ms: 3000 }] {
         assert_eq!(found(holders, |_| {}), []);
     }
 }
 
-/// Counted and told all the same.
+/// They are still counted and reported.
 #[test]
 fn late_reads_are_no_difference_where_they_were_predicted() {
     let mut observation = perfect();
@@ -121,7 +120,7 @@ fn a_capability_must_be_as_promised_to_the_end() {
         (Coordination, Observed::Lost, true),
         (Coordination, Observed::Unsteady, true),
         (Coordination, Observed::NotAsked, false),
-        // Said to be lost: what serves all the same is as wrong.
+        // A capability that serves despite a predicted loss is also a difference.
         (Database, Observed::Served, true),
         (Database, Observed::Lost, false),
         (Database, Observed::Unsteady, true),
@@ -138,9 +137,9 @@ fn a_capability_must_be_as_promised_to_the_end() {
 }
 
 #[test]
-fn two_holders_are_judged_by_what_was_promised() {
+fn two_holders_are_checked_against_the_predicted_limit() {
     let within = |within_ms| Holders::TwoUntilHeard { within_ms };
-    // Promised, seen while they heard each other and while they did not, and what is too much.
+    // The prediction, the time with two holders outside and during the fault, and the expected difference.
     let cases = [
         (Holders::One, 0, 0, None),
         (Holders::One, 150, 0, Some((150, 0))),
@@ -161,7 +160,7 @@ fn two_holders_are_judged_by_what_was_promised() {
 }
 
 #[test]
-fn several_differences_are_all_told() {
+fn all_differences_are_reported() {
     let found = found(Holders::One, |o| {
         o.data.lost = vec!["a".into()];
         o.whole_after_ms = None;

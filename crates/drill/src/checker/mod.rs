@@ -1,9 +1,7 @@
-//! What a history proves about the cluster: what was acknowledged and is lost, what is there and should not be, reads
-//! that contradict what was known before, two hosts that acknowledged at the same time, and how long nothing served.
+//! Checks a history for lost and unexpected writes, inconsistent reads, concurrent writers and outages.
 //!
-//! Pure, and it supposes nothing about the engines. Every verdict here rests on real time alone: an operation took
-//! effect at some moment between the time it was sent and the time it ended, by one clock. Where an order cannot be
-//! told from that, nothing is claimed.
+//! The checker has no I/O and no knowledge of the engines. It assumes only that an operation took effect between its
+//! start and its end, measured by one clock. If that does not order two operations, it reports nothing.
 
 mod overlap;
 mod reads;
@@ -18,49 +16,49 @@ use serde::{Deserialize, Serialize};
 use crate::history::{Final, History, Value};
 
 pub use overlap::{HANDOVER, Overlap};
-pub use reads::Misread;
+pub use reads::ReadAnomaly;
 pub use service::{Gap, Lag, Service, Tally, tally};
 pub use spread::{Spread, percentile};
-pub use writes::{Guess, Lost, Repeated, Stranger};
+pub use writes::{UnknownWrites, Lost, Repeated, Stranger};
 
-/// Everything that was found. Lists that are empty are what one hopes for; [`Findings::faults`] sums them up.
+/// The result of a check. [`Findings::faults`] summarizes the anomalies.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Findings {
-    /// Acknowledged writes that are not there in the end, or not in every copy.
+    /// Acknowledged writes that are missing from at least one copy at the end.
     pub lost: Vec<Lost>,
-    /// Values that are there and were never sent, or were refused.
+    /// Stored values that were never sent, or whose write was refused.
     pub strangers: Vec<Stranger>,
-    /// Values that were sent once and are there more than once.
+    /// Values that were sent once and stored more than once.
     pub repeated: Vec<Repeated>,
-    /// What became of the writes of which nobody knew.
-    pub guesses: Vec<Guess>,
-    /// Reads that saw less than the same reader had seen before.
-    pub went_back: Vec<Misread>,
-    /// Reads that missed a write that was acknowledged before they were sent, and is there in the end.
-    pub stale: Vec<Misread>,
-    /// Reads that saw what nobody had sent by then.
-    pub phantoms: Vec<Misread>,
-    /// Hosts that acknowledged writes of the database while another one did.
+    /// The final state of writes with an unknown outcome.
+    pub guesses: Vec<UnknownWrites>,
+    /// Non-monotonic reads: they returned less than the same reader had seen before.
+    pub went_back: Vec<ReadAnomaly>,
+    /// Reads that missed a write that was acknowledged before they were sent and was not lost.
+    pub stale: Vec<ReadAnomaly>,
+    /// Reads that returned a value that no client had sent yet.
+    pub phantoms: Vec<ReadAnomaly>,
+    /// Hosts that acknowledged database writes concurrently.
     pub overlaps: Vec<Overlap>,
-    /// How each kind of client was served.
+    /// Availability for each kind of client.
     pub services: Vec<Service>,
-    /// Clients that could not keep their pace, so that their gaps are known less exactly.
+    /// Clients that fell behind their schedule, which makes their gaps less precise.
     pub lags: Vec<Lag>,
-    /// What was not looked at in the end and so is not known to be there.
+    /// Data that was not read back, and so is unverified.
     pub unread: Vec<Unread>,
 }
 
-/// A place that was not read back.
+/// A copy that was not read back.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Unread {
     pub capability: Capability,
-    /// A host; `None` for what an application sees.
+    /// `None` for the application's view.
     pub host: Option<String>,
     pub reason: String,
 }
 
-/// A kind of contradiction between what clients were told and what is so.
+/// A kind of consistency anomaly.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Contradiction {
@@ -73,11 +71,11 @@ pub enum Contradiction {
     TwoWriters,
 }
 
-/// Judges a history by itself and against what is there in the end. Without `last`, as while the workload still runs,
-/// nothing is said about writes that were lost, repeated or never sent.
+/// Checks a history, and compares it with the final state `last`. Without `last`, as while the workload is running,
+/// lost, duplicate and unexpected writes are not checked.
 pub fn check(history: &History, last: Option<&Final>) -> Findings {
     let mut findings = Findings { overlaps: overlap::find(history, HANDOVER), ..Findings::default() };
-    let ledger = writes::Ledger::new(history);
+    let ledger = writes::WriteIndex::new(history);
     if let Some(last) = last {
         ledger.compare(last, &mut findings);
     }
@@ -89,7 +87,7 @@ pub fn check(history: &History, last: Option<&Final>) -> Findings {
 }
 
 impl Findings {
-    /// Which kinds of contradiction there are. Empty: nothing that a client was told is untrue.
+    /// The kinds of anomalies that were found.
     pub fn faults(&self) -> Vec<Contradiction> {
         [
             (Contradiction::Lost, self.lost.is_empty()),
@@ -105,14 +103,14 @@ impl Findings {
         .collect()
     }
 
-    /// How the clients were served that say whether a capability serves.
+    /// The statistics of the clients that measure the capability's availability.
     pub fn service(&self, capability: Capability) -> Option<&Service> {
         let kind = crate::history::Kind::of(capability);
         self.services.iter().find(|s| s.capability == capability && s.kind == kind)
     }
 }
 
-/// The highest sequences, for lists of values of several writers.
+/// The highest sequence number of `writer` among `values`, or 0.
 fn highest(values: &[Value], writer: u16) -> u64 {
     values.iter().filter(|v| v.writer == writer).map(|v| v.sequence).max().unwrap_or(0)
 }

@@ -1,9 +1,9 @@
-//! Two hosts that acknowledged writes at the same time.
+//! Detects two hosts that acknowledged writes at the same time.
 //!
-//! That the acknowledgements of two hosts follow one another is what a failover looks like, and the word may come back
-//! to the first host later. But a host whose writes stand between two writes of another one, closer together than any
-//! handover there and back can be, acknowledged while that one did: either an old primary acknowledged after a new one
-//! had begun to, or both did all along.
+//! After a failover, the acknowledgements of one host follow those of another, and the writer role may move back later.
+//! But if a host's writes lie between two writes of another host that are too close together for a failover and a
+//! failback, both were writers at once: an old primary acknowledged after the new one had started, or both did
+//! throughout.
 
 use std::collections::BTreeMap;
 
@@ -12,19 +12,19 @@ use serde::{Deserialize, Serialize};
 
 use crate::history::{History, Operation};
 
-/// Microseconds that no handover to another host and back again is shorter than. The agents hand the word over in
-/// seconds; the workload writes each few milliseconds.
+/// The minimum duration of a failover and failback, in microseconds. The agents take seconds to move the writer role,
+/// and the workload writes every few milliseconds.
 pub const HANDOVER: u64 = 1_000_000;
 
 /// Two hosts that both acknowledged writes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overlap {
-    /// In the order of their names.
+    /// Sorted by name.
     pub hosts: (String, String),
-    /// From the first such write of either host to the last one.
+    /// The start of the first overlapping write of either host; `until` is the end of the last.
     pub from: u64,
     pub until: u64,
-    /// How many writes stand between those of the other host.
+    /// The number of writes that lie between writes of the other host.
     pub writes: usize,
 }
 
@@ -40,7 +40,7 @@ pub(super) fn find(history: &History, handover: u64) -> Vec<Overlap> {
     let mut found: BTreeMap<(&str, &str), Overlap> = BTreeMap::new();
     for (host, writes) in &hosts {
         for (other, times) in times.iter().filter(|(o, _)| o != host) {
-            for write in writes.iter().filter(|w| times.silence_around(w).is_some_and(|s| s < handover)) {
+            for write in writes.iter().filter(|w| times.idle_time_around(w).is_some_and(|s| s < handover)) {
                 let pair = (*host.min(other), *host.max(other));
                 let overlap = found.entry(pair).or_insert_with(|| Overlap {
                     hosts: (pair.0.to_owned(), pair.1.to_owned()),
@@ -57,7 +57,7 @@ pub(super) fn find(history: &History, handover: u64) -> Vec<Overlap> {
     found.into_values().collect()
 }
 
-/// When a host was sent writes that it acknowledged, and when it did; each in the order of time.
+/// The start and end times of a host's acknowledged writes, each sorted.
 struct Times {
     sent: Vec<u64>,
     ended: Vec<u64>,
@@ -72,8 +72,8 @@ impl Times {
         times
     }
 
-    /// From the last acknowledgement surely before a write to the first writing surely after it.
-    fn silence_around(&self, write: &Operation) -> Option<u64> {
+    /// The time from this host's last write that ended before `write` to its first write that started after it.
+    fn idle_time_around(&self, write: &Operation) -> Option<u64> {
         let before = self.ended.partition_point(|e| *e <= write.sent).checked_sub(1)?;
         let after = self.sent.partition_point(|s| *s < write.ended);
         Some(self.sent.get(after)?.saturating_sub(*self.ended.get(before)?))

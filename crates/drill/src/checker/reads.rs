@@ -1,35 +1,35 @@
-//! Reads against what was known when they were sent. Each wrong read is told once, under the heaviest heading: what
-//! nobody sent, what the reader itself had seen, what others had been told.
+//! Checks reads against the writes that were acknowledged before them. Each anomalous read is reported once, as the
+//! most severe kind that applies: phantom, non-monotonic, then stale.
 
 use std::collections::{HashMap, HashSet};
 
 use components::Capability;
 use serde::{Deserialize, Serialize};
 
-use super::writes::Ledger;
+use super::writes::WriteIndex;
 use super::{Findings, Repeated, highest, register};
 use crate::history::{Act, History, Operation, Outcome, Value};
 
-/// A read that contradicts what was known.
+/// An anomalous read.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Misread {
+pub struct ReadAnomaly {
     pub capability: Capability,
     /// The client that read.
     pub reader: u16,
     pub sent: u64,
-    /// The host that answered, where it tells.
+    /// The host that responded, if known.
     pub by: Option<String>,
-    /// The value that it should have seen, or saw and should not have.
+    /// The value that the read missed, or should not have returned.
     pub value: Value,
-    /// What it saw of that writer instead: its highest sequence, or 0 for nothing.
+    /// The highest sequence number of that writer that the read returned, or 0.
     pub saw: u64,
 }
 
-pub(super) fn judge(history: &History, ledger: &Ledger<'_>, findings: &mut Findings) {
+pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, findings: &mut Findings) {
     let lost: HashSet<Value> = findings.lost.iter().map(|l| l.value).collect();
     let repeated: HashSet<Value> = findings.repeated.iter().map(|r| r.value).collect();
     let mut judge =
-        Judge { ledger, lost, repeated, known: HashMap::new(), marks: HashMap::new(), seen: HashSet::new() };
+        ReadChecker { ledger, lost, repeated, known: HashMap::new(), marks: HashMap::new(), seen: HashSet::new() };
     let mut reads: Vec<&Operation> = history.operations.iter().filter(|o| o.good()).collect();
     reads.sort_by_key(|o| o.sent);
     for read in reads {
@@ -46,23 +46,23 @@ pub(super) fn judge(history: &History, ledger: &Ledger<'_>, findings: &mut Findi
     }
 }
 
-struct Judge<'l, 'h> {
-    ledger: &'l Ledger<'h>,
-    /// Told already, as lost: that reads miss them is the same fault.
+struct ReadChecker<'l, 'h> {
+    ledger: &'l WriteIndex<'h>,
+    /// Already reported as lost. Reads that miss these values are not reported again.
     lost: HashSet<Value>,
     repeated: HashSet<Value>,
-    /// Of each writer: when it was acknowledged that its values reach so far, in the order of time.
+    /// Per writer: acknowledgement times in ascending order, each with the highest sequence number acknowledged so far.
     known: HashMap<u16, Vec<(u64, u64)>>,
-    /// The highest sequence that a reader has seen of a writer.
+    /// The highest sequence number seen, by reader and writer.
     marks: HashMap<(u16, u16), u64>,
-    /// Single values that a reader has seen.
+    /// The individual values that each reader has seen.
     seen: HashSet<(u16, Value)>,
 }
 
-impl Judge<'_, '_> {
+impl ReadChecker<'_, '_> {
     fn highest(&mut self, capability: Capability, read: &Operation, writer: u16, saw: u64, findings: &mut Findings) {
-        let misread = |sequence| Misread { value: Value { writer, sequence }, saw, ..Misread::of(capability, read) };
-        if saw > 0 && !self.could_be(Value { writer, sequence: saw }, read) {
+        let misread = |sequence| ReadAnomaly { value: Value { writer, sequence }, saw, ..ReadAnomaly::of(capability, read) };
+        if saw > 0 && !self.could_exist(Value { writer, sequence: saw }, read) {
             findings.phantoms.push(misread(saw));
             return;
         }
@@ -73,7 +73,7 @@ impl Judge<'_, '_> {
         } else if saw < known {
             findings.stale.push(misread(known));
         }
-        // From where it fell to, or every later read would be told again.
+        // Lower the mark as well, or every later read would be reported again.
         *mark = saw;
         if saw > 0 {
             self.seen.insert((read.client, Value { writer, sequence: saw }));
@@ -81,7 +81,7 @@ impl Judge<'_, '_> {
     }
 
     fn times(&mut self, capability: Capability, read: &Operation, value: Value, saw: u64, findings: &mut Findings) {
-        let misread = || Misread { value, saw: 0, ..Misread::of(capability, read) };
+        let misread = || ReadAnomaly { value, saw: 0, ..ReadAnomaly::of(capability, read) };
         if saw == 0 {
             let write = self.ledger.get(value).filter(|w| w.good() && w.ended < read.sent);
             if self.seen.remove(&(read.client, value)) {
@@ -91,8 +91,8 @@ impl Judge<'_, '_> {
             }
             return;
         }
-        if !self.could_be(value, read) {
-            findings.phantoms.push(Misread { saw: value.sequence, ..misread() });
+        if !self.could_exist(value, read) {
+            findings.phantoms.push(ReadAnomaly { saw: value.sequence, ..misread() });
             return;
         }
         self.seen.insert((read.client, value));
@@ -101,12 +101,12 @@ impl Judge<'_, '_> {
         }
     }
 
-    /// Whether the value could be there when the read ended.
-    fn could_be(&self, value: Value, read: &Operation) -> bool {
+    /// Whether the value could have been stored when the read ended.
+    fn could_exist(&self, value: Value, read: &Operation) -> bool {
         self.ledger.get(value).is_some_and(|w| w.sent <= read.ended && !matches!(w.outcome, Outcome::Refused(_)))
     }
 
-    /// Up to which sequence a writer's values were acknowledged before this time.
+    /// The writer's highest sequence number that was acknowledged before `time`.
     fn known_before(&mut self, writer: u16, time: u64) -> u64 {
         let known = self.known.entry(writer).or_insert_with(|| {
             let mut ends: Vec<_> = self
@@ -128,7 +128,7 @@ impl Judge<'_, '_> {
     }
 }
 
-impl Misread {
+impl ReadAnomaly {
     fn of(capability: Capability, read: &Operation) -> Self {
         let value = Value { writer: 0, sequence: 0 };
         let by = read.by().map(str::to_owned);

@@ -2,15 +2,15 @@
 
 use components::Capability;
 
-use super::writes::Ledger;
-use super::{Findings, Lost, Misread, Unread, highest};
+use super::writes::WriteIndex;
+use super::{Findings, Lost, ReadAnomaly, Unread, highest};
 use crate::history::{Act, History, Outcome, Value};
 
 pub(super) const CAPABILITY: Capability = Capability::Platform;
 
 /// A write is lost if the last read before the next acknowledged write misses it. Earlier reads that miss it are stale.
 /// One thread writes and reads, so the operations do not overlap.
-pub(super) fn judge(history: &History, ledger: &Ledger<'_>, has_ended: bool, findings: &mut Findings) {
+pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, has_ended: bool, findings: &mut Findings) {
     let mut operations: Vec<_> = history.of(CAPABILITY).map(|(_, it)| it).filter(|it| it.good()).collect();
     operations.sort_by_key(|it| it.sent);
     let groups: Vec<_> = operations.chunk_by(|_, next| next.written().is_none()).collect();
@@ -21,7 +21,7 @@ pub(super) fn judge(history: &History, ledger: &Ledger<'_>, has_ended: bool, fin
             let Act::Highest { saw, .. } = &read.act else { continue };
             let saw = highest(saw, value.writer);
             let misread =
-                |value| Misread { capability: CAPABILITY, reader: read.client, sent: read.sent, by: None, value, saw };
+                |value| ReadAnomaly { capability: CAPABILITY, reader: read.client, sent: read.sent, by: None, value, saw };
             let seen = Value { sequence: saw, ..value };
             let source = ledger.get(seen).filter(|it| it.sent <= read.ended);
             if saw > 0 && source.is_none() {

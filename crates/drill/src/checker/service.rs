@@ -1,17 +1,16 @@
-//! How long a capability did not serve, as its clients saw it.
+//! Measures the outages of a capability from the clients' point of view.
 //!
-//! A gap begins when the first operation that failed was sent, and ends with the first operation that was sent after
-//! it and succeeded: what a user waits. Operations are samples; what lay between them is not known, so every gap has
-//! bounds:
+//! A gap starts when the first failed operation was sent, and ends when a later operation succeeds. This is the time
+//! that a user waits. Operations are only samples, so every gap has bounds:
 //!
-//! - at most: from the sending of the last good operation before it, which the service saw at that moment or later, to
-//!   the same end;
-//! - at least: from when the first failed operation should have been served to when the last one was sent. It should
-//!   have been served within the time in which 99 of 100 operations of the kind were before any failed; that a failed
-//!   one took its client's whole patience says nothing about the service.
+//! - upper: from the start of the last successful operation before the gap, which was served then or later, to the end
+//!   of the gap;
+//! - lower: from the time by which the first failed operation should have been served to the start of the last failed
+//!   one. The expected latency is the 99th percentile before the first failure. The client's timeout is not used,
+//!   because it says nothing about the service.
 //!
-//! An outage shorter than the time between two operations may pass unseen, and one that operations lived through by
-//! waiting is no gap but shows in the slowest good operation and the longest silence.
+//! An outage shorter than the interval between operations may be missed. An outage that only delays operations is not a
+//! gap, but shows in [`Service::slowest`] and [`Service::silence`].
 
 use components::Capability;
 use serde::{Deserialize, Serialize};
@@ -19,7 +18,7 @@ use serde::{Deserialize, Serialize};
 use super::percentile;
 use crate::history::{Client, History, Kind, Operation, Outcome};
 
-/// How the clients of one kind were served by a capability's stable endpoint. Times in microseconds.
+/// The availability of a capability's stable endpoint for one kind of client. Times are in microseconds.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Service {
@@ -27,13 +26,13 @@ pub struct Service {
     pub kind: Kind,
     pub good: usize,
     pub failed: usize,
-    /// From one sample to the next, as the clients meant to take them: what is shorter can pass unseen.
+    /// The intended sampling interval. Shorter outages may be missed.
     pub interval: u64,
-    /// After which a client gives up.
+    /// The clients' timeout.
     pub patience: u64,
-    /// 99 of 100 good operations took no longer, before the first one failed.
+    /// The 99th percentile latency of successful operations before the first failure.
     pub usual: u64,
-    /// The slowest good operation.
+    /// The highest latency of a successful operation.
     pub slowest: u64,
     /// The longest time between two successes.
     pub silence: u64,
@@ -42,7 +41,7 @@ pub struct Service {
     pub total: u64,
 }
 
-/// A time without service.
+/// An outage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Gap {
@@ -52,18 +51,18 @@ pub struct Gap {
     pub observed: u64,
     pub at_least: u64,
     pub at_most: u64,
-    /// Operations that failed in it.
+    /// The number of failed operations.
     pub failed: usize,
 }
 
-/// A client that was later than its own interval, or left operations out.
+/// A client that was late by more than its interval, or skipped operations.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lag {
     pub client: u16,
     pub operations: usize,
     /// Operations that were sent late by more than the interval.
     pub late: usize,
-    /// By how much the latest one was.
+    /// The longest delay.
     pub worst: u64,
     /// Operations that were due and not sent.
     pub unsent: usize,
@@ -75,29 +74,28 @@ impl Service {
         self.gaps.iter().max_by_key(|g| g.observed)
     }
 
-    /// The longest gap that lasted at this time or began after it: what a fault at that time caused.
+    /// The longest gap that had not ended by `time`, and so may result from a fault at that time.
     pub fn longest_since(&self, time: u64) -> Option<&Gap> {
         self.gaps.iter().filter(|g| g.end.is_none_or(|e| e > time)).max_by_key(|g| g.observed)
     }
 }
 
-/// What became of the operations that say whether a capability serves, in a span of time.
+/// The numbers of successful and failed availability probes in a time window.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally {
     pub good: usize,
     pub failed: usize,
 }
 
-/// Counts the operations that were sent from `from` on and before `until`, by the clients that say whether the
-/// capability serves. One that succeeded only after `until` is none of them: it may have waited for what came then. One
-/// that failed only then may have failed of it, and counts only where nothing was served. Both numbers 0: nothing asked it.
+/// Counts the capability's availability probes that were sent in `from..until`. Both numbers are 0 if there were none.
+/// A success after `until` is ignored, because it may have waited for the event at `until`. A failure after `until` may
+/// have been caused by that event, and counts only if nothing succeeded.
 ///
-/// What was asked while a question waited that failed in the end, and failed too, met the same silence and counts with it
-/// as one: clients ask again before they know, so one moment of silence is always several questions. Refusals come at once
-/// and count each.
+/// Overlapping failures count as one: clients send again before a timeout, so a single stall always fails several
+/// operations. Refusals are immediate, so each one counts.
 pub fn tally(history: &History, capability: Capability, from: u64, until: u64) -> Tally {
     let (good, mut failed): (Vec<_>, Vec<_>) = history
-        .speaking(capability)
+        .availability_probes(capability)
         .filter(|o| (from..until).contains(&o.sent))
         .filter(|o| o.failed() || (o.good() && o.ended < until))
         .partition(|o| o.good());
@@ -130,7 +128,7 @@ fn one(history: &History, capability: Capability, kind: Kind) -> Service {
     let clients = || history.clients.iter().filter(|c| belongs(c));
     let good: Vec<&Operation> = operations.iter().copied().filter(|o| o.good()).collect();
     let took: Vec<u64> = good.iter().map(|o| o.ended.saturating_sub(o.sent)).collect();
-    // Those that waited for the end of an outage say nothing about what is usual.
+    // Exclude operations that waited for an outage to end.
     let first_failed = operations.iter().find(|o| o.failed()).map_or(u64::MAX, |o| o.sent);
     let before: Vec<u64> =
         good.iter().filter(|o| o.ended <= first_failed).map(|o| o.ended.saturating_sub(o.sent)).collect();
@@ -138,7 +136,7 @@ fn one(history: &History, capability: Capability, kind: Kind) -> Service {
     let mut ends: Vec<u64> = good.iter().map(|o| o.ended).collect();
     ends.sort_unstable();
     let gaps = gaps(&operations, usual, history.ended);
-    // A gap that is still open is a silence too.
+    // An open gap also counts towards `silence`.
     let open = gaps
         .iter()
         .filter(|g| g.end.is_none())
@@ -159,9 +157,9 @@ fn one(history: &History, capability: Capability, kind: Kind) -> Service {
     }
 }
 
-/// The gaps in operations that are sorted by the time of sending.
+/// Finds the gaps in `operations`, which must be sorted by start time.
 fn gaps(operations: &[&Operation], usual: u64, until: u64) -> Vec<Gap> {
-    // For each place: when the earliest success ends among the operations from there on.
+    // For each index, the earliest end of a successful operation at or after it.
     let mut next_good = vec![None; operations.len() + 1];
     for (index, operation) in operations.iter().enumerate().rev() {
         let later: Option<u64> = next_good[index + 1];

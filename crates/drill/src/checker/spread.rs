@@ -1,8 +1,8 @@
-//! Figures over the rounds of a drill.
+//! Statistics over the rounds of a drill.
 
 use serde::{Deserialize, Serialize};
 
-/// The middle and the worst of several rounds.
+/// The median and maximum of several rounds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Spread {
     pub p50: u64,
@@ -17,8 +17,7 @@ impl Spread {
     }
 }
 
-/// The smallest of the values that at least `percent` of a hundred of them do not exceed (nearest rank); always one of
-/// them. `None` for none.
+/// The nearest-rank percentile, or `None` if `values` is empty.
 pub fn percentile(values: &[u64], percent: u8) -> Option<u64> {
     let mut sorted = values.to_vec();
     sorted.sort_unstable();

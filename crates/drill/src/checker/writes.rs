@@ -1,4 +1,4 @@
-//! Writes against what is there in the end.
+//! Compares writes with the final state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,30 +8,30 @@ use serde::{Deserialize, Serialize};
 use super::{Findings, Unread, register};
 use crate::history::{Copy, Final, History, Operation, Outcome, Value};
 
-/// An acknowledged write that is missing in the end.
+/// An acknowledged write that is missing from the final state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Lost {
     pub capability: Capability,
     pub value: Value,
-    /// When the client knew that it was acknowledged.
+    /// When the client received the acknowledgement.
     pub acknowledged: u64,
     /// The host that acknowledged it.
     pub by: Option<String>,
-    /// The copies that lack it: hosts, and `None` for what an application sees.
+    /// The hosts whose copy lacks it; `None` is the application's view.
     pub missing_in: Vec<Option<String>>,
 }
 
-/// A value that should not be there.
+/// A stored value that should not exist.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Stranger {
     pub capability: Capability,
     pub value: Value,
-    /// It was sent, and the client was told that it was surely not done. Otherwise nobody ever sent it.
+    /// True if the write was refused, false if it was never sent.
     pub refused: bool,
 }
 
-/// A value that is there more than once.
+/// A value that is stored more than once.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Repeated {
     pub capability: Capability,
@@ -39,22 +39,22 @@ pub struct Repeated {
     pub times: u64,
 }
 
-/// What became of a capability's writes of which the client did not know whether they were done.
+/// How many of a capability's writes with an unknown outcome took effect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Guess {
+pub struct UnknownWrites {
     pub capability: Capability,
     pub written: usize,
     pub not_written: usize,
 }
 
-/// All writes by their values.
-pub(super) struct Ledger<'h> {
+/// All writes, indexed by value.
+pub(super) struct WriteIndex<'h> {
     history: &'h History,
     writes: BTreeMap<Value, &'h Operation>,
 }
 
-impl<'h> Ledger<'h> {
+impl<'h> WriteIndex<'h> {
     pub fn new(history: &'h History) -> Self {
         let sent = history.operations.iter().filter(|o| o.outcome != Outcome::Unsent);
         Self { history, writes: sent.filter_map(|o| o.written().map(|v| (v, o))).collect() }
@@ -89,15 +89,15 @@ impl<'h> Ledger<'h> {
                 let reason = "it was not read back in the end".to_owned();
                 findings.unread.push(Unread { capability, host: None, reason });
             }
-            let read: Vec<_> = copies.into_iter().filter_map(Counted::new).collect();
+            let read: Vec<_> = copies.into_iter().filter_map(CountedCopy::new).collect();
             if !read.is_empty() {
                 self.compare_one(capability, &read, findings);
             }
         }
     }
 
-    fn compare_one(&self, capability: Capability, copies: &[Counted<'_>], findings: &mut Findings) {
-        let mut guess = Guess { capability, written: 0, not_written: 0 };
+    fn compare_one(&self, capability: Capability, copies: &[CountedCopy<'_>], findings: &mut Findings) {
+        let mut guess = UnknownWrites { capability, written: 0, not_written: 0 };
         for (value, write) in &self.writes {
             if self.history.client(write).is_none_or(|c| c.capability != capability) {
                 continue;
@@ -137,12 +137,12 @@ impl<'h> Ledger<'h> {
 }
 
 /// A copy that could be read.
-struct Counted<'c> {
+struct CountedCopy<'c> {
     host: Option<&'c str>,
     values: BTreeMap<Value, u64>,
 }
 
-impl<'c> Counted<'c> {
+impl<'c> CountedCopy<'c> {
     fn new(copy: &'c Copy) -> Option<Self> {
         let mut values = BTreeMap::new();
         for (value, times) in copy.values.as_ref().ok()? {

@@ -1,5 +1,5 @@
-//! Who holds the virtual IPs, several times a second, as far as hosts can be asked. A host that does not answer holds
-//! nothing that anybody could reach; one that comes back is asked as soon as it is connected to.
+//! Samples the holders of the virtual IPs several times a second. An unresponsive host counts as holding none, because
+//! clients cannot reach it either. A host that returns is sampled as soon as it is reconnected.
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -12,39 +12,38 @@ use runner::link::Link;
 use tokio::runtime::Handle;
 use wire::{Probe, ProbeKind};
 
-use super::seen::Moments;
+use super::seen::TrialTimes;
 use crate::prediction::Holding;
 use crate::verdict::HolderObservation;
 
-const EVERY: Duration = Duration::from_millis(150);
-/// An answer that comes later tells of another moment.
-const LIMIT: Duration = Duration::from_millis(400);
+const INTERVAL: Duration = Duration::from_millis(150);
+/// A later response would no longer describe the time of the sample.
+const TIMEOUT: Duration = Duration::from_millis(400);
 
-/// At one moment, by the clients' clock.
+/// The holders at one time on the clients' clock.
 #[derive(Clone, Debug)]
 struct Sample {
     at: u64,
     holders: Holding,
 }
 
-pub(super) struct Holders {
+pub(super) struct HolderSampler {
     samples: Arc<Mutex<Vec<Sample>>>,
     task: tokio::task::JoinHandle<()>,
     begun: Instant,
     zero: u64,
 }
 
-/// What was sampled.
-pub(super) struct Sampled(Vec<Sample>);
+pub(super) struct Samples(Vec<Sample>);
 
-impl Drop for Holders {
+impl Drop for HolderSampler {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
-impl Holders {
-    /// Begins to sample; `now` is the clients' clock.
+impl HolderSampler {
+    /// Starts sampling. `now` is the time on the clients' clock.
     pub fn start(runtime: &Handle, cluster: &Cluster, fleet: &Fleet, now: u64) -> Self {
         let samples: Arc<Mutex<Vec<Sample>>> = Arc::default();
         let (into, links, probes, begun) = (Arc::clone(&samples), fleet.links.clone(), probes(cluster), Instant::now());
@@ -52,27 +51,27 @@ impl Holders {
             loop {
                 let sample = sample(&links, &probes, now, begun).await;
                 into.lock().unwrap_or_else(PoisonError::into_inner).push(sample);
-                tokio::time::sleep(EVERY).await;
+                tokio::time::sleep(INTERVAL).await;
             }
         });
         Self { samples, task, begun, zero: now }
     }
 
-    /// One sample over other connections, such as those to a host that has come back.
-    pub fn look(&self, runtime: &Handle, cluster: &Cluster, fleet: &Fleet) {
+    /// Takes one sample over other connections, such as those to a host that has returned.
+    pub fn sample_once(&self, runtime: &Handle, cluster: &Cluster, fleet: &Fleet) {
         let taken = runtime.block_on(sample(&fleet.links, &probes(cluster), self.zero, self.begun));
         self.samples.lock().unwrap_or_else(PoisonError::into_inner).push(taken);
     }
 
-    pub fn stop(self) -> Sampled {
+    pub fn stop(self) -> Samples {
         let mut samples = std::mem::take(&mut *self.samples.lock().unwrap_or_else(PoisonError::into_inner));
         samples.sort_by_key(|s| s.at);
-        Sampled(samples)
+        Samples(samples)
     }
 }
 
-impl Sampled {
-    pub fn observation(&self, span: &Moments) -> HolderObservation {
+impl Samples {
+    pub fn observation(&self, span: &TrialTimes) -> HolderObservation {
         let apart = |s: &Sample| s.at >= span.injected && s.at < span.undone;
         HolderObservation {
             samples: self.0.len() as u64,
@@ -82,19 +81,19 @@ impl Sampled {
         }
     }
 
-    /// Who was last seen with each address before that.
+    /// The last known holders of each address before `at`.
     fn before(&self, at: u64) -> Holding {
         self.0.iter().filter(|s| s.at < at).flat_map(|s| s.holders.clone()).collect()
     }
 
-    /// The longest time between the first and the last of consecutive samples that saw two holders of one address. A
-    /// single one counts nothing: hosts answer within some milliseconds of each other, and an address may move between.
+    /// The longest run of consecutive samples with two holders of one address, in milliseconds. A single sample counts
+    /// as 0, because hosts respond a few milliseconds apart and the address may move in between.
     fn longest(&self, counts: impl Fn(&Sample) -> bool) -> u64 {
         let mut longest = 0;
         let mut since: BTreeMap<IpAddr, u64> = BTreeMap::new();
         for sample in &self.0 {
             let several = |address: &IpAddr| counts(sample) && sample.holders.get(address).is_some_and(|h| h.len() > 1);
-            // An address that nobody holds is not in the sample at all.
+            // An address without a holder is absent from the sample.
             since.retain(|address, _| several(address));
             for address in sample.holders.keys().filter(|a| several(a)) {
                 let from = *since.entry(*address).or_insert(sample.at);
@@ -128,7 +127,7 @@ async fn sample(
     begun: Instant,
 ) -> Sample {
     let at = zero + u64::try_from(begun.elapsed().as_micros()).unwrap_or(u64::MAX);
-    let answers = runner::fleet::ask(links, LIMIT, |host| {
+    let answers = runner::fleet::ask(links, TIMEOUT, |host| {
         let probes = probes.get(host).filter(|p| !p.is_empty())?.clone();
         Some(runner::call::probe(probes))
     })
@@ -152,22 +151,22 @@ mod tests {
 
     const A: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 1));
     const B: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(10, 0, 0, 2));
-    const SPAN: Moments = Moments { injected: 1_000_000, judged: 1_500_000, undone: 2_000_000 };
+    const SPAN: TrialTimes = TrialTimes { injected: 1_000_000, judged: 1_500_000, undone: 2_000_000 };
 
     fn host(number: usize) -> HostName {
         format!("node{number}").as_str().into()
     }
 
-    /// Samples by their milliseconds; an address that nobody holds is not in a sample.
-    fn sampled(samples: &[(u64, &[(IpAddr, usize)])]) -> Sampled {
+    /// Builds samples from times in milliseconds and the number of holders of each address.
+    fn sampled(samples: &[(u64, &[(IpAddr, usize)])]) -> Samples {
         let sample = |(ms, holders): &(u64, &[(IpAddr, usize)])| Sample {
             at: ms * 1000,
             holders: holders.iter().map(|(address, count)| (*address, (0..*count).map(host).collect())).collect(),
         };
-        Sampled(samples.iter().map(sample).collect())
+        Samples(samples.iter().map(sample).collect())
     }
 
-    /// Milliseconds with two holders: while they heard each other, and while they did not.
+    /// Milliseconds with two holders: outside the fault, and during it.
     fn two(samples: &[(u64, &[(IpAddr, usize)])]) -> (u64, u64) {
         let seen = sampled(samples).observation(&SPAN);
         assert_eq!(seen.samples, samples.len() as u64);
@@ -175,13 +174,13 @@ mod tests {
     }
 
     #[test]
-    fn one_holder_at_a_time_counts_nothing() {
+    fn one_holder_at_a_time_is_no_overlap() {
         assert_eq!(two(&[]), (0, 0));
         assert_eq!(two(&[(0, &[(A, 1), (B, 1)]), (150, &[]), (300, &[(A, 1)])]), (0, 0));
     }
 
     #[test]
-    fn a_single_sample_of_two_counts_nothing() {
+    fn a_single_sample_with_two_holders_is_no_overlap() {
         assert_eq!(two(&[(0, &[(A, 1)]), (150, &[(A, 2)]), (300, &[(A, 1)])]), (0, 0));
     }
 
@@ -191,27 +190,27 @@ mod tests {
     }
 
     #[test]
-    fn what_is_interrupted_begins_again() {
+    fn an_interrupted_overlap_is_measured_again_from_zero() {
         for between in [&[(A, 1)][..], &[]] {
             assert_eq!(two(&[(0, &[(A, 2)]), (150, between), (300, &[(A, 2)]), (400, &[(A, 2)])]), (100, 0));
         }
     }
 
     #[test]
-    fn each_address_counts_for_itself() {
+    fn overlaps_are_measured_per_address() {
         assert_eq!(two(&[(0, &[(A, 2)]), (150, &[(B, 2)]), (300, &[(A, 2)])]), (0, 0));
         assert_eq!(two(&[(0, &[(A, 2), (B, 2)]), (150, &[(A, 2), (B, 1)]), (300, &[(A, 2)])]), (300, 0));
     }
 
     #[test]
-    fn who_held_an_address_when_the_fault_came() {
+    fn holders_at_the_fault_are_the_last_ones_sampled_before_it() {
         let seen = sampled(&[(800, &[(A, 1), (B, 1)]), (900, &[(A, 1)]), (1000, &[(A, 2)]), (1100, &[(B, 2)])]);
         let one = std::collections::BTreeSet::from([host(0)]);
         assert_eq!(seen.observation(&SPAN).at_fault, [(A, one.clone()), (B, one)].into());
     }
 
     #[test]
-    fn apart_is_from_the_fault_until_it_is_undone() {
+    fn overlaps_during_the_fault_are_measured_separately() {
         let both: &[(IpAddr, usize)] = &[(A, 2)];
         assert_eq!(two(&[(1000, both), (1400, both), (1999, both)]), (0, 999));
         assert_eq!(two(&[(900, both), (999, both), (1000, both), (2000, both), (2300, both)]), (300, 0));

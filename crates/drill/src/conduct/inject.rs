@@ -1,5 +1,5 @@
-//! Injecting the faults of a trial and taking them back. Every one is undone by somebody else as well, if this process
-//! should not live to do it: by the host's own timer, or by a supervisor beside the test host.
+//! Injects and reverts the faults of a trial. In case this process dies, each fault also has an independent undo: a
+//! timer on the host, or a supervisor process outside the test host.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, UdpSocket};
 use std::time::Duration;
@@ -9,37 +9,37 @@ use runner::Fleet;
 use wire::fault::{Cut, Direction};
 use wire::{Fault, Injection, Note, code};
 
-use super::{Conductor, LIMIT, UNDO_LIMIT, reached};
+use super::{Conductor, LIMIT, UNDO_LIMIT, is_connected};
 use crate::lab::{CancelUndo, LabFault};
 use crate::trial::{How, Partition, Strike, Trial};
 
-/// What is broken now.
-pub(super) struct Broken {
-    /// Test hosts that are off, and those that stand still.
+/// The faults that are currently injected.
+pub(super) struct ActiveFaults {
+    /// Test hosts that are powered off or paused.
     halted: Vec<LabFault>,
-    /// A cut between test hosts, outside them.
+    /// A partition that the lab applies from outside the test hosts.
     cut: Option<LabFault>,
     supervisors: Vec<CancelUndo>,
-    /// Faults that hosts have been told of: host and identifier.
+    /// The host and identifier of each fault that was sent to a helper.
     injected: Vec<(HostName, String)>,
 }
 
 impl Conductor<'_> {
-    /// Breaks what the trial says, all in one moment.
-    pub(super) fn strike(&mut self, fleet: &Fleet, trial: &Trial, token: u64, drill: &str) -> Result<Broken, Note> {
+    /// Injects all of the trial's faults at once.
+    pub(super) fn inject(&mut self, fleet: &Fleet, trial: &Trial, token: u64, drill: &str) -> Result<ActiveFaults, Note> {
         let of = |wanted: How| -> Vec<String> {
             trial.strikes.iter().filter(|s| s.how == wanted).map(|s| s.host.to_string()).collect()
         };
         let halt = |how, fault: fn(Vec<String>) -> LabFault| Some(of(how)).filter(|hosts| !hosts.is_empty()).map(fault);
         let halted = halt(How::Kill, LabFault::PowerOff).into_iter().chain(halt(How::Pause, LabFault::Pause));
-        let cut = trial.partition.as_ref().filter(|_| self.lab.is_some()).map(outside_cut);
-        let mut broken = Broken { halted: halted.collect(), cut, supervisors: vec![], injected: vec![] };
-        // Behind the lab's cut a host takes no order any more.
+        let cut = trial.partition.as_ref().filter(|_| self.lab.is_some()).map(lab_partition);
+        let mut broken = ActiveFaults { halted: halted.collect(), cut, supervisors: vec![], injected: vec![] };
+        // A host behind the lab's partition is unreachable, so its faults must be injected first.
         let behind = |s: &Strike| trial.partition.as_ref().is_some_and(|partition| partition.near.contains(&s.host));
         let outcome = if broken.cut.is_some() && trial.strikes.iter().any(behind) {
-            self.inside(fleet, trial, token, drill, &mut broken).and_then(|()| self.outside(&mut broken))
+            self.inject_on_hosts(fleet, trial, token, drill, &mut broken).and_then(|()| self.inject_from_lab(&mut broken))
         } else {
-            self.outside(&mut broken).and_then(|()| self.inside(fleet, trial, token, drill, &mut broken))
+            self.inject_from_lab(&mut broken).and_then(|()| self.inject_on_hosts(fleet, trial, token, drill, &mut broken))
         };
         match outcome {
             Ok(()) => Ok(broken),
@@ -57,31 +57,31 @@ impl Conductor<'_> {
         }
     }
 
-    /// Test hosts are killed and paused from outside.
-    fn outside(&mut self, broken: &mut Broken) -> Result<(), Note> {
+    /// Kills, pauses and partitions test hosts from outside.
+    fn inject_from_lab(&mut self, broken: &mut ActiveFaults) -> Result<(), Note> {
         if broken.halted.is_empty() && broken.cut.is_none() {
             return Ok(());
         }
         let after = Duration::from_millis(self.settings.undo_after_ms);
         let lab = self.lab.as_mut().ok_or_else(|| Note::new("drill-no-lab"))?;
         let failed = |e: String| Note::new("drill-not-broken").with("error", e);
-        // Every undo is armed before anything is broken.
+        // Schedule every undo before injecting anything.
         for fault in broken.halted.iter().chain(&broken.cut) {
             broken.supervisors.push(lab.schedule_undo(fault, after).map_err(failed)?);
         }
         broken.cut.iter().chain(&broken.halted).try_for_each(|fault| lab.inject(fault)).map_err(failed)
     }
 
-    /// Everything else is ordered from the hosts' own helpers.
-    fn inside(&self, fleet: &Fleet, trial: &Trial, token: u64, drill: &str, broken: &mut Broken) -> Result<(), Note> {
+    /// Injects all other faults through the hosts' helpers.
+    fn inject_on_hosts(&self, fleet: &Fleet, trial: &Trial, token: u64, drill: &str, broken: &mut ActiveFaults) -> Result<(), Note> {
         let mut orders = Vec::new();
         let mut strikes = trial.strikes.clone();
         if let (Some(partition), None) = (&trial.partition, &self.lab) {
-            strikes.extend(self.inside_cut(partition));
+            strikes.extend(self.host_partition(partition));
         }
         for (place, strike) in strikes.iter().enumerate() {
             let How::Fault(fault) = &strike.how else { continue };
-            if !reached(fleet, &strike.host) {
+            if !is_connected(fleet, &strike.host) {
                 let unknown =
                     || Note::new(code::HOST_UNREACHABLE).with("host", &strike.host).with("error", "no connection");
                 return Err(fleet.absent.get(&strike.host).cloned().unwrap_or_else(unknown));
@@ -90,7 +90,7 @@ impl Conductor<'_> {
                 id: format!("{drill}-{place}"),
                 cluster: self.cluster.name.clone(),
                 token,
-                fault: self.spare_us(fault, &strike.host),
+                fault: self.exempt_own_ssh(fault, &strike.host),
                 undo_after_ms: self.settings.undo_after_ms,
             };
             broken.injected.push((strike.host.clone(), injection.id.clone()));
@@ -100,7 +100,7 @@ impl Conductor<'_> {
             let mut tasks = tokio::task::JoinSet::new();
             for (host, injection) in orders {
                 let Some(link) = fleet.links.get(&host).cloned() else { continue };
-                // A host that is reset does not answer any more.
+                // A host that is reset cannot respond.
                 let silent = matches!(injection.fault, Fault::Reset);
                 tasks.spawn(async move {
                     let answer = link.call(runner::call::inject(injection), LIMIT).await;
@@ -112,8 +112,8 @@ impl Conductor<'_> {
         answers.into_iter().collect()
     }
 
-    /// A cut leaves the connection that the drill sees and undoes by.
-    fn spare_us(&self, fault: &Fault, host: &HostName) -> Fault {
+    /// Exempts the drill's SSH connection from a network fault, so that it can still observe and undo.
+    fn exempt_own_ssh(&self, fault: &Fault, host: &HostName) -> Fault {
         let mut fault = fault.clone();
         if let Fault::Cut(Cut { except_ssh_of, .. })
         | Fault::CutLink { except_ssh_of, .. }
@@ -124,9 +124,9 @@ impl Conductor<'_> {
         fault
     }
 
-    /// The same on real hosts, by their own packet filters: the near ones drop what comes from the far ones and from the
-    /// clients, the far ones what comes from the near ones, for only a receiver can drop a broadcast.
-    fn inside_cut(&self, partition: &Partition) -> Vec<Strike> {
+    /// Partitions real hosts with their own packet filters. The near hosts drop packets from the far hosts and the
+    /// clients. The far hosts drop packets from the near hosts, because only the receiver can drop a broadcast.
+    fn host_partition(&self, partition: &Partition) -> Vec<Strike> {
         let addresses = |hosts: &[HostName]| -> Vec<IpAddr> {
             hosts.iter().filter_map(|h| self.cluster.host(h)).flat_map(model::Host::own_addresses).collect()
         };
@@ -142,8 +142,8 @@ impl Conductor<'_> {
         near.chain(far).collect()
     }
 
-    /// Takes everything back; what could not be, in words.
-    pub(super) fn undo(&mut self, fleet: &Fleet, broken: Broken) -> Vec<String> {
+    /// Reverts all faults. Returns a message for each one that could not be reverted.
+    pub(super) fn undo(&mut self, fleet: &Fleet, broken: ActiveFaults) -> Vec<String> {
         let mut left = Vec::new();
         if let Some(lab) = self.lab.as_mut() {
             left.extend(broken.halted.iter().rev().chain(&broken.cut).filter_map(|fault| lab.undo(fault).err()));
@@ -157,7 +157,7 @@ impl Conductor<'_> {
                 let Some(link) = fleet.links.get(&host).cloned() else { continue };
                 tasks.spawn(async move {
                     let answer = link.call(runner::call::undo(id), UNDO_LIMIT).await;
-                    // A host that is gone undoes it by itself; whether it did is looked for at the end.
+                    // A lost host reverts the fault itself. The residue check verifies that at the end.
                     answer.err().filter(|n| n.code != code::HOST_LOST).map(|n| format!("{host}: {n}"))
                 });
             }
@@ -168,7 +168,7 @@ impl Conductor<'_> {
     }
 }
 
-fn outside_cut(partition: &Partition) -> LabFault {
+fn lab_partition(partition: &Partition) -> LabFault {
     let names = |hosts: &[HostName]| hosts.iter().map(ToString::to_string).collect();
     LabFault::Partition { near: names(&partition.near), far: names(&partition.far) }
 }
@@ -177,7 +177,7 @@ fn outside_cut(partition: &Partition) -> LabFault {
 fn own_address_towards(host: IpAddr) -> Option<IpAddr> {
     let any: IpAddr = if host.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
     let socket = UdpSocket::bind((any, 0)).ok()?;
-    // Sends nothing; the kernel only chooses the way.
+    // This sends nothing; the kernel only selects the route.
     socket.connect((host, 9)).ok()?;
     socket.local_addr().ok().map(|a| a.ip())
 }

@@ -1,8 +1,8 @@
-//! Carries trials out: looks for the steady state, starts the clients, saves the prediction, breaks, watches, undoes,
-//! and looks at what is left.
+//! Runs trials: waits for a steady state, saves the prediction, starts the clients, injects the fault, observes,
+//! reverts it, and checks for leftovers.
 //!
-//! Everything that decides is elsewhere and pure ([`crate::trial`], [`crate::prediction`], [`crate::verdict`],
-//! [`crate::checker`]); here is what must happen in time, on hosts that are being broken.
+//! The decisions are in modules without I/O: [`crate::trial`], [`crate::prediction`], [`crate::verdict`] and
+//! [`crate::checker`]. This module contains the timing and the effects on hosts.
 
 mod holders;
 mod inject;
@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use components::Capability;
-use holders::Holders;
+use holders::HolderSampler;
 use model::{Cluster, HostName};
 use planner::health::{Health, State};
 use recovery::RecoveryChecks;
@@ -30,20 +30,20 @@ use crate::prediction::{Expected, Prediction};
 use crate::report::{NotTested, Outcome, Report, Settings, TrialReport};
 use crate::trial::EXERCISED;
 use crate::verdict::{Observation, differences};
-use crate::workload::{Pace, Platform, Targets, Traces, Workload};
+use crate::workload::{Pace, Platform, Targets, WorkloadData, Workload};
 
-/// Makes connections to the hosts; a drill does so before each trial, for trials end connections.
+/// Connects to the hosts. A drill reconnects before each trial, because faults break connections.
 pub trait Hosts {
     /// # Errors
-    /// When no connection is to be had at all, in words for the operator.
+    /// If no connection can be established.
     fn connect(&self) -> Result<Fleet, Note>;
 }
 
-/// What somebody who watches is told.
+/// A progress event of a drill.
 #[derive(Clone, Debug, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Moment {
-    /// The trial of this number, of so many.
+    /// Trial `number` of `of` starts.
     Begins {
         number: usize,
         of: usize,
@@ -60,50 +60,50 @@ pub enum Moment {
     },
 }
 
-/// Everything that a drill needs to know.
+/// Runs the trials of a drill.
 pub struct Conductor<'a> {
     pub cluster: &'a Cluster,
     pub hosts: &'a dyn Hosts,
-    /// Drives the connections. The conductor blocks on it, and so must run outside of its tasks.
+    /// Drives the connections. The conductor blocks on it, so it must run outside the runtime's tasks.
     pub runtime: Handle,
-    /// The test hosts of this machine, if that is what is broken.
+    /// Set if the hosts are test hosts on this machine.
     pub lab: Option<Box<dyn crate::Lab>>,
     pub settings: Settings,
     pub pace: Pace,
-    /// Where predictions, histories and the report are kept.
+    /// Receives the predictions, histories and report.
     pub directory: PathBuf,
-    /// Who runs this, for others who find the lock taken.
+    /// The name of the run lock's holder, shown to other operators.
     pub holder: String,
-    /// No trial begins after this; those that are left are nobody's loss.
+    /// No trial starts after this time. The remaining ones are not reported as untested.
     pub until: Option<Instant>,
-    /// Set when the operator wants it to end: the fault under way is undone first.
+    /// Stops the drill, after reverting the current fault.
     pub stop: CancellationToken,
     pub tell: Box<dyn Fn(Moment) + 'a>,
 }
 
-/// What is asked of a host and takes no long work there.
+/// The timeout of quick requests to a host.
 const LIMIT: Duration = Duration::from_secs(20);
-/// Undoing may wait for a database that copies its state again.
+/// An undo may wait for a database's state transfer.
 const UNDO_LIMIT: Duration = Duration::from_secs(180);
-/// A write that was on its way to a host that was cut off arrives so late at most, when the host has been back for a while.
-const LATE: Duration = Duration::from_secs(5);
+/// How late a write that was in flight to a partitioned host may still arrive after the host has recovered.
+const LATE_WRITE_LIMIT: Duration = Duration::from_secs(5);
 const PAUSE: Duration = Duration::from_millis(100);
-/// For how long everything must have served before something is broken.
+/// How long all capabilities must have served before a fault is injected.
 const STEADY: Duration = Duration::from_secs(2);
 const STEADY_LIMIT: Duration = Duration::from_secs(60);
 const CONNECT_LIMIT: Duration = Duration::from_secs(20);
-/// Nothing good for so long: it does not serve.
-const SILENT: Duration = Duration::from_secs(1);
+/// A capability counts as unavailable after this long without a successful operation.
+const OUTAGE_THRESHOLD: Duration = Duration::from_secs(1);
 /// The same for the platform, whose logins take seconds on a busy host.
-const SILENT_LOGINS: Duration = Duration::from_secs(10);
-/// A pause that begins so shortly before the time that is judged is one like any in it.
+const LOGIN_OUTAGE_THRESHOLD: Duration = Duration::from_secs(10);
+/// A stall that starts this shortly before the evaluation window counts as one inside it.
 const JUST_BEFORE_US: u64 = 3_000_000;
-/// The clients go on for so long when everything has recovered.
-const AFTERWARDS: Duration = Duration::from_secs(2);
+/// How long the clients keep running after the recovery.
+const COOL_DOWN: Duration = Duration::from_secs(2);
 const RECONNECT_PAUSE: Duration = Duration::from_millis(1500);
 
 impl Conductor<'_> {
-    /// Makes every trial in turn, as often as there are rounds.
+    /// Runs all trials in order, once per round.
     pub fn drill(mut self, predictions: Vec<Prediction>, not_tested: Vec<NotTested>) -> Report {
         let now = OffsetDateTime::now_utc();
         let started = now.replace_nanosecond(0).unwrap_or(now);
@@ -126,7 +126,7 @@ impl Conductor<'_> {
                 (self.tell)(Moment::Begins { number, of, name: prediction.trial.name.clone() });
                 let trial = self.trial(number, round, prediction.clone(), &mut report.not_tested);
                 (self.tell)(Moment::Ended { trial: Box::new(trial.clone()) });
-                // What is not whole is not broken further.
+                // Inject no more faults into a cluster that has not recovered.
                 let go_on = trial.observation.as_ref().is_some_and(|o| o.whole_after_ms.is_some());
                 report.trials.push(trial);
                 if !go_on {
@@ -153,7 +153,7 @@ impl Conductor<'_> {
     fn versions(&self) -> BTreeMap<String, Vec<String>> {
         let Ok(mut fleet) = self.hosts.connect() else { return Default::default() };
         let seen = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
-        // The engines are what the plan would install.
+        // The engines are the packages that the plan would install.
         let mut engines: BTreeMap<HostName, Vec<String>> = BTreeMap::new();
         for part in planner::desired::parts(self.cluster, &seen, None, planner::desired::Supply::Packages) {
             let packages = part.resources.into_iter().filter_map(|r| match r {
@@ -183,7 +183,7 @@ impl Conductor<'_> {
             differences: vec![],
             timeline: Default::default(),
         };
-        match self.broken(number, &mut report.prediction, not_tested) {
+        match self.run_fault(number, &mut report.prediction, not_tested) {
             Ok((observation, timeline)) => {
                 report.differences = differences(&report.prediction, &observation);
                 if !report.differences.is_empty() {
@@ -196,23 +196,23 @@ impl Conductor<'_> {
         report
     }
 
-    /// One trial from the steady state to the steady state.
-    fn broken(
+    /// Runs one trial, from steady state to steady state.
+    fn run_fault(
         &mut self,
         number: usize,
         prediction: &mut Prediction,
         not_tested: &mut Vec<NotTested>,
     ) -> Result<(Observation, crate::report::Timeline), Note> {
-        let mut fleet = self.all_hosts()?;
+        let mut fleet = self.connect_all()?;
         let facts = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
         let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
         let held =
             self.runtime.block_on(runner::lock::RunLockGuard::take(self.cluster, &fleet, &facts, holder, run))?;
-        let hosts = self.steady(&mut fleet)?.hosts;
+        let hosts = self.await_healthy(&mut fleet)?.hosts;
         prediction
             .narrow(self.cluster, |host, role| hosts.iter().any(|it| it.host == *host && it.leads.contains(role)));
-        // On disk before anything is broken; from here on the rules are not asked again.
-        self.keep(&format!("{number}-prediction.json"), &serde_json::to_vec_pretty(prediction).unwrap_or_default())?;
+        // Save the prediction before injecting anything. The rules are not evaluated again.
+        self.save(&format!("{number}-prediction.json"), &serde_json::to_vec_pretty(prediction).unwrap_or_default())?;
 
         let secrets = self
             .runtime
@@ -229,7 +229,7 @@ impl Conductor<'_> {
             targets.omit_pods();
         }
         let name = format!("d{}-{number}", OffsetDateTime::now_utc().unix_timestamp());
-        let traces = Traces::new(&name, &targets).map_err(no_clients)?;
+        let traces = WorkloadData::new(&name, &targets).map_err(no_clients)?;
         let workload = match Workload::start(&name, &targets, &self.pace) {
             Ok(workload) => workload,
             Err(error) => {
@@ -242,12 +242,12 @@ impl Conductor<'_> {
             not_tested.push(NotTested { what, why: Note::new(code::DRILL_NO_PODS).with("error", error) });
             targets.omit_pods();
         }
-        let holders = Holders::start(&self.runtime, self.cluster, &fleet, workload.now());
-        let asked = asked(&targets);
-        let begun = self.warm(&workload, &asked).and_then(|()| {
+        let holders = HolderSampler::start(&self.runtime, self.cluster, &fleet, workload.now());
+        let asked = exercised(&targets);
+        let begun = self.warm_up(&workload, &asked).and_then(|()| {
             (self.tell)(Moment::Steady);
             workload.mark("inject");
-            self.strike(&fleet, &prediction.trial, held.token, &name)
+            self.inject(&fleet, &prediction.trial, held.token, &name)
         });
         let broken = match begun {
             Ok(broken) => broken,
@@ -271,21 +271,21 @@ impl Conductor<'_> {
             workload.mark("whole");
             (self.tell)(Moment::Whole);
             workload.resume_pace();
-            std::thread::sleep(AFTERWARDS);
+            std::thread::sleep(COOL_DOWN);
         }
         let sampled = holders.stop();
         let history = workload.stop();
         let copies = traces.read_back();
         left.extend(self.residue(&traces));
-        // Also where the cluster is not whole: the drill's run is over.
+        // Release the lock even if the cluster has not recovered.
         self.runtime.block_on(held.release());
 
         let mut saved = Vec::new();
         let _ = history.save(&mut saved);
-        self.keep(&format!("{number}-history.jsonl"), &saved)?;
+        self.save(&format!("{number}-history.jsonl"), &saved)?;
         let findings = checker::check(&history, Some(&copies));
-        self.keep(&format!("{number}-findings.json"), &serde_json::to_vec_pretty(&findings).unwrap_or_default())?;
-        let span = seen::Moments { injected, judged, undone };
+        self.save(&format!("{number}-findings.json"), &serde_json::to_vec_pretty(&findings).unwrap_or_default())?;
+        let span = seen::TrialTimes { injected, judged, undone };
         let observation = Observation {
             capabilities: seen::capabilities(&history, &findings, &asked, &span),
             data: seen::data(&history, &findings),
@@ -297,8 +297,8 @@ impl Conductor<'_> {
         Ok((observation, seen::timeline(&history, &asked)))
     }
 
-    /// Connects until every host has answered, for a while: one that was too busy once would stay missing.
-    fn all_hosts(&self) -> Result<Fleet, Note> {
+    /// Retries until all hosts are connected or the time is up. Otherwise, a briefly busy host would stay missing.
+    fn connect_all(&self) -> Result<Fleet, Note> {
         let deadline = Instant::now() + CONNECT_LIMIT;
         loop {
             let fleet = self.hosts.connect()?;
@@ -309,8 +309,8 @@ impl Conductor<'_> {
         }
     }
 
-    /// Waits until every part of the cluster is well.
-    fn steady(&self, fleet: &mut Fleet) -> Result<Health, Note> {
+    /// Waits until the cluster is healthy.
+    fn await_healthy(&self, fleet: &mut Fleet) -> Result<Health, Note> {
         let deadline = Instant::now() + STEADY_LIMIT;
         loop {
             let health = self.runtime.block_on(runner::status::status(self.cluster, fleet, LIMIT));
@@ -318,18 +318,18 @@ impl Conductor<'_> {
                 return Ok(health);
             }
             if Instant::now() >= deadline || self.stopped() {
-                return Err(Note::new("drill-not-steady").with("what", wrong(&health)));
+                return Err(Note::new("drill-not-steady").with("what", unhealthy_summary(&health)));
             }
             std::thread::sleep(Duration::from_secs(1));
         }
     }
 
-    /// Waits until every client has been served for a while.
-    fn warm(&self, workload: &Workload, asked: &[Capability]) -> Result<(), Note> {
+    /// Waits until every capability has served for [`STEADY`].
+    fn warm_up(&self, workload: &Workload, asked: &[Capability]) -> Result<(), Note> {
         let deadline = Instant::now() + STEADY_LIMIT;
         let mut since = Instant::now();
         while since.elapsed() < STEADY {
-            if let Some(silent) = asked.iter().find(|c| !workload.serves(**c, silence(**c))) {
+            if let Some(silent) = asked.iter().find(|c| !workload.serves(**c, outage_threshold(**c))) {
                 if Instant::now() >= deadline {
                     return Err(Note::new("drill-not-served").with("capability", silent.id()));
                 }
@@ -343,10 +343,10 @@ impl Conductor<'_> {
         Ok(())
     }
 
-    /// Lets the fault last; when the time to judge began, by the clients' clock.
+    /// Keeps the fault in place. Returns the start of the evaluation window on the clients' clock.
     ///
-    /// Where something that served falters in that time, it is judged by as much time again: a machine that is busy for a
-    /// moment, the clients' or a host's, is not what was asked, and what does not serve in truth shows it again.
+    /// If a serving capability fails an operation in that window, a second window replaces it. A briefly busy client or
+    /// host should not fail the trial, and a real outage shows again.
     fn hold(&self, workload: &Workload, prediction: &Prediction, asked: &[Capability], injected: u64) -> u64 {
         let mut judged = injected + self.settings.hold_ms.saturating_sub(self.settings.judged_ms) * 1000;
         let mut end = injected + self.settings.hold_ms * 1000;
@@ -356,9 +356,9 @@ impl Conductor<'_> {
         };
         loop {
             let now = workload.now();
-            // Broken further than was promised: it is known now, and the cluster is not left so for longer than needed.
+            // An unpredicted outage decides the trial, so end the fault early.
             let since = judged.saturating_sub(JUST_BEFORE_US).max(injected);
-            let is_silent = |c: Capability| !workload.serves(c, Duration::from_micros(now - since).max(silence(c)));
+            let is_silent = |c: Capability| !workload.serves(c, Duration::from_micros(now - since).max(outage_threshold(c)));
             let worse = now > judged + 1_000_000 && asked.iter().any(|c| promised(c) && is_silent(*c));
             if now >= end && !self.stopped() && !worse && once_more {
                 once_more = false;
@@ -378,7 +378,7 @@ impl Conductor<'_> {
 
     /// Waits until the cluster is healthy. Returns how long that took, or the remaining problems. It logs in again only while
     /// a host is missing: a login is work for hosts that are recovering, and a line in their logs.
-    fn await_recovery(&self, holders: &Holders, workload: &Workload) -> Result<Duration, Vec<(String, Note)>> {
+    fn await_recovery(&self, holders: &HolderSampler, workload: &Workload) -> Result<Duration, Vec<(String, Note)>> {
         let begun = Instant::now();
         let mut checks = RecoveryChecks::new(Duration::from_millis(self.settings.patience_ms));
         let mut connected = None;
@@ -392,14 +392,14 @@ impl Conductor<'_> {
                     continue;
                 }
             };
-            holders.look(&self.runtime, self.cluster, &fleet);
+            holders.sample_once(&self.runtime, self.cluster, &fleet);
             let started = begun.elapsed();
             if is_last || (fleet.absent.is_empty() && checks.is_due(started)) {
                 let health = self.runtime.block_on(runner::status::status(self.cluster, &mut fleet, LIMIT));
                 if health.state == State::Healthy {
                     return Ok(begun.elapsed());
                 }
-                let problems = not_well(&health);
+                let problems = health_problems(&health);
                 if is_last {
                     return Err(problems);
                 }
@@ -413,9 +413,9 @@ impl Conductor<'_> {
         }
     }
 
-    /// What the drill left: in the database and etcd, on the hosts, beside the test hosts.
-    fn residue(&self, traces: &Traces) -> Vec<String> {
-        let mut left = traces.removed(LATE);
+    /// The drill's leftovers in the database, in etcd, on the hosts and in the lab.
+    fn residue(&self, traces: &WorkloadData) -> Vec<String> {
+        let mut left = traces.clean_up_and_verify(LATE_WRITE_LIMIT);
         match self.hosts.connect() {
             Ok(mut fleet) => {
                 let answers = self.runtime.block_on(fleet.ask_all(LIMIT, |_| Some(runner::call::residue())));
@@ -433,7 +433,7 @@ impl Conductor<'_> {
         left
     }
 
-    fn keep(&self, name: &str, bytes: &[u8]) -> Result<(), Note> {
+    fn save(&self, name: &str, bytes: &[u8]) -> Result<(), Note> {
         let path: &Path = &self.directory.join(name);
         runner::journal::write_private(path, bytes)
             .map_err(|e| Note::new("file-unwritable").with("path", path.display()).with("error", e))
@@ -450,12 +450,12 @@ fn versions_of(facts: &wire::Facts) -> Vec<String> {
     versions
 }
 
-fn silence(capability: Capability) -> Duration {
-    if capability == Capability::Platform { SILENT_LOGINS } else { SILENT }
+fn outage_threshold(capability: Capability) -> Duration {
+    if capability == Capability::Platform { LOGIN_OUTAGE_THRESHOLD } else { OUTAGE_THRESHOLD }
 }
 
 /// The capabilities that the clients use.
-fn asked(targets: &Targets) -> Vec<Capability> {
+fn exercised(targets: &Targets) -> Vec<Capability> {
     let there = |c: &Capability| match c {
         Capability::Database => targets.database.is_some(),
         Capability::Coordination => targets.coordination.is_some(),
@@ -471,8 +471,8 @@ fn asked(targets: &Targets) -> Vec<Capability> {
     EXERCISED.into_iter().filter(there).chain(targets.service.iter().map(|(of, _)| *of)).chain(further).collect()
 }
 
-/// What is not well, in a few words.
-fn wrong(health: &Health) -> String {
+/// The names of the unhealthy hosts and capabilities, or else of the components with problems.
+fn unhealthy_summary(health: &Health) -> String {
     let hosts = health.hosts.iter().filter(|h| h.state != State::Healthy).map(|h| h.host.to_string());
     let capabilities =
         health.capabilities.iter().filter(|c| c.state != State::Healthy).map(|c| c.capability.id().to_owned());
@@ -482,8 +482,8 @@ fn wrong(health: &Health) -> String {
     if named.is_empty() { "none".to_owned() } else { named.join(", ") }
 }
 
-/// What is not well, each with where that is.
-fn not_well(health: &Health) -> Vec<(String, Note)> {
+/// All health problems, each with its location.
+fn health_problems(health: &Health) -> Vec<(String, Note)> {
     let hosts = health.hosts.iter().flat_map(|h| h.notes.iter().map(|note| (h.host.to_string(), note.clone())));
     let services = health
         .components
@@ -496,7 +496,6 @@ fn not_well(health: &Health) -> Vec<(String, Note)> {
     hosts.chain(services).chain(capabilities).collect()
 }
 
-/// Whether a host is among those of a fleet.
-fn reached(fleet: &Fleet, host: &HostName) -> bool {
+fn is_connected(fleet: &Fleet, host: &HostName) -> bool {
     fleet.links.contains_key(host)
 }

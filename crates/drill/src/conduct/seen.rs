@@ -1,4 +1,4 @@
-//! From what the clients wrote down to what was observed. Pure.
+//! Derives observations from the clients' history. No I/O.
 
 use std::ops::Range;
 
@@ -9,23 +9,23 @@ use crate::history::{History, Kind, Operation, Outcome};
 use crate::report::{Span, Timeline};
 use crate::verdict::{CapabilityObservation, DataObservation, Observed};
 
-/// When things happened, in microseconds by the clients' clock.
+/// The phases of a trial, in microseconds on the clients' clock.
 #[derive(Clone, Copy, Debug)]
-pub struct Moments {
+pub struct TrialTimes {
     pub injected: u64,
-    /// From here on until `undone` it is judged whether a capability serves.
+    /// The start of the evaluation window, which ends at `undone`.
     pub judged: u64,
     pub undone: u64,
 }
 
-/// One failed operation among so many good ones is the client's, not the cluster's: a machine that is busy for a moment.
+/// One failure per this many successes is attributed to a briefly busy client machine, not to the cluster.
 const GOOD_PER_FAILURE: usize = 50;
 
 pub fn capabilities(
     history: &History,
     findings: &Findings,
     asked: &[Capability],
-    span: &Moments,
+    span: &TrialTimes,
 ) -> Vec<CapabilityObservation> {
     asked
         .iter()
@@ -49,23 +49,23 @@ pub fn capabilities(
         .collect()
 }
 
-/// A client that waits for a response sends nothing new, and may wait for longer than the time that is judged.
-fn was_waiting(history: &History, capability: Capability, span: &Moments) -> bool {
-    let mut overlapping = history.speaking(capability).filter(|o| o.sent < span.undone && o.ended >= span.judged);
+/// A client that waits for a response sends nothing new, and may wait for longer than the evaluation window.
+fn was_waiting(history: &History, capability: Capability, span: &TrialTimes) -> bool {
+    let mut overlapping = history.availability_probes(capability).filter(|o| o.sent < span.undone && o.ended >= span.judged);
     overlapping.any(|o| o.failed() || (o.good() && o.ended >= span.undone))
 }
 
-/// Whether a capability served as the span began or at some time `since`, and failed an operation in the span.
+/// Whether a capability failed an operation in `span` after it served at the span's start or at some time `since`.
 pub fn faltered(history: &History, capability: Capability, since: u64, span: Range<u64>) -> bool {
     let sent = |within: Range<u64>| {
-        history.speaking(capability).filter(move |o| within.contains(&o.sent) && o.outcome != Outcome::Unsent)
+        history.availability_probes(capability).filter(move |o| within.contains(&o.sent) && o.outcome != Outcome::Unsent)
     };
     let served = sent(since..span.start).any(Operation::good)
         || sent(span.clone()).min_by_key(|o| o.sent).is_some_and(Operation::good);
     served && sent(span).any(Operation::failed)
 }
 
-/// What became of the data, in words that name the values.
+/// Summarizes the data anomalies, with the affected values.
 pub fn data(history: &History, findings: &Findings) -> DataObservation {
     let acknowledged = history
         .operations
@@ -102,15 +102,15 @@ pub fn data(history: &History, findings: &Findings) -> DataObservation {
     }
 }
 
-/// When each capability served, as the clients saw it that say so.
+/// When each capability was available, according to its availability probes.
 pub fn timeline(history: &History, asked: &[Capability]) -> Timeline {
     let ms = |us: u64| us as f64 / 1000.0;
     let capabilities = asked
         .iter()
         .map(|capability| {
-            // What was not sent says nothing about the cluster.
+            // Unsent operations say nothing about the cluster.
             let mut operations: Vec<_> =
-                history.speaking(*capability).filter(|o| o.outcome != Outcome::Unsent).collect();
+                history.availability_probes(*capability).filter(|o| o.outcome != Outcome::Unsent).collect();
             operations.sort_by_key(|o| o.sent);
             let mut spans: Vec<Span> = Vec::new();
             for operation in operations {
@@ -134,9 +134,9 @@ mod tests {
     use crate::checker::check;
     use crate::history::{Act, Client, Mark};
 
-    const SPAN: Moments = Moments { injected: 1_000, judged: 2_000, undone: 3_000 };
+    const SPAN: TrialTimes = TrialTimes { injected: 1_000, judged: 2_000, undone: 3_000 };
 
-    /// The place of the client that goes through the stable endpoint, and of one that asks a single host.
+    /// The indexes of a client of the stable endpoint, and of a client of a single host.
     const PAGE: u16 = 0;
     const MEMBER: u16 = 1;
 
@@ -164,7 +164,7 @@ mod tests {
         History { clients: vec![client(None), client(Some("node1"))], operations, ended: 4_000, ..History::default() }
     }
 
-    /// So many good and failed operations in the time that is judged.
+    /// The observation for these numbers of successful and failed operations in the evaluation window.
     fn observed(good_ones: u64, failed: u64) -> Observed {
         let outcomes = (0..good_ones).map(|_| good()).chain((0..failed).map(|_| bad()));
         let operations = (0..).zip(outcomes).map(|(n, o)| operation(PAGE, 2_000 + n, 2_001 + n, o)).collect();
@@ -176,7 +176,7 @@ mod tests {
     }
 
     #[test]
-    fn what_falters_is_told_from_what_never_came_back() {
+    fn faltering_requires_a_success_before_the_failure() {
         let of = |outcomes: [fn() -> Outcome; 3]| {
             let operations = outcomes.iter().zip([2_000, 2_400, 2_800]);
             let history = history(operations.map(|(o, at)| operation(PAGE, at, at + 10, o())).collect());
@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn a_pause_may_begin_just_before_the_time_that_is_judged() {
+    fn a_stall_may_start_just_before_the_evaluation_window() {
         let of = |last_good| {
             let before = operation(PAGE, last_good, last_good + 10, good());
             let history =
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_was_sent_to_the_endpoint_in_the_time_to_judge_counts() {
+    fn only_endpoint_requests_in_the_evaluation_window_count() {
         let failed = history(vec![
             operation(PAGE, 1_999, 2_500, bad()),
             operation(PAGE, 2_000, 2_100, good()),
@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn a_client_that_waits_in_vain_has_asked() {
+    fn a_request_pending_in_the_window_counts_as_an_outage() {
         for (ended, outcome, expected) in [
             (3_500, bad(), Observed::Lost),
             (2_500, bad(), Observed::Lost),
@@ -247,7 +247,7 @@ mod tests {
     }
 
     #[test]
-    fn gaps_are_told_in_milliseconds_and_none_where_there_is_none() {
+    fn gaps_are_reported_in_milliseconds_if_there_are_any() {
         let served = history(vec![operation(PAGE, 1_100, 1_200, good())]);
         assert_eq!((of(&served).gap_ms, of(&served).gap_at_most_ms), (None, None));
         let broken = history(vec![
@@ -264,13 +264,13 @@ mod tests {
     }
 
     #[test]
-    fn operations_that_ended_alike_become_one_stretch() {
+    fn consecutive_operations_with_the_same_result_form_one_span() {
         let found = spans(vec![
             operation(PAGE, 0, 100, good()),
             // Lasts longer than the one that follows.
             operation(PAGE, 200, 900, good()),
             operation(PAGE, 300, 400, good()),
-            // Written down in the order in which they ended, told in the order in which they were sent.
+            // Recorded by end time, reported by start time.
             operation(PAGE, 2_000, 2_100, good()),
             operation(PAGE, 1_000, 2_200, bad()),
             operation(PAGE, 1_500, 1_600, Outcome::Unknown("late".to_owned())),
@@ -279,7 +279,7 @@ mod tests {
     }
 
     #[test]
-    fn a_timeline_leaves_out_members_and_what_was_not_sent() {
+    fn a_timeline_omits_member_clients_and_unsent_operations() {
         let found = spans(vec![
             operation(PAGE, 0, 100, good()),
             operation(MEMBER, 200, 300, bad()),

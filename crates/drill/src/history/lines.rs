@@ -1,5 +1,5 @@
-//! A history as JSON lines: who the clients are, then one line for each operation and each mark, then the end. A file
-//! that was cut off lacks its end and is refused, for a verdict on half a history would be no verdict.
+//! Stores a history as JSON lines: the client list, one line for each operation and mark, and an end marker. A
+//! truncated file is rejected, because a partial history cannot support a verdict.
 
 use std::io::{self, BufRead, Write};
 
@@ -9,7 +9,7 @@ use super::{Client, History, Mark, Operation};
 
 /// Why a history could not be read.
 #[derive(Debug, thiserror::Error)]
-pub enum Damaged {
+pub enum LoadError {
     #[error("the history cannot be read: {0}")]
     Read(#[from] io::Error),
     #[error("line {line} of the history is damaged: {reason}; run the drill again, or restore the file")]
@@ -58,12 +58,12 @@ impl History {
     /// Reads what [`History::save`] wrote.
     ///
     /// # Errors
-    /// When it cannot be read, a line is not what it should be, or the end is missing.
-    pub fn load(from: impl BufRead) -> Result<Self, Damaged> {
+    /// If reading fails, a line is invalid, or the end marker is missing.
+    pub fn load(from: impl BufRead) -> Result<Self, LoadError> {
         let mut history = Self::default();
         let mut complete = false;
         for (index, text) in from.lines().enumerate() {
-            let damaged = |reason: String| Damaged::Line { line: index + 1, reason };
+            let damaged = |reason: String| LoadError::Line { line: index + 1, reason };
             let line = serde_json::from_str(&text?).map_err(|e| damaged(e.to_string()))?;
             if complete {
                 return Err(damaged("unexpected data after the end marker".to_owned()));
@@ -81,7 +81,7 @@ impl History {
                 Line::End(end) => (history.ended, complete) = (end.ended, true),
             }
         }
-        if complete { Ok(history) } else { Err(Damaged::Cut) }
+        if complete { Ok(history) } else { Err(LoadError::Cut) }
     }
 }
 

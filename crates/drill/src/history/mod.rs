@@ -1,6 +1,5 @@
-//! What clients did to the cluster and what came of it: every operation, with the time it was sent and the time it
-//! ended. The workload writes it, the checker judges it, the report draws it; it is kept as JSON lines, so that a
-//! verdict can be checked again long after the drill.
+//! The record of every client operation, with its outcome and its start and end times. The workload writes it, the
+//! checker verifies it, and the report draws it. It is saved as JSON lines, so that a verdict can be verified later.
 //!
 //! All times are microseconds of one monotonic clock, since the workload's start.
 
@@ -9,24 +8,24 @@ mod lines;
 use components::Capability;
 use serde::{Deserialize, Serialize};
 
-pub use lines::Damaged;
+pub use lines::LoadError;
 
 /// All operations of all clients of one workload.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct History {
-    /// The drill's name; it is part of the names of everything that the workload makes in the cluster.
+    /// The drill's name, which is part of the name of everything that the workload creates in the cluster.
     pub drill: String,
-    /// An operation names its client by the place in this list.
+    /// Operations refer to their client by its index in this list.
     pub clients: Vec<Client>,
-    /// In the order in which they ended.
+    /// Sorted by end time.
     pub operations: Vec<Operation>,
-    /// What the drill did meanwhile, in the order of time.
+    /// The drill's actions, in chronological order.
     pub marks: Vec<Mark>,
     /// How long the workload ran; for a snapshot, up to now.
     pub ended: u64,
 }
 
-/// Somebody who uses the cluster, and what of it.
+/// A client of one capability.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Client {
@@ -34,36 +33,36 @@ pub struct Client {
     pub name: String,
     pub capability: Capability,
     pub kind: Kind,
-    /// The only host that it asks; `None` when it asks as applications do, through the capability's stable endpoint.
-    /// Only such clients say whether the capability serves.
+    /// The only host that it connects to, or `None` if it uses the capability's stable endpoint, as applications do.
+    /// Only the latter measure availability.
     pub member: Option<String>,
-    /// Microseconds from one operation to the next, when none is waited for.
+    /// Microseconds between operations, unless it is waiting for a response.
     pub interval: u64,
-    /// Microseconds after which it gives an operation up.
+    /// The timeout of an operation, in microseconds.
     pub patience: u64,
 }
 
-/// How a client goes about it. Gaps of service are told for each kind by itself: what one that keeps its connection
-/// notices of a failover is not what one that reconnects does.
+/// A client's access pattern. Gaps are reported per kind, because a failover affects persistent connections differently
+/// from new ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Kind {
-    /// Writes one value after the other over a connection that is kept.
+    /// Writes sequentially over a persistent connection.
     Write,
-    /// Writes each value over a connection of its own.
+    /// Writes each value over a new connection.
     WriteAnew,
     Read,
-    /// Asks for a page, each time over a connection of its own.
+    /// Requests a page, over a new connection each time.
     Http,
     /// Opens a connection and closes it.
     Connect,
 }
 
 impl Kind {
-    /// The kind whose operations say whether a capability serves.
+    /// The kind of client that measures the capability's availability.
     ///
-    /// For the database it is not the one that keeps its connection: after the loss of its server it learns of it only
-    /// when its patience ends, so that its gaps measure the client as much as the cluster.
+    /// The database is not measured over a persistent connection. Such a client notices the loss of its server only
+    /// when it times out, so its gaps reflect the client as much as the cluster.
     pub fn of(capability: Capability) -> Self {
         match capability {
             Capability::Database => Self::WriteAnew,
@@ -73,13 +72,13 @@ impl Kind {
     }
 }
 
-/// One value of one writer: never written twice, also when nobody knows whether it was written once.
+/// A unique value. It is never sent twice, even if the outcome of its write is unknown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(from = "(u16, u64)", into = "(u16, u64)")]
 pub struct Value {
     /// The client that writes it.
     pub writer: u16,
-    /// From 1; a later value of a writer has a higher one.
+    /// Starts at 1 and increases with each write of the writer.
     pub sequence: u64,
 }
 
@@ -95,7 +94,7 @@ impl From<Value> for (u16, u64) {
     }
 }
 
-/// One thing that a client asked for.
+/// One request of a client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Operation {
     #[serde(rename = "c")]
@@ -104,7 +103,7 @@ pub struct Operation {
     pub sent: u64,
     #[serde(rename = "e")]
     pub ended: u64,
-    /// By how much it was sent later than it was due, through the fault of the machine that runs the clients.
+    /// How much later than scheduled the clients' machine sent it.
     #[serde(rename = "l", default, skip_serializing_if = "is_zero")]
     pub late: u64,
     #[serde(rename = "a")]
@@ -113,37 +112,36 @@ pub struct Operation {
     pub outcome: Outcome,
 }
 
-/// What was asked for, and of a read also what it saw.
+/// The request, and for a read its result.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Act {
     #[serde(rename = "w")]
     Write(Value),
-    /// The highest value of each writer that there was; a writer of whom there was none is missing. `about` names the
-    /// writers that were asked about.
+    /// Reads the highest value of each writer in `about`. Writers without a value are absent from `saw`.
     #[serde(rename = "h")]
     Highest { about: Vec<u16>, saw: Vec<Value> },
-    /// How often one value was there.
+    /// Counts the occurrences of one value.
     #[serde(rename = "t")]
     Times { value: Value, saw: u64 },
     #[serde(rename = "p")]
     Probe,
 }
 
-/// What became of it, as far as the client can know.
+/// The outcome of an operation, as far as the client knows.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Outcome {
-    /// It was done. `by` names the host that said so, where it tells.
+    /// It took effect. `by` is the host that acknowledged it, if known.
     #[serde(rename = "ok")]
     Acknowledged { by: Option<String> },
-    /// It was surely not done: it never reached a server, or the server said so before it began.
+    /// It had no effect: it never reached a server, or the server rejected it before starting.
     #[serde(rename = "no")]
     Refused(String),
-    /// It was sent, and nobody knows whether it was done.
+    /// It was sent, and may have taken effect.
     #[serde(rename = "unknown")]
     Unknown(String),
-    /// It was due, and not sent at all: too many were on their way already. Says nothing about the cluster.
+    /// It was skipped because too many operations were in flight. This says nothing about the cluster.
     #[serde(rename = "unsent")]
     Unsent,
 }
@@ -155,19 +153,19 @@ pub struct Mark {
     pub what: String,
 }
 
-/// What is in the cluster once it has recovered.
+/// The cluster's data after it has recovered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Final {
     pub copies: Vec<Copy>,
 }
 
-/// All values as one place has them.
+/// The values in one copy of the data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Copy {
     pub capability: Capability,
-    /// A host whose own data was read; `None` for what an application sees.
+    /// The host whose local data was read, or `None` for the application's view.
     pub host: Option<String>,
-    /// The values, each with how often it is there; or why they could not be read.
+    /// Each value with its number of occurrences, or the read error.
     pub values: Result<Vec<(Value, u64)>, String>,
 }
 
@@ -185,8 +183,8 @@ impl History {
             .filter(move |(c, _)| c.capability == capability)
     }
 
-    /// The operations that say whether a capability serves.
-    pub fn speaking(&self, capability: Capability) -> impl Iterator<Item = &Operation> {
+    /// The operations that measure the capability's availability.
+    pub fn availability_probes(&self, capability: Capability) -> impl Iterator<Item = &Operation> {
         let kind = Kind::of(capability);
         self.of(capability).filter(move |(c, _)| c.member.is_none() && c.kind == kind).map(|(_, operation)| operation)
     }
@@ -206,7 +204,7 @@ impl Operation {
         matches!(self.outcome, Outcome::Acknowledged { .. })
     }
 
-    /// Who acknowledged it.
+    /// The host that acknowledged it.
     pub fn by(&self) -> Option<&str> {
         match &self.outcome {
             Outcome::Acknowledged { by } => by.as_deref(),
@@ -214,7 +212,7 @@ impl Operation {
         }
     }
 
-    /// Whether it was asked and not done: surely, or as far as the client can know.
+    /// Whether it was refused or has an unknown outcome.
     pub fn failed(&self) -> bool {
         matches!(self.outcome, Outcome::Refused(_) | Outcome::Unknown(_))
     }

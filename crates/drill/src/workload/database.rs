@@ -1,8 +1,8 @@
 //! Clients of the database, through its stable endpoint.
 //!
-//! Only text queries, and each write's own answer says which server acknowledged it. Its row is sent before the
-//! commit: only the packet after the row is the acknowledgement, so every answer is read to its end. The `mysql`
-//! crate's `query_first` does not; `query` does.
+//! They use only text queries, and each write returns the name of the server that acknowledged it. That row is sent
+//! before the commit, and only the packet after it is the acknowledgement, so every response must be read to its end.
+//! The `mysql` crate's `query` does that, but `query_first` does not.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -13,17 +13,16 @@ use components::Capability;
 use mysql::prelude::{FromRow, Queryable};
 use mysql::{Conn, OptsBuilder};
 
-use super::pace::{Beat, bound};
+use super::pace::{Ticker, max_in_flight};
 use super::recorder::{Recorder, Values, micros};
 use super::{Database, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome, Value};
 
-/// Refusals that a server speaks before it begins with a statement: too many connections, no access, no such schema or
-/// table, a Galera member without a quorum, a server that only reads, one that is stopping. Of every other error, a
-/// deadlock included, it is not certain that nothing was replicated when the server was cut off just then.
+/// Errors that a server returns before it starts a statement: too many connections, access denied, unknown schema or
+/// table, no Galera quorum, read-only, and shutting down. After any other error, including a deadlock, the write may
+/// have been replicated if the server was partitioned at that moment.
 const REFUSALS: [u16; 12] = [1040, 1044, 1045, 1046, 1047, 1049, 1142, 1146, 1203, 1290, 1698, 1836];
 
-/// How one of the drill's clients logs in.
 pub(super) fn connect(target: &Database, address: SocketAddr, patience: Duration) -> Result<Conn, mysql::Error> {
     Conn::new(
         OptsBuilder::new()
@@ -36,7 +35,7 @@ pub(super) fn connect(target: &Database, address: SocketAddr, patience: Duration
             .tcp_connect_timeout(Some(patience))
             .read_timeout(Some(patience))
             .write_timeout(Some(patience))
-            // Given here, it is not asked of the server: one round trip less.
+            // Setting this saves the round trip that would query it.
             .max_allowed_packet(Some(1 << 24)),
     )
 }
@@ -50,7 +49,7 @@ struct Shared {
     values: Vec<Values>,
 }
 
-/// The work of every client.
+/// Creates the task of each client.
 pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, pace: &Pace) -> Vec<Work> {
     let client = |name: String, kind, interval| {
         recorder.client(Client {
@@ -82,7 +81,7 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
         work.push(Box::new(move || shared.session(&shared.values[place], interval)));
     }
     let (own, interval) = (Arc::clone(&shared), pace.visit);
-    work.push(Box::new(move || own.visit(&own.values[visitor], interval)));
+    work.push(Box::new(move || own.write_on_new_connections(&own.values[visitor], interval)));
     let interval = pace.database_read;
     work.push(Box::new(move || shared.read(reader, interval)));
     work
@@ -93,31 +92,31 @@ impl Shared {
         connect(&self.target, self.target.address, self.patience)
     }
 
-    /// Writes one value after the other over a connection that is kept until an error.
+    /// Writes sequentially over one connection, and reconnects only after an error.
     fn session(&self, values: &Values, interval: Duration) {
-        let mut beat = Beat::new(interval);
+        let mut beat = Ticker::new(interval);
         let mut open = None;
-        while let Some(late) = beat.after_last(&self.recorder) {
+        while let Some(late) = beat.next_tick(&self.recorder) {
             self.write(values, late, &mut open);
         }
     }
 
-    /// Writes each value over a connection of its own, also while others wait for theirs.
-    fn visit(&self, values: &Values, interval: Duration) {
-        // A visit waits to connect, to be greeted, to be let in and for the write.
-        let most = bound(interval, self.patience, 4);
-        let on_their_way = AtomicUsize::new(0);
-        let mut beat = Beat::new(interval);
+    /// Writes each value over a new connection, without waiting for earlier writes.
+    fn write_on_new_connections(&self, values: &Values, interval: Duration) {
+        // Each write waits four times: for the connection, the greeting, the login and the result.
+        let most = max_in_flight(interval, self.patience, 4);
+        let in_flight = AtomicUsize::new(0);
+        let mut beat = Ticker::new(interval);
         std::thread::scope(|scope| {
-            while let Some(late) = beat.each(&self.recorder) {
-                let on_their_way = &on_their_way;
+            while let Some(late) = beat.next_fixed_tick(&self.recorder) {
+                let in_flight = &in_flight;
                 let one = move || {
                     self.write(values, late, &mut None);
-                    on_their_way.fetch_sub(1, Ordering::Relaxed);
+                    in_flight.fetch_sub(1, Ordering::Relaxed);
                 };
-                let free = on_their_way.fetch_add(1, Ordering::Relaxed) < most;
+                let free = in_flight.fetch_add(1, Ordering::Relaxed) < most;
                 if !free || std::thread::Builder::new().spawn_scoped(scope, one).is_err() {
-                    on_their_way.fetch_sub(1, Ordering::Relaxed);
+                    in_flight.fetch_sub(1, Ordering::Relaxed);
                     let now = self.recorder.now();
                     let act = Act::Write(values.next());
                     let (client, outcome) = (values.writer, Outcome::Unsent);
@@ -130,29 +129,29 @@ impl Shared {
     fn write(&self, values: &Values, late: u64, open: &mut Option<Conn>) {
         let value = values.next();
         let outcome = self.recorder.run(values.writer, late, || {
-            let outcome = with(open, || self.connect(), |connection| insert(connection, &self.table, value));
+            let outcome = with_connection(open, || self.connect(), |connection| insert(connection, &self.table, value));
             let outcome = outcome.map(|by| Outcome::Acknowledged { by });
             (Act::Write(value), outcome.unwrap_or_else(|refusal| refusal))
         });
         values.ended(value, &outcome);
     }
 
-    /// Reads, in turn, how far each writer's values reach and whether the newest acknowledged one of some writer is there.
+    /// Alternately reads the highest value of all writers, and counts the latest acknowledged value of one writer.
     fn read(&self, reader: u16, interval: Duration) {
-        let mut beat = Beat::new(interval);
+        let mut beat = Ticker::new(interval);
         let mut open = None;
         let mut turn = 0;
-        while let Some(late) = beat.after_last(&self.recorder) {
+        while let Some(late) = beat.next_tick(&self.recorder) {
             turn += 1;
             let asked = self.values.get(turn / 2 % self.values.len()).and_then(Values::acknowledged);
             self.recorder.run(reader, late, || match asked.filter(|_| turn % 2 == 0) {
                 Some(value) => {
-                    let answer = with(&mut open, || self.connect(), |c| times(c, &self.table, value));
+                    let answer = with_connection(&mut open, || self.connect(), |c| times(c, &self.table, value));
                     let (saw, outcome) = split(answer);
                     (Act::Times { value, saw }, outcome)
                 }
                 None => {
-                    let answer = with(&mut open, || self.connect(), |c| highest(c, &self.table));
+                    let answer = with_connection(&mut open, || self.connect(), |c| highest(c, &self.table));
                     let (saw, outcome) = split(answer);
                     let about = self.values.iter().map(|v| v.writer).collect();
                     (Act::Highest { about, saw }, outcome)
@@ -162,31 +161,31 @@ impl Shared {
     }
 }
 
-/// Does something over the connection, which is opened when there is none and dropped after any error.
-fn with<T>(
+/// Runs `work` on the connection, which is opened on demand and dropped after any error.
+fn with_connection<T>(
     open: &mut Option<Conn>,
     connect: impl FnOnce() -> Result<Conn, mysql::Error>,
     work: impl FnOnce(&mut Conn) -> Result<T, mysql::Error>,
 ) -> Result<T, Outcome> {
-    // Put back only if it is still good.
+    // It is stored again only after a success.
     let mut connection = match open.take() {
         Some(connection) => connection,
-        None => connect().map_err(|e| Outcome::Refused(format!("no connection: {}", words(&e))))?,
+        None => connect().map_err(|e| Outcome::Refused(format!("no connection: {}", describe(&e))))?,
     };
     let done = work(&mut connection).map_err(|e| outcome(&e))?;
     *open = Some(connection);
     Ok(done)
 }
 
-/// What is known of a statement that ended with this error.
+/// Classifies the error of a statement.
 fn outcome(error: &mysql::Error) -> Outcome {
     match error {
-        mysql::Error::MySqlError(e) if REFUSALS.contains(&e.code) => Outcome::Refused(words(error)),
-        _ => Outcome::Unknown(words(error)),
+        mysql::Error::MySqlError(e) if REFUSALS.contains(&e.code) => Outcome::Refused(describe(error)),
+        _ => Outcome::Unknown(describe(error)),
     }
 }
 
-pub(super) fn words(error: &mysql::Error) -> String {
+pub(super) fn describe(error: &mysql::Error) -> String {
     match error {
         mysql::Error::MySqlError(e) => format!("{} {}", e.code, e.message),
         mysql::Error::IoError(e)
@@ -201,7 +200,7 @@ pub(super) fn words(error: &mysql::Error) -> String {
     }
 }
 
-/// What was read, and by whom.
+/// The result of a read, and the host that returned it.
 type Answer<T> = (T, Option<String>);
 
 fn split<T: Default>(answer: Result<Answer<T>, Outcome>) -> (T, Outcome) {
@@ -211,12 +210,12 @@ fn split<T: Default>(answer: Result<Answer<T>, Outcome>) -> (T, Outcome) {
     }
 }
 
-/// Every row of an answer, read to its end. One that is not of the kind expected is an error.
+/// Reads all rows of a response, to its end. A row of an unexpected type is an error.
 pub(super) fn rows<R: FromRow>(connection: &mut Conn, query: &str) -> Result<Vec<R>, mysql::Error> {
     Ok(connection.query_opt(query)?.into_iter().collect::<Result<_, _>>()?)
 }
 
-/// Writes a value; the server that acknowledged it.
+/// Writes a value, and returns the server that acknowledged it.
 fn insert(connection: &mut Conn, table: &str, value: Value) -> Result<Option<String>, mysql::Error> {
     let Value { writer, sequence } = value;
     // Some rows must fill a packet, or an MTU black hole would have no effect.
@@ -247,7 +246,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_never_began_is_surely_not_done() {
+    fn only_errors_before_execution_count_as_refusals() {
         let error =
             |code| mysql::Error::MySqlError(mysql::MySqlError { state: "HY000".into(), message: "no".into(), code });
         assert_eq!(outcome(&error(1047)), Outcome::Refused("1047 no".into()));
@@ -260,7 +259,7 @@ mod tests {
     fn a_connection_that_failed_is_not_used_again() {
         let refused = || Err(mysql::Error::IoError(std::io::ErrorKind::ConnectionRefused.into()));
         let mut open = None;
-        let ended = with(&mut open, refused, |_| Ok(()));
+        let ended = with_connection(&mut open, refused, |_| Ok(()));
         assert_eq!(ended, Err(Outcome::Refused("no connection: connection refused".into())));
         assert!(open.is_none());
     }

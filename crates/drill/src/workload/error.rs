@@ -1,8 +1,8 @@
-//! Why a workload cannot run or cannot be cleaned up after.
+//! Errors of the workload.
 
 use std::net::SocketAddr;
 
-/// Why a workload cannot run or cannot be cleaned up after.
+/// An error in starting or cleaning up a workload.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(

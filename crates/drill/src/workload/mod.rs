@@ -1,9 +1,9 @@
-//! The clients that use a cluster while it is broken: they write unique values, read them and ask for pages as
-//! applications do, through the stable endpoints, and write down everything that they were told.
+//! The clients that use the cluster during a drill. Like applications, they write unique values, read them and request
+//! pages through the stable endpoints. They record every response.
 //!
-//! Each client has a thread of its own with blocking calls, so that one that hangs keeps no other one waiting; those
-//! that must start over each few milliseconds, whatever became of the last one, share one thread or make one for each
-//! operation, up to a bound. What a client could not do in time is in the history too, as late or as unsent.
+//! Each client has its own thread with blocking calls, so a client that hangs delays no other. Clients that send at a
+//! fixed rate, regardless of earlier operations, share one thread or spawn a bounded number of them. Operations that
+//! miss their schedule are recorded as late or unsent.
 
 mod coordination;
 mod database;
@@ -25,33 +25,33 @@ pub use error::Error;
 pub use pace::Pace;
 pub use platform::Platform;
 use recorder::Recorder;
-pub use targets::{Bootstrap, Coordination, Database, Found, Ingress, Kubernetes, Targets};
+pub use targets::{Bootstrap, Coordination, Database, Discovery, Ingress, Kubernetes, Targets};
 pub(crate) use targets::{api, bootstrap, service, storage, workers};
-pub use traces::Traces;
+pub use traces::WorkloadData;
 
 use crate::history::History;
 
-/// Clients at work, until they are stopped.
+/// The running clients.
 pub struct Workload {
     recorder: Arc<Recorder>,
     threads: Vec<JoinHandle<()>>,
     pods_error: Option<Error>,
 }
 
-/// A client's work, ready to start.
+/// The task of a client thread.
 type Work = Box<dyn FnOnce() + Send>;
 
 impl Workload {
-    /// Makes the drill's table and starts the clients of every target.
+    /// Creates the drill's table and starts the clients of every target.
     ///
     /// `drill` names the table and the keys: lower-case letters, digits and hyphens, at most 40, and never used before
     /// in this cluster.
     ///
     /// # Errors
-    /// When there is nothing to use, a name or a certificate is not what it should be, the table cannot be made, or no
-    /// thread can be started. Nothing runs then; [`Traces::clean_up`] takes back what was made.
+    /// If there is no target, the name or a certificate is invalid, the table cannot be created, or a thread cannot be
+    /// started. No client runs in that case, and [`WorkloadData::clean_up`] removes anything that was created.
     pub fn start(drill: &str, targets: &Targets, pace: &Pace) -> Result<Self, Error> {
-        let traces = Traces::new(drill, targets)?;
+        let traces = WorkloadData::new(drill, targets)?;
         traces.prepare()?;
         let recorder = Arc::new(Recorder::new(drill));
         let mut work: Vec<Work> = Vec::new();
@@ -94,7 +94,7 @@ impl Workload {
         let mut workload = Self { recorder, threads: Vec::new(), pods_error };
         for (number, work) in work.into_iter().enumerate() {
             let thread = std::thread::Builder::new().name(format!("workload-{number}"));
-            // What was started before stops when `workload` is dropped.
+            // After an error, dropping `workload` stops the threads that have started.
             workload.threads.push(thread.spawn(work).map_err(Error::Thread)?);
         }
         Ok(workload)
@@ -111,7 +111,7 @@ impl Workload {
         self.recorder.now()
     }
 
-    /// Notes that something happens now, such as a fault; when that is, by the history's clock.
+    /// Records an event, such as a fault, and returns its time on the history's clock.
     pub fn mark(&self, what: &str) -> u64 {
         self.recorder.mark(what)
     }
@@ -126,12 +126,12 @@ impl Workload {
         std::thread::sleep(self.recorder.resume_pace());
     }
 
-    /// Everything until now.
+    /// The history so far.
     pub fn snapshot(&self) -> History {
         self.recorder.snapshot()
     }
 
-    /// When the last operation was sent that the capability served, of the clients that say whether it serves.
+    /// The start time of the capability's last successful availability probe.
     pub fn last_good(&self, capability: Capability) -> Option<u64> {
         self.recorder.last_good(capability)
     }
@@ -142,11 +142,11 @@ impl Workload {
         self.last_good(capability).is_some_and(|sent| self.now().saturating_sub(sent) <= within)
     }
 
-    /// Stops all clients, waits for the operations that are on their way, and returns everything.
+    /// Stops all clients, waits for the operations in flight, and returns the history.
     pub fn stop(mut self) -> History {
         self.recorder.stop();
         for thread in self.threads.drain(..) {
-            // A client that panicked has told what it did until then; its silence shows as a gap.
+            // The operations of a client that panicked are already recorded, and the rest shows as a gap.
             let _ = thread.join();
         }
         self.recorder.snapshot()

@@ -1,28 +1,28 @@
-//! How often clients ask, and how they keep to it.
+//! The request rates and timeouts of the clients.
 
 use std::time::{Duration, Instant};
 
 use super::recorder::{Recorder, micros};
 
-/// How often each client asks and how long it waits for the answer. Intervals of a second and less.
+/// The interval and timeout of each client. Intervals are at most a second.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Pace {
-    /// Database clients that keep their connection; each writes one value per `session`.
+    /// The number of persistent database connections. Each writes one value per `session`.
     pub sessions: u16,
     pub session: Duration,
-    /// A write to the database over a connection of its own.
+    /// A database write over a new connection.
     pub visit: Duration,
     pub database_read: Duration,
     /// A write to etcd by the client that knows all members.
     pub put: Duration,
-    /// A write and a read at each member of etcd by itself.
+    /// A write and a read at each individual etcd member.
     pub member: Duration,
     pub etcd_read: Duration,
     /// A page and a bare connection through the platform's endpoint.
     pub probe: Duration,
-    /// For each wait of a database client (to connect, for an answer), and for each probe as a whole.
+    /// The timeout of each step of a database client (connection, response), and of each probe as a whole.
     pub patience: Duration,
-    /// For an answer of etcd. A client that knows several members tries the next one sooner than one that has only one.
+    /// The timeout of etcd requests. It is shorter, because the client can try another member.
     pub etcd_patience: Duration,
 }
 
@@ -45,7 +45,7 @@ impl Default for Pace {
 }
 
 impl Pace {
-    /// The usual one, with no client that asks more often than this.
+    /// The default pace, with no interval shorter than `interval`.
     pub fn at_most_every(interval: Duration) -> Self {
         let mut pace = Self::default();
         let Self { session, visit, database_read, put, member, etcd_read, probe, .. } = &mut pace;
@@ -62,26 +62,26 @@ impl Pace {
     }
 }
 
-/// The times at which a client is due.
-pub(super) struct Beat {
+/// A client's schedule.
+pub(super) struct Ticker {
     interval: Duration,
     due: Instant,
 }
 
-impl Beat {
+impl Ticker {
     pub fn new(interval: Duration) -> Self {
         Self { interval, due: Instant::now() }
     }
 
-    /// Waits until the client is due after its last operation ended; by how many microseconds this is too late, or
-    /// `None` when it is to stop. Time that it waited for an answer is not made up for.
-    pub fn after_last(&mut self, recorder: &Recorder) -> Option<u64> {
+    /// Waits for the next tick, without catching up on ticks missed during the last operation. Returns the delay in
+    /// microseconds, or `None` if the workload has stopped.
+    pub fn next_tick(&mut self, recorder: &Recorder) -> Option<u64> {
         self.due = (self.due + recorder.interval(self.interval)).max(Instant::now());
         self.wait(recorder)
     }
 
-    /// Waits until the client is due, whatever became of its last operation.
-    pub fn each(&mut self, recorder: &Recorder) -> Option<u64> {
+    /// Waits for the next tick at a fixed rate, regardless of earlier operations.
+    pub fn next_fixed_tick(&mut self, recorder: &Recorder) -> Option<u64> {
         self.due += recorder.interval(self.interval);
         self.wait(recorder)
     }
@@ -92,9 +92,9 @@ impl Beat {
     }
 }
 
-/// How many operations of one kind may be on their way: as many as become due while one waits to the end of its
-/// patience, which may count for each of several waits.
-pub(super) fn bound(interval: Duration, patience: Duration, waits: u32) -> usize {
+/// The limit of concurrent operations of one kind: the number that become due while one operation reaches its timeout
+/// in each of its `waits`.
+pub(super) fn max_in_flight(interval: Duration, patience: Duration, waits: u32) -> usize {
     let each = interval.as_micros().max(1);
     usize::try_from((patience * waits).as_micros().div_ceil(each)).unwrap_or(usize::MAX).clamp(8, 256)
 }
@@ -104,7 +104,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_longer_interval_slows_the_quicker_clients_alone() {
+    fn a_longer_interval_slows_only_the_faster_clients() {
         let ms = Duration::from_millis;
         assert_eq!(Pace::at_most_every(ms(20)), Pace::default());
         let slower = Pace::at_most_every(ms(80));
@@ -113,13 +113,13 @@ mod tests {
 
     #[test]
     fn a_slow_client_waits_longer_until_its_pace_is_resumed() {
-        let (recorder, mut beat) = (Recorder::new("test"), Beat::new(Duration::from_millis(1)));
+        let (recorder, mut beat) = (Recorder::new("test"), Ticker::new(Duration::from_millis(1)));
         let start = beat.due;
-        beat.each(&recorder).unwrap();
+        beat.next_fixed_tick(&recorder).unwrap();
         assert!(recorder.slow_down() && !recorder.slow_down());
-        beat.each(&recorder).unwrap();
+        beat.next_fixed_tick(&recorder).unwrap();
         assert_eq!(recorder.resume_pace(), Duration::from_secs(2));
-        beat.each(&recorder).unwrap();
+        beat.next_fixed_tick(&recorder).unwrap();
         assert_eq!(beat.due - start, Duration::from_millis(2002));
         assert_eq!(recorder.snapshot().marks.iter().map(|mark| &mark.what).collect::<Vec<_>>(), ["slow"]);
     }

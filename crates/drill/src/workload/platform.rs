@@ -9,7 +9,7 @@ use components::release::{self, Definition, Http, Session, url_host};
 use wire::Note;
 use wire::platform::{Account, HttpRequest, HttpResponse};
 
-use super::pace::Beat;
+use super::pace::Ticker;
 use super::recorder::{Recorder, Values, micros};
 use super::{Pace, Work};
 use crate::history::{Act, Client, Kind, Outcome, Value};
@@ -88,8 +88,8 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Platform, drill: &str, 
     };
     let (recorder, target) = (Arc::clone(recorder), target.clone());
     let log_in = move || {
-        let mut beat = Beat::new(login_interval);
-        while let Some(late) = beat.after_last(&recorder) {
+        let mut beat = Ticker::new(login_interval);
+        while let Some(late) = beat.next_tick(&recorder) {
             recorder.run(client, late, || (Act::Probe, outcome(&target.try_login())));
         }
     };
@@ -110,8 +110,8 @@ struct Writer {
 
 impl Writer {
     fn run(&mut self, interval: Duration) {
-        let mut beat = Beat::new(interval);
-        while let Some(late) = beat.after_last(&self.recorder) {
+        let mut beat = Ticker::new(interval);
+        while let Some(late) = beat.next_tick(&self.recorder) {
             self.visit(late, true);
         }
         for _ in 0..FINAL_READS {

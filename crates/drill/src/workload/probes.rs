@@ -1,5 +1,5 @@
-//! Probes through the platform's endpoint: a page and a bare connection, each again and each at its time, whatever
-//! became of those before. Many may hang at once, so each request has a thread from a pool.
+//! Probes that request a page or open a connection through an endpoint. They are sent at a fixed rate, regardless of
+//! earlier probes. Many may hang at once, so each request has a thread from a pool.
 
 use std::io::ErrorKind;
 use std::net::{IpAddr, SocketAddr};
@@ -12,13 +12,13 @@ use tokio::net::TcpStream;
 use tokio::task::{JoinSet, spawn_blocking};
 use tokio::time::{Instant, sleep_until, timeout};
 
-use super::pace::bound;
+use super::pace::max_in_flight;
 use super::recorder::{Recorder, micros};
-use super::{Bootstrap, Error, Found, Ingress, Kubernetes, Pace, Work};
+use super::{Bootstrap, Error, Discovery, Ingress, Kubernetes, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome};
 
-/// No page that a probe reads is longer.
-const LONGEST: usize = 64 * 1024;
+/// The maximum size of a page.
+const MAX_BODY: usize = 64 * 1024;
 
 pub(super) fn clients(
     recorder: &Arc<Recorder>,
@@ -37,19 +37,19 @@ pub(super) fn clients(
         let ask = {
             let recorder = Arc::clone(&recorder);
             async move {
-                each(&recorder, page, interval, patience, || {
+                probe_loop(&recorder, page, interval, patience, || {
                     let target = Arc::clone(&target);
                     async move { ask(&target, patience).await }
                 })
                 .await;
             }
         };
-        let connect = each(&recorder, connection, interval, patience, || connect(address));
+        let connect = probe_loop(&recorder, connection, interval, patience, || connect(address));
         runtime.block_on(async { tokio::join!(ask, connect) });
     }))
 }
 
-/// One client that asks for several pages at once, and is served by the first that comes.
+/// One client that requests several pages at once, and succeeds if any of them does.
 pub(super) fn any(
     recorder: &Arc<Recorder>,
     (name, capability): (&str, Capability),
@@ -71,17 +71,17 @@ pub(super) fn any(
         answer
     };
     let (recorder, targets) = (Arc::clone(recorder), targets.to_vec());
-    Ok(Box::new(move || runtime.block_on(each(&recorder, client, interval, patience, || first(targets.clone())))))
+    Ok(Box::new(move || runtime.block_on(probe_loop(&recorder, client, interval, patience, || first(targets.clone())))))
 }
 
 /// One client that fetches a manifest, a chart, a file and a package from the bootstrap pair, over a new connection each time.
 pub(super) fn fetches(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace) -> Result<Work, Error> {
     let (Bootstrap { service, found, ca }, patience) = (target.clone(), pace.patience);
-    let remembered = Mutex::default();
+    let cache = Mutex::default();
     let fetch = move || {
         let address = match &found {
-            Found::At(address) => *address,
-            Found::ByName(servers) => resolve(&remembered, || net::dns::address(servers, &service.name, patience))
+            Discovery::At(address) => *address,
+            Discovery::ByName(servers) => resolve(&cache, || net::dns::address(servers, &service.name, patience))
                 .ok_or_else(|| wire::Note::new("bootstrap-unresolved").with("name", &service.name))?,
         };
         net::registry::Client::new(&service, address, ca.as_bytes(), patience).fetch()
@@ -89,12 +89,12 @@ pub(super) fn fetches(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace)
     blocking(recorder, ("bootstrap-fetch", Capability::Artifacts), pace, move || Ok(Some(fetch()?.status.host)))
 }
 
-/// An answer is kept for its TTL, as a site's resolver does it: that is most of a failover's pause.
+/// Caches the answer for its TTL, as a site's resolver does. That accounts for most of a failover's downtime.
 fn resolve(
-    remembered: &Mutex<Option<(IpAddr, std::time::Instant)>>,
+    cache: &Mutex<Option<(IpAddr, std::time::Instant)>>,
     ask: impl FnOnce() -> Option<(IpAddr, Duration)>,
 ) -> Option<IpAddr> {
-    let kept = || remembered.lock().unwrap_or_else(PoisonError::into_inner);
+    let kept = || cache.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some((address, _)) = kept().filter(|(_, until)| std::time::Instant::now() < *until) {
         return Some(address);
     }
@@ -131,7 +131,7 @@ fn blocking(
             seen.map_err(|note| note.to_string())
         }
     };
-    Ok(Box::new(move || runtime.block_on(each(&recorder, client, interval, patience, probe))))
+    Ok(Box::new(move || runtime.block_on(probe_loop(&recorder, client, interval, patience, probe))))
 }
 
 fn runtime() -> Result<tokio::runtime::Runtime, Error> {
@@ -143,27 +143,27 @@ fn register(recorder: &Recorder, name: String, capability: Capability, kind: Kin
     recorder.client(Client { name, capability, kind, member: None, interval, patience })
 }
 
-/// Sends one probe after the other until the workload stops, and waits for the last ones.
-async fn each<F>(recorder: &Arc<Recorder>, client: u16, interval: Duration, patience: Duration, probe: impl Fn() -> F)
+/// Sends probes at a fixed rate until the workload stops, and then waits for those in flight.
+async fn probe_loop<F>(recorder: &Arc<Recorder>, client: u16, interval: Duration, patience: Duration, probe: impl Fn() -> F)
 where
     F: Future<Output = Result<Option<String>, String>> + Send + 'static,
 {
-    let most = bound(interval, patience, 1) + 8;
-    let mut on_their_way = JoinSet::new();
+    let most = max_in_flight(interval, patience, 1) + 8;
+    let mut in_flight = JoinSet::new();
     let mut due = Instant::now();
     while !recorder.stopped() {
         due += recorder.interval(interval);
         sleep_until(due).await;
-        while on_their_way.try_join_next().is_some() {}
+        while in_flight.try_join_next().is_some() {}
         let late = micros(due.elapsed());
         let sent = recorder.now();
-        if on_their_way.len() >= most {
+        if in_flight.len() >= most {
             let (act, outcome) = (Act::Probe, Outcome::Unsent);
             recorder.record(Operation { client, sent, ended: sent, late, act, outcome });
             continue;
         }
         let (recorder, probe) = (Arc::clone(recorder), probe());
-        on_their_way.spawn(async move {
+        in_flight.spawn(async move {
             let outcome = match timeout(patience, probe).await {
                 Ok(Ok(by)) => Outcome::Acknowledged { by },
                 Ok(Err(words)) => Outcome::Refused(words),
@@ -172,20 +172,20 @@ where
             recorder.record(Operation { client, sent, ended: recorder.now(), late, act: Act::Probe, outcome });
         });
     }
-    while on_their_way.join_next().await.is_some() {}
+    while in_flight.join_next().await.is_some() {}
 }
 
 async fn connect(address: SocketAddr) -> Result<Option<String>, String> {
     TcpStream::connect(address).await.map(|_| None).map_err(|e| e.to_string())
 }
 
-/// Asks for the page; the host that answered, if the page says.
+/// Requests the page. Returns the host that served it, if the page names it.
 async fn ask(target: &Ingress, patience: Duration) -> Result<Option<String>, String> {
     let Ingress { address, host, path, .. } = target.clone();
-    let send = move || Get { address, host: &host, path: &path, timeout: patience, max_body: LONGEST }.send();
+    let send = move || Get { address, host: &host, path: &path, timeout: patience, max_body: MAX_BODY }.send();
     let Response { status, body, .. } = match spawn_blocking(send).await.map_err(|error| error.to_string())? {
         Ok(response) => response,
-        // That is no refusal: `each` reaches the same deadline, and records the outcome as unknown.
+        // This is not a refusal: `probe_loop` reaches the same deadline, and records the outcome as unknown.
         Err(error) if error.kind() == ErrorKind::TimedOut => return std::future::pending().await,
         Err(error) if error.kind() == ErrorKind::InvalidData => {
             return Err(format!("answered with invalid HTTP: {error}"));

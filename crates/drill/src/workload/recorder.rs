@@ -1,4 +1,4 @@
-//! Where all clients write down what they did, by one clock.
+//! Records the operations of all clients, with timestamps from one clock.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
@@ -16,10 +16,10 @@ pub(super) struct Recorder {
     origin: Instant,
     stop: AtomicBool,
     is_slow: AtomicBool,
-    kept: Mutex<Kept>,
+    state: Mutex<State>,
 }
 
-struct Kept {
+struct State {
     history: History,
     last_good: BTreeMap<Capability, u64>,
 }
@@ -31,7 +31,7 @@ impl Recorder {
             origin: Instant::now(),
             stop: AtomicBool::new(false),
             is_slow: AtomicBool::new(false),
-            kept: Mutex::new(Kept { history, last_good: BTreeMap::new() }),
+            state: Mutex::new(State { history, last_good: BTreeMap::new() }),
         }
     }
 
@@ -39,14 +39,14 @@ impl Recorder {
         micros(self.origin.elapsed())
     }
 
-    /// Adds a client; its place in the history.
+    /// Adds a client, and returns its index in the history.
     pub fn client(&self, client: Client) -> u16 {
-        let clients = &mut self.kept().history.clients;
+        let clients = &mut self.state().history.clients;
         clients.push(client);
         u16::try_from(clients.len() - 1).unwrap_or(u16::MAX)
     }
 
-    /// Carries out an operation of a client and writes it down; its outcome.
+    /// Runs and records an operation.
     pub fn run(&self, client: u16, late: u64, work: impl FnOnce() -> (Act, Outcome)) -> Outcome {
         let sent = self.now();
         let (act, outcome) = work();
@@ -55,8 +55,8 @@ impl Recorder {
     }
 
     pub fn record(&self, operation: Operation) {
-        let mut kept = self.kept();
-        let Kept { history, last_good } = &mut *kept;
+        let mut state = self.state();
+        let State { history, last_good } = &mut *state;
         if operation.good()
             && let Some(client) = history.client(&operation)
             && client.member.is_none()
@@ -70,19 +70,19 @@ impl Recorder {
 
     pub fn mark(&self, what: &str) -> u64 {
         let at = self.now();
-        self.kept().history.marks.push(Mark { at, what: what.to_owned() });
+        self.state().history.marks.push(Mark { at, what: what.to_owned() });
         at
     }
 
     pub fn snapshot(&self) -> History {
-        let mut history = self.kept().history.clone();
+        let mut history = self.state().history.clone();
         history.ended = self.now();
         history.operations.sort_by_key(|o| o.ended);
         history
     }
 
     pub fn last_good(&self, capability: Capability) -> Option<u64> {
-        self.kept().last_good.get(&capability).copied()
+        self.state().last_good.get(&capability).copied()
     }
 
     pub fn slow_down(&self) -> bool {
@@ -111,13 +111,13 @@ impl Recorder {
         self.stop.load(Ordering::Relaxed)
     }
 
-    fn kept(&self) -> MutexGuard<'_, Kept> {
-        // Each change is one push: what a client that panicked left is whole.
-        self.kept.lock().unwrap_or_else(PoisonError::into_inner)
+    fn state(&self) -> MutexGuard<'_, State> {
+        // Each change is a single push, so the state is consistent even if a client panicked.
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// The values of one writer: which is next, and which is the highest that was acknowledged, for readers to ask for.
+/// A writer's sequence numbers: the last one used, and the highest one acknowledged, which readers query.
 pub(super) struct Values {
     pub writer: u16,
     last: AtomicU64,

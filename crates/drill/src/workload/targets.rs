@@ -1,4 +1,4 @@
-//! What the clients use, and where the cluster file and the cluster's secrets say it is.
+//! Derives the clients' targets from the cluster file and the cluster's secrets.
 
 use std::net::{IpAddr, SocketAddr};
 
@@ -14,27 +14,27 @@ use wire::state::ClusterSecrets;
 
 use super::{Error, Platform};
 
-/// For longer than any drill, and not much.
+/// Slightly longer than any drill.
 const CERTIFICATE_LIFE: Duration = Duration::hours(24);
 
-/// With a longer one, clients come back later than a trial waits for them.
+/// With a longer TTL, clients recover later than a trial waits for them.
 const LONGEST_TTL_S: u32 = 10;
 
-/// So many hosts are asked of the shared storage.
-const MOUNTS: usize = 8;
+/// The largest number of hosts whose shared storage is probed.
+const MAX_MOUNTS: usize = 8;
 
 /// The largest number of workers that run the drill's pods.
 const WORKERS: usize = 8;
 
-/// What there is to be used; what is `None` is not.
+/// The services that the clients use.
 #[derive(Clone, Debug, Default)]
 pub struct Targets {
     pub database: Option<Database>,
     pub coordination: Option<Coordination>,
     pub ingress: Option<Ingress>,
-    /// A service's page through the gateways, and what that stands for.
+    /// A service's page behind the gateways, and the capability that it measures.
     pub service: Option<(Capability, Ingress)>,
-    /// What the agents of hosts that mount the shared storage say of their last write through it. One is enough.
+    /// The agents' reports on their last write to the shared storage. One success is enough.
     pub storage: Vec<Ingress>,
     pub bootstrap: Option<Bootstrap>,
     pub kubernetes: Option<Kubernetes>,
@@ -58,20 +58,20 @@ pub struct Kubernetes {
 #[derive(Clone, Debug)]
 pub struct Bootstrap {
     pub service: wire::registry::Service,
-    pub found: Found,
+    pub found: Discovery,
     /// PEM.
     pub ca: String,
 }
 
-/// How a client comes to a server's address.
+/// How a client finds a server's address.
 #[derive(Clone, Debug)]
-pub enum Found {
+pub enum Discovery {
     At(IpAddr),
-    /// It asks these DNS servers.
+    /// By querying these DNS servers.
     ByName(Vec<SocketAddr>),
 }
 
-/// MariaDB, with an account that may make and drop tables in a schema.
+/// MariaDB, with an account that may create and drop tables in a schema.
 #[derive(Clone, Debug)]
 pub struct Database {
     /// The stable endpoint.
@@ -79,7 +79,7 @@ pub struct Database {
     pub schema: String,
     pub user: String,
     pub password: Secret,
-    /// Each server by its host's name, to read its own copy in the end.
+    /// Each server with its host name, for reading its local copy at the end.
     pub members: Vec<(String, SocketAddr)>,
 }
 
@@ -88,9 +88,9 @@ pub struct Database {
 pub struct Coordination {
     /// Each member's client port by its host's name.
     pub members: Vec<(String, SocketAddr)>,
-    /// The authority that the members' certificates chain to, PEM.
+    /// The CA of the members' certificates, PEM.
     pub ca: String,
-    /// The client's certificate with what it chains to the authority by, PEM.
+    /// The client's certificate chain, PEM.
     pub certificate: String,
     /// PKCS#8, PEM.
     pub key: Secret,
@@ -101,10 +101,11 @@ pub struct Coordination {
 pub struct Ingress {
     /// The stable endpoint.
     pub address: SocketAddr,
-    /// What stands in the header `Host`.
+    /// The value of the `Host` header.
     pub host: String,
     pub path: String,
-    /// Text in the page; the word after it, if any, names the host that answered. Empty: any page that is no error.
+    /// Text that the page must contain. The word after it, if any, names the host that responded. If empty, any status
+    /// below 400 is a success.
     pub expected: String,
 }
 
@@ -115,11 +116,11 @@ impl Targets {
         }
     }
 
-    /// What a cluster offers. For etcd a client certificate is issued that is valid for a day and exists only in memory.
-    /// `resolve` finds somebody else's load balancer.
+    /// The targets of a cluster. Issues a client certificate for etcd that is valid for a day and exists only in
+    /// memory. `resolve` looks up the names of external load balancers.
     ///
     /// # Errors
-    /// When the account of the database has no password, or no certificate can be issued.
+    /// If the database account has no password, or a certificate cannot be issued.
     pub fn of(
         cluster: &Cluster,
         secrets: &ClusterSecrets,
@@ -219,27 +220,27 @@ fn ingress(cluster: &Cluster, endpoint: Option<IpAddr>) -> Option<Ingress> {
         address: endpoint.map_or(address, |a| SocketAddr::new(a, address.port())),
         host: cluster.endpoint(model::PLATFORM).and_then(|e| e.names.first()).unwrap_or(&cluster.name).clone(),
         path,
-        // What every gateway's page begins with; the host's name follows.
+        // Every gateway's page starts with this, followed by the host name.
         expected: cluster.name.clone(),
     })
 }
 
-/// The hosts that are asked whether they can write a shared file, unless a service's page stands for that.
+/// The hosts that report whether they can write a shared file, unless a service's page measures that capability.
 pub(crate) fn storage(cluster: &Cluster) -> Vec<&Host> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Storage);
-    components::hosts_of(cluster, components::MOUNT).into_iter().filter(|_| !by_page).take(MOUNTS).collect()
+    components::hosts_of(cluster, components::MOUNT).into_iter().filter(|_| !by_page).take(MAX_MOUNTS).collect()
 }
 
-/// Where the pair is fetched from, if its name follows by itself and no service's page stands for it.
-pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::registry::Service, Found)> {
+/// The bootstrap pair's address, if it fails over automatically and no service's page measures that capability.
+pub(crate) fn bootstrap(cluster: &Cluster) -> Option<(wire::registry::Service, Discovery)> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Artifacts);
     let named = components::registry::name_servers(cluster).filter(|(_, ttl_s)| *ttl_s <= LONGEST_TTL_S);
     let named = named.map(|(servers, _)| servers.into_iter().map(|at| SocketAddr::new(at, net::dns::PORT)).collect());
-    let found = address_of(cluster, model::BOOTSTRAP).map(Found::At).or(named.map(Found::ByName));
+    let found = address_of(cluster, model::BOOTSTRAP).map(Discovery::At).or(named.map(Discovery::ByName));
     components::registry::service(cluster).zip(found).filter(|_| !by_page)
 }
 
-/// Where Kubernetes is written to, if its endpoint has an address and no service's page stands for it.
+/// The Kubernetes API, if its endpoint has an IP address and no service's page measures that capability.
 pub(crate) fn api(cluster: &Cluster) -> Option<SocketAddr> {
     let by_page = service(cluster).is_some_and(|(service, _)| service.capability == Capability::Control);
     cluster.kubernetes.as_ref().filter(|_| !by_page).and(components::kubernetes::endpoint(cluster).parse().ok())
@@ -293,7 +294,7 @@ pub(crate) fn service<'c>(cluster: &'c Cluster) -> Option<(&'c Service, Ingress)
     };
     let at_vip = |(service, vip): (&'c Service, IpAddr)| {
         let Some(Health::Http { port, path }) = service.health.as_ref().filter(|_| own(service)) else { return None };
-        // No gateway is in between to speak TLS with it.
+        // There is no gateway in between that could connect to it with TLS.
         let address = service.tls_at(*port).is_none().then(|| SocketAddr::new(vip, *port))?;
         Some((service, Ingress { address, host: cluster.name.clone(), path: path.clone(), expected: String::new() }))
     };
@@ -301,7 +302,7 @@ pub(crate) fn service<'c>(cluster: &'c Cluster) -> Option<(&'c Service, Ingress)
     routed.or_else(|| cluster.service_vips().find_map(at_vip))
 }
 
-/// Where an endpoint is, if the file says it as an address.
+/// The endpoint's IP address, if the cluster file has one.
 fn address_of(cluster: &Cluster, endpoint: &str) -> Option<IpAddr> {
     match &cluster.endpoint(endpoint)?.kind {
         EndpointKind::Vip(vip) => Some(vip.address),

@@ -1,5 +1,5 @@
-//! What a drill's clients leave in the cluster: made before they start, read back when the cluster has recovered,
-//! taken away at the end, and looked for afterwards.
+//! The data that a drill's clients create in the cluster. It is prepared before they start, read back after the
+//! recovery, deleted at the end, and then checked for leftovers.
 
 use std::collections::HashSet;
 use std::net::SocketAddr;
@@ -9,31 +9,31 @@ use components::Capability;
 use mysql::prelude::Queryable;
 use mysql::{Conn, Error as Sql};
 
-use super::coordination::gateway::{Gateway, Trouble};
+use super::coordination::gateway::{Gateway, CallError};
 use super::{Coordination, Database, Error, Targets, database, pods};
 use crate::history::{Copy, Final, Value};
 
-/// For everything that is done while no fault is there. Dropping a table waits for a whole group.
+/// The timeout of operations outside a fault. Dropping a table waits for all members.
 const PATIENCE: Duration = Duration::from_secs(10);
 const PAUSE: Duration = Duration::from_millis(200);
-/// Tables and keys that are named when something is left.
-const NAMED: usize = 100;
+/// The maximum number of leftover keys that are reported.
+const MAX_REPORTED_KEYS: usize = 100;
 const TABLES: &str = "quorate_drill_";
 const KEYS: &str = "quorate/drill/";
 
 /// The table and the keys of one drill.
 #[derive(Clone, Debug)]
-pub struct Traces {
+pub struct WorkloadData {
     targets: Targets,
     table: String,
     prefix: String,
 }
 
-impl Traces {
-    /// Names them; nothing is made yet.
+impl WorkloadData {
+    /// Derives the names, and creates nothing.
     ///
     /// # Errors
-    /// When the drill's name cannot name them, or there is nothing that could be used.
+    /// If the drill's name is invalid in table and key names, or there is no target.
     pub fn new(drill: &str, targets: &Targets) -> Result<Self, Error> {
         let fits = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
         if drill.is_empty() || drill.len() > 40 || !drill.bytes().all(fits) {
@@ -62,19 +62,19 @@ impl Traces {
         &self.prefix
     }
 
-    /// Makes the table, which must not be there yet, and sees that there are no keys.
+    /// Creates the table, which must not exist, and checks that there are no keys.
     pub(super) fn prepare(&self) -> Result<(), Error> {
         if let Some(target) = &self.targets.database {
-            // Any number of rows may hold a value: what was written twice must be seen, not prevented.
+            // There is no unique key on the value, because duplicates must be detected, not prevented.
             let statement = format!(
                 "CREATE TABLE `{}` (n BIGINT UNSIGNED AUTO_INCREMENT PRIMARY KEY, writer SMALLINT UNSIGNED NOT NULL, \
                  sequence BIGINT UNSIGNED NOT NULL, host VARCHAR(255), padding BLOB, KEY (writer, sequence)) ENGINE=InnoDB",
                 self.table
             );
-            at(target, target.address, "create a table", |c| c.query_drop(statement))?;
+            on_server(target, target.address, "create a table", |c| c.query_drop(statement))?;
         }
         if let Some(target) = &self.targets.coordination {
-            let there = asked(target, "read keys", |g| g.some(&self.prefix, 1))?;
+            let there = on_any_member(target, "read keys", |g| g.first_keys(&self.prefix, 1))?;
             if let Some(key) = there.first() {
                 let (what, reason) = ("check for leftover keys".to_owned(), format!("{key:?} already exists"));
                 return Err(Error::Coordination { what, reason });
@@ -83,13 +83,13 @@ impl Traces {
         Ok(())
     }
 
-    /// What is in the cluster now: as applications see it, and of the database also each server's own copy. Copies that
-    /// cannot be read say why.
+    /// Reads the final state: the application's view, and each database server's local copy. An unreadable copy
+    /// contains its error.
     pub fn read_back(&self) -> Final {
         let mut copies = Vec::new();
         if let Some(target) = &self.targets.database {
             let read =
-                |address| at(target, address, "read the table", |c| rows(c, &self.table)).map_err(|e| e.to_string());
+                |address| on_server(target, address, "read the table", |c| rows(c, &self.table)).map_err(|e| e.to_string());
             let all = read(target.address);
             let written = all.clone().unwrap_or_default();
             copies.push(Copy { capability: Capability::Database, host: None, values: all });
@@ -99,15 +99,15 @@ impl Traces {
             }
         }
         if let Some(target) = &self.targets.coordination {
-            let values = asked(target, "read keys", |g| g.all(&self.prefix)).map_err(|e| e.to_string());
+            let values = on_any_member(target, "read keys", |g| g.all(&self.prefix)).map_err(|e| e.to_string());
             copies.push(Copy { capability: Capability::Coordination, host: None, values });
         }
         Final { copies }
     }
 
-    /// Takes everything away; what is left of it. A write that is still on its way may come after that: it is taken away as
-    /// well, for so long.
-    pub fn removed(&self, late: Duration) -> Vec<String> {
+    /// Cleans up, and returns the leftovers. Retries for up to `late`, because a write in flight may arrive after the
+    /// cleanup.
+    pub fn clean_up_and_verify(&self, late: Duration) -> Vec<String> {
         let begun = Instant::now();
         loop {
             let removed = self.clean_up().and_then(|()| self.residue());
@@ -119,39 +119,39 @@ impl Traces {
         }
     }
 
-    /// Takes the table away, and all keys of drills. Can be done again, and where nothing was made.
+    /// Deletes the table, and the keys of all drills. Idempotent, and safe if nothing was created.
     ///
     /// # Errors
-    /// When a target does not do it; the others have been cleaned up all the same.
+    /// If a target fails. The others are still cleaned up.
     pub fn clean_up(&self) -> Result<(), Error> {
         let rows = self.targets.database.as_ref().map_or(Ok(()), |target| {
             let statement = format!("DROP TABLE IF EXISTS `{}`", self.table);
-            at(target, target.address, "drop its table", |c| c.query_drop(statement))
+            on_server(target, target.address, "drop its table", |c| c.query_drop(statement))
         });
         let keys = self
             .targets
             .coordination
             .as_ref()
-            // Those of earlier drills too (only one at a time holds the run lock): a write that was on its way to a host
-            // that was cut off arrives when the host is back, perhaps after its drill has cleaned up.
-            .map_or(Ok(()), |target| asked(target, "delete its keys", |g| g.delete(KEYS)));
+            // Includes the keys of earlier drills (the run lock allows only one drill at a time). A write to a
+            // partitioned host arrives when the host returns, possibly after its drill has cleaned up.
+            .map_or(Ok(()), |target| on_any_member(target, "delete its keys", |g| g.delete(KEYS)));
         rows.and(keys).and(self.targets.kubernetes.as_ref().map_or(Ok(()), pods::remove))
     }
 
-    /// What this drill, or any other one, left: tables and the first keys, by their names.
+    /// The names of the tables and the first keys that this or any other drill left behind.
     ///
     /// # Errors
-    /// When a target cannot be asked; that nothing is left is not known then.
+    /// If a target cannot be queried.
     pub fn residue(&self) -> Result<Vec<String>, Error> {
         let mut left = Vec::new();
         if let Some(target) = &self.targets.database {
             let query = "SELECT table_name FROM information_schema.tables WHERE table_schema = DATABASE() \
                          AND table_name LIKE 'quorate\\_drill\\_%'";
-            let tables: Vec<String> = at(target, target.address, "list tables", |c| database::rows(c, query))?;
+            let tables: Vec<String> = on_server(target, target.address, "list tables", |c| database::rows(c, query))?;
             left.extend(tables.into_iter().map(|t| format!("table {}.{t}", target.schema)));
         }
         if let Some(target) = &self.targets.coordination {
-            let keys = asked(target, "read keys", |g| g.some(KEYS, NAMED))?;
+            let keys = on_any_member(target, "read keys", |g| g.first_keys(KEYS, MAX_REPORTED_KEYS))?;
             left.extend(keys.into_iter().map(|k| format!("etcd key {k}")));
         }
         if let Some(target) = &self.targets.kubernetes {
@@ -161,8 +161,8 @@ impl Traces {
     }
 }
 
-/// Does something at one server.
-fn at<T>(
+/// Runs `work` on one database server.
+fn on_server<T>(
     target: &Database,
     address: SocketAddr,
     what: &str,
@@ -171,11 +171,11 @@ fn at<T>(
     database::connect(target, address, PATIENCE).and_then(|mut c| work(&mut c)).map_err(|error| Error::Database {
         address,
         what: what.to_owned(),
-        reason: database::words(&error),
+        reason: database::describe(&error),
     })
 }
 
-/// Reads a copy until it has everything that was seen elsewhere, for a while: a replica follows a moment behind.
+/// Rereads a copy until it contains all of `written` or stops making progress, because a replica may lag.
 fn caught_up<E>(
     written: &[(Value, u64)],
     read: impl Fn() -> Result<Vec<(Value, u64)>, E>,
@@ -184,7 +184,7 @@ fn caught_up<E>(
     loop {
         let values = read();
         let there: HashSet<_> = values.iter().flatten().map(|(value, _)| *value).collect();
-        // One that is still catching up has lost nothing.
+        // Extend the deadline while the copy is catching up.
         if there.len() > most {
             (deadline, most) = (Instant::now() + PATIENCE, there.len());
         }
@@ -196,22 +196,22 @@ fn caught_up<E>(
 }
 
 fn rows(connection: &mut Conn, table: &str) -> Result<Vec<(Value, u64)>, Sql> {
-    // A member of a group first catches up with what was acknowledged elsewhere; other servers do not know the word.
+    // A Galera member first applies the writes that were acknowledged elsewhere. Other servers lack the variable.
     let _ = connection.query_drop("SET SESSION wsrep_sync_wait = 1");
     let query = format!("SELECT writer, sequence, COUNT(*) FROM `{table}` GROUP BY writer, sequence");
     let rows: Vec<(u16, u64, u64)> = database::rows(connection, &query)?;
     Ok(rows.into_iter().map(|(writer, sequence, times)| (Value { writer, sequence }, times)).collect())
 }
 
-/// Asks one member of etcd after the other until one does it. Only for what may be done twice.
-fn asked<T>(target: &Coordination, what: &str, work: impl Fn(&mut Gateway) -> Result<T, Trouble>) -> Result<T, Error> {
+/// Tries the etcd members in turn until one succeeds. `work` must be idempotent.
+fn on_any_member<T>(target: &Coordination, what: &str, work: impl Fn(&mut Gateway) -> Result<T, CallError>) -> Result<T, Error> {
     let mut gateway = Gateway::new(target, &target.members, PATIENCE)?;
     let mut reasons = Vec::new();
     for _ in 0..gateway.members() {
         let member = gateway.member().unwrap_or_default();
         match work(&mut gateway) {
             Ok(done) => return Ok(done),
-            Err(trouble) => reasons.push(format!("{member}: {}", trouble.words())),
+            Err(error) => reasons.push(format!("{member}: {}", error.message())),
         }
     }
     Err(Error::Coordination { what: what.to_owned(), reason: reasons.join("; ") })
@@ -224,7 +224,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_copy_that_is_a_moment_behind_is_read_again() {
+    fn a_lagging_copy_is_read_again() {
         let value = |sequence| (Value { writer: 0, sequence }, 1);
         let written = [value(1), value(2), value(3)];
         let reads = Cell::new(0);
@@ -234,7 +234,7 @@ mod tests {
         };
         assert_eq!(caught_up(&written, behind).unwrap().len(), 3);
         assert_eq!(reads.get(), 2);
-        // What it has beyond that is for the checker to judge; what cannot be read is not asked for again and again.
+        // Extra values are left to the checker. With nothing to wait for, a failed read is not retried.
         assert_eq!(caught_up(&[], || Ok::<_, ()>(vec![value(9)])).unwrap().len(), 1);
         assert_eq!(caught_up(&[], || Err::<Vec<_>, _>("no")), Err("no"));
     }

@@ -1,9 +1,9 @@
-//! Histories made by hand.
+//! Builders for test histories.
 
 use components::Capability;
 use drill::history::{Act, Client, Copy, Final, History, Kind, Operation, Outcome, Value};
 
-/// The places of the clients in [`history`].
+/// The indexes of the clients in [`history`].
 pub const SESSION: u16 = 0;
 pub const VISITOR: u16 = 1;
 pub const READER: u16 = 2;
@@ -57,7 +57,7 @@ pub fn probe(sent: u64, ended: u64, outcome: Outcome) -> Operation {
     Operation { client: PAGE, sent, ended, late: 0, act: Act::Probe, outcome }
 }
 
-/// How far the reader saw the values of these writers reach.
+/// A read that returns these highest sequence numbers of these writers.
 pub fn highest(sent: u64, ended: u64, saw: &[(u16, u64)]) -> Operation {
     let about = saw.iter().map(|(writer, _)| *writer).collect();
     let saw = saw.iter().filter(|(_, s)| *s > 0).map(|(w, s)| value(*w, *s)).collect();
@@ -73,7 +73,7 @@ pub fn of(operations: Vec<Operation>) -> History {
     History { operations, ended, ..history() }
 }
 
-/// What applications see in the end: of the database these values, of etcd nothing.
+/// A final state in the application's view: these values in the database, and none in etcd.
 pub fn there(values: &[(Value, u64)]) -> Final {
     let copy = |capability, values| Copy { capability, host: None, values: Ok(values) };
     Final { copies: vec![copy(Capability::Database, values.to_vec()), copy(Capability::Coordination, vec![])] }

@@ -15,37 +15,37 @@ use serde_json::{Value as Json, json};
 use super::super::{Coordination, Error};
 use crate::history::Value;
 
-/// Keys asked for at once.
+/// The number of keys per request.
 const PAGE: usize = 2000;
-/// An answer with so many keys is far smaller.
-const LONGEST: u64 = 4 << 20;
-/// A call that found no connection counts as so many that had no answer.
-const GONE: u32 = 3;
+/// A response with a full page of keys is far smaller.
+const MAX_BODY: u64 = 4 << 20;
+/// A connection failure counts as this many timeouts.
+const CONNECT_FAILURE_WEIGHT: u32 = 3;
 
 /// Why a call failed.
 #[derive(Debug, PartialEq, Eq)]
-pub(in super::super) enum Trouble {
+pub(in super::super) enum CallError {
     /// It never reached a member.
     NotSent(String),
-    /// It was sent, and may have been done.
+    /// It was sent, and may have taken effect.
     Unknown(String),
 }
 
-impl Trouble {
-    pub fn words(self) -> String {
+impl CallError {
+    pub fn message(self) -> String {
         match self {
-            Self::NotSent(words) | Self::Unknown(words) => words,
+            Self::NotSent(message) | Self::Unknown(message) => message,
         }
     }
 }
 
-/// A client that asks one member after the other: another one after each failure, and never the same thing twice.
+/// An etcd client that switches to another member after each failure, and never retries a request.
 pub(in super::super) struct Gateway {
     agent: ureq::Agent,
     members: Vec<(String, SocketAddr)>,
     turn: usize,
-    /// Of each member: how many calls have failed since it last answered.
-    doubts: Vec<u32>,
+    /// Per member: the weighted number of failures since its last response.
+    failures: Vec<u32>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -57,7 +57,7 @@ struct Range {
 #[derive(Debug, Deserialize)]
 struct Key {
     key: String,
-    /// How often it was put, as a number or as text.
+    /// The number of puts, as a JSON number or string.
     #[serde(default)]
     version: Json,
 }
@@ -67,10 +67,10 @@ impl Gateway {
         let certificates = |pem: &str| mtls::certificates(pem.as_bytes()).map_err(Error::Certificate);
         let key = mtls::private_key(target.key.expose().as_bytes()).map_err(Error::Certificate)?;
         let agent = mtls::connect(&certificates(&target.ca)?, &certificates(&target.certificate)?, key, patience);
-        Ok(Self { agent, members: members.to_vec(), turn: 0, doubts: vec![0; members.len()] })
+        Ok(Self { agent, members: members.to_vec(), turn: 0, failures: vec![0; members.len()] })
     }
 
-    /// The host of the member that is asked next.
+    /// The host of the member that receives the next request.
     pub fn member(&self) -> Option<String> {
         self.members.get(self.turn).map(|(name, _)| name.clone())
     }
@@ -79,15 +79,15 @@ impl Gateway {
         self.members.len()
     }
 
-    pub fn put(&mut self, prefix: &str, value: Value) -> Result<(), Trouble> {
+    pub fn put(&mut self, prefix: &str, value: Value) -> Result<(), CallError> {
         let body =
             json!({ "key": STANDARD.encode(key(prefix, value)), "value": STANDARD.encode(value.sequence.to_string()) });
-        self.ask("put", &body).map(drop)
+        self.request("put", &body).map(drop)
     }
 
-    /// The highest value of a writer, by a linearizable read. `known`: one that was acknowledged; where it is, only those
-    /// after it are read.
-    pub fn highest(&mut self, prefix: &str, of: u16, known: Option<Value>) -> Result<Option<Value>, Trouble> {
+    /// The highest value of a writer, by a linearizable read. `known` is an acknowledged value at which the read
+    /// starts, unless it is missing.
+    pub fn highest(&mut self, prefix: &str, of: u16, known: Option<Value>) -> Result<Option<Value>, CallError> {
         let (all, end) = (writer(prefix, of), after(&writer(prefix, of)));
         let last = |found: Vec<(Value, u64)>| found.last().map(|(value, _)| *value);
         if let Some(known) = known
@@ -98,14 +98,14 @@ impl Gateway {
         self.values(prefix, all, &end).map(last)
     }
 
-    /// All values under the prefix, each with how often it was put.
-    pub fn all(&mut self, prefix: &str) -> Result<Vec<(Value, u64)>, Trouble> {
+    /// All values under the prefix, each with its number of puts.
+    pub fn all(&mut self, prefix: &str) -> Result<Vec<(Value, u64)>, CallError> {
         self.values(prefix, prefix.to_owned(), &after(prefix))
     }
 
-    /// Values in the order of their keys, which is etcd's own. No order is asked for: etcd would read everything up to
-    /// the end each time, sort it, and only then look at the limit.
-    fn values(&mut self, prefix: &str, mut from: String, end: &str) -> Result<Vec<(Value, u64)>, Trouble> {
+    /// Reads values in etcd's natural key order. With an explicit sort order, etcd would read and sort the whole range
+    /// for each page before it applies the limit.
+    fn values(&mut self, prefix: &str, mut from: String, end: &str) -> Result<Vec<(Value, u64)>, CallError> {
         let mut values = Vec::new();
         loop {
             let body = json!({
@@ -116,7 +116,7 @@ impl Gateway {
                 values.push(parse(prefix, key)?);
             }
             match page.kvs.last() {
-                // What follows the last key that was read.
+                // Continue after the last key.
                 Some(last) if page.kvs.len() == PAGE => from = decode(&last.key)? + "\0",
                 _ => return Ok(values),
             }
@@ -124,7 +124,7 @@ impl Gateway {
     }
 
     /// The first keys under the prefix.
-    pub fn some(&mut self, prefix: &str, most: usize) -> Result<Vec<String>, Trouble> {
+    pub fn first_keys(&mut self, prefix: &str, most: usize) -> Result<Vec<String>, CallError> {
         let body = json!({
             "key": STANDARD.encode(prefix), "range_end": STANDARD.encode(after(prefix)), "limit": most,
             "keys_only": true,
@@ -133,63 +133,64 @@ impl Gateway {
     }
 
     /// Deletes all keys under the prefix.
-    pub fn delete(&mut self, prefix: &str) -> Result<(), Trouble> {
+    pub fn delete(&mut self, prefix: &str) -> Result<(), CallError> {
         let body = json!({ "key": STANDARD.encode(prefix), "range_end": STANDARD.encode(after(prefix)) });
-        self.ask("deleterange", &body).map(drop)
+        self.request("deleterange", &body).map(drop)
     }
 
-    fn range(&mut self, body: &Json) -> Result<Range, Trouble> {
-        let answer = self.ask("range", body)?;
-        serde_json::from_value(answer).map_err(|e| Trouble::Unknown(format!("cannot parse the response: {e}")))
+    fn range(&mut self, body: &Json) -> Result<Range, CallError> {
+        let answer = self.request("range", body)?;
+        serde_json::from_value(answer).map_err(|e| CallError::Unknown(format!("cannot parse the response: {e}")))
     }
 
-    fn ask(&mut self, call: &str, body: &Json) -> Result<Json, Trouble> {
+    fn request(&mut self, call: &str, body: &Json) -> Result<Json, CallError> {
         let Some((_, address)) = self.members.get(self.turn) else {
-            return Err(Trouble::NotSent("no etcd member to query".to_owned()));
+            return Err(CallError::NotSent("no etcd member to query".to_owned()));
         };
-        let answer = self.answer(&format!("https://{address}/v3/kv/{call}"), body);
-        self.note(answer.as_ref().err());
+        let answer = self.post(&format!("https://{address}/v3/kv/{call}"), body);
+        self.record_result(answer.as_ref().err());
         answer
     }
 
-    /// etcd's own clients send nothing to a member that is gone. Taking it in turn would add its silence to every slow
-    /// answer of the member before it.
-    fn note(&mut self, trouble: Option<&Trouble>) {
-        let doubt = &mut self.doubts[self.turn];
-        *doubt = match trouble {
+    /// After a failure, selects the other member with the fewest failures. Like etcd's own clients, this avoids a
+    /// member that is down. Plain round robin would add its timeout to every slow response of the member before it.
+    fn record_result(&mut self, error: Option<&CallError>) {
+        let count = &mut self.failures[self.turn];
+        *count = match error {
             None => 0,
-            Some(Trouble::Unknown(_)) => doubt.saturating_add(1),
-            Some(Trouble::NotSent(_)) => doubt.saturating_add(GONE),
+            Some(CallError::Unknown(_)) => count.saturating_add(1),
+            Some(CallError::NotSent(_)) => count.saturating_add(CONNECT_FAILURE_WEIGHT),
         };
-        if trouble.is_none() {
+        if error.is_none() {
             return;
         }
         let others = (1..self.members.len()).map(|step| (self.turn + step) % self.members.len());
-        self.turn = others.min_by_key(|member| self.doubts[*member]).unwrap_or(self.turn);
+        self.turn = others.min_by_key(|member| self.failures[*member]).unwrap_or(self.turn);
     }
 
-    fn answer(&self, url: &str, body: &Json) -> Result<Json, Trouble> {
-        let mut response = self.agent.post(url).send_json(body).map_err(|e| trouble(&e))?;
+    fn post(&self, url: &str, body: &Json) -> Result<Json, CallError> {
+        let mut response = self.agent.post(url).send_json(body).map_err(|e| classify(&e))?;
         let status = response.status();
-        let answer: Result<Json, _> = response.body_mut().with_config().limit(LONGEST).read_json();
+        let answer: Result<Json, _> = response.body_mut().with_config().limit(MAX_BODY).read_json();
         if status.is_success() {
-            return answer.map_err(|e| trouble(&e));
+            return answer.map_err(|e| classify(&e));
         }
-        // What etcd refuses it may have begun with: a leader that is lost, a proposal that takes too long.
-        let words = answer.ok().and_then(|a| a.get("error").and_then(Json::as_str).map(str::to_owned));
-        Err(Trouble::Unknown(format!("{} {}", status.as_u16(), words.unwrap_or_default())))
+        // etcd may have started a request that it reports as failed, as when the leader is lost or a proposal times
+        // out.
+        let message = answer.ok().and_then(|a| a.get("error").and_then(Json::as_str).map(str::to_owned));
+        Err(CallError::Unknown(format!("{} {}", status.as_u16(), message.unwrap_or_default())))
     }
 }
 
-fn trouble(error: &ureq::Error) -> Trouble {
+fn classify(error: &ureq::Error) -> CallError {
     let refused = |e: &std::io::Error| e.kind() == std::io::ErrorKind::ConnectionRefused;
     match error {
         ureq::Error::Timeout(ureq::Timeout::Connect | ureq::Timeout::Resolve)
         | ureq::Error::ConnectionFailed
-        | ureq::Error::HostNotFound => Trouble::NotSent(format!("no connection: {error}")),
-        ureq::Error::Io(e) if refused(e) => Trouble::NotSent(format!("no connection: {error}")),
-        ureq::Error::Timeout(_) => Trouble::Unknown("no answer in time".to_owned()),
-        other => Trouble::Unknown(other.to_string()),
+        | ureq::Error::HostNotFound => CallError::NotSent(format!("no connection: {error}")),
+        ureq::Error::Io(e) if refused(e) => CallError::NotSent(format!("no connection: {error}")),
+        ureq::Error::Timeout(_) => CallError::Unknown("no answer in time".to_owned()),
+        other => CallError::Unknown(other.to_string()),
     }
 }
 
@@ -197,31 +198,31 @@ fn key(prefix: &str, value: Value) -> String {
     format!("{}{:020}", writer(prefix, value.writer), value.sequence)
 }
 
-/// What all keys of a writer begin with.
+/// The prefix of a writer's keys.
 fn writer(prefix: &str, writer: u16) -> String {
     format!("{prefix}{writer:05}/")
 }
 
-/// The first key after all that begin with this text, which ends with a slash.
+/// The exclusive range end for a prefix that ends with a slash.
 fn after(prefix: &str) -> String {
     let mut end = prefix.trim_end_matches('/').to_owned();
     end.push('0');
     end
 }
 
-fn decode(key: &str) -> Result<String, Trouble> {
+fn decode(key: &str) -> Result<String, CallError> {
     let bytes = STANDARD.decode(key).ok();
-    bytes.and_then(|b| String::from_utf8(b).ok()).ok_or_else(|| Trouble::Unknown("cannot decode a key".to_owned()))
+    bytes.and_then(|b| String::from_utf8(b).ok()).ok_or_else(|| CallError::Unknown("cannot decode a key".to_owned()))
 }
 
-fn parse(prefix: &str, key: &Key) -> Result<(Value, u64), Trouble> {
+fn parse(prefix: &str, key: &Key) -> Result<(Value, u64), CallError> {
     let name = decode(&key.key)?;
     let value = name
         .strip_prefix(prefix)
         .and_then(|n| n.split_once('/'))
         .and_then(|(writer, sequence)| Some(Value { writer: writer.parse().ok()?, sequence: sequence.parse().ok()? }));
     let version = key.version.as_u64().or_else(|| key.version.as_str()?.parse().ok());
-    value.zip(version).ok_or_else(|| Trouble::Unknown(format!("key {name:?} does not belong to the drill")))
+    value.zip(version).ok_or_else(|| CallError::Unknown(format!("key {name:?} does not belong to the drill")))
 }
 
 #[cfg(test)]
@@ -229,7 +230,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_are_read_back_as_they_were_named() {
+    fn keys_round_trip() {
         let key = |name: &str, version| Key { key: STANDARD.encode(name), version };
         let value = Value { writer: 3, sequence: 42 };
         let name = super::key("q/d1/", value);
@@ -242,24 +243,24 @@ mod tests {
     }
 
     #[test]
-    fn a_member_that_is_gone_is_asked_only_when_the_others_fail_as_often() {
+    fn an_unreachable_member_is_retried_only_when_the_others_fail_as_often() {
         let members = ["a", "b", "c"].map(|name| (name.to_owned(), ([127, 0, 0, 1], 1).into())).to_vec();
-        let mut gateway = Gateway { agent: ureq::Agent::new_with_defaults(), members, turn: 0, doubts: vec![0; 3] };
-        let (gone, slow) = (Some(&Trouble::NotSent(String::new())), Some(&Trouble::Unknown(String::new())));
-        let asked = [gone, slow, None, slow, slow, slow, slow, slow, slow, None].map(|trouble| {
+        let mut gateway = Gateway { agent: ureq::Agent::new_with_defaults(), members, turn: 0, failures: vec![0; 3] };
+        let (gone, slow) = (Some(&CallError::NotSent(String::new())), Some(&CallError::Unknown(String::new())));
+        let asked = [gone, slow, None, slow, slow, slow, slow, slow, slow, None].map(|error| {
             let member = gateway.member().unwrap();
-            gateway.note(trouble);
+            gateway.record_result(error);
             member
         });
         assert_eq!(asked.concat(), "abccbcbcab");
     }
 
     #[test]
-    fn what_never_left_is_told_from_what_may_have_arrived() {
+    fn only_connection_errors_count_as_not_sent() {
         let refused = ureq::Error::Io(std::io::ErrorKind::ConnectionRefused.into());
-        assert!(matches!(trouble(&refused), Trouble::NotSent(_)));
-        assert!(matches!(trouble(&ureq::Error::Timeout(ureq::Timeout::Connect)), Trouble::NotSent(_)));
-        assert!(matches!(trouble(&ureq::Error::Timeout(ureq::Timeout::Global)), Trouble::Unknown(_)));
-        assert!(matches!(trouble(&ureq::Error::Io(std::io::ErrorKind::BrokenPipe.into())), Trouble::Unknown(_)));
+        assert!(matches!(classify(&refused), CallError::NotSent(_)));
+        assert!(matches!(classify(&ureq::Error::Timeout(ureq::Timeout::Connect)), CallError::NotSent(_)));
+        assert!(matches!(classify(&ureq::Error::Timeout(ureq::Timeout::Global)), CallError::Unknown(_)));
+        assert!(matches!(classify(&ureq::Error::Io(std::io::ErrorKind::BrokenPipe.into())), CallError::Unknown(_)));
     }
 }

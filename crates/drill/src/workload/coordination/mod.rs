@@ -1,30 +1,30 @@
-//! Clients of etcd: one that knows all members, as the platform's own do, and at each member one that knows only this
-//! one, so that what a member says by itself is seen too and a dead one stalls nobody else.
+//! The etcd clients. One uses all members, as the platform does. Each member also has a dedicated client, so that its
+//! own responses are recorded and a dead member stalls no other client.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use components::Capability;
 
-use super::pace::Beat;
+use super::pace::Ticker;
 use super::recorder::{Recorder, Values, micros};
 use super::{Coordination, Error, Pace, Work};
 use crate::history::{Act, Client, Kind, Outcome};
-use gateway::{Gateway, Trouble};
+use gateway::{Gateway, CallError};
 
 pub(super) mod gateway;
 
-/// Of one client's writer and reader.
+/// The state of one client's writer and reader.
 struct Pair {
     recorder: Arc<Recorder>,
     gateway: Gateway,
     prefix: String,
-    /// All writers, for the reader to ask for in turn; the own one first.
+    /// All writers. The reader queries them in turn, starting with `own`.
     writers: Arc<Vec<Values>>,
     own: usize,
 }
 
-/// The work of every client.
+/// Creates the task of each client.
 pub(super) fn clients(
     recorder: &Arc<Recorder>,
     target: &Coordination,
@@ -61,16 +61,16 @@ pub(super) fn clients(
 
     let (mut writing, interval) = (pair(&target.members, 0)?, pace.put);
     let mut work: Vec<Work> = vec![Box::new(move || {
-        let mut beat = Beat::new(interval);
-        while let Some(late) = beat.after_last(&writing.recorder) {
+        let mut beat = Ticker::new(interval);
+        while let Some(late) = beat.next_tick(&writing.recorder) {
             writing.write(late);
         }
     })];
     let (mut reading, interval) = (pair(&target.members, 0)?, pace.etcd_read);
     work.push(Box::new(move || {
-        let mut beat = Beat::new(interval);
+        let mut beat = Ticker::new(interval);
         let mut turn = 0;
-        while let Some(late) = beat.after_last(&reading.recorder) {
+        while let Some(late) = beat.next_tick(&reading.recorder) {
             reading.read(reader, turn, late);
             turn += 1;
         }
@@ -84,11 +84,11 @@ pub(super) fn clients(
 
 impl Pair {
     fn write_and_read(&mut self, reader: u16, interval: Duration) {
-        let mut beat = Beat::new(interval);
+        let mut beat = Ticker::new(interval);
         let mut turn = 0;
-        while let Some(late) = beat.after_last(&self.recorder) {
+        while let Some(late) = beat.next_tick(&self.recorder) {
             self.write(late);
-            // Due when the write ended: never late by itself.
+            // The read is due when the write ends, so it is never late.
             self.read(reader, turn, 0);
             turn += 1;
         }
@@ -106,7 +106,7 @@ impl Pair {
         values.ended(value, &outcome);
     }
 
-    /// How far the values of one writer reach, of another one each time.
+    /// Reads the highest value of one writer, a different one in each turn.
     fn read(&mut self, reader: u16, turn: usize, late: u64) {
         let Some(values) = self.writers.get((self.own + turn) % self.writers.len()) else { return };
         let known = values.acknowledged();
@@ -116,15 +116,15 @@ impl Pair {
             let about = vec![values.writer];
             match gateway.highest(prefix, values.writer, known) {
                 Ok(saw) => (Act::Highest { about, saw: saw.into_iter().collect() }, Outcome::Acknowledged { by }),
-                Err(trouble) => (Act::Highest { about, saw: vec![] }, outcome(trouble)),
+                Err(error) => (Act::Highest { about, saw: vec![] }, outcome(error)),
             }
         });
     }
 }
 
-fn outcome(trouble: Trouble) -> Outcome {
-    match trouble {
-        Trouble::NotSent(words) => Outcome::Refused(words),
-        Trouble::Unknown(words) => Outcome::Unknown(words),
+fn outcome(error: CallError) -> Outcome {
+    match error {
+        CallError::NotSent(message) => Outcome::Refused(message),
+        CallError::Unknown(message) => Outcome::Unknown(message),
     }
 }
