@@ -1,9 +1,9 @@
-//! What should wake somebody: derived from the same rules and probes as everything else.
+//! Alert rules, derived from the same availability rules and probes as everything else.
 //!
-//! Every component that is probed gets up to three levels: *reduced* (a member is missing), *no margin* (the next loss
-//! takes a capability away) and *lost*. The thresholds are what the rules say of this very file. Members are counted by
-//! `quorate_probe_ok`, which every agent exports; an agent that vanished counts as members that do not work, so silence
-//! never looks like health.
+//! Every probed component has up to three levels: *reduced* (a member is missing), *no margin* (the next failure takes
+//! a capability down) and *lost*. The thresholds follow from the rules for this cluster file. Members are counted by
+//! `quorate_probe_ok`, which every agent exports. The members of a missing agent count as failed, so missing data never
+//! looks healthy.
 
 use components::{AlertRule, Component, Losses, Rule, Scope};
 use model::{Capability, Cluster, HostName};
@@ -12,7 +12,7 @@ use wire::{Note, ProbeKind};
 
 use crate::margin::margin;
 
-/// How bad it is.
+/// The severity of an alert.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Level {
@@ -40,9 +40,9 @@ pub struct Alert {
     pub level: Level,
     pub below: usize,
     pub total: usize,
-    /// Seconds that it must last: a failover is no reason to wake anybody.
+    /// How many seconds the condition must last, so that a failover pages no one.
     pub hold_s: u64,
-    /// Whether clients lose a capability when it fires: they are served without backups, or with clocks left alone.
+    /// Whether clients lose a capability when it fires. They do not if only backups or time synchronization stop.
     #[serde(skip)]
     pub outage: bool,
     /// The hosts of the members.
@@ -137,7 +137,7 @@ impl Alert {
         working < self.below
     }
 
-    /// What it means, for people.
+    /// The alert's description.
     pub fn note(&self) -> Note {
         let note = match self.level {
             Level::Reduced => Note::new("alert-reduced"),
@@ -156,7 +156,7 @@ impl Alert {
         name + self.level.id()
     }
 
-    /// The condition in PromQL, regardless of maintenance; without any series the sum is zero, not nothing.
+    /// The condition in PromQL, regardless of maintenance. Without any series, the sum is zero rather than empty.
     pub fn condition(&self) -> String {
         let mut fewer = fewer_than(&self.component, self.below);
         if !self.dependencies.is_empty() {
@@ -181,8 +181,8 @@ impl Alert {
     }
 }
 
-/// An expression about this cluster's series alone: each selector of a metric of Quorate's gets the cluster's name, whoever
-/// wrote it. A cluster's name needs no quoting.
+/// Restricts an expression to one cluster, by adding the `cluster` label to every selector of a `quorate_` metric.
+/// Cluster names need no escaping.
 pub fn of_cluster(expression: &str, cluster: &str) -> String {
     let mut scoped = String::with_capacity(expression.len() * 2);
     let (mut rest, mut quoted) = (expression, false);
@@ -267,12 +267,12 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
         }
     };
     let mut alerts = Vec::new();
-    // An arbitrator that is lost takes nothing away by itself.
+    // The loss of an arbitrator alone causes no outage.
     if needed > 0 {
         alerts.push(alert(Level::Lost, needed, if for_clients.is_some() { 5 } else { 60 }));
     }
     if needed < total {
-        // One more than needed still survives a loss; exactly as many as needed does not.
+        // With one spare member the group tolerates a failure; with none it does not.
         alerts.push(alert(Level::NoMargin, needed + 1, 60));
         if needed + 1 < total {
             alerts.push(alert(Level::Reduced, total, 300));
@@ -300,14 +300,15 @@ fn serving(cluster: &Cluster, component: &dyn Component) -> Option<String> {
     of_database.then(|| format!("quorate_verdict{{name=\"{}\"}} == 1", model::DATABASE))
 }
 
-/// How many members of a component must work, whichever they are, for every rule that depends on it, if any does.
+/// How many members of a component must work in the worst case to satisfy all rules. `None` if no rule depends on it.
 fn needed<'r>(rules: impl IntoIterator<Item = &'r Rule>, id: &str, hosts: &[HostName]) -> Option<usize> {
     rules
         .into_iter()
         .filter(|rule| rule.leaves().iter().any(|(c, _)| *c == id))
         .map(|rule| {
-            let alone = only(rule, id);
-            // Where any one will do, as of a hundred workers, every smaller loss would be tried first.
+            let alone = project_onto(rule, id);
+            // Shortcut for groups in which any member suffices, such as 100 workers. The search would try every smaller
+            // set first.
             let enough = |one: &HostName| alone.holds(Losses::AtOnce, &|_, host| host == one || !hosts.contains(host));
             if hosts.iter().all(enough) {
                 return usize::from(!alone.holds(Losses::AtOnce, &|_, host| !hosts.contains(host)));
@@ -318,9 +319,9 @@ fn needed<'r>(rules: impl IntoIterator<Item = &'r Rule>, id: &str, hosts: &[Host
         .max()
 }
 
-/// The rule as far as it rests on one component: all others are taken to work.
-fn only(rule: &Rule, id: &str) -> Rule {
-    let all = |rules: &[Rule]| rules.iter().map(|r| only(r, id)).collect();
+/// Projects a rule onto one component, by assuming that all others work.
+fn project_onto(rule: &Rule, id: &str) -> Rule {
+    let all = |rules: &[Rule]| rules.iter().map(|r| project_onto(r, id)).collect();
     match rule {
         Rule::Up { component, .. } if component == id => rule.clone(),
         Rule::Up { .. } | Rule::Outside(_) => Rule::All(vec![]),
@@ -337,7 +338,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_a_hundred_workers_any_one_will_do() {
+    fn one_of_a_hundred_workers_is_enough() {
         let worker = |n| format!("    - {{ name: w{n}, address: 10.88.0.{n}, roles: [compute] }}\n");
         let more: String = (101..199).map(worker).collect();
         let text =
@@ -403,7 +404,7 @@ mod tests {
         alerts(&cluster).into_iter().filter(|a| a.component == component).collect()
     }
 
-    /// The gravest level that fires, for every number of working members from none to all.
+    /// The most severe level that fires, for each number of working members from none to all.
     fn levels(alerts: &[Alert]) -> Vec<Option<Level>> {
         (0..=alerts[0].total).map(|n| alerts.iter().filter(|a| a.fires(n)).map(|a| a.level).max()).collect()
     }
@@ -418,7 +419,7 @@ mod tests {
     }
 
     #[test]
-    fn of_three_gateways_one_is_enough() {
+    fn one_of_three_gateways_is_enough() {
         use Level::{Lost, NoMargin, Reduced};
         for component in ["gateway", "vip", "balancer"] {
             let levels = levels(&of(model::Preset::ThreeNode, component));
@@ -427,7 +428,7 @@ mod tests {
     }
 
     #[test]
-    fn a_single_database_is_either_there_or_lost() {
+    fn a_single_database_has_only_the_lost_level() {
         assert_eq!(levels(&of(model::Preset::Single, "mariadb")), [Some(Level::Lost), None]);
     }
 
@@ -441,7 +442,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_clients_need_is_called_down() {
+    fn only_components_that_clients_need_report_an_outage() {
         let file = format!("{}  time: {{}}\n", model::preset(model::Preset::ThreeNode));
         let all = alerts(&model::parse(&file).unwrap());
         let said = |name: &str| all.iter().find(|alert| alert.name() == name).unwrap().note().code;
@@ -449,7 +450,7 @@ mod tests {
     }
 
     #[test]
-    fn each_selector_is_held_to_the_cluster() {
+    fn each_selector_gets_the_cluster_label() {
         let scoped = [
             ("quorate_a == 0 and quorate_b > 1", "quorate_a{cluster=\"x\"} == 0 and quorate_b{cluster=\"x\"} > 1"),
             ("rate(quorate_a[5m]) / 1e9", "rate(quorate_a{cluster=\"x\"}[5m]) / 1e9"),

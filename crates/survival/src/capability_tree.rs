@@ -1,9 +1,9 @@
-//! From a capability's rule to its fault tree.
+//! Converts a capability's rule into a fault tree.
 //!
-//! A rule says when something works, a tree when it does not: gates turn into their duals (all → or, any → and, at
-//! least k of n → at least n−k+1). A component on a host is down when it has failed itself, or its host has, or a
-//! failure domain that the host is in has failed or been cut off. All of these are shared: a host is one basic event
-//! for everything that runs on it, a rack is one for all its hosts.
+//! A rule describes success and a tree describes failure, so each gate becomes its dual (all → or, any → and, at least
+//! k of n → at least n−k+1). A component on a host is down if it has failed, its host has failed, or one of the host's
+//! failure domains has failed or is partitioned. These events are shared: a host is one basic event for all its
+//! components, and a rack is one for all its hosts.
 
 use std::collections::HashMap;
 
@@ -17,25 +17,25 @@ use crate::rates;
 /// Which basic events a tree has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Grain {
-    /// Hosts alone: what `status` counts.
+    /// Only hosts, as in `status`.
     Hosts,
-    /// Hosts, failure domains, and what is outside.
+    /// Hosts, failure domains and external dependencies.
     Sites,
     /// Components on hosts as well.
     Everything,
 }
 
-/// A capability's fault tree, and what its basic events are.
+/// A capability's fault tree, with the loss that each basic event represents.
 pub struct CapabilityTree {
     pub tree: FaultTree,
-    /// By the place of the event in the tree.
+    /// Indexed by event ID.
     pub losses: Vec<Loss>,
 }
 
-/// Builds the tree of a rule, with the hosts of `without` lost already.
+/// Builds the tree of a rule, assuming that the hosts in `without` have already failed.
 ///
 /// # Errors
-/// None for a rule of a checked cluster; the tree's own check speaks otherwise.
+/// If the tree fails its check, which cannot happen for a rule of a validated cluster.
 pub fn capability_tree(
     cluster: &Cluster,
     name: &str,
@@ -44,28 +44,28 @@ pub fn capability_tree(
     losses: Losses,
     grain: Grain,
 ) -> Result<CapabilityTree, TreeError> {
-    // A house event: what is lost already happens no more.
+    // A host that has already failed is a house event.
     let hosts = without.iter().map(|h| (h.clone(), Input::Constant(true))).collect();
     let by_name = cluster.hosts.iter().map(|h| (&h.name, h)).collect();
-    let mut made = Making { cluster, by_name, losses, grain, builder: Builder::new(name), known: Vec::new(), hosts };
+    let mut made = TreeBuilder { cluster, by_name, losses, grain, builder: Builder::new(name), known: Vec::new(), hosts };
     let top = made.failure(rule);
     let tree = made.builder.finish(top)?;
     Ok(CapabilityTree { tree, losses: made.known })
 }
 
-struct Making<'a> {
+struct TreeBuilder<'a> {
     cluster: &'a Cluster,
     by_name: HashMap<&'a HostName, &'a Host>,
     losses: Losses,
     grain: Grain,
     builder: Builder,
     known: Vec<Loss>,
-    /// When a host is lost, for whatever reason.
+    /// The input that is true when a host is down for any reason.
     hosts: HashMap<HostName, Input>,
 }
 
-impl Making<'_> {
-    /// When the rule does not hold.
+impl TreeBuilder<'_> {
+    /// The input that is true when the rule does not hold.
     fn failure(&mut self, rule: &Rule) -> Input {
         if let Some((needs, of)) = rule.needs(self.losses) {
             let inputs: Vec<Input> = of.iter().map(|r| self.failure(r)).collect();

@@ -1,4 +1,4 @@
-//! A rule, compiled so that losing a host and taking the loss back cost no more than what they change.
+//! A rule compiled for incremental evaluation as hosts fail and recover.
 //!
 //! Every inner node counts its children that hold, and holds while the count reaches its threshold. `all`, `any` and
 //! `at_least` differ in the threshold alone. Rules are monotone, so a loss can only make nodes stop holding, and a
@@ -26,7 +26,7 @@ pub struct Formula {
 }
 
 impl Formula {
-    /// Compiles a rule as things stand: `up` is asked once per leaf.
+    /// Compiles a rule for the current state. `up` is called once per leaf.
     pub fn new(rule: &Rule, hosts: &[HostName], losses: Losses, up: &dyn Fn(&str, &HostName) -> bool) -> Self {
         // A node above the rule, so that a rule of a single leaf needs no other treatment.
         let top = Node { parent: None, needs: 1, holding: 0 };
@@ -38,7 +38,7 @@ impl Formula {
         formula
     }
 
-    /// Adds a rule below a node; says whether it holds.
+    /// Adds a rule below a node, and returns whether it holds.
     fn add(
         &mut self,
         rule: &Rule,
@@ -54,7 +54,7 @@ impl Formula {
             }
             return holds;
         }
-        // What is outside is taken to work.
+        // External dependencies are assumed to work.
         let Some((needs, rules)) = rule.needs(losses) else { return true };
         let here = self.nodes.len();
         self.nodes.push(Node { parent: Some(parent), needs, holding: 0 });

@@ -1,4 +1,4 @@
-//! What a capability survives: how many more hosts may be lost before its rule stops holding, and which. No I/O.
+//! Calculates the failure tolerance of capabilities: margins, fault trees, availability and alert rules. No I/O.
 
 pub mod alerts;
 mod capability_tree;
@@ -14,5 +14,5 @@ pub mod survey;
 
 pub use capability_tree::{CapabilityTree, Grain, capability_tree};
 pub use loss::{Loss, Lost};
-pub use margin::{MOST_SETS, Margin, margin};
+pub use margin::{MAX_FATAL_SETS, Margin, margin};
 pub use sides::{CapabilitySides, Sides, domain_cuts, sides};

@@ -1,4 +1,4 @@
-//! What can be lost in a cluster: the basic events of its fault trees, and what an arbitrary set of them leaves.
+//! The possible failures in a cluster, which are the basic events of its fault trees, and the effect of a set of them.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use components::{Capability, Losses, Rule};
 use model::{Cluster, HostName};
 use serde::{Deserialize, Serialize};
 
-/// A basic event. What it takes down is in [`Lost`].
+/// A basic event. [`Lost`] evaluates its effect.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Loss {
@@ -16,9 +16,9 @@ pub enum Loss {
     Component { component: String, host: HostName },
     /// All hosts of a failure domain at once: a common cause, such as the power of a rack.
     Domain { kind: String, name: String },
-    /// A failure domain is cut off from all other hosts and from the clients; within, everything runs on.
+    /// A failure domain is partitioned from all other hosts and from the clients, but its hosts keep running.
     Cut { kind: String, name: String },
-    /// Something outside the cluster's hosts.
+    /// An external dependency.
     Outside(String),
 }
 
@@ -34,7 +34,7 @@ impl std::fmt::Display for Loss {
     }
 }
 
-/// A set of losses, ready to be asked.
+/// A set of losses, indexed for lookups.
 #[derive(Clone, Debug, Default)]
 pub struct Lost<'a> {
     hosts: BTreeSet<&'a str>,
@@ -43,7 +43,7 @@ pub struct Lost<'a> {
 }
 
 impl<'a> Lost<'a> {
-    /// What these losses take down, for clients that are on none of the sides that were cut off.
+    /// The effect of these losses for clients outside all partitioned domains.
     pub fn new(cluster: &'a Cluster, losses: &'a [Loss]) -> Self {
         let mut lost = Self::default();
         for loss in losses {
@@ -60,23 +60,23 @@ impl<'a> Lost<'a> {
         lost
     }
 
-    /// Everything is reached but the hosts that are not on this side.
+    /// The view from one side of a partition: all other hosts are lost.
     pub fn beyond(cluster: &'a Cluster, side: &BTreeSet<HostName>) -> Self {
         let hosts = cluster.hosts.iter().filter(|h| !side.contains(&h.name)).map(|h| h.name.as_str()).collect();
         Self { hosts, ..Self::default() }
     }
 
-    /// Whether a component on a host is left.
+    /// Whether a component on a host is still up.
     pub fn leaves(&self, component: &str, host: &HostName) -> bool {
         !self.hosts.contains(host.as_str()) && !self.components.contains(&(component, host.as_str()))
     }
 
-    /// Which capabilities are left, in their order.
+    /// Each capability, in order, with whether it is still available.
     pub fn capabilities(&self, cluster: &Cluster, losses: Losses) -> Vec<(Capability, bool)> {
         self.holding(&components::capabilities(cluster), losses)
     }
 
-    /// The same, of rules that are known.
+    /// Like [`Self::capabilities`], for the given rules.
     pub fn holding(&self, rules: &[(Capability, Rule)], losses: Losses) -> Vec<(Capability, bool)> {
         let up = |c: &str, h: &HostName| self.leaves(c, h);
         let holds = |rule: &Rule| rule.holds_with(losses, &up, &|what| !self.outside.contains(what));

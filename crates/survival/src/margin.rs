@@ -1,4 +1,4 @@
-//! The margin: how many more host losses, of the worst kind, a rule survives now.
+//! The margin: how many additional host failures a rule tolerates in the worst case.
 
 use components::{Losses, Rule};
 use model::HostName;
@@ -6,19 +6,20 @@ use serde::{Deserialize, Serialize};
 
 use crate::formula::Formula;
 
-/// How many of the smallest fatal sets are named: more than a reader takes in.
-pub const MOST_SETS: usize = 20;
+/// The maximum number of smallest fatal sets that are reported.
+pub const MAX_FATAL_SETS: usize = 20;
 
-/// What a rule survives, as things stand.
+/// The failure tolerance of a rule in the current state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Margin {
     /// Whether the rule holds now.
     pub works: bool,
-    /// How many more hosts may be lost, whichever they are: 0 when some single loss ends it, and when it does not hold
-    /// anyway. `None`: it survives every loss that was tried.
+    /// How many more hosts may fail in the worst case. 0 if a single failure breaks the rule or it is already broken,
+    /// and `None` if it tolerates every failure that was tried.
     pub survives: Option<usize>,
-    /// The smallest sets of further hosts whose loss ends it, at most [`MOST_SETS`], in the order of the hosts given.
+    /// The smallest sets of additional hosts whose loss breaks the rule: at most [`MAX_FATAL_SETS`], in the given host
+    /// order.
     pub smallest: Vec<Vec<HostName>>,
 }
 
@@ -49,8 +50,7 @@ pub fn margin(
     Margin { works: true, survives: None, smallest: Vec::new() }
 }
 
-/// Collects the fatal sets that consist of `lost` and `more` further hosts of `candidates`, where no smaller set is
-/// fatal.
+/// Collects the fatal sets that consist of `lost` and `more` additional `candidates`. No smaller set may be fatal.
 fn search(
     formula: &mut Formula,
     candidates: &[usize],
@@ -65,7 +65,7 @@ fn search(
         return;
     };
     for (place, &host) in candidates.iter().enumerate() {
-        if fatal.len() >= MOST_SETS || candidates.len() - place < more {
+        if fatal.len() >= MAX_FATAL_SETS || candidates.len() - place < more {
             return;
         }
         formula.lose(host);

@@ -1,14 +1,14 @@
-//! How often things fail and how long that lasts, where the file does not say.
+//! Failure and repair rates, with defaults for those that the cluster file omits.
 //!
-//! The figures are for comparing plans, not for promising minutes: a site's own records are better than anybody's
-//! average, and the file takes them (`availability`, per host and for all).
+//! The defaults are for comparing designs, not for predicting downtime. A site's own records are more accurate, and can
+//! be set with `availability`, per host or for the cluster.
 
 use model::{Cluster, Host};
 use serde::Serialize;
 
 use crate::loss::Loss;
 
-/// Mean time between failures, and until repair. Hours.
+/// Mean time between failures and mean time to repair, in hours.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Rate {
@@ -24,23 +24,23 @@ impl Rate {
     }
 }
 
-/// A host, with its disk, power supply and network card: an assumption, 4.3 months between failures, of the order that
-/// Ford et al. report for nodes of a large fleet ("Availability in Globally Distributed Storage Systems", OSDI 2010);
-/// four hours are a working day's repair.
+/// A host, with its disk, power supply and network card. Assumes 4.3 months between failures, of the order that Ford et
+/// al. report for nodes of a large fleet ("Availability in Globally Distributed Storage Systems", OSDI 2010), and a
+/// repair within four working hours.
 pub const HOST: Rate = Rate { mtbf_hours: 3139.0, mttr_hours: 4.0 };
 
-/// A process that systemd starts again when it ends; what stays down needs a person. An assumption of ours: twice a year
-/// for half an hour.
+/// A process that stays down despite systemd's restarts, and needs an operator. Our assumption: twice a year for half
+/// an hour.
 pub const COMPONENT: Rate = Rate { mtbf_hours: 4380.0, mttr_hours: 0.5 };
 
 /// A rack with its power and switch: an assumption, 10.2 years between failures, of the order that the same paper
 /// reports for racks (see [`HOST`]); four hours until repair.
 pub const DOMAIN: Rate = Rate { mtbf_hours: 89_352.0, mttr_hours: 4.0 };
 
-/// The way to a failure domain. An assumption of ours: once in five years for an hour.
+/// The network path to a failure domain. Our assumption: once in five years for an hour.
 pub const CUT: Rate = Rate { mtbf_hours: 43_800.0, mttr_hours: 1.0 };
 
-/// Something that somebody else keeps. An assumption of ours: 99.9 %, an hour at a time.
+/// An external dependency. Our assumption: 99.9 % available, with outages of an hour.
 pub const OUTSIDE: Rate = Rate { mtbf_hours: 999.0, mttr_hours: 1.0 };
 
 /// The rate of a loss in this cluster: the host's own, the cluster's, or the defaults above.
@@ -52,24 +52,24 @@ pub fn of(cluster: &Cluster, loss: &Loss) -> Rate {
     of_known(cluster, loss, host)
 }
 
-/// The same, for whoever has looked the host up already.
+/// Like [`of`], for callers that have already looked up the host.
 pub(crate) fn of_known(cluster: &Cluster, loss: &Loss, host: Option<&Host>) -> Rate {
-    let said = &cluster.availability;
+    let configured = &cluster.availability;
     let (own, general, default) = match loss {
-        Loss::Host(_) => (host.and_then(|h| h.availability), said.host, HOST),
-        Loss::Component { .. } => (None, said.component, COMPONENT),
-        Loss::Domain { .. } => (None, said.domain, DOMAIN),
-        Loss::Cut { .. } => (None, said.cut, CUT),
-        Loss::Outside(_) => (None, said.outside, OUTSIDE),
+        Loss::Host(_) => (host.and_then(|h| h.availability), configured.host, HOST),
+        Loss::Component { .. } => (None, configured.component, COMPONENT),
+        Loss::Domain { .. } => (None, configured.domain, DOMAIN),
+        Loss::Cut { .. } => (None, configured.cut, CUT),
+        Loss::Outside(_) => (None, configured.outside, OUTSIDE),
     };
-    let said = own.or(general);
-    said.map_or(default, |a| Rate { mtbf_hours: a.mtbf_hours, mttr_hours: a.mttr_hours })
+    let configured = own.or(general);
+    configured.map_or(default, |a| Rate { mtbf_hours: a.mtbf_hours, mttr_hours: a.mttr_hours })
 }
 
-/// Minutes of a year, in the mean over leap years.
+/// Minutes per year, averaged over leap years.
 const YEAR_MINUTES: f64 = 365.2425 * 24.0 * 60.0;
 
-/// What an unavailability means.
+/// An availability in common units.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Availability {

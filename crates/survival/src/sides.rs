@@ -1,7 +1,7 @@
-//! A cluster that a cut has split in two: the formula is evaluated for each side.
+//! Evaluates the availability rules on each side of a network partition.
 //!
-//! A capability works for the clients of a side when that side satisfies its rule. Where both sides do, two halves may
-//! serve at the same time: harmless for what keeps no state, and never allowed for what does (its rule needs a quorum).
+//! A capability works for the clients of a side if that side satisfies its rule. If both sides do, both may serve at
+//! once. That is harmless for stateless capabilities, and impossible for stateful ones, whose rules require a quorum.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -10,11 +10,11 @@ use components::{Capability, Losses, Rule};
 use model::{Cluster, HostName};
 use serde::{Serialize, Serializer};
 
-/// What each side can do by itself.
+/// The capabilities that are available on each side of a partition.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Sides {
-    /// What is cut off, in words for people: `rack a`, or the hosts.
+    /// The display name of the isolated side: `rack a`, or its hosts.
     pub name: String,
     pub near: Vec<HostName>,
     pub far: Others,
@@ -27,11 +27,11 @@ pub struct CapabilitySides {
     pub capability: Capability,
     /// For clients on the side that is cut off.
     pub near: bool,
-    /// For everybody else.
+    /// For all other clients.
     pub far: bool,
 }
 
-/// All hosts but some: thousands of cuts of a large cluster would not fit into memory as lists.
+/// All hosts except some. Explicit lists for thousands of partitions of a large cluster would not fit into memory.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Others {
     all: Arc<[HostName]>,
@@ -60,7 +60,7 @@ pub fn domain_cuts(cluster: &Cluster) -> Vec<Sides> {
     domain_cuts_without(cluster, &BTreeSet::new())
 }
 
-/// The same where these hosts have failed before: they count on neither side.
+/// Like [`domain_cuts`], with hosts that have already failed and count on neither side.
 pub(crate) fn domain_cuts_without(cluster: &Cluster, failed: &BTreeSet<HostName>) -> Vec<Sides> {
     let mut domains: BTreeMap<(&String, &String), BTreeSet<HostName>> = BTreeMap::new();
     for host in &cluster.hosts {
@@ -76,10 +76,11 @@ pub(crate) fn domain_cuts_without(cluster: &Cluster, failed: &BTreeSet<HostName>
         .collect()
 }
 
-/// Cuts of one cluster, one after the other. Each costs what it changes, not what the cluster has.
+/// Evaluates partitions of one cluster incrementally. The cost depends on the isolated hosts, not on the cluster's
+/// size.
 struct Cuts {
     hosts: Arc<[HostName]>,
-    /// With every host there, and with none.
+    /// With all hosts up, and with all hosts down.
     all: Formulas,
     none: Formulas,
 }
@@ -89,7 +90,7 @@ impl Cuts {
         let rules = components::capabilities(cluster);
         let hosts = cluster.hosts.iter().map(|h| h.name.clone()).collect();
         let (mut all, mut none) = (Formulas::new(&rules, true), Formulas::new(&rules, false));
-        all.turn(failed, false);
+        all.set_hosts(failed, false);
         for formulas in [&mut all, &mut none] {
             formulas.leaves.retain(|host, _| !failed.contains(host));
         }
@@ -106,17 +107,17 @@ impl Cuts {
     }
 }
 
-/// One place in a formula. It holds when as many of its inputs do as it needs.
-struct Place {
-    above: Option<usize>,
+/// A node of a formula. It holds if at least `needs` of its inputs do.
+struct Node {
+    parent: Option<usize>,
     needs: usize,
     holding: usize,
 }
 
-/// The capabilities' formulas, evaluated for all hosts being in one state, and ready to have some of them in the other.
+/// The capabilities' formulas, evaluated with all hosts in the state `up`. Individual hosts can be toggled.
 struct Formulas {
-    places: Vec<Place>,
-    /// A capability's place.
+    nodes: Vec<Node>,
+    /// The root node of each capability.
     tops: Vec<(Capability, usize)>,
     /// A host's leaves.
     leaves: HashMap<HostName, Vec<usize>>,
@@ -125,7 +126,7 @@ struct Formulas {
 
 impl Formulas {
     fn new(rules: &[(Capability, Rule)], up: bool) -> Self {
-        let mut formulas = Self { places: Vec::new(), tops: Vec::new(), leaves: HashMap::new(), up };
+        let mut formulas = Self { nodes: Vec::new(), tops: Vec::new(), leaves: HashMap::new(), up };
         for (capability, rule) in rules {
             let top = formulas.add(rule, None);
             formulas.tops.push((*capability, top));
@@ -133,11 +134,11 @@ impl Formulas {
         formulas
     }
 
-    fn add(&mut self, rule: &Rule, above: Option<usize>) -> usize {
-        let place = self.places.len();
-        // A cut comes in one moment. A leaf is a place with one input.
+    fn add(&mut self, rule: &Rule, parent: Option<usize>) -> usize {
+        let place = self.nodes.len();
+        // A partition is a simultaneous loss. A leaf is a node with one input.
         let inner = rule.needs(Losses::AtOnce);
-        self.places.push(Place { above, needs: inner.map_or(1, |(needs, _)| needs), holding: 0 });
+        self.nodes.push(Node { parent, needs: inner.map_or(1, |(needs, _)| needs), holding: 0 });
         let holding = match (rule, inner) {
             (Rule::Up { host, .. }, _) => {
                 self.leaves.entry(host.clone()).or_default().push(place);
@@ -150,35 +151,35 @@ impl Formulas {
                     self.holds(input)
                 })
                 .count(),
-            // What is outside is taken to work.
+            // External dependencies are assumed to work.
             (_, None) => 1,
         };
-        self.places[place].holding = holding;
+        self.nodes[place].holding = holding;
         place
     }
 
     fn holds(&self, place: usize) -> bool {
-        self.places[place].holding >= self.places[place].needs
+        self.nodes[place].holding >= self.nodes[place].needs
     }
 
     /// The capabilities with these hosts in the other state.
     fn with(&mut self, others: &BTreeSet<HostName>) -> Vec<(Capability, bool)> {
-        self.turn(others, !self.up);
+        self.set_hosts(others, !self.up);
         let found = self.tops.iter().map(|(capability, top)| (*capability, self.holds(*top))).collect();
-        self.turn(others, self.up);
+        self.set_hosts(others, self.up);
         found
     }
 
-    fn turn(&mut self, hosts: &BTreeSet<HostName>, up: bool) {
+    fn set_hosts(&mut self, hosts: &BTreeSet<HostName>, up: bool) {
         let leaves: Vec<usize> = hosts.iter().filter_map(|h| self.leaves.get(h)).flatten().copied().collect();
         for leaf in leaves {
             let mut next = Some(leaf);
             while let Some(place) = next {
                 let before = self.holds(place);
-                let holding = &mut self.places[place].holding;
+                let holding = &mut self.nodes[place].holding;
                 *holding = if up { *holding + 1 } else { *holding - 1 };
-                // What is above hears only of a change.
-                next = self.places[place].above.filter(|_| self.holds(place) != before);
+                // Propagate to the parent only after a change.
+                next = self.nodes[place].parent.filter(|_| self.holds(place) != before);
             }
         }
     }

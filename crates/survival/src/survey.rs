@@ -1,4 +1,4 @@
-//! Everything that `quorate survive` says of a cluster, calculated once and rendered by others.
+//! Calculates all results of `quorate survive` once. Other crates render them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -13,14 +13,14 @@ use crate::loss::Loss;
 use crate::rates::Availability;
 use crate::sides::{Sides, domain_cuts_without};
 
-/// What is asked.
+/// The options of a survey.
 #[derive(Clone, Debug)]
 pub struct Question {
     /// Cut sets up to this many losses are listed.
     pub order: usize,
-    /// No more of them than this, per capability.
+    /// The maximum number of listed cut sets per capability.
     pub most: usize,
-    /// What is lost already: "what if".
+    /// Hosts that are assumed to have failed already.
     pub without: Vec<HostName>,
 }
 
@@ -30,21 +30,21 @@ impl Default for Question {
     }
 }
 
-/// What a cluster survives.
+/// The failure tolerance of a cluster.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Survey {
     pub cluster: String,
-    /// Hosts that are taken to be lost already.
+    /// Hosts that are assumed to have failed already.
     pub without: Vec<HostName>,
     pub capabilities: Vec<CapabilitySurvey>,
     pub single_points: Vec<SinglePoint>,
     /// The parts that run once, on a host that Kubernetes chooses.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub single_parts: Vec<Note>,
-    /// What is left on each side when a failure domain is cut off.
+    /// The capabilities on each side when a failure domain is partitioned.
     pub cuts: Vec<Sides>,
-    /// Where both sides of a network partition would go on writing.
+    /// The cases in which both sides of a network partition would keep writing.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub split_brains: Vec<Note>,
     /// The failures that lose acknowledged writes because of a setting.
@@ -52,25 +52,26 @@ pub struct Survey {
     pub data_loss_risks: Vec<Note>,
 }
 
-/// What one capability survives.
+/// The failure tolerance of one capability.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct CapabilitySurvey {
     pub capability: Capability,
-    /// Whether it works at all, with what is lost already.
+    /// Whether it works without the hosts that have already failed.
     pub works: bool,
-    /// Hosts that may be lost in one moment, whichever they are; `None`: four at least, or as many as the order that
-    /// was asked for.
+    /// How many hosts may fail simultaneously in the worst case. `None` means at least four, or at least the requested
+    /// order.
     pub margin: Option<usize>,
     /// The same for hosts lost one after another, with time to settle in between.
     pub margin_settled: Option<usize>,
     pub survives_any_one: bool,
     pub survives_any_two: bool,
-    /// The smallest sets of losses that end it: hosts, failure domains, and what is outside.
+    /// The smallest fatal sets of hosts, failure domains and external dependencies.
     pub smallest: Vec<Vec<Loss>>,
-    /// How many minimal cut sets there are of each order from 1, over every basic event; as text, for they may be many.
+    /// The number of minimal cut sets of each order from 1, over all basic events. Strings, because the numbers may be
+    /// huge.
     pub cut_sets: Vec<String>,
-    /// `None`: too large to be calculated exactly; nothing else is said.
+    /// `None` if the tree is too large for an exact calculation. There is no approximation.
     pub availability: Option<Availability>,
     /// The events that matter most, by Fussell-Vesely; empty where there is no availability.
     pub importance: Vec<LossImportance>,
@@ -85,29 +86,29 @@ pub struct LossImportance {
     pub fussell_vesely: f64,
     /// Risk achievement worth.
     pub raw: f64,
-    /// Risk reduction worth; `None` when without this event nothing is left to fear.
+    /// Risk reduction worth; `None` if the capability cannot fail without this event.
     pub rrw: Option<f64>,
 }
 
-/// One loss that ends a capability alone.
+/// A single point of failure.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SinglePoint {
     pub capability: Capability,
     pub loss: Loss,
-    /// For a host: what runs there and nowhere else that could stand in.
+    /// For a host: its components that have no redundancy.
     pub components: Vec<String>,
 }
 
-/// Calculates everything. Exact.
+/// Calculates the survey exactly.
 ///
 /// # Errors
-/// A tree too large for the memory that `Limits` allow.
+/// If a tree exceeds the memory that `Limits` allows.
 pub fn survey(cluster: &Cluster, question: &Question) -> Result<Survey, AnalysisError> {
-    within(cluster, question, Limits { nodes: MOST_NODES, ..Limits::default() })
+    survey_with_limits(cluster, question, Limits { nodes: MOST_NODES, ..Limits::default() })
 }
 
-fn within(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Survey, AnalysisError> {
+fn survey_with_limits(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Survey, AnalysisError> {
     let rules = components::capabilities(cluster);
     let mut capabilities = Vec::new();
     let mut single_points = Vec::new();
@@ -128,12 +129,12 @@ fn within(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Surv
     })
 }
 
-/// How many hosts a margin is looked for; more than this is "many".
+/// The margin is searched up to this many host failures, unless a higher order is requested.
 const MARGIN: usize = 4;
-/// About 120 MB for a tree, and an end after seconds where one would take minutes; a thousand hosts need a hundredth.
+/// Limits a tree to about 120 MB and to seconds instead of minutes. A thousand hosts need a hundredth of it.
 pub const MOST_NODES: usize = 4_000_000;
-/// How many events are named by importance.
-const MOST_IMPORTANT: usize = 10;
+/// How many events the importance ranking lists.
+const MAX_RANKED_EVENTS: usize = 10;
 
 fn of_capability(
     cluster: &Cluster,
@@ -145,10 +146,10 @@ fn of_capability(
     let without: BTreeSet<&HostName> = question.without.iter().collect();
     let left = |_: &str, host: &HostName| !without.contains(host);
     let works = rule.holds(Losses::AtOnce, &left);
-    // A group that these losses end at once is not taken to have lived through them one by one.
+    // If the earlier failures would break a group when simultaneous, do not assume that they were sequential.
     let rule = &if works { rule.as_settled(&left) } else { rule.clone() };
     let ask = |losses, grain| {
-        Asked::new(Asking { cluster, capability, rule, without: &question.without, losses, grain, limits })
+        LossAnalysis::new(TreeRequest { cluster, capability, rule, without: &question.without, losses, grain, limits })
     };
 
     let margin = |losses| -> Result<Option<usize>, AnalysisError> {
@@ -162,7 +163,7 @@ fn of_capability(
     let (at_once, settled) = (margin(Losses::AtOnce)?, margin(Losses::Settled)?);
     let mut smallest =
         ask(Losses::AtOnce, Grain::Sites)?.sets(question.order.max(MARGIN), question.order, question.most)?;
-    // Hosts first: a rack for one of its hosts makes another set, and says nothing new.
+    // Hosts first: a set with a rack in place of one of its hosts adds no information.
     let not_hosts = |set: &[Loss]| set.iter().filter(|l| !matches!(l, Loss::Host(_))).count();
     smallest.sort_by_key(|set| (set.len(), not_hosts(set)));
 
@@ -187,7 +188,7 @@ fn of_capability(
         })
         .collect();
     importance.sort_by(|a, b| b.fussell_vesely.total_cmp(&a.fussell_vesely).then_with(|| a.loss.cmp(&b.loss)));
-    importance.truncate(MOST_IMPORTANT);
+    importance.truncate(MAX_RANKED_EVENTS);
     let singles: Vec<Loss> = all.analysis.single_points()?.into_iter().map(|e| all.losses[e.0].clone()).collect();
 
     let survey = CapabilitySurvey {
@@ -205,12 +206,12 @@ fn of_capability(
     Ok((survey, single_points(cluster, capability, &singles)))
 }
 
-/// Losses that end a capability alone, each told once: what runs on a host that does so is told with the host.
+/// The single points of failure, each reported once. Components on a host that is one itself are listed with that host.
 fn single_points(cluster: &Cluster, capability: Capability, losses: &[Loss]) -> Vec<SinglePoint> {
     let known: BTreeSet<&Loss> = losses.iter().collect();
-    // A rack is not worth naming where one of its hosts is enough.
+    // Omit a rack if one of its hosts is already a single point of failure.
     let members = cluster.hosts.iter().filter(|h| known.contains(&Loss::Host(h.name.clone())));
-    let told: BTreeSet<(&str, &str)> =
+    let covered: BTreeSet<(&str, &str)> =
         members.flat_map(|h| &h.failure_domain).map(|(kind, name)| (kind.as_str(), name.as_str())).collect();
     let mut on_hosts: BTreeMap<&HostName, Vec<String>> = BTreeMap::new();
     for loss in losses {
@@ -222,10 +223,10 @@ fn single_points(cluster: &Cluster, capability: Capability, losses: &[Loss]) -> 
         .iter()
         .filter(|loss| match loss {
             Loss::Component { host, .. } => !known.contains(&Loss::Host(host.clone())),
-            Loss::Domain { kind, name } => !told.contains(&(kind, name)),
+            Loss::Domain { kind, name } => !covered.contains(&(kind, name)),
             Loss::Cut { kind, name } => {
                 let whole = Loss::Domain { kind: kind.clone(), name: name.clone() };
-                !told.contains(&(kind, name)) && !known.contains(&whole)
+                !covered.contains(&(kind, name)) && !known.contains(&whole)
             }
             Loss::Host(_) | Loss::Outside(_) => true,
         })
@@ -240,7 +241,7 @@ fn single_points(cluster: &Cluster, capability: Capability, losses: &[Loss]) -> 
         .collect()
 }
 
-struct Asking<'a> {
+struct TreeRequest<'a> {
     cluster: &'a Cluster,
     capability: Capability,
     rule: &'a Rule,
@@ -250,20 +251,20 @@ struct Asking<'a> {
     limits: Limits,
 }
 
-/// A tree, ready to be asked, with its events as losses.
-struct Asked {
+/// The analysis of a tree, with the loss of each event.
+struct LossAnalysis {
     losses: Vec<Loss>,
     analysis: Analysis,
 }
 
-impl Asked {
-    fn new(asking: Asking<'_>) -> Result<Self, AnalysisError> {
-        let Asking { cluster, capability, rule, without, losses, grain, limits } = asking;
+impl LossAnalysis {
+    fn new(asking: TreeRequest<'_>) -> Result<Self, AnalysisError> {
+        let TreeRequest { cluster, capability, rule, without, losses, grain, limits } = asking;
         let CapabilityTree { tree, losses } = capability_tree(cluster, capability.id(), rule, without, losses, grain)?;
         Ok(Self { losses, analysis: Analysis::new(&tree, limits)? })
     }
 
-    /// The cut sets of the smallest order there is, and all others up to `order`.
+    /// The cut sets of the smallest existing order, and all others up to `order`.
     fn sets(&mut self, search: usize, order: usize, most: usize) -> Result<Vec<Vec<Loss>>, AnalysisError> {
         let smallest = self.analysis.cut_set_counts(Some(search))?.smallest().unwrap_or(0);
         let sets = self.analysis.cut_sets(Some(order.max(smallest)), most)?;
@@ -275,7 +276,7 @@ impl Asked {
 mod tests {
     use super::*;
 
-    /// Thirty sets of three copies, over racks that are shared without order.
+    /// Thirty sets of three replicas, spread irregularly over shared racks.
     fn sprawling() -> Cluster {
         let host = |n: usize| {
             let rack = n * n * n / 7 % 41;
@@ -294,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn no_number_of_hosts_is_always_available() {
+    fn unavailability_never_underflows_to_zero() {
         let host = |n: usize| format!("    - {{ name: g{n}, address: 10.88.1.{n}, roles: [gateway] }}\n");
         let hosts: String = (1..=200).map(host).collect();
         let text = model::preset(model::Preset::ThreeNode).replacen("10.88.0.0/24", "10.88.0.0/16", 1).replacen(
@@ -309,15 +310,15 @@ mod tests {
     }
 
     #[test]
-    fn a_tree_too_large_has_no_availability_and_everything_else() {
+    fn an_oversized_tree_omits_only_availability_and_importance() {
         let limits = Limits { nodes: 50_000, ..Limits::default() };
-        let found = within(&sprawling(), &Question::default(), limits).unwrap();
+        let found = survey_with_limits(&sprawling(), &Question::default(), limits).unwrap();
         let of = |capability| found.capabilities.iter().find(|c| c.capability == capability).unwrap();
         let storage = of(Capability::Storage);
         assert_eq!((storage.availability, storage.importance.len()), (None, 0));
         assert_eq!((storage.works, storage.margin), (true, Some(1)));
         assert!(storage.cut_sets[1].parse::<u128>().unwrap() > 90);
-        // The small ones are calculated as ever.
+        // Small trees are unaffected.
         assert!(of(Capability::Coordination).availability.is_some());
     }
 }

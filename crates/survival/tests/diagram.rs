@@ -1,4 +1,4 @@
-//! The engine against brute force: on small trees every answer can be had by trying all combinations of events.
+//! Compares the engine with brute force, which tries all combinations of events on small trees.
 
 use proptest::prelude::*;
 use survival::diagram::{Analysis, AnalysisError, Limits};
@@ -76,7 +76,7 @@ fn close(a: f64, b: f64) -> bool {
 fn check(tree: &FaultTree) {
     let sets = minimal(tree);
     let mut analysis = Analysis::new(tree, Limits::default()).unwrap();
-    // Truncated first: that goes another way than the whole.
+    // Test the truncated sets first, because they use a different algorithm.
     for order in [0, 1, 2, 3] {
         let small: Vec<_> = sets.iter().filter(|set| set.len() <= order).cloned().collect();
         let mut fresh = Analysis::new(tree, Limits::default()).unwrap();
@@ -84,7 +84,7 @@ fn check(tree: &FaultTree) {
         assert_eq!(fresh.cut_sets(Some(order), usize::MAX).unwrap(), small);
         let total = fresh.probability().unwrap();
         assert!(close(total, probability(tree, None)));
-        // With the diagram there, they come from the diagram.
+        // Once the diagram exists, the sets are derived from it.
         let mut other = Analysis::new(tree, Limits::default()).unwrap();
         other.probability().unwrap();
         assert_eq!(other.cut_sets(Some(order), usize::MAX).unwrap(), small);
@@ -172,13 +172,13 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 300, ..ProptestConfig::default() })]
 
     #[test]
-    fn coherent_trees_are_as_brute_force_says(tree in trees(10, true)) {
+    fn coherent_trees_match_brute_force(tree in trees(10, true)) {
         prop_assert!(Analysis::new(&tree, Limits::default()).unwrap().is_coherent());
         check(&tree);
     }
 
     #[test]
-    fn trees_with_every_gate_are_as_brute_force_says(tree in trees(8, false)) {
+    fn trees_with_all_gate_kinds_match_brute_force(tree in trees(8, false)) {
         check(&tree);
     }
 }
@@ -218,7 +218,7 @@ fn every_gate_has_its_probability_and_cut_sets() {
 }
 
 #[test]
-fn rare_failures_keep_their_digits() {
+fn rare_failures_keep_their_precision() {
     let mut tree = Builder::new("rare");
     let pairs: Vec<Input> = (0..3)
         .map(|at| {
@@ -233,9 +233,9 @@ fn rare_failures_keep_their_digits() {
     assert!(analysis.importance().unwrap().iter().all(|i| i.rrw.is_infinite() && close(i.fussell_vesely, 1.0)));
 }
 
-/// Sets of the order of 10¹⁰ are counted, and the asked ones listed, without being written out.
+/// More than 10¹⁰ sets are counted, and the requested ones listed, without enumerating them all.
 #[test]
-fn what_cannot_be_enumerated_is_counted() {
+fn cut_sets_are_counted_without_enumeration() {
     let mut tree = Builder::new("large");
     let trains: Vec<Input> = (0..12)
         .map(|train| {
@@ -252,13 +252,13 @@ fn what_cannot_be_enumerated_is_counted() {
 }
 
 #[test]
-fn more_sets_than_a_number_holds_are_at_least_that_many() {
+fn cut_set_counts_saturate() {
     let tree = single(GateKind::AtLeast(150), 300);
     let mut analysis = Analysis::new(&tree, Limits::default()).unwrap();
     assert_eq!(analysis.cut_set_counts(None).unwrap().by_order[150], u128::MAX);
 }
 
-/// The program's own stack would not survive recursion here.
+/// Recursion would overflow the call stack here.
 #[test]
 fn deep_trees_and_long_orders_are_no_problem() {
     let mut tree = Builder::new("deep");
@@ -275,7 +275,7 @@ fn deep_trees_and_long_orders_are_no_problem() {
 
 #[test]
 fn a_diagram_beyond_the_limit_says_what_to_do() {
-    // Every order of the variables makes this one large: pairs that all have to be told apart.
+    // This diagram is large for every variable order, because all pairs must be distinguished.
     let mut tree = Builder::new("grid");
     let events: Vec<Vec<Input>> =
         (0..12).map(|row| (0..12).map(|column| tree.event(format!("{row}.{column}"), 0.1)).collect()).collect();
@@ -287,7 +287,7 @@ fn a_diagram_beyond_the_limit_says_what_to_do() {
     let error = analysis.probability().unwrap_err();
     assert!(matches!(error, AnalysisError::TooLarge { limit: 10_000, by_order: false, .. }));
     assert!(error.to_string().contains("up to an order"), "{error}");
-    // The small sets are had all the same: there are none.
+    // Small sets can still be counted, and there are none.
     assert_eq!(analysis.cut_set_counts(Some(3)).unwrap().by_order, []);
 }
 
@@ -304,7 +304,7 @@ fn unknown_probabilities_only_matter_where_they_are_needed() {
 }
 
 #[test]
-fn what_is_no_tree_is_refused() {
+fn invalid_trees_are_rejected() {
     let event = |name: &str, probability| BasicEvent { name: name.to_owned(), probability: Some(probability) };
     let gate = |name: &str, kind, inputs: &[Input]| Gate { name: name.to_owned(), kind, inputs: inputs.to_vec() };
     let top = Input::Gate(GateId(0));

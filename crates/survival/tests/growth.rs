@@ -22,7 +22,7 @@ fn cluster(hosts: usize) -> model::Cluster {
     model::parse(&text).unwrap_or_else(|problems| panic!("{problems}"))
 }
 
-/// Of this thread alone, so that a busy machine makes no difference.
+/// Measures only this thread's CPU time, so that a busy machine does not affect the result.
 fn processor_seconds(hosts: usize) -> f64 {
     let cluster = cluster(hosts);
     let now = || {

@@ -1,4 +1,4 @@
-//! Margins that can be calculated by hand, and the law that the search equals trying everything.
+//! Checks margins against known values and against brute force.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use components::{Losses, Rule};
 use model::HostName;
 use proptest::prelude::*;
-use survival::{MOST_SETS, Margin, margin};
+use survival::{MAX_FATAL_SETS, Margin, margin};
 
 fn hosts(count: usize) -> Vec<HostName> {
     (1..=count).map(|n| HostName(format!("n{n}"))).collect()
@@ -78,7 +78,7 @@ fn margins_calculated_by_hand() {
 }
 
 #[test]
-fn what_does_not_work_has_no_margin() {
+fn a_broken_rule_has_no_margin() {
     let h = hosts(3);
     for rule in [Rule::majority(up("etcd", &h)), Rule::Any(vec![])] {
         let found = margin(&rule, &h, Losses::AtOnce, &|_, host| host.as_str() == "n1", 3);
@@ -88,7 +88,7 @@ fn what_does_not_work_has_no_margin() {
 
 #[test]
 fn a_component_that_is_down_leaves_its_host_in_use() {
-    // The gateway of n1 is down, its address could still be held there: losing n2 is what ends it.
+    // n1's gateway is down, although n1 could still hold the address. Only the loss of n2 is fatal.
     let h = hosts(2);
     let rule = Rule::Any(h.iter().map(|x| Rule::All(vec![Rule::up("vip", x), Rule::up("gateway", x)])).collect());
     let found =
@@ -110,15 +110,15 @@ fn a_hundred_hosts_are_quick() {
     let took = started.elapsed();
     assert_eq!(found.survives, None);
     println!("161 700 sets of 3 out of 100 hosts: {took:?}");
-    // A bound that only a search of another order misses, even where two builds share the processor.
+    // Only an asymptotically slower search exceeds this bound, even if two builds share the CPU.
     assert!(took < Duration::from_secs(2), "{took:?}");
 }
 
 #[test]
-fn no_more_sets_are_named_than_anybody_reads() {
+fn the_number_of_reported_sets_is_limited() {
     let h = hosts(30);
-    assert_eq!(margin(&Rule::All(up("a", &h)), &h, Losses::AtOnce, &all_up, 3).smallest.len(), MOST_SETS);
-    assert_eq!(margin(&Rule::majority(up("a", &h[..9])), &h, Losses::AtOnce, &all_up, 5).smallest.len(), MOST_SETS);
+    assert_eq!(margin(&Rule::All(up("a", &h)), &h, Losses::AtOnce, &all_up, 3).smallest.len(), MAX_FATAL_SETS);
+    assert_eq!(margin(&Rule::majority(up("a", &h[..9])), &h, Losses::AtOnce, &all_up, 5).smallest.len(), MAX_FATAL_SETS);
 }
 
 const FEW: usize = 6;
@@ -135,7 +135,7 @@ fn rules() -> impl Strategy<Value = Rule> {
     })
 }
 
-/// Every subset of the hosts that ends the rule, of the smallest size at which there is one.
+/// All smallest subsets of the hosts that break the rule.
 fn brute_force(rule: &Rule, hosts: &[HostName], up: &dyn Fn(&str, &HostName) -> bool) -> BTreeSet<Vec<HostName>> {
     let fatal: Vec<Vec<HostName>> = (0_u32..1 << hosts.len())
         .map(|bits| (0..hosts.len()).filter(|n| bits >> n & 1 == 1).map(|n| hosts[n].clone()).collect::<Vec<_>>())
@@ -149,7 +149,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(2000))]
 
     #[test]
-    fn the_search_equals_trying_everything(rule in rules(), down in proptest::collection::btree_set(("[ab]", 1..=FEW), 0..4)) {
+    fn the_search_matches_brute_force(rule in rules(), down in proptest::collection::btree_set(("[ab]", 1..=FEW), 0..4)) {
         let h = hosts(FEW);
         let up = |c: &str, host: &HostName| !down.iter().any(|(dc, dn)| dc == c && host.as_str() == format!("n{dn}"));
         let found = margin(&rule, &h, Losses::AtOnce, &up, FEW);

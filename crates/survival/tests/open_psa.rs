@@ -1,4 +1,4 @@
-//! Reading Open-PSA models: names, expressions, common causes, what is broken; and writing them back.
+//! Reads Open-PSA models (names, expressions, common causes and errors), and writes them back.
 
 use std::path::Path;
 
@@ -116,7 +116,7 @@ fn every_expression_has_its_value() {
         (many("periodic-test", &[1e-3, 100.0, 50.0, 270.0]), e(0.02)),
         (many("periodic-test", &[1e-3, 100.0, 50.0, 250.0]), e(0.1)),
         (many("periodic-test", &[1e-3, 100.0, 50.0, 20.0]), e(0.02)),
-        // Repaired far faster than it fails: as if at once.
+        // A repair that is far faster than the failures is effectively immediate.
         (many("periodic-test", &[1e-9, 1e9, 100.0, 50.0, 270.0]), e(2e-8)),
         (two("uniform-deviate", 0.1, 0.3), 0.2),
         (two("normal-deviate", 0.1, 0.3), 0.1),
@@ -245,7 +245,7 @@ fn common_causes_follow_their_models() {
 }
 
 #[test]
-fn what_is_broken_is_said_with_its_place() {
+fn errors_include_their_position() {
     let gate = |formula: &str| tree(&format!("<define-gate name=\"top\">\n{formula}</define-gate>{EVENTS}"));
     let event = |expression: &str| {
         tree(&format!(
@@ -325,7 +325,7 @@ fn broken_common_causes_are_refused() {
     }
 }
 
-/// A chain of parameters and one of gates that the program's own stack would not survive.
+/// Chains of parameters and gates that would overflow the call stack with recursion.
 #[test]
 fn long_chains_are_read() {
     let mut text = String::new();
@@ -348,7 +348,7 @@ fn long_chains_are_read() {
 }
 
 #[test]
-fn what_is_written_is_read_back_the_same() {
+fn written_models_round_trip() {
     let mut made = Builder::new("a tree <with> names & more");
     let events: Vec<Input> = ["host db1 down", "host-db1-down", "host_db1_down", "-", "2 & \"3\" <4>", "日本"]
         .iter()
@@ -390,9 +390,9 @@ fn what_is_written_is_read_back_the_same() {
     assert!(names.contains(&"host_db1_down") && names.contains(&"host_db1_down_2") && names.contains(&"host-db1-down"));
 }
 
-/// SCRAM's own examples, where the Debian package is installed: its figures, which its program prints.
+/// Compares with SCRAM's results for its own examples, if the Debian package is installed.
 #[test]
-fn the_models_of_scram_have_the_figures_of_scram() {
+fn results_match_scram_on_its_examples() {
     let folder = Path::new("/usr/share/scram/input");
     let cases: [(&[&str], f64, &[u128]); 5] = [
         (&["Theatre/theatre.xml"], 0.00207, &[0, 0, 2]),

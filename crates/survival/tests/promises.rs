@@ -1,5 +1,4 @@
-//! The promises of the source documents, as data: each claim of the requirements held against the margin and the
-//! smallest fatal sets of the example file that it is about.
+//! Checks each claim in the requirements against the margin and the smallest fatal sets of its example file.
 
 use std::collections::BTreeSet;
 
@@ -9,10 +8,10 @@ use survival::margin;
 
 use Capability::{Artifacts, Control, Coordination, Database, Ingress, Reads, Storage, Workloads};
 
-/// How many losses at once are tried: more than any claim is about.
+/// The number of simultaneous failures that are tried, which exceeds that of any claim.
 const MOST: usize = 3;
 
-/// A cluster that makes promises.
+/// The cluster under test.
 struct Plan {
     cluster: Cluster,
 }
@@ -31,7 +30,7 @@ fn of(text: &str) -> Plan {
     Plan { cluster: model::parse(text).unwrap_or_else(|problems| panic!("{problems}")) }
 }
 
-/// The example with one place changed: what if.
+/// The example with one replacement.
 fn changed(name: &str, from: &str, to: &str) -> Plan {
     let text = text(name);
     assert_eq!(text.matches(from).count(), 1, "{from:?} must occur once in {name}");
@@ -44,7 +43,7 @@ impl Plan {
         rules.into_iter().find(|(c, _)| *c == capability).unwrap_or_else(|| panic!("no {}", capability.id())).1
     }
 
-    /// What it survives and what it does not, in one line: `1: a+b a+c` is a margin of one and the sets that end it.
+    /// The tolerance in one line: `1: a+b a+c` is a margin of one, followed by the fatal sets.
     fn survives(&self, capability: Capability, losses: Losses) -> String {
         let hosts: Vec<HostName> = self.cluster.hosts.iter().map(|h| h.name.clone()).collect();
         let margin = margin(&self.rule(capability), &hosts, losses, &|_, _| true, MOST);
@@ -59,7 +58,7 @@ impl Plan {
         self.rule(capability).holds(Losses::AtOnce, &|_, host| !lost.contains(&host.as_str()))
     }
 
-    /// What a capability needs from outside.
+    /// A capability's external dependencies.
     fn outside(&self, capability: Capability) -> Vec<String> {
         let mut found = Vec::new();
         collect(&self.rule(capability), &mut found);
@@ -93,13 +92,13 @@ fn collect(rule: &Rule, into: &mut Vec<String>) {
     }
 }
 
-/// Holds a capability's losses at once against what the requirement says.
+/// Asserts a capability's tolerance of simultaneous failures.
 #[track_caller]
 fn claim(requirement: &str, plan: &Plan, capability: Capability, expected: &str) {
     assert_eq!(plan.survives(capability, Losses::AtOnce), expected, "{requirement}: {}", capability.id());
 }
 
-/// The same for losses that come one after another.
+/// Asserts its tolerance of sequential failures.
 #[track_caller]
 fn settled(requirement: &str, plan: &Plan, capability: Capability, expected: &str) {
     assert_eq!(plan.survives(capability, Losses::Settled), expected, "{requirement}: {} settled", capability.id());
@@ -121,7 +120,7 @@ fn cloudpods_on_three_hosts() {
         assert!(!plan.works_without(capability, &["node1", "node2"]), "CP-2: losing node1 and node2 is an outage");
     }
     claim("CP-2", &plan, Ingress, "1: node1+node2");
-    // The third vote of etcd is node3's: more than the document says.
+    // node3 has etcd's third vote, so there are more fatal sets than the document lists.
     claim("CP-2", &plan, Control, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-2", &plan, Database, "1: node1+node2 node1+node3 node2+node3");
     settled("CP-2", &plan, Control, "1: node1+node2 node1+node3 node2+node3");
@@ -131,7 +130,7 @@ fn cloudpods_on_three_hosts() {
 }
 
 #[test]
-fn a_site_without_internet_survives_either_bootstrap_host() {
+fn an_air_gapped_site_survives_either_bootstrap_host() {
     let by_dns = changed("offline", "vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: a.example.com }");
     let plan = plan("offline");
     claim("DCE-1", &plan, Artifacts, "1: node1+node2");
@@ -234,7 +233,7 @@ fn a_third_database_host_is_no_reason_to_promise_more_at_once() {
     // Which two of the three are the primary and its synchronous replica is not known: any pair may hold the last
     // acknowledged write alone.
     claim("CP-5 with three", &plan, Database, "1: node1+node2 node1+node3 node2+node3 db1+db2 db1+db3 db2+db3");
-    // One after another, the third has become synchronous in between, and the last one goes on alone.
+    // With sequential failures, the third host becomes synchronous in between, and the last one continues alone.
     settled("CP-5 with three", &plan, Database, "1: node1+node2 node1+node3 node2+node3");
 }
 
@@ -411,7 +410,7 @@ fn rancher_1_6_with_a_maxscale_pair() {
     assert_eq!(plan.later(), "");
 }
 
-/// Two data hosts and a vote: it counts like a member's, so any two of the three in one moment are too many.
+/// The arbitrator's vote counts like a member's, so any two simultaneous failures among the three are fatal.
 #[test]
 fn galera_on_two_hosts_with_an_arbitrator() {
     let plan = plan("galera-arbitrator");
@@ -419,11 +418,11 @@ fn galera_on_two_hosts_with_an_arbitrator() {
     claim("RA16-2 with two", &plan, Database, pairs);
     claim("galera-arbitrator", &plan, Coordination, pairs);
     claim("galera-arbitrator", &plan, Ingress, "1: node1+node2");
-    // One after another two votes stay, and two must: the last data host alone goes on in no case.
+    // Sequential failures also need two remaining votes: the last data host never continues alone.
     settled("RA16-2 with two", &plan, Database, pairs);
     assert_eq!(plan.later(), "", "galera-arbitrator can be deployed today");
 
-    // Of four members and an arbitrator any two votes may be lost, whichever they are.
+    // Four members and an arbitrator tolerate the loss of any two votes.
     let hosts = "    - { name: db3, address: 10.88.0.16, roles: [database] }\n    - { name: db4, address: 10.88.0.17, roles: [database] }\n";
     let four = of(&text("galera-arbitrator").replacen("\n  endpoints:", &format!("{hosts}\n  endpoints:"), 1));
     for pair in [["db3", "db4"], ["db3", "node3"], ["node1", "db4"]] {
@@ -451,9 +450,8 @@ fn presets() {
     }
 }
 
-/// An example that nobody holds to its promises would be prose again.
 #[test]
-fn a_service_goes_on_without_any_one_host() {
+fn a_service_survives_any_one_host() {
     claim("services", &plan("services"), Control, "1: node1+node2 node1+node3 node2+node3");
 }
 
@@ -470,7 +468,7 @@ fn one_service_link_is_enough_and_none_is_not() {
 }
 
 #[test]
-fn no_example_is_forgotten() {
+fn every_example_has_a_test() {
     let directory = format!("{}/../../examples", env!("CARGO_MANIFEST_DIR"));
     let there: BTreeSet<String> = std::fs::read_dir(directory)
         .unwrap()

@@ -1,5 +1,4 @@
-//! What `quorate survive` says of presets and examples, held against what can be calculated by hand or by trying
-//! everything.
+//! Checks the survey of the presets and examples against known values and brute force.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -20,7 +19,7 @@ fn example(name: &str) -> Cluster {
     model::parse(&text(name)).unwrap()
 }
 
-/// The example with one place changed.
+/// The example with one replacement.
 fn changed(name: &str, from: &str, to: &str) -> Cluster {
     let text = text(name);
     assert_eq!(text.matches(from).count(), 1, "{from:?} must occur once in {name}");
@@ -60,7 +59,7 @@ fn only_replica_memory_is_reported_as_a_data_loss_risk() {
     }
 }
 
-/// Hosts that each do everything, one rack each.
+/// Hosts with all roles, each in its own rack.
 fn alike(count: usize) -> Cluster {
     let host = |n: usize| {
         let rack = format!("failureDomain: {{ rack: r{n} }}");
@@ -77,13 +76,13 @@ fn alike(count: usize) -> Cluster {
 }
 
 #[test]
-fn margins_at_once_and_one_by_one() {
+fn margins_for_simultaneous_and_sequential_failures() {
     let five = without(&alike(5), &[]);
     let margins = |s: &Survey, c| (of(s, c).margin, of(s, c).margin_settled);
     // Galera recounts its votes down to two; etcd never does.
     assert_eq!(margins(&five, Database), (Some(2), Some(3)));
     assert_eq!(margins(&five, Coordination), (Some(2), Some(2)));
-    // Four and more are many, unless more is asked for.
+    // Margins of four and more are reported only if a higher order is requested.
     assert_eq!(margins(&five, Ingress), (None, None));
     let five = survey(&alike(5), &Question { order: 5, ..Question::default() }).unwrap();
     assert_eq!(margins(&five, Ingress), (Some(4), Some(4)));
@@ -97,7 +96,7 @@ fn margins_at_once_and_one_by_one() {
 }
 
 #[test]
-fn what_survives_any_one_and_any_two() {
+fn tolerance_of_one_and_two_failures_is_reported() {
     let cases = [
         ("single", Coordination, false, false),
         ("three-node", Database, true, false),
@@ -140,7 +139,7 @@ fn single_points(survey: &Survey, capability: Capability) -> String {
 }
 
 #[test]
-fn a_single_point_is_told_once() {
+fn a_single_point_of_failure_is_reported_once() {
     let cloudpods = without(&example("cloudpods-4"), &[]);
     assert_eq!(single_points(&cloudpods, Database), "host node4 (mariadb)");
     assert_eq!(single_points(&cloudpods, Coordination), "");
@@ -152,14 +151,14 @@ fn a_single_point_is_told_once() {
 }
 
 #[test]
-fn a_rack_is_named_where_no_host_of_it_is_enough() {
+fn a_rack_is_a_single_point_only_if_none_of_its_hosts_is() {
     // Two voters of three behind one switch.
     let shared = changed("three-node", "failureDomain: { rack: b }", "failureDomain: { rack: a }");
     let found = without(&shared, &[]);
     assert_eq!(single_points(&found, Coordination), "rack a");
     assert_eq!(single_points(&found, Database), "rack a");
     assert_eq!(single_points(&found, Ingress), "");
-    // One host in one rack: the host says it all.
+    // With one host in one rack, only the host is reported.
     let single = changed(
         "single",
         "roles: [control, gateway, database]",
@@ -169,7 +168,7 @@ fn a_rack_is_named_where_no_host_of_it_is_enough() {
 }
 
 #[test]
-fn what_is_outside_is_a_single_point() {
+fn an_external_dependency_is_a_single_point_of_failure() {
     let found = without(&example("rainbond-5.17-external"), &[]);
     let points = single_points(&found, Database);
     assert!(points.starts_with("outside database: mysql.example.com"), "{points}");
@@ -182,7 +181,7 @@ fn what_is_outside_is_a_single_point() {
 }
 
 #[test]
-fn what_is_lost_already_happens_no_more() {
+fn failed_hosts_reduce_the_margin_and_are_in_no_cut_set() {
     let three = example("three-node");
     let one = without(&three, &["node2"]);
     assert_eq!(one.without, names(&["node2"]));
@@ -197,7 +196,7 @@ fn what_is_lost_already_happens_no_more() {
 }
 
 #[test]
-fn what_does_not_work_any_more_is_said_to_be_lost() {
+fn capabilities_broken_by_failed_hosts_are_reported_as_lost() {
     let two = without(&example("three-node"), &["node2", "node3"]);
     for (capability, works) in [(Coordination, false), (Database, false), (Ingress, true)] {
         let found = of(&two, capability);
@@ -213,7 +212,7 @@ fn losses_in_the_past_leave_galera_a_smaller_group() {
     let found = without(&alike(5), &["n1", "n2"]);
     assert_eq!((of(&found, Database).works, of(&found, Database).margin), (true, Some(1)));
     assert_eq!((of(&found, Coordination).works, of(&found, Coordination).margin), (true, Some(0)));
-    // That three of five went one by one is not taken for granted: nothing about it is said to work.
+    // Three of five failures are not assumed to have been sequential, so the database counts as lost.
     let found = without(&alike(5), &["n1", "n2", "n3"]);
     let database = of(&found, Database);
     assert_eq!((database.works, database.margin, database.margin_settled), (false, Some(0), Some(0)));
@@ -307,7 +306,7 @@ fn the_rates_of_the_file_are_used() {
 }
 
 #[test]
-fn every_example_is_calculated_and_nothing_is_said_twice() {
+fn every_example_is_surveyed_without_duplicates() {
     for name in EXAMPLES {
         let found = without(&example(name), &[]);
         for capability in &found.capabilities {
@@ -325,7 +324,7 @@ fn every_example_is_calculated_and_nothing_is_said_twice() {
 }
 
 #[test]
-fn each_side_of_a_cut_is_judged_by_itself() {
+fn each_side_of_a_partition_is_evaluated_separately() {
     let lines = |cluster: &Cluster| -> Vec<String> {
         let line = |s: &Sides| {
             let works = s.capabilities.iter().map(|c| match (c.near, c.far) {
@@ -342,7 +341,7 @@ fn each_side_of_a_cut_is_judged_by_itself() {
     let order: Vec<_> = components::capabilities(&example("three-node")).iter().map(|(c, _)| *c).collect();
     assert_eq!(order, [Coordination, Database, Ingress]);
     assert_eq!(lines(&example("three-node")), ["a", "b", "c"].map(|r| format!("rack {r}: 1 | 2: far far both")));
-    // Both voters of rack a are a majority, and the rest is none.
+    // The two voters in rack a are a majority, and the remaining one is not.
     let shared = changed("three-node", "failureDomain: { rack: b }", "failureDomain: { rack: a }");
     assert_eq!(lines(&shared), ["rack a: 2 | 1: near near both", "rack c: 1 | 2: far far both"]);
     // A domain that is the whole cluster cannot be cut from the rest.
@@ -356,7 +355,7 @@ fn each_side_of_a_cut_is_judged_by_itself() {
 }
 
 #[test]
-fn what_needs_a_quorum_never_serves_on_both_sides() {
+fn quorum_capabilities_never_serve_on_both_sides() {
     for cluster in [example("three-node"), example("five-node"), alike(5)] {
         let hosts = &cluster.hosts;
         for near in 1..(1_u32 << hosts.len()) - 1 {
@@ -368,7 +367,7 @@ fn what_needs_a_quorum_never_serves_on_both_sides() {
     }
 }
 
-/// Rules over the hosts of the example with five.
+/// Random rules over the hosts of the five-node example.
 fn rules() -> impl Strategy<Value = Rule> {
     let leaf = ("[ab]", 1..=5_usize).prop_map(|(c, n)| Rule::up(&c, &HostName(format!("node{n}"))));
     leaf.prop_recursive(3, 20, 4, |inner| {
@@ -412,7 +411,7 @@ proptest! {
                 minimal(candidates.len(), |set| !rule.holds(losses, &|_, h| left(h) && !gone(set, h)));
             prop_assert_eq!(&found, &expected);
 
-            // The margin that `status` tells is the smallest of them.
+            // The margin in `status` follows from the smallest of them.
             let told = margin(&rule, &hosts, losses, &|_, h| left(h), 5);
             prop_assert_eq!(told.works, !expected.contains(&0));
             if told.works {

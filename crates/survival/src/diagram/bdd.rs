@@ -1,10 +1,10 @@
 //! Binary decision diagrams with complement edges (Bryant 1986; Brace, Rudell and Bryant 1990).
 //!
-//! An edge is a node's number and a bit that negates it. Low edges are never negated, which makes diagrams canonical and
-//! has a use of its own: a plain edge is false when no event happens, a negated one true. In a coherent tree nothing but
-//! the constant is ever negated, so sums of products of probabilities lose no digits.
+//! An edge is a node index and a negation bit. Low edges are never negated, which makes diagrams canonical. It also
+//! means that when no event occurs, a plain edge is false and a negated one is true. In a coherent tree only the
+//! constant is negated, so sums of products of probabilities lose no precision.
 
-use super::store::{BOTTOM, Full, Store};
+use super::store::{BOTTOM, NodeLimitReached, Store};
 
 /// A node, or its negation: twice the node's number, plus one if negated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -38,12 +38,12 @@ impl std::ops::Not for Edge {
 const AND: u32 = 0;
 const XOR: u32 = 1;
 
-/// An operation that waits for a part of its result.
+/// A pending operation.
 struct Frame {
     f: Edge,
     g: Edge,
     level: u32,
-    /// The result for the variable's being true, once it is known.
+    /// The result of the high branch, once it is known.
     high: Option<Edge>,
 }
 
@@ -61,7 +61,8 @@ impl Bdd {
         self.store.nodes[edge.node()].level
     }
 
-    /// What is left of a function when the variable at `level`, which is not below its top, is true and when it is false.
+    /// The high and low cofactors with respect to the variable at `level`, which must not be below the edge's top
+    /// variable.
     fn cofactors(&self, edge: Edge, level: u32) -> (Edge, Edge) {
         let node = &self.store.nodes[edge.node()];
         if node.level != level {
@@ -71,7 +72,7 @@ impl Bdd {
     }
 
     /// If the variable, then `high`, else `low`; both depend on variables below it only.
-    pub fn decide(&mut self, level: u32, high: Edge, low: Edge) -> Result<Edge, Full> {
+    pub fn decide(&mut self, level: u32, high: Edge, low: Edge) -> Result<Edge, NodeLimitReached> {
         if high == low {
             return Ok(low);
         }
@@ -80,22 +81,22 @@ impl Bdd {
         Ok(Edge(node << 1).negated_if(negate))
     }
 
-    pub fn and(&mut self, f: Edge, g: Edge) -> Result<Edge, Full> {
+    pub fn and(&mut self, f: Edge, g: Edge) -> Result<Edge, NodeLimitReached> {
         self.apply(AND, f, g)
     }
 
-    pub fn or(&mut self, f: Edge, g: Edge) -> Result<Edge, Full> {
+    pub fn or(&mut self, f: Edge, g: Edge) -> Result<Edge, NodeLimitReached> {
         Ok(!self.apply(AND, !f, !g)?)
     }
 
-    pub fn xor(&mut self, f: Edge, g: Edge) -> Result<Edge, Full> {
+    pub fn xor(&mut self, f: Edge, g: Edge) -> Result<Edge, NodeLimitReached> {
         let negate = f.is_negated() != g.is_negated();
         let plain = self.apply(XOR, f.negated_if(f.is_negated()), g.negated_if(g.is_negated()))?;
         Ok(plain.negated_if(negate))
     }
 
     /// If `f`, then `more`, else `less`, where `less` implies `more`.
-    pub fn monotone_choice(&mut self, f: Edge, more: Edge, less: Edge) -> Result<Edge, Full> {
+    pub fn monotone_choice(&mut self, f: Edge, more: Edge, less: Edge) -> Result<Edge, NodeLimitReached> {
         let node = self.store.nodes[f.node()];
         let is_variable = !f.is_negated() && node.high == Edge::TRUE.0 && node.low == Edge::FALSE.0;
         if is_variable && node.level < self.level(more).min(self.level(less)) {
@@ -105,7 +106,7 @@ impl Bdd {
         self.or(less, both)
     }
 
-    fn finished(operation: u32, f: Edge, g: Edge) -> Option<Edge> {
+    fn terminal_case(operation: u32, f: Edge, g: Edge) -> Option<Edge> {
         if operation == XOR {
             return match (f, g) {
                 _ if f == g => Some(Edge::FALSE),
@@ -122,12 +123,12 @@ impl Bdd {
         }
     }
 
-    /// On a stack of its own: diagrams may be deeper than the program's.
-    fn apply(&mut self, operation: u32, f: Edge, g: Edge) -> Result<Edge, Full> {
+    /// Uses an explicit stack, because a diagram may be deeper than the call stack allows.
+    fn apply(&mut self, operation: u32, f: Edge, g: Edge) -> Result<Edge, NodeLimitReached> {
         self.frames.clear();
         let (mut f, mut g) = (f, g);
         loop {
-            // Down, until a result is known.
+            // Descend until a result is known.
             let mut result = loop {
                 let mut negate = false;
                 if operation == XOR {
@@ -138,18 +139,17 @@ impl Bdd {
                     (f, g) = (g, f);
                 }
                 let known =
-                    Self::finished(operation, f, g).or_else(|| self.store.recall(operation, f.0, g.0).map(Edge));
+                    Self::terminal_case(operation, f, g).or_else(|| self.store.cached(operation, f.0, g.0).map(Edge));
                 if let Some(known) = known {
                     break known.negated_if(negate);
                 }
                 let level = self.level(f).min(self.level(g));
-                // An exclusive or of a negated function is computed of the plain ones and negated after: the frame
-                // stands for the plain one, so the sign goes with the frame.
+                // XOR is computed on plain edges and negated afterwards, so the frame stores the sign.
                 let signed = Frame { f: f.negated_if(negate), g, level, high: None };
                 self.frames.push(signed);
                 (f, g) = (self.cofactors(f, level).0, self.cofactors(g, level).0);
             };
-            // Up, as far as results are complete.
+            // Ascend while both branches are complete.
             loop {
                 let Some(frame) = self.frames.last_mut() else { return Ok(result) };
                 let negate = operation == XOR && frame.f.is_negated();
@@ -163,7 +163,7 @@ impl Bdd {
                 let other = frame.g;
                 self.frames.pop();
                 result = self.decide(level, high, result)?;
-                self.store.remember(operation, plain.0, other.0, result.0);
+                self.store.cache_result(operation, plain.0, other.0, result.0);
                 result = result.negated_if(negate);
             }
         }

@@ -1,18 +1,18 @@
-//! From the simplified graph to one decision diagram per module.
+//! Builds one decision diagram per module of the simplified graph.
 
 use std::collections::HashMap;
 
 use super::bdd::{Bdd, Edge, Extract};
 use super::graph::{Graph, Lit, Op};
 use super::order::{Heuristic, Weights, leaves};
-use super::store::Full;
+use super::store::NodeLimitReached;
 use crate::fault_tree::EventId;
 
 /// What a variable of a module's diagram stands for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Leaf {
     Event(EventId),
-    /// By place in the list of modules; a module comes after those it contains.
+    /// An index into the list of modules, in which a module follows those that it contains.
     Module(usize),
 }
 
@@ -21,43 +21,43 @@ pub enum Leaf {
 pub struct Module {
     /// By level.
     pub leaves: Vec<Leaf>,
-    /// Its root is never negated: as a variable of the module above it is false when no event happens. What the tree
-    /// meant is the negation if `negated`.
+    /// The root is never negated, so that as a variable of the parent module it is false when no event occurs. If
+    /// `negated` is set, the module's function is the negation of the root.
     pub diagram: Extract,
     pub negated: bool,
 }
 
-/// The rounds of budgets in which orders of variables are tried, as shares of the limit: an order that is far worse
-/// than another costs little more than finding that out.
+/// Variable orders are tried in rounds with growing budgets, given as divisors of the node limit. This keeps the cost
+/// of a very bad order low.
 const ROUNDS: [usize; 4] = [1000, 100, 10, 1];
 
-/// From here on the order in which inputs are joined makes a difference in time.
-const MANY: usize = 1000;
+/// Above this number of inputs, the order in which they are combined affects the running time.
+const LARGE_GATE: usize = 1000;
 
 /// The least budget that is worth trying.
-const LEAST: usize = 20_000;
+const MIN_BUDGET: usize = 20_000;
 
 /// One diagram per module of `modules`, which are in the order of [`super::modules::modules`].
-pub fn diagrams(graph: &Graph, modules: &[usize], limit: usize) -> Result<Vec<Module>, Full> {
+pub fn diagrams(graph: &Graph, modules: &[usize], limit: usize) -> Result<Vec<Module>, NodeLimitReached> {
     let weights = Weights::new(graph);
     let mut place = vec![None; graph.nodes.len()];
     let mut built: Vec<Module> = Vec::with_capacity(modules.len());
     for (at, root) in modules.iter().enumerate() {
-        let module = tried(graph, *root, &weights, &place, &built, limit)?;
+        let module = with_best_order(graph, *root, &weights, &place, &built, limit)?;
         built.push(module);
         place[*root] = Some(at);
     }
     Ok(built)
 }
 
-fn tried(
+fn with_best_order(
     graph: &Graph,
     root: usize,
     weights: &Weights,
     place: &[Option<usize>],
     built: &[Module],
     limit: usize,
-) -> Result<Module, Full> {
+) -> Result<Module, NodeLimitReached> {
     let mut orders: Vec<Vec<usize>> = Vec::new();
     for heuristic in Heuristic::ALL {
         let order = leaves(graph, root, weights, heuristic, |node| place[node].is_some());
@@ -67,7 +67,7 @@ fn tried(
     }
     let mut last = 0;
     for share in ROUNDS {
-        let budget = (limit / share).max(LEAST).min(limit);
+        let budget = (limit / share).max(MIN_BUDGET).min(limit);
         if budget == last {
             continue;
         }
@@ -79,18 +79,19 @@ fn tried(
                 Err(progress) => reached.push((progress, order)),
             }
         }
-        // Whichever got furthest comes first in the next round; the others are given up.
+        // Keep the better half for the next round, best first.
         reached.sort_by_key(|(progress, _)| *progress);
         reached.truncate(reached.len().div_ceil(2));
         orders = reached.into_iter().map(|(_, order)| order).collect();
     }
-    Err(Full)
+    Err(NodeLimitReached)
 }
 
-/// How far an order got: the smaller the better. All orders take the gates one after the other in the same way.
+/// How far a variable order got; smaller is better. All orders process the gates in the same sequence.
 type Progress = (std::cmp::Reverse<usize>, usize);
 
-/// One order; without success, how many gates were done, and with how many nodes the last one of them.
+/// Builds a module with one variable order. On failure, returns the number of completed gates and the node count after
+/// the last of them.
 fn module(
     graph: &Graph,
     root: usize,
@@ -125,16 +126,17 @@ fn module(
     Ok(Module { leaves: variables, diagram: bdd.extract(edge.negated_if(negated)), negated })
 }
 
-fn gate(bdd: &mut Bdd, graph: &Graph, node: usize, edges: &HashMap<usize, Edge>) -> Result<Edge, Full> {
+fn gate(bdd: &mut Bdd, graph: &Graph, node: usize, edges: &HashMap<usize, Edge>) -> Result<Edge, NodeLimitReached> {
     let mut inputs: Vec<Edge> = graph.nodes[node].inputs.iter().map(|input| signed(edges, *input)).collect();
     match (graph.nodes[node].op, &inputs[..]) {
         (Op::Xor, [a, b]) => bdd.xor(*a, *b),
         (Op::AtLeast(k), _) => at_least(bdd, k as usize, inputs),
         _ => {
-            // From the bottom up, every step adds above what is there. Inputs below one common cause begin with the same
-            // variable; their own ones are in the order of the inputs, so the last goes first.
-            // Small gates keep the order in which they were always joined: another one may change the last digit.
-            if inputs.len() > MANY {
+            // Combine from the bottom up, so that each step adds nodes above the existing ones. Inputs with a common
+            // cause start with the same variable, and their own variables follow the input order, so the last input
+            // goes first. Small gates keep their original order, because another one may change the last digit of a
+            // result.
+            if inputs.len() > LARGE_GATE {
                 inputs.reverse();
             }
             inputs.sort_by_key(|edge| std::cmp::Reverse(bdd.level(*edge)));
@@ -147,7 +149,7 @@ fn signed(edges: &HashMap<usize, Edge>, lit: Lit) -> Edge {
     edges.get(&lit.node()).copied().unwrap_or(Edge::FALSE).negated_if(lit.is_negated())
 }
 
-/// The gates of a module, each after its inputs: by number, which is such an order.
+/// The gates of a module in topological order, which is the order of their indexes.
 pub fn inner_gates<T>(graph: &Graph, root: usize, leaves: &HashMap<usize, T>) -> Vec<usize> {
     let mut seen = std::collections::HashSet::from([root]);
     let mut open = vec![root];
@@ -163,8 +165,9 @@ pub fn inner_gates<T>(graph: &Graph, root: usize, leaves: &HashMap<usize, T>) ->
     gates
 }
 
-/// `k` of the inputs: one row of functions "at least j of those below" per input, from the lowest variables up.
-fn at_least(bdd: &mut Bdd, k: usize, mut inputs: Vec<Edge>) -> Result<Edge, Full> {
+/// At least `k` of the inputs. Computes one row of functions "at least j of the inputs below" per input, from the
+/// bottom up.
+fn at_least(bdd: &mut Bdd, k: usize, mut inputs: Vec<Edge>) -> Result<Edge, NodeLimitReached> {
     inputs.sort_by_key(|edge| {
         let low = Edge(bdd.store.nodes[edge.node()].low);
         (bdd.level(*edge), bdd.level(low))
@@ -173,7 +176,7 @@ fn at_least(bdd: &mut Bdd, k: usize, mut inputs: Vec<Edge>) -> Result<Edge, Full
     let mut row = vec![Edge::FALSE; k + 1];
     row[0] = Edge::TRUE;
     for (above, input) in inputs.iter().enumerate().rev() {
-        // Of the inputs above, `above` at most are true, and those below are too few for more.
+        // At most `above` of the inputs above are true, and the inputs below limit `j` from above.
         let least = k.saturating_sub(above).max(1);
         for j in (least..=k.min(count - above)).rev() {
             row[j] = bdd.monotone_choice(*input, row[j - 1], row[j])?;

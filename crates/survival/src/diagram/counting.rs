@@ -1,10 +1,10 @@
-//! How many cut sets there are of each order, without writing out any.
+//! Counts the cut sets of each order without enumerating them.
 
 use super::build::Leaf;
 use super::cut_sets::ModuleSets;
 use super::zbdd::{NONE, UNIT};
 
-/// More numbers than allowed would have to be held at once.
+/// The limit of simultaneously stored counts was exceeded.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct TooMany;
 
@@ -42,7 +42,7 @@ impl Counts {
         }
     }
 
-    /// Every set of one joined with every set of the other; they share no event.
+    /// The counts of all pairwise unions of two families that share no event.
     fn times(&self, other: &Self) -> Self {
         let mut product = Self::default();
         for (at, count) in self.counts.iter().enumerate() {
@@ -64,7 +64,7 @@ pub fn counts(modules: &[ModuleSets], order: Option<usize>, most: usize) -> Resu
     let mut of_modules: Vec<Counts> = Vec::with_capacity(modules.len());
     for module in modules {
         let nodes = &module.family.nodes;
-        // A node's numbers are dropped when the last parent has used them.
+        // A node's counts are freed after its last parent has used them.
         let mut uses = vec![0u32; nodes.len()];
         for node in nodes.iter().skip(2) {
             uses[node.high as usize] += 1;

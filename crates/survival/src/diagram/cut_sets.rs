@@ -1,13 +1,13 @@
-//! Minimal cut sets: as families of sets that are never written out, counted by order, listed as far as asked.
+//! Computes minimal cut sets as implicit families, which can be counted by order and listed on demand.
 //!
-//! Two ways lead to the families. From the binary diagram, by Rauzy's decomposition ("New algorithms for fault trees
-//! analysis", Reliability Engineering and System Safety 40, 1993): the cut sets with a variable are those of its high
-//! side that contain none of the low side. And directly from the gates, leaving out what exceeds the wanted order on the
-//! way: for coherent trees whose whole diagram would be far larger than their small cut sets.
+//! There are two algorithms. Rauzy's decomposition ("New algorithms for fault trees analysis", Reliability Engineering
+//! and System Safety 40, 1993) works on the binary diagram: the cut sets with a variable are those of its high branch
+//! that contain none of its low branch. The other works directly on the gates, and prunes sets above the requested
+//! order. It suits coherent trees whose complete diagram would be far larger than their small cut sets.
 //!
-//! What is a cut set of a tree that is *not* coherent: a minimal set of events such that the top event occurs when
-//! exactly these happen and no other. Negations count as "does not happen" and are not listed (Rauzy, "Mathematical
-//! foundations of minimal cutsets", IEEE Transactions on Reliability 50(4), 2001); prime implicants are not computed.
+//! For a *non-coherent* tree, a cut set is a minimal set of events such that the top event occurs when exactly these
+//! occur. Negated events are not listed (Rauzy, "Mathematical foundations of minimal cutsets", IEEE Transactions on
+//! Reliability 50(4), 2001), and prime implicants are not computed.
 
 use std::collections::HashMap;
 
@@ -15,7 +15,7 @@ use super::bdd::Edge;
 use super::build::{Leaf, Module, inner_gates};
 use super::graph::{Graph, Lit, Op};
 use super::order::{Heuristic, Weights, leaves};
-use super::store::Full;
+use super::store::NodeLimitReached;
 use super::zbdd::{ANY_ORDER, Family, NONE, UNIT, Zbdd};
 
 /// The minimal cut sets of a module, over its own variables.
@@ -27,7 +27,7 @@ pub struct ModuleSets {
 }
 
 /// From the diagrams of all modules: one family for each.
-pub fn from_diagrams(modules: &[Module], order: Option<usize>, limit: usize) -> Result<Vec<ModuleSets>, Full> {
+pub fn from_diagrams(modules: &[Module], order: Option<usize>, limit: usize) -> Result<Vec<ModuleSets>, NodeLimitReached> {
     let family = |module: &Module| match order {
         None => whole(module, limit),
         Some(order) => up_to(module, order, limit),
@@ -45,7 +45,7 @@ fn of_edge(edge: u32, of_node: impl Fn(usize) -> u32) -> u32 {
     }
 }
 
-fn whole(module: &Module, limit: usize) -> Result<Family, Full> {
+fn whole(module: &Module, limit: usize) -> Result<Family, NodeLimitReached> {
     let mut sets = Zbdd::new(limit);
     let mut of = vec![NONE; module.diagram.nodes.len()];
     for (at, node) in module.diagram.nodes.iter().enumerate().skip(1) {
@@ -58,14 +58,14 @@ fn whole(module: &Module, limit: usize) -> Result<Family, Full> {
     Ok(sets.extract(root))
 }
 
-fn up_to(module: &Module, order: usize, limit: usize) -> Result<Family, Full> {
+fn up_to(module: &Module, order: usize, limit: usize) -> Result<Family, NodeLimitReached> {
     let nodes = &module.diagram.nodes;
-    // Beyond the number of variables there is nothing to leave out; and where keeping every order apart would take more
-    // than the whole may, the whole is counted, and what exceeds the order is left out then.
+    // Compute the complete family if the order prunes nothing, or if a table per order would exceed the budget. Larger
+    // sets are then dropped during counting.
     if order >= module.leaves.len() || nodes.len().saturating_mul(order + 1) > limit.saturating_mul(4) {
         return whole(module, limit);
     }
-    // How many events it takes at least.
+    // Per node, the size of its smallest cut set.
     let mut least = vec![u32::MAX; nodes.len()];
     for (at, node) in nodes.iter().enumerate().skip(1) {
         let through = |edge: u32| match (Edge(edge).is_negated(), Edge(edge).node()) {
@@ -74,7 +74,7 @@ fn up_to(module: &Module, order: usize, limit: usize) -> Result<Family, Full> {
         };
         least[at] = through(node.low).min(through(node.high).saturating_add(1));
     }
-    // Which remaining orders each node is asked for.
+    // Per node, the remaining orders that are needed.
     let width = order + 1;
     let mut asked = vec![false; nodes.len().saturating_mul(width)];
     let ask = |asked: &mut [bool], edge: u32, order: usize| {
@@ -110,8 +110,8 @@ fn up_to(module: &Module, order: usize, limit: usize) -> Result<Family, Full> {
     Ok(sets.extract(root))
 }
 
-/// Straight from the gates of a coherent graph.
-pub fn from_gates(graph: &Graph, modules: &[usize], order: usize, limit: usize) -> Result<Vec<ModuleSets>, Full> {
+/// Computes the families directly from the gates of a coherent graph.
+pub fn from_gates(graph: &Graph, modules: &[usize], order: usize, limit: usize) -> Result<Vec<ModuleSets>, NodeLimitReached> {
     let weights = Weights::new(graph);
     let negated = graph.negated();
     let order = u32::try_from(order).unwrap_or(ANY_ORDER).min(ANY_ORDER);
@@ -149,7 +149,7 @@ pub fn from_gates(graph: &Graph, modules: &[usize], order: usize, limit: usize) 
 }
 
 /// The cut sets of "at least `k` of the inputs", up to an order.
-fn combined(sets: &mut Zbdd, k: usize, mut inputs: Vec<u32>, order: u32) -> Result<u32, Full> {
+fn combined(sets: &mut Zbdd, k: usize, mut inputs: Vec<u32>, order: u32) -> Result<u32, NodeLimitReached> {
     let place = |sets: &Zbdd, family: u32| {
         let node = sets.store.nodes[family as usize];
         (node.level, sets.store.nodes[node.low as usize].level)
@@ -158,7 +158,7 @@ fn combined(sets: &mut Zbdd, k: usize, mut inputs: Vec<u32>, order: u32) -> Resu
     let count = inputs.len();
     let mut row = vec![NONE; k + 1];
     row[0] = UNIT;
-    // The most of the inputs below that sets of the wanted order reach; what needs more is empty.
+    // The largest number of inputs below that a set of the requested order can satisfy. Higher rows are empty.
     let mut reach = 0;
     for (above, input) in inputs.iter().enumerate().rev() {
         let least = k.saturating_sub(above).max(1);
@@ -167,7 +167,7 @@ fn combined(sets: &mut Zbdd, k: usize, mut inputs: Vec<u32>, order: u32) -> Resu
             let with = sets.product(*input, row[j - 1], order)?;
             row[j] = sets.union(row[j], with)?;
         }
-        // A row below `least` is not kept up and not asked for again.
+        // Rows below `least` are neither updated nor read again.
         while reach < k && row[reach + 1] != NONE {
             reach += 1;
         }

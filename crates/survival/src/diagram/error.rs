@@ -1,26 +1,26 @@
-//! What an analysis may take, and why it may fail.
+//! The resource limits and errors of an analysis.
 
 use thiserror::Error;
 
 use crate::fault_tree::TreeError;
 
-/// Bounds of an analysis; what does not fit is an error, not a machine without memory.
+/// The limits of an analysis. Exceeding one is an error, instead of exhausting the machine's memory.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Most nodes of one decision diagram. A node takes about 30 bytes with its share of the tables.
+    /// The maximum number of nodes in one decision diagram. A node takes about 30 bytes, including the tables.
     pub nodes: usize,
-    /// Most numbers that counting cut sets by order may hold at once, of 16 bytes each.
+    /// The maximum number of 16-byte counters that are stored at once while counting cut sets.
     pub counts: usize,
 }
 
 impl Default for Limits {
-    /// Stays below about 1 GB in the worst case; what is usual takes a few MB.
+    /// Uses less than about 1 GB in the worst case. Typical trees need a few MB.
     fn default() -> Self {
         Self { nodes: 20_000_000, counts: 4_000_000 }
     }
 }
 
-/// Why there is no answer.
+/// Why an analysis failed.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum AnalysisError {
     #[error(transparent)]

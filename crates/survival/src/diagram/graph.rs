@@ -1,4 +1,4 @@
-//! The tree, simplified: what is left to decide once constants, repetitions and needless gates are gone.
+//! The simplified tree, without constants, duplicates and redundant gates.
 //!
 //! A directed acyclic graph of conjunctions, K/N gates and exclusive ors over signed edges. An or is a negated
 //! conjunction of negations, so that structurally equal subtrees become one node, whichever way they were written, and
@@ -146,7 +146,7 @@ impl Graph {
         }
         let mut inputs = inputs;
         if sorted.len() < inputs.len() || sorted.first() == Some(&Lit::TRUE) {
-            // Keeps the order, which the variable order is made from.
+            // Preserve the input order, from which the variable order is derived.
             let mut wanted: std::collections::HashSet<Lit> = sorted.into_iter().collect();
             wanted.remove(&Lit::TRUE);
             inputs.retain(|input| wanted.remove(input));
@@ -182,8 +182,7 @@ impl Graph {
         plain.negated_if(odd)
     }
 
-    /// Without what the top does not depend on, and with nested conjunctions made one where nobody else needs the inner
-    /// one.
+    /// Removes nodes that the top does not depend on, and flattens nested conjunctions that have a single use.
     fn merged(self) -> Self {
         let uses = self.uses();
         let inner =
@@ -197,7 +196,7 @@ impl Graph {
         let translate = |new: &[Lit], input: Lit| new[input.node()].negated_if(input.is_negated());
         for (at, node) in self.nodes.iter().enumerate().skip(1).filter(|(at, _)| uses[*at] > 0 && !absorbed[*at]) {
             let mut inputs = Vec::with_capacity(node.inputs.len());
-            // A stack, since a chain of conjunctions may be longer than the program's own.
+            // An explicit stack, because a chain of conjunctions may be deeper than the call stack allows.
             let mut open: Vec<Lit> = node.inputs.iter().rev().copied().collect();
             while let Some(input) = open.pop() {
                 if node.op == Op::And && inner(input) {
@@ -219,7 +218,7 @@ impl Graph {
         merged
     }
 
-    /// Per node, by how many edges the rest of the graph below the top reaches it; the top has one more.
+    /// Per node, the number of incoming edges that are reachable from the top. The top has one more.
     pub fn uses(&self) -> Vec<u32> {
         let mut uses = vec![0u32; self.nodes.len()];
         uses[self.top.node()] = 1;
@@ -231,7 +230,7 @@ impl Graph {
         uses
     }
 
-    /// Per node, whether the ways from the top reach it as itself, and negated.
+    /// Per node, whether a path from the top reaches it with positive and with negative polarity.
     fn reached(&self) -> Vec<[bool; 2]> {
         let mut reached = vec![[false; 2]; self.nodes.len()];
         reached[self.top.node()][usize::from(self.top.is_negated())] = true;
@@ -247,13 +246,13 @@ impl Graph {
         reached
     }
 
-    /// Whether no event helps by not happening: negations cancel out on every way from the top down.
+    /// Whether negations cancel out on every path from the top to an event.
     pub fn is_coherent(&self) -> bool {
         let reached = self.reached();
         !self.nodes.iter().zip(&reached).any(|(node, [_, negated])| *negated && matches!(node.op, Op::Event(_)))
     }
 
-    /// Per node of a coherent graph, whether it is its negation that matters: it is never both.
+    /// Per node of a coherent graph, whether its polarity is negative. No node has both polarities.
     pub fn negated(&self) -> Vec<bool> {
         self.reached().into_iter().map(|[_, negated]| negated).collect()
     }

@@ -1,29 +1,29 @@
-//! Writes out the cut sets of the orders that were asked for, the smallest first.
+//! Lists the cut sets of the requested orders, smallest first.
 //!
-//! Of every node it is known which orders its sets have, so the walk never enters a branch without result: the time is
-//! that of the sets that are listed, however many others there are.
+//! The orders of each node's sets are known, so the traversal never enters a branch without a result. The time depends
+//! only on the sets that are listed.
 
 use super::build::Leaf;
 use super::cut_sets::ModuleSets;
 use super::zbdd::{NONE, UNIT};
 use crate::fault_tree::EventId;
 
-/// The highest order of which sets are listed: nobody reads one that is longer.
+/// The highest order that is listed. Longer sets are of no use to a reader.
 pub const HIGHEST_ORDER: usize = 127;
 
 /// A set of orders.
 type Orders = u128;
 
-/// What is still to be chosen after the module that is being walked.
+/// The continuation after the current module.
 struct Pending {
     module: usize,
     node: u32,
-    /// The orders that it and what comes after it can have.
+    /// The possible orders of this continuation and those after it.
     orders: Orders,
     after: Option<usize>,
 }
 
-/// A place of the walk to come back to.
+/// A backtracking point.
 struct Branch {
     module: usize,
     node: u32,
@@ -33,7 +33,7 @@ struct Branch {
     pending: usize,
 }
 
-/// Which sums of an order of one and of the other there are.
+/// All sums of an order in `a` and an order in `b`.
 fn sums(a: Orders, b: Orders) -> Orders {
     let each = (0..=HIGHEST_ORDER).filter(|order| a >> order & 1 == 1);
     each.fold(0, |all, order| all | b << order)
@@ -43,8 +43,8 @@ fn has_sum(a: Orders, b: Orders, order: usize) -> bool {
     (0..=order).any(|part| a >> part & 1 == 1 && b >> (order - part) & 1 == 1)
 }
 
-/// At most `most` sets of up to `order` events, each sorted, ordered by size and then by their events. Where there are
-/// more, those of the highest order that fits are the first in the diagram.
+/// At most `most` sets of up to `order` events, each sorted, ordered by size and then by their events. If the list is
+/// truncated, the sets of the last order are the first ones in the diagram.
 pub fn list(modules: &[ModuleSets], order: usize, most: usize) -> Vec<Vec<EventId>> {
     let Some(top) = modules.len().checked_sub(1) else { return Vec::new() };
     let orders = orders(modules);

@@ -1,14 +1,14 @@
-//! What brings the top event about, exactly: minimal cut sets, probability and importance on decision diagrams.
+//! Exact analysis of fault trees with decision diagrams: minimal cut sets, probability and importance.
 //!
-//! A tree is simplified ([`graph`]), cut into independent modules ([`modules`]) and each module is made a binary
-//! decision diagram ([`build`], [`bdd`]); probabilities are sums over its nodes, cut sets are a second, zero-suppressed
-//! diagram ([`cut_sets`], [`zbdd`]) whose sets are counted without being written out. Everything is deterministic, runs
-//! without recursion, and stops with an error at the limit of nodes.
+//! A tree is simplified ([`graph`]) and split into independent modules ([`modules`]), and each module becomes a binary
+//! decision diagram ([`build`], [`bdd`]). Probabilities are sums over its nodes. Cut sets form a second,
+//! zero-suppressed diagram ([`cut_sets`], [`zbdd`]), and are counted without enumeration. All algorithms are
+//! deterministic and non-recursive, and return an error at the node limit.
 //!
-//! Why an own engine: of the libraries, biodivine-lib-bdd has no zero-suppressed diagrams, no complement edges and
-//! one table per operation; OxiDD has both kinds, but for tables of a fixed size and several threads, and neither
-//! subtracts supersets, limits the order while it works, or stops at a budget. Those are the operations that cut sets
-//! are made of; what is left to take from a library is a hash table.
+//! The existing libraries do not fit. biodivine-lib-bdd has no zero-suppressed diagrams, no complement edges, and one
+//! table per operation. OxiDD has both kinds of diagram, but is designed for fixed-size tables and several threads.
+//! Neither subtracts supersets, limits the order during an operation, or stops at a budget. Cut sets need exactly these
+//! operations, so a library would contribute only a hash table.
 
 mod bdd;
 mod build;
@@ -36,8 +36,8 @@ use crate::fault_tree::{BasicEvent, EventId, FaultTree};
 /// How many minimal cut sets there are.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CutSetCounts {
-    /// By order: place 1 is the number of single points of failure. Place 0 is 1 if the top event is certain. It ends
-    /// with the highest order that has any. A number that is `u128::MAX` means "at least".
+    /// Indexed by order, up to the highest order with a cut set. Index 1 is the number of single points of failure, and
+    /// index 0 is 1 if the top event is certain. `u128::MAX` means "at least".
     pub by_order: Vec<u128>,
     /// Whether orders above the one asked for were left out, so that there may be more.
     pub limited: bool,
@@ -61,7 +61,7 @@ struct Families {
     modules: Vec<ModuleSets>,
 }
 
-/// One tree, ready to be asked. Diagrams are built when the first question needs them, and kept.
+/// The analysis of one tree. Diagrams are built on first use, and cached.
 pub struct Analysis {
     name: String,
     events: Vec<BasicEvent>,
@@ -77,7 +77,7 @@ impl Analysis {
     /// Checks and simplifies a tree.
     ///
     /// # Errors
-    /// What [`FaultTree::check`] finds.
+    /// If [`FaultTree::check`] fails.
     pub fn new(tree: &FaultTree, limits: Limits) -> Result<Self, AnalysisError> {
         tree.check()?;
         let graph = Graph::new(tree)?;
@@ -93,7 +93,7 @@ impl Analysis {
         })
     }
 
-    /// Whether more failures never help. Of other trees, see [`Analysis::cut_sets`] for what a cut set is.
+    /// Whether an additional failure never prevents the top event. For other trees, see [`Analysis::cut_sets`].
     pub fn is_coherent(&self) -> bool {
         self.coherent
     }
@@ -124,8 +124,8 @@ impl Analysis {
         self.probability_given(&[])
     }
 
-    /// The probability of the top event where some events are known to have happened (`true`) or not (`false`). Uses
-    /// the diagram that is there, so asking often is cheap.
+    /// The probability of the top event, given that some events have occurred (`true`) or not (`false`). It reuses the
+    /// diagram, so repeated calls are cheap.
     ///
     /// # Errors
     /// As [`Analysis::probability`].
@@ -140,7 +140,7 @@ impl Analysis {
         Ok(top.probability(self.top_is_negated()))
     }
 
-    /// Of all events that the top depends on; those that do not matter may be without.
+    /// The probabilities of all events. Only those that the top depends on and that are not in `known` must have one.
     fn chances(&mut self, known: &[(EventId, bool)]) -> Result<Vec<Chance>, AnalysisError> {
         let mut chances: Vec<Chance> =
             self.events.iter().map(|event| Chance::of(event.probability.unwrap_or_default())).collect();
@@ -159,7 +159,7 @@ impl Analysis {
         Ok(chances)
     }
 
-    /// How much each event matters that the top depends on, by event.
+    /// The importance of each event that the top depends on, sorted by event.
     ///
     /// # Errors
     /// As [`Analysis::probability`].
@@ -169,7 +169,7 @@ impl Analysis {
         Ok(probability::importance(self.diagrams()?, negated, &|event| chances[event.0]))
     }
 
-    /// The families up to an order at least.
+    /// The families, up to at least `order`.
     fn families(&mut self, order: Option<usize>) -> Result<&[ModuleSets], AnalysisError> {
         let reaches = |families: &Families| match (families.order, order) {
             (None, _) => true,
@@ -202,8 +202,8 @@ impl Analysis {
         self.top_is_negated()
     }
 
-    /// How many minimal cut sets there are of each order, up to `max_order` if one is given. Counting them takes time by
-    /// the size of a diagram, not by their number.
+    /// The number of minimal cut sets of each order, up to `max_order` if it is given. The time depends on the size of
+    /// the diagram, not on the number of sets.
     ///
     /// # Errors
     /// [`AnalysisError::TooLarge`]; [`AnalysisError::TooManyOrders`] where sets have thousands of different orders.
@@ -226,7 +226,8 @@ impl Analysis {
     /// Sets of one size are in the order of their events; where the list ends within a size, which ones are listed is
     /// deterministic, but not by their names.
     ///
-    /// Of a tree that is not coherent: the minimal sets such that the top event occurs when exactly they happen.
+    /// For a non-coherent tree, these are the minimal sets such that the top event occurs when exactly their events
+    /// occur.
     ///
     /// # Errors
     /// [`AnalysisError::TooLarge`].
@@ -243,7 +244,7 @@ impl Analysis {
         Ok(listing::list(self.families(max_order)?, order, max_listed))
     }
 
-    /// The events that alone bring the top event about.
+    /// The events that cause the top event on their own.
     ///
     /// # Errors
     /// [`AnalysisError::TooLarge`].

@@ -1,8 +1,8 @@
-//! Independent modules: gates whose events matter nowhere else.
+//! Finds independent modules: gates whose events occur nowhere else in the tree.
 //!
-//! A module is analysed once, on its own small diagram, and is a single variable for everything above it. They are found
-//! in linear time by the dates of first and last visit of a depth-first walk (Dutuit and Rauzy, "A linear-time algorithm
-//! to find modules of fault trees", IEEE Transactions on Reliability 45(3), 1996).
+//! A module is analysed once, on its own small diagram, and is a single variable for the gates above it. Modules are
+//! found in linear time from the first and last visit times of a depth-first search (Dutuit and Rauzy, "A linear-time
+//! algorithm to find modules of fault trees", IEEE Transactions on Reliability 45(3), 1996).
 
 use super::graph::{Graph, Lit, Op};
 
@@ -33,7 +33,7 @@ pub fn modules(graph: &Graph) -> Vec<usize> {
             path.push((child, 0));
         }
     }
-    // The dates of everything below a node; children have smaller numbers.
+    // The earliest and latest visit times below each node. Children have smaller indexes.
     let (mut earliest, mut latest) = (vec![u32::MAX; size], vec![0u32; size]);
     let mut found = Vec::new();
     for node in (1..size).filter(|node| first[*node] > 0) {

@@ -1,19 +1,18 @@
-//! The order of the variables of one module: what makes a decision diagram small or impossible.
+//! Variable ordering for one module, which determines the size of its decision diagram.
 //!
-//! Every order here is a depth-first walk, which keeps what belongs together together; they differ in which input of a
-//! gate comes first. No rule of thumb is best for every tree, so [`super::build`] tries them under growing budgets.
+//! Every order is a depth-first traversal, which keeps related events together. They differ in which input of a gate
+//! comes first. No heuristic is best for every tree, so [`super::build`] tries them with growing budgets.
 
 use super::graph::{Graph, Op};
 
 /// Which input of a gate is visited first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Heuristic {
-    /// Inputs that share a cause side by side, and the cause before them: hosts by their racks, whatever the order in
-    /// which they are listed.
+    /// Groups inputs with a common cause, and puts the cause first: hosts by rack, regardless of their listed order.
     Grouped,
-    /// As written: whoever draws a tree puts related things side by side.
+    /// The written order, because authors tend to put related inputs together.
     Written,
-    /// What most gates share first: common causes above what they are common to.
+    /// The most shared inputs first, so that common causes are above their dependents.
     SharedFirst,
     /// Small subtrees first.
     SmallFirst,
@@ -25,12 +24,12 @@ impl Heuristic {
     pub const ALL: [Self; 5] = [Self::Grouped, Self::SharedFirst, Self::Written, Self::SmallFirst, Self::LargeFirst];
 }
 
-/// What the heuristics weigh, per node of the graph.
+/// The inputs of the heuristics, per node of the graph.
 pub struct Weights {
     uses: Vec<u32>,
     /// Leaves of the subtree, counted as often as they occur.
     size: Vec<u64>,
-    /// What is shared most in the subtree, with the node itself: its uses and its number.
+    /// The use count and index of the most shared node in the subtree, including its root.
     cause: Vec<(u32, usize)>,
 }
 

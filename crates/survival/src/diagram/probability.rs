@@ -1,13 +1,13 @@
-//! Exact probabilities on the diagrams, and how much each event matters.
+//! Exact probabilities and importance measures on the diagrams.
 //!
-//! Of every node both the probability and that of its negation are kept, each a sum of products of positive numbers:
-//! taking one from 1 would lose the digits that matter when failures are rare.
+//! Each node stores both its probability and that of its negation, each as a sum of products of positive numbers.
+//! Subtracting one from 1 would lose precision when failures are rare.
 
 use super::bdd::Edge;
 use super::build::{Leaf, Module};
 use crate::fault_tree::EventId;
 
-/// How probable something is, and its contrary.
+/// A probability and its complement.
 #[derive(Clone, Copy, Debug)]
 pub struct Chance {
     pub yes: f64,
@@ -32,9 +32,9 @@ pub struct Importance {
     pub event: EventId,
     /// The event's own p.
     pub probability: f64,
-    /// Birnbaum's marginal importance: P₁ − P₀, the probability that the event decides.
+    /// Birnbaum's marginal importance: P₁ − P₀, the probability that the event is critical.
     pub birnbaum: f64,
-    /// Fussell and Vesely's: p (P₁ − P₀) / P = (P − P₀) / P, the share of P that goes when the event does.
+    /// Fussell-Vesely importance: p (P₁ − P₀) / P = (P − P₀) / P, the share of P that eliminating the event removes.
     pub fussell_vesely: f64,
     /// The diagnosis factor: p P₁ / P, the probability that the event has happened when the top has.
     pub diagnosis: f64,
@@ -44,7 +44,7 @@ pub struct Importance {
     pub rrw: f64,
 }
 
-/// The chance of every module's root and, if `keep`, of every node. `event` gives those of the basic events.
+/// The probabilities of all nodes and of each module's root. `event` returns those of the basic events.
 fn evaluate(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> (Vec<Vec<Chance>>, Vec<Chance>) {
     let mut roots: Vec<Chance> = Vec::with_capacity(modules.len());
     let mut nodes = Vec::with_capacity(modules.len());
@@ -82,7 +82,7 @@ pub fn top(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> Chance {
     evaluate(modules, event).1.pop().unwrap_or(Chance { yes: 0.0, no: 1.0 })
 }
 
-/// Below this share of P, P₁ and P₀ are computed again instead of as differences that have no digits left.
+/// Below this share of P, P₁ and P₀ are recomputed, because the difference would suffer catastrophic cancellation.
 const CANCELLED: f64 = 1e-6;
 
 /// The importance of every event that the top depends on, by event; `negated` says that the top is the negation of the
@@ -149,7 +149,7 @@ pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> 
 }
 
 impl Chance {
-    /// The probability of what is, or is not, the case.
+    /// The probability, or its complement if `negated`.
     pub fn probability(self, negated: bool) -> f64 {
         self.negated_if(negated).yes
     }

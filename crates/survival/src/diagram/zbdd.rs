@@ -1,10 +1,11 @@
 //! Zero-suppressed decision diagrams (Minato 1993) of minimal families of sets: no set contains another.
 //!
-//! `high` are the sets with the variable, without it; `low` those that never had it. Since a family is minimal, one that
-//! has the empty set has nothing else. All operations keep families minimal, and leave out sets above the wanted order
-//! while they work, not after. They run on a stack of their own: families may be deeper than the program's.
+//! `high` holds the sets that contain the variable, with the variable removed, and `low` holds the others. A minimal
+//! family that contains the empty set contains nothing else. All operations keep families minimal, and prune sets above
+//! the requested order as they run. They use an explicit stack, because a family may be deeper than the call stack
+//! allows.
 
-use super::store::{Full, Node, Store};
+use super::store::{NodeLimitReached, Node, Store};
 
 /// No set at all.
 pub const NONE: u32 = 0;
@@ -19,26 +20,26 @@ const PRODUCT: u32 = 16;
 /// No limit of the order.
 pub const ANY_ORDER: u32 = u32::MAX - PRODUCT;
 
-/// What is still to do; results lie on a stack of values.
+/// A pending step. Results are passed on a stack of values.
 #[derive(Clone, Copy)]
 enum Task {
     Without(u32, u32),
     Union(u32, u32),
     Product(u32, u32, u32),
-    /// Takes a value and subtracts what contains a set of the family.
+    /// Pops a value, and removes its sets that contain a set of this family.
     ThenWithout(u32),
-    /// Takes two values and unites them.
+    /// Pops two values and pushes their union.
     ThenUnion,
-    /// Takes the low and then the high value, drops what of the high is not minimal.
+    /// Pops the low and then the high value, and removes the non-minimal sets from the high one.
     ThenMinimal {
         level: u32,
     },
-    /// Takes the high and then the low value.
+    /// Pops the high and then the low value.
     ThenNode {
         level: u32,
     },
-    /// Keeps the value on top.
-    ThenRemember {
+    /// Caches the value on top of the stack.
+    ThenCache {
         operation: u32,
         a: u32,
         b: u32,
@@ -69,7 +70,7 @@ impl Zbdd {
         self.sizes[family as usize]
     }
 
-    pub fn node(&mut self, level: u32, high: u32, low: u32) -> Result<u32, Full> {
+    pub fn node(&mut self, level: u32, high: u32, low: u32) -> Result<u32, NodeLimitReached> {
         if high == NONE {
             return Ok(low);
         }
@@ -83,21 +84,21 @@ impl Zbdd {
     }
 
     /// The sets of `p` that contain no set of `q`.
-    pub fn without(&mut self, p: u32, q: u32) -> Result<u32, Full> {
+    pub fn without(&mut self, p: u32, q: u32) -> Result<u32, NodeLimitReached> {
         self.run(Task::Without(p, q))
     }
 
     /// The minimal sets of both.
-    pub fn union(&mut self, p: u32, q: u32) -> Result<u32, Full> {
+    pub fn union(&mut self, p: u32, q: u32) -> Result<u32, NodeLimitReached> {
         self.run(Task::Union(p, q))
     }
 
     /// The minimal unions of a set of `p` and one of `q`, of at most `order` elements.
-    pub fn product(&mut self, p: u32, q: u32, order: u32) -> Result<u32, Full> {
+    pub fn product(&mut self, p: u32, q: u32, order: u32) -> Result<u32, NodeLimitReached> {
         self.run(Task::Product(p, q, order))
     }
 
-    fn run(&mut self, task: Task) -> Result<u32, Full> {
+    fn run(&mut self, task: Task) -> Result<u32, NodeLimitReached> {
         self.tasks.clear();
         self.values.clear();
         self.tasks.push(task);
@@ -125,9 +126,9 @@ impl Zbdd {
                     let node = self.node(level, high, low)?;
                     self.values.push(node);
                 }
-                Task::ThenRemember { operation, a, b } => {
+                Task::ThenCache { operation, a, b } => {
                     let result = self.values.last().copied().unwrap_or(NONE);
-                    self.store.remember(operation, a, b, result);
+                    self.store.cache_result(operation, a, b, result);
                 }
             }
         }
@@ -138,13 +139,13 @@ impl Zbdd {
         self.values.pop().unwrap_or(NONE)
     }
 
-    /// Whether it is remembered; if not, the result of the tasks that follow will be.
+    /// Pushes the cached result and returns true, or schedules caching of the result of the following tasks.
     fn known(&mut self, operation: u32, a: u32, b: u32) -> bool {
-        if let Some(result) = self.store.recall(operation, a, b) {
+        if let Some(result) = self.store.cached(operation, a, b) {
             self.values.push(result);
             return true;
         }
-        self.tasks.push(Task::ThenRemember { operation, a, b });
+        self.tasks.push(Task::ThenCache { operation, a, b });
         false
     }
 
@@ -155,7 +156,7 @@ impl Zbdd {
         if q == UNIT || p == q {
             return self.values.push(NONE);
         }
-        // A set contains none that is larger.
+        // A set cannot contain a larger one.
         if p == UNIT || self.sizes(p).most < self.sizes(q).least {
             return self.values.push(p);
         }
@@ -208,7 +209,7 @@ impl Zbdd {
     }
 
     fn start_product(&mut self, p: u32, q: u32, order: u32) {
-        // What is given may be of any order up to the limit of the whole, which may be above this one's.
+        // The operands may contain sets up to the overall order limit, which may exceed this call's.
         if p == NONE || q == NONE || self.sizes(p).least.max(self.sizes(q).least) > order {
             return self.values.push(NONE);
         }

@@ -1,30 +1,30 @@
-//! Builds a tree from below: what a gate depends on exists before the gate does, so there are no cycles.
+//! Builds a tree bottom-up. A gate's inputs exist before the gate, so there are no cycles.
 
 use std::collections::HashMap;
 
 use super::{BasicEvent, EventId, FaultTree, Gate, GateId, GateKind, Input, TreeError};
 
-/// Collects events and gates; [`Builder::finish`] makes the tree.
+/// Collects events and gates. [`Builder::finish`] returns the tree.
 #[derive(Debug, Default)]
 pub struct Builder {
     name: String,
     events: Vec<BasicEvent>,
     by_name: HashMap<String, EventId>,
     gates: Vec<Gate>,
-    /// Gates that were not given a name, by what they compute: the same question is asked once.
+    /// Deduplicates anonymous gates by kind and inputs.
     alike: HashMap<(GateKind, Vec<Input>), Input>,
     /// The first event that was added with two different probabilities.
     conflict: Option<TreeError>,
 }
 
 impl Builder {
-    /// A tree of that name, without anything in it.
+    /// Starts an empty tree.
     pub fn new(name: impl Into<String>) -> Self {
         Self { name: name.into(), ..Self::default() }
     }
 
-    /// The event of that name; a name that is known is the same event. Its probability is 0 to 1, or `None` where it is
-    /// not known; [`Builder::finish`] refuses another, and one name with two probabilities.
+    /// Finds or adds the event with this name. Its probability is 0 to 1, or `None` if unknown. [`Builder::finish`]
+    /// rejects other values, and two probabilities for one name.
     pub fn event(&mut self, name: impl Into<String>, probability: impl Into<Option<f64>>) -> Input {
         let (name, probability) = (name.into(), probability.into());
         if let Some(known) = self.by_name.get(&name) {
@@ -39,7 +39,7 @@ impl Builder {
         Input::Event(id)
     }
 
-    /// A gate that gets a name of its own, to be shown.
+    /// Adds a named gate.
     pub fn gate(&mut self, name: impl Into<String>, kind: GateKind, inputs: impl IntoIterator<Item = Input>) -> Input {
         let id = GateId(self.gates.len());
         self.gates.push(Gate { name: name.into(), kind, inputs: inputs.into_iter().collect() });
@@ -74,7 +74,7 @@ impl Builder {
     /// The tree with that top event, checked.
     ///
     /// # Errors
-    /// What [`FaultTree::check`] finds, and an event that was added with two probabilities.
+    /// If [`FaultTree::check`] fails, or an event was added with two probabilities.
     pub fn finish(self, top: Input) -> Result<FaultTree, TreeError> {
         if let Some(conflict) = self.conflict {
             return Err(conflict);

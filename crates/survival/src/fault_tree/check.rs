@@ -1,4 +1,4 @@
-//! Whether a tree makes sense, and the order in which its gates can be evaluated.
+//! Validates a tree, and sorts its gates topologically.
 
 use std::collections::HashSet;
 
@@ -6,7 +6,7 @@ use thiserror::Error;
 
 use super::{FaultTree, GateId, Input};
 
-/// Why a tree is none.
+/// Why a tree is invalid.
 #[derive(Clone, Debug, PartialEq, Error)]
 pub enum TreeError {
     #[error("the gate `{gate}` depends on the {what} number {index}, which does not exist")]
@@ -26,10 +26,10 @@ pub enum TreeError {
 }
 
 impl FaultTree {
-    /// Checks the whole tree, also what the top event does not depend on.
+    /// Checks the whole tree, including parts that the top event does not depend on.
     ///
     /// # Errors
-    /// The first thing that is wrong: see [`TreeError`].
+    /// The first problem found.
     pub fn check(&self) -> Result<(), TreeError> {
         let mut names = HashSet::new();
         for event in &self.events {
@@ -69,10 +69,10 @@ impl FaultTree {
         }
     }
 
-    /// The gates that `starts` depend on, and `starts`, each after what it depends on.
+    /// `starts` and the gates that they depend on, in topological order.
     ///
     /// # Errors
-    /// [`TreeError::Cycle`] with the way round. All ids must exist.
+    /// [`TreeError::Cycle`] with the cycle's path. All IDs must exist.
     pub(crate) fn evaluation_order(&self, starts: impl Iterator<Item = GateId>) -> Result<Vec<GateId>, TreeError> {
         depth_first(self.gates.len(), starts.map(|g| g.0), |gate, place| {
             let gates = self.gates[gate].inputs.iter().enumerate().skip(place);
@@ -86,8 +86,8 @@ impl FaultTree {
     }
 }
 
-/// Post-order of a graph of `size` nodes from `starts`, without recursion. `next` gives the first successor of a node
-/// at or after a place, and its place. A cycle comes back as the way round, its first node repeated at the end.
+/// Non-recursive post-order traversal of a graph of `size` nodes from `starts`. `next` returns a node's first successor
+/// at or after an index, with that index. A cycle is returned as its path, with the first node repeated at the end.
 pub(crate) fn depth_first(
     size: usize,
     starts: impl Iterator<Item = usize>,

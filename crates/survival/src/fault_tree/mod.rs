@@ -1,9 +1,8 @@
 //! Fault trees in the terms of IEC 61025: a top event, gates between, basic events below.
 //!
-//! A tree is an arena: gates name their inputs by index, so a gate or an event that matters in several places is shared,
-//! not copied. The fields are public and may hold anything; [`FaultTree::check`] says whether they make sense, and
-//! [`crate::diagram::Analysis`] asks it first. [`Builder`] is the pleasant way to make one. A house event is an
-//! [`Input::Constant`].
+//! A tree is an arena: gates refer to their inputs by index, so gates and events can be shared. The fields are public
+//! and unvalidated. [`FaultTree::check`] validates them, and [`crate::diagram::Analysis`] calls it first. Use
+//! [`Builder`] to construct a tree. A house event is an [`Input::Constant`].
 
 mod builder;
 mod check;
@@ -12,29 +11,29 @@ pub use builder::Builder;
 pub use check::TreeError;
 pub(crate) use check::depth_first;
 
-/// A basic event, by its place in [`FaultTree::events`].
+/// An index into [`FaultTree::events`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct EventId(pub usize);
 
-/// A gate, by its place in [`FaultTree::gates`].
+/// An index into [`FaultTree::gates`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct GateId(pub usize);
 
-/// What can fail by itself.
+/// An independent failure.
 #[derive(Clone, Debug, PartialEq)]
 pub struct BasicEvent {
     /// Unique among the events of the tree.
     pub name: String,
-    /// How probable the failure is, 0 to 1. `None`: not known; cut sets can still be computed, probabilities cannot.
+    /// From 0 to 1. If it is unknown, cut sets can still be computed, but probabilities cannot.
     pub probability: Option<f64>,
 }
 
-/// What a gate depends on.
+/// An input of a gate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Input {
     Event(EventId),
     Gate(GateId),
-    /// A house event: what is known to be the case, or known not to be.
+    /// A house event, which is known to be true or false.
     Constant(bool),
 }
 
@@ -82,7 +81,7 @@ pub enum GateKind {
 }
 
 impl GateKind {
-    /// How many inputs it must have, where it is not any number.
+    /// The required number of inputs, if it is fixed.
     pub fn arity(self) -> Option<usize> {
         match self {
             Self::Not => Some(1),
@@ -91,7 +90,7 @@ impl GateKind {
         }
     }
 
-    /// The word for messages.
+    /// The name in messages.
     pub fn word(self) -> &'static str {
         match self {
             Self::And => "and",
@@ -127,8 +126,8 @@ pub struct FaultTree {
 }
 
 impl FaultTree {
-    /// The same tree where some events are known to have happened (`true`) or to be impossible (`false`): the question
-    /// "what if", and the margin that is left once something is down. Events keep their ids.
+    /// The same tree, given that some events have occurred (`true`) or are impossible (`false`). This answers what-if
+    /// questions, such as the margin that remains after a failure. Events keep their IDs.
     pub fn given(&self, known: &[(EventId, bool)]) -> Self {
         let mut fixed = vec![None; self.events.len()];
         for (event, happened) in known {

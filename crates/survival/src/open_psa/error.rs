@@ -1,8 +1,8 @@
-//! What is wrong with a model, and where.
+//! Errors in Open-PSA models.
 
 use thiserror::Error;
 
-/// A problem at its place. Lines and columns count from 1.
+/// A problem with its position. Lines and columns count from 1.
 #[derive(Clone, Debug, PartialEq, Error)]
 #[error("{file}:{line}:{column}: {problem}")]
 pub struct OpenPsaError {

@@ -1,4 +1,4 @@
-//! The stochastic layer: parameters and expressions, as the point estimates that they amount to.
+//! The stochastic layer: evaluates parameters and expressions to point estimates.
 //!
 //! A random deviate stands for its mean, which is also what SCRAM takes outside uncertainty analysis. Times are hours.
 
@@ -25,7 +25,7 @@ pub struct Parameters<'a> {
     values: Vec<f64>,
 }
 
-/// What evaluation rests on.
+/// The context in which expressions are evaluated.
 pub struct Evaluator<'s, 'a> {
     pub sources: &'s Sources<'a>,
     pub parameters: &'s Parameters<'a>,
@@ -68,7 +68,7 @@ impl<'a> Parameters<'a> {
     }
 }
 
-/// The value of an attribute that must be there.
+/// The value of a required attribute.
 pub fn required<'a>(
     sources: &Sources<'_>,
     element: Element<'a>,
@@ -79,7 +79,7 @@ pub fn required<'a>(
     })
 }
 
-/// A truth value of XML Schema.
+/// An XML Schema boolean.
 pub fn boolean(sources: &Sources<'_>, element: Element<'_>) -> Result<bool, OpenPsaError> {
     let (value, at) = required(sources, element, "value")?;
     match value {
@@ -98,7 +98,7 @@ fn exponential(rate: f64, time: f64) -> f64 {
 }
 
 impl Evaluator<'_, '_> {
-    /// The one expression that an element contains.
+    /// Evaluates the single expression that an element contains.
     pub fn content(&self, element: Element<'_>, base: &str) -> Result<f64, OpenPsaError> {
         let mut content = element.content();
         match (content.next(), content.count()) {
@@ -121,7 +121,7 @@ impl Evaluator<'_, '_> {
         })
     }
 
-    /// The value of an expression. Recursion ends where nesting does, which the reader limits.
+    /// The value of an expression. The reader's nesting limit bounds the recursion.
     pub fn value(&self, element: Element<'_>, base: &str) -> Result<f64, OpenPsaError> {
         let truth = |value: bool| f64::from(u8::from(value));
         match element.tag() {
@@ -187,7 +187,7 @@ impl Evaluator<'_, '_> {
             ("ite", [condition, then, otherwise]) => *if *condition != 0.0 { then } else { otherwise },
             ("exponential", [rate, time]) => exponential(*rate, *time),
             ("GLM", [on_demand, failure, repair, time]) => {
-                // A component that fails and is repaired, and may fail when it is asked to start.
+                // A repairable component that may also fail on demand.
                 let both = failure + repair;
                 let settled = failure / both;
                 settled - (settled - on_demand) * (-both * time).exp()
@@ -268,15 +268,15 @@ impl Evaluator<'_, '_> {
     }
 }
 
-/// The probability of being down of a component that fails with `rate`, is tested first at `first` and then after every
-/// `between` hours, and whose failures that a test finds are repaired with the rate `repair` (infinite: at once).
+/// The unavailability of a component with failure rate `rate` that is tested at `first` and then every `between` hours.
+/// Detected failures are repaired at the rate `repair`, or immediately if it is infinite.
 fn periodic(rate: f64, repair: f64, between: f64, first: f64, time: f64) -> f64 {
     if time <= first {
         return exponential(rate, time);
     }
     let tests = ((time - first) / between).floor();
     let rest = time - first - tests * between;
-    // Down at a time after a test at which it was working, and at which it went into repair.
+    // The unavailability at time `t` after a test that found it working, and after one that started a repair.
     let from_working = |t: f64| exponential(rate, t);
     let from_repair = |t: f64| {
         if repair.is_infinite() {
@@ -291,10 +291,10 @@ fn periodic(rate: f64, repair: f64, between: f64, first: f64, time: f64) -> f64 
         in_repair + failed_again
     };
     if repair.is_infinite() {
-        // At the very moment of a test, what has failed since the one before is not yet repaired.
+        // At the instant of a test, a failure since the previous test is not yet repaired.
         return from_working(if rest > 0.0 { rest } else { between });
     }
-    // Down at one test as a function of down at the one before: carry · down + new, summed over all tests.
+    // The unavailability at a test follows the recurrence carry · down + new, summed here over all tests.
     let new = from_working(between);
     let carry = from_repair(between) - new;
     let powers = carry.powf(tests);
@@ -303,7 +303,7 @@ fn periodic(rate: f64, repair: f64, between: f64, first: f64, time: f64) -> f64 
     down * from_repair(rest) + (1.0 - down) * from_working(rest)
 }
 
-/// What a known operation needs.
+/// Describes the arguments that a known operation requires.
 fn expected(tag: &str) -> Option<&'static str> {
     Some(match tag {
         "neg" | "abs" | "acos" | "asin" | "atan" | "cos" | "cosh" | "exp" | "log" | "log10" | "sin" | "sinh"

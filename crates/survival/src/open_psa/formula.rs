@@ -1,4 +1,4 @@
-//! Formulas: from nested elements to gates.
+//! Converts nested formula elements into gates.
 
 use super::error::{OpenPsaError, Problem};
 use super::expression::{boolean, required};
@@ -14,7 +14,7 @@ pub struct Formulas<'s, 'a> {
 }
 
 impl<'a> Formulas<'_, 'a> {
-    /// The gate `gate`, whose place in the arena is kept, by the formula of its definition.
+    /// Fills the reserved slot `gate` from the formula in its definition.
     pub fn define(&mut self, gate: usize, definition: Element<'a>, base: &str) -> Result<(), OpenPsaError> {
         let mut content = definition.content();
         let (Some(formula), 0) = (content.next(), content.count()) else {
@@ -85,7 +85,8 @@ impl<'a> Formulas<'_, 'a> {
         Ok(inputs)
     }
 
-    /// What a formula inside the gate `gate` is; nested ones become gates with names below that gate's.
+    /// Converts a formula inside `gate` to an input. A nested formula becomes a gate whose name extends that gate's
+    /// name.
     fn input(&mut self, formula: Element<'a>, base: &str, gate: usize) -> Result<Input, OpenPsaError> {
         let wanted = match formula.tag() {
             "constant" => return boolean(self.sources, formula).map(Input::Constant),
@@ -97,7 +98,7 @@ impl<'a> Formulas<'_, 'a> {
                     return Err(self.sources.error(formula.at(), Problem::Unexpected { element }));
                 };
                 let inputs = self.inputs(formula, kind, base, gate)?;
-                // A slash is in no name of the format.
+                // Names in the format cannot contain a slash.
                 let name = format!("{}/{}", self.gates[gate].name, self.gates.len());
                 self.gates.push(Gate { name, kind, inputs });
                 return Ok(Input::Gate(GateId(self.gates.len() - 1)));

@@ -1,9 +1,9 @@
-//! Open-PSA Model Exchange Format (MEF 2.0d): reading the fault trees of other tools, and writing ours for them.
+//! Reads and writes fault trees in the Open-PSA Model Exchange Format (MEF 2.0d).
 //!
-//! A model may be spread over several files. Read are fault trees with components, gates of all connectives, house
-//! events, basic events, parameters, expressions and common-cause groups, with the rules of names and roles that SCRAM
-//! has. Event trees, alignments and what belongs to them are left out and noted; what would change the answer if it were
-//! left out is an error at its place.
+//! A model may span several files. The reader supports fault trees with components, all connectives, house events,
+//! basic events, parameters, expressions and common-cause groups, with SCRAM's rules for names and roles. It skips
+//! event trees, alignments and their related elements with a note. An unsupported element that would change the result
+//! is an error.
 
 mod common_cause;
 mod error;

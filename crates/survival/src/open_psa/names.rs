@@ -1,8 +1,7 @@
-//! Who is meant by a name.
+//! Name resolution.
 //!
-//! Public elements are known everywhere by their name, private ones inside the container that defines them by their
-//! name and elsewhere by their path (`tree.component.name`). What is defined in the container that a reference stands in
-//! comes first.
+//! A public element is visible everywhere by its name. A private one is visible by its name inside its container, and
+//! by its path (`tree.component.name`) elsewhere. Definitions in the container of the reference take precedence.
 
 use std::collections::HashMap;
 
@@ -37,7 +36,7 @@ pub struct Container {
 }
 
 impl Container {
-    /// The container that an element of this one makes.
+    /// The container that a child element defines.
     pub fn inner(&self, name: &str, element: Element<'_>) -> Self {
         let path = if self.path.is_empty() { name.to_owned() } else { format!("{}.{name}", self.path) };
         Self { path, private: self.is_private(element) }
@@ -50,7 +49,7 @@ impl Container {
         }
     }
 
-    /// What an element is called: its name if it is public, its path if it is private.
+    /// An element's identifier: its name if it is public, or its path if it is private.
     pub fn id(&self, name: &str, element: Element<'_>) -> String {
         if self.is_private(element) { self.full(name) } else { name.to_owned() }
     }
@@ -60,7 +59,7 @@ impl Container {
     }
 }
 
-/// All events, by what they can be called.
+/// All events, by identifier and by path.
 #[derive(Default)]
 pub struct Names {
     by_id: HashMap<String, (Named, At)>,
@@ -68,7 +67,7 @@ pub struct Names {
 }
 
 impl Names {
-    /// Enters a definition.
+    /// Adds a definition.
     pub fn define(
         &mut self,
         sources: &Sources<'_>,
@@ -86,7 +85,7 @@ impl Names {
         Ok(())
     }
 
-    /// What is meant by a reference in a container.
+    /// Resolves a reference in the container `base`.
     pub fn find(&self, name: &str, base: &str) -> Option<Named> {
         let local = if base.is_empty() { None } else { self.by_path.get(&format!("{base}.{name}")).copied() };
         local.or_else(|| self.by_id.get(name).map(|(named, _)| *named)).or_else(|| self.by_path.get(name).copied())

@@ -1,4 +1,4 @@
-//! Reads a model: first all definitions of all files, then what they say of each other.
+//! Reads a model in two passes: collects the definitions of all files, then resolves their references.
 
 use std::collections::HashMap;
 
@@ -34,12 +34,12 @@ pub struct Top {
     id: GateId,
 }
 
-/// What was read.
+/// A parsed model.
 #[derive(Clone, Debug)]
 pub struct Model {
     /// The top events, in the order of the files.
     pub tops: Vec<Top>,
-    /// What was left out, in words, with its place; at most a hundred.
+    /// A message with the position of each skipped element, at most 100.
     pub notes: Vec<String>,
     events: Vec<BasicEvent>,
     gates: Vec<Gate>,
@@ -151,11 +151,10 @@ struct Reader<'s, 'a> {
     notes: Vec<String>,
 }
 
-/// Most notes: whoever reads the first hundred knows.
-const MOST_NOTES: usize = 100;
+const MAX_NOTES: usize = 100;
 
-/// Most events that the common-cause groups of a model may make.
-const MOST_COMMON_CAUSES: usize = 200_000;
+/// The maximum number of events that a model's common-cause groups may generate.
+const MAX_COMMON_CAUSES: usize = 200_000;
 
 impl<'s, 'a> Reader<'s, 'a> {
     fn empty(sources: &'s Sources<'a>) -> Self {
@@ -205,7 +204,7 @@ impl<'s, 'a> Reader<'s, 'a> {
                 | "define-consequence-group"
                 | "define-extern-library"
                 | "define-extern-function" => {
-                    self.left_out(element);
+                    self.note_skipped(element);
                 }
                 _ => return Err(self.unexpected(element)),
             }
@@ -213,8 +212,8 @@ impl<'s, 'a> Reader<'s, 'a> {
         Ok(())
     }
 
-    fn left_out(&mut self, element: Element<'_>) {
-        if self.notes.len() < MOST_NOTES {
+    fn note_skipped(&mut self, element: Element<'_>) {
+        if self.notes.len() < MAX_NOTES {
             let place = self.sources.place(element.at());
             self.notes.push(format!("{place}: `{}` was ignored: only fault trees are analysed", element.tag()));
         }
@@ -229,7 +228,7 @@ impl<'s, 'a> Reader<'s, 'a> {
         self.sources.error(second.at(), problem)
     }
 
-    /// What a fault tree, a component or the model data contain.
+    /// Reads the contents of a fault tree, a component or the model data.
     fn container(
         &mut self,
         parent: Element<'a>,
@@ -347,7 +346,7 @@ impl<'s, 'a> Reader<'s, 'a> {
             })
         };
         depth_first(self.gates.len(), 0..definitions.len(), next).map(|_| ()).map_err(|path| {
-            // Nested formulas have no name that anybody knows.
+            // Nested formulas have only generated names.
             let named: Vec<usize> = path.into_iter().filter(|gate| *gate < definitions.len()).collect();
             let names: Vec<&str> = named.iter().take(20).map(|gate| self.gates[*gate].name.as_str()).collect();
             let mut path = names.join(" → ");
@@ -503,7 +502,7 @@ impl<'s, 'a> Reader<'s, 'a> {
         let mut inputs: Vec<Vec<Input>> = vec![Vec::new(); members];
         for (size, share) in shares.iter().enumerate().map(|(at, share)| (at + 1, *share)).filter(|(_, s)| *s > 0.0) {
             let count = (0..size.min(members - size)).fold(1.0, |n, at| n * (members - at) as f64 / (at + 1) as f64);
-            if self.events.len() as f64 + count > MOST_COMMON_CAUSES as f64 {
+            if self.events.len() as f64 + count > MAX_COMMON_CAUSES as f64 {
                 let text = format!("the group `{}` makes too many events: it has {members} members", group.name);
                 return Err(self.sources.error(group.element.at(), Problem::CommonCause(text)));
             }

@@ -1,8 +1,8 @@
-//! The files as XML, and where in them something is.
+//! XML parsing and source positions.
 //!
-//! The XML is read with roxmltree: a whole document with the place of every element and attribute, no recursion, no
-//! entities of the file's own (so none that blow up), and a limit of nodes. Places are kept as offsets; lines are only
-//! counted when there is an error to report.
+//! roxmltree provides the position of every element and attribute and a node limit. It uses no recursion, and rejects
+//! custom entities, which prevents entity expansion attacks. Positions are stored as offsets, and lines are counted
+//! only to report an error.
 
 use roxmltree::{Attribute, Document, Node, ParsingOptions};
 
@@ -15,16 +15,16 @@ pub struct Source<'a> {
     pub text: &'a str,
 }
 
-/// Most bytes of all files.
+/// The maximum total size of all files.
 pub const MOST_BYTES: usize = 64 << 20;
-/// Most nodes of one file, each of about 100 bytes.
-const MOST_NODES: u32 = 4_000_000;
-/// Longest tag: the attributes of one are compared pair by pair.
-const LONGEST_TAG: usize = 16 << 10;
-/// Deepest nesting of elements, also what is walked by recursion.
-pub const DEEPEST: usize = 200;
+/// The maximum number of nodes in one file. Each takes about 100 bytes.
+const MAX_NODES: u32 = 4_000_000;
+/// Limited because a tag's attributes are compared pairwise.
+const MAX_TAG_LENGTH: usize = 16 << 10;
+/// The maximum nesting depth of elements, which also bounds recursion.
+pub const MAX_DEPTH: usize = 200;
 
-/// A place in one of the files.
+/// A position in one of the files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct At {
     file: usize,
@@ -52,7 +52,7 @@ impl<'a> Sources<'a> {
             return Err(self.error(At { file, offset: 0 }, Problem::TooLarge { bytes: text.len(), limit: MOST_BYTES }));
         }
         self.check_shape(file)?;
-        let options = ParsingOptions { nodes_limit: MOST_NODES, ..ParsingOptions::default() };
+        let options = ParsingOptions { nodes_limit: MAX_NODES, ..ParsingOptions::default() };
         Document::parse_with_options(text, options).map_err(|error| {
             let pos = error.pos();
             let problem = Problem::Xml(error.to_string());
@@ -66,7 +66,7 @@ impl<'a> Sources<'a> {
         let mut depth = 0usize;
         let mut at = 0;
         while let Some(start) = find(text, at, b"<") {
-            // Comments and character data may contain anything; what is malformed is for the parser to say.
+            // Comments and character data may contain anything. The parser reports malformed ones.
             let skipped: &[(&[u8], &[u8])] = &[(b"<!--", b"-->"), (b"<![CDATA[", b"]]>"), (b"<?", b"?>")];
             if let Some((open, close)) = skipped.iter().find(|(open, _)| text[start..].starts_with(open)) {
                 let Some(end) = find(text, start + open.len(), close) else { return Ok(()) };
@@ -84,8 +84,8 @@ impl<'a> Sources<'a> {
             });
             let length = body.unwrap_or(text.len() - start);
             let here = At { file, offset: start };
-            if length > LONGEST_TAG {
-                return Err(self.error(here, Problem::TagTooLong { limit: LONGEST_TAG }));
+            if length > MAX_TAG_LENGTH {
+                return Err(self.error(here, Problem::TagTooLong { limit: MAX_TAG_LENGTH }));
             }
             let tag = &text[start..start + length];
             match tag.get(1) {
@@ -93,15 +93,15 @@ impl<'a> Sources<'a> {
                 _ if tag.last() != Some(&b'/') => depth += 1,
                 _ => {}
             }
-            if depth > DEEPEST {
-                return Err(self.error(here, Problem::TooDeep { limit: DEEPEST }));
+            if depth > MAX_DEPTH {
+                return Err(self.error(here, Problem::TooDeep { limit: MAX_DEPTH }));
             }
             at = start + length + 1;
         }
         Ok(())
     }
 
-    /// A problem at its place.
+    /// Creates an error with the line and column of `at`.
     pub fn error(&self, at: At, problem: Problem) -> OpenPsaError {
         let source = &self.files[at.file];
         let before = &source.text[..at.offset.min(source.text.len())];
@@ -110,7 +110,7 @@ impl<'a> Sources<'a> {
         OpenPsaError { file: source.name.to_owned(), line, column, problem }
     }
 
-    /// A place in words.
+    /// Formats a position as `file:line:column`.
     pub fn place(&self, at: At) -> String {
         let found = self.error(at, Problem::Nothing);
         format!("{}:{}:{}", found.file, found.line, found.column)
@@ -139,7 +139,7 @@ impl<'a> Element<'a> {
         self.node.children().filter(Node::is_element).map(move |node| Self { node, ..self })
     }
 
-    /// Its child elements without what only describes it.
+    /// Its child elements, without labels and attributes.
     pub fn content(self) -> impl Iterator<Item = Self> {
         self.children().filter(|child| !matches!(child.tag(), "label" | "attributes"))
     }

@@ -1,8 +1,8 @@
 //! Writes fault trees as Open-PSA MEF, such that SCRAM accepts it.
 //!
-//! Names of the format are stricter than ours, so they are changed where needed, and the original is kept as the label.
-//! SCRAM knows fewer connectives than the format and wants at least two different arguments; the others are said with
-//! those it has.
+//! The format's names are stricter than ours, so names are sanitized and the original becomes the label. SCRAM supports
+//! fewer connectives than the format and requires at least two distinct arguments, so other gates are rewritten with
+//! the supported connectives.
 
 use std::collections::{HashMap, HashSet};
 use std::fmt::Write as _;
@@ -54,7 +54,7 @@ fn write_tree(
             writer.text.push_str("    </define-gate>\n");
         }
     }
-    // Whoever reads it analyses every gate that no other needs, so only those below the top are written.
+    // Readers analyse every gate without a parent, so only the gates below the top are written.
     let start = match tree.top {
         Input::Gate(gate) => Some(gate),
         _ => None,
@@ -110,7 +110,7 @@ impl Writer {
         self.line(indent, &text);
     }
 
-    /// What counts twice in a K/N gate needs a second name: SCRAM takes no argument twice.
+    /// SCRAM rejects duplicate arguments, so an input that counts twice in a K/N gate needs an alias.
     fn alias(&mut self, indent: usize, input: Input) {
         let name = unique("again", "gate", &mut self.taken);
         self.line(indent, &format!("<gate name=\"{name}\"/>"));
@@ -197,7 +197,7 @@ fn label(text: &mut String, indent: &str, original: &str) {
     }
 }
 
-/// A name of the format: letters, digits and underscores, with single hyphens inside.
+/// Converts to a valid name: letters, digits and underscores, with single hyphens inside.
 fn mangled(name: &str, otherwise: &str) -> String {
     let mut result = String::with_capacity(name.len());
     for c in name.chars() {
@@ -219,7 +219,7 @@ fn mangled(name: &str, otherwise: &str) -> String {
     result
 }
 
-/// A mangled name that nobody has yet.
+/// A mangled name that is not taken yet.
 fn unique(name: &str, otherwise: &str, taken: &mut HashSet<String>) -> String {
     let plain = mangled(name, otherwise);
     let mut candidate = plain.clone();
