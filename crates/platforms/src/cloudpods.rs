@@ -1,4 +1,5 @@
-//! Cloudpods by ocboot (CP-2 to CP-5, CP-12, CP-15): one file that names the first master, the others, and the workers.
+//! Cloudpods installed by ocboot (CP-2 to CP-5, CP-12, CP-15): one file that lists its primary master, the other
+//! masters and the workers.
 
 use minijinja::context;
 use model::{EndpointKind, Host, Owner, Platform, Role};
@@ -12,12 +13,12 @@ use crate::shared::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render;
 
 const FILE: &str = "config.yml";
-/// Before it each master was installed by hand.
+/// Earlier versions installed each master manually.
 const OLDEST: (u32, u32) = (3, 4);
-/// From it on ocboot is started by a script.
+/// The first version that starts ocboot with a shell script.
 pub(super) const SCRIPT: (u32, u32) = (3, 11);
 
-/// Whether ocboot installs k3s, and not Kubernetes 1.15: unasked, it does so after 3.11.7.
+/// Whether ocboot installs k3s instead of Kubernetes 1.15, which is the default after 3.11.7.
 pub(super) fn on_k3s(platform: Platform) -> bool {
     release(platform).is_none_or(|release| release > (SCRIPT, 7))
 }
@@ -55,7 +56,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     if endpoint.ports_by == Owner::Quorate {
         return Err(Note::new("handover-cloudpods-endpoint").with("endpoint", &endpoint.name));
     }
-    // Where the address is not its own, something else leads to the masters, and it starts no keepalived.
+    // If the platform does not own the address, something else routes to the masters, and ocboot starts no keepalived.
     let moves = match &endpoint.kind {
         EndpointKind::Vip(vip) if endpoint.address_by == Owner::Platform && vip.address.is_ipv6() => {
             return Err(Note::new("handover-cloudpods-ipv6").with("vip", vip.address));
@@ -100,7 +101,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let k3s = on_k3s(platform);
     let install = format!("./ocboot.{} install {FILE}", if (major, minor) >= SCRIPT { "sh" } else { "py" });
     let mut steps: Vec<_> = unquoted(&database).into_iter().collect();
-    // CP-8. No host can see it.
+    // CP-8. This cannot be checked from a host.
     steps.push(Note::new("handover-cloudpods-virtual"));
     // ocboot has two lines of tags, and in 3.11 only the `master-` line installs k3s.
     let download = Note::new("handover-cloudpods").with("line", if k3s { "master" } else { "plain" });

@@ -1,4 +1,5 @@
-//! Cloudpods by its Helm chart, on Quorate's Kubernetes: the edition that manages other clouds, and runs no virtual machines.
+//! Cloudpods installed by its Helm chart on Quorate's Kubernetes. This edition manages other clouds and runs no virtual
+//! machines.
 
 use minijinja::context;
 use model::{Cluster, EndpointKind};
@@ -14,14 +15,15 @@ use crate::shared::render;
 const FILE: &str = "cloudpods-values.yaml";
 const CHART: &str = "charts/cloudpods";
 pub(super) const NAMESPACE: &str = "onecloud";
-/// Of the console's pods. The chart begins all names with that of its release.
+/// The name of the console's Service. The chart prefixes all names with the release name.
 pub(super) const WEB: &str = "default-cloudpods-web";
 
 pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
     let cluster = site.cluster;
     let (endpoint, database) = (site.endpoint(model::CONTROL)?, site.login(ACCOUNT)?);
     let address = site.address(endpoint);
-    // kube-proxy on the master that has the address leads its port 443 to the console, which so needs no ingress controller.
+    // kube-proxy on the node that holds the address forwards port 443 to the console, so no ingress controller is
+    // needed.
     let direct = matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. });
     let content = render(
         include_str!("cloudpods-values.yaml.j2"),
@@ -55,7 +57,7 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
         climc.map(|words| format!("{kubectl} exec deployment/default-cloudpods-climc -- climc {words}")).join("\n");
     let steps = [
         Note::new("handover-chart-ready").with("host", &first(cluster)?.name).with("version", version),
-        its_etcd(cluster),
+        etcd_step(cluster),
         Note::new("handover-chart-install").with("lines", install),
         if direct {
             Note::new("handover-chart-expose").with("lines", expose)
@@ -71,8 +73,9 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
 }
 
-/// Its operator counts the nodes by a label that Kubernetes no longer gives, and its members do not tolerate the masters' taint.
-fn its_etcd(cluster: &Cluster) -> Note {
+/// The step for Cloudpods' own etcd. Its operator counts nodes by a label that Kubernetes no longer sets, and its
+/// members do not tolerate the control plane taint.
+fn etcd_step(cluster: &Cluster) -> Note {
     let workers: Vec<_> = cluster.workers().into_iter().map(|host| host.name.as_str()).collect();
     let label = |three: &[&str]| format!("kubectl label node {} node-role.kubernetes.io/master=", three.join(" "));
     match workers.get(..3) {

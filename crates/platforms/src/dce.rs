@@ -1,4 +1,4 @@
-//! DCE 5 (DCE-5 to DCE-10, DCE-15): two files that mirror each other, for the bootstrap host and for its standby.
+//! DCE 5 (DCE-5 to DCE-10, DCE-15): one installer file for the bootstrap host, and a mirrored one for its standby.
 
 use std::net::IpAddr;
 
@@ -14,10 +14,10 @@ use crate::shared::{addresses, render};
 
 const FILE: &str = "clusterConfig.yaml";
 const STANDBY_FILE: &str = "clusterConfig-standby.yaml";
-/// The endpoint at which other clusters hand in their metrics and logs.
+/// The endpoint to which other clusters send their metrics and logs.
 pub(super) const INSIGHT: &str = "insight";
 
-/// An address that MetalLB is to answer at.
+/// The address that MetalLB announces for an endpoint.
 fn announced(cluster: &Cluster, endpoint: &str) -> Option<String> {
     let EndpointKind::External { address } = &cluster.endpoint(endpoint)?.kind else { return None };
     let address: IpAddr = address.parse().ok()?;
@@ -82,7 +82,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
                 .with("standby", &standby.name)
                 .with("lines", sum),
         );
-        // Without these steps named it would install the cluster a second time.
+        // Without this list of steps, the installer would install the cluster a second time.
         let only = format!("{} -j 1,2,3,4,5", install(STANDBY_FILE));
         steps.push(Note::new("handover-dce-standby").with("host", &standby.name).with("lines", only));
         upgrades += &format!("\n{} -u tinder", install(STANDBY_FILE));

@@ -1,5 +1,5 @@
-//! What else an installer stops at, by its public checks: the size of a host, its system, its name. Quorate can repair none of
-//! it, so `check --hosts` names it while other hosts can still be chosen.
+//! Additional prerequisites from the installers' public checks: host size, operating system and hostname. Quorate
+//! cannot fix them, so `check --hosts` reports them while other hosts can still be chosen.
 
 use std::net::IpAddr;
 
@@ -11,7 +11,7 @@ use super::cloudpods::{needs_cgroup_v1, newest_debian};
 use super::installer::{is_node, platform};
 use crate::component::At;
 
-/// The size of a manager's root filesystem that grctl wants.
+/// The minimum size of a manager's root filesystem for grctl.
 const GRCTL_ROOT_GIB: u64 = 30;
 const CGROUP_V1: &str = "systemd.unified_cgroup_hierarchy=0";
 
@@ -31,7 +31,7 @@ fn root_size() -> Query<Output> {
     query::printed(["df", "--output=size", "--block-size=1G", "/"].map(str::to_owned).into(), None)
 }
 
-/// With which Cloudpods opens the disks of virtual machines.
+/// Cloudpods opens virtual machine disks with this kernel module.
 fn nbd() -> Query<Option<Note>> {
     query::kernel((0, 0), vec!["nbd".to_owned()])
 }
@@ -44,8 +44,8 @@ pub(super) fn queries(platform: Platform) -> Vec<FactQuery> {
     }
 }
 
-/// Of the kernel's list, such as `0-3,8`.
-fn counted(list: &str) -> Option<u32> {
+/// Counts the CPUs in a kernel list such as `0-3,8`.
+fn count_cpus(list: &str) -> Option<u32> {
     let of_range = |range: &str| {
         let (first, last) = range.split_once('-').unwrap_or((range, range));
         last.parse::<u32>().ok()?.checked_add(1)?.checked_sub(first.parse().ok()?)
@@ -57,29 +57,29 @@ fn text<'a>(at: At<'a>, query: &Query<Option<String>>) -> Option<&'a str> {
     at.fact(query)?.as_ref()?.split_whitespace().last()
 }
 
-/// Where a host has fewer processors or less memory than that.
-fn small(at: At<'_>, code: &str, wanted: u32, wanted_mib: u64) -> Option<Note> {
-    let (processors, mib) = (text(at, &processors()).and_then(counted).unwrap_or(wanted), at.facts.memory_mib);
+/// Reports a host that has too few CPUs or too little memory.
+fn undersized(at: At<'_>, code: &str, wanted: u32, wanted_mib: u64) -> Option<Note> {
+    let (processors, mib) = (text(at, &processors()).and_then(count_cpus).unwrap_or(wanted), at.facts.memory_mib);
     let note = || Note::new(code).with("processors", processors).with("mib", mib).with("wanted", wanted_mib);
     (processors < wanted || mib < wanted_mib).then(note)
 }
 
-/// The version of a host's Debian, if it has one.
+/// The Debian version; `None` on other systems.
 fn debian(at: At<'_>) -> Option<u32> {
     at.facts.os_version.parse().ok().filter(|_| at.facts.os == "debian")
 }
 
-pub(super) fn objections(at: At<'_>) -> Vec<Note> {
+pub(super) fn unmet_prerequisites(at: At<'_>) -> Vec<Note> {
     let Some(platform) = platform(at.cluster).filter(|_| is_node(at.cluster, at.host)) else { return vec![] };
     let control = at.host.roles.contains(&Role::Control);
     let found = match platform.kind {
         PlatformKind::Cloudpods if at.cluster.kubernetes.is_some() => vec![],
         PlatformKind::Cloudpods => of_ocboot(at, platform).into(),
         _ if platform.by_grctl() => of_grctl(at, control).into(),
-        PlatformKind::Dce => vec![small(at, "platform-dce-small", 1, if control { 1500 } else { 1024 })],
-        // What a kernel leaves of 8 GB.
+        PlatformKind::Dce => vec![undersized(at, "platform-dce-small", 1, if control { 1500 } else { 1024 })],
+        // The usable memory of an 8 GB host.
         PlatformKind::Rancher if control && !platform.is_rancher_2() => {
-            vec![small(at, "platform-rancher-small", 1, 7400)]
+            vec![undersized(at, "platform-rancher-small", 1, 7400)]
         }
         PlatformKind::Rainbond | PlatformKind::Rancher | PlatformKind::Kubernetes => vec![],
     };
@@ -92,8 +92,8 @@ fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 6] {
     let rename = format!("hostnamectl set-hostname {}", at.host.name);
     let unknown = debian(at).zip(newest_debian(platform)).filter(|(debian, newest)| debian > newest);
     [
-        // It rounds so many MiB up to 6 GiB.
-        small(at, "platform-cloudpods-small", 4, 5581),
+        // ocboot rounds 5581 MiB up to 6 GiB.
+        undersized(at, "platform-cloudpods-small", 4, 5581),
         unnamed.then(|| Note::new("platform-cloudpods-localhost").with("lines", rename)),
         unknown.map(|(debian, newest)| {
             Note::new("platform-cloudpods-debian").with("debian", debian).with("newest", newest)
@@ -131,8 +131,8 @@ fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
     let works = control || at.host.roles.contains(&Role::Compute);
     let system = format!("{} {}", at.facts.os, at.facts.os_version);
     [
-        small(at, "platform-grctl-small", 2, 3500).filter(|_| works),
-        // It installs Ansible by Python 2's pip, which Debian had until version 10.
+        undersized(at, "platform-grctl-small", 2, 3500).filter(|_| works),
+        // grctl installs Ansible with Python 2's pip, which Debian shipped until version 10.
         (!known || (first && debian(at) > Some(10))).then(|| Note::new("platform-grctl-system").with("system", system)),
         root.filter(|_| first)
             .map(|gib| Note::new("platform-grctl-disk").with("gib", gib).with("wanted", GRCTL_ROOT_GIB)),
@@ -142,7 +142,7 @@ fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
     ]
 }
 
-/// What else an installer stops at in the file as a whole.
+/// An installer prerequisite that the cluster file as a whole does not meet.
 pub(super) fn of_file(cluster: &Cluster) -> Option<Note> {
     let servers = u32::try_from(cluster.with_role(Role::Control).len()).ok()?;
     match (platform(cluster)?.kind, cluster.database.as_ref().map(|database| &database.mode)) {
@@ -179,7 +179,7 @@ mod tests {
     const RANCHER_2: &str = include_str!("../../../examples/rancher-2.yaml");
     const RAINBOND_6: &str = include_str!("../../../examples/rainbond-6.yaml");
 
-    /// Of the first control host, which is sound but for this.
+    /// The warnings for the first control host, which is valid except for the change that `wrong` makes.
     fn said(file: &str, wrong: impl Fn(&mut Facts)) -> String {
         let cluster = model::parse(file).unwrap();
         let (os, os_version, hostname) = ("debian".to_owned(), "10".to_owned(), "node1".to_owned());
@@ -187,7 +187,7 @@ mod tests {
         answer(&mut facts, processors(), "0-1,4,6\n");
         answer(&mut facts, root_size(), "1G-blocks\n 30\n");
         wrong(&mut facts);
-        let notes = objections(At { cluster: &cluster, host: cluster.with_role(Role::Control)[0], facts: &facts });
+        let notes = unmet_prerequisites(At { cluster: &cluster, host: cluster.with_role(Role::Control)[0], facts: &facts });
         notes
             .into_iter()
             .chain(of_file(&cluster))

@@ -1,4 +1,4 @@
-//! What a platform's installer is given: its input files, and the commands that are run with them.
+//! Generates the input files and commands for a platform's installer.
 
 use std::collections::BTreeMap;
 
@@ -12,8 +12,8 @@ use super::site::{Handover, KEY, Site, word};
 use super::{cloudpods, dce, ports, rainbond, rainbond6, rancher, rancher2};
 use crate::shared::{Catalog, placement};
 
-/// The input of the installer that the file names, or all that keeps it from working. `file` is the path of the cluster
-/// file, for commands that need it.
+/// Returns the installer's input, or every problem that would make the installer fail. `file` is the path of the
+/// cluster file, for commands that need it.
 pub fn prepare(catalog: Catalog, site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> {
     let mut obstacles = ports::overlaps(catalog, site.cluster);
     match for_installer(site) {
@@ -40,8 +40,8 @@ fn for_installer(site: Site<'_>) -> Result<Handover, Note> {
     }
 }
 
-/// What a file that makes room for an installer lacks for it: better said before anything is deployed.
-pub(super) fn lacks(catalog: Catalog, cluster: &Cluster) -> Option<Note> {
+/// Reports a setting that the installer needs and the cluster file lacks, before anything is deployed.
+pub(super) fn missing_setting(catalog: Catalog, cluster: &Cluster) -> Option<Note> {
     // Rancher needs no endpoint of its own.
     if !placement::prepares_for_installer(cluster) && cluster.platform?.kind != PlatformKind::Rancher {
         return None;
@@ -53,14 +53,14 @@ pub(super) fn lacks(catalog: Catalog, cluster: &Cluster) -> Option<Note> {
     Some(Note::new("platform-lacks").with_note("why", &why))
 }
 
-/// What a host is asked beside preflight's questions: whether the installer will get from there to the others (CP-11).
+/// Queries in addition to preflight: whether the installer host can log in to the nodes (CP-11).
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let asks = first(cluster).is_ok_and(|first| first.name == host.name);
-    if asks { entered(cluster).map(|to| login(cluster, to).into()).collect() } else { vec![] }
+    if asks { ssh_targets(cluster).map(|to| login(cluster, to).into()).collect() } else { vec![] }
 }
 
-/// The hosts that the installer logs in to. Rancher's servers are started on each host by hand, and Helm needs the API alone.
-fn entered(cluster: &Cluster) -> impl Iterator<Item = &Host> {
+/// The hosts that the installer logs in to. Rancher's servers are started manually, and Helm needs only the API.
+fn ssh_targets(cluster: &Cluster) -> impl Iterator<Item = &Host> {
     let by_ssh =
         cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Rancher) && cluster.kubernetes.is_none();
     cluster.hosts.iter().filter(move |host| by_ssh && installer::is_node(cluster, host))
@@ -72,9 +72,9 @@ fn destination(host: &Host) -> String {
 
 fn login(cluster: &Cluster, host: &Host) -> Query<Output> {
     let (port, to) = (host.ssh.port.to_string(), destination(host));
-    // ocboot takes any key that ssh finds; the others are given this one.
+    // ocboot uses any key that ssh finds; the other installers use `KEY`.
     let one_key = cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Cloudpods);
-    // With `-i` ssh would take its usual keys where this one is missing.
+    // With `-i`, ssh would fall back to its default keys if this one is missing.
     let file = format!("IdentityFile={KEY}");
     let key = ["-F", "/dev/null", "-o", &file, "-o", "IdentitiesOnly=yes"].into_iter().filter(|_| one_key);
     let rest = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=3", "-p", &port, "--", &to, "true"];
@@ -87,8 +87,8 @@ fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
         |host: &&Host| site.at(first).is_some_and(|at| at.fact(&login(site.cluster, host)).is_some_and(Result::is_err));
     let on = |host: &Host| format!("quorate exec -f {} {} --", word(file), host.name);
     let there = on(first);
-    // By Quorate's own way to the hosts: they may take no password, and their keys are known by it. Without `/dev/null` a command
-    // would take the lines that were pasted after it.
+    // Uses `quorate exec`, because the hosts may refuse passwords and Quorate has pinned their host keys. Without
+    // `/dev/null`, a command would consume the lines pasted after it.
     let admit = |host: &Host| {
         let (here, user) = (on(host), word(&host.ssh.user));
         let known = if host.ssh.port == 22 {
@@ -101,7 +101,7 @@ fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
              {here} 'sed \"s/^/{known} /\" /etc/ssh/ssh_host_*_key.pub' </dev/null | {there} 'cat >> /root/.ssh/known_hosts'"
         )
     };
-    let admitted: Vec<_> = entered(site.cluster).filter(refused).map(admit).collect();
+    let admitted: Vec<_> = ssh_targets(site.cluster).filter(refused).map(admit).collect();
     let lines =
         format!("{there} 'test -e {KEY} || ssh-keygen -q -t rsa -N \"\" -f {KEY}' </dev/null\n{}", admitted.join("\n"));
     (!admitted.is_empty()).then(|| Note::new("handover-logins").with("host", &first.name).with("lines", lines))

@@ -8,15 +8,15 @@ use crate::shared::Catalog;
 
 /// The port of Rainbond's console.
 pub(super) const CONSOLE: u16 = 7070;
-/// For people and agents, among the servers, for Prometheus (RA16-12, RA16-14).
+/// Rancher's ports for users and agents, for its peers, and for Prometheus (RA16-12, RA16-14).
 pub(super) const RANCHER: [u16; 3] = [8080, 9345, 9108];
 
-/// The platform that another installer brings.
+/// The platform, if it has its own installer.
 pub fn platform(cluster: &Cluster) -> Option<Platform> {
     cluster.platform.filter(|platform| platform.has_installer())
 }
 
-/// Whether an installer puts its platform on a Kubernetes of Quorate's, and brings none.
+/// Whether the platform is installed on Quorate's Kubernetes instead of its own.
 pub fn on_our_kubernetes(cluster: &Cluster) -> bool {
     cluster.kubernetes.is_some() && platform(cluster).is_some()
 }
@@ -71,7 +71,8 @@ pub fn served_endpoints<'c>(
     cluster: &'c Cluster,
     host: &'c Host,
 ) -> impl Iterator<Item = &'c Endpoint> {
-    // ocboot starts its keepalived on every master, so each is checked; counted on are those that the file names.
+    // ocboot starts keepalived on every master, so all are probed. Only those that the file names count for failure
+    // tolerance.
     let cloudpods = cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Cloudpods);
     let master = cloudpods && host.roles.contains(&Role::Control);
     cluster.left_to_platform().filter(move |e| serves(catalog, e, host) || (master && e.address_by == Owner::Platform))

@@ -1,7 +1,8 @@
 //! The platform itself: its console and API on the control hosts, and the workloads on the compute hosts.
 //!
 //! Cloudpods, Rainbond, Rancher and DCE have installers of their own, which run on the foundation that Quorate builds.
-//! Kubernetes alone is Quorate's own business (`components::kubernetes`), and stands here only where the file says too little.
+//! Quorate deploys plain Kubernetes itself (`components::kubernetes`); this crate models it only if the file lacks its
+//! settings.
 //!
 //! # Adding a platform
 //!
@@ -49,7 +50,7 @@ declare_component!(Platform, DESCRIPTOR, [Preflight, FailureModel]);
 pub struct Compute(pub Catalog);
 declare_component!(Compute, COMPUTE_DESCRIPTOR, [Preflight, FailureModel]);
 
-/// The database account that is made for the platform's installer.
+/// The database account that is created for the platform's installer.
 pub fn installers_login(cluster: &Cluster) -> Option<&'static str> {
     accounts::installer(cluster).map(|_| accounts::INSTALLER)
 }
@@ -63,7 +64,7 @@ fn deployable(cluster: &Cluster) -> Deployable {
     }
 }
 
-/// The hosts with the role, where there is a platform.
+/// The hosts with the role, if the cluster has a platform but not Quorate's Kubernetes.
 fn with_role(cluster: &Cluster, role: Role) -> Vec<&Host> {
     if cluster.platform.is_some() && cluster.kubernetes.is_none() { cluster.with_role(role) } else { vec![] }
 }
@@ -112,7 +113,7 @@ impl FailureModel for Platform {
         if up.is_empty() {
             return vec![];
         }
-        // An installer puts a member of its own etcd on each of them.
+        // An installer runs a member of its own etcd on each control host.
         let own_etcd = cluster.platform.is_some_and(|platform| platform.has_installer() && platform.kind.uses_etcd());
         let rule = if own_etcd { Rule::majority(up) } else { Rule::Any(up) };
         let coordination = (cluster.etcd.by == Owner::Platform).then(|| (Capability::Coordination, rule.clone()));
@@ -122,7 +123,7 @@ impl FailureModel for Platform {
     fn dependencies(&self, cluster: &Cluster) -> Vec<(Capability, Capability)> {
         let Some(platform) = cluster.platform.filter(|_| cluster.kubernetes.is_none()) else { return vec![] };
         let mut lower = Vec::new();
-        // Users come in through the gateways, unless the control plane has an endpoint of its own.
+        // Users connect through the gateways, unless the control plane has its own endpoint.
         if cluster.endpoint(model::CONTROL).is_none() {
             lower.push(Capability::Ingress);
         }
@@ -160,7 +161,7 @@ impl Preflight for Compute {
 
 impl FailureModel for Compute {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        // What runs keeps running without control plane, database or etcd (RA16-10): it rests on nothing else.
+        // Running workloads do not depend on the control plane, the database or etcd (RA16-10).
         let up: Vec<_> = self.hosts(cluster).iter().map(|h| Rule::up(COMPUTE, &h.name)).collect();
         if up.is_empty() { vec![] } else { vec![(Capability::Workloads, Rule::Any(up))] }
     }

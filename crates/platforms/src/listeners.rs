@@ -1,4 +1,5 @@
-//! The platform's own servers at the ports that the file leaves to it: never deployed, but counted on and checked.
+//! The platform's own servers on the ports that the file assigns to it. Quorate probes and models them, but never
+//! deploys them.
 
 use std::net::SocketAddr;
 use std::path::Path;
@@ -68,7 +69,7 @@ impl Component for Listeners {
 
 impl FailureModel for Listeners {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        // Where Quorate moves the address, the virtual IP says where they are needed.
+        // If Quorate manages the virtual IP, its rule already covers the listeners.
         let moved = |e: &&Endpoint| matches!(e.kind, EndpointKind::Vip(_)) && e.address_by == Owner::Quorate;
         let rule = |endpoint: &Endpoint| {
             let up: Vec<_> =
@@ -89,8 +90,8 @@ impl Monitoring for Listeners {
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        // The platform needs its address in order to start, so any host may hold it, also where nothing listens. The agents
-        // compare who is reached, and leave it to the best.
+        // The platform needs its address in order to start, so a host may hold it even if nothing listens there. The
+        // agents compare reachability and elect the best host.
         let here = Probe {
             component: ID.to_owned(),
             name: "here".to_owned(),

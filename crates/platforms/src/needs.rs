@@ -1,4 +1,4 @@
-//! What a platform's installer wants of the hosts: its ports free, and what Kubernetes asks for.
+//! Preflight checks for a platform's installer: free ports and the Kubernetes prerequisites.
 
 use std::collections::BTreeMap;
 
@@ -13,7 +13,7 @@ use crate::component::{At, Finding, Severity};
 use crate::shared::Catalog;
 use crate::shared::forwarding::{finding as forwarding_override, sysctl_conf};
 
-/// Without them containers have no files and no network.
+/// Containers need these kernel modules for their filesystems and network.
 const MODULES: [&str; 2] = ["overlay", "br_netfilter"];
 
 fn swaps() -> Query<Option<String>> {
@@ -43,7 +43,7 @@ pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
     if matches!(at.fact(&swaps()), Some(Some(text)) if text.lines().count() > 1) {
         notes.push(Note::new("platform-swap").with("lines", "swapoff --all"));
     }
-    // Not Quorate's to set: `destroy` would take it back from under the platform.
+    // Quorate does not set it, because `destroy` would revert it while the platform still runs.
     if matches!(at.fact(&forwarding()), Some(Some(text)) if text.trim() == "0") {
         let lines = "echo 'net.ipv4.ip_forward = 1' > /etc/sysctl.d/99-zz-forward.conf && sysctl -p /etc/sysctl.d/99-zz-forward.conf";
         notes.push(Note::new("platform-forwarding").with("lines", lines));
@@ -51,15 +51,15 @@ pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
     if at.fact(&modules()).is_some_and(Option::is_some) {
         notes.push(Note::new("platform-kernel").with("release", &at.facts.kernel).with("modules", MODULES.join(", ")));
     }
-    notes.extend(demands::objections(at));
-    notes.extend(registry::objection(at));
-    notes.extend(taken(catalog, at));
+    notes.extend(demands::unmet_prerequisites(at));
+    notes.extend(registry::problem(at));
+    notes.extend(ports_in_use(catalog, at));
     let mut found: Vec<_> =
         notes.into_iter().map(|note| Finding { severity: Severity::Warning, note, of_cluster: false }).collect();
     // On Quorate's own Kubernetes, the runtime component reports it.
     found.extend(forwarding_override(at).filter(|_| at.cluster.kubernetes.is_none()));
     if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
-        let of_file = super::handover::lacks(catalog, at.cluster)
+        let of_file = super::handover::missing_setting(catalog, at.cluster)
             .into_iter()
             .chain(demands::of_file(at.cluster))
             .chain(super::rainbond6::exposed_ports(at.cluster))
@@ -73,9 +73,9 @@ pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
     found
 }
 
-/// Who else listens where the platform is to. Where its own kubelet or gateway is there, that is the platform itself, and
-/// so are Docker's ports with Rancher.
-fn taken(catalog: Catalog, at: At<'_>) -> Vec<Note> {
+/// Reports other processes on the platform's ports. If the platform's kubelet or gateway is running, the ports are its
+/// own. With Rancher, so are Docker's.
+fn ports_in_use(catalog: Catalog, at: At<'_>) -> Vec<Note> {
     let listening = &at.facts.listening;
     let kubelet =
         listening.iter().any(|l| l.port == KUBELET && (l.process == "kubelet" || l.process.starts_with("k3s")));
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn what_kubernetes_wants_of_a_host_is_named() {
+    fn unmet_kubernetes_prerequisites_are_reported() {
         let cluster = model::parse(include_str!("../../../examples/rainbond-5.17-external.yaml")).unwrap();
         let said = |answer: Option<(FactQuery, Fact)>, listening: &[(u16, &str)]| {
             let listens = |(port, process): &(u16, &str)| Listening {

@@ -15,21 +15,21 @@ const CONTROL_PLANE: [u16; 3] = [Kubernetes::PORT, Kubernetes::CONTROLLERS_PORT,
 const OLD_CONTROL_PLANE: [u16; 2] = [10251, 10252];
 pub(super) const KUBELET: u16 = Kubernetes::KUBELET_PORT;
 const WEB: [u16; 2] = [80, 443];
-/// Its WebSocket, console and API (R517-2).
+/// Rainbond's WebSocket, console and API ports (R517-2).
 pub(super) const RAINBOND: [u16; 3] = [6060, CONSOLE, 8443];
-/// Of its gateway's own: a node that has one of them in use is no gateway to its operator.
+/// The gateway's internal ports. Rainbond's operator does not use a node as a gateway if one of them is taken.
 const RAINBOND_GATEWAY: [u16; 3] = [10254, 18080, 18081];
 /// The other ports of the gateway of Rainbond 6: APISIX, its controller, and the controller's embedded etcd.
 const RAINBOND_6_GATEWAY: [u16; 6] = [7080, 8099, 8889, 9009, 9180, 12379];
-/// What the script of 5.1 wants free on a manager besides.
+/// Additional ports that the 5.1 install script requires to be free on a manager.
 const GRCTL: [u16; 4] = [53, 3306, 8888, 9999];
 
-/// The ports that the platform listens at on a host.
+/// The ports that the platform listens on, on this host.
 pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSet<u16> {
     let (control, gateway) = (host.roles.contains(&Role::Control), host.roles.contains(&Role::Gateway));
     let kubernetes = [(is_node(cluster, host), &[KUBELET][..]), (control, &CONTROL_PLANE), (control, &ETCD_PORTS)];
     let table: Vec<(bool, &[u16])> = match platform(cluster).map(|platform| platform.kind) {
-        // kube-proxy leads to its pods.
+        // kube-proxy forwards to its pods.
         Some(PlatformKind::Cloudpods) if cluster.kubernetes.is_some() => vec![],
         Some(PlatformKind::Cloudpods) => {
             let old = !cluster.platform.is_some_and(cloudpods::on_k3s);
@@ -59,7 +59,7 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
         .collect()
 }
 
-/// Quorate's own components on a host, each with a port that the platform wants there.
+/// The ports that both the platform and one of Quorate's components need on a host, each with that component.
 pub(super) fn shared(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
     let theirs = ports(catalog, cluster, host);
     let ours = catalog.on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
@@ -73,7 +73,7 @@ pub(super) fn shared(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<(&
     .collect()
 }
 
-/// Where Quorate's own components are in the installer's way, by the file alone.
+/// The port conflicts between Quorate's components and the platform, from the cluster file alone.
 pub(super) fn overlaps(catalog: Catalog, cluster: &Cluster) -> Vec<Note> {
     let mut found: BTreeMap<&str, BTreeSet<u16>> = BTreeMap::new();
     for (id, port) in cluster.hosts.iter().flat_map(|host| shared(catalog, cluster, host)) {

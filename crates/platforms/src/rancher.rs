@@ -1,4 +1,4 @@
-//! Rancher 1.6 (RA16-12 to RA16-15): one container on each control host, over one database.
+//! Rancher 1.6 (RA16-12 to RA16-15): one container on each control host, with a shared database.
 
 use std::net::IpAddr;
 
@@ -14,16 +14,17 @@ const FILE: &str = "rancher.env";
 const SCHEMA: &str = "cattle";
 /// The last release of 1.6.
 const LATEST: u32 = 30;
-/// The first one with `--db-strict-enforcing`, which Galera needs.
+/// The first release with `--db-strict-enforcing`, which Galera needs.
 const STRICT: u32 = 11;
-/// What its servers call the database: the guide asks for a name (RA16-13).
+/// The database's host name in the containers. Rancher's guide requires a name (RA16-13).
 const NAME: &str = "cattledb";
 
 fn has_galera(cluster: &Cluster) -> bool {
     cluster.database.as_ref().is_some_and(|database| database.mode.is_multi_primary())
 }
 
-/// Why a service that runs Rancher's image is too old for the file's database: by its tag, or else the platform's version.
+/// Reports a Rancher service that is too old for the cluster's database, by its image tag or else the platform's
+/// version.
 pub fn too_old(cluster: &Cluster, service: &Service) -> Option<Note> {
     let Program::Image { reference, .. } = &service.run.as_ref()?.program else { return None };
     let (_, tag) = reference
@@ -42,8 +43,8 @@ pub fn too_old(cluster: &Cluster, service: &Service) -> Option<Note> {
     })
 }
 
-/// Rancher's migration `core-100` by hand, for MariaDB reads its `ADD system` as the beginning of `ADD SYSTEM VERSIONING`
-/// (rancher/rancher#12087).
+/// The manual form of Rancher's migration `core-100`, because MariaDB parses its `ADD system` as the start of `ADD
+/// SYSTEM VERSIONING` (rancher/rancher#12087).
 fn migration() -> Note {
     let change = |(table, number)| {
         format!(

@@ -1,4 +1,4 @@
-//! The registry outside that Rainbond is given: every node pulls from it, over HTTPS with a certificate that it trusts (R517-11).
+//! Checks Rainbond's external image registry. Every node must reach it over HTTPS and trust its certificate (R517-11).
 
 use model::{Capability, Cluster, PlatformKind, Service, ServicePlace};
 use wire::query::{self, Page, Query};
@@ -6,7 +6,7 @@ use wire::{FactQuery, Note};
 
 use crate::component::At;
 
-/// The service that stands for it, and its address.
+/// The service that represents the registry, and its address.
 pub(super) fn of(cluster: &Cluster) -> Option<(&Service, &String)> {
     cluster.services.iter().find_map(|service| match &service.place {
         ServicePlace::External { address } if service.capability == Capability::Artifacts => Some((service, address)),
@@ -14,7 +14,7 @@ pub(super) fn of(cluster: &Cluster) -> Option<(&Service, &String)> {
     })
 }
 
-/// Where every registry answers, and the query for it. Not with a proxy for images: the host itself may have no way there.
+/// The registry's `/v2/` URL and its query. `None` with an image proxy, because the host may have no direct route.
 fn page(cluster: &Cluster) -> Option<(String, Query<Page>)> {
     cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && !platform.by_grctl())?;
     let (_, address) = of(cluster).filter(|_| cluster.kubernetes.as_ref().is_none_or(|it| it.proxy.is_none()))?;
@@ -32,10 +32,10 @@ pub fn query(cluster: &Cluster) -> Option<FactQuery> {
     page(cluster).map(|(_, query)| query.into())
 }
 
-pub(super) fn objection(at: At<'_>) -> Option<Note> {
+pub(super) fn problem(at: At<'_>) -> Option<Note> {
     let (url, query) = page(at.cluster)?;
     let note = match at.fact(&query)? {
-        // 401: it wants a login, which Rainbond has.
+        // 401 only asks for credentials, which Rainbond has.
         Ok((status, _)) if ![200, 401].contains(status) => Note::new("platform-registry-other").with("status", status),
         Err(error) => Note::new("platform-registry-silent").with("error", error),
         Ok(_) => return None,

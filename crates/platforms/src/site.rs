@@ -9,19 +9,19 @@ use wire::{Facts, Note};
 use crate::component::At;
 use crate::shared::addresses;
 
-/// With which installers log in to the other hosts.
+/// The SSH key with which installers log in to the other hosts.
 pub(super) const KEY: &str = "/root/.ssh/id_rsa";
 
-/// Everything for the installer.
+/// The files and steps for a platform's installer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Handover {
-    /// By name. They may hold passwords; the steps do not.
+    /// By file name. They may contain passwords; the steps do not.
     pub files: Vec<(&'static str, Secret)>,
-    /// What the operator does, in order; commands stand in the argument `lines`.
+    /// The operator's steps, in order. Commands are in the argument `lines`.
     pub steps: Vec<Note>,
 }
 
-/// What is known beside the file.
+/// The cluster with its passwords and host facts.
 #[derive(Clone, Copy)]
 pub struct Site<'a> {
     pub cluster: &'a Cluster,
@@ -31,7 +31,7 @@ pub struct Site<'a> {
     pub facts: &'a BTreeMap<HostName, Facts>,
 }
 
-/// How the platform logs in to its database.
+/// The platform's database address and credentials.
 pub(super) struct Login<'a> {
     pub host: String,
     pub port: u16,
@@ -53,7 +53,7 @@ impl<'a> Site<'a> {
         self.cluster.endpoint(name).ok_or_else(|| Note::new("handover-needs-endpoint").with("endpoint", name))
     }
 
-    /// With this account of Quorate's database; an external one has one account for everything.
+    /// The login for `account`. An external database has a single account for everything.
     pub(super) fn login(self, account: &'a str) -> Result<Login<'a>, Note> {
         let database = self.cluster.database.as_ref().ok_or_else(|| Note::new("handover-needs-database"))?;
         let (host, port, user) = if let DatabaseMode::External { host, port, user, .. } = &database.mode {
@@ -66,7 +66,7 @@ impl<'a> Site<'a> {
         Ok(Login { host, port, user, password })
     }
 
-    /// With the account that owns a schema.
+    /// The login of the account that owns `schema`.
     pub(super) fn login_to(self, schema: &str) -> Result<Login<'a>, Note> {
         let database = self.cluster.database.as_ref().ok_or_else(|| Note::new("handover-needs-database"))?;
         let found = database.schemas.iter().find(|s| s.name == schema);
@@ -74,7 +74,8 @@ impl<'a> Site<'a> {
     }
 }
 
-/// ocboot and its chart, grctl and Rancher's image put the password into scripts and YAML as it is.
+/// Warns about a password that needs quoting. ocboot, its chart, grctl and Rancher's image insert it unquoted into
+/// scripts and YAML.
 pub(super) fn unquoted(login: &Login<'_>) -> Option<Note> {
     let password = login.password.expose();
     let is_text = !password.starts_with(['@', '%', ',']) && password.parse::<f64>().is_err();
@@ -82,12 +83,12 @@ pub(super) fn unquoted(login: &Login<'_>) -> Option<Note> {
     (!harmless).then(|| Note::new("handover-password").with("user", login.user))
 }
 
-/// A text as YAML reads it back, whatever is in it.
+/// Quotes any text as a YAML string.
 pub(super) fn text(value: impl ToString) -> String {
     serde_json::Value::String(value.to_string()).to_string()
 }
 
-/// A text as one word of a shell.
+/// Quotes text as one shell word.
 pub(super) fn word(value: &str) -> String {
     let plain = !value.is_empty() && value.chars().all(|c| c.is_ascii_alphanumeric() || "._-/:,@=".contains(c));
     if plain { value.to_owned() } else { format!("'{}'", value.replace('\'', r"'\''")) }

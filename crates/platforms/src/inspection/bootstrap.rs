@@ -1,4 +1,5 @@
-//! Where DNS leads to DCE's bootstrap hosts: every host resolves the name, by DNS, to the first of them (DCE-1, DCE-3, DCE-4).
+//! Checks that every host resolves DCE's bootstrap name through DNS to the primary bootstrap host (DCE-1, DCE-3,
+//! DCE-4).
 
 use std::net::IpAddr;
 

@@ -8,17 +8,17 @@ use wire::{FactQuery, Note};
 use crate::component::ClusterFacts;
 use crate::shared::addresses;
 
-/// One thing that was looked at.
+/// The result of one check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Check {
-    /// Its words are `check-<id>`.
+    /// The check's ID. Its title is the message `check-<id>`.
     pub check: &'static str,
-    /// Of so many things that were looked at, so many are as they should be. None of none: it could not be looked at.
+    /// How many of the `total` items passed. 0 of 0 means that the check could not run.
     pub healthy: usize,
     pub total: usize,
-    /// What is wrong, with the host where it is.
+    /// The problems, each with its host.
     pub notes: Vec<(HostName, Note)>,
-    /// What serves nobody although it accepts connections, and why.
+    /// A capability that accepts connections but serves no client, and the cause.
     #[serde(skip)]
     pub outage: Option<(Capability, Note)>,
     /// Information that is not a fault. It is shown with the other remarks of `status`.
@@ -58,7 +58,8 @@ impl Impairment {
 }
 
 impl Check {
-    /// Of each thing what is wrong with it; `None` where there was none.
+    /// Builds a check from each item's problem, which is `None` for a healthy item. Returns `None` if there are no
+    /// items.
     pub fn of(check: &'static str, things: impl IntoIterator<Item = Option<(HostName, Note)>>) -> Option<Self> {
         let things: Vec<_> = things.into_iter().collect();
         let (total, notes): (_, Vec<_>) = (things.len(), things.into_iter().flatten().collect());
@@ -83,7 +84,7 @@ pub(super) fn reached<'c>(view: ClusterFacts<'c>) -> impl Iterator<Item = &'c Ho
     view.cluster.hosts.iter().filter(move |host| view.facts.contains_key(&host.name))
 }
 
-/// The host that looks where one is enough.
+/// The host that runs the checks that need only one host.
 pub(super) fn witness<'c>(view: ClusterFacts<'c>) -> Option<&'c Host> {
     reached(view).min_by_key(|host| !is_manager(host))
 }
@@ -100,12 +101,12 @@ pub(super) fn has(view: ClusterFacts<'_>, host: &Host, path: &str) -> bool {
     view.fact(&host.name, &query::exists(path)) == Some(&true)
 }
 
-/// A program that gets three seconds: `status` does not wait for a platform that hangs.
+/// Runs a command with a three-second timeout, so that a hung platform does not block `status`.
 pub(super) fn run(words: &[&str]) -> Query<Output> {
     query::printed(["timeout", "3"].iter().chain(words).map(|word| (*word).to_owned()).collect(), None)
 }
 
-/// That a program failed, with its last words.
+/// The note for a failed command, with its error output.
 pub(super) fn failed(program: &str, said: &str) -> Note {
     if said.is_empty() {
         Note::new("platform-program-late")
@@ -115,7 +116,7 @@ pub(super) fn failed(program: &str, said: &str) -> Note {
     .with("program", program)
 }
 
-/// Somebody else's text, fit for a terminal.
+/// Sanitises and truncates external text for a terminal.
 pub(super) fn plain(text: &str) -> String {
     text.trim().chars().filter(|c| !c.is_control()).take(200).collect()
 }
@@ -131,8 +132,8 @@ pub(super) fn host_of(url: &str) -> &str {
     }
 }
 
-/// The host of the cluster that a URL leads to.
-pub(super) fn led_to<'c>(cluster: &'c Cluster, url: &str) -> Option<&'c Host> {
+/// The cluster host that a URL points to.
+pub(super) fn cluster_host<'c>(cluster: &'c Cluster, url: &str) -> Option<&'c Host> {
     let named = host_of(url);
     let address = named.parse().ok();
     cluster.hosts.iter().find(|host| {
@@ -142,7 +143,7 @@ pub(super) fn led_to<'c>(cluster: &'c Cluster, url: &str) -> Option<&'c Host> {
     })
 }
 
-/// A name or address as it stands in a URL.
+/// Formats a name or address for use in a URL.
 pub(super) fn in_url(host: impl ToString) -> String {
     let host = host.to_string();
     if host.contains(':') { format!("[{host}]") } else { host }
@@ -153,7 +154,7 @@ pub(super) fn with_host(url: &str, host: &str) -> String {
     if url.contains("://") { url.replacen(&in_url(host_of(url)), &in_url(host), 1) } else { host.to_owned() }
 }
 
-/// Where clients reach the managers, and where the gateways.
+/// The client addresses of the managers and of the gateways.
 pub(super) fn endpoints(cluster: &Cluster) -> (Option<String>, Option<String>) {
     let address = |name| cluster.endpoint(name).map(|endpoint| addresses::address(cluster, endpoint));
     (address(model::CONTROL).or_else(|| address(model::PLATFORM)), address(model::PLATFORM))

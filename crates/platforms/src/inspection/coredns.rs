@@ -1,4 +1,5 @@
-//! Where DNS leads to the bootstrap hosts, pods follow a switch only if CoreDNS has no address of its own for the name (DCE-4).
+//! Checks that CoreDNS has no static record for the bootstrap DNS name, which would keep pods from following a
+//! switchover (DCE-4).
 
 use std::collections::BTreeMap;
 use std::net::IpAddr;
@@ -27,7 +28,8 @@ pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
     name(view.cluster).and_then(|_| kubernetes::get(view, host, SETTINGS)).map(Into::into).into_iter().collect()
 }
 
-/// A line of the plugin `hosts`, a zone's record or a template's answer. A zone that is forwarded has no address beside it.
+/// Matches a `hosts` plugin entry, a zone record or a template answer for `name`. A forwarded zone is not a static
+/// record.
 fn pins(line: &str, name: &str) -> bool {
     let words: Vec<_> = line.split('#').next().unwrap_or_default().split([' ', '\t', '"']).collect();
     let is_address = |word: &&str| word.parse::<IpAddr>().is_ok();

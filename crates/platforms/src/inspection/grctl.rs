@@ -1,10 +1,10 @@
-//! The tables of `grctl cluster` in Rainbond 5.1: every service whole, no message, every node running (R51-25).
+//! Checks the output of `grctl cluster` in Rainbond 5.1: all services healthy, no messages, all nodes running (R51-25).
 
 use model::{Cluster, Host, HostName, Platform};
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, exists, failed, has, is_manager, led_to, plain, reached, run};
+use super::check::{Check, exists, failed, has, is_manager, cluster_host, plain, reached, run};
 use crate::component::ClusterFacts;
 
 const PROGRAM: &str = "/usr/local/bin/grctl";
@@ -39,7 +39,7 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
     Check::of("grctl", table.into_iter().chain(failures.into_iter().map(Result::err)))
 }
 
-/// What is wrong in each row of the two tables.
+/// The problem, if any, in each row of the two tables.
 fn rows(cluster: &Cluster, asked: &HostName, text: &str) -> Vec<Option<(HostName, Note)>> {
     let text = uncoloured(text);
     let row = |line: &str| {
@@ -47,7 +47,7 @@ fn rows(cluster: &Cluster, asked: &HostName, text: &str) -> Vec<Option<(HostName
         match cells[..] {
             ["Service" | "Uid", ..] => None,
             [_, address, name, _, .., status] if address.parse::<std::net::IpAddr>().is_ok() => {
-                let host = led_to(cluster, address).map_or(asked, |host| &host.name).clone();
+                let host = cluster_host(cluster, address).map_or(asked, |host| &host.name).clone();
                 let note = Note::new("platform-grctl-node").with("node", plain(name)).with("said", plain(status));
                 Some((!["running", "running(unschedulable)"].contains(&status)).then_some((host, note)))
             }
@@ -64,7 +64,7 @@ fn rows(cluster: &Cluster, asked: &HostName, text: &str) -> Vec<Option<(HostName
     text.lines().filter_map(row).collect()
 }
 
-/// It colours its cells also where no terminal reads them.
+/// grctl prints colour codes even if its output is not a terminal.
 fn uncoloured(text: &str) -> String {
     let mut parts = text.split("\x1b[");
     let first = parts.next().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Kubernetes' nodes, asked for with kubectl on every control host that has one (CP-14).
+//! Queries the Kubernetes nodes on every control host that has kubectl (CP-14).
 
 use model::{Capability, Cluster, Host, PlatformKind};
 use serde::Deserialize;
@@ -11,7 +11,7 @@ use crate::component::ClusterFacts;
 use crate::installer::{CONSOLE, is_node, on_our_kubernetes, platform};
 use crate::rancher2;
 
-/// Of kubeadm and kubespray, k3s, Rainbond 5.1, RKE.
+/// The kubeconfigs of kubeadm and kubespray, k3s, Rainbond 5.1, and RKE.
 pub(crate) const ACCESS: [&str; 4] = [
     wire::kubernetes::ADMIN_CONFIG,
     "/etc/rancher/k3s/k3s.yaml",
@@ -19,7 +19,7 @@ pub(crate) const ACCESS: [&str; 4] = [
     "/etc/kubernetes/ssl/kubecfg-kube-node.yaml",
 ];
 pub(crate) const KUBECTL: [&str; 2] = ["/usr/local/bin/kubectl", "/usr/bin/kubectl"];
-/// Asked for by its path, kubectl writes no cache on the host.
+/// With a raw API path, kubectl writes no cache on the host.
 const NODES: &str = "/api/v1/nodes?limit=500";
 const SILENT: &str = "platform-api-silent";
 
@@ -33,7 +33,7 @@ struct Nodes {
 #[serde(default)]
 struct Metadata {
     name: String,
-    /// Not empty where the list goes on.
+    /// Not empty if the list has more pages.
     r#continue: String,
 }
 
@@ -78,7 +78,7 @@ impl Node {
     }
 }
 
-/// Where a host has noted that the platform's console listens.
+/// The marker file that a host writes once the platform's console listens.
 fn console() -> String {
     format!("{}/{CONSOLE}", wire::SEEN_DIR)
 }
@@ -111,7 +111,7 @@ pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
     reached(view).any(|host| has_console(host) || ACCESS.iter().any(|path| has(view, host, path)))
 }
 
-/// Asks the API with what a host has for it.
+/// An API request that uses the host's own kubectl and kubeconfig.
 pub(super) fn get(view: ClusterFacts<'_>, host: &Host, what: &str) -> Option<Query<Output>> {
     let first = |paths: &[&'static str]| match view.cluster.kubernetes {
         Some(_) => is_manager(host).then_some(paths[0]),
@@ -128,7 +128,7 @@ pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
     query(view, host).map(Into::into).into_iter().collect()
 }
 
-/// What each host that was asked was told.
+/// The node list or the error from each queried host.
 fn lists(view: ClusterFacts<'_>) -> impl Iterator<Item = (&Host, Result<Nodes, Note>)> {
     reached(view).filter_map(move |host| {
         let list = match view.fact(&host.name, &query(view, host)?)? {
@@ -155,7 +155,7 @@ pub(super) fn api(view: ClusterFacts<'_>) -> Option<Check> {
     let Some(check) = Check::of("api", lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?)))) else {
         return unasked();
     };
-    // A refusal may be due to the host's own kubeconfig, and a closed port is seen without kubectl.
+    // A refusal may be due to the host's own kubeconfig, and other probes detect a closed port.
     let silent = check.healthy == 0 && check.notes.iter().all(|(_, note)| note.code == SILENT);
     Some(Check { outage: silent.then(|| (Capability::Control, Note::new("platform-api-down"))), ..check })
 }

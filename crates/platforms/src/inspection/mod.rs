@@ -1,7 +1,7 @@
-//! An installed platform, looked at as its users do, and what of it still hangs on one host.
+//! Checks an installed platform from its users' perspective, and finds settings that depend on a single host.
 //!
-//! Hosts are asked twice: what is there, and then, with the programs that were found, how it is. A platform that is not
-//! installed gives no check at all.
+//! Hosts are queried in two rounds: first for what is installed, and then, with the tools found, for its health. A
+//! platform that is not installed yields no checks.
 
 mod bootstrap;
 mod check;
@@ -21,24 +21,24 @@ pub use super::installer::platform;
 pub use check::{Check, Impairment};
 pub(super) use kubernetes::{ACCESS, KUBECTL};
 
-/// Whether there may be anything to look at.
+/// Whether the cluster may have anything to inspect.
 pub fn is_wanted(cluster: &Cluster) -> bool {
     platform(cluster).is_some() || (cluster.kubernetes.is_some() && coredns::name(cluster).is_some())
 }
 
-/// What a host is asked first.
+/// The first round of queries: what is installed.
 pub fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     [kubernetes::present(cluster, host), grctl::present(cluster, host), tied::present(cluster, host)].concat()
 }
 
-/// What it is asked when all have answered that.
+/// The second round of queries, based on all hosts' answers to the first.
 pub fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
     let asked =
         [kubernetes::queries, grctl::queries, tied::queries, pages::queries, bootstrap::queries, coredns::queries];
     asked.iter().flat_map(|queries| queries(view, host)).collect()
 }
 
-/// What the answers to both show.
+/// Evaluates the answers to both rounds.
 pub fn checks(view: ClusterFacts<'_>) -> Vec<Check> {
     let installed = is_installed(view);
     let sources = pages::of_bootstrap(view);
@@ -55,7 +55,7 @@ pub fn checks(view: ClusterFacts<'_>) -> Vec<Check> {
     checks.into_iter().chain([tied::check(view).filter(|_| installed)]).flatten().collect()
 }
 
-/// Whether its installer has left a Kubernetes, or a console on Quorate's.
+/// Whether the installer has deployed its own Kubernetes, or a console on Quorate's.
 pub fn is_installed(view: ClusterFacts<'_>) -> bool {
     kubernetes::is_installed(view)
 }

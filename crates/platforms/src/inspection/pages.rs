@@ -1,4 +1,4 @@
-//! The pages by which a platform says that it works, at the addresses that its users know (CP-16, DCE-11, DCE-14).
+//! Probes the platform's HTTP health pages at the addresses that its users use (CP-16, DCE-11, DCE-14).
 
 use model::{Capability, Cluster, Endpoint, EndpointKind, Host, HostName, PlatformKind, Role};
 use wire::{FactQuery, Note, query};
@@ -10,7 +10,7 @@ use crate::dce;
 use crate::installer::{CONSOLE, RANCHER, platform};
 use crate::shared::addresses;
 
-/// A page, and the host that serves it if it is one host's.
+/// A health page. `of` is set if one specific host serves it, and `says` is the expected start of the body.
 struct Page {
     url: String,
     of: Option<HostName>,
@@ -38,9 +38,9 @@ fn of_platform(cluster: &Cluster) -> Vec<Page> {
             let url = |address| format!("https://{}/api/v1/auth/regions", in_url(address));
             managers.map(|address| Page { url: url(address), of: None, says: "{" }).into_iter().collect()
         }
-        // Nobody knows its node ports beforehand.
+        // DCE's node ports are not known in advance.
         Some(PlatformKind::Dce) => at(gateways.filter(|_| cluster.endpoint(dce::INSIGHT).is_some()), "https", ""),
-        // That of 5.1 runs on the first manager, and grctl tells of it.
+        // In 5.1, the console runs on the first manager, and the grctl check covers it.
         Some(PlatformKind::Rainbond) if !grctl::is_used(cluster) => of_rainbond(cluster, gateways),
         Some(PlatformKind::Rancher) if cluster.kubernetes.is_some() => {
             let page = |address| Page { url: format!("https://{}/ping", in_url(address)), of: None, says: "pong" };
@@ -51,7 +51,7 @@ fn of_platform(cluster: &Cluster) -> Vec<Page> {
     }
 }
 
-/// The console reads its database for its page. The other page is that of the region API.
+/// The console's page, which reads its database, and the region API's health page.
 fn of_rainbond(cluster: &Cluster, gateways: Option<String>) -> Vec<Page> {
     const REGION_HEALTH: u16 = 8889;
     let Some(address) = gateways.map(in_url) else { return vec![] };
@@ -63,7 +63,7 @@ fn of_rainbond(cluster: &Cluster, gateways: Option<String>) -> Vec<Page> {
     [page(CONSOLE, "/console/config/info", "{")].into_iter().chain(region).collect()
 }
 
-/// Images, charts and files on each bootstrap host, and by the name that hosts use.
+/// The image, chart and file servers, on each bootstrap host and under the endpoint's name.
 fn of_sources(cluster: &Cluster) -> Vec<Page> {
     let Some(endpoint) = cluster.endpoint(model::BOOTSTRAP).filter(|_| is(cluster, PlatformKind::Dce)) else {
         return vec![];
@@ -93,12 +93,12 @@ pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
         .collect()
 }
 
-fn looked(view: ClusterFacts<'_>, id: &'static str, pages: Vec<Page>) -> Option<Check> {
+fn check_pages(view: ClusterFacts<'_>, id: &'static str, pages: Vec<Page>) -> Option<Check> {
     let witness = &witness(view)?.name;
     let wrong = |Page { url, of, says }| {
         let answer = view.fact(witness, &query::page(url.clone()))?;
         let note = match answer {
-            // Who is asked to log in has reached it.
+            // A 401 shows that the server is reachable.
             Ok((..=399 | 401, body)) if body.starts_with(says) => return Some(None),
             Ok((..=399 | 401, _)) => Note::new("platform-page-stranger"),
             Ok((status, _)) => Note::new("platform-page-status").with("status", status),
@@ -110,17 +110,17 @@ fn looked(view: ClusterFacts<'_>, id: &'static str, pages: Vec<Page>) -> Option<
 }
 
 pub(super) fn check(view: ClusterFacts<'_>, installed: bool) -> Option<Check> {
-    // Rancher leaves no file behind, and nobody else says what it says.
+    // Rancher leaves no file on the host, but its response identifies it.
     let answers = |check: &Check| check.healthy > 0 && is(view.cluster, PlatformKind::Rancher);
-    looked(view, "pages", of_platform(view.cluster)).filter(|check| installed || answers(check))
+    check_pages(view, "pages", of_platform(view.cluster)).filter(|check| installed || answers(check))
 }
 
 pub(super) fn of_bootstrap(view: ClusterFacts<'_>) -> Option<Check> {
-    let check = looked(view, "sources", of_sources(view.cluster))?;
+    let check = check_pages(view, "sources", of_sources(view.cluster))?;
     let name = addresses::known_as(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
     let by_name = |(_, note): &(HostName, Note)| note.args.get("url").is_some_and(|url| host_of(url) == name);
     let outage = (Capability::Artifacts, Note::new("platform-sources-down").with("name", &name));
-    // A server that does not know a page has answered all the same.
+    // A 4xx response still shows that the server is up.
     let serves = |note: &Note| note.args.get("status").is_some_and(|status| status.starts_with('4'));
     let outage = check.notes.iter().filter(|(_, note)| !serves(note)).any(by_name).then_some(outage);
     (check.healthy > 0 || super::kubernetes::is_installed(view)).then_some(Check { outage, ..check })

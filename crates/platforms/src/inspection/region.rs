@@ -1,4 +1,4 @@
-//! Rainbond's records of its regions: the installer writes the first manager's address there (R51-18).
+//! Checks Rainbond's region records, to which the installer writes the first manager's address (R51-18).
 
 use std::collections::BTreeMap;
 
@@ -7,22 +7,22 @@ use secret::Secret;
 use wire::Note;
 use wire::database::external::{ExternalServer, Rows, Statement};
 
-use super::check::{Check, endpoints, is, led_to, plain, with_host};
+use super::check::{Check, endpoints, is, cluster_host, plain, with_host};
 use crate::shared::database::mode;
 use crate::site::Site;
 
 const COLUMNS: [&str; 3] = ["url", "wsurl", "tcpdomain"];
 
-/// A record with addresses that lead to one of this cluster's hosts.
+/// A region record with addresses that point to a single host of this cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Tied {
     region: String,
     host: HostName,
-    /// Each column with what it has and what it is to have.
+    /// Each column with its current and its desired value.
     changes: Vec<(&'static str, String, String)>,
 }
 
-/// What lists the records; `None` where the platform has none, or keeps them in a database of its own.
+/// The statement that lists the records; `None` if the platform has none, or keeps them in its own database.
 pub fn listing(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Option<Statement> {
     let facts = BTreeMap::new();
     let site = Site { cluster, passwords, facts: &facts };
@@ -38,16 +38,16 @@ pub fn listing(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Optio
     })
 }
 
-/// Regions of other clusters name none of these hosts, and are left alone.
+/// The records that point to a single host. Regions of other clusters name none of these hosts, and are skipped.
 pub fn tied(cluster: &Cluster, listed: &Rows) -> Vec<Tied> {
     let (managers, gateways) = endpoints(cluster);
     let of = |row: &Vec<String>| {
         let (region, values) = row.split_first()?;
         let (mut host, mut changes) = (None, Vec::new());
         for ((column, value), instead) in COLUMNS.into_iter().zip(values).zip([&managers, &managers, &gateways]) {
-            let (Some(to), Some(instead)) = (led_to(cluster, value), instead) else { continue };
-            // An endpoint may be one host by the file's own word.
-            if led_to(cluster, instead).is_none() {
+            let (Some(to), Some(instead)) = (cluster_host(cluster, value), instead) else { continue };
+            // The cluster file may define an endpoint as a single host.
+            if cluster_host(cluster, instead).is_none() {
                 host.get_or_insert(to);
                 changes.push((column, value.clone(), with_host(value, instead)));
             }
@@ -58,7 +58,7 @@ pub fn tied(cluster: &Cluster, listed: &Rows) -> Vec<Tied> {
 }
 
 impl Tied {
-    /// What changes this record and no other, and only if it still is as it was read.
+    /// The statement that updates only this record, and only if it is unchanged since it was read.
     pub fn update(&self, server: ExternalServer) -> Statement {
         let (text, values) = self.parts();
         Statement { server, text, values }
@@ -75,7 +75,7 @@ impl Tied {
         (text, new.chain([&self.region]).chain(old).cloned().collect())
     }
 
-    /// The region, with the statement as somebody would type it.
+    /// A note with the region and the SQL statement to run manually.
     pub fn note(&self, code: &str) -> Note {
         let (text, values) = self.parts();
         let quoted = values.iter().map(|value| wire::sql::quoted_string(&plain(value)));
@@ -85,7 +85,7 @@ impl Tied {
     }
 }
 
-/// `asked`: the host that has read them, or could not.
+/// `asked` is the host that read the records, or failed to.
 pub fn check(cluster: &Cluster, asked: &HostName, listed: Result<&Rows, &Note>) -> Option<Check> {
     let listed = match listed {
         Ok(listed) => listed,

@@ -1,4 +1,5 @@
-//! Addresses in the platform's own files that lead to one host where several could answer (R51-19 to R51-23, CP-15).
+//! Finds addresses in the platform's files that point to a single host although several could serve (R51-19 to R51-23,
+//! CP-15).
 
 use std::net::SocketAddr;
 
@@ -6,13 +7,13 @@ use model::{Cluster, ETCD_PORTS, Host, PlatformKind, Role};
 use wire::query::{self, Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, endpoints, exists, has, host_of, is, is_manager, led_to, plain, reached, run, with_host};
+use super::check::{Check, endpoints, exists, has, host_of, is, is_manager, cluster_host, plain, reached, run, with_host};
 use super::grctl;
 use crate::component::ClusterFacts;
 use crate::shared::addresses::HOSTS_FILE;
 
 const KUBELET: &str = wire::kubernetes::KUBELET_CONFIG;
-/// By which Rainbond's hosts find its API, its images and its builders' sources.
+/// The host names of Rainbond's API, image registry and build sources.
 const NAMES: [&str; 6] = [
     "goodrain.me",
     "kubeapi.goodrain.me",
@@ -22,7 +23,7 @@ const NAMES: [&str; 6] = [
     "maven.goodrain.me",
 ];
 const CALICO: &str = "/opt/rainbond/etc/cni/10-calico.conf";
-/// The files of Rainbond 5.1 that list etcd's members, each with what stands before the list.
+/// The files of Rainbond 5.1 that list etcd's members, each with the key that precedes the list.
 const LISTS: [(&str, &str); 3] = [
     ("/opt/rainbond/scripts/start-etcd-proxy.sh", "--endpoints"),
     ("/opt/rainbond/scripts/start-node.sh", "--etcd"),
@@ -34,7 +35,7 @@ pub(super) fn present(cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
     lists.chain([exists(KUBELET), FactQuery::File(HOSTS_FILE.into())]).collect()
 }
 
-/// The file may have a key in it, which stays on its host.
+/// Reads only the server URL, because the file may contain a private key.
 fn api_server() -> Query<Output> {
     run(&["sed", "-n", "s/^ *server: *//p", KUBELET])
 }
@@ -47,7 +48,7 @@ fn text<'f>(view: ClusterFacts<'f>, host: &Host, path: &str) -> Option<&'f str> 
     view.fact(&host.name, &query::file(path))?.as_deref()
 }
 
-/// The address that a host's own file gives a name.
+/// The address of `name` in the host's /etc/hosts.
 pub(super) fn in_hosts_file<'f>(view: ClusterFacts<'f>, host: &Host, name: &str) -> Option<&'f str> {
     text(view, host, HOSTS_FILE)?.lines().find_map(|line| {
         let mut words = line.split('#').next()?.split_whitespace();
@@ -55,27 +56,27 @@ pub(super) fn in_hosts_file<'f>(view: ClusterFacts<'f>, host: &Host, name: &str)
     })
 }
 
-/// The one other host that a URL leads to from here.
+/// The cluster host that a URL resolves to on `host`, unless that is `host` itself.
 fn other<'c>(view: ClusterFacts<'c>, host: &Host, url: &str) -> Option<&'c Host> {
-    let to = led_to(view.cluster, in_hosts_file(view, host, host_of(url)).unwrap_or(url))?;
+    let to = cluster_host(view.cluster, in_hosts_file(view, host, host_of(url)).unwrap_or(url))?;
     (to.name != host.name).then_some(to)
 }
 
-/// The entries of the list behind a key, in a script or in JSON.
+/// The entries of the list after `key`, in a script or in JSON.
 fn list<'t>(text: &'t str, key: &str) -> Option<Vec<&'t str>> {
     let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
     let mut after = lines.flat_map(|line| line.split(key).skip(1));
     let rest =
         after.find(|rest| rest.starts_with(['=', '"', ' ']))?.trim_start_matches(['=', '"', '\'', ':', ' ', '\\']);
     let list = rest.split(['"', '\'', ' ', '\\']).next()?;
-    // What a script fills in is not known.
+    // The values of shell variables are unknown.
     (!list.contains('$')).then(|| list.split(',').collect())
 }
 
 fn of_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str]) -> Option<Note> {
     let managers = cluster.with_role(Role::Control);
     let named =
-        |manager: &&Host| entries.iter().any(|url| led_to(cluster, url).is_some_and(|to| to.name == manager.name));
+        |manager: &&Host| entries.iter().any(|url| cluster_host(cluster, url).is_some_and(|to| to.name == manager.name));
     let missing: Vec<_> =
         managers.iter().filter(|manager| !named(manager)).map(|manager| manager.name.as_str()).collect();
     let local = entries.iter().all(|url| ["127.0.0.1", "localhost"].contains(&host_of(url)));
@@ -91,7 +92,7 @@ fn of_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str]) -> Op
     Some(note.with("path", path).with("key", key).with("list", all.join(",")))
 }
 
-/// What is wrong with each address of a host that was looked at.
+/// The problem, if any, with each checked address of a host.
 fn of_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
     let (cluster, (managers, gateways)) = (view.cluster, endpoints(view.cluster));
     let tied = |code: &str, to: &Host, instead: &Option<String>| {
@@ -119,7 +120,7 @@ fn of_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
 }
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
-    // With one manager there is nothing better.
+    // With a single manager there is no alternative address.
     view.cluster.hosts.iter().filter(|host| is_manager(host)).nth(1)?;
     let of = |host: &Host| {
         let name = host.name.clone();
