@@ -8,15 +8,15 @@ use runner::Report;
 
 /// Done, or healthy.
 pub const DONE: u8 = 0;
-/// Something that was asked for did not get done.
+/// The requested operation failed.
 pub const FAILED: u8 = 1;
-/// Wrong input or usage.
+/// Invalid input or usage.
 pub const USAGE: u8 = 2;
-/// Everything works, with less margin than the file provides.
+/// Everything works, with less failure tolerance than the file provides.
 pub const DEGRADED: u8 = 3;
 /// A capability is down.
 pub const LOST: u8 = 4;
-/// Left at once after Ctrl-C, as shells count it.
+/// Interrupted by Ctrl-C, following the shell convention.
 pub const INTERRUPTED: u8 = 130;
 
 pub fn of_failure(kind: Kind) -> ExitCode {

@@ -25,26 +25,26 @@ use crate::output::log;
 use crate::terminal::block_on;
 
 fn main() -> ExitCode {
-    // keepalived asks once a second on every host: answered before anything else is set up.
-    let words = usage::typed(std::env::args_os());
+    // keepalived runs this once a second on every host, so it is answered before any other setup.
+    let words = usage::normalize_dashes(std::env::args_os());
     if let Some(code) = linux::answer_verdict(&words) {
         return code;
     }
-    // The only provider compiled in; a second installation in the same process is no error.
+    // This is the only provider compiled in. Installing it twice is harmless.
     let _ = rustls::crypto::ring::default_provider().install_default();
     if let Some(code) = linux::serve_helper(&words) {
         return code;
     }
 
     let texts = Texts::choose(usage::language(&words).as_deref());
-    if usage::complete::answered(&texts) {
+    if usage::complete::try_complete(&texts) {
         return ExitCode::SUCCESS;
     }
     let (cli, file) = match usage::parse(&words, &texts) {
         Ok(understood) => understood,
         Err(code) => return code,
     };
-    let texts = usage::suggested::naming(texts, file.as_deref());
+    let texts = usage::suggested::with_cluster_file(texts, file.as_deref());
     let changes_cluster = changes_cluster(&cli.command);
     // After `destroy` there is no history, and connecting again would leave files on the hosts.
     if !matches!(cli.command, Command::Destroy(_)) {
@@ -61,7 +61,7 @@ fn main() -> ExitCode {
         }
     };
     terminal::audit::finish(code);
-    match output::mishap() {
+    match output::write_error() {
         Some(error) => {
             let note = Note::new("output-incomplete").with("error", error);
             render::failure::show(&Failure::failed(note), &texts);
@@ -84,10 +84,10 @@ fn changes_cluster(command: &Command) -> bool {
         | Command::Destroy(_)
         | Command::Platform(commands::platform::Action::Restore(_))
         | Command::Service(commands::service::Action::Restart(_))
-        | Command::Storage(commands::storage::Work::Restore(_)) => true,
+        | Command::Storage(commands::storage::Action::Restore(_)) => true,
         Command::Handover(args) => args.update_region,
         Command::Kubeconfig(args) => args.changes_cluster(),
-        Command::Bootstrap(work) => !matches!(work, commands::bootstrap::Work::Hook(_)),
+        Command::Bootstrap(work) => !matches!(work, commands::bootstrap::Action::Hook(_)),
         _ => false,
     }
 }

@@ -1,6 +1,6 @@
-//! What is printed. `println!` and its kin of the standard library panic when nobody reads any more, as after
-//! `quorate plan | head`; those of this program never do, and so nothing that is under way on hosts can be harmed by a
-//! pipe. They stand before all modules in `main.rs` and hide the library's. Colour goes only to what takes it.
+//! Replacements for `println!` and related macros. The standard ones panic on a closed pipe, as in `quorate plan |
+//! head`, which could abort work on the hosts. `main.rs` declares this module first, so that these shadow them. Colour
+//! is stripped if the output does not support it.
 
 use std::fmt::Arguments;
 use std::io::{Error, ErrorKind, Write};
@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
-/// Why standard output takes nothing any more.
+/// The error that closed standard output.
 static CLOSED: OnceLock<Error> = OnceLock::new();
 
 macro_rules! print {
@@ -30,7 +30,7 @@ macro_rules! eprintln {
     ($($text:tt)*) => { $crate::output::err(format_args!("{}\n", format_args!($($text)*))) };
 }
 
-/// To standard output, as long as it takes anything.
+/// Writes to standard output, unless it is closed.
 pub fn out(text: Arguments<'_>) {
     if CLOSED.get().is_none()
         && let Err(error) = anstream::stdout().lock().write_fmt(text)
@@ -39,12 +39,12 @@ pub fn out(text: Arguments<'_>) {
     }
 }
 
-/// To standard error; there is nowhere to complain about it.
+/// Writes to standard error. A failure cannot be reported anywhere.
 pub fn err(text: Arguments<'_>) {
     let _ = anstream::stderr().lock().write_fmt(text);
 }
 
-/// Whether standard output takes nothing any more. A closed pipe is noticed without a write.
+/// Whether standard output is closed. A closed pipe is detected without a write.
 pub fn closed() -> bool {
     if has_no_reader(std::io::stdout().as_fd()) {
         let _ = CLOSED.set(ErrorKind::BrokenPipe.into());
@@ -59,8 +59,8 @@ fn has_no_reader(output: BorrowedFd<'_>) -> bool {
         && polled[0].revents().is_some_and(|events| events.intersects(PollFlags::POLLERR | PollFlags::POLLHUP))
 }
 
-/// What kept the output from being complete. A reader that has had enough is no mishap, a full disk is one.
-pub fn mishap() -> Option<&'static Error> {
+/// The error that truncated the output, such as a full disk. A closed pipe is not an error.
+pub fn write_error() -> Option<&'static Error> {
     if let Err(error) = std::io::stdout().flush() {
         let _ = CLOSED.set(error);
     }

@@ -1,4 +1,4 @@
-//! Options of the commands that make a cluster, and take it away.
+//! Options of the commands that deploy and destroy a cluster.
 
 use std::path::PathBuf;
 

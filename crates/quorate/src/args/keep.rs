@@ -1,4 +1,4 @@
-//! Options of the commands that change and keep a cluster that runs.
+//! Options of the commands that operate a running cluster.
 
 use std::path::PathBuf;
 
@@ -20,7 +20,7 @@ pub struct ExecArgs {
     pub command: Vec<String>,
 }
 
-/// Words with commas between them.
+/// A comma-separated list.
 #[derive(Clone, Debug)]
 pub struct Listed(pub Vec<String>);
 
@@ -129,7 +129,7 @@ pub enum NodeAction {
         #[arg(long, value_name = "IMAGE")]
         engines: Vec<std::path::PathBuf>,
         #[command(flatten)]
-        going: GoingArgs,
+        removal: RemovalArgs,
     },
 }
 
@@ -277,12 +277,12 @@ pub struct RemoveArgs {
     #[arg(value_name = "HOST", add = ArgValueCandidates::new(complete::hosts))]
     pub hosts: Listed,
     #[command(flatten)]
-    pub going: GoingArgs,
+    pub removal: RemovalArgs,
 }
 
 /// How hosts leave.
 #[derive(Debug, Args)]
-pub struct GoingArgs {
+pub struct RemovalArgs {
     #[command(flatten)]
     pub file: FileArgs,
     /// Treat unreachable hosts as permanently lost; they must be wiped before they are powered on again

@@ -1,4 +1,4 @@
-//! The command line: its commands, and what all of them take.
+//! The commands of the CLI, and their shared options.
 
 mod deploy;
 mod diagnostics;
@@ -96,7 +96,7 @@ pub enum Command {
     Snapshot(SnapshotArgs),
     /// Back up and restore the shared storage
     #[command(subcommand)]
-    Storage(crate::commands::storage::Work),
+    Storage(crate::commands::storage::Action),
     /// Show generated passwords; rotate passwords, keys and CAs
     #[command(after_help = examples::SECRET)]
     Secret(SecretArgs),
@@ -119,10 +119,10 @@ pub enum Command {
     Engines(EnginesArgs),
     /// Bundle images, charts, files and packages for offline use
     #[command(subcommand)]
-    Bundle(crate::commands::bundle::Work),
+    Bundle(crate::commands::bundle::Action),
     /// Manage the bootstrap pair: push bundles, fail over, fail back
     #[command(subcommand)]
-    Bootstrap(crate::commands::bootstrap::Work),
+    Bootstrap(crate::commands::bootstrap::Action),
     /// Create local test hosts and inject faults
     Lab(LabArgs),
     /// Print the JSON Schema of cluster files, for editors

@@ -1,4 +1,4 @@
-//! Options of the commands that tell what a cluster does and survives.
+//! Options of the commands that show and test a cluster's health and failure tolerance.
 
 use std::ffi::OsString;
 use std::path::PathBuf;

@@ -1,4 +1,4 @@
-//! `quorate alerts`: Prometheus alerting rules with the sizes of this very cluster.
+//! `quorate alerts`: Prometheus alerting rules for the size of this cluster.
 
 use std::process::ExitCode;
 
@@ -17,7 +17,7 @@ pub fn run(args: &AlertsArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The file of rules. JSON is YAML: Prometheus reads it as it is, and so does every tool that checks it.
+/// The rules file. JSON is valid YAML, so Prometheus and its linters read it unchanged.
 fn document(cluster: &Cluster, texts: &Texts) -> serde_json::Value {
     let mut rules: Vec<_> = alerts(cluster).iter().map(|a| rule(a, &cluster.name, texts)).collect();
     rules.extend(reading_alerts(cluster).iter().map(|alert| watch(alert, &cluster.name, texts)));
@@ -46,7 +46,7 @@ fn watch(alert: &ReadingAlert, cluster: &str, texts: &Texts) -> serde_json::Valu
     })
 }
 
-/// The alert's entry in the manual.
+/// The link to the alert's runbook entry.
 fn runbook(alert: &str) -> String {
     format!("docs/runbook.md#{}", report::runbook::anchor(alert))
 }
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_watch_has_words_and_a_name_of_its_own() {
+    fn every_reading_alert_has_a_summary_and_a_unique_name() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let mut names: Vec<_> = alerts(&cluster).iter().map(Alert::name).collect();
         for language in ["en", "zh-CN"] {
@@ -73,7 +73,7 @@ mod tests {
         assert_eq!(names.len(), count);
     }
 
-    /// Prometheus' own judge of rules; `None` where it is not installed.
+    /// Runs promtool; `None` if it is not installed.
     #[expect(clippy::disallowed_methods, reason = "the judge is a program of its own")]
     fn promtool(words: &[&str], files: &[(&str, serde_json::Value)]) -> Option<(bool, String)> {
         if !without_lab::has_tool("promtool") {
@@ -89,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn prometheus_takes_the_rules_of_every_example() {
+    fn prometheus_accepts_the_rules_of_every_example() {
         let texts = Texts::choose(Some("en"));
         let examples = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples");
         let mut files = Vec::new();
@@ -105,8 +105,8 @@ mod tests {
         }
     }
 
-    /// Two clusters in one Prometheus that looks once a minute: the one that is well does not hide what the other loses, and
-    /// flow control is noticed.
+    /// Two clusters share a Prometheus that scrapes once a minute. The healthy one does not mask the other's outage,
+    /// and flow control is detected.
     #[test]
     fn each_cluster_has_its_own_alerts() {
         let texts = Texts::choose(Some("en"));
@@ -167,7 +167,7 @@ mod tests {
         assert_fire(&[("rules.json", document(&cluster, &Texts::choose(Some("en")))), ("tests.json", tests)]);
     }
 
-    /// Annotations are for people; what is compared is who is woken.
+    /// Runs the rule tests without annotations, so that only the firing alerts and their labels are compared.
     fn assert_fire(files: &[(&str, serde_json::Value)]) {
         let mut files = files.to_vec();
         for (_, content) in &mut files {

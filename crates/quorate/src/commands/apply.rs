@@ -1,4 +1,4 @@
-//! `quorate apply`: brings the hosts to what the file says.
+//! `quorate apply`: changes the hosts to match the cluster file.
 
 use std::path::Path;
 use std::process::ExitCode;

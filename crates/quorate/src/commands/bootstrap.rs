@@ -1,4 +1,4 @@
-//! `quorate bootstrap`: the pair that serves a site.
+//! `quorate bootstrap`: manages the bootstrap pair.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -15,7 +15,7 @@ use crate::terminal::{self, View, block_on};
 use crate::{exit, render};
 
 #[derive(Debug, Subcommand)]
-pub enum Work {
+pub enum Action {
     /// Show the content of both bootstrap hosts, which is active, and whether all hosts can fetch from it
     Status {
         #[command(flatten)]
@@ -32,13 +32,13 @@ pub enum Work {
         #[arg(value_name = "BUNDLE")]
         bundle: PathBuf,
         #[command(flatten)]
-        how: How,
+        how: UpdateArgs,
         /// Allow a bundle older than the current one
         #[arg(long)]
         allow_older: bool,
     },
     /// Roll back the last push
-    Rollback(How),
+    Rollback(UpdateArgs),
     /// List images uploaded by clients, including untagged ones
     Uploads {
         #[command(flatten)]
@@ -56,7 +56,7 @@ pub enum Work {
 }
 
 #[derive(Debug, Args)]
-pub struct How {
+pub struct UpdateArgs {
     #[command(flatten)]
     file: FileArgs,
     /// Update only this host; the other one stops serving until it has synced
@@ -67,26 +67,26 @@ pub struct How {
     yes: bool,
 }
 
-pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
+pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
     let survey = match work {
-        Work::Status { file, verify, json } => return block_on(status(file, *verify, *json, texts)),
-        Work::Uploads { file, json } => return block_on(super::uploads::list(file, *json, texts)),
-        Work::Push { bundle, how, allow_older } => {
+        Action::Status { file, verify, json } => return block_on(status(file, *verify, *json, texts)),
+        Action::Uploads { file, json } => return block_on(super::uploads::list(file, *json, texts)),
+        Action::Push { bundle, how, allow_older } => {
             let (session, file) = terminal::open(&how.file, View::yes(how.yes), texts)?;
             let options = PushOptions { bundle: bundle.clone(), only: how.only.clone(), allow_older: *allow_older };
             block_on(registry::push(&session, &file, &options))?
         }
-        Work::Rollback(how) => {
+        Action::Rollback(how) => {
             let (session, file) = terminal::open(&how.file, View::yes(how.yes), texts)?;
             block_on(registry::roll_back(&session, &file, how.only.as_deref()))?
         }
-        Work::Switch(file) | Work::Failback(file) => {
+        Action::Switch(file) | Action::Failback(file) => {
             let (session, file) = terminal::open(file, View::default(), texts)?;
-            let survey = block_on(registry::switch(&session, &file, matches!(work, Work::Switch(_))))?;
+            let survey = block_on(registry::switch(&session, &file, matches!(work, Action::Switch(_))))?;
             render::registry::survey(&survey, texts);
             survey
         }
-        Work::Hook(hook) => return crate::linux::run_bootstrap_hook(hook),
+        Action::Hook(hook) => return crate::linux::run_bootstrap_hook(hook),
     };
     Ok(exit::of_registry(&survey))
 }

@@ -1,4 +1,4 @@
-//! `quorate bundle`: making bundles, and looking at them.
+//! `quorate bundle`: creates, verifies, inspects and compares bundles.
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -17,7 +17,7 @@ use crate::render::backup::size;
 use crate::render::{self, DIM, GOOD};
 
 #[derive(Debug, Subcommand)]
-pub enum Work {
+pub enum Action {
     /// Download the items of a recipe or a cluster file into a signed archive; rerun to resume
     Create {
         /// The recipe, or a cluster file
@@ -78,14 +78,13 @@ fn part_size(text: &str) -> Result<u64, String> {
     bytes.ok_or_else(|| "a size is a whole number with M or G, such as 4000M".to_owned())
 }
 
-/// A bundle that a command names.
 fn open(path: &Path, signer: Option<&str>) -> Result<Bundle, Failure> {
     Bundle::open(path, signer).map_err(Failure::input)
 }
 
-pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
+pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
     match work {
-        Work::Create { recipe, output, arch, from, part_size, key } => {
+        Action::Create { recipe, output, arch, from, part_size, key } => {
             let former = from.as_deref().map(|path| open(path, None)).transpose()?;
             let key =
                 key.clone().unwrap_or_else(|| ops::Settings::from_environment().state_directory.join("bundle.key"));
@@ -94,7 +93,7 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
             summary(&made, texts);
             show_signer(&made, if is_trusted { "bundle-signer-trusted" } else { "bundle-signer" }, texts);
         }
-        Work::Verify { bundle, signer } => {
+        Action::Verify { bundle, signer } => {
             if signer.as_deref().is_some_and(|signer| !signer::is_signer(signer)) {
                 return Err(Failure::input(Note::new("bundle-no-signer")));
             }
@@ -109,8 +108,8 @@ pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
                 show_signer(&opened, "bundle-signer-unchecked", texts);
             }
         }
-        Work::Inspect { bundle, json } => inspect(&open(bundle, None)?, *json, texts),
-        Work::Diff { old, new, json } => {
+        Action::Inspect { bundle, json } => inspect(&open(bundle, None)?, *json, texts),
+        Action::Diff { old, new, json } => {
             let (old, new) = (open(old, None)?, open(new, None)?);
             if old.signer != new.signer {
                 render::warning(&Note::new("bundle-two-signers"), texts);
@@ -237,7 +236,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_part_has_a_unit() {
+    fn a_part_size_requires_a_unit() {
         assert_eq!(["4000M", "25 GiB"].map(part_size), [Ok(4000 << 20), Ok(25 << 30)]);
         assert!(["4000", "0M", "G", "1.5G", "99999999999999999G"].map(part_size).iter().all(Result::is_err));
     }

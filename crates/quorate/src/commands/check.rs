@@ -1,4 +1,4 @@
-//! `quorate check`: the file, and with `--hosts` the preflight of the hosts.
+//! `quorate check`: validates the cluster file and, with `--hosts`, runs the preflight checks.
 
 use std::process::ExitCode;
 
@@ -29,14 +29,14 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     if args.hosts {
         return terminal::block_on(check_hosts(args, &session, &file, texts));
     }
-    // An image that the file names is read as well; where it is somewhere else, hosts may have it all the same.
+    // Also reads the engine image that the file names. It may be missing locally and still be on the hosts.
     let source = ops::engines::source(&session, &args.engines, &file.path, &mut file.cluster)?;
     let uploads = LocalSources::read(&session, &file.path, &mut file.cluster)?;
     let (missing_values, of_release) = ops::platform::inputs::inspect(&session, &file.path, &mut file.cluster)?;
     for note in engines::missing(source.as_ref()) {
         render::warning(note, texts);
     }
-    let (refused, mut foreseen) = foreseen(&session, &file.cluster, texts);
+    let (refused, mut foreseen) = local_findings(&session, &file.cluster, texts);
     foreseen.extend(report::end_of_life::warning(&file.cluster, time::OffsetDateTime::now_utc().date(), texts));
     foreseen.extend(uploads.missing().map(|note| texts.note(&note)));
     let absent = missing_values.map(|missing| missing.notes(&wire::Note::new("source-missing-here")));
@@ -57,7 +57,7 @@ fn check(args: &CheckArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         println!("{}", texts.get("file-not-deployable", &[("cluster", file.cluster.name.clone())]));
     } else {
         render::file::show_warnings(&foreseen, texts);
-        render::file_is_right(&file.cluster, texts);
+        render::valid_file(&file.cluster, texts);
         render::next::step("next-check", &args.file.file, texts);
     }
     Ok(ExitCode::SUCCESS)
@@ -83,7 +83,7 @@ async fn check_hosts(
 }
 
 /// Whether `apply` would refuse the file, and its refusals and warnings, as far as they are known without the hosts.
-fn foreseen(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<String>) {
+fn local_findings(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool, Vec<String>) {
     let clash = components::service_clash(cluster).or_else(|| components::console_clash(cluster));
     let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
     let certificates = read_local(session, cluster, model::SiteCertificate::SECRETS);

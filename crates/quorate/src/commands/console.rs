@@ -70,7 +70,7 @@ pub async fn run(args: ConsoleArgs, texts: &Texts) -> Result<ExitCode, Failure> 
             () = run.ended() => break,
             _ = interrupt.recv() => {}
         }
-        if signalled.elapsed() >= terminal::ECHO {
+        if signalled.elapsed() >= terminal::SIGNAL_DEBOUNCE {
             // Returning would wait for the run's thread.
             std::process::exit(i32::from(exit::INTERRUPTED));
         }

@@ -13,8 +13,8 @@ use crate::args::{CleanArgs, DestroyArgs};
 use crate::terminal::{self, View, prompt};
 use crate::{exit, render};
 
-/// A line for each kind of thing.
-fn what_stays(kept: &[String], texts: &Texts) -> Vec<String> {
+/// One line for each kind of resource that was kept.
+fn kept_lines(kept: &[String], texts: &Texts) -> Vec<String> {
     let mut kinds: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for key in kept.iter().filter(|key| !key.starts_with("directory:/etc/systemd")) {
         let (kind, name) = key.split_once(':').unwrap_or(("", key));
@@ -28,7 +28,7 @@ fn what_stays(kept: &[String], texts: &Texts) -> Vec<String> {
     kinds.into_iter().map(line).collect()
 }
 
-/// Says what each host gave back, but for what is printed as JSON; whether all did.
+/// Prints each host's result, or with `json` only the errors. Returns whether all hosts succeeded.
 fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
     for (host, outcome) in withdrawn {
         match outcome {
@@ -39,7 +39,7 @@ fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
                     ("kept", kept.len().to_string()),
                 ];
                 println!("{}", texts.get("destroy-host", &arguments));
-                for line in what_stays(kept, texts) {
+                for line in kept_lines(kept, texts) {
                     println!("    {line}");
                 }
             }
@@ -51,7 +51,7 @@ fn show(withdrawn: &Withdrawn, json: bool, texts: &Texts) -> bool {
 }
 
 pub async fn run(args: &DestroyArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    // Elsewhere `--yes` takes nothing, and no cluster's name has a dot.
+    // In other commands `--yes` takes no value. Cluster names contain no dot, so this is a file name.
     if let Some(file) = args.yes.as_ref().filter(|given| given.contains('.')) {
         return Err(Failure::input(Note::new("destroy-yes-file").with("file", file)));
     }
@@ -106,10 +106,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_stays_is_told_by_kind() {
+    fn kept_resources_are_grouped_by_kind() {
         let kept =
             ["package:nginx", "data:/var/lib/mysql", "directory:/etc/systemd/system", "package:haproxy", "file:/a"];
-        let lines = what_stays(&kept.map(str::to_owned), &Texts::choose(Some("en")));
+        let lines = kept_lines(&kept.map(str::to_owned), &Texts::choose(Some("en")));
         assert_eq!(lines, ["data kept: /var/lib/mysql", "also kept: /a", "packages kept: haproxy, nginx"]);
     }
 }

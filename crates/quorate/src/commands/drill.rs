@@ -1,4 +1,4 @@
-//! `quorate drill`: breaks the running cluster on purpose and compares what happens with what was predicted.
+//! `quorate drill`: injects faults into the running cluster, and compares their effects with the predictions.
 
 use std::process::ExitCode;
 use std::time::Duration;

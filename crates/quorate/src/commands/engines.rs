@@ -1,4 +1,4 @@
-//! `quorate engines`: the image with all engines, for hosts that install nothing.
+//! `quorate engines`: builds and shows engine images, for hosts without a package source.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! `quorate exec`: a command on a host, as root, with the engines' programs at hand wherever they come from.
+//! `quorate exec`: runs a command as root on a host, with the engine binaries on `PATH`.
 
 use std::io::{IsTerminal, Read, Write};
 use std::process::ExitCode;
@@ -46,8 +46,8 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
             }
             None => session.exec_as_root(&command(&file.cluster, None, name_of_operator, &args.command)).await?,
         };
-        // When nobody reads any more, as behind `head`, the command is left, which ends it.
-        let ended = if pass_on(&mut exec).await { exec.wait().await } else { Exit::Status(0) };
+        // If stdout is closed, as with `head`, dropping the channel ends the remote command.
+        let ended = if forward_io(&mut exec).await { exec.wait().await } else { Exit::Status(0) };
         drop(terminal);
         let _ = std::io::stderr().write_all(exec.stderr().as_bytes());
         Ok::<_, ssh::Error>(ended)
@@ -62,7 +62,7 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     }
 }
 
-/// The command as root's shell gets it: its words as they are, and the engines' programs among those that are found.
+/// The command line for root's shell, with quoted arguments and the engine binaries on `PATH`.
 fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, operator: &str, words: &[String]) -> String {
     let quoted = |word: &str| format!("'{}'", word.replace('\'', r"'\''"));
     // The binary is missing before the first deployment, and that of an earlier release rejects the command.
@@ -75,17 +75,17 @@ fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, operator: &str, words:
     let shell = ["${SHELL:-sh}".to_owned()];
     let words: Vec<_> = match words {
         [] => shell.to_vec(),
-        // As with ssh, one word with spaces in it is for a shell.
+        // As with ssh, a single argument that contains spaces is a shell command.
         [line] if line.contains(char::is_whitespace) => vec!["sh".to_owned(), "-c".to_owned(), quoted(line)],
         words => words.iter().map(|w| quoted(w)).collect(),
     };
     let settings: Vec<_> =
         components::etcdctl_environment(cluster).into_iter().map(|(name, value)| format!("{name}={value}")).collect();
     let path = format!("PATH=\"{}:$PATH:/usr/sbin:/sbin\"", wire::engines::PROGRAMS);
-    // Clients of the database take what is typed for what the locale says.
+    // Database clients take their input encoding from the locale.
     let inner =
         format!("{record}; export {path} LANG=\"${{LANG:-C.UTF-8}}\" {}; exec {}", settings.join(" "), words.join(" "));
-    // A sudo that wants a password asks for it at the terminal.
+    // If sudo needs a password, it prompts on the terminal.
     format!("{}sh -c {}", if sudo.is_some() { "sudo " } else { "" }, quoted(&inner))
 }
 
@@ -95,10 +95,10 @@ fn program_name(words: &[String]) -> &str {
     first.filter(|name| name.chars().all(|c| c.is_ascii_alphanumeric() || "/._+-".contains(c))).unwrap_or("sh")
 }
 
-/// What is typed goes there, and what is printed there comes here, until the command has ended; `false` if nobody reads it.
-async fn pass_on(exec: &mut Exec) -> bool {
+/// Forwards stdin and stdout until the command ends. Returns `false` if the local stdout is closed.
+async fn forward_io(exec: &mut Exec) -> bool {
     let mut resized = signal(SignalKind::window_change()).ok();
-    let (mut input, mut open) = (typed(), true);
+    let (mut input, mut open) = (read_stdin(), true);
     let mut printed = vec![0; 32 << 10];
     let mut output = std::io::stdout();
     loop {
@@ -130,8 +130,8 @@ async fn pass_on(exec: &mut Exec) -> bool {
     }
 }
 
-/// What is typed, until there is no more. Whoever waits for the next key does so in a thread that ends with the program.
-fn typed() -> mpsc::Receiver<Vec<u8>> {
+/// Reads stdin until EOF, on a thread that ends with the process.
+fn read_stdin() -> mpsc::Receiver<Vec<u8>> {
     let (sender, receiver) = mpsc::channel(1);
     std::thread::spawn(move || {
         let mut text = vec![0; 32 << 10];
@@ -149,7 +149,7 @@ fn size() -> (u32, u32) {
     known.map_or((80, 24), |size| (size.ws_col.into(), size.ws_row.into()))
 }
 
-/// The operator's terminal, which hands every key on until this is dropped.
+/// Keeps the operator's terminal in raw mode until it is dropped.
 struct Terminal(Termios);
 
 impl Terminal {
@@ -176,7 +176,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_arrive_as_they_were_typed() {
+    fn arguments_reach_the_host_unchanged() {
         let cluster = model::parse(model::preset(model::Preset::Single)).unwrap();
         let words = ["mariadb", "-e", "SELECT 'a b'; $(reboot)"].map(str::to_owned);
         let inner = |command: String| command.strip_prefix("sh -c '").unwrap().replace(r"'\''", "'");

@@ -6,7 +6,8 @@ use model::HostName;
 use ops::Failure;
 use wire::Note;
 
-/// Several names stand in one word, before the file: the second of two would be taken for it, and it for the only one.
+/// Rejects a cluster file given as a host, and a second host given as the file. Several hosts must be separated by
+/// commas.
 pub fn names(hosts: &[String], path: &Path) -> Result<Vec<HostName>, Failure> {
     if let Some(file) = hosts.iter().find(|host| Path::new(host).extension().is_some() && Path::new(host).exists()) {
         return Err(Failure::input(Note::new("node-not-named").with("file", file)));

@@ -1,4 +1,4 @@
-//! `quorate init`: a cluster file to begin with.
+//! `quorate init`: generates a cluster file from a preset.
 
 use std::io::{IsTerminal, Write};
 use std::path::Path;

@@ -1,4 +1,4 @@
-//! `quorate node`: hosts that come into the cluster and leave it.
+//! `quorate node`: adds, removes and maintains hosts.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -11,7 +11,7 @@ use ops::{Failure, comma_separated};
 use wire::Note;
 
 use super::{destroy, hosts, maintenance, plan};
-use crate::args::{FileArgs, GoingArgs, NodeAction, NodeArgs};
+use crate::args::{FileArgs, RemovalArgs, NodeAction, NodeArgs};
 use crate::terminal::{self, View};
 use crate::{exit, render};
 
@@ -22,16 +22,16 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         NodeAction::Rename(args) => return super::relocate::rename(args, texts).await,
         NodeAction::Clean(args) => return destroy::clean(&args, texts).await,
         NodeAction::Remove(args) => {
-            let hosts = hosts::names(&args.hosts.0, &args.going.file.file)?;
-            let (session, file) = terminal::open(&args.going.file, View::yes(args.going.yes), texts)?;
+            let hosts = hosts::names(&args.hosts.0, &args.removal.file.file)?;
+            let (session, file) = terminal::open(&args.removal.file, View::yes(args.removal.yes), texts)?;
             return Ok(exit::of_removal(
-                &ops::node::remove(&session, &file, &hosts, options(&args.going, vec![])).await?,
+                &ops::node::remove(&session, &file, &hosts, options(&args.removal, vec![])).await?,
             ));
         }
-        NodeAction::Replace { host, successor, engines, going } => {
-            let (session, file) = terminal::open(&going.file, View::yes(going.yes), texts)?;
+        NodeAction::Replace { host, successor, engines, removal } => {
+            let (session, file) = terminal::open(&removal.file, View::yes(removal.yes), texts)?;
             let (host, successor) = (model::HostName(host), NewHost::parse(&successor)?);
-            let removed = ops::node::replace(&session, &file, &host, &successor, options(&going, engines)).await?;
+            let removed = ops::node::replace(&session, &file, &host, &successor, options(&removal, engines)).await?;
             return Ok(exit::of_removal(&removed));
         }
         NodeAction::List { json, file } => {
@@ -67,8 +67,8 @@ pub async fn run(args: NodeArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-fn options(args: &GoingArgs, engines: Vec<PathBuf>) -> RemoveOptions {
-    let GoingArgs { lost, delete_data, keep_authorities, from_generation, yes, .. } = *args;
+fn options(args: &RemovalArgs, engines: Vec<PathBuf>) -> RemoveOptions {
+    let RemovalArgs { lost, delete_data, keep_authorities, from_generation, yes, .. } = *args;
     let run = RunOptions { from_generation, engines, ..RunOptions::default() };
     RemoveOptions { lost, delete_data, keep_authorities, unattended: yes, run }
 }

@@ -10,7 +10,7 @@ use ops::Failure;
 use crate::args::FileArgs;
 use crate::terminal::{self, View};
 
-pub fn of_messages(cluster: &Cluster) -> Texts {
+pub fn notification_texts(cluster: &Cluster) -> Texts {
     Texts::choose(Some(if cluster.notify.as_ref().is_some_and(|notify| notify.chinese) { "zh-CN" } else { "en" }))
 }
 
@@ -18,7 +18,7 @@ pub fn watch(file: &Path, texts: &Texts) -> Result<ExitCode, Failure> {
     let args = FileArgs { file: file.to_owned(), accept_new_host_keys: false };
     let (session, file) = terminal::open(&args, View::default(), texts)?;
     let secrets = ops::secrets::read_local(&session, &file.cluster, model::Channel::SECRETS)?;
-    let (messages, holder) = (of_messages(&file.cluster), session.settings.lock_holder());
+    let (messages, holder) = (notification_texts(&file.cluster), session.settings.lock_holder());
     let machine = holder.rsplit('@').next().unwrap_or_default();
     let begins = |hosts: &str| println!("{}", texts.get("watch-begins", &[("hosts", hosts.to_owned())]));
     notify::watch(&file.cluster, &secrets, &|note| messages.note(note), machine, begins).map_err(Failure::failed)?;

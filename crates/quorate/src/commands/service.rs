@@ -65,7 +65,7 @@ async fn list(args: &ListArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         return Ok(ExitCode::SUCCESS);
     }
     render::instances::show(&listing.instances, texts);
-    // The table has the others.
+    // The other unreachable hosts are already in the table.
     for (host, why) in listing.unreachable.iter().filter(|(h, _)| listing.instances.iter().all(|it| it.host != **h)) {
         eprintln!("{host}: {}", printable(&texts.note(why)));
     }

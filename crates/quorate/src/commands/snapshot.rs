@@ -1,4 +1,4 @@
-//! `quorate snapshot`: etcd's data in a file, and back.
+//! `quorate snapshot`: saves and restores etcd snapshots.
 
 use std::process::ExitCode;
 

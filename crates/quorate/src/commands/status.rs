@@ -1,4 +1,4 @@
-//! `quorate status`: what works, what more may fail, and what is wrong.
+//! `quorate status`: health, remaining failure tolerance and problems.
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -20,7 +20,7 @@ pub async fn run(args: &StatusArgs, texts: &Texts) -> Result<ExitCode, Failure> 
             render::status::json(&health, texts);
         } else {
             if args.watch {
-                // Home and clear: the next picture replaces the last.
+                // Moves the cursor home and clears the screen.
                 print!("\x1b[H\x1b[2J");
             }
             let detail = render::status::Detail { all_workloads: args.workloads, all_hosts: args.all_hosts };

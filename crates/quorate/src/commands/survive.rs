@@ -1,4 +1,4 @@
-//! `quorate survive`: what a cluster survives, calculated from its file alone; and fault trees of others.
+//! `quorate survive`: calculates failure tolerance from the cluster file alone, or analyses Open-PSA fault trees.
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -17,10 +17,10 @@ use wire::Note;
 use crate::args::SurviveArgs;
 use crate::{exit, render, terminal};
 
-/// More sets than anybody reads; a program asks for them with `--json`.
-const MOST: usize = 200;
-/// Up to which order sets are listed, if nothing else is asked for.
-const LISTED: usize = 2;
+/// The maximum number of cut sets to list.
+const MAX_CUT_SETS: usize = 200;
+/// The default maximum order of the listed cut sets.
+const DEFAULT_ORDER: usize = 2;
 
 pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let models: Vec<&Path> = args.open_psa.iter().filter(|p| !p.is_empty()).map(Path::new).collect();
@@ -36,7 +36,7 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         return Ok(ExitCode::SUCCESS);
     }
     let order = args.order.map(usize::from);
-    let question = Question { order: order.unwrap_or(LISTED), most: MOST, without: without.clone() };
+    let question = Question { order: order.unwrap_or(DEFAULT_ORDER), most: MAX_CUT_SETS, without: without.clone() };
     let survey = survey(&cluster, &question).map_err(failed)?;
     if let Some(path) = &args.html {
         let page = report::survive::page(&cluster, &survey, &trees(&cluster, &without)?, texts);
@@ -62,7 +62,7 @@ fn hosts(cluster: &Cluster, lists: &[String]) -> Result<Vec<HostName>, Failure> 
     let names = lists.iter().flat_map(|list| list.split([',', '，', '、'])).map(str::trim);
     let mut names: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
     if names.is_empty() && !lists.is_empty() {
-        // An empty variable of a script must not pass for "nothing is lost".
+        // An empty shell variable must not mean that no host has failed.
         names.push("");
     }
     names
@@ -83,7 +83,7 @@ fn trees(cluster: &Cluster, without: &[HostName]) -> Result<Vec<(components::Cap
         .into_iter()
         .map(|(capability, rule)| {
             let left = |_: &str, host: &HostName| !without.contains(host);
-            // As the survey does: a group that has lost its quorum does not recount.
+            // As in the survey, a group that has lost its quorum cannot shrink its membership.
             let rule = if rule.holds(Losses::AtOnce, &left) { rule.as_settled(&left) } else { rule };
             let (at_once, all) = (Losses::AtOnce, Grain::Everything);
             let tree = capability_tree(cluster, capability.id(), &rule, without, at_once, all).map_err(failed)?;
@@ -92,16 +92,16 @@ fn trees(cluster: &Cluster, without: &[HostName]) -> Result<Vec<(components::Cap
         .collect()
 }
 
-/// What is said of one top event of a model.
+/// The result for one top event of a model.
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct TopReport {
     fault_tree: String,
     gate: String,
     coherent: bool,
-    /// By order from 0; as text, for there may be more than a JSON number holds.
+    /// Counts by order, from 0. They are strings, because they may exceed a JSON number.
     cut_sets: Vec<String>,
-    /// Whether there may be sets of higher orders, which were not asked for.
+    /// Whether cut sets above the requested order may exist.
     limited: bool,
     total: String,
     /// `None` where an event has no probability, or the diagram is too large.
@@ -121,7 +121,7 @@ fn open_psa(models: &[&Path], args: &SurviveArgs, texts: &Texts) -> Result<ExitC
         let tree = model.fault_tree(top);
         let mut analysis = Analysis::new(&tree, Limits::default()).map_err(failed)?;
         let counts = analysis.cut_set_counts(order).map_err(failed)?;
-        let sets = analysis.cut_sets(order.or(Some(LISTED)), MOST).map_err(failed)?;
+        let sets = analysis.cut_sets(order.or(Some(DEFAULT_ORDER)), MAX_CUT_SETS).map_err(failed)?;
         reports.push(TopReport {
             fault_tree: top.fault_tree.clone(),
             gate: top.gate.clone(),
@@ -168,7 +168,7 @@ mod tests {
     use super::hosts;
 
     #[test]
-    fn hosts_are_listed_as_people_list_them() {
+    fn host_lists_accept_common_separators() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
         let of = |lists: &[&str]| {
             let lists: Vec<String> = lists.iter().map(|list| (*list).to_owned()).collect();
@@ -181,7 +181,7 @@ mod tests {
             assert_eq!(of(lists), both, "{lists:?}");
         }
         assert_eq!(of(&[]), Some(vec![]));
-        // An empty variable of a script is no answer to what was lost.
+        // An empty shell variable is an error.
         assert_eq!((of(&[""]), of(&["node9"])), (None, None));
     }
 }

@@ -1,4 +1,4 @@
-//! `quorate upgrade`: newer engines from the hosts' package sources or an image, and reboots, on one host after another.
+//! `quorate upgrade`: a rolling upgrade of the engines from package sources or an image, with optional reboots.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! `quorate bootstrap uploads`: what clients have brought to the pair, for whoever has to make room.
+//! `quorate bootstrap uploads`: lists the images that clients have uploaded, to help free disk space.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::process::ExitCode;
@@ -19,12 +19,12 @@ struct Listed<'u> {
     /// `repository@digest`.
     name: &'u str,
     tags: Vec<&'u str>,
-    /// With the layers that others have too.
+    /// Includes layers shared with other images.
     bytes: u64,
     uploaded_ms: i64,
 }
 
-/// Without the manifests that go with their index.
+/// Omits the per-platform manifests of an index, unless they are tagged.
 fn listed(uploads: &Uploads) -> Vec<Listed<'_>> {
     let (mut tags, mut parts) = (BTreeMap::<_, Vec<_>>::new(), BTreeSet::new());
     for (name, is) in uploads.live() {

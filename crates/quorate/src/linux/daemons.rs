@@ -7,7 +7,7 @@ use clap::{Subcommand, ValueEnum};
 use ops::Failure;
 use wire::history::{Action, Event};
 
-use crate::commands::notify::of_messages;
+use crate::commands::notify::notification_texts;
 use crate::output::log;
 
 #[derive(Debug, Subcommand)]
@@ -162,7 +162,7 @@ fn record_exec(operator: String, program: String) -> Result<ExitCode, Failure> {
 fn notifier(configuration: &Path) -> Result<ExitCode, Failure> {
     let failed = |error: notify::Error| Failure::failed(error.to_string());
     let config = notify::configuration(configuration).map_err(failed)?;
-    let texts = of_messages(&config.cluster);
+    let texts = notification_texts(&config.cluster);
     notify::run(&config, configuration, &|note| texts.note(note), host_system::progress::unfinished_run_age)
         .map_err(failed)?;
     Ok(ExitCode::SUCCESS)

@@ -1,7 +1,7 @@
 //! `quorate lab`: test hosts on this machine, and faults from outside them.
 //!
-//! Only the translation between words and the crate `lab`, which does the work. The caller reads the cluster file that
-//! `--file` names, as for every other command, and passes it in.
+//! This module only translates arguments into calls to the `lab` crate. The caller reads the cluster file that `--file`
+//! names, and passes it in.
 
 use std::fs;
 use std::net::IpAddr;
@@ -160,10 +160,10 @@ impl LabArgs {
     }
 }
 
-/// Does it. `cluster` is what [`LabArgs::file`] holds, if it names one.
+/// Runs the subcommand. `cluster` is the content of [`LabArgs::file`], if any.
 ///
 /// # Errors
-/// Those of the crate `lab`, made for the operator's eyes.
+/// Errors of the `lab` crate, which are worded for the operator.
 pub fn run(args: LabArgs, cluster: Option<&Cluster>) -> Result<ExitCode, Error> {
     let site = Site::from_env();
     let open = || Lab::open(&site, &args.name);
@@ -275,7 +275,7 @@ fn hosts_of(cluster: &Cluster) -> Result<Hosts, Error> {
     Hosts::listed(&networks, &hosts, &vips.collect::<Vec<IpAddr>>())
 }
 
-/// The public halves of the keys that the cluster file logs in with, where they lie beside the private ones.
+/// The public keys for the cluster file's SSH keys, if a `.pub` file exists next to the private key.
 fn public_keys(cluster: &Cluster) -> Vec<String> {
     let mut keys = Vec::new();
     for host in &cluster.hosts {
@@ -294,7 +294,7 @@ fn public_keys(cluster: &Cluster) -> Vec<String> {
     keys
 }
 
-/// One side alone is cut from everybody, host by host; two sides are cut from each other.
+/// With one side, isolates each of its hosts. With two, partitions them from each other.
 fn cuts(side: &str, from: Option<&str>) -> Vec<Cut> {
     let names = |side: &str| side.split(',').map(str::to_owned).collect::<Vec<_>>();
     match from {

@@ -36,7 +36,7 @@ pub fn serve_helper(words: &[OsString]) -> Option<ExitCode> {
     matches!(words, [_, command] if command == "helper").then(host::helper::serve)
 }
 
-/// `quorate lab`, with the cluster file read that it may take its hosts from.
+/// Runs `quorate lab`, after loading the cluster file if it names one.
 pub fn run_lab(args: LabArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     let cluster = match args.file() {
         Some(path) => Some(terminal::load(path, texts)?.cluster),

@@ -1,4 +1,4 @@
-//! Backups, what was restored from them, and what is being done meanwhile.
+//! Backup lists, restore results and their progress.
 
 use std::time::Duration;
 
@@ -11,13 +11,13 @@ use wire::transfer::bytes_of;
 pub use wire::transfer::size;
 
 use super::progress::LineTimer;
-use super::{BOLD, DIM, WARN, clock, signed, table};
+use super::{BOLD, DIM, WARN, clock, with_symbol, table};
 
 fn time(at_s: i64) -> String {
     clock(at_s.saturating_mul(1000))
 }
 
-/// How long ago, in the largest unit that leaves at least two.
+/// Formats an age in the largest unit that gives a value of at least two.
 fn age(seconds: i64, texts: &Texts) -> String {
     let (id, value) = match seconds {
         s if s < 7200 => ("age-minutes", s / 60),
@@ -163,14 +163,14 @@ pub fn every_snapshot(snapshots: &[ListedSnapshot], now_s: i64, texts: &Texts) {
     }
 }
 
-/// A backup that was just made.
+/// A backup that was just taken.
 pub fn taken(backup: &ListedBackup, removed: &[String], texts: &Texts) {
     for line in report::backup::taken(backup, removed, texts) {
-        if line.tone == Tone::Plain { println!("{DIM}{line}{DIM:#}") } else { println!("{}", signed(&line)) }
+        if line.tone == Tone::Plain { println!("{DIM}{line}{DIM:#}") } else { println!("{}", with_symbol(&line)) }
     }
 }
 
-/// What was in a restored instance.
+/// The contents of a restored instance.
 pub fn restored(restored: &Restored, texts: &Texts) {
     let mut rows = vec![
         ["restore-column-schema", "restore-column-tables", "restore-column-rows"].map(|c| texts.plain(c)).to_vec(),
@@ -185,11 +185,11 @@ pub fn restored(restored: &Restored, texts: &Texts) {
 /// The result of a restore without its table of schemas.
 pub fn restored_remarks(restored: &Restored, texts: &Texts) {
     for line in report::backup::restored(restored, texts) {
-        if line.tone == Tone::Plain { println!("  {line}") } else { println!("{}", signed(&line)) }
+        if line.tone == Tone::Plain { println!("  {line}") } else { println!("{}", with_symbol(&line)) }
     }
 }
 
-/// What a host is doing: on a terminal all the time, elsewhere a line now and then once it takes long.
+/// A host's backup progress: a spinner on a terminal, or otherwise periodic lines during slow work.
 pub struct BackupProgress {
     bar: ProgressBar,
     timer: LineTimer,

@@ -1,4 +1,4 @@
-//! A drill on a terminal: what is going to be tried, and predicted beside observed.
+//! A drill's plan, and its predictions compared with the observations.
 
 use drill::conduct::Moment;
 use drill::{NotTested, Outcome, Prediction, Report};
@@ -7,9 +7,9 @@ use report::drill::summary::{self, promises};
 use report::drill::trial::{observed, of_capability, promised};
 use report::{numbers, words};
 
-use super::{BAD, BOLD, DIM, GOOD, WARN, signed, table};
+use super::{BAD, BOLD, DIM, GOOD, WARN, with_symbol, table};
 
-/// What is going to be tried, with its predictions.
+/// The planned trials with their predictions.
 pub fn planned(predictions: &[Prediction], not_tested: &[NotTested], texts: &Texts) {
     println!("{BOLD}{}{BOLD:#}", texts.get("drill-planned", &[("count", predictions.len().to_string())]));
     for prediction in predictions {
@@ -28,7 +28,6 @@ fn untested(not_tested: &[NotTested], texts: &Texts) {
     }
 }
 
-/// The whole report.
 pub fn report(report: &Report, texts: &Texts) {
     let mut asked: Vec<_> =
         report.trials.iter().flat_map(|t| &t.prediction.capabilities).map(|p| p.capability).collect();
@@ -58,7 +57,7 @@ pub fn report(report: &Report, texts: &Texts) {
             Some(Outcome::NotRun(_)) => println!("{WARN}{line}{WARN:#}"),
         }
     }
-    summary::findings(report, texts).iter().for_each(|line| println!("{}", signed(line)));
+    summary::findings(report, texts).iter().for_each(|line| println!("{}", with_symbol(line)));
     untested(&report.not_tested, texts);
     let style = if report.passed() { GOOD } else { BAD };
     println!("{style}{}{style:#}", summary::verdict(report, texts));
@@ -67,5 +66,5 @@ pub fn report(report: &Report, texts: &Texts) {
 /// The progress of a trial.
 pub fn moment(moment: &Moment, texts: &Texts) {
     let indent = if matches!(moment, Moment::Begins { .. }) { "" } else { "  " };
-    eprintln!("{indent}{}", signed(&summary::moment(moment, texts)));
+    eprintln!("{indent}{}", with_symbol(&summary::moment(moment, texts)));
 }

@@ -6,7 +6,7 @@ use ops::{Failure, Reason};
 use wire::Note;
 
 use super::BAD;
-use super::file::Refused;
+use super::file::FileErrors;
 
 /// Prints the causes first.
 pub fn show(failure: &Failure, texts: &Texts) {
@@ -28,7 +28,7 @@ pub fn show(failure: &Failure, texts: &Texts) {
             }
             eprintln!("{}", texts.plain("hosts-not-ready"));
         }
-        Reason::InvalidFile(file) => Refused::of(file, texts).show(texts),
+        Reason::InvalidFile(file) => FileErrors::of(file, texts).show(texts),
         Reason::StaleFile { note, local } => {
             note.args.get("diff").iter().for_each(|latest| super::file_difference(local, latest, texts));
             error(None, &texts.note(note));
@@ -48,7 +48,7 @@ pub fn json(failure: &Failure, texts: &Texts) {
             errors.iter().flat_map(|(hosts, note)| hosts.split(", ").map(|host| of(Some(host), note))).collect()
         }
         Reason::Findings(all) => all.iter().map(|it| of(it.host.as_ref().map(HostName::as_str), &it.note)).collect(),
-        Reason::InvalidFile(file) => Refused::of(file, texts).json(texts),
+        Reason::InvalidFile(file) => FileErrors::of(file, texts).json(texts),
     };
     super::json(&serde_json::json!({ "errors": errors }));
 }

@@ -1,5 +1,5 @@
-//! What is wrong with a cluster file, and what is odd about it. Of many slips of one kind the first few are shown whole, and
-//! of the others the places: whoever has made one mistake on a hundred hosts has made one mistake.
+//! Errors and warnings about a cluster file. Only the first few problems of each kind are shown in full, and the rest
+//! as line numbers, because one mistake may be repeated on a hundred hosts.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -13,18 +13,18 @@ use report::warnings::{FEW, listed};
 
 use super::WARN;
 
-/// A line with more bytes is not shown whole: so much before and behind the place is.
+/// A line longer than `LONG` bytes is cut to `NEAR` bytes on each side of the problem.
 const LONG: usize = 600;
 const NEAR: usize = 60;
 
-/// A cluster file that was read and found wrong.
-pub struct Refused<'a> {
+/// A cluster file that failed validation.
+pub struct FileErrors<'a> {
     path: PathBuf,
     text: &'a str,
     problems: &'a Problems,
 }
 
-impl<'a> Refused<'a> {
+impl<'a> FileErrors<'a> {
     pub fn of(file: &'a ops::InvalidFile, texts: &Texts) -> Self {
         let edited = || texts.get("node-file-then", &[("path", file.path.display().to_string())]).into();
         Self {
@@ -34,7 +34,7 @@ impl<'a> Refused<'a> {
         }
     }
 
-    /// Every problem with the lines that it is about. Secrets in those lines are masked.
+    /// Prints the problems with their source lines, in which secrets are masked.
     pub fn show(&self, texts: &Texts) {
         let masked = model::mask_secrets(self.text);
         for (first, further) in by_kind(&self.problems.0) {
@@ -73,7 +73,7 @@ impl<'a> Refused<'a> {
         Renderer::styled().decor_style(DecorStyle::Unicode).render(&[report])
     }
 
-    /// A file of one line, as programs write it: what is about the place, and no more.
+    /// Shows only the text around the problem, for generated single-line files.
     fn of_long_line(&self, problem: &Problem, line: &str, at: usize, texts: &Texts) -> String {
         let place = format!("{}:{}:{}", self.path.display(), problem.span.line, problem.span.column);
         let from = line.floor_char_boundary(at.saturating_sub(NEAR));
@@ -83,7 +83,7 @@ impl<'a> Refused<'a> {
         format!("{error} {what}\n   ╭▸ {place}\n   │ … {} …\n   │ {why}\n   ╰ {hint} {help}", &line[from..to])
     }
 
-    /// The same for programs: all of them, each with its place.
+    /// All problems with their positions, as JSON.
     pub fn json(&self, texts: &Texts) -> Vec<serde_json::Value> {
         let of = |problem: &Problem| {
             serde_json::json!({
@@ -96,13 +96,13 @@ impl<'a> Refused<'a> {
     }
 }
 
-/// A place as bytes of the text; at least one of them, where there is one.
+/// The byte range of a span. It is empty only at the end of the text.
 fn within(text: &str, span: Span) -> Range<usize> {
     let from = text.floor_char_boundary(span.offset);
     from..text.ceil_char_boundary((span.offset + span.len.max(1)).min(text.len())).max(from)
 }
 
-/// The line with this place, and where in it that is.
+/// The line that contains `offset`, and the offset within that line.
 fn around(text: &str, offset: usize) -> (&str, usize) {
     let offset = text.floor_char_boundary(offset);
     let begin = text[..offset].rfind('\n').map_or(0, |end| end + 1);
@@ -110,7 +110,7 @@ fn around(text: &str, offset: usize) -> (&str, usize) {
     (&text[begin..end], offset - begin)
 }
 
-/// What is wrong may be a word as long as the line.
+/// Shortens a message, which may quote a value as long as the line.
 fn short(words: &str) -> String {
     if words.len() <= LONG {
         return words.to_owned();
@@ -119,7 +119,7 @@ fn short(words: &str) -> String {
     format!("{} … {}", &words[..from], &words[to..])
 }
 
-/// The problems, kind by kind in the order of their first ones: those that are shown, and the others.
+/// Groups the problems by code, in order of first occurrence. Each group has those shown in full, and the rest.
 fn by_kind(problems: &[Problem]) -> Vec<(Vec<&Problem>, Vec<&Problem>)> {
     let mut kinds: Vec<(Vec<&Problem>, Vec<&Problem>)> = Vec::new();
     let mut places: BTreeMap<&str, usize> = BTreeMap::new();
@@ -146,7 +146,7 @@ pub fn warnings(cluster: &Cluster, texts: &Texts) -> Vec<String> {
     report::warnings::of_file(cluster, texts).into_iter().chain(missing_key).collect()
 }
 
-/// A public key stands for one that ssh-agent holds. One that is not even there was named in place of the private one.
+/// A public key selects a key in ssh-agent. If the file does not exist, the private key was probably meant.
 fn missing_public_key(cluster: &Cluster) -> Option<String> {
     let public = cluster.hosts.iter().filter_map(|host| match &host.ssh.auth {
         model::SshAuth::KeyFile(path) => path.extension()?.eq_ignore_ascii_case("pub").then_some(path),
@@ -156,7 +156,6 @@ fn missing_public_key(cluster: &Cluster) -> Option<String> {
     public.into_iter().find(|path| !runner::targets::expand(path, &home).exists()).map(|p| p.display().to_string())
 }
 
-/// Shows the warnings.
 pub fn warn(cluster: &Cluster, texts: &Texts) {
     show_warnings(&warnings(cluster, texts), texts);
 }

@@ -1,4 +1,4 @@
-//! How things look on a terminal. Colour only where the terminal takes it; every word comes from the catalogue.
+//! Terminal output. Colour is used only if the terminal supports it, and all text comes from the message catalogue.
 
 pub mod availability;
 pub mod backup;
@@ -36,8 +36,8 @@ pub const BAD: Style = Style::new().fg_color(Some(anstyle::Color::Ansi(AnsiColor
 pub const DIM: Style = Style::new().dimmed();
 pub const BOLD: Style = Style::new().bold();
 
-/// A line of a result with the sign of its tone, if that has one.
-pub fn signed(line: &::report::Line) -> String {
+/// Prefixes a result line with the symbol of its tone, if any.
+pub fn with_symbol(line: &::report::Line) -> String {
     match line.tone {
         ::report::Tone::Good => format!("{GOOD}✔{GOOD:#} {line}"),
         ::report::Tone::Warning => format!("{WARN}!{WARN:#} {line}"),
@@ -46,8 +46,8 @@ pub fn signed(line: &::report::Line) -> String {
     }
 }
 
-/// The file is right: what it describes, in one line each.
-pub fn file_is_right(cluster: &Cluster, texts: &Texts) {
+/// Prints the one-line summary of a valid file.
+pub fn valid_file(cluster: &Cluster, texts: &Texts) {
     let arguments = [("cluster", cluster.name.clone()), ("hosts", cluster.hosts.len().to_string())];
     println!("{GOOD}✔{GOOD:#} {}", texts.get("file-right", &arguments));
 }
@@ -68,22 +68,22 @@ pub fn file_difference(mine: &str, latest: &str, texts: &Texts) {
     }
 }
 
-/// Commands that come with a note, as they are to be copied: each on a line of its own, with nothing else.
+/// Prints a note's commands, one per line, ready to be copied.
 pub fn lines(note: &wire::Note) {
     commands(note).for_each(|line| println!("{line}"));
 }
 
-/// The same, to be put among other lines.
+/// A note's commands as indented lines.
 pub fn commands(note: &wire::Note) -> impl Iterator<Item = String> {
     note.args.get("lines").into_iter().flat_map(|lines| lines.lines()).map(|line| format!("    {line}"))
 }
 
-/// Something on this machine that does not stop the command.
+/// Prints a local warning that does not stop the command.
 pub fn warning(note: &Note, texts: &Texts) {
     eprintln!("{WARN}{}{WARN:#} {}", texts.plain("label-warning"), texts.note(note));
 }
 
-/// The preflight's findings, gravest first.
+/// Prints the preflight findings, most severe first.
 pub fn findings(cluster: &Cluster, findings: &[Finding], texts: &Texts) {
     for finding in findings {
         let (style, label) = match finding.severity {
@@ -117,7 +117,6 @@ pub fn findings_json(findings: &[Finding], texts: &Texts) {
     json(&list);
 }
 
-/// Prints a result for programs.
 pub fn json(value: &impl serde::Serialize) {
     println!("{}", serde_json::to_string_pretty(value).unwrap_or_default());
 }
@@ -127,7 +126,7 @@ pub fn now_s() -> i64 {
     ::time::OffsetDateTime::now_utc().unix_timestamp()
 }
 
-/// Columns as wide as their widest cell; `widths` counts what the terminal shows, not bytes.
+/// Pads each column to its widest cell, measured in terminal columns instead of bytes.
 pub fn table(rows: &[Vec<String>]) -> Vec<String> {
     let width = |s: &str| s.chars().map(|c| if u32::from(c) >= 0x1100 { 2 } else { 1 }).sum::<usize>();
     let columns = rows.iter().map(Vec::len).max().unwrap_or(0);

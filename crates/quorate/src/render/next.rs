@@ -1,4 +1,4 @@
-//! The next command, for those who use the program for the first time: said on a terminal, never where a script reads.
+//! Suggests the next command to new users. Hints are printed only on a terminal.
 
 use std::io::IsTerminal;
 use std::path::Path;
@@ -8,14 +8,14 @@ use report::shell;
 
 use super::DIM;
 
-/// Says what comes after a command that went well; `step` names the text.
+/// Prints the hint after a successful command. `step` is its message ID.
 pub fn step(step: &str, file: &Path, texts: &Texts) {
     if std::io::stderr().is_terminal() {
         eprintln!("{DIM}{}{DIM:#}", texts.get(step, &[("file", argument(file))]));
     }
 }
 
-/// The file as it must be typed; nothing for the one that commands take by themselves.
+/// The file as a quoted shell argument; empty for the default file.
 pub fn argument(file: &Path) -> String {
     shell::file_argument(file).map(|name| format!(" {}", shell::quote(&name))).unwrap_or_default()
 }
@@ -25,7 +25,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn files_are_named_as_a_shell_reads_them() {
+    fn file_arguments_are_shell_quoted() {
         let said = ["cluster.yaml", "a/b.yaml", "my file.yaml", "it's.yaml"].map(|f| argument(Path::new(f)));
         assert_eq!(said, ["", " a/b.yaml", " 'my file.yaml'", r" 'it'\''s.yaml'"]);
     }

@@ -1,5 +1,5 @@
-//! What is longer than a screen goes through the operator's pager, as git does it: only on a terminal, `$PAGER` by the
-//! shell, `less` without it, and plainly where neither works.
+//! Pages long output as git does: only on a terminal, with `$PAGER` run by the shell or else `less`. If that fails, the
+//! text is printed directly.
 
 use std::io::{IsTerminal, Write};
 use std::process::{Command, Stdio};
@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 static OPEN: AtomicBool = AtomicBool::new(false);
 
-/// Whether the operator is reading: Ctrl-C is the pager's then.
+/// Whether the pager is running, in which case it handles Ctrl-C.
 pub fn is_open() -> bool {
     OPEN.load(Ordering::SeqCst)
 }
@@ -19,9 +19,9 @@ pub fn show(text: &str) {
     }
 }
 
-/// False if there is no such pager.
+/// Returns `false` if the pager cannot be started.
 fn paged(text: &str, pager: &std::ffi::OsStr) -> bool {
-    // Whoever leaves a search in the pager with Ctrl-C does not mean this program.
+    // Ctrl-C cancels a search in the pager, and must not end this process.
     let _listening = tokio::runtime::Handle::try_current()
         .ok()
         .and_then(|_| tokio::signal::unix::signal(tokio::signal::unix::SignalKind::interrupt()).ok());
@@ -29,17 +29,17 @@ fn paged(text: &str, pager: &std::ffi::OsStr) -> bool {
     let mut command = Command::new("sh");
     command.arg("-c").arg(pager).stdin(Stdio::piped());
     if std::env::var_os("LESS").is_none() {
-        // Leave at once what fits on the screen, keep colours, and leave what was read on the screen.
+        // Quit if the text fits on one screen, keep colours, and do not clear the screen on exit.
         command.env("LESS", "FRX");
     }
     let Ok(mut child) = command.spawn() else { return false };
     OPEN.store(true, Ordering::SeqCst);
     if let Some(mut input) = child.stdin.take() {
-        // The reader may leave before the end.
+        // The pager may exit before it has read everything.
         let _ = input.write_all(text.as_bytes());
     }
     let status = child.wait();
     OPEN.store(false, Ordering::SeqCst);
-    // 126 and 127 are the shell's: there is no such program.
+    // The shell exits with 126 or 127 if it cannot run the command.
     !status.is_ok_and(|s| matches!(s.code(), Some(126 | 127)))
 }

@@ -1,4 +1,4 @@
-//! The plan: in short what becomes of each host and component, and in detail what changes, with a diff for every file.
+//! The plan: a summary by host and component, and the detailed changes with a diff for every file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -9,16 +9,16 @@ use planner::{ChangeKind, Plan, PlannedChange};
 use report::plan::{self as words, drifted};
 use similar::{ChangeTag, TextDiff};
 
-use super::{BAD, BOLD, DIM, GOOD, WARN, pager, signed, table};
+use super::{BAD, BOLD, DIM, GOOD, WARN, pager, with_symbol, table};
 
-/// A plan whose details have no more lines than this is shown whole: a summary would be as long.
+/// A plan with at most this many lines of details is shown in full, because a summary would be as long.
 const SHORT: usize = 30;
-/// So many hosts are named where a component is listed; of more only the number.
+/// The most hosts to name for a component. Beyond that, only their number is shown.
 const NAMED: usize = 5;
 
-/// Shows the plan for a cluster of so many `hosts`; the details in the pager where they were asked for. Says whether everything was shown.
+/// Prints the plan for a cluster of `hosts` hosts; with `details`, in the pager. Returns whether everything was shown.
 pub fn show(hosts: usize, plan: &Plan, details: bool, texts: &Texts) -> bool {
-    words::introduction(plan, hosts, texts).iter().for_each(|line| println!("{}", signed(line)));
+    words::introduction(plan, hosts, texts).iter().for_each(|line| println!("{}", with_symbol(line)));
     let mut whole = true;
     if !plan.is_empty() {
         let all = detailed(plan, details, texts);
@@ -30,7 +30,7 @@ pub fn show(hosts: usize, plan: &Plan, details: bool, texts: &Texts) -> bool {
         }
     }
     for line in words::remarks(plan, texts).into_iter().chain(words::total(plan, texts)) {
-        println!("{}", signed(&line));
+        println!("{}", with_symbol(&line));
     }
     whole
 }
@@ -47,7 +47,7 @@ fn column(kind: ChangeKind) -> usize {
     }
 }
 
-/// What becomes of each host, of each component, and what cannot be done now.
+/// The changes by host and by component, followed by drift and blocked steps.
 fn summary(plan: &Plan, texts: &Texts) -> String {
     let mut hosts: BTreeMap<&HostName, [usize; 6]> = BTreeMap::new();
     let mut components: BTreeMap<usize, (&str, Vec<&str>)> = BTreeMap::new();
@@ -115,7 +115,7 @@ fn titled(out: &mut String, rows: &[Vec<String>]) {
 pub fn detailed(plan: &Plan, contents: bool, texts: &Texts) -> String {
     let mut out = String::new();
     let mut number = 0;
-    // By component, as `-j` numbers them; the order of the work is a graph that no list shows.
+    // Sorted by component, as `-j` numbers them. The execution order is a graph, which a list cannot show.
     let mut steps: Vec<_> = plan.steps.iter().collect();
     steps.sort_by_key(|s| s.number);
     for step in steps {
@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn the_summary_counts_by_host_and_names_what_somebody_changed() {
+    fn the_summary_counts_by_host_and_reports_drift() {
         let steps = vec![
             step("a", vec![change("file:/x", ChangeKind::Create, false), change("unit:x", ChangeKind::Start, false)]),
             step("b", vec![change("file:/y", ChangeKind::Change, true), change("unit:y", ChangeKind::Restart, false)]),

@@ -36,7 +36,7 @@ pub fn message(Message { level, note }: &Message, json: bool, texts: &Texts) {
     if json || matches!(level, Level::Progress | Level::Notice) { eprintln!("{line}") } else { println!("{line}") }
 }
 
-/// What a file survives, in short, and how that changes.
+/// Prints a summary of the failure tolerance, and how it changes.
 pub fn tolerance(Tolerance { before, after }: &Tolerance, texts: &Texts) {
     println!("\n{}", texts.plain("plan-survives"));
     survive::capabilities(after, texts);

@@ -1,4 +1,4 @@
-//! Progress while steps are carried out: one bar over all, one line for each step that is under way.
+//! Progress of a run: one overall bar, and one line for each running step.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
@@ -34,14 +34,14 @@ struct Transfers {
     timer: LineTimer,
 }
 
-/// Shown on a terminal; elsewhere each step's end is a line.
+/// Drawn on a terminal. Otherwise, each finished step prints a line.
 pub struct Progress {
     bars: MultiProgress,
     total: ProgressBar,
     active: BTreeMap<String, ProgressBar>,
     /// By the step that waits for them.
     transfers: BTreeMap<Option<String>, Transfers>,
-    /// A further pass may find a step where the last one left it.
+    /// The lines already printed. A later pass may report the same outcome again.
     said: BTreeSet<String>,
     counted: BTreeSet<String>,
     shown: bool,
@@ -74,7 +74,7 @@ impl Progress {
         self.total.enable_steady_tick(Duration::from_millis(200));
     }
 
-    /// Leaves nothing on the terminal but what was said.
+    /// Clears the bars, and keeps the printed lines.
     pub fn end(&self) {
         for bar in self.active.values().chain(self.transfers.values().flat_map(|wait| &wait.lines)) {
             bar.finish_and_clear();
@@ -86,7 +86,7 @@ impl Progress {
         self.shown && self.total.length().is_some_and(|steps| steps > 0)
     }
 
-    /// The operator wants to stop: says what happens now.
+    /// Announces what happens after Ctrl-C.
     pub fn stopping(&self, texts: &Texts) {
         let steps = self.active.len().to_string();
         self.say(&texts.get("apply-stopping", &[("steps", steps)]));
@@ -96,7 +96,7 @@ impl Progress {
         self.bars.suspend(print);
     }
 
-    /// The line of a step that is under way, or waits for its turn.
+    /// Sets the line of a running or waiting step.
     fn line(&mut self, step: &str, words: String) {
         self.active.entry(step.to_owned()).or_insert_with(|| spinner(&self.bars)).set_message(words);
     }
@@ -141,7 +141,7 @@ impl Progress {
         }
     }
 
-    /// A further pass may have steps that the first one did not know.
+    /// A later pass may add steps.
     fn count(&self, steps: u64) {
         if self.total.length().is_some_and(|known| known < steps) {
             self.total.set_length(steps);
@@ -149,7 +149,7 @@ impl Progress {
         self.total.set_position(steps);
     }
 
-    /// What was not begun because of something else is left to the report, which says it once for all such steps.
+    /// Steps that were not started because of another problem are left to the final report, which lists them once.
     fn ended(&mut self, step: &str, outcome: &StepOutcome, texts: &Texts) {
         if let Some(bar) = self.active.remove(step) {
             bar.finish_and_clear();
@@ -179,7 +179,7 @@ impl Progress {
 
 fn spinner(bars: &MultiProgress) -> ProgressBar {
     let bar = bars.add(ProgressBar::new_spinner());
-    // Cut to the terminal's width: a line that wraps would be left behind.
+    // Truncated to the terminal's width, because a wrapped line would not be cleared.
     if let Ok(style) = ProgressStyle::with_template("{spinner} {wide_msg}") {
         bar.set_style(style);
     }

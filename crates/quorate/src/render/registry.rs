@@ -39,7 +39,7 @@ pub fn survey(seen: &Survey, texts: &Texts) {
     seen.remarks.iter().for_each(|note| println!("{}", texts.note(note)));
 }
 
-/// At most so many of each kind.
+/// Lists at most `most` names of each kind.
 pub fn difference(found: &Difference, most: usize, texts: &Texts) {
     for (sign, names) in [('+', &found.added), ('~', &found.changed), ('-', &found.removed)] {
         names.iter().take(most).for_each(|name| println!("{sign} {name}"));

@@ -1,4 +1,4 @@
-//! How a run ended: what did not get done and why, each reason once, and how the cluster is.
+//! The final report of a run: the unfinished steps, with each cause once, and the cluster's health.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,37 +7,37 @@ use model::HostName;
 use report::{Tone, run};
 use runner::{Report, StepOutcome};
 
-use super::{BAD, DIM, GOOD, WARN, signed, status};
+use super::{BAD, DIM, GOOD, WARN, with_symbol, status};
 
-/// What the operator has read before the end.
-pub struct Told {
+/// Output that the operator has already seen, and that the report omits.
+pub struct AlreadyShown {
     /// Hosts that the plan named as absent.
     pub absent: BTreeSet<HostName>,
-    /// Components that a later plan was to bring.
+    /// Components that are deferred to a later plan.
     pub follow: Vec<&'static str>,
-    /// Failures, as they happened: on a terminal, or wherever both outputs go to the same place.
+    /// Whether failures were shown as they happened, which is the case if stdout and stderr have the same destination.
     pub failures: bool,
-    /// Whether another command than `apply` goes on after this run, and says so itself.
-    pub part_of_more: bool,
+    /// Whether the run is part of a command other than `apply`, which explains itself how to resume.
+    pub explains_resumption: bool,
 }
 
-/// Whether standard output and standard error are read as one.
-pub fn read_as_one() -> bool {
+/// Whether standard output and standard error have the same destination.
+pub fn outputs_are_merged() -> bool {
     let place = |stat: rustix::fs::Stat| (stat.st_dev, stat.st_ino, stat.st_rdev);
     let output = rustix::fs::fstat(std::io::stdout()).map(place);
     output.is_ok() && output == rustix::fs::fstat(std::io::stderr()).map(place)
 }
 
-/// The lines about what did not get done.
-pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, failures_told: bool, texts: &Texts) -> Vec<String> {
+/// The lines about unfinished steps.
+pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, failures_shown: bool, texts: &Texts) -> Vec<String> {
     let mut lines = Vec::new();
     for line in run::undone(outcomes, texts) {
         match line.tone {
             Tone::Plain | Tone::Good => lines.push(format!("{DIM}-{DIM:#} {line}")),
-            _ if failures_told => {}
+            _ if failures_shown => {}
             Tone::Warning => lines.push(format!("{WARN}■{WARN:#} {line}")),
             Tone::Bad => {
-                lines.push(signed(&line));
+                lines.push(with_symbol(&line));
                 lines.extend(line.commands.iter().map(|command| format!("    {command}")));
             }
         }
@@ -45,16 +45,16 @@ pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, failures_told: bool, tex
     lines
 }
 
-pub fn show(report: &Report, told: &Told, texts: &Texts) {
-    for (host, note) in report.absent.iter().filter(|(host, _)| !told.absent.contains(host)) {
-        println!("{}", signed(&run::skipped_host(host, note, texts)));
+pub fn show(report: &Report, already_shown: &AlreadyShown, texts: &Texts) {
+    for (host, note) in report.absent.iter().filter(|(host, _)| !already_shown.absent.contains(host)) {
+        println!("{}", with_symbol(&run::skipped_host(host, note, texts)));
     }
-    for line in undone(&report.outcomes, told.failures, texts) {
+    for line in undone(&report.outcomes, already_shown.failures, texts) {
         println!("{line}");
     }
-    status::brief(&report.health, &run::explained(report, &told.follow), texts);
+    status::brief(&report.health, &run::explained(report, &already_shown.follow), texts);
     let style = if report.complete() { GOOD } else { BAD };
-    println!("{style}{}{style:#}", run::Conclusion::of(report, told.part_of_more).line(texts));
+    println!("{style}{}{style:#}", run::Conclusion::of(report, already_shown.explains_resumption).line(texts));
 }
 
 #[cfg(test)]
@@ -68,9 +68,9 @@ mod tests {
         StepOutcome::Skipped { needs: needs.to_owned() }
     }
 
-    fn lines(outcomes: &[(&str, StepOutcome)], told: bool) -> Vec<String> {
+    fn lines(outcomes: &[(&str, StepOutcome)], already_shown: bool) -> Vec<String> {
         let outcomes = outcomes.iter().map(|(s, o)| ((*s).to_owned(), o.clone())).collect();
-        let lines = undone(&outcomes, told, &Texts::choose(Some("en")));
+        let lines = undone(&outcomes, already_shown, &Texts::choose(Some("en")));
         lines.iter().map(|l| anstream::adapter::strip_str(l).to_string()).collect()
     }
 
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn each_reason_is_said_once() {
+    fn each_cause_is_reported_once() {
         let failed = StepOutcome::Failed(Note::new("host-absent").with("host", "a"));
         let outcomes = [
             ("etcd/a/configure", failed),
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_stopped_is_one_line() {
+    fn stopped_steps_are_summarised_in_one_line() {
         let stopped = StepOutcome::Blocked(Note::new("run-stopped"));
         let outcomes =
             [("etcd/a/run", stopped.clone()), ("etcd/b/run", stopped), ("galera/a/run", skipped("etcd/a/run"))];

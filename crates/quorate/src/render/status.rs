@@ -1,4 +1,4 @@
-//! The status: capabilities with their margin, components, hosts, and what to do.
+//! The status: capabilities with their failure tolerance, components, hosts and advice.
 
 use std::collections::BTreeSet;
 
@@ -25,7 +25,7 @@ fn word(state: State, texts: &Texts) -> String {
     })
 }
 
-/// The same, but where no host could be asked nothing is known to be down.
+/// Like `word`, but "unknown" instead of "down" if no host could be queried.
 fn known(state: State, health: &Health, texts: &Texts) -> String {
     if state == State::Lost && is_unknown(health) { texts.plain("state-unknown") } else { word(state, texts) }
 }
@@ -45,7 +45,7 @@ fn print(rows: Vec<(Option<State>, Vec<String>)>) {
     }
 }
 
-/// The first table: what a user of the platform notices, and how much more may fail.
+/// The first table: the capabilities and their remaining failure tolerance.
 fn capabilities(health: &Health, texts: &Texts) {
     let mut rows = vec![(
         None,
@@ -68,7 +68,7 @@ fn capabilities(health: &Health, texts: &Texts) {
         ));
     }
     print(rows);
-    // Several capabilities may rest on one address.
+    // Several capabilities may depend on one address.
     let with_commands: BTreeSet<&Note> = health.capabilities.iter().flat_map(|c| &c.notes).collect();
     for note in with_commands.into_iter().filter(|note| note.args.contains_key("lines")) {
         let holder = note.args.get("holder").cloned().unwrap_or_default();
@@ -85,7 +85,7 @@ fn reasons(component: &ComponentHealth, health: &Health, texts: &Texts) -> Strin
     shown.collect::<Vec<_>>().join(&texts.plain("page-semicolon"))
 }
 
-/// The second table: what does the work.
+/// The second table: the components.
 fn services<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, health: &Health, texts: &Texts) {
     let mut rows =
         vec![(None, ["column-service", "column-healthy", "column-message"].map(|c| texts.plain(c)).to_vec())];
@@ -112,7 +112,7 @@ fn services<'c>(components: impl IntoIterator<Item = &'c ComponentHealth>, healt
     }
 }
 
-/// What an installed platform says of itself. Each note has a line of its own: they tell what to write where.
+/// The checks of an installed platform. Each note has its own line, because it contains instructions.
 fn platform(health: &Health, texts: &Texts) {
     let mut rows = vec![(None, ["column-platform", "column-healthy"].map(|c| texts.plain(c)).to_vec())];
     for check in &health.platform {
@@ -134,8 +134,8 @@ fn platform(health: &Health, texts: &Texts) {
     println!();
 }
 
-/// At the end of a run: the capabilities, and of the services those that are not well, with the reason. Of those in
-/// `explained` it was said already.
+/// The status at the end of a run: the capabilities, and the unhealthy components with their causes. Those in
+/// `explained` were already reported.
 pub fn brief(health: &Health, explained: &BTreeSet<&str>, texts: &Texts) {
     capabilities(health, texts);
     let unwell = health.components.iter().filter(|c| condition(c) != State::Healthy);
@@ -176,7 +176,7 @@ pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, t
             println!("{WARN}!{WARN:#} {}: {}", h.host, texts.note(note));
         }
     }
-    // What does not work is then no news.
+    // The cluster is not deployed, so every check would fail.
     if health.owed.iter().any(|note| note.code == runner::status::NOT_DEPLOYED) {
         return;
     }
@@ -217,7 +217,7 @@ pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, t
     remarks(health, texts);
 }
 
-/// The hosts with what each leads.
+/// The hosts with their active roles.
 pub fn hosts(health: &Health, texts: &Texts) {
     let heading = ["column-node", "column-address", "column-roles", "column-state", "column-leads"];
     let mut rows = vec![(None, heading.map(|c| texts.plain(c)).to_vec())];
@@ -240,7 +240,7 @@ pub fn hosts(health: &Health, texts: &Texts) {
     }
 }
 
-/// Prints the health, or a part of it, for programs: the notes with their codes and their words.
+/// Prints the health, or a part of it, as JSON. Each note has its code and its message.
 pub fn json(health: &impl serde::Serialize, texts: &Texts) {
     let mut value = serde_json::to_value(health).unwrap_or_default();
     add_messages(&mut value, texts);
@@ -330,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_writer_is_said_to_write() {
+    fn each_active_role_has_its_own_label() {
         let texts = Texts::choose(Some("en"));
         let said =
             ["vip-my-api", &wire::singleton::lead("my-store"), "etcd", "writer"].map(|choice| texts.role(choice));

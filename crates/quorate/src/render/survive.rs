@@ -1,4 +1,4 @@
-//! What a cluster survives, on a terminal: the table, the single points of failure with their remedies, the cuts.
+//! Failure tolerance: the table of capabilities, single points of failure with their remedies, and network partitions.
 
 use std::collections::BTreeMap;
 
@@ -12,7 +12,7 @@ use survival::survey::{CapabilitySurvey, SinglePoint, Survey};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table};
 
-/// Sets that are shown of one capability; all of them are in the JSON.
+/// The most cut sets shown for one capability. The JSON lists more.
 const SHOWN: usize = 4;
 
 pub fn show(cluster: &Cluster, survey: &Survey, texts: &Texts) {
@@ -74,7 +74,7 @@ pub fn capabilities(survey: &Survey, texts: &Texts) {
     }
 }
 
-/// How the margins of one file differ from those of another, a line each; nothing where they do not.
+/// Prints one line for each capability whose failure tolerance differs between two files.
 pub fn change(before: &Survey, after: &Survey, texts: &Texts) {
     for change in tolerance::compare(before, after, texts).into_iter().filter(|it| it.trend.is_ne()) {
         let shown = |margin: Option<String>| margin.unwrap_or_else(|| texts.plain("page-none"));
@@ -111,7 +111,7 @@ fn single_points(survey: &Survey, texts: &Texts) {
         println!("{GOOD}✔{GOOD:#} {}", texts.plain("page-single-none"));
         return;
     }
-    // What helps a cluster that has lost something is that it comes back.
+    // If hosts have already failed, the remedy is to bring them back.
     if !survey.without.is_empty() {
         println!("    {DIM}→ {}{DIM:#}", texts.plain("page-remedy-without"));
     }
@@ -133,7 +133,7 @@ fn single_points(survey: &Survey, texts: &Texts) {
     }
 }
 
-/// What is left on each side of a cut, for those that not both sides keep.
+/// The capabilities that remain on each side of each network partition.
 fn cuts(survey: &Survey, texts: &Texts) {
     if survey.cuts.is_empty() {
         return;

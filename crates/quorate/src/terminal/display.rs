@@ -9,7 +9,7 @@ use ops::{Event, Phase};
 use runner::registry::Step;
 
 use crate::render::progress::{LineTimer, Progress};
-use crate::render::report::{Told, read_as_one};
+use crate::render::report::{AlreadyShown, outputs_are_merged};
 use crate::render::{self, BackupProgress};
 
 pub struct Display {
@@ -88,8 +88,8 @@ impl Display {
             Event::RunEnded { report, .. } if self.json => render::json(report),
             Event::RunEnded { report, announced, deferred, explains_resumption } => {
                 let (absent, follow) = (announced.iter().cloned().collect(), deferred.to_vec());
-                let told = Told { absent, follow, failures: read_as_one(), part_of_more: explains_resumption };
-                render::report::show(report, &told, texts);
+                let already_shown = AlreadyShown { absent, follow, failures: outputs_are_merged(), explains_resumption };
+                render::report::show(report, &already_shown, texts);
             }
             Event::BackupProgress { host, stage, bytes, total } => {
                 state.backup.iter_mut().for_each(|backup| backup.show(host, stage, (bytes, total), texts));
@@ -112,7 +112,7 @@ impl Display {
         }
     }
 
-    /// Says what the workflow does after a cancellation.
+    /// Announces what the workflow does after a cancellation.
     pub fn announce_stop(&self) {
         let state = self.state();
         for (id, host) in state.phases.iter().filter_map(stop_message) {
@@ -134,8 +134,8 @@ impl Display {
         self.state().needs_orderly_end
     }
 
-    /// The terminal echoes `^C` behind the last line of an indicator, which is full, and so moves all lines up by one. This
-    /// moves the cursor back before anything else is drawn.
+    /// The terminal echoes `^C` after the indicator's last line, which is full, and so scrolls by one line. This moves
+    /// the cursor back before anything else is drawn.
     pub fn after_ctrl_c(&self) {
         let state = self.state();
         let drawn =

@@ -1,5 +1,5 @@
-//! Ctrl-C during a workflow. At a question it cancels the workflow. So does the first one after a phase that needs an
-//! orderly end has begun. Any other exits at once; the next run then resumes. The pager handles its own.
+//! Ctrl-C during a workflow. At a prompt, it cancels the workflow. So does the first Ctrl-C after the start of a phase
+//! that needs an orderly end. Any other exits immediately, and the next run resumes. The pager handles Ctrl-C itself.
 
 use std::sync::{Arc, Mutex, Once, PoisonError, mpsc};
 use std::time::{Duration, Instant};
@@ -13,7 +13,7 @@ use crate::exit;
 use crate::render::pager;
 
 /// One Ctrl-C may arrive twice, from the terminal and from a parent process. Signals within this time count as one.
-pub const ECHO: Duration = Duration::from_millis(500);
+pub const SIGNAL_DEBOUNCE: Duration = Duration::from_millis(500);
 
 /// Receives the answer to a question, or `None` for Ctrl-C.
 type Asker = mpsc::Sender<Option<String>>;
@@ -39,7 +39,8 @@ impl Interrupt {
     pub fn ask(&self, question: String) -> Option<String> {
         let (sender, answer) = mpsc::channel();
         self.swap_asker(Some(sender.clone()));
-        // Nothing wakes a thread that reads from a terminal: after Ctrl-C it is left there until the process ends.
+        // A read from a terminal cannot be interrupted, so after Ctrl-C this thread stays blocked until the process
+        // ends.
         std::thread::spawn(move || sender.send(Some(prompt::ask(&question))));
         let answer = answer.recv().ok().flatten();
         self.swap_asker(None);
@@ -58,7 +59,7 @@ impl Interrupt {
     async fn handle(self: Arc<Self>, mut signals: Signal, display: Arc<Display>) {
         let mut last = None;
         while signals.recv().await.is_some() {
-            if pager::is_open() || last.replace(Instant::now()).is_some_and(|last| last.elapsed() < ECHO) {
+            if pager::is_open() || last.replace(Instant::now()).is_some_and(|last| last.elapsed() < SIGNAL_DEBOUNCE) {
                 continue;
             }
             display.after_ctrl_c();

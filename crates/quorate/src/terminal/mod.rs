@@ -18,7 +18,7 @@ use secret::Secret;
 
 use self::display::Display;
 pub use self::display::stop_message;
-pub use self::interrupt::ECHO;
+pub use self::interrupt::SIGNAL_DEBOUNCE;
 use self::interrupt::Interrupt;
 use crate::args::FileArgs;
 use crate::render;

@@ -1,15 +1,14 @@
-//! Questions at the terminal.
+//! Prompts on the terminal.
 
 use std::io::Write;
 
-/// Whether an answer is a yes.
 pub fn is_yes(answer: &str) -> bool {
     matches!(answer.trim().to_lowercase().as_str(), "y" | "yes" | "是")
 }
 
-/// Asks at the terminal for a line.
+/// Prompts for one line.
 pub fn ask(question: &str) -> String {
-    // What was typed before the question is no answer to it. Where nobody types, there is nothing to drop.
+    // Discards input typed before the prompt. Without a terminal, this does nothing.
     let _ = rustix::termios::tcflush(std::io::stdin(), rustix::termios::QueueSelector::IFlush);
     eprint!("{question} ");
     let _ = std::io::stderr().flush();

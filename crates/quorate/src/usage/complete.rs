@@ -1,5 +1,5 @@
-//! Completion: the shell asks the program itself, so what it offers is never older than the program, and knows the hosts
-//! and components of the cluster file at hand.
+//! Dynamic shell completion. The shell calls the binary, so candidates always match its version, and include the hosts
+//! and components of the current cluster file.
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -12,19 +12,19 @@ use ops::Failure;
 
 use crate::args::Shell;
 
-/// With this the shell says that it asks, and which shell it is.
-const ASKED: &str = "QUORATE_COMPLETE";
+/// The environment variable that requests completion and names the shell.
+const COMPLETE_VARIABLE: &str = "QUORATE_COMPLETE";
 const PROGRAM: &str = "quorate";
 
-/// Answers a shell that asks what comes next; false if none does.
-pub fn answered(texts: &Texts) -> bool {
+/// Answers a completion request. Returns `false` if there is none.
+pub fn try_complete(texts: &Texts) -> bool {
     let directory = std::env::current_dir().ok();
-    let asked = CompleteEnv::with_factory(|| super::command(texts)).var(ASKED);
-    // A shell that hung up, or that nobody knows, is told nothing.
+    let asked = CompleteEnv::with_factory(|| super::command(texts)).var(COMPLETE_VARIABLE);
+    // If the shell is unknown or has closed the pipe, nothing is printed.
     asked.try_complete(std::env::args_os(), directory.as_deref()).unwrap_or(true)
 }
 
-/// `quorate completions`: what a shell must know to ask.
+/// `quorate completions`: prints the registration script for a shell.
 pub fn register(shell: Shell) -> Result<ExitCode, Failure> {
     let shell: &dyn EnvCompleter = match shell {
         Shell::Bash => &Bash,
@@ -33,13 +33,13 @@ pub fn register(shell: Shell) -> Result<ExitCode, Failure> {
     };
     let mut script = Vec::new();
     shell
-        .write_registration(ASKED, PROGRAM, PROGRAM, PROGRAM, &mut script)
+        .write_registration(COMPLETE_VARIABLE, PROGRAM, PROGRAM, PROGRAM, &mut script)
         .map_err(|e| Failure::failed(e.to_string()))?;
     print!("{}", String::from_utf8_lossy(&script));
     Ok(ExitCode::SUCCESS)
 }
 
-/// The cluster file that the line names, or else the one that commands take by themselves.
+/// The cluster file on the command line, or else the default one.
 pub fn cluster() -> Option<Cluster> {
     let is_file = |p: &PathBuf| p.extension().is_some_and(|e| e == "yaml" || e == "yml") && p.is_file();
     let named = std::env::args_os().skip(1).map(PathBuf::from).rfind(is_file);
@@ -58,7 +58,7 @@ pub fn services() -> Vec<CompletionCandidate> {
     services.iter().filter(|s| s.run.is_some()).map(|s| CompletionCandidate::new(s.name.as_str())).collect()
 }
 
-/// What `--only` takes: components that the cluster has, and its hosts.
+/// The values of `--only`: the cluster's components and hosts.
 pub fn parts() -> Vec<CompletionCandidate> {
     let cluster = cluster();
     let has = |c: &&dyn components::Component| cluster.as_ref().is_none_or(|file| !c.hosts(file).is_empty());

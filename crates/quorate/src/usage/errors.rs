@@ -1,5 +1,5 @@
-//! What is wrong with a command line, in the operator's language. English is clap's own wording; for others the parts
-//! that clap names are put into texts of the catalogue.
+//! Translates usage errors. English uses clap's own text; other languages insert clap's error context into messages of
+//! the catalogue.
 
 use std::error::Error;
 use std::num::ParseIntError;
@@ -10,13 +10,12 @@ use wire::{Architecture, ParseArchitectureError};
 
 use crate::render::BAD;
 
-/// The text as it is printed.
 pub fn words(error: &clap::Error, texts: &Texts) -> String {
     let own = error.render().ansi().to_string();
     if texts.is_english() {
         return own;
     }
-    let Some(said) = said(error, texts) else { return own };
+    let Some(said) = translate(error, texts) else { return own };
     let mut lines = vec![format!("{BAD}{}{BAD:#} {said}", texts.plain("label-error"))];
     let suggested = [
         ContextKind::SuggestedArg,
@@ -45,8 +44,8 @@ fn context(error: &clap::Error, kind: ContextKind) -> Option<String> {
     }
 }
 
-/// `None` where clap's own text is the help that was missed, or something that has no words here.
-fn said(error: &clap::Error, texts: &Texts) -> Option<String> {
+/// `None` if clap's text is the help itself, or if the error kind has no translation.
+fn translate(error: &clap::Error, texts: &Texts) -> Option<String> {
     let part = |kind| context(error, kind).unwrap_or_default();
     let (argument, value) = (part(ContextKind::InvalidArg), part(ContextKind::InvalidValue));
     let id = match error.kind() {
@@ -90,7 +89,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn mistakes_are_named_in_chinese() {
+    fn usage_errors_are_translated_into_chinese() {
         let texts = Texts::choose(Some("zh-CN"));
         for (line, named) in [
             ("plan --bogus", &["--bogus", "未知"][..]),

@@ -1,4 +1,4 @@
-//! Manual pages, from the definitions that the help is made of.
+//! Manual pages, generated from the clap definitions.
 
 use std::path::Path;
 use std::process::ExitCode;
@@ -9,7 +9,7 @@ use wire::Note;
 
 use crate::args::Cli;
 
-/// One page for the program and one for each command. `man` itself speaks English, and so do its pages.
+/// Writes one page for the binary and one for each command, in English only.
 pub fn write(directory: &Path) -> Result<ExitCode, Failure> {
     let written = std::fs::create_dir_all(directory).and_then(|()| clap_mangen::generate_to(Cli::command(), directory));
     written.map_err(|error| {

@@ -1,5 +1,5 @@
-//! The command line in the operator's language. What there is to say stands once, in `args`; other languages have
-//! their texts in the catalogue, under the path of the command and the name of the argument.
+//! Parses the command line, with help in the operator's language. The English text is in `args`. Translations are in
+//! the catalogue, keyed by command path and argument name.
 
 pub mod complete;
 mod errors;
@@ -19,8 +19,8 @@ use messages::Texts;
 use crate::args::Cli;
 use crate::exit;
 
-/// The words as they were meant: programs for texts, and input methods, make dashes of the hyphens before an option.
-pub fn typed(words: impl Iterator<Item = OsString>) -> Vec<OsString> {
+/// Restores the hyphens before an option, which word processors and input methods turn into dashes.
+pub fn normalize_dashes(words: impl Iterator<Item = OsString>) -> Vec<OsString> {
     let mut options = true;
     let meant = |word: OsString| {
         options &= word != "--";
@@ -39,7 +39,7 @@ pub fn typed(words: impl Iterator<Item = OsString>) -> Vec<OsString> {
     words.map(meant).collect()
 }
 
-/// The language that `--lang` asks for: needed before the words are understood, for what is said about them.
+/// The value of `--lang`. It is needed before parsing, to translate help and usage errors.
 pub fn language(words: &[OsString]) -> Option<String> {
     let mut words = words.iter().skip(1).take_while(|w| *w != "--").map(|w| w.to_string_lossy());
     while let Some(word) = words.next() {
@@ -59,7 +59,7 @@ pub fn command(texts: &Texts) -> Command {
     groups::by_task(if texts.is_english() { command } else { translate::translate(command, texts) }, texts)
 }
 
-/// Understands the words, or says what is wrong with them or the help that they ask for. With the cluster file that they name.
+/// Parses the arguments, or prints the usage error or the requested help. Also returns the cluster file that they name.
 pub fn parse(words: &[OsString], texts: &Texts) -> Result<(Cli, Option<PathBuf>), ExitCode> {
     let mut command = command(texts);
     let matches = command.try_get_matches_from_mut(words);
@@ -85,7 +85,7 @@ mod tests {
     }
 
     #[test]
-    fn the_language_is_known_before_the_rest() {
+    fn the_language_is_read_before_parsing() {
         for (line, expected) in [
             ("quorate plan", None),
             ("quorate --lang zh plan", Some("zh")),
@@ -99,7 +99,7 @@ mod tests {
 
     #[test]
     fn dashes_before_an_option_are_hyphens() {
-        let shown = |line: &str| typed(words(line).into_iter()).join(" ".as_ref()).into_string().unwrap();
+        let shown = |line: &str| normalize_dashes(words(line).into_iter()).join(" ".as_ref()).into_string().unwrap();
         assert_eq!(
             shown("quorate status —json ––watch –f a ——lang=en"),
             "quorate status --json --watch -f a --lang=en"

@@ -1,5 +1,5 @@
-//! The commands that messages suggest, with the name of the cluster file where it is not the one that commands take by
-//! themselves: what an operator copies from a message must reach the same cluster.
+//! Appends a non-default cluster file to the commands that messages suggest, so that a copied command targets the same
+//! cluster.
 
 use std::path::{Path, PathBuf};
 
@@ -10,11 +10,11 @@ use crate::args::Cli;
 use crate::render::next::argument;
 
 const COMMAND: &str = "`quorate ";
-/// Stands where a file is tried; no command has a word like it.
-const PLACE: &str = "\u{1}";
+/// A placeholder for the file, which matches no real argument.
+const PLACEHOLDER: &str = "\u{1}";
 
-/// The same texts for an operator who works on this cluster file.
-pub fn naming(texts: Texts, file: Option<&Path>) -> Texts {
+/// Returns texts whose suggested commands name this cluster file.
+pub fn with_cluster_file(texts: Texts, file: Option<&Path>) -> Texts {
     match file.map(argument).filter(|file| !file.is_empty()) {
         Some(file) => texts.revised(move |text| complete(text, &file)),
         None => texts,
@@ -37,8 +37,8 @@ fn complete(text: &str, file: &str) -> String {
 
 /// Whether one more word would be the command's cluster file.
 fn takes_file(words: &str) -> bool {
-    let line = ["quorate"].into_iter().chain(words.split_whitespace()).chain([PLACE]);
-    Cli::command().try_get_matches_from(line).is_ok_and(|matches| file(&matches) == Some(PLACE.into()))
+    let line = ["quorate"].into_iter().chain(words.split_whitespace()).chain([PLACEHOLDER]);
+    Cli::command().try_get_matches_from(line).is_ok_and(|matches| file(&matches) == Some(PLACEHOLDER.into()))
 }
 
 /// The cluster file that a command line names.

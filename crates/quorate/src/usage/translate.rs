@@ -1,12 +1,11 @@
-//! Puts the texts of a catalogue into the definitions of the command line. A text that the catalogue lacks stays
-//! English; a test names it.
+//! Inserts translations into the clap definitions. Text without a translation stays English, and a test reports it.
 
 use clap::builder::{Resettable, StyledStr};
 use clap::{Arg, Command};
 use messages::Texts;
 
 pub fn translate(mut command: Command, texts: &Texts) -> Command {
-    // From here on also what clap adds by itself is there: `--help`, `--version` and the command `help`.
+    // Also generates clap's own items: `--help`, `--version` and the `help` command.
     command.build();
     of_command(command, "help", texts)
 }
@@ -27,7 +26,7 @@ fn of_command(command: Command, path: &str, texts: &Texts) -> Command {
         .mut_args(|argument| of_argument(argument, path, texts))
         .mut_subcommands(|command| {
             let name = command.get_name().to_owned();
-            // The commands below `help` are those that it explains.
+            // The subcommands of `help` mirror the real commands.
             let path = match name.as_str() {
                 "help" => "help-help".to_owned(),
                 name => format!("{}-{name}", path.strip_suffix("-help").unwrap_or(path)),
@@ -58,7 +57,7 @@ fn of_argument(argument: Arg, path: &str, texts: &Texts) -> Arg {
         .help(Resettable::<StyledStr>::from(help.map(StyledStr::from)))
 }
 
-/// The argument's own text, or the one that it shares with the commands around it.
+/// The argument's own translation, or the one shared with a parent command.
 fn text_of(argument: &Arg, path: &str, texts: &Texts) -> Option<String> {
     let id = argument.get_id().as_str().replace('_', "-");
     std::iter::successors(Some(path), |path| path.rsplit_once('-').map(|(around, _)| around))
@@ -72,7 +71,7 @@ mod tests {
     use super::*;
     use crate::args::Cli;
 
-    /// What has an English text and no Chinese one.
+    /// Collects the IDs of help texts that have no Chinese translation.
     fn missing(command: &Command, path: &str, texts: &Texts, found: &mut Vec<String>) {
         if texts.find(path, &[]).is_none() {
             found.push(path.to_owned());

@@ -2,7 +2,6 @@
 
 use std::process::Output;
 
-/// How a run of the program ended.
 #[derive(Debug)]
 pub struct Ended {
     pub code: i32,
@@ -25,7 +24,7 @@ impl From<Output> for Ended {
 }
 
 impl Ended {
-    /// Asserts the exit code, showing everything that was said otherwise.
+    /// Asserts the exit code, and shows all output on a mismatch.
     #[track_caller]
     pub fn expect(self, code: i32) -> Self {
         assert_eq!(self.code, code, "stdout:\n{}\nstderr:\n{}", self.stdout, self.stderr);

@@ -1,10 +1,10 @@
-//! What the first program offered to scripts and to Prometheus: every later one offers it too.
+//! The interface of the first release for scripts and Prometheus, which every later release must keep.
 
 use std::collections::BTreeSet;
 
 use serde_json::Value;
 
-/// The lines of one part of the record.
+/// The lines of one section of `offered.txt`.
 pub fn offered(part: &str) -> Vec<&'static str> {
     let heading = format!("[{part}]");
     let lines = include_str!("offered.txt").lines().skip_while(|line| *line != heading).skip(1);
@@ -19,7 +19,7 @@ pub fn assert_still_offered(part: &str, now: &BTreeSet<String>) {
     assert!(gone.is_empty(), "{part} no longer has {gone:#?}");
 }
 
-/// Every key that was printed then is there, with a value of the same type.
+/// Asserts that every recorded key is still present, with a value of the same type.
 #[track_caller]
 pub fn assert_json(part: &str, json: &Value) {
     let has = |line: &&str| line.split_once(' ').is_some_and(|(path, kind)| has(json, path, kind));

@@ -1,5 +1,5 @@
-//! What a new component costs: one folder, and one line that names it. Everything else that Quorate says and does of a
-//! component follows from its answers; here each of these is seen for one that nobody else knows.
+//! A new component needs only one directory and one line of registration. All other behaviour derives from its
+//! definition, which this test checks for a component that no other crate knows.
 
 #![allow(clippy::unwrap_used, clippy::panic)]
 
@@ -25,14 +25,14 @@ fn facts(cluster: &Cluster) -> BTreeMap<HostName, Facts> {
 }
 
 #[test]
-fn one_folder_and_one_line() {
+fn a_new_component_needs_only_its_definition_and_registration() {
     assert!(components::add(&cache::Cache));
     let endpoint =
         "  endpoints:\n    - { name: cache, vip: 10.88.0.102, ports: [6379], candidates: [node1, node2, node3] }\n";
     let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("  endpoints:\n", endpoint)).unwrap();
     let (facts, absent) = (facts(&cluster), BTreeMap::new());
 
-    // The plan: configured on each host, started, and seen to answer before the step is done.
+    // The plan configures and starts it on each host, and waits for its probe.
     let parts = desired::parts(&cluster, &facts, None, desired::Supply::Packages);
     let missing = |r: &wire::Resource| Comparison { key: r.key(), difference: Difference::Missing, drift: false };
     let wanted = desired::per_host(&parts);
@@ -53,7 +53,7 @@ fn one_folder_and_one_line() {
     let run = plan.step("cache/node1/run").unwrap();
     assert!(run.changes[0].kind == ChangeKind::Start && run.awaits[0].component == "cache", "{run:?}");
 
-    // Its virtual IP comes after it, to a host on which it answers.
+    // Its virtual IP starts after it, on a host where it is healthy.
     assert!(plan.step("vip/node1/run").unwrap().needs.contains(&run.id));
     let choices = components::by_id("vip").unwrap().monitoring().elections(&cluster);
     assert_eq!((choices[0].name.as_str(), choices[0].verdict.as_str()), ("vip-cache", "cache"));
@@ -62,7 +62,7 @@ fn one_folder_and_one_line() {
     assert!(components::after_everywhere(components::SERVICE).contains(&"cache"));
     assert!(lab::root::packages().contains(&"redis-server") && components::installed::in_every_image("redis-server"));
 
-    // No service can have its unit.
+    // No service may use its unit.
     let service = "  services: [{ name: own, role: gateway, run: { unit: redis-server }, publish: [{ port: 7000, hosts: [a.example.com] }] }]\n";
     let clashing = model::parse(&format!("{}{service}", model::preset(model::Preset::ThreeNode))).unwrap();
     assert_eq!(components::service_clash(&clashing).unwrap().1.code, "service-clash");
@@ -73,7 +73,7 @@ fn one_folder_and_one_line() {
     let wire::Resource::File { content, .. } = agent else { panic!("{agent:?}") };
     assert!(content.contains("redis-cli") && content.contains("quorate_cache_items"), "{content}");
 
-    // The status: one that does not answer is counted, and costs a margin.
+    // The status counts unhealthy members, which lower the failure tolerance.
     let holds = |probe: &wire::Probe, here: bool| match probe.kind {
         ProbeKind::Holds { .. } => [("holds".to_owned(), if here { "yes" } else { "no" }.to_owned())].into(),
         _ => BTreeMap::new(),
@@ -103,7 +103,7 @@ fn one_folder_and_one_line() {
     assert_eq!((ingress.state, ingress.margin, ingress.full_margin), (State::Degraded, Some(0), Some(2)));
     assert!(planner::guard::guard(seen, "cache", &"node3".into()).is_err(), "the last one is not restarted");
 
-    // Alerts, what the cluster survives, and how it is broken to see that.
+    // Alerts, failure tolerance and drill trials.
     let alerts: Vec<_> = survival::alerts::alerts(&cluster).into_iter().filter(|a| a.component == "cache").collect();
     assert_eq!(alerts.len(), 3, "reduced, no margin, lost");
     let survey = survival::survey::survey(&cluster, &survival::survey::Question::default()).unwrap();
@@ -116,7 +116,7 @@ fn one_folder_and_one_line() {
     let means = Means { lab: false, power: false };
     assert!(drill::trials(&cluster, 1, true, means).iter().any(|t| t.name == "stop cache node2"));
 
-    // Its words, in both languages.
+    // Its messages, in both languages.
     for (language, name) in [("en", "Redis"), ("zh-CN", "Redis 缓存")] {
         let texts = Texts::choose(Some(language));
         assert_eq!(texts.plain("component-cache"), name);
@@ -124,7 +124,7 @@ fn one_folder_and_one_line() {
     }
 }
 
-/// They would have to learn the name of each new one, too.
+/// Otherwise, each new engine would require changes to them.
 #[test]
 fn planner_and_runner_name_no_engine() {
     const ENGINES: [&str; 10] =

@@ -1,4 +1,4 @@
-//! Bundles as their maker sees them, and as other tools do.
+//! Creates and inspects bundles, and reads them with standard tools.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
@@ -111,7 +111,7 @@ fn a_new_engine_signing_key_is_reported_once() {
 }
 
 #[test]
-fn a_later_bundle_carries_the_difference_alone() {
+fn an_incremental_bundle_contains_only_the_difference() {
     let place = stocked();
     ends(0, place.run(&["bundle", "create"]), &[]);
     let change = "sed -i 's/, { from: 文档, as: docs }/, { from: bundle.yaml }/' bundle.yaml; $quorate bundle create --from bundle.tar -o next.tar";
@@ -125,8 +125,8 @@ fn a_later_bundle_carries_the_difference_alone() {
     );
 }
 
-/// A registry that wants a token, leads elsewhere for blobs, and breaks every whole answer off half-way; with a repository of
-/// charts beside it. What it was asked is kept.
+/// A registry that requires a token, redirects blob requests, and cuts off every full download halfway. It also serves
+/// a chart repository, and logs all requests.
 fn awkward_server(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
     let (listener, directory) = (TcpListener::bind("127.0.0.1:0").unwrap(), directory.to_owned());
     let (address, asked) = (listener.local_addr().unwrap().to_string(), Arc::<Mutex<Vec<String>>>::default());
@@ -176,7 +176,7 @@ fn awkward_server(directory: &Path) -> (String, Arc<Mutex<Vec<String>>>) {
 }
 
 #[test]
-fn all_that_fails_is_listed_and_the_next_run_fetches_only_the_rest() {
+fn all_failures_are_listed_and_the_next_run_resumes() {
     let place = stocked();
     let (server, asked) = awkward_server(place.path());
     let create = |tags: &str, version: &str, files: &str| {
@@ -260,7 +260,7 @@ fn a_chart_comes_from_a_registry() {
 }
 
 #[test]
-fn what_is_probably_not_meant_is_said() {
+fn likely_mistakes_are_reported() {
     let place = stocked();
     fs::create_dir(place.path().join("disk")).unwrap();
     let files = RECIPE.replace("{ from: big.iso }", "{ from: web.tgz, as: bin/ }, { from: disk }");

@@ -1,8 +1,8 @@
-//! Completion and manual pages come from the definitions that the help is made of.
+//! Shell completion and manual pages.
 
 use crate::run::Place;
 
-/// What the program offers a shell for a line of words, of which the last is being typed.
+/// The completion candidates for the last of `words`.
 fn offered(place: &Place, words: &[&str]) -> String {
     let mut asked = place.program();
     asked.env("QUORATE_COMPLETE", "fish").arg("--").arg("quorate").args(words);
@@ -29,7 +29,7 @@ fn commands_hosts_and_components_are_offered() {
 }
 
 #[test]
-fn bash_completes_with_what_is_printed_for_it() {
+fn the_bash_completion_script_works() {
     let place = Place::new();
     let line = r#"
         mkdir bin && ln -s "$quorate" bin/quorate && PATH=$PWD/bin:$PATH
@@ -43,7 +43,7 @@ fn bash_completes_with_what_is_printed_for_it() {
 }
 
 #[test]
-fn fish_completes_with_what_is_printed_for_it() {
+fn the_fish_completion_script_works() {
     if !without_lab::has_tool("fish") {
         return;
     }
@@ -54,9 +54,9 @@ fn fish_completes_with_what_is_printed_for_it() {
     assert_eq!(names(&ended.stdout), ["node1", "node2", "node3"], "{ended:?}");
 }
 
-/// zsh completes only in its line editor, so one is typed into.
+/// zsh completes only in its line editor, so the test types into a pseudo-terminal.
 #[test]
-fn zsh_completes_with_what_is_printed_for_it() {
+fn the_zsh_completion_script_works() {
     if !without_lab::has_tool("zsh") {
         return;
     }

@@ -1,4 +1,4 @@
-//! Scripts that were written for the first program go on working, as far as they need no hosts.
+//! Backward compatibility with scripts written for the first release, for commands that need no hosts.
 
 use crate::format_1::{assert_json, assert_still_offered, offered};
 use crate::run::Place;
@@ -25,7 +25,7 @@ fn every_command_has_its_flags() {
 }
 
 #[test]
-fn what_is_printed_of_a_file_has_its_keys_and_alerts() {
+fn json_keys_and_alert_names_are_kept() {
     let place = Place::new();
     let lines: [(&str, &[&str]); 3] = [
         ("check", &["check", "--json"]),

@@ -1,4 +1,4 @@
-//! What a new user reads: which commands there are, what comes next, and all of it in the operator's language.
+//! The command list, next-step hints and translated help.
 
 use crate::run::Place;
 
@@ -7,7 +7,7 @@ fn chinese(text: &str) -> usize {
 }
 
 #[test]
-fn help_lists_the_commands_in_the_order_of_the_work() {
+fn help_lists_the_commands_in_workflow_order() {
     let help = Place::new().run(&["--help"]).stdout;
     let listed: Vec<&str> = help
         .lines()
@@ -31,7 +31,7 @@ fn each_command_names_the_next_one_on_a_terminal() {
 }
 
 #[test]
-fn help_and_mistakes_are_chinese_where_the_rest_is() {
+fn help_and_usage_errors_follow_the_language() {
     let place = Place::new();
     for words in [&["--help"][..], &["plan", "--help"], &["help", "db", "restore"], &["db"], &["lab", "up", "-h"]] {
         let ended = place.run(&[&["--lang", "zh-CN"], words].concat());

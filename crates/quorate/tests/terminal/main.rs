@@ -1,4 +1,4 @@
-//! The program as a process, without any host: what it prints, where it prints to, and how it ends.
+//! The binary without hosts: its output, streams and exit codes.
 
 #![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::panic)]
 

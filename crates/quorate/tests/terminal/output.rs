@@ -1,4 +1,4 @@
-//! Nothing that can be done to the program's outputs and arguments makes it panic.
+//! No closed output or unusual argument makes the binary panic.
 
 use std::ffi::OsStr;
 use std::os::unix::ffi::OsStrExt;
@@ -8,7 +8,7 @@ use crate::messages::{Says, msg};
 use crate::run::{EXAMPLE, Place};
 
 #[test]
-fn a_reader_that_has_had_enough_is_no_error() {
+fn a_closed_pipe_is_not_an_error() {
     let place = Place::new();
     for words in [
         "--help",
@@ -25,7 +25,7 @@ fn a_reader_that_has_had_enough_is_no_error() {
         "plan missing.yaml",
         "applly",
     ] {
-        // `true` reads nothing, and has gone before much is written.
+        // `true` reads nothing, and exits before much is written.
         for line in [
             format!("$quorate {words} | true; exit ${{PIPESTATUS[0]}}"),
             format!("$quorate {words} 2>&1 | true; exit ${{PIPESTATUS[0]}}"),
@@ -42,7 +42,7 @@ fn a_reader_that_has_had_enough_is_no_error() {
 }
 
 #[test]
-fn output_that_found_no_room_is_an_error() {
+fn output_to_a_full_disk_is_an_error() {
     let place = Place::new();
     for command in ["alerts", "survive --json", "survive cluster.yaml --open-psa"] {
         let ended = place.shell(&format!("$quorate {command} > /dev/full"));
@@ -51,7 +51,7 @@ fn output_that_found_no_room_is_an_error() {
 }
 
 #[test]
-fn arguments_need_not_be_text() {
+fn arguments_need_not_be_utf8() {
     let place = Place::new();
     let name = OsStr::from_bytes(b"clust\xe9r.yaml");
     std::fs::write(place.path().join(name), EXAMPLE).unwrap();
@@ -88,7 +88,7 @@ fn a_terminal_may_be_one_column_wide() {
 }
 
 #[test]
-fn a_slip_on_three_hosts_is_three_to_correct() {
+fn a_typo_on_three_hosts_counts_as_three_errors() {
     let place = Place::new();
     std::fs::write(place.path().join("wrong.yaml"), EXAMPLE.replace("failureDomain", "failureDomian")).unwrap();
     let ended = place.run(&["check", "wrong.yaml"]);

@@ -1,4 +1,4 @@
-//! What is said of a cluster file that is wrong or odd: to people briefly, to programs whole.
+//! Errors and warnings about a cluster file: abbreviated as text, and complete as JSON.
 
 use crate::messages::{Says, msg};
 use crate::run::{EXAMPLE, Place};
@@ -11,7 +11,7 @@ fn misspelt(hosts: usize) -> String {
 }
 
 #[test]
-fn programs_get_every_problem_with_its_place() {
+fn json_lists_every_problem_with_its_position() {
     let place = Place::new();
     std::fs::write(place.path().join("cluster.yaml"), misspelt(40)).unwrap();
     for language in ["en", "zh-CN"] {
@@ -29,7 +29,7 @@ fn programs_get_every_problem_with_its_place() {
 }
 
 #[test]
-fn people_get_the_first_few_of_a_kind_and_the_count() {
+fn text_shows_the_first_problems_of_a_kind_and_counts_the_rest() {
     let place = Place::new();
     std::fs::write(place.path().join("cluster.yaml"), misspelt(40)).unwrap();
     let ended = place.run(&["check"]);
@@ -48,7 +48,7 @@ fn people_get_the_first_few_of_a_kind_and_the_count() {
 }
 
 #[test]
-fn racks_that_are_respelled_are_named_once() {
+fn inconsistent_rack_spellings_are_reported_once() {
     let place = Place::new();
     let rack = |n: usize| if n.is_multiple_of(2) { "rack: a" } else { "Rack: A" };
     let host =
@@ -63,7 +63,7 @@ fn racks_that_are_respelled_are_named_once() {
 }
 
 #[test]
-fn a_port_that_is_wanted_twice_and_a_missing_certificate_are_named_without_hosts() {
+fn a_port_conflict_and_a_missing_certificate_are_reported_without_hosts() {
     let place = Place::new();
     let service = "  services: [{ name: web, role: control, ports: [9346], run: { command: [/bin/web] } }]\n";
     let vip = "vip: 10.88.0.100";
@@ -80,7 +80,7 @@ fn a_port_that_is_wanted_twice_and_a_missing_certificate_are_named_without_hosts
 }
 
 #[test]
-fn an_etcd_that_rainbonds_installer_would_overwrite_is_named_before_it_is_deployed() {
+fn check_warns_if_rainbonds_installer_would_overwrite_etcd() {
     let (place, example) = (Place::new(), include_str!("../../../../examples/rainbond-5.1-shared.yaml"));
     let warns = |text: &str| {
         std::fs::write(place.path().join("cluster.yaml"), text).unwrap();
@@ -92,7 +92,7 @@ fn an_etcd_that_rainbonds_installer_would_overwrite_is_named_before_it_is_deploy
 }
 
 #[test]
-fn a_port_of_etcd_that_another_one_has_and_a_key_without_a_value_are_named() {
+fn etcd_port_conflicts_and_keys_without_a_value_are_reported() {
     let place = Place::new();
     for (more, said) in [
         ("etcd: { clientPort: 22 }", "etcd and SSH both need TCP port 22 on node1"),
@@ -110,7 +110,7 @@ fn a_port_of_etcd_that_another_one_has_and_a_key_without_a_value_are_named() {
 }
 
 #[test]
-fn tls_without_a_value_is_named() {
+fn tls_without_a_value_is_reported() {
     let place = Place::new();
     let vip = "vip: 10.88.0.100";
     std::fs::write(place.path().join("cluster.yaml"), EXAMPLE.replacen(vip, &format!("tls: , {vip}"), 1)).unwrap();
@@ -119,7 +119,7 @@ fn tls_without_a_value_is_named() {
 }
 
 #[test]
-fn a_public_key_that_is_not_there_is_named() {
+fn a_missing_public_key_is_reported() {
     let place = Place::new();
     std::fs::write(place.path().join("cluster.yaml"), crate::run::EXAMPLE.replace("id_ed25519 ", "id.PUB ")).unwrap();
     let checked = place.run(&["check"]);

@@ -1,4 +1,4 @@
-//! Starts the program in a directory of its own, with pipes or on a terminal.
+//! Runs the binary in a temporary directory, with pipes or on a terminal.
 
 use std::ffi::OsStr;
 use std::path::Path;
@@ -8,7 +8,7 @@ pub use crate::ended::Ended;
 
 pub const EXAMPLE: &str = include_str!("../../../../examples/three-node.yaml");
 
-/// A directory with a cluster file, and the program in it.
+/// A temporary directory with a cluster file, in which the binary runs.
 pub struct Place(tempfile::TempDir);
 
 impl Place {
@@ -22,7 +22,7 @@ impl Place {
         self.0.path()
     }
 
-    /// Nothing of whoever runs the tests gets in.
+    /// Isolates the command from the environment of the user who runs the tests.
     fn at_home(&self, mut command: Command) -> Command {
         command.current_dir(self.path()).env_clear().env("PATH", std::env::var_os("PATH").unwrap_or_default());
         command.env("HOME", self.path()).env("LANG", "C.UTF-8").env("TERM", "xterm").stdin(Stdio::null());
@@ -41,13 +41,13 @@ impl Place {
         self.program().args(words).output().unwrap().into()
     }
 
-    /// What a shell makes of the line, in which the program is `$quorate`.
+    /// Runs a shell command line, in which the binary is `$quorate`.
     pub fn shell(&self, line: &str) -> Ended {
         let mut shell = self.at_home(Command::new("bash"));
         shell.args(["-c", line]).env("quorate", env!("CARGO_BIN_EXE_quorate")).output().unwrap().into()
     }
 
-    /// The same on a terminal of so many columns.
+    /// Like `shell`, on a terminal of this width.
     pub fn terminal(&self, columns: u16, line: &str) -> Ended {
         let mut script = self.at_home(Command::new("script"));
         script.args(["-qec", &format!("stty cols {columns} rows 24; {line}"), "/dev/null"]);

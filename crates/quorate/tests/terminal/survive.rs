@@ -1,4 +1,4 @@
-//! What is calculated from a file alone, as an operator asks for it.
+//! `quorate survive`.
 
 use std::path::Path;
 use std::process::Command;
@@ -26,7 +26,7 @@ fn with_example() -> tempfile::TempDir {
 }
 
 #[test]
-fn single_points_are_named_with_what_to_do() {
+fn single_points_of_failure_are_listed_with_remedies() {
     let directory = with_example();
     let said = run(directory.path(), &["survive", "c.yaml"]).expect(0).stdout;
     assert!(said.says(msg!("page-single-ends", capabilities = "control plane, database*").on("host node4")), "{said}");
@@ -43,9 +43,9 @@ fn single_points_are_named_with_what_to_do() {
     assert!(unknown.contains("node9") && unknown.contains("node1"), "{unknown}");
 }
 
-/// What other tools are given is what was calculated.
+/// The exported fault trees give the same results as the survey.
 #[test]
-fn trees_come_back_from_the_open_psa_format() {
+fn fault_trees_round_trip_through_open_psa() {
     let directory = with_example();
     let survey = run(directory.path(), &["survive", "c.yaml", "--json"]).expect(0).json();
     let model = run(directory.path(), &["survive", "c.yaml", "--open-psa"]).expect(0).stdout;
@@ -65,7 +65,7 @@ fn trees_come_back_from_the_open_psa_format() {
 }
 
 #[test]
-fn a_wrong_model_is_refused_with_the_place() {
+fn an_invalid_model_is_refused_with_the_position() {
     let directory = tempfile::tempdir().unwrap();
     let gate =
         |name: &str, input: &str| format!("<define-gate name=\"{name}\"><gate name=\"{input}\"/></define-gate>\n");

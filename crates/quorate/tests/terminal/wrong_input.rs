@@ -1,4 +1,4 @@
-//! Wrong input: refused before anything is touched, with the place and the way out, and never with a panic.
+//! Invalid input is refused before any change, with its position and a hint, and never with a panic.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 use crate::messages::{Expected, Says, msg};
 use crate::run::Ended;
 
-/// The program, without any host.
+/// Runs the binary without hosts.
 fn run(directory: &Path, words: &[&str]) -> Ended {
     let mut command = Command::new(env!("CARGO_BIN_EXE_quorate"));
     command.args(words).current_dir(directory).env("XDG_STATE_HOME", directory.join("state")).env("LANG", "C");
@@ -19,11 +19,11 @@ fn run(directory: &Path, words: &[&str]) -> Ended {
 const EXAMPLE: &str = include_str!("../../../../examples/three-node.yaml");
 
 #[test]
-fn wrong_files_are_refused_with_the_place_and_the_way_out() {
+fn invalid_files_are_refused_with_a_position_and_a_hint() {
     let directory = tempfile::tempdir().unwrap();
     let path = |name: &str| directory.path().join(name);
     std::fs::write(path("id.pub"), "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA me\n").unwrap();
-    // A public key under a name that does not say so.
+    // A public key without the `.pub` extension.
     std::fs::write(path("key"), "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAA me\n").unwrap();
     let key = |name: &str| format!("keyFile: {}", path(name).display());
     let replaced = |from: &str, to: &str| {
@@ -31,7 +31,7 @@ fn wrong_files_are_refused_with_the_place_and_the_way_out() {
         EXAMPLE.replacen(from, to, 1)
     };
     let old_key = "keyFile: ~/.ssh/id_ed25519";
-    // What is in the file, and what must be said about it: the place as line:column, what was found, what to write.
+    // Each file and its expected output: the position as line:column, the problem and the fix.
     let cases: [(&str, String, &[Expected]); 9] = [
         (
             "bracket",
@@ -76,7 +76,7 @@ fn wrong_files_are_refused_with_the_place_and_the_way_out() {
     let ended = run(directory.path(), &["check"]).expect(2);
     assert!(ended.stderr.contains("cluster.yaml"), "{}", ended.stderr);
 
-    // What the file says is right; what it names is not.
+    // The cluster file is valid, but the credentials that it refers to are not.
     let mut keygen = Command::new("ssh-keygen");
     keygen.args(["-q", "-t", "ed25519", "-N", "open sesame", "-f"]).arg(path("locked"));
     assert!(keygen.status().unwrap().success());
@@ -108,7 +108,7 @@ fn wrong_files_are_refused_with_the_place_and_the_way_out() {
 }
 
 #[test]
-fn wrong_words_are_refused_and_chinese_is_spoken() {
+fn invalid_arguments_are_refused_and_errors_are_translated() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("cluster.yaml");
     std::fs::write(&file, EXAMPLE).unwrap();

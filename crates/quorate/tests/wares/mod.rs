@@ -1,4 +1,4 @@
-//! Small images and charts for bundles, as their own tools write them.
+//! Small images and charts for bundle tests, in their standard formats.
 
 use std::fs;
 use std::path::Path;
@@ -7,7 +7,7 @@ use std::process::Command;
 use net::hash;
 use serde_json::{Value, json};
 
-/// Bytes that no compression makes smaller, the same for the same seed.
+/// Incompressible bytes that depend only on the seed.
 pub fn noise(seed: u64, size: usize) -> Vec<u8> {
     let next =
         |state: &u64| Some(state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407));
@@ -26,7 +26,7 @@ fn packed(directory: &Path, name: &str, options: &str) -> Vec<u8> {
     tar.stdout
 }
 
-/// An OCI image layout with one image, tagged 1, whose layer has this file. It is made for two platforms.
+/// Writes an OCI image layout with one image for two platforms, tagged 1, whose layer contains this file.
 pub fn image(directory: &Path, content: &[u8]) {
     let blobs = directory.join("blobs/sha256");
     fs::create_dir_all(&blobs).unwrap();

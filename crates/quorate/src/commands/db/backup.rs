@@ -1,4 +1,4 @@
-//! `quorate db backup`: makes a backup now and restores it for a trial, or lists those that there are.
+//! `quorate db backup`: takes a backup and verifies it with a test restore, or lists the backups.
 
 use std::process::ExitCode;
 

@@ -1,4 +1,4 @@
-//! `quorate db`: everything that is done to the database by hand. One file per subcommand.
+//! `quorate db`: manual database operations.
 
 mod backup;
 mod import;

@@ -1,5 +1,5 @@
-//! `quorate db restore`: restores a backup into a scratch instance, to any moment that the binary logs reach, looks at
-//! it, and, where asked, loads a schema or single tables of it into the live database.
+//! `quorate db restore`: restores a backup or a point in time into a scratch instance, inspects it, and optionally
+//! loads schemas or tables from it into the live database.
 
 use std::path::PathBuf;
 use std::process::ExitCode;

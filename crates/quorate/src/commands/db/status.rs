@@ -1,4 +1,4 @@
-//! `quorate db status`: the role and position of each database server, and the way to recover from an outage.
+//! `quorate db status`: the role and position of each database server, and how to recover from an outage.
 
 use std::collections::BTreeMap;
 use std::process::ExitCode;

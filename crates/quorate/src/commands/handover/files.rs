@@ -1,4 +1,4 @@
-//! The installer's files on this machine. Those of an earlier run are replaced; what somebody has changed there stays.
+//! Writes the installer's files. Files of an earlier run are replaced, unless they were edited.
 
 use std::fmt::Display;
 use std::fs;
@@ -11,7 +11,7 @@ use secret::Secret;
 use sha2::{Digest, Sha256};
 use wire::Note;
 
-/// A line for every file that was written here, as `sha256sum` prints it.
+/// The checksums of all files written to the directory, in `sha256sum` format.
 const WRITTEN: &str = ".written";
 
 fn line(name: &str, content: &[u8]) -> String {
@@ -22,7 +22,7 @@ fn failed(path: &Path, error: impl Display) -> Failure {
     Failure::failed(Note::new("handover-not-written").with("path", path.display()).with("error", error))
 }
 
-/// For this account alone to read. Where one of them is somebody else's, nothing is written.
+/// Writes files that only this user can read. If any existing file was not written by Quorate, nothing is written.
 pub fn write(directory: &Path, files: &[(&str, Secret)]) -> Result<(), Failure> {
     let list = directory.join(WRITTEN);
     let mut written = fs::read_to_string(&list).unwrap_or_default();
@@ -40,7 +40,7 @@ pub fn write(directory: &Path, files: &[(&str, Secret)]) -> Result<(), Failure> 
             Err(error) => return Err(failed(&path, error)),
         }
     }
-    // First, so that a run that is cut off leaves nothing that the next one takes for somebody else's.
+    // The checksums are written first, so that the files of an interrupted run do not look edited.
     write_private(&list, written.as_bytes()).map_err(|error| failed(&list, error))?;
     files.iter().try_for_each(|(name, content)| {
         let path = directory.join(name);
@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn its_own_files_are_replaced_and_none_beside_one_that_was_edited() {
+    fn generated_files_are_replaced_unless_one_was_edited() {
         let directory = tempfile::tempdir().unwrap();
         let wrote =
             |text: &str| write(directory.path(), &["a", "b"].map(|name| (name, Secret::new(text.to_owned())))).is_ok();

@@ -1,4 +1,4 @@
-//! `quorate handover`: the input of the platform's own installer, once the foundation is healthy (R51-16).
+//! `quorate handover`: generates the input for the platform's installer once the cluster is healthy (R51-16).
 
 mod files;
 

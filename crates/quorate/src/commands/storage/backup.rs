@@ -1,4 +1,4 @@
-//! `quorate storage backup` and `restore`: the shared files, at the cluster's place for backups.
+//! `quorate storage backup` and `restore`: backups of the shared storage on the cluster's backup target.
 
 use std::path::PathBuf;
 

@@ -12,7 +12,7 @@ use crate::linux;
 use crate::terminal::block_on;
 
 #[derive(Debug, Subcommand)]
-pub enum Work {
+pub enum Action {
     /// Create and verify a shared storage backup, or list backups
     Backup(backup::BackupArgs),
     /// Restore a backup into a new directory on the shared storage
@@ -21,11 +21,11 @@ pub enum Work {
     Hook(linux::StorageHook),
 }
 
-pub fn run(work: &Work, texts: &Texts) -> Result<ExitCode, Failure> {
+pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
     match work {
-        Work::Backup(args) => block_on(backup::take(args, texts))?,
-        Work::Restore(args) => block_on(backup::restore(args, texts))?,
-        Work::Hook(hook) => linux::run_storage_hook(hook)?,
+        Action::Backup(args) => block_on(backup::take(args, texts))?,
+        Action::Restore(args) => block_on(backup::restore(args, texts))?,
+        Action::Hook(hook) => linux::run_storage_hook(hook)?,
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -1,4 +1,4 @@
-//! A component as its author would write it: a package, a file, a unit, a port, a probe.
+//! An example component with a package, a file, a unit, a port and a probe.
 
 use components::installed::Package;
 use components::{
@@ -21,7 +21,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     packages: &[Package {
         units: &[UNIT],
         programs: &["redis-cli"],
-        // What the package's scripts make, for hosts that get it from an image.
+        // What the package's install scripts create, for hosts that use an engine image.
         accounts: "u redis - \"Redis\" /var/lib/redis\n",
         directories: "d /etc/redis 0755 root root -\nd /var/lib/redis 0750 redis redis -\n",
         ..Package::plain("redis-server")
@@ -56,7 +56,7 @@ impl Component for Cache {
 
 impl FailureModel for Cache {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
-        // Users notice it because it has an endpoint. Without one it would have no rule.
+        // It affects users because it has an endpoint. Without one, it would have no rule.
         let up = |host: &&Host| Rule::Up { component: ID.to_owned(), host: host.name.clone() };
         vec![(Capability::Ingress, Rule::Any(self.hosts(cluster).iter().map(up).collect()))]
     }

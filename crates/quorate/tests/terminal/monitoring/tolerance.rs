@@ -61,7 +61,7 @@ fn status(cluster: &Cluster, failure: &Failure) -> Vec<CapabilityHealth> {
     capabilities.flat_map(|whole| if whole.parts.is_empty() { vec![whole] } else { whole.parts }).collect()
 }
 
-/// What Prometheus stores of a host if each failure lasts for one minute.
+/// A host's Prometheus series if each failure lasts for one minute.
 fn series(cluster: &Cluster, host: &Host, failures: &[Failure]) -> Vec<Value> {
     let labels = format!("cluster=\"{0}\",job=\"quorate-{0}\",host=\"{1}\"", cluster.name, host.name);
     let values = |component: &str, dead: &'static str| {
