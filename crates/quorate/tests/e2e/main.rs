@@ -1,6 +1,6 @@
-//! End to end: the real program against real systemd hosts, each test in a lab of its own.
+//! End-to-end tests of the real binary on real systemd hosts. Each test has its own lab.
 //!
-//! What is proved here is proved by looking at the hosts, not by believing the program's own output.
+//! Tests inspect the hosts instead of trusting the binary's output.
 #![allow(clippy::disallowed_methods, clippy::unwrap_used, clippy::expect_used, clippy::panic)]
 
 #[path = "../ended/mod.rs"]

@@ -1,4 +1,4 @@
-//! Hosts that come, leave and are replaced while clients write.
+//! Adding, removing and replacing hosts while clients write.
 
 mod library;
 mod moves;
@@ -20,7 +20,7 @@ const SINGLE: &str = include_str!("../../../../../examples/single.yaml");
 /// the 5 s lease) and one 5 s read timeout of the writer.
 pub const PAUSE: Duration = Duration::from_secs(10);
 
-/// A host is gone at once with all its disks, and another machine has its name.
+/// Turns a host into a new machine with the same name: kills its services and wipes its data.
 const NEW_MACHINE: &str = "systemctl kill -s KILL quorate-agent mariadb etcd keepalived haproxy nginx; \
     systemctl stop quorate-agent mariadb etcd keepalived haproxy nginx; \
     rm -rf /var/lib/etcd/* /var/lib/mysql/* /var/lib/quorate /etc/quorate /usr/local/lib/quorate; \
@@ -35,15 +35,15 @@ impl Demo {
     }
 }
 
-/// New hosts come and those who bootstrapped the cluster leave, all but one.
+/// New hosts join, and the hosts that bootstrapped the cluster leave.
 #[test]
 fn a_cluster_outlives_those_who_bootstrapped_it() {
-    let all = [is_replaced_in_the_file as fn(), grows_and_shrinks, is_replaced_host_by_host, outlives_a_successor];
+    let all = [replace_by_editing_the_file as fn(), grows_and_shrinks, replace_replicas_one_by_one, replace_after_a_failed_successor];
     cases(all, 1).into_iter().for_each(|case| case());
 }
 
-/// A replicated database has three hosts at most, so others take their places.
-fn is_replaced_host_by_host() {
+/// A replicated database has at most three hosts, so they are replaced one at a time.
+fn replace_replicas_one_by_one() {
     let demo = Demo::deployed_as("e2e-replicas", REPLICATION, 5);
     let writer = Writer::start(&demo);
     for (old, new) in [("node1", 4), ("node2", 5)] {
@@ -54,7 +54,7 @@ fn is_replaced_host_by_host() {
             "{said}"
         );
         writer.write(20, Duration::from_secs(20));
-        survives(&demo, "node3");
+        assert_tolerates_loss(&demo, "node3");
     }
     assert_eq!(demo.etcd_members("node5"), ["node3", "node4", "node5"]);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
@@ -65,9 +65,9 @@ fn is_replaced_host_by_host() {
     }
 }
 
-/// Somebody writes another host in the place of the first one. The run is killed while that joins; etcd never has fewer than
-/// three members, and a copy of the old host's disks opens nothing afterwards.
-fn is_replaced_in_the_file() {
+/// The cluster file swaps the first host for another one, and the run is killed while that host joins. etcd never has
+/// fewer than three members, and a copy of the old host's credentials is rejected afterwards.
+fn replace_by_editing_the_file() {
     let mut demo = Demo::deployed_as("e2e-in-the-file", EXAMPLE, 6);
     let writer = Writer::start(&demo);
     demo.sh("node1", "cp -r /etc/quorate/etcd /root/copy");
@@ -108,7 +108,7 @@ fn is_replaced_in_the_file() {
     assert!(!opens(&demo), "its certificate is accepted");
     demo.wait_for_recovery("all is healthy");
     if proof() {
-        // Most members at once.
+        // Replace a majority of the members at once.
         swap(&demo, 2, 5);
         swap(&demo, 3, 6);
         demo.run(&["apply", "--yes", "--remove-hosts", "--keep-authorities"]).expect(0);
@@ -121,9 +121,9 @@ fn is_replaced_in_the_file() {
     written.assert_on(&demo, "node4");
 }
 
-/// The host with the backups is to be replaced. The first successor dies while it joins, and is given up as the messages say; the
-/// second one has a backup when the command ends.
-fn outlives_a_successor() {
+/// The backup host is replaced. The first successor dies while it joins, and is removed as the errors advise. The
+/// second successor has a backup when the command ends.
+fn replace_after_a_failed_successor() {
     let mut demo = Demo::deployed_as("e2e-second-successor", EXAMPLE, 5);
     for host in ["node3", "node5"] {
         demo.sh(host, "mkdir /srv/backup");
@@ -165,7 +165,7 @@ fn swap(demo: &Demo, old: u8, new: u8) {
 
 fn grows_and_shrinks() {
     let demo = Demo::deployed_as("e2e-members", EXAMPLE, 5);
-    survives(&demo, "node1");
+    assert_tolerates_loss(&demo, "node1");
     let writer = Writer::start(&demo);
     let member = |host: &str| (demo.invocation(host, "etcd"), demo.invocation(host, "mariadb"));
     let before = HOSTS.map(member);
@@ -178,16 +178,16 @@ fn grows_and_shrinks() {
     assert_eq!(HOSTS.map(member), before, "nobody restarts for those who come");
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     writer.write(20, Duration::from_secs(20));
-    survives(&demo, "node1,node4");
+    assert_tolerates_loss(&demo, "node1,node4");
 
-    // Two lose etcd's data at once: neither comes back while the other one's vote is missing.
+    // Two members lose their etcd data at once. Neither can rejoin while the other's vote is missing.
     for host in ["node2", "node5"] {
         demo.sh(host, "systemctl stop etcd; rm -rf /var/lib/etcd/*");
     }
     demo.apply().expect(0);
     assert_eq!(demo.etcd_members("node2"), ["node1", "node2", "node3", "node4", "node5"]);
 
-    // What would cost a quorum is refused, and nothing is changed.
+    // A removal that would lose quorum is refused without any change.
     let refused = demo.run(&["node", "remove", "node1,node2,node3", "--yes"]);
     assert_ne!(refused.code, 0, "{}", refused.stdout);
     demo.run(&["node", "remove", "node1,node2", "--yes", "--keep-authorities"]).expect(0);
@@ -199,7 +199,7 @@ fn grows_and_shrinks() {
     assert_eq!(demo.status().code, 0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     writer.write(20, Duration::from_secs(20));
-    survives(&demo, "node5");
+    assert_tolerates_loss(&demo, "node5");
     let written = writer.stop();
     assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
     for host in ["node3", "node4", "node5"] {
@@ -207,8 +207,9 @@ fn grows_and_shrinks() {
     }
 }
 
-/// At each size a drill sees what `survive` promises: the loss of as many hosts as may fail. It takes its time.
-pub fn survives(demo: &Demo, hosts: &str) {
+/// Verifies with a drill that the cluster tolerates losing these hosts, as `survive` predicts. It is slow, so only full
+/// suites run it.
+pub fn assert_tolerates_loss(demo: &Demo, hosts: &str) {
     if proof() {
         let faults: Vec<_> = hosts.split(',').map(|host| format!("kill host {host}")).collect();
         assert_as_predicted(&demo.drill_for("20", &["--expect-loss", "--fault", &faults.join(" + ")]), 1);
@@ -216,7 +217,8 @@ pub fn survives(demo: &Demo, hosts: &str) {
     }
 }
 
-/// A host comes back with new disks under its old name: it gets a vote and the data again, and nothing that was acknowledged is missing.
+/// A host returns with empty disks under its old name. It regains its etcd vote and the data, and no acknowledged write
+/// is lost.
 #[test]
 fn a_host_that_lost_its_disks_is_taken_in_again() {
     let demo = Demo::deployed_as("e2e-replaced", REPLICATION, HOSTS.len());
@@ -225,7 +227,7 @@ fn a_host_that_lost_its_disks_is_taken_in_again() {
     let status = demo.run(&["db", "status", "--json"]).expect(0).stdout;
     let primary = HOSTS.into_iter().find(|h| demo.try_sh(h, "mariadb -NBe 'SELECT @@read_only'").1 == "0\n");
     let lost = primary.unwrap_or_else(|| panic!("{status}"));
-    // The agent outlives keepalived, here for long enough to miss its server.
+    // The agent stops after keepalived. The delay lets it notice that its server has stopped.
     let slow = "/run/systemd/system/keepalived.service.d";
     demo.sh(lost, &format!("mkdir -p {slow}; printf '[Service]\\nExecStopPost=/bin/sleep 3\\n' > {slow}/slow.conf"));
     demo.sh(lost, "systemctl daemon-reload; systemctl stop quorate-agent mariadb etcd keepalived haproxy nginx");
@@ -237,7 +239,7 @@ fn a_host_that_lost_its_disks_is_taken_in_again() {
     assert_eq!(demo.etcd_members(lost), HOSTS);
     eventually("all is healthy", Duration::from_secs(60), || demo.status().code == 0);
 
-    // The disk of its data alone is a new one: the same, but not while a disk waits to be mounted there.
+    // Only the data disk is new. The host is also rebuilt, unless fstab lists a disk that is not mounted there yet.
     demo.sh(lost, "systemctl stop quorate-agent mariadb; find /var/lib/mysql -mindepth 1 -delete");
     demo.sh(lost, "echo '/dev/sdz /var/lib/mysql ext4 defaults 0 2' >> /etc/fstab");
     let planned = || demo.run(&["plan", "--json"]).expect(0).json().to_string().contains(r#""aspect":"data""#);
@@ -252,7 +254,7 @@ fn a_host_that_lost_its_disks_is_taken_in_again() {
     }
 }
 
-/// What the smallest example promises: two more hosts, another word for the database, and clients notice a restart.
+/// As the smallest example documents: add two hosts and change the database mode. Clients notice only a restart.
 #[test]
 fn a_single_host_becomes_three() {
     let demo = Demo::deployed_as("e2e-grows", &SINGLE.replace("name: solo", "name: demo"), HOSTS.len());
@@ -263,9 +265,9 @@ fn a_single_host_becomes_three() {
     };
     demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
     demo.edit("single: {}", "galera: {}");
-    // Cut off while it is the only member, the server serves, and `status` says so.
+    // The run is interrupted while the server is the only member. It still serves, and `status` reports that.
     let mut operator = stand_still(&demo, "galera/node2/run", Point::Operator);
-    // A new host may get its address at any moment, for keepalived is reloaded.
+    // keepalived is reloaded, so a new host may get the virtual IP at any time.
     eventually("a new host has the address", Duration::from_secs(120), || {
         let has = |host: &&str| demo.sh(host, "ip -o address").contains(&format!("{}101/", demo.prefix()));
         let ready = demo.try_sh("node3", "/usr/local/lib/quorate/quorate verdict vip-database").0 == 0;
@@ -295,7 +297,8 @@ fn a_single_host_becomes_three() {
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
 }
 
-/// The only member with data is half of two. It loses its quorum with the joiner, and the third host has never been a member.
+/// The only member with data loses quorum when the joiner dies, because it is one of two. The third host has never been
+/// a member.
 #[test]
 fn a_new_member_that_dies_during_its_copy_stops_the_database_only_for_a_while() {
     let demo = Demo::deployed_as("e2e-joiner-dies", &SINGLE.replace("name: solo", "name: demo"), HOSTS.len());
@@ -328,11 +331,11 @@ fn a_new_member_that_dies_during_its_copy_stops_the_database_only_for_a_while() 
     HOSTS.into_iter().for_each(|host| written.assert_on(&demo, host));
 }
 
-/// One server with data of its own, which nobody declared, becomes a primary with two replicas.
+/// A single server with undeclared data becomes a primary with two replicas.
 #[test]
 fn a_single_database_is_replicated_with_all_that_it_has() {
     let demo = Demo::deployed_as("e2e-replicates", SINGLE, HOSTS.len());
-    // Backups keep binary logs, which do not go back to the beginning of all data.
+    // Backups enable binary logs, but those do not cover the oldest data.
     demo.sh("node1", "mkdir -p /mnt/backup");
     demo.add_backups("    single: {}", "    backup: { to: { directory: { path: /mnt/backup } } }\n    single: {}");
     demo.apply().expect(0);
@@ -366,8 +369,8 @@ fn a_single_database_is_replicated_with_all_that_it_has() {
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
 }
 
-/// The members stopped one after another, and the last one is away when the operator names the first. It comes back with writes
-/// whose numbers others have by then.
+/// The members stop one after another, and the last one is offline when the operator recovers with the first. It
+/// returns with writes whose sequence numbers have been reused.
 fn a_member_that_was_ahead_comes_back(demo: &mut Demo) {
     let insert = |demo: &Demo, host: &str, v: u8| {
         demo.sh(host, &format!("mariadb platform -e 'INSERT INTO ahead VALUES ({v})'"))
@@ -392,7 +395,7 @@ fn a_member_that_was_ahead_comes_back(demo: &mut Demo) {
     }
 }
 
-/// Two of three machines are gone for good. New ones have their names, and the operator says whose data count.
+/// Two of three hosts are lost permanently. New machines have their names, and the operator selects the data to keep.
 #[test]
 fn one_survivor_of_three_gives_the_others_everything() {
     let mut demo = Demo::deployed_as("e2e-survivor", EXAMPLE, HOSTS.len());
@@ -415,7 +418,8 @@ fn one_survivor_of_three_gives_the_others_everything() {
     }
 }
 
-/// The same with a replicated database: who has every write stood in etcd, and is found out from the databases themselves.
+/// The same for a replicated database. etcd's record of which hosts have every write is lost, so the databases are
+/// queried instead.
 #[test]
 fn a_replicated_database_goes_on_from_one_survivor() {
     let demo = Demo::deployed_as("e2e-last-replica", REPLICATION, HOSTS.len());
@@ -424,7 +428,7 @@ fn a_replicated_database_goes_on_from_one_survivor() {
     let (_, survivor) = demo.pair();
     let written = writer.stop();
     HOSTS.into_iter().filter(|host| *host != survivor).for_each(|host| drop(demo.sh(host, NEW_MACHINE)));
-    // One of the new machines has an empty disk for the database, without the first data that a package makes.
+    // One new machine has an empty data directory, without the initial data that the package creates.
     demo.sh(HOSTS.into_iter().find(|host| *host != survivor).unwrap(), "find /var/lib/mysql -mindepth 1 -delete");
     let done = demo.run(&["apply", "--yes", "--recover-with", &survivor]).expect(0);
     assert!(!format!("{done:?}").says(msg!("note-step-stuck")), "{done:?}");
@@ -435,7 +439,7 @@ fn a_replicated_database_goes_on_from_one_survivor() {
     }
 }
 
-/// A machine is dead, another one has a name and an address of its own. And data of etcd that somebody deleted under it.
+/// A dead host is replaced by one with a different name and address. Also covers deleted etcd data.
 #[test]
 fn a_dead_host_is_replaced_by_another_one() {
     let mut demo = Demo::deployed_as("e2e-successor", EXAMPLE, 4);
@@ -446,7 +450,7 @@ fn a_dead_host_is_replaced_by_another_one() {
 
     demo.lab.kill("node3").unwrap();
     let successor = format!("node4={}14", demo.prefix());
-    // Somebody has a database there: nobody leaves for it.
+    // The successor has an unmanaged database, so no member is removed.
     demo.sh("node4", "systemctl start mariadb; mariadb -e 'CREATE DATABASE shop; CREATE TABLE shop.t (v INT)'");
     let refused = demo.run(&["node", "replace", "node3", &successor, "--yes", "--lost"]).expect(1).stderr;
     assert!(refused.contains("shop") && !refused.contains("etcd"), "{refused}");
@@ -460,7 +464,7 @@ fn a_dead_host_is_replaced_by_another_one() {
     assert_eq!(demo.status().code, 0);
     writer.write(20, Duration::from_secs(20));
 
-    // Somebody finds the dead one's disks, and switches it on as it was.
+    // The dead host boots again with its old disks.
     demo.lab.start("node3").unwrap();
     eventually("its agent is back", Duration::from_secs(60), || {
         demo.try_sh("node3", "systemctl is-active quorate-agent").1 == "active\n"
@@ -476,7 +480,7 @@ fn a_dead_host_is_replaced_by_another_one() {
     let asked = format!("{own} --endpoints https://{}11:2379 get --prefix / 2>&1", demo.prefix());
     let (code, said) = demo.try_sh("node3", &asked);
     assert!(code != 0, "its certificate is accepted: {said}");
-    // What is on it is taken back, and nothing on a member is.
+    // `node clean` uninstalls the removed host, but refuses a member.
     let refused = demo.run(&["node", "clean", &successor, "--yes"]);
     assert!(refused.code != 0 && refused.stderr.contains("node remove node4"), "{}", refused.stderr);
     let begun = Instant::now();
@@ -493,7 +497,7 @@ fn a_dead_host_is_replaced_by_another_one() {
     written.assert_on(&demo, "node4");
 }
 
-/// A host is gone, and another machine answers at its address: with another key, and nothing to do with the cluster.
+/// An unrelated machine with a different host key responds at a lost host's address.
 #[test]
 fn a_stranger_at_a_lost_hosts_address_is_left_alone() {
     let demo = Demo::deployed_as("e2e-stranger", EXAMPLE, 4);
@@ -509,7 +513,8 @@ fn a_stranger_at_a_lost_hosts_address_is_left_alone() {
     assert_eq!(after, before, "nothing was written there");
 }
 
-/// Somebody is to work on the host that leads everything: others lead when the command ends, and clients hardly notice.
+/// The host with the most active roles enters maintenance. The roles have moved when the command ends, and clients
+/// hardly notice.
 #[test]
 fn a_host_in_maintenance_leads_nothing() {
     let demo = Demo::deployed_as("e2e-maintenance", EXAMPLE, HOSTS.len());
@@ -565,7 +570,7 @@ fn a_host_in_maintenance_leads_nothing() {
     }
 }
 
-/// The address of the host that holds both virtual IPs goes to a bridge, as Cloudpods has it (CP-3); a host gets another role.
+/// The address of the virtual IP holder moves to a bridge, as Cloudpods does it (CP-3). Then a host gets another role.
 #[test]
 fn another_interface_and_another_role_concern_one_host_alone() {
     for example in cases([EXAMPLE, REPLICATION], 1) {
@@ -573,8 +578,8 @@ fn another_interface_and_another_role_concern_one_host_alone() {
         let writer = Writer::start(&demo);
         let host = demo.holders(&HOSTS, &demo.database_vip())[0];
         let (address, router) = (demo.lab.host(host).unwrap().address, demo.lab.operator());
-        // With a link address of its own, the bridge would be out of reach until neighbours have forgotten the former one.
-        // The pause lets the virtual IP come back to the former interface first.
+        // With a new MAC address, the bridge would be unreachable until the neighbours' ARP entries expire. The sleep
+        // lets the virtual IP return to the old interface first.
         demo.sh(
             host,
             &format!(
@@ -604,11 +609,11 @@ fn another_interface_and_another_role_concern_one_host_alone() {
     }
 }
 
-/// A host without a step is asked as often as by a run that changes nothing, and knows the new file all the same.
+/// A host without steps needs as many round trips as in a run without changes, and still receives the new file.
 #[test]
 fn an_untouched_host_takes_three_round_trips() {
     let demo = Demo::deployed_as("e2e-untouched", EXAMPLE, 6);
-    // The first five watch the virtual IPs' candidates.
+    // The first five hosts monitor the candidates for the virtual IPs.
     let new = format!("node4={0}14,node5={0}15,node6={0}16", demo.prefix());
     demo.run(&["node", "add", &new, "--roles", "compute"]).expect(0);
     demo.apply().expect(0);

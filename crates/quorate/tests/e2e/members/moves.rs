@@ -1,5 +1,6 @@
-//! Changes of the members that are cut short, while a client writes: the program is killed, or a host loses its power. The same
-//! command ends them, with one etcd, one database and every acknowledged write. `planner/tests/moves` tries every moment.
+//! Membership changes that are interrupted while a client writes: the CLI is killed, or a host loses power. Repeating
+//! the command must leave one etcd cluster, one database and every acknowledged write. `planner/tests/moves` covers
+//! every interruption point.
 
 mod gateway;
 mod growth;
@@ -9,7 +10,7 @@ use std::time::Duration;
 use lab::Cut;
 
 use crate::changes::kill_walk::{Point, again, kill_at, stand_still};
-use crate::members::{PAUSE, survives};
+use crate::members::{PAUSE, assert_tolerates_loss};
 use crate::messages::{Says, msg};
 use crate::support::cases::{cases, proof};
 use crate::support::writer::{Writer, Written, connect};
@@ -25,7 +26,7 @@ fn add_two(demo: &Demo, roles: &str) {
     demo.run(&["node", "add", &format!("node4={0}14,node5={0}15", demo.prefix()), "--roles", roles]).expect(0);
 }
 
-/// Killed when etcd has let the first of them go.
+/// Kills `node remove` once the first host has left etcd, and then repeats the command.
 fn remove_with_a_kill(demo: &Demo, hosts: &str, witness: &str) {
     let words = ["node", "remove", hosts, "--yes", "--keep-authorities"];
     let mut removing = demo.spawn(&words);
@@ -34,7 +35,7 @@ fn remove_with_a_kill(demo: &Demo, hosts: &str, witness: &str) {
     });
     removing.kill().unwrap();
     removing.wait().unwrap();
-    // Its helper finishes clearing the host, and would take the next one's program away.
+    // The killed run's helper finishes cleaning the host, and would delete the next run's binary.
     let first = hosts.split(',').next().unwrap();
     eventually("the helper has ended", LIMIT, || {
         demo.try_sh(first, "pgrep -f '^/var/lib/quorate/bin/.* helper'").0 != 0
@@ -42,7 +43,7 @@ fn remove_with_a_kill(demo: &Demo, hosts: &str, witness: &str) {
     again(|| demo.run(&words));
 }
 
-/// These hosts are the cluster, and nothing is left to do.
+/// Asserts that the cluster is healthy, etcd has exactly these members and the plan is empty.
 #[track_caller]
 fn assert_members(demo: &Demo, hosts: &[&str]) {
     demo.wait_for_recovery("all is healthy");
@@ -89,8 +90,8 @@ fn galera_grows_and_shrinks_although_a_host_is_lost_on_the_way() {
     }
 }
 
-/// One server with data that nobody declared, a gigabyte in a proof, becomes a pair on three hosts, then three on five, then
-/// a pair again without the host that it began on.
+/// A single server with undeclared data (1 GiB in a full suite) grows to two database members on three hosts, then to
+/// three on five. It then shrinks to two members without the original host.
 #[test]
 fn replication_grows_from_one_host_to_five_and_shrinks_to_three() {
     let demo = Demo::deployed_as("e2e-moves-replication", &SINGLE.replace("name: solo", "name: demo"), FIVE.len());
@@ -108,7 +109,7 @@ fn replication_grows_from_one_host_to_five_and_shrinks_to_three() {
     let add = |one: String, other: String| demo.edit("  endpoints:\n", &format!("{one}{other}  endpoints:\n"));
     add(host(2, "control, gateway, database"), host(3, "control, gateway"));
     demo.edit("single: {}", "replication: {}");
-    // Between two members of etcd the one server still serves.
+    // The single server keeps serving while etcd is only partly grown.
     kill_at(&demo, "etcd/node2/run", Point::BeforeResult);
     eventually("etcd is called incomplete", LIMIT, || {
         demo.run(&["status"]).stdout.says(msg!("note-etcd-members-differ", state = "incomplete", joined = 2, of = 3))
@@ -117,24 +118,24 @@ fn replication_grows_from_one_host_to_five_and_shrinks_to_three() {
     again(|| demo.apply());
     assert_members(&demo, &HOSTS);
     assert_eq!(legacy("node2"), before);
-    survives(&demo, "node3");
+    assert_tolerates_loss(&demo, "node3");
 
     add(host(4, "control, gateway, database"), host(5, "control, gateway"));
     kill_at(&demo, "etcd/node4/run", Point::BeforeResult);
     again(|| demo.apply());
     assert_members(&demo, &FIVE);
-    survives(&demo, "node3,node4");
+    assert_tolerates_loss(&demo, "node3,node4");
 
     remove_with_a_kill(&demo, "node1,node3", "node2");
     assert_members(&demo, &["node2", "node4", "node5"]);
     assert_eq!(legacy("node4"), before);
-    survives(&demo, "node5");
+    assert_tolerates_loss(&demo, "node5");
     let written = assert_equal_copies(&demo, writer, &["node2", "node4"]);
-    // The longest one is the restart of the single server.
+    // The longest gap is the restart of the single server.
     assert!(written.longest_gap < 2 * PAUSE, "{:?}", written.longest_gap);
 }
 
-/// The primary is cut off and goes on running. It is replaced, and the cut heals.
+/// The primary is partitioned and keeps running. It is replaced, and then the partition heals.
 #[test]
 fn a_primary_that_was_replaced_comes_back_to_nothing() {
     let mut demo = Demo::deployed_as("e2e-moves-cut", REPLICATION, 4);
@@ -159,7 +160,8 @@ fn a_primary_that_was_replaced_comes_back_to_nothing() {
     assert_equal_copies(&demo, writer, &others);
 }
 
-/// A gateway is added while the first host is cut off. Then that one and another are given up, and their cut heals.
+/// A gateway is added while the first host is partitioned. That host and another one are then removed as lost, and
+/// their partitions heal.
 #[test]
 fn hosts_that_were_removed_as_lost_come_back_to_nothing() {
     let host =
@@ -201,7 +203,7 @@ fn hosts_that_were_removed_as_lost_come_back_to_nothing() {
     assert_equal_copies(&demo, writer, stay);
 
     if proof() {
-        // They knew the passwords, too.
+        // The removed hosts also had the passwords.
         let former = demo.password("platform");
         demo.run(&["secret", "rotate", "--all", "--yes"]).expect(0);
         assert!(connect(&demo.database_vip(), &former).is_err());
@@ -209,7 +211,7 @@ fn hosts_that_were_removed_as_lost_come_back_to_nothing() {
     }
 }
 
-/// The operator's program is killed before the authorities are replaced, and somebody switches the lost host on.
+/// The CLI is killed before the CA rotation, and then the lost host is powered on.
 #[test]
 fn a_lost_host_that_is_still_trusted_is_not_forgotten() {
     let mut demo = Demo::deployed_as("e2e-moves-trusted", GALERA, 4);

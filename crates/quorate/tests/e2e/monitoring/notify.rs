@@ -1,4 +1,4 @@
-//! People are told: once for each event, by whoever is left, also when nobody takes the message at first (RA16-11).
+//! Notifications: a surviving host sends one per event, and retries if the receiver refuses it (RA16-11).
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -16,7 +16,7 @@ use crate::support::{Demo, HOSTS, eventually};
 const MINUTE: Duration = Duration::from_secs(60);
 pub const TOKEN: &str = "t0ken-of-the-hook";
 
-/// A server on this machine that keeps what it has taken.
+/// A server on this machine that stores the messages that it accepts.
 #[derive(Clone, Default)]
 pub struct Inbox {
     taken: Arc<Mutex<Vec<String>>>,
@@ -24,7 +24,7 @@ pub struct Inbox {
 }
 
 impl Inbox {
-    /// Its port.
+    /// Starts the server and returns its port.
     pub fn serve(&self, demo: &Demo, speak: fn(&mut BufReader<TcpStream>, bool) -> Option<String>) -> u16 {
         let listener = TcpListener::bind((demo.lab.operator(), 0)).unwrap();
         let (port, inbox) = (listener.local_addr().unwrap().port(), self.clone());
@@ -43,7 +43,7 @@ impl Inbox {
     }
 }
 
-fn until(stream: &mut BufReader<TcpStream>, end: &str) -> Option<String> {
+fn read_until(stream: &mut BufReader<TcpStream>, end: &str) -> Option<String> {
     let mut text = String::new();
     while !text.ends_with(end) {
         stream.read_line(&mut text).ok().filter(|read| *read > 0)?;
@@ -52,7 +52,7 @@ fn until(stream: &mut BufReader<TcpStream>, end: &str) -> Option<String> {
 }
 
 pub fn http(stream: &mut BufReader<TcpStream>, refuses: bool) -> Option<String> {
-    let head = until(stream, "\r\n\r\n")?.to_lowercase();
+    let head = read_until(stream, "\r\n\r\n")?.to_lowercase();
     let mut body = vec![0; head.split_once("content-length: ")?.1.lines().next()?.parse().ok()?];
     stream.read_exact(&mut body).ok()?;
     let refuses = refuses || !head.contains(TOKEN);
@@ -62,11 +62,11 @@ pub fn http(stream: &mut BufReader<TcpStream>, refuses: bool) -> Option<String> 
 
 fn smtp(stream: &mut BufReader<TcpStream>, _refuses: bool) -> Option<String> {
     stream.get_mut().write_all(b"220 here\r\n").ok()?;
-    while !until(stream, "\r\n")?.starts_with("DATA") {
+    while !read_until(stream, "\r\n")?.starts_with("DATA") {
         stream.get_mut().write_all(b"250 ok\r\n").ok()?;
     }
     stream.get_mut().write_all(b"354 go on\r\n").ok()?;
-    let letter = until(stream, "\r\n.\r\n")?;
+    let letter = read_until(stream, "\r\n.\r\n")?;
     stream.get_mut().write_all(b"250 taken\r\n").ok()?;
     Some(letter)
 }
@@ -85,7 +85,7 @@ fn each_event_is_told_once_by_whoever_is_left() {
     demo.edit("  endpoints:\n", &(notify + "  endpoints:\n"));
     let events = || hook.taken().iter().map(|body| serde_json::from_str(body).unwrap()).collect::<Vec<Value>>();
 
-    // A hook that is away is named, holds up no other channel, and gets its message later.
+    // A failing webhook is reported, does not block other channels, and gets its message later.
     hook.refuses.store(true, Ordering::SeqCst);
     demo.apply();
     eventually("the first letter has come", MINUTE, || mail.taken().len() == 1);
@@ -100,11 +100,11 @@ fn each_event_is_told_once_by_whoever_is_left() {
         assert_eq!(found, "/etc/quorate/notify/webhook-url\n");
         assert_ne!(demo.try_sh(host, "runuser -u quorate -- cat /etc/quorate/notify/webhook-url").0, 0);
     }
-    // A new URL is tried.
+    // A new URL triggers a test message.
     std::fs::write(&url, std::fs::read_to_string(&url).unwrap().replace("/hook?", "/other?")).unwrap();
     demo.apply().expect(0);
     eventually("both have a second message", MINUTE, || events().len() == 2 && mail.taken().len() == 2);
-    // A sender that dies before the others know leaves a message that is sent twice, with one id.
+    // If a sender dies before its peers learn of the delivery, the message is sent twice with the same ID.
     let owes =
         |host: &&str| demo.sh(host, "cat /var/lib/quorate/notify/ledger.json").matches("\"owed\":[]").count() != 2;
     eventually("all know that it was sent", MINUTE, || !HOSTS.iter().any(owes));
@@ -131,7 +131,7 @@ fn each_event_is_told_once_by_whoever_is_left() {
     told(5);
     let (so_far, letters) = (events(), mail.taken());
     if proof() {
-        // All in one moment, of a site that was well.
+        // All hosts of a healthy site fail at once.
         demo.lab.start_all(&HOSTS).unwrap();
         demo.wait_for_recovery("all is back");
         eventually("that is told", MINUTE * 2, || events().last().unwrap()["state"] == "healthy");

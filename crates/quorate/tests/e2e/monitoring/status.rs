@@ -1,4 +1,4 @@
-//! What the operator is told: findings before anything is deployed, and the state while hosts die and come back.
+//! Preflight findings before a deployment, and `status` while hosts fail and recover.
 
 use std::collections::BTreeSet;
 use std::io::{Read, Write};
@@ -20,19 +20,19 @@ fn findings_and_status_tell_what_is_wrong() {
     demo.edit("galera: {}", "galera: { maxConnections: 60 }");
     demo.apply().expect(0);
     healthy(&demo);
-    another_key(&demo);
-    names_lead_elsewhere(&demo);
+    changed_host_key(&demo);
+    wrong_name_resolution(&demo);
     room::a_large_table_is_changed(&demo);
     room::connections_run_out(&demo);
     dropped_schema(&demo);
     full_etcd(&demo);
     dead_host(&mut demo);
     failover(&mut demo);
-    lost(&mut demo);
+    quorum_loss(&mut demo);
 }
 
-/// A host offers another key than the pinned one: nothing is done anywhere, and the others can be looked at all the same.
-fn another_key(demo: &Demo) {
+/// A host's key differs from the pinned one. `apply` changes nothing, and `status` still checks the other hosts.
+fn changed_host_key(demo: &Demo) {
     let key = "/etc/ssh/ssh_host_ed25519_key";
     demo.sh(
         "node3",
@@ -51,8 +51,8 @@ fn another_key(demo: &Demo) {
     demo.run(&["status"]).expect(0);
 }
 
-/// The endpoint answers, and clients on two hosts do not get there.
-fn names_lead_elsewhere(demo: &Demo) {
+/// The endpoint responds, but two hosts resolve its name incorrectly or not at all.
+fn wrong_name_resolution(demo: &Demo) {
     demo.sh("node2", "sed -i '1i 192.0.2.7 platform.example.com' /etc/hosts");
     demo.sh("node3", "sed -i '/quorate demo: begin/,$d' /etc/hosts");
     let said = demo.run(&["status"]).expect(3).stdout;
@@ -78,7 +78,7 @@ fn names_lead_elsewhere(demo: &Demo) {
 }
 
 /// Runs a command on this machine.
-fn here(argv: &[&str]) -> String {
+fn run_locally(argv: &[&str]) -> String {
     let output = Command::new(argv[0]).args(&argv[1..]).output().unwrap();
     assert!(output.status.success(), "{argv:?}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8_lossy(&output.stdout).into_owned()
@@ -86,13 +86,13 @@ fn here(argv: &[&str]) -> String {
 
 /// The interface of this machine on the lab's network.
 fn bridge(demo: &Demo) -> String {
-    let all = here(&["ip", "-4", "-o", "address"]);
+    let all = run_locally(&["ip", "-4", "-o", "address"]);
     let own = format!(" {}/", demo.lab.operator());
     let line = all.lines().find(|l| l.contains(&own)).unwrap();
     line.split_whitespace().nth(1).unwrap().to_owned()
 }
 
-/// Everything that is wrong before anything is deployed is said at once.
+/// Preflight reports all problems in one run.
 fn preflight(demo: &Demo) {
     let (platform, database, bridge) = (demo.platform_vip(), demo.database_vip(), bridge(demo));
     let names = "hostname; cat /etc/machine-id";
@@ -101,10 +101,10 @@ fn preflight(demo: &Demo) {
     demo.sh("node2", &format!("ip address add {platform}/24 dev host0"));
     demo.sh("node2", "hostname wrong");
     demo.sh("node3", &format!("echo {} > /etc/machine-id", before[0].lines().nth(1).unwrap()));
-    here(&["ip", "address", "add", &format!("{database}/24"), "dev", &bridge]);
+    run_locally(&["ip", "address", "add", &format!("{database}/24"), "dev", &bridge]);
     let found = demo.run(&["check", "--hosts", "--json"]);
     let words = demo.run(&["check", "--hosts"]);
-    here(&["ip", "address", "del", &format!("{database}/24"), "dev", &bridge]);
+    run_locally(&["ip", "address", "del", &format!("{database}/24"), "dev", &bridge]);
     demo.sh("node1", "systemctl stop stranger");
     demo.sh("node2", &format!("ip address del {platform}/24 dev host0; hostname node2"));
     demo.sh("node3", &format!("echo {} > /etc/machine-id", before[2].lines().nth(1).unwrap()));
@@ -169,7 +169,7 @@ fn healthy(demo: &Demo) {
         let has = |l: &&str| columns.iter().all(|c| l.says(c));
         assert!(text.lines().any(|l| has(&l)), "{columns:?}: {text}");
     }
-    // The hosts are Quorate's now: what runs there is no finding any more.
+    // After the deployment, Quorate's own services cause no findings.
     demo.run(&["check", "--hosts"]).expect(0);
 }
 
@@ -202,7 +202,7 @@ fn dead_host(demo: &mut Demo) {
     eventually("all is well again", Duration::from_secs(90), || demo.status().code == 0);
 }
 
-/// The host that holds the database's address dies: no look, at whatever moment, calls that healthy.
+/// The holder of the database's virtual IP dies. `status` never reports healthy during the failover.
 fn failover(demo: &mut Demo) {
     let vip = demo.database_vip();
     let victim = demo.holders(&HOSTS, &vip)[0];
@@ -234,7 +234,7 @@ fn failover(demo: &mut Demo) {
     eventually("all is well again", Duration::from_secs(90), || demo.status().code == 0);
 }
 
-/// Every server works, and the application's schema is gone.
+/// All servers work, but the application's schema was dropped.
 fn dropped_schema(demo: &Demo) {
     demo.sh("node1", "mariadb -e 'DROP DATABASE platform'");
     let words = demo.run(&["status"]).expect(3).stdout;
@@ -246,10 +246,10 @@ fn dropped_schema(demo: &Demo) {
     demo.status().expect(0);
 }
 
-/// Beyond its quota etcd answers every read and refuses every write: nobody who needs it can go on.
+/// Above its quota, etcd serves reads but refuses writes, so coordination is lost.
 fn full_etcd(demo: &Demo) {
     assert_eq!(demo.etcdctl("node1", "get --prefix --keys-only quorate/probe").trim(), "", "probes write nothing");
-    // What etcd does itself at the first write beyond the quota.
+    // etcd raises this alarm itself at the first write above the quota.
     let alarm = r#"
 import ssl, urllib.request as web
 to = ssl.create_default_context(cafile="/etc/quorate/etcd/ca.crt")
@@ -268,7 +268,7 @@ web.urlopen(web.Request("https://127.0.0.1:2379/v3/maintenance/alarm", order), c
     eventually("etcd takes writes again", Duration::from_secs(10), || demo.status().code == 0);
 }
 
-/// What every agent that answers exports.
+/// The metrics of every reachable agent.
 pub fn scrape(demo: &Demo) -> Vec<String> {
     let metrics = |n: usize| {
         let address = format!("{}{}:9346", demo.prefix(), 10 + n).parse().ok()?;
@@ -282,7 +282,7 @@ pub fn scrape(demo: &Demo) -> Vec<String> {
     (1..=HOSTS.len()).filter_map(metrics).collect()
 }
 
-/// The gravest alert about a component, as Prometheus would calculate it from what the agents export now.
+/// The most severe alert for a component, as Prometheus would evaluate it from the current metrics.
 fn alert(demo: &Demo, component: &str) -> Option<Level> {
     let probe = format!("quorate_probe_ok{{component=\"{component}\"");
     let works = |text: &&String| {
@@ -295,8 +295,8 @@ fn alert(demo: &Demo, component: &str) -> Option<Level> {
     alerts(&cluster).iter().filter(|a| fires(a)).map(|a| a.level).max()
 }
 
-/// Two of three are gone: what needs a majority is down, the exit code says so, and somebody is woken.
-fn lost(demo: &mut Demo) {
+/// Two of three hosts fail. Capabilities that need a quorum are lost, the exit code shows it, and an alert fires.
+fn quorum_loss(demo: &mut Demo) {
     eventually("no alert fires", Duration::from_secs(10), || alert(demo, "galera").is_none());
     let well = scrape(demo);
     for (name, value) in [("cluster_size", 3), ("local_state", 4), ("ready", 1)] {

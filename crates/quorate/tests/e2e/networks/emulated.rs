@@ -26,7 +26,8 @@ spec:
     - { name: tagged, vip: 10.88.2.102, ports: [443], tls: {}, candidates: [node1, node2] }
 ";
 
-/// Moves the address of host2 to VLAN 7 on a bond of that card. Emulated, nft needs longer to start than a probe may take.
+/// Moves the address of host2 to VLAN 7 on a bond of that card. Removes nft, whose emulated start exceeds the probe
+/// timeout.
 const BOND: &str = "set -e
 address=$(ip -4 -o address show dev host2 | awk '{ print $4 }')
 ip address flush dev host2

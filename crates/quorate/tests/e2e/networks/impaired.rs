@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use lab::{Cut, Impairment};
 
-use crate::storage::{self, Users};
+use crate::storage::{self, FileClients};
 use crate::support::{Demo, HOSTS, eventually};
 
 const FILE: &str = "\
@@ -54,8 +54,8 @@ fn an_impaired_host_is_named_and_leaves_its_roles() {
         (Impairment::Flap, "network-flapping"),
     ] {
         move_singleton_to_sick_host(&demo);
-        demo.give_etcds_lead_to(SICK);
-        let (holder, users) = (demo.holders(&HEALTHY, &vip), Users::start(&demo, code, &HEALTHY));
+        demo.move_etcd_leader_to(SICK);
+        let (holder, users) = (demo.holders(&HEALTHY, &vip), FileClients::start(&demo, code, &HEALTHY));
         let session = (!holder.is_empty()).then(|| use_one_connection(&vip));
         demo.lab.cut(Cut::Impaired { host: SICK.to_owned(), impairment }).unwrap();
         await_withdrawal(&demo, code);
@@ -63,31 +63,31 @@ fn an_impaired_host_is_named_and_leaves_its_roles() {
             session.join().unwrap();
             assert_eq!(demo.holders(&HOSTS, &vip), holder, "{code}");
         }
-        users.go_on(&demo, SICK);
+        users.await_writes(&demo, SICK);
         users.stop(&demo, SICK);
         demo.lab.heal().unwrap();
         demo.wait_for_recovery("the host returns by itself");
     }
     leaves_its_roles_without_an_agent(&mut demo);
-    let users = Users::start(&demo, "stalling", &HEALTHY);
+    let users = FileClients::start(&demo, "stalling", &HEALTHY);
     demo.lab.stall(SICK, "quorate-brick.service", LIMIT).unwrap();
     eventually("the stalling brick is stopped", LIMIT, || {
         demo.status().stdout.contains("\"brick-withdrawn-stalling\"")
     });
-    users.go_on(&demo, SICK);
+    users.await_writes(&demo, SICK);
     users.stop(&demo, SICK);
 }
 
 fn leaves_its_roles_without_an_agent(demo: &mut Demo) {
     move_singleton_to_sick_host(demo);
-    demo.give_etcds_lead_to(SICK);
-    let users = Users::start(demo, "agentless", &HEALTHY);
+    demo.move_etcd_leader_to(SICK);
+    let users = FileClients::start(demo, "agentless", &HEALTHY);
     demo.sh(SICK, "systemctl stop quorate-agent");
     demo.lab.cut(Cut::Impaired { host: SICK.to_owned(), impairment: Impairment::Loss { percent: 30 } }).unwrap();
     eventually("the brick is stopped", LIMIT, || demo.try_sh(SICK, "systemctl is-active quorate-brick").0 != 0);
     eventually("a healthy host leads etcd", LIMIT, || HEALTHY.iter().any(|host| demo.leads_etcd(host)));
     eventually("a healthy host runs the singleton", LIMIT, || HEALTHY.iter().any(|host| runs_singleton(demo, host)));
-    users.go_on(demo, SICK);
+    users.await_writes(demo, SICK);
     users.stop(demo, SICK);
     demo.lab.heal().unwrap();
     demo.sh(SICK, "systemctl start quorate-agent");

@@ -1,4 +1,4 @@
-//! Hosts with separate management, cluster and service networks: what each lost link moves, and what it does not.
+//! Hosts with separate management, cluster and service networks, and which virtual IPs move when each link fails.
 
 mod emulated;
 mod impaired;
@@ -46,7 +46,7 @@ END
 nft -f /etc/nftables.conf";
 
 impl Demo {
-    /// The first three numbers of the virtual IPs, with the dot.
+    /// The first three octets of the virtual IPs, with the trailing dot.
     pub fn vip_prefix(&self) -> String {
         if self.lab.networks().is_empty() { self.prefix() } else { self.network_prefix(1) }
     }

@@ -185,7 +185,7 @@ fn the_cluster_file_is_recovered_through_any_host() {
 }
 
 const SUPPLIED: &str = "planted/supplied \"one\"+&";
-/// Prints each of its secrets without a word that would give it away.
+/// Prints each of its secrets without a keyword that marks it as one.
 const LEAKER: &str = r#"  services:
     # planted-comment
     - name: leaker

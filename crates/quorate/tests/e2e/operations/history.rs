@@ -214,7 +214,7 @@ mod emulated {
     fn a_wrong_clock_changes_neither_times_nor_order() {
         let fourth = "rack: c } }\n    - { name: node4, address: 10.88.0.14, roles: [build] }\n";
         let mut demo = Demo::with_vm("e2e-history-clock", &GALERA.replacen("rack: c } }\n", fourth, 1), 4, "node4");
-        // Emulated, it needs longer to start than a probe may take.
+        // On an emulated host, nft starts more slowly than the probe timeout allows.
         demo.sh("node4", "rm /usr/sbin/nft");
         demo.apply().expect(0);
         eventually("it records", LIMIT, || {

@@ -126,7 +126,7 @@ fn a_singleton_restarts_on_its_active_host() {
 "#;
     let demo = with_bricks("e2e-restart-once", &format!("{FILE}{service}"));
     demo.apply().expect(0);
-    let [active, standby] = demo.places("store");
+    let [active, standby] = demo.active_and_standby("store");
     let roles = || [active, standby].map(|host| instance(&demo, "store", host)["role"].clone());
     assert_eq!(roles(), ["active", "standby"]);
 

@@ -1,5 +1,5 @@
-//! A foundation that leaves room for a platform's installer, and what `status` says before and after that has run. Servers
-//! that only listen stand in for the platform: its installer needs the internet.
+//! Clusters prepared for a platform's installer, and `status` before and after the installation. Stub servers stand in
+//! for the platform, because its installer needs the internet.
 
 use std::net::TcpStream;
 use std::os::unix::fs::PermissionsExt;
@@ -17,7 +17,7 @@ const RAINBOND: &str = include_str!("../../../../../examples/rainbond-5.17.yaml"
 const DCE: &str = include_str!("../../../../../examples/dce-5.yaml");
 const LIMIT: Duration = Duration::from_secs(60);
 
-/// Listens at all addresses of a host, as platforms do.
+/// Starts stub servers that listen on all addresses of a host, as platforms do.
 fn install(demo: &Demo, host: &str, ports: &[u16]) {
     for port in ports {
         let server = format!("socat TCP-LISTEN:{port},fork,reuseaddr SYSTEM:hostname");
@@ -54,7 +54,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     assert_eq!(demo.holders(&HOSTS, &demo.platform_vip()), [""; 0]);
     demo.assert_content("ocboot", &HOSTS);
     if proof() {
-        demo.assert_kubeadm_is_content("node1");
+        demo.assert_kubeadm_preflight_passes("node1");
     }
 
     demo.wait_for_recovery("all is healthy");
@@ -76,7 +76,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     std::fs::write(&file, written + "# mine\n").unwrap();
     assert!(handover().expect(2).stderr.says(msg!("note-handover-file-differs")));
 
-    // What its operator does for each service; but nothing that would write to a replica.
+    // The installer's account can do what the platform's operator does for each service, but cannot write to a replica.
     let at = |address: String| mysql::OptsBuilder::new().ip_or_hostname(Some(address)).prefer_socket(false);
     let mut installer =
         mysql::Conn::new(at(demo.database_vip()).user(Some("quorate-installer")).pass(Some(&password))).unwrap();
@@ -90,7 +90,8 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     service.query_drop("CREATE TABLE keystone.t (id INT PRIMARY KEY)").unwrap();
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
 
-    // The platform comes, with an etcd of its own and its address on any master; from then on its silence is an outage.
+    // The platform is installed, with its own etcd and its address on any control plane node. From then on, a closed
+    // port is an outage.
     HOSTS.into_iter().for_each(|host| install(&demo, host, &[80, 443, 2379, 2380, 6443]));
     demo.sh("node3", &format!("ip address add {}/24 dev host0", demo.platform_vip()));
     eventually("the agents have seen it", LIMIT, || {
@@ -115,7 +116,7 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
     assert!(demo.run(&["plan"]).expect(1).stderr.contains("clientPort: 12379, peerPort: 12380"));
 }
 
-/// A cluster that runs gives its gateway's ports to the platform, and keeps those of its etcd.
+/// A running cluster hands its gateway's ports over to the platform, and keeps its etcd ports.
 #[test]
 fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     const PORTS: [u16; 5] = [80, 443, 6060, 7070, 8443];
@@ -133,7 +134,7 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
         "{refused}"
     );
 
-    // The address is there before the platform is, and follows it.
+    // The virtual IP exists before the platform does, and moves to a host where the platform listens.
     let holders = || demo.holders(&HOSTS, &demo.platform_vip());
     eventually("one host has the address", LIMIT, || holders().len() == 1);
     let others: Vec<_> = HOSTS.into_iter().filter(|host| *host != holders()[0]).collect();
@@ -144,7 +145,7 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     HOSTS.into_iter().filter(|host| *host != others[1]).for_each(|host| install(&demo, host, &PORTS));
     demo.wait_for_recovery("all is healthy");
 
-    // Its ports are not taken back from under it.
+    // Quorate does not reclaim ports that the platform is using.
     demo.edit("portsBy: platform, vip", "vip");
     assert!(demo.run(&["apply", "--yes"]).expect(1).stderr.says(msg!(
         "note-preflight-port-taken",
@@ -167,7 +168,7 @@ fn the_virtual_ip_goes_where_rainbonds_gateway_listens() {
     demo.sh("node1", "test ! -e /var/lib/quorate && systemctl is-active theirs-80");
 }
 
-/// Answers everything with 200, with TLS at 443.
+/// Responds to every request with 200, and uses TLS on port 443.
 const PAGES: &str = "import http.server, ssl, sys
 class Page(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
@@ -246,7 +247,7 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
     let demo = Demo::with("e2e-region", &example.replace("  platform:", database), HOSTS.len());
     demo.apply().expect(0);
     if proof() {
-        rke_is_content(&demo);
+        assert_rke_requirements_met(&demo);
     }
     demo.wait_for_recovery("all is healthy");
     assert!(demo.run(&["handover", "--update-region"]).expect(1).stderr.says(msg!("note-region-none")));
@@ -290,8 +291,8 @@ fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
     assert!(demo.run(&["status"]).expect(4).stdout.says(msg!("note-platform-api-down")));
 }
 
-/// With the Docker that `handover` asks for. RKE starts listeners of its own to try the ways between the hosts.
-fn rke_is_content(demo: &Demo) {
+/// Checks RKE's requirements, with the Docker that `handover` asks for. RKE tests connectivity with its own listeners.
+fn assert_rke_requirements_met(demo: &Demo) {
     let ports = [2379, 2380, 6443, 10250];
     demo.start_docker("node1");
     install(demo, "node2", &ports);

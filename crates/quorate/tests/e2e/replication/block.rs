@@ -1,4 +1,4 @@
-//! A replicated database that the file makes strict and quick: `onReplicaLoss: block` and `timing: fast`.
+//! A replicated database with `onReplicaLoss: block` and `timing: fast`.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use crate::support::{Demo, HOSTS, eventually};
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const LIMIT: Duration = Duration::from_secs(60);
 
-/// A server that holds somebody's data is not taken over, and stays as it is.
+/// A server with unmanaged data is refused and left unchanged.
 fn foreign_data(demo: &Demo) {
     demo.sh("node2", "systemctl start mariadb && mariadb -e 'CREATE DATABASE somebodys'");
     let refused = demo.apply();
@@ -22,9 +22,9 @@ fn foreign_data(demo: &Demo) {
     demo.sh("node2", "mariadb -e 'DROP DATABASE somebodys' && systemctl stop mariadb");
 }
 
-/// A server that greets nobody who connects, and answers those that it knows: as it hangs at times, made here by putting
-/// another listener in the place of its socket. While commits wait for a replica, that is all there is to notice it by.
-fn mute_to_newcomers(demo: &Demo, host: &str) {
+/// Simulates a hang in which the server serves existing sessions but sends new ones no handshake, by replacing its
+/// socket. While commits wait for a replica, that is the only symptom of a hang.
+fn hang_new_connections(demo: &Demo, host: &str) {
     let listen = "import socket, time; s = socket.socket(socket.AF_UNIX); s.bind('/run/mysqld/mysqld.sock'); \
                   s.listen(64); time.sleep(600)";
     demo.sh(host, "mv /run/mysqld/mysqld.sock /run/mysqld/known.sock");
@@ -34,7 +34,7 @@ fn mute_to_newcomers(demo: &Demo, host: &str) {
     );
 }
 
-/// Nothing of the replication gets through for a while, and everything else does.
+/// Drops only the replication traffic, for `time`.
 fn replication_cut(demo: &Demo, primary: &str, time: Duration) {
     let chain = |name: &str, hook: &str, port: &str| {
         format!(
@@ -48,8 +48,8 @@ fn replication_cut(demo: &Demo, primary: &str, time: Duration) {
     demo.sh(primary, "nft delete table inet cut");
 }
 
-/// With `onReplicaLoss: block` nothing is acknowledged that is on one host alone, and with `timing: fast` the rest is as
-/// before; hosts that are restarted one after another in order lose nothing.
+/// With `onReplicaLoss: block`, no write is acknowledged while only one host has it. Failover also works with `timing:
+/// fast`, and a rolling reboot loses nothing.
 #[test]
 fn writes_wait_for_a_replica_where_the_file_says_so() {
     let mut demo = Demo::with("e2e-block", EXAMPLE, HOSTS.len());
@@ -62,12 +62,12 @@ fn writes_wait_for_a_replica_where_the_file_says_so() {
     std::thread::sleep(Duration::from_secs(2));
 
     let (primary, sync, third) = demo.roles();
-    // Not the hosts: etcd keeps its quorum. A server goes on confirming without its agent.
+    // Stop the servers, not the hosts, so that etcd keeps its quorum. A server still acknowledges without its agent.
     let each = |hosts: &[&String], command: &str| hosts.iter().for_each(|host| drop(demo.sh(host, command)));
     let stop = "systemctl stop quorate-agent && systemctl kill --signal=KILL mariadb";
     let start = "systemctl start quorate-agent";
 
-    // The third host has received what waits, and was not asked to confirm it then.
+    // The third host has received the waiting commits, but was not synchronous at that time.
     let lost_one = witness.now();
     each(&[&sync], stop);
     std::thread::sleep(Duration::from_secs(8));
@@ -81,12 +81,12 @@ fn writes_wait_for_a_replica_where_the_file_says_so() {
     assert_ne!(status.code, 0, "{}", status.stdout);
     each(&[&sync, &third], start);
     demo.wait_for_recovery("the replicas are back");
-    // With so short a lease another host may lead by now.
+    // With such a short lease, the primary may have changed.
     let second = demo.pair().0;
-    // Without a word of farewell, too, and as long as it takes a kernel to ask again seldom.
+    // Also cut the replicas off silently, for long enough that TCP retransmissions back off.
     replication_cut(&demo, &second, Duration::from_secs(8));
     demo.wait_for_recovery("replication goes on");
-    // One has lost its disk, and what waits for it must not keep its copy waiting.
+    // One replica loses its disk. Commits that wait for it must not block its clone.
     let (last, sync, third) = demo.roles();
     each(&[&sync, &third], stop);
     demo.sh(&third, "find /var/lib/mysql -mindepth 1 -delete; systemctl start quorate-agent");
@@ -95,7 +95,7 @@ fn writes_wait_for_a_replica_where_the_file_says_so() {
     eventually("the one with the copy confirms", LIMIT, || demo.db_status()["record"]["sync"][0] == third.as_str());
     each(&[&sync], start);
     demo.wait_for_recovery("the other one is back");
-    // With so short a lease etcd may have ended it.
+    // Only fencing that blames the server counts, because such a short lease may have expired in etcd.
     let blamed = |host: &str| demo.sh(host, "journalctl -u quorate-agent | grep 'Fencing { why: \"server-' || true");
     for primary in [primary, second, last] {
         assert_eq!(blamed(&primary), "", "waiting is no fault of the server");
@@ -106,7 +106,7 @@ fn writes_wait_for_a_replica_where_the_file_says_so() {
     let life = server();
     each(&[&sync, &third], stop);
     std::thread::sleep(Duration::from_secs(3));
-    mute_to_newcomers(&demo, &primary);
+    hang_new_connections(&demo, &primary);
     // Without a successor, the agent waits for 30 s.
     eventually("a server that hangs is restarted", Duration::from_secs(45), || server() != life);
     assert_ne!(blamed(&primary), "", "hanging is");

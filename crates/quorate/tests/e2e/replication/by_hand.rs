@@ -1,4 +1,5 @@
-//! What people do to a running database by hand: every server goes on answering, and clients are not served or not safe.
+//! Manual changes to a running database, after which every server responds but clients are blocked or their writes are
+//! at risk.
 
 use std::time::Duration;
 
@@ -64,7 +65,7 @@ fn galera_members_that_hinder_writes_are_named() {
     sql(&demo, writer, "SET wsrep_sync_wait = 1; SELECT * FROM t");
     start(writer, "yes 'INSERT INTO t VALUES ();' | head -n 100");
     status_says(&demo, 4, &[msg!("note-held-up", host = locker)]);
-    // The server has another name for the same wait where `mariadb-upgrade` runs beside it, as it does after a full copy.
+    // The wait state has a different name while `mariadb-upgrade` runs, as it does after a full state transfer.
     let waits = "SELECT STATE FROM information_schema.PROCESSLIST WHERE USER = 'system user' AND STATE LIKE 'Waiting%'";
     eventually("status says what it waits for", LIMIT, || {
         demo.run(&["status"]).stdout.contains(&format!("({})", sql(&demo, locker, waits).trim()))
@@ -89,7 +90,7 @@ fn replicas_that_lack_writes_do_not_count() {
     sql(&demo, demo.primary(), "CREATE TABLE t (id INT PRIMARY KEY)");
     a_filter_is_set(&demo);
     a_write_cannot_be_applied(&demo);
-    the_primarys_port_is_shut(&demo);
+    the_primarys_port_is_blocked(&demo);
     a_replica_is_cut_off_from_the_primary(&demo);
     an_agent_is_stopped(&demo);
 }
@@ -106,7 +107,7 @@ fn all_have(demo: &Demo, rows: &str) {
 
 fn a_filter_is_set(demo: &Demo) {
     let (primary, replica) = demo.pair();
-    // The agent starts a stopped replica again, and a running one takes no filter.
+    // The agent restarts stopped replication, and a filter can be set only while it is stopped.
     let set = "STOP SLAVE SQL_THREAD; SET GLOBAL replicate_wild_ignore_table = 'platform.%'; START SLAVE";
     eventually("it is set", LIMIT, || demo.try_sh(&replica, &format!("mariadb -e \"{set}\"")).0 == 0);
     sql(demo, &primary, "INSERT INTO t VALUES (1)");
@@ -126,7 +127,7 @@ fn a_write_cannot_be_applied(demo: &Demo) {
     sql(demo, &replica, "SET sql_log_bin = 0; INSERT INTO t VALUES (2)");
     sql(demo, &primary, "INSERT INTO t VALUES (2), (3)");
     status_says(demo, 3, &["Duplicate entry", &format!("quorate db reinit {replica}")]);
-    // It is started again each second, and seems well for a part of that.
+    // The applier is restarted every second, and briefly looks healthy each time.
     for _ in 0..10 {
         assert_ne!(demo.status().code, 0);
     }
@@ -134,14 +135,14 @@ fn a_write_cannot_be_applied(demo: &Demo) {
     all_have(demo, "1\n2\n3\n");
 }
 
-fn drop_arriving(demo: &Demo, host: &str, packets: &str) {
+fn drop_incoming(demo: &Demo, host: &str, packets: &str) {
     let chain = "add table inet trial; add chain inet trial in { type filter hook input priority 0; }";
     demo.sh(host, &format!("nft '{chain}; add rule inet trial in iifname != lo {packets} drop'"));
 }
 
-fn the_primarys_port_is_shut(demo: &Demo) {
+fn the_primarys_port_is_blocked(demo: &Demo) {
     let old = demo.primary();
-    let shut = |host| drop_arriving(demo, host, "tcp dport 3306");
+    let shut = |host| drop_incoming(demo, host, "tcp dport 3306");
     shut(old);
     eventually("clients are served by another host", LIMIT, || demo.silent_to_clients(&demo.cluster()).is_empty());
     assert_ne!(demo.primary(), old);
@@ -154,10 +155,10 @@ fn the_primarys_port_is_shut(demo: &Demo) {
     demo.wait_for_recovery("it is reached again");
 }
 
-/// No write waits for this one, so nothing else shows it.
+/// No write waits for the asynchronous replica, so there is no other symptom.
 fn a_replica_is_cut_off_from_the_primary(demo: &Demo) {
     let (primary, _, third) = demo.roles();
-    drop_arriving(demo, &third, "tcp sport 3307");
+    drop_incoming(demo, &third, "tcp sport 3307");
     let said = msg!("note-replication-not-receiving", leader = primary);
     status_says(demo, 3, &[&said]);
     let status = demo.run(&["db", "status"]).expect(3).stdout;
@@ -173,8 +174,8 @@ fn an_agent_is_stopped(demo: &Demo) {
     demo.sh(&replica, "systemctl stop quorate-agent");
     assert!(demo.run(&["node", "ok-to-stop", &primary]).code == 1 || replaced(), "nobody could take over");
     eventually("the other replica is synchronous", LIMIT, replaced);
-    // The first one may still get what the primary sends, and would acknowledge it at once if it were heard.
-    drop_arriving(demo, &third, "tcp sport 3307");
+    // The former synchronous replica may still receive writes, and the primary must ignore its acknowledgements.
+    drop_incoming(demo, &third, "tcp sport 3307");
     sql(demo, &primary, "INSERT INTO t VALUES (4)");
     let waits = sql(demo, &primary, "SELECT @@GLOBAL.rpl_semi_sync_master_enabled");
     assert_eq!(waits, "0\n", "the write was acknowledged by a replica that is not on the record");
@@ -226,7 +227,7 @@ fn a_backup_on_a_replica_has_what_was_written_before() {
     assert!(back_up(&demo, false) >= written);
     all_have(&demo, "1\n2\n3\n");
 
-    // The last copy is worth a backup most of all.
+    // The last surviving copy needs a backup most.
     demo.lab.kill("node1").unwrap();
     demo.lab.kill("node2").unwrap();
     assert!(back_up(&demo, true) >= written);

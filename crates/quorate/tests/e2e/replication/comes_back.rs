@@ -1,5 +1,5 @@
-//! A replicated database that comes back by itself, with what it did on a schedule and what is kept of it: a log that cannot be
-//! taken back, a server that does not start, events, and the host that keeps the backups without its server.
+//! Automatic recovery of a replicated database: a binary log that cannot be truncated, scheduled events, and a backup
+//! host that is offline or whose server does not start.
 
 use std::time::{Duration, Instant};
 
@@ -8,8 +8,7 @@ use crate::support::{Demo, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const LIMIT: Duration = Duration::from_secs(60);
-/// The host that keeps the backups.
-const KEEPER: &str = "node3";
+const BACKUP_HOST: &str = "node3";
 
 #[test]
 fn a_replicated_database_comes_back_by_itself() {
@@ -19,17 +18,17 @@ fn a_replicated_database_comes_back_by_itself() {
         "    schemas:\n",
         &format!("    settings: {{ event_scheduler: ON }}\n    {backup}\n    schemas:\n"),
     );
-    demo.sh(KEEPER, "mkdir /srv/backup");
+    demo.sh(BACKUP_HOST, "mkdir /srv/backup");
     demo.apply().expect(0);
-    cannot_be_taken_back(&mut demo);
+    log_cannot_be_truncated(&mut demo);
     reads_write_nothing(&demo);
-    events_go_on(&mut demo);
-    restores_what_was_written_without_it(&mut demo);
-    without_its_server(&demo);
-    without_its_directory(&demo);
+    events_follow_the_primary(&mut demo);
+    restores_writes_missed_by_the_backup_host(&mut demo);
+    backup_host_server_fails(&demo);
+    backup_directory_is_missing(&demo);
 }
 
-/// Who takes writes, also while a host is gone.
+/// Waits for a primary. Also works while a host is down.
 #[track_caller]
 fn primary(demo: &Demo) -> String {
     let mut primary = None;
@@ -44,13 +43,13 @@ fn sql(demo: &Demo, host: &str, statement: &str) -> String {
     demo.sh(host, &format!("mariadb -NBe \"{statement}\" platform"))
 }
 
-/// A primary loses its power with a transaction in its log that nobody acknowledged, and behind it a new table: MariaDB does
-/// not start any more as a replica, for a table's change cannot be cut off.
-fn cannot_be_taken_back(demo: &mut Demo) {
+/// A primary loses power with an unacknowledged transaction in its log, followed by `CREATE TABLE`. MariaDB cannot
+/// truncate DDL from the log, so it no longer starts as a replica.
+fn log_cannot_be_truncated(demo: &mut Demo) {
     let old = demo.primary();
     sql(demo, old, "CREATE TABLE tail (v INT)");
     demo.wait_for_recovery("before the loss");
-    // The agent writes, too: it stands still meanwhile. No replica hears of the rest.
+    // Freeze the agent, because it also writes. No replica receives the following statements.
     let tail = r#"kill -STOP $(systemctl show -p MainPID --value quorate-agent); sleep 0.3
         nft 'add table inet trial; add chain inet trial out { type filter hook output priority 0; }; add rule inet trial out oifname != "lo" tcp sport 3307 drop'
         setsid sh -c 'mariadb platform -e "INSERT INTO tail VALUES (1)" & sleep 0.3; mariadb platform -e "CREATE TABLE never (v INT)"' >/dev/null 2>&1 </dev/null &
@@ -68,12 +67,13 @@ fn cannot_be_taken_back(demo: &mut Demo) {
     }
 }
 
-/// A restart empties tables in memory, and the server writes that to its log when somebody opens one: a reader of a replica
-/// must not make it part from the others.
+/// A restart empties MEMORY tables, and the server logs that when a session first opens one. A read on a replica must
+/// not make it diverge.
 fn reads_write_nothing(demo: &Demo) {
     let primary = primary(demo);
     sql(demo, &primary, "CREATE TABLE cached (v INT) ENGINE=MEMORY; INSERT INTO cached VALUES (1)");
-    // A crash takes the last write to such a table out of the log again, and it is fetched again: not once another follows it.
+    // After a crash, the last write to such a table is truncated from the log and fetched again. A later write prevents
+    // that.
     sql(demo, &primary, "CREATE TABLE later (v INT); INSERT INTO later VALUES (1)");
     let replica = HOSTS.into_iter().find(|host| *host != primary).unwrap();
     eventually("the replica has the row", LIMIT, || {
@@ -91,8 +91,8 @@ fn reads_write_nothing(demo: &Demo) {
     demo.wait_for_recovery("the replica follows");
 }
 
-/// An event that writes each second does so on the primary alone, whoever that is, and one that is off stays off.
-fn events_go_on(demo: &mut Demo) {
+/// A scheduled event runs only on the current primary, and a disabled one stays disabled.
+fn events_follow_the_primary(demo: &mut Demo) {
     let every = "ON SCHEDULE EVERY 1 SECOND";
     let first = &primary(demo);
     sql(demo, first, "CREATE TABLE ticks (id SERIAL, host VARCHAR(64))");
@@ -107,7 +107,7 @@ fn events_go_on(demo: &mut Demo) {
         primary
     };
     assert_eq!(ticks(demo), *first);
-    // Also one that is made at the last moment.
+    // This also holds for an event created just before the switchover.
     sql(demo, first, &format!("CREATE EVENT late {every} DO DO 0"));
     demo.run(&["db", "switchover"]).expect(0);
     let second = &ticks(demo);
@@ -120,7 +120,7 @@ fn events_go_on(demo: &mut Demo) {
     demo.wait_for_recovery("the lost host follows");
     std::thread::sleep(Duration::from_secs(3));
     assert_eq!(ticks(demo), *third);
-    // Twice the host was another one, and never two at a time.
+    // The host changed twice, and two hosts never ran the event at the same time.
     let turns = "SELECT COUNT(*) FROM (SELECT host <> LAG(host) OVER (ORDER BY id) AS turn FROM ticks) t WHERE turn";
     assert_eq!(sql(demo, third, turns).trim(), "2");
     assert_eq!(sql(demo, third, "SELECT COUNT(*) FROM ticks WHERE host = 'off'").trim(), "0");
@@ -129,13 +129,13 @@ fn events_go_on(demo: &mut Demo) {
     sql(demo, third, "DROP EVENT late; DROP EVENT off; DROP EVENT tick");
 }
 
-/// The host whose logs are kept was away: its next log begins with what the others did meanwhile.
-fn restores_what_was_written_without_it(demo: &mut Demo) {
-    if demo.primary() == KEEPER {
+/// The host whose logs are archived was offline. Its next log starts with the writes that it missed.
+fn restores_writes_missed_by_the_backup_host(demo: &mut Demo) {
+    if demo.primary() == BACKUP_HOST {
         demo.run(&["db", "switchover"]).expect(0);
     }
     demo.run(&["db", "backup"]).expect(0);
-    demo.lab.kill(KEEPER).unwrap();
+    demo.lab.kill(BACKUP_HOST).unwrap();
     eventually("writes go on", LIMIT, || {
         let primary = demo.db_status()["primary"].as_str().map(str::to_owned);
         primary.is_some_and(|host| demo.try_sh(&host, "mariadb platform -e 'INSERT INTO tail VALUES (5)'").0 == 0)
@@ -144,24 +144,24 @@ fn restores_what_was_written_without_it(demo: &mut Demo) {
     let until = demo.sh("node1", "date -u '+%F %T'").trim().to_owned();
     std::thread::sleep(Duration::from_secs(2));
     sql(demo, &primary(demo), "INSERT INTO tail VALUES (6)");
-    demo.lab.start(KEEPER).unwrap();
+    demo.lab.start(BACKUP_HOST).unwrap();
     demo.wait_for_recovery("the host that keeps the backups is back");
-    demo.sh(KEEPER, "systemctl start quorate-binlogs");
+    demo.sh(BACKUP_HOST, "systemctl start quorate-binlogs");
     demo.run(&["db", "restore", "latest", "--until", &until, "--schema", "platform", "--as", "meanwhile", "--yes"])
         .expect(0);
     assert_eq!(sql(demo, &primary(demo), "SELECT v FROM meanwhile.tail").trim(), "5");
     sql(demo, &primary(demo), "DROP DATABASE meanwhile; DELETE FROM tail");
 }
 
-/// The server of the host that keeps the backups does not start: everybody says why, `apply` does not wait for ever, and what is
-/// written meanwhile comes to the backups all the same.
-fn without_its_server(demo: &Demo) {
+/// The backup host's server does not start. Every command reports the cause, `apply` does not hang, and new writes are
+/// still archived.
+fn backup_host_server_fails(demo: &Demo) {
     demo.run(&["db", "backup"]).expect(0);
-    if demo.primary() == KEEPER {
+    if demo.primary() == BACKUP_HOST {
         demo.run(&["db", "switchover"]).expect(0);
     }
     demo.sh(
-        KEEPER,
+        BACKUP_HOST,
         "printf '[mariadbd]\\nnonsense = 1\\n' > /etc/mysql/mariadb.conf.d/99-trial.cnf; kill -9 $(pidof mariadbd)",
     );
     let error = "/usr/sbin/mariadbd: unknown variable 'nonsense=1'*";
@@ -175,9 +175,9 @@ fn without_its_server(demo: &Demo) {
 
     let primary = demo.primary();
     sql(demo, primary, "INSERT INTO tail VALUES (7)");
-    demo.sh(KEEPER, "systemctl start quorate-binlogs");
-    let brought = demo.sh(KEEPER, "ls /srv/backup/demo/binlog");
-    assert!(brought.lines().any(|host| host != KEEPER), "{brought}");
+    demo.sh(BACKUP_HOST, "systemctl start quorate-binlogs");
+    let brought = demo.sh(BACKUP_HOST, "ls /srv/backup/demo/binlog");
+    assert!(brought.lines().any(|host| host != BACKUP_HOST), "{brought}");
     let begun = Instant::now();
     let applied = demo.run(&["apply", "--yes"]).expect(1);
     // The only evidence that apply does not wait out the server's 600 s start timeout.
@@ -186,10 +186,10 @@ fn without_its_server(demo: &Demo) {
         msg!("note-replication-start-fails", error = error).or(msg!("note-database-not-started", error = error));
     assert!((applied.stdout.clone() + &applied.stderr).says(cause), "{applied:?}");
 
-    demo.sh(KEEPER, "rm /etc/mysql/mariadb.conf.d/99-trial.cnf");
-    let answers = || demo.try_sh(KEEPER, "mariadb -e 'SELECT 1'").0 == 0;
+    demo.sh(BACKUP_HOST, "rm /etc/mysql/mariadb.conf.d/99-trial.cnf");
+    let answers = || demo.try_sh(BACKUP_HOST, "mariadb -e 'SELECT 1'").0 == 0;
     eventually("the server starts by itself", LIMIT, answers);
-    // The run that it held up is still to be ended.
+    // The failed run is still incomplete.
     eventually("the run is named", LIMIT, || {
         let status = demo.status();
         status.code == 3 && status.stdout.says(msg!("note-run-not-ended")) && status.stdout.contains("/cluster.yaml`")
@@ -201,9 +201,9 @@ fn without_its_server(demo: &Demo) {
     assert_eq!(sql(demo, &self::primary(demo), "SELECT v FROM rescued.tail").trim(), "7");
 }
 
-/// A directory that is gone is no healthy place for backups, and an empty one in its place is not taken for it.
-fn without_its_directory(demo: &Demo) {
-    // etcd's snapshots lie there too.
+/// A missing backup directory is reported, and an empty directory at its path is not accepted instead.
+fn backup_directory_is_missing(demo: &Demo) {
+    // The directory also holds the etcd snapshots.
     let (list, file) =
         (demo.run(&["db", "backup", "--list", "--json"]).expect(0).json(), demo.state().join("etcd.snapshot"));
     assert_eq!(list["snapshots"].as_array().map(Vec::len), Some(1), "{list:#}");
@@ -213,13 +213,13 @@ fn without_its_directory(demo: &Demo) {
         assert!(said.contains(name) && said.says(msg!("snapshot-by-this")), "{said}");
     }
     assert!(std::fs::metadata(&file).unwrap().len() > 20_000);
-    demo.sh(KEEPER, "mv /srv/backup /srv/away");
+    demo.sh(BACKUP_HOST, "mv /srv/backup /srv/away");
     let said = demo.run(&["status"]).expect(3).stdout;
     assert!(said.says(msg!("note-backup-directory-gone", directory = "/srv/backup")), "{said}");
-    demo.sh(KEEPER, "mkdir /srv/backup");
+    demo.sh(BACKUP_HOST, "mkdir /srv/backup");
     let refused = demo.run(&["db", "backup"]).expect(1).stderr;
     assert!(refused.says(msg!("note-backup-directory-other", root = "/srv/backup/demo")), "{refused}");
-    assert_eq!(demo.sh(KEEPER, "ls /srv/backup"), "", "nothing was written beneath the mount point");
-    demo.sh(KEEPER, "rmdir /srv/backup; mv /srv/away /srv/backup");
+    assert_eq!(demo.sh(BACKUP_HOST, "ls /srv/backup"), "", "nothing was written beneath the mount point");
+    demo.sh(BACKUP_HOST, "rmdir /srv/backup; mv /srv/away /srv/backup");
     demo.wait_for_recovery("the next look finds the directory");
 }

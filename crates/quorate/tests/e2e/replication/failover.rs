@@ -1,6 +1,5 @@
-//! The replicated database under faults: `quorate drill` breaks the primary in every way there is, and what it finds must
-//! be what was predicted: never two hosts that acknowledge, nothing acknowledged lost, all copies equal, and whole
-//! again without a hand.
+//! Drills of a replicated database. Each result must match its prediction: no split brain, no lost acknowledged write,
+//! equal copies and automatic recovery.
 
 use std::net::IpAddr;
 use std::time::Duration;
@@ -24,7 +23,7 @@ impl Demo {
         self.run(&["db", "status", "--json"]).json()
     }
 
-    /// The database's primary, and whoever has every acknowledged write beside it.
+    /// The primary and the synchronous replica.
     pub fn pair(&self) -> (String, String) {
         let mut found = None;
         eventually("there are a primary and a synchronous host", Duration::from_secs(60), || {
@@ -36,14 +35,14 @@ impl Demo {
         found.unwrap()
     }
 
-    /// Breaks one thing; it ends as predicted, also where that is a loss.
+    /// Injects one fault and asserts the predicted result, even if that is an outage.
     #[track_caller]
-    fn break_so(&self, fault: &str) -> serde_json::Value {
+    fn drill_fault(&self, fault: &str) -> serde_json::Value {
         assert_as_predicted(&self.drill_for(HOLD, &["--expect-loss", "--fault", fault]), 1)
     }
 
-    /// Cuts a host off from these addresses alone, and everything else goes on; whether the database serves is told by the
-    /// caller, for the rules know whole hosts only.
+    /// Cuts a host off from these addresses only. The caller predicts whether the database serves, because the rules
+    /// model only whole hosts.
     #[track_caller]
     fn cut_from(&self, what: &str, host: &str, from: Vec<IpAddr>, serves: bool) {
         let cluster = self.cluster();
@@ -60,12 +59,12 @@ impl Demo {
     }
 }
 
-/// Seconds: a lease must have ended, five seconds long and granted again by etcd's new leader if the old one went with the
-/// host; and five seconds are left in which it is judged whether the database serves.
+/// Fault duration in seconds. It covers the 5 s lease, which a new etcd leader renews if the old one failed with the
+/// host, and leaves 5 s to observe whether the database serves.
 const HOLD: &str = "16";
 
-/// Cloudpods on three hosts (CP-2): either database host alone may be lost, both may not, and then the primary's and
-/// its replica's every way to fail.
+/// Cloudpods on three hosts (CP-2): losing either database host is tolerated, but not both. Then covers every failure
+/// mode of the primary and its replica.
 #[test]
 fn cloudpods_on_three_hosts() {
     let demo = Demo::with("e2e-failover-cp2", &with_gateway(CP3), 3);
@@ -75,7 +74,7 @@ fn cloudpods_on_three_hosts() {
         assert_eq!(said(&report, &format!("kill host {host}"), "database"), (true, "served"));
     }
     let both = "kill host node1 + kill host node2";
-    assert_eq!(said(&demo.break_so(both), both, "database"), (false, "lost"));
+    assert_eq!(said(&demo.drill_fault(both), both, "database"), (false, "lost"));
 
     let faults = [
         "pause host PRIMARY",
@@ -91,7 +90,7 @@ fn cloudpods_on_three_hosts() {
     ];
     for fault in cases(faults, 2) {
         let (primary, replica) = demo.pair();
-        let report = demo.break_so(&fault.replace("PRIMARY", &primary).replace("REPLICA", &replica));
+        let report = demo.drill_fault(&fault.replace("PRIMARY", &primary).replace("REPLICA", &replica));
         let seen = report["trials"][0]["observation"]["capabilities"].as_array().unwrap();
         println!("{fault}: {seen:?}");
         // bench/replication.py holds the ceilings for these gaps.
@@ -107,8 +106,8 @@ fn cloudpods_on_three_hosts() {
     }
 }
 
-/// A host that sends and does not hear keeps an address that keepalived moves, if it holds it; the
-/// database's address it loses with its lease.
+/// A host that can send but not receive keeps a keepalived virtual IP, but loses the database's virtual IP with its
+/// lease.
 #[test]
 fn hosts_that_hear_nobody() {
     let demo = Demo::with("e2e-failover-deaf", &with_gateway(CP3), 3);
@@ -116,15 +115,15 @@ fn hosts_that_hear_nobody() {
     for replica in cases([false, true], 1) {
         let (primary, other) = demo.pair();
         let fault = format!("cut host {} in", if replica { other } else { primary });
-        assert_eq!(said(&demo.break_so(&fault), &fault, "database"), (true, "served"));
+        assert_eq!(said(&demo.drill_fault(&fault), &fault, "database"), (true, "served"));
     }
-    // The third host reaches both; where the primary stays cannot be promised, and nothing may be lost for it.
+    // The third host reaches both. Either may end up as the primary, but no write may be lost.
     let (primary, replica) = demo.pair();
-    demo.break_so(&format!("cut {primary} from {replica}"));
+    demo.drill_fault(&format!("cut {primary} from {replica}"));
 }
 
-/// Cloudpods on five hosts (CP-5): one control host and one database host at once; a database host that does not reach
-/// etcd, or its clients, and everything else; and one that the operator makes primary for want of a better.
+/// Cloudpods on five hosts (CP-5): a control host and a database host fail together, a database host is cut off only
+/// from etcd or from its clients, and the operator forces a failover.
 #[test]
 fn cloudpods_on_five_hosts() {
     let example = with_gateway(CP5).replace("db1", "node4").replace("db2", "node5");
@@ -143,11 +142,11 @@ fn cloudpods_on_five_hosts() {
         &|| demo.cut_from("its clients", &primary(), vec![demo.lab.operator().into()], false),
     ];
     cases(cuts, 1).iter().for_each(|cut| cut());
-    forced(&mut demo);
+    forced_failover(&mut demo);
 }
 
-/// The primary's host is gone, and the other server was restarted: nobody knows that it has everything.
-fn forced(demo: &mut Demo) {
+/// The primary's host is lost and the replica's server has restarted, so the replica is not known to have every write.
+fn forced_failover(demo: &mut Demo) {
     let (primary, replica) = demo.pair();
     demo.lab.kill(&primary).unwrap();
     demo.sh(&replica, "kill -9 $(pidof mariadbd)");
@@ -161,15 +160,15 @@ fn forced(demo: &mut Demo) {
     assert_eq!(demo.pair(), (replica, primary));
 }
 
-/// A disk that runs full, the primary's and its replica's: the first hands over, the second is told from one that follows,
-/// until there is room again and MariaDB has looked, which it does once a minute.
+/// A primary with a full disk hands over. A replica with a full disk counts as unhealthy until there is space again and
+/// MariaDB retries, which it does once a minute.
 #[test]
 fn full_disks() {
     let demo = Demo::with_small_disks("e2e-failover-full", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     for fault in cases(["fill replication PRIMARY", "fill replication REPLICA"], 1) {
         let (primary, replica) = demo.pair();
-        let report = demo.break_so(&fault.replace("PRIMARY", &primary).replace("REPLICA", &replica));
+        let report = demo.drill_fault(&fault.replace("PRIMARY", &primary).replace("REPLICA", &replica));
         println!("{fault}: {}", report["trials"][0]["observation"]["capabilities"]);
     }
     room::disks_run_full(&demo, &["node1", "node2"]);

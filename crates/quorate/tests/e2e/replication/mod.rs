@@ -1,5 +1,4 @@
-//! A replicated database: deployed from one file, failed over by the agents without losing what was acknowledged, and
-//! whole again without a hand.
+//! A replicated database: deployment, automatic failover without losing acknowledged writes, and automatic recovery.
 
 mod block;
 mod by_hand;
@@ -21,11 +20,11 @@ use crate::support::{Demo, ETCDCTL, HOSTS, eventually};
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 /// For a failover, a server's recovery and a host's start, on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
-/// So long the protocol may take until everything is as it should be (I8).
-const WHOLE: Duration = Duration::from_secs(90);
+/// How long the protocol may take to converge (I8).
+const RECOVERY_TIMEOUT: Duration = Duration::from_secs(90);
 
 impl Demo {
-    /// The one host that holds the database's address.
+    /// The only holder of the database's virtual IP.
     #[track_caller]
     pub fn primary(&self) -> &'static str {
         let holders = self.holders(&HOSTS, &self.database_vip());
@@ -33,17 +32,17 @@ impl Demo {
         holders[0]
     }
 
-    /// Waits until the margin is what the file provides, by the program's own word.
+    /// Waits until `status` reports full failure tolerance.
     #[track_caller]
     pub fn wait_for_recovery(&self, when: &str) {
-        eventually(when, WHOLE, || self.status().code == 0);
+        eventually(when, RECOVERY_TIMEOUT, || self.status().code == 0);
     }
 
-    /// The primary's agent hands etcd's lead on, wherever it comes from: lost together, they cost more time.
+    /// The primary's agent always moves the etcd leadership away, because losing both at once slows down the failover.
     #[track_caller]
     fn etcds_leader_leaves_the_primarys_host(&self) {
         let primary = self.primary();
-        self.give_etcds_lead_to(primary);
+        self.move_etcd_leader_to(primary);
         eventually("etcd's leader has left the primary's host", 2 * LIMIT, || !self.leads_etcd(primary));
     }
 
@@ -52,19 +51,19 @@ impl Demo {
     }
 
     #[track_caller]
-    pub fn give_etcds_lead_to(&self, host: &str) {
+    pub fn move_etcd_leader_to(&self, host: &str) {
         let member = self.etcdctl(host, "endpoint status").split(", ").nth(1).unwrap().to_owned();
-        // It may be on its way, or be handed on before etcdctl has seen it arrive.
+        // An election may be in progress, or the leadership may move again before etcdctl sees the transfer.
         eventually("etcd's leader is where it was sent", LIMIT, || {
             let moves = |leader| self.try_sh(leader, &format!("{ETCDCTL} move-leader {member}")).0 == 0;
             HOSTS.into_iter().find(|h| self.leads_etcd(h)).is_some_and(|leader| leader == host || moves(leader))
         });
     }
 
-    /// The lead is handed over. A client that still takes the old host for the holder of the address is refused at once,
-    /// though that host holds it no more.
+    /// After a switchover, a client with a stale ARP entry is refused at once, although the old primary no longer holds
+    /// the virtual IP.
     #[track_caller]
-    fn who_asks_the_old_holder_is_refused(&self) {
+    fn a_stale_arp_client_is_refused(&self) {
         let (old, vip) = (self.primary(), self.database_vip());
         let status = self.run(&["db", "status", "--json"]).json();
         let next = status["record"]["sync"][0].as_str().unwrap();
@@ -81,9 +80,9 @@ impl Demo {
         self.wait_for_recovery("the lead was handed over");
     }
 
-    /// Somebody reads on the replica that is to be the next primary and keeps a table, which the primary changes meanwhile: it
-    /// has received everything and can apply nothing more.
-    fn a_reader_holds_the_replica_up(&self) {
+    /// A reader on the synchronous replica locks a table that the primary then alters. The replica has received
+    /// everything, but cannot apply it.
+    fn a_reader_blocks_the_applier(&self) {
         let (primary, replica) = self.pair();
         self.sh(&primary, "mariadb platform -e 'CREATE OR REPLACE TABLE held (v INT); INSERT INTO held VALUES (1)'");
         eventually("the table is there", LIMIT, || {
@@ -99,22 +98,22 @@ impl Demo {
         assert_eq!(self.pair(), (primary, replica));
     }
 
-    /// Somebody loads other rules into the packet filter of every host, and throws everything away before.
-    fn the_packet_filter_is_emptied(&self, writer: &Writer) {
+    /// Flushes the nftables ruleset on every host, as a firewall reload does.
+    fn the_ruleset_is_flushed(&self, writer: &Writer) {
         let primary = self.primary();
         HOSTS.iter().for_each(|host| drop(self.sh(host, "nft flush ruleset")));
         for host in HOSTS {
             let gate = format!("nft list table inet {}", wire::database::replication::GATE);
             eventually("the gate is built again", Duration::from_secs(5), || self.try_sh(host, &gate).0 == 0);
         }
-        // Longer than the address lives without being held on to.
+        // Longer than the virtual IP's lifetime without renewal.
         std::thread::sleep(Duration::from_secs(5));
         writer.write(50, LIMIT);
         assert_eq!(self.primary(), primary);
         self.wait_for_recovery("replicas are admitted again");
     }
 
-    /// What was acknowledged is on every host; replicas may be a moment behind.
+    /// Asserts that every host has all acknowledged writes. Replicas may lag briefly.
     #[track_caller]
     fn nothing_is_lost(&self, written: &Written) {
         assert!(!written.acknowledged.is_empty());
@@ -123,7 +122,7 @@ impl Demo {
         }
     }
 
-    /// No commit waits for this one, and the primary's thread for it would stand in the way of its return.
+    /// No commit waits for the asynchronous replica, but its stale thread on the primary would block its reconnection.
     fn the_connection_to_a_dead_replica_ends(&mut self) {
         let (primary, sync) = self.pair();
         let replica = HOSTS.into_iter().find(|host| *host != primary && *host != sync).unwrap();
@@ -155,7 +154,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     demo.status().expect(0);
     for host in HOSTS {
         assert_eq!(demo.try_sh(host, "systemctl is-enabled mariadb").1.trim(), "disabled", "only the agent starts it");
-        // Each had everything it needs before it was started: one restarted now would be missed by the first writes.
+        // Each server was fully configured before its first start. A restart now would make it miss the first writes.
         let starts = "journalctl -u mariadb -o cat | grep -c 'ready for connections'";
         assert_eq!(demo.try_sh(host, starts).1.trim(), "1", "{host}");
     }
@@ -171,7 +170,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     writer.write(50, LIMIT);
     demo.wait_for_recovery("the killed server is part of it again");
     writer.write(20, LIMIT);
-    demo.the_packet_filter_is_emptied(&writer);
+    demo.the_ruleset_is_flushed(&writer);
     let written = writer.stop();
     demo.nothing_is_lost(&written);
     println!("server killed: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
@@ -180,7 +179,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     demo.sh(demo.primary(), "mariadb platform -e 'DROP TABLE written'");
     let writer = Writer::start(&demo);
     writer.write(50, LIMIT);
-    demo.a_reader_holds_the_replica_up();
+    demo.a_reader_blocks_the_applier();
     let lost = demo.primary();
     demo.lab.kill(lost).unwrap();
     writer.write(50, LIMIT / 2);
@@ -193,9 +192,9 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     println!("host killed: {} writes, the longest silence {:?}", written.acknowledged.len(), written.longest_gap);
 
     demo.the_connection_to_a_dead_replica_ends();
-    demo.who_asks_the_old_holder_is_refused();
+    demo.a_stale_arp_client_is_refused();
 
-    // A changed setting is taken up by one server after another, and the writer hardly notices.
+    // A changed setting causes a rolling restart, which the writer hardly notices.
     demo.sh(demo.primary(), "mariadb platform -e 'DROP TABLE written'");
     let writer = Writer::start(&demo);
     let primary = demo.primary();
@@ -216,7 +215,7 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     crate::services::vip::filtered_at_the_address(&demo);
 
     let (_, replica) = demo.pair();
-    demo.give_etcds_lead_to(&replica);
+    demo.move_etcd_leader_to(&replica);
     demo.run(&["node", "drain", &replica]).expect(0);
     let sync = demo.db_status()["record"]["sync"].to_string();
     assert!(!sync.contains(&replica), "a drained host confirms writes: {sync}");
@@ -225,13 +224,13 @@ fn a_replicated_database_fails_over_and_loses_nothing() {
     demo.run(&["node", "undrain", &replica]).expect(0);
     demo.wait_for_recovery("no host is drained");
 
-    crate::services::vip::moved_under_a_stubborn_client(&demo);
+    crate::services::vip::moved_under_a_reconnecting_client(&demo);
 
     // On a slow host, the agent starts the server before the unit's earlier state is recorded.
     let record = r#"sed -i '/"unit:mariadb.service"/,/}/s/"active": false/"active": true/w /dev/stdout'"#;
     assert!(demo.sh("node2", &format!("{record} /var/lib/quorate/manifest.json")).contains("true"));
 
-    // What was made is taken back, the address and the gate included; the data stay.
+    // `destroy` removes everything, including the virtual IP and the firewall table, but keeps the data.
     demo.sh("node1", "mount --bind /var/lib/quorate /var/lib/quorate");
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(demo.sh("node1", "ls -A /var/lib/quorate"), "", "a disk of its own stays, empty");

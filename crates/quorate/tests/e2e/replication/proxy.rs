@@ -1,5 +1,5 @@
-//! HAProxy in front of a replicated database: writers are led to the primary, readers to a replica that is near enough,
-//! and no session stays with a server that has lost its role.
+//! HAProxy in front of a replicated database. It routes writers to the primary and readers to a replica within the lag
+//! limit, and closes the sessions of a server that loses its role.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
@@ -9,13 +9,13 @@ use mysql::{Conn, OptsBuilder};
 
 use crate::support::{Demo, HOSTS, eventually};
 
-/// Three hosts that do everything: beside the servers, HAProxy has ports of its own.
+/// Three hosts with all roles, so HAProxy needs other ports than the servers.
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const WRITE: u16 = 3309;
 const READ: u16 = 3308;
 const LIMIT: Duration = Duration::from_secs(30);
 
-/// Clients of the two addresses.
+/// Clients of the write and read endpoints.
 struct Clients {
     demo: Demo,
     password: String,
@@ -43,27 +43,27 @@ impl Clients {
         self.open(102, READ)
     }
 
-    /// Which host answers, and whether it takes no writes.
+    /// The session's host, and whether it is read-only.
     fn who(&self, session: &mut Conn) -> Result<(String, bool), mysql::Error> {
         let row: Option<(String, bool)> = session.query_first("SELECT @@hostname, @@read_only")?;
         row.ok_or_else(|| std::io::Error::other("no row").into())
     }
 
-    /// The hosts that a number of new sessions of readers are led to.
+    /// The hosts that serve eight new read sessions.
     fn read_from(&self) -> BTreeSet<String> {
         let who = |_| self.reader().and_then(|mut session| self.who(&mut session)).ok();
         (0..8).filter_map(who).map(|(host, _)| host).collect()
     }
 
-    /// What the balancer and the agents said in the last seconds.
-    fn told(&self) -> String {
+    /// The recent logs of the agents, HAProxy and MariaDB.
+    fn recent_logs(&self) -> String {
         let said = |host: &&str| {
             self.demo.sh(host, "journalctl -o short-precise --since -12s -u quorate-agent -u haproxy -u mariadb")
         };
         HOSTS.iter().map(|host| format!("{host}:\n{}", said(host))).collect()
     }
 
-    /// Writes a value, which may be there already.
+    /// Writes a value, which may already exist.
     #[track_caller]
     fn write(&self, value: u64) {
         eventually("a write is acknowledged", LIMIT, || {
@@ -72,7 +72,7 @@ impl Clients {
         });
     }
 
-    /// The host that answers where writers are led, if it takes writes.
+    /// The host behind the write endpoint, unless it is read-only.
     fn primary(&self) -> Option<String> {
         let (host, read_only) = self.writer().and_then(|mut session| self.who(&mut session)).ok()?;
         (!read_only).then_some(host)
@@ -96,7 +96,7 @@ fn writers_are_led_to_the_primary_and_readers_to_replicas() {
     let clients = Clients { demo, password };
     let demo = &clients.demo;
 
-    // A write through the one address is read through the other, from a replica.
+    // A write through the write endpoint is read from a replica through the read endpoint.
     let old = clients.primary().expect("a primary behind the address for writers");
     let replicas: BTreeSet<String> = HOSTS.iter().map(|h| (*h).to_owned()).filter(|h| *h != old).collect();
     let mut writer = clients.writer().unwrap();
@@ -106,14 +106,14 @@ fn writers_are_led_to_the_primary_and_readers_to_replicas() {
     let (host, read_only) = clients.who(&mut reader).unwrap();
     assert!(replicas.contains(&host) && read_only, "{host} {read_only}");
     eventually("the write is read from the replica", LIMIT, || {
-        // Before the table is there, too.
+        // The table may not exist yet.
         matches!(reader.query_first("SELECT v FROM seen"), Ok(Some(1_u64)))
     });
     assert!(reader.query_drop("INSERT INTO seen VALUES (2)").is_err(), "a reader cannot write");
-    // One that was made just now must have followed for a while first.
+    // A new replica must replicate for a while before it gets readers.
     eventually("both replicas are read from", LIMIT, || clients.read_from() == replicas);
 
-    // A replica whose applying thread fails is behind by nobody knows how much: its sessions end, and nobody is led there.
+    // A replica whose applier fails has an unknown lag. Its sessions are closed, and it gets no new ones.
     let alone = |statement: &str| format!("mariadb platform -e 'SET sql_log_bin = 0; {statement}'");
     demo.sh(&host, &alone("RENAME TABLE seen TO hidden"));
     clients.write(2);
@@ -122,19 +122,19 @@ fn writers_are_led_to_the_primary_and_readers_to_replicas() {
     println!("a session with a replica that does not apply ended {:?} after the write", since.elapsed());
     let other: BTreeSet<String> = replicas.iter().filter(|h| **h != host).cloned().collect();
     let last = other.first().unwrap();
-    // Where the first one had confirmed writes, the other one is asked to, and reconnects for it.
+    // If the failed replica was synchronous, the other one takes that role and reconnects for it.
     eventually("the other replica confirms", LIMIT, || {
         let sync = &demo.db_status()["record"]["sync"];
         sync.as_array().is_some_and(|sync| sync.len() == 1) && sync[0] == last.as_str()
     });
     eventually("only the other replica is read from", LIMIT, || clients.read_from() == other);
-    // The agent starts it again and again, and it fails again.
+    // The agent keeps restarting the applier, which keeps failing.
     let since = Instant::now();
     while since.elapsed() < Duration::from_secs(4) {
-        assert_eq!(clients.read_from(), other, "{}", clients.told());
+        assert_eq!(clients.read_from(), other, "{}", clients.recent_logs());
     }
 
-    // The other one falls behind the bound. With no replica near enough the primary answers.
+    // The other replica exceeds the lag limit too, so the primary serves the reads.
     demo.sh(last, "setsid mariadb platform -e 'LOCK TABLES seen READ; SELECT SLEEP(600)' >/dev/null 2>&1 </dev/null &");
     eventually("the table is locked", LIMIT, || {
         demo.sh(last, "mariadb -NBe 'SELECT info FROM information_schema.processlist'").contains("SELECT SLEEP(600)")
@@ -148,14 +148,14 @@ fn writers_are_led_to_the_primary_and_readers_to_replicas() {
     let status = demo.status().expect(3).json();
     assert!(status.to_string().contains("haproxy-no-replica"), "{status:#}");
 
-    // Once they have caught up, the primary's readers go back to them.
+    // Once the replicas have caught up, readers move back to them.
     demo.sh(last, "for id in $(mariadb -NBe \"SELECT id FROM information_schema.processlist WHERE info LIKE 'SELECT SLEEP%'\"); do mariadb -e \"KILL $id\"; done");
     demo.sh(&host, &alone("RENAME TABLE hidden TO seen"));
     eventually("the primary's readers go back", LIMIT, || reader.query_drop("DO 1").is_err());
     eventually("both replicas are read from again", LIMIT, || clients.read_from() == replicas);
     eventually("all is well", LIMIT, || demo.status().code == 0);
 
-    // The lead is handed over: the old primary's sessions end on both sides, and no writer is led to it any more.
+    // After a switchover, the old primary's sessions are closed on both sides, and it gets no more writers.
     let mut writer = clients.writer().unwrap();
     let mut idle = clients.writer().unwrap();
     let since = Instant::now();

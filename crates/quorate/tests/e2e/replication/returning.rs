@@ -1,6 +1,5 @@
-//! The old primary comes back at every moment of the failover that its absence set off: before anybody noticed, while
-//! the lease runs out, while another host is promoted, and after. Each moment three times: it was cut off, it stood
-//! still, it lost its power.
+//! The old primary returns in each phase of the failover: before detection, while the lease expires, during the
+//! promotion and after it. Each phase is tested with a partition, a freeze and a power failure.
 
 use std::time::{Duration, Instant};
 
@@ -11,14 +10,14 @@ use crate::support::witness::Witness;
 use crate::support::{Demo, HOSTS};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
-/// Milliseconds for which it is away. A lease lasts five seconds, and another host is promoted within the next one.
-const AWAY: [u64; 7] = [500, 1000, 2000, 3000, 4000, 5000, 6000];
+/// Outage durations in milliseconds. A lease lasts 5 s, and another host is promoted within the next second.
+const OUTAGE_MS: [u64; 7] = [500, 1000, 2000, 3000, 4000, 5000, 6000];
 
 #[derive(Clone, Copy, Debug)]
 enum Absence {
     CutOff,
-    StandingStill,
-    /// It comes back after this, and after it has booted.
+    Frozen,
+    /// The outage also includes the boot time.
     WithoutPower,
 }
 
@@ -28,13 +27,13 @@ impl Absence {
         let begun = Instant::now();
         match self {
             Self::CutOff => demo.lab.cut(cut.clone()).unwrap(),
-            Self::StandingStill => demo.lab.pause(host).unwrap(),
+            Self::Frozen => demo.lab.pause(host).unwrap(),
             Self::WithoutPower => demo.lab.kill(host).unwrap(),
         }
         std::thread::sleep(length.saturating_sub(begun.elapsed()));
         match self {
             Self::CutOff => demo.lab.heal_cut(&cut).unwrap(),
-            Self::StandingStill => demo.lab.resume(host).unwrap(),
+            Self::Frozen => demo.lab.resume(host).unwrap(),
             Self::WithoutPower => demo.lab.start(host).unwrap(),
         }
     }
@@ -47,9 +46,9 @@ fn the_old_primary_returns_at_every_moment_of_the_failover() {
     demo.wait_for_recovery("the database is whole");
     let witness = Witness::start(&demo, &demo.addresses());
     let mut trials = Vec::new();
-    let absences = [Absence::CutOff, Absence::StandingStill, Absence::WithoutPower];
+    let absences = [Absence::CutOff, Absence::Frozen, Absence::WithoutPower];
     for absence in absences {
-        for away in cases(AWAY.map(Duration::from_millis), 1) {
+        for away in cases(OUTAGE_MS.map(Duration::from_millis), 1) {
             let (old, _) = demo.pair();
             let begun = witness.now();
             absence.of(&mut demo, &old, away);

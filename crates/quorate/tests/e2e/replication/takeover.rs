@@ -60,7 +60,7 @@ fn a_replica_deposes_only_a_lost_primary() {
 
     // The same with an etcd election. bench/replication.py bounds its duration.
     let primary = demo.primary();
-    demo.give_etcds_lead_to(primary);
+    demo.move_etcd_leader_to(primary);
     lose_primary(&mut demo, &writer, primary);
 
     // An agent that restarts with `safe` inherits a lease that would expire before it fences itself.

@@ -1,4 +1,4 @@
-//! Services on one host alone, which a new version replaces from beside; one of them in the host's own Docker.
+//! Single-instance services, updated through a temporary instance on a spare port. One runs in the host's Docker.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use crate::support::{Demo, eventually};
 
 const LIMIT: Duration = Duration::from_secs(30);
 const UNIT: &str = "quorate-service-web";
-const BESIDE: &str = "quorate-service-web.beside";
+const SPARE_UNIT: &str = "quorate-service-web.beside";
 const CLUSTER: &str = "apiVersion: quorate.dev/v1alpha1
 kind: Cluster
 metadata: { name: demo }
@@ -70,7 +70,7 @@ fn the_only_server_is_replaced_without_a_failed_request() {
     demo.apply().expect(0);
     assert_eq!(demo.invocation("node2", UNIT), first, "neither the spare port nor a bad version has cost a restart");
 
-    // The run is killed in the middle, and the next one comes at once.
+    // The run is killed midway, and the next one starts immediately.
     demo.edit("VERSION: one", "VERSION: killed");
     let mut killed = demo.spawn(&["apply", "--yes"]);
     eventually("the old version is gone", 2 * LIMIT, || demo.invocation("node2", UNIT) != first);
@@ -84,14 +84,14 @@ fn the_only_server_is_replaced_without_a_failed_request() {
     });
     assert_eq!((told(&address)["VERSION"].as_str(), listening(&demo).as_str()), (Some("two"), ":8080\n"));
 
-    // As a run leaves it that was cut off.
-    demo.sh("node2", &format!("systemctl start {BESIDE}"));
+    // The state that an interrupted run leaves.
+    demo.sh("node2", &format!("systemctl start {SPARE_UNIT}"));
     demo.apply().expect(0);
     load.assert_none_failed();
     assert_eq!(listening(&demo), ":8080\n");
     demo.nothing_to_do();
 
-    // The new version works beside, and then neither works at the port itself.
+    // The new version works on the spare port, but then neither version starts on the main port.
     let drop_in = format!("/run/systemd/system/{UNIT}.service.d");
     demo.sh("node2", &format!("mkdir {drop_in}; printf '[Service]\\nExecStartPre=/bin/false' > {drop_in}/fails.conf; systemctl daemon-reload"));
     demo.edit("VERSION: two", "VERSION: three");

@@ -1,4 +1,4 @@
-//! Services behind the gateways: run, published, replaced under load, and taken back when they do not work.
+//! Services behind the gateways: running, publishing, updating under load, and rolling back a failed version.
 
 mod beside;
 mod outside;
@@ -51,8 +51,8 @@ impl Demo {
     }
 }
 
-/// What the servers that answer say of one thing.
-fn all(address: &str, what: &str) -> BTreeSet<String> {
+/// The distinct values of a field in nine responses.
+fn distinct_values(address: &str, what: &str) -> BTreeSet<String> {
     (0..9).map(|_| told(address)[what].as_str().unwrap().to_owned()).collect()
 }
 
@@ -72,11 +72,11 @@ fn a_service_is_published_and_replaced_without_a_failed_request() {
     demo.edit("VERSION: one", "VERSION: two");
     demo.edit("/opt/web/server.py", "/opt/web/second.py");
     demo.apply().expect(0);
-    assert_eq!(all(&address, "VERSION"), ["two".to_owned()].into());
+    assert_eq!(distinct_values(&address, "VERSION"), ["two".to_owned()].into());
     demo.sh("node3", "test ! -e /opt/web/server.py");
     rolled_back(&demo, &password);
     load.assert_none_failed();
-    assert_eq!(all(&address, "VERSION"), ["two".to_owned()].into());
+    assert_eq!(distinct_values(&address, "VERSION"), ["two".to_owned()].into());
 
     slow_servers(&demo, &address);
     servers_come_and_go(&demo, &address);
@@ -92,7 +92,7 @@ fn a_service_is_published_and_replaced_without_a_failed_request() {
 }
 
 fn published(demo: &Demo, address: &str) {
-    assert_eq!(all(address, "HOST"), HOSTS.map(str::to_owned).into());
+    assert_eq!(distinct_values(address, "HOST"), HOSTS.map(str::to_owned).into());
     let seen = told(address);
     assert_eq!(seen["argv"][0], format!("100% $HOME; \"{}\"", seen["HOST"].as_str().unwrap()));
     assert_eq!([&seen["ODD"], &seen["TZ"]], [r#"a\ "$b" 你好"#, "Asia/Shanghai"]);
@@ -102,7 +102,7 @@ fn published(demo: &Demo, address: &str) {
     assert_eq!(demo.sh("node1", "mariadb -NBe 'SELECT COUNT(*) FROM platform.starts'").trim(), "3");
 }
 
-/// A version that ends at once, and one whose health check never passes: the first host alone is tried.
+/// Versions that exit at once, fail their health check or do not open their port are tried only on the first host.
 fn rolled_back(demo: &Demo, password: &str) {
     let others = || ["node2", "node3"].map(|host| demo.invocation(host, UNIT));
     let before = others();
@@ -126,14 +126,14 @@ fn rolled_back(demo: &Demo, password: &str) {
     assert_eq!(others(), before);
 }
 
-/// One that is too slow for its check gets nothing new, unless all are; no request is cut for that.
+/// An instance that is too slow for its check gets no new requests, unless all are slow. No request is aborted.
 fn slow_servers(demo: &Demo, address: &str) {
     let load = Load::start(address, "POST");
     let busy = |host: &str, how: &str| drop(demo.sh(host, &format!("{how} /var/lib/quorate-services/web/busy")));
     busy("node1", "touch");
-    eventually("the others take its requests", LIMIT, || !all(address, "HOST").contains("node1"));
+    eventually("the others take its requests", LIMIT, || !distinct_values(address, "HOST").contains("node1"));
     HOSTS.iter().for_each(|host| busy(host, "touch"));
-    eventually("all are asked again", LIMIT, || all(address, "HOST").len() == HOSTS.len());
+    eventually("all are asked again", LIMIT, || distinct_values(address, "HOST").len() == HOSTS.len());
     HOSTS.iter().for_each(|host| busy(host, "rm"));
     demo.wait_for_recovery("all are quick again");
     std::thread::sleep(Duration::from_secs(2));
@@ -142,7 +142,7 @@ fn slow_servers(demo: &Demo, address: &str) {
 
 fn servers_come_and_go(demo: &Demo, address: &str) {
     let mut sockets = comes_and_goes(demo, address, &HOSTS, "node1", UNIT);
-    // A reload leaves them, too, and every request.
+    // A gateway reload also interrupts no WebSocket and no request.
     let load = Load::start(address, "POST");
     demo.edit("maxBodyMib: 1", "maxBodyMib: 2");
     demo.apply().expect(0);
@@ -154,7 +154,7 @@ fn servers_come_and_go(demo: &Demo, address: &str) {
     }
 }
 
-/// Kills one server of three again and again, under requests. Gives the WebSockets that the other two had before.
+/// Repeatedly kills one of three instances under load. Returns the WebSockets opened earlier to the other two.
 pub fn comes_and_goes(demo: &Demo, address: &str, gateways: &[&str], host: &str, unit: &str) -> Vec<WebSocket> {
     // A server with fewer connections than the others gets more of the new ones.
     let mut sockets: Vec<WebSocket> = Vec::new();
@@ -178,7 +178,7 @@ pub fn comes_and_goes(demo: &Demo, address: &str, gateways: &[&str], host: &str,
         });
     }
     load.assert_none_failed();
-    assert!(all(address, "HOST").contains(host));
+    assert!(distinct_values(address, "HOST").contains(host));
     assert_eq!(processes(), before, "no process of a gateway has come or gone");
     assert!(mib() < at_first + 16, "from {at_first} to {} MiB", mib());
     sockets.retain(|socket| socket.host != host);
@@ -228,12 +228,12 @@ spec:
       publish: [{ endpoint: control, protocol: tcp, at: 6443, port: 16443 }]
 "#;
 
-/// A lab host's root is an overlay already, and it has no keyrings.
+/// Configures Podman for a lab host, whose root is already an overlay and which has no keyrings.
 pub const PODMAN: &str = r#"set -e
 printf '[storage]\ndriver="vfs"\nrunroot="/run/containers/storage"\ngraphroot="/var/lib/containers/storage"\n' > /etc/containers/storage.conf
 printf '[containers]\nkeyring=false\n' > /etc/containers/containers.conf
 rm -rf /var/lib/containers/storage"#;
-/// Prints the id of the image in `/srv/box.tar`.
+/// Builds the image `/srv/box.tar` and prints its ID.
 pub const IMAGE: &str = r#"set -e
 id=$(tar -C / -c bin/busybox | podman import --quiet - box)
 podman save --quiet --output /srv/box.tar box; podman rmi box > /dev/null; echo "$id""#;
@@ -245,7 +245,7 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     demo.sh("node3", PODMAN);
     let image = demo.sh("node3", IMAGE);
     demo.edit("IMAGE", image.trim());
-    // As a package leaves it: started, at the port that the file names.
+    // As after installing the package: running, on the port that the cluster file names.
     demo.sh("node3", "echo 'server { listen 8082; }' > /etc/nginx/conf.d/site.conf; systemctl start nginx");
     let apply = || demo.run(&["apply", "--yes"]);
     assert!(apply().expect(0).stdout.says(msg!("note-service-awaited", service = "api")));
@@ -264,7 +264,7 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     assert!(plan.contains("MORE") && !plan.contains(&token), "{plan}");
     demo.edit("{ MORE: x, AGAIN: \"{{ secret.token }}\", TOKEN:", "{ TOKEN:");
 
-    // Nothing that runs is touched by these.
+    // These invalid changes affect no running service.
     let running = demo.invocation("node3", "quorate-service-box");
     demo.sh("node3", "systemd-run --quiet socat TCP-LISTEN:8083,fork,reuseaddr SYSTEM:true");
     let other = format!("sha256:{}", "0".repeat(64));
@@ -284,7 +284,7 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
         demo.edit(wrong, sound);
     }
     assert_eq!(demo.invocation("node3", "quorate-service-box"), running);
-    // A version that does not work keeps no other service from its own, and its port is taken back with it.
+    // A failed version does not block another service's update, and its port is rolled back with it.
     demo.edit("memoryMib: 64", "memoryMib: 128");
     demo.edit("unit: nginx", "unit: nginx\n        startSeconds: 2");
     demo.edit("port: 8082", "port: 8084");
@@ -302,7 +302,7 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
         seen.stdout.says(msg!("note-service-not-reached", service = "site"))
             && (seen.code == 4) == (ask(&address, "GET /", HOST).0 == 503)
     });
-    // No gateway gets through, not the one on the server's own host either.
+    // No gateway reaches the instance, not even one on the same host.
     demo.sh("node3", "nft add rule inet shut input tcp dport 8082 drop");
     eventually("the service is down", LIMIT, || {
         demo.run(&["status"]).stdout.says(msg!("note-service-cut-off", service = "site"))
@@ -313,13 +313,13 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     if proof() {
         from_a_registry(&demo, image.trim());
     }
-    managers(&demo);
+    unmanaged_servers(&demo);
     tls(&demo);
     if proof() {
         names_and_owners(&demo);
     }
 
-    // Without anything to publish, the gateways serve their page again.
+    // Without published services, the gateways serve their default page again.
     let text = std::fs::read_to_string(demo.file()).unwrap();
     let lines = text.split("    - { name: control").next().unwrap().lines();
     std::fs::write(
@@ -341,7 +341,7 @@ fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
     assert_eq!(demo.sh("node3", "cat /etc/nginx/conf.d/site.conf"), "server { listen 8082; }\n", "as it was found");
 }
 
-/// A container that is not root's gets a volume that it can write, and learns where an endpoint has moved.
+/// A non-root container gets a writable volume, and an endpoint's new address.
 fn names_and_owners(demo: &Demo) {
     demo.edit("[\"/srv/box:/data\"]", "[\"/srv/box2:/data\"]\n        user: \"1000\"");
     demo.edit("{ TOKEN:", "{ API: \"{{ endpoint.control }}\", TOKEN:");
@@ -353,7 +353,7 @@ fn names_and_owners(demo: &Demo) {
     assert!(demo.sh("node3", "cat /proc/$(pgrep -f '^/bin/busybox httpd')/root/etc/hosts").contains(&moved));
 }
 
-/// The same image by its digest, from a registry on another host.
+/// Runs an image by its digest, from a registry on another host.
 fn from_a_registry(demo: &Demo, id: &str) {
     let open = "version: 0.1\\nstorage: { filesystem: { rootdirectory: /var/lib/docker-registry } }\\nhttp: { addr: \":5000\" }\\n";
     demo.sh("node2", &format!("printf '{open}' > /etc/docker/registry/config.yml; systemctl restart docker-registry"));
@@ -372,8 +372,8 @@ fn from_a_registry(demo: &Demo, id: &str) {
     demo.sh("node3", "podman ps | grep -F node2:5000/box");
 }
 
-/// Somebody else starts them; one address leads to all.
-fn managers(demo: &Demo) {
+/// Servers that Quorate does not run, published at one address.
+fn unmanaged_servers(demo: &Demo) {
     for host in HOSTS {
         demo.sh(host, "systemd-run --quiet --unit api socat TCP-LISTEN:16443,fork,reuseaddr SYSTEM:hostname");
     }

@@ -1,4 +1,4 @@
-//! A load balancer that somebody else keeps, in front of the gateways.
+//! An external load balancer in front of the gateways.
 
 use std::collections::BTreeSet;
 use std::process::Command;
@@ -9,7 +9,7 @@ use crate::support::web::{HOST, ask, server, told};
 use crate::support::{Demo, Ended, eventually};
 
 const LIMIT: Duration = Duration::from_secs(30);
-const SHUT: &str =
+const BLOCK_PORT: &str =
     "nft 'table inet shut { chain input { type filter hook input priority 0; iif != lo tcp dport 7070 reject; }; }'";
 /// The lab's third host is the balancer.
 const FILE: &str = r#"apiVersion: quorate.dev/v1alpha1
@@ -50,10 +50,10 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
         gateways.len() == 2
     });
 
-    each_gateway_is_tried(&demo);
+    each_gateway_is_probed(&demo);
     by_its_name(&demo);
 
-    demo.sh("node3", SHUT);
+    demo.sh("node3", BLOCK_PORT);
     let seen = demo.run(&["status"]);
     assert!(seen.code != 0 && seen.stdout.contains(&address), "{seen:?}");
     demo.sh("node3", "nft delete table inet shut");
@@ -61,7 +61,7 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
     eventually("one gateway is left", LIMIT, || demo.status().code == 3);
     assert_eq!(told(&address)["HOST"], "node1");
 
-    // The same before a platform's own ports, once these have been seen (R517-2).
+    // The same in front of a platform's own ports, once they have been seen open (R517-2).
     let text = std::fs::read_to_string(demo.file()).unwrap();
     let theirs = text.split("  services:").next().unwrap().replace("ports: [80,", "portsBy: platform, ports: [80,");
     let platform =
@@ -78,7 +78,7 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
     eventually("a balancer without servers is named", LIMIT, || demo.run(&["status"]).stdout.contains(&address));
 }
 
-/// Has the balancer use these gateways at port 7070, or not.
+/// Enables or disables these gateways in the balancer, for port 7070.
 fn set(demo: &Demo, state: &str, gateways: &[&str]) {
     for gateway in gateways {
         let order = format!("{state} server demo_platform_7070/{gateway}");
@@ -86,12 +86,12 @@ fn set(demo: &Demo, state: &str, gateways: &[&str]) {
     }
 }
 
-/// R517-2: the balancer has lost one gateway at one port, and then a filter keeps everybody from it.
-fn each_gateway_is_tried(demo: &Demo) {
+/// R517-2: the balancer stops using one gateway for one port, and then a firewall blocks that port.
+fn each_gateway_is_probed(demo: &Demo) {
     let says = |text: Expected| eventually(&format!("{text:?}"), LIMIT, || demo.run(&["status"]).stdout.says(&text));
     set(demo, "disable", &["node2"]);
     says(msg!("note-endpoint-external-unused", port = 7070, endpoint = "platform", hosts = "node2"));
-    demo.sh("node2", SHUT);
+    demo.sh("node2", BLOCK_PORT);
     says(msg!("note-endpoint-external-shut", port = 7070, hosts = "node2"));
     demo.sh("node2", "nft delete table inet shut");
     set(demo, "enable", &["node2"]);
@@ -107,7 +107,7 @@ fn each_gateway_is_tried(demo: &Demo) {
     });
 }
 
-/// The hosts know the name. To this machine it is its own loopback, so no DNS server is asked.
+/// The balancer has a DNS name that the hosts resolve. On this machine it is the loopback, so no DNS server is queried.
 fn by_its_name(demo: &Demo) {
     const NAME: &str = "localhost";
     let address = format!("{}13", demo.prefix());

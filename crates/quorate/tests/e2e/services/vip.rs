@@ -1,4 +1,5 @@
-//! Virtual IPs: one holder at any time, whatever ends keepalived; and one that clients reach, whatever filters packets.
+//! A virtual IP has one holder however keepalived stops, and moves to a reachable host when a firewall blocks its
+//! holder.
 
 use std::process::Command;
 use std::sync::atomic::Ordering;
@@ -10,30 +11,31 @@ use serde_json::Value;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, HOSTS, StopSignal, eventually};
 
-/// How often the holders are counted; each count asks three hosts and takes some tens of milliseconds.
+/// How often the holders are sampled. Each sample queries three hosts and takes tens of milliseconds.
 const SAMPLES: usize = 60;
 
-/// What a careful distribution or colleague loads: nothing gets in but SSH, pings and answers.
+/// A restrictive firewall that admits only SSH, ICMP and established connections.
 const FILTER: &str = "nft 'table inet careful { chain input { type filter hook input priority 0; policy drop; \
     ct state established,related accept; iif lo accept; tcp dport 22 accept; meta l4proto { 1, 58 } accept; }; }'";
 const NO_FILTER: &str = "nft delete table inet careful";
-/// From the filter to the moment when everything is served elsewhere.
-const MOVED: Duration = Duration::from_secs(20);
+/// The time allowed from loading the firewall until other hosts serve everything.
+const MOVE_TIMEOUT: Duration = Duration::from_secs(20);
 
 #[test]
 fn a_killed_keepalived_leaves_no_address_behind() {
     let mut demo = Demo::fresh("e2e-vip");
-    filtered_before(&demo);
-    killed(&demo);
+    filtered_before_deployment(&demo);
+    keepalived_killed(&demo);
     moved_under_a_query(&demo);
     filtered_while_it_serves(&demo);
     filtered_everywhere(&demo);
     filtered_at_the_address(&demo);
     moved(&demo);
-    moved_while_a_host_was_away(&mut demo);
+    moved_while_a_host_was_offline(&mut demo);
 }
 
-/// Its own address answers, so only holding the virtual one shows it.
+/// A firewall blocks only the virtual IP. The host's own address responds, so the fault shows only while it is the
+/// holder.
 pub fn filtered_at_the_address(demo: &Demo) {
     let vip = demo.database_vip();
     let holder = demo.holders(&HOSTS, &vip)[0];
@@ -44,21 +46,21 @@ pub fn filtered_at_the_address(demo: &Demo) {
     );
     eventually(
         "another host has it",
-        2 * MOVED,
+        2 * MOVE_TIMEOUT,
         || matches!(demo.holders(&HOSTS, &vip)[..], [other] if other != holder),
     );
     demo.sh(holder, &format!("{NO_FILTER}; systemctl restart quorate-agent"));
     demo.wait_for_recovery("it may have the address again");
 }
 
-/// Asks for the database's greeting again and again, by name or address, and keeps the time of every answer.
+/// Repeatedly reads the database's handshake, by name or address, and logs the time of each response.
 const CLIENT: &str = "while :; do timeout 1 bash -c 'exec 3<>/dev/tcp/TARGET/3306 && head -c 5 <&3 | grep -q .' \
     && date +%s%3N; sleep 0.1; done > /run/LOG 2>/dev/null";
-/// For one client, while an address moves: a failover of VRRP, and a try that was under way.
+/// A client's longest gap in milliseconds while an address moves: one VRRP failover and one attempt in flight.
 const PAUSE: u64 = 3000;
 
-/// The database gets another address: who comes by its name is served all the time, and who still has the old address until
-/// the names have moved.
+/// The database's virtual IP changes. Clients of its name are served throughout, and the old address works until the
+/// names are updated.
 fn moved(demo: &Demo) {
     let (old, new) = (demo.database_vip(), format!("{}111", demo.prefix()));
     for host in HOSTS {
@@ -80,8 +82,8 @@ fn moved(demo: &Demo) {
     assert_eq!((demo.holders(&HOSTS, &old).len(), demo.holders(&HOSTS, &new).len()), (0, 1));
 }
 
-/// The operator presses Ctrl-C at the first step, so the new address is probably held by nobody: clients are served at the old
-/// one, and that is what he is told.
+/// The operator presses Ctrl-C at the first step, so the new address probably has no holder. Clients are served at the
+/// old one, and `status` reports that.
 fn interrupted(demo: &Demo, (old, new): (&str, &str)) {
     let run = demo.spawn(&["apply", "--yes"]);
     let pid = run.id();
@@ -93,14 +95,14 @@ fn interrupted(demo: &Demo, (old, new): (&str, &str)) {
     let status = demo.status().expect(3).json();
     let told = notes(&status);
     assert!(told.iter().any(|code| code == "run-not-ended"), "{status:#}");
-    // keepalived may take the new address while `status` looks.
+    // keepalived may take the new address while `status` runs.
     let says_moved = !told.iter().any(|code| code == "endpoint-at-former");
     assert!([before, moved()].contains(&says_moved), "{status:#}");
     assert_eq!(demo.holders(&HOSTS, old).len(), 1);
 }
 
-/// A host that missed the change comes back with the old address in its files: it must not answer there.
-fn moved_while_a_host_was_away(demo: &mut Demo) {
+/// A host that missed the change returns with the old address in its configuration, and must not claim it.
+fn moved_while_a_host_was_offline(demo: &mut Demo) {
     let (old, new) = (format!("{}111", demo.prefix()), format!("{}121", demo.prefix()));
     demo.lab.kill("node1").unwrap();
     demo.edit(&old, &new);
@@ -117,9 +119,9 @@ fn moved_while_a_host_was_away(demo: &mut Demo) {
     demo.status().expect(0);
 }
 
-/// The host that would be the first to hold both addresses lets nobody in, from before anything is deployed: it is named,
-/// with what would open it.
-fn filtered_before(demo: &Demo) {
+/// Before the deployment, a firewall blocks the preferred holder of both addresses. Preflight reports the host and the
+/// rule that opens it.
+fn filtered_before_deployment(demo: &Demo) {
     demo.sh("node1", FILTER);
     let refused = demo.apply().expect(1);
     assert!(refused.stderr.says(msg!("note-preflight-firewall", by = "nftables").on("node1")), "{}", refused.stderr);
@@ -128,7 +130,7 @@ fn filtered_before(demo: &Demo) {
     demo.apply().expect(0);
 }
 
-/// The notes of a status, wherever they stand.
+/// The codes of all notes in a status, at any depth.
 fn notes(value: &Value) -> Vec<String> {
     match value {
         Value::Array(all) => all.iter().flat_map(notes).collect(),
@@ -143,14 +145,14 @@ fn notes(value: &Value) -> Vec<String> {
     }
 }
 
-/// Whoever holds the addresses lets nobody in any more: they go to a host that clients reach, and stay there.
+/// A firewall blocks the current holder. The addresses move to a reachable host and stay there.
 fn filtered_while_it_serves(demo: &Demo) {
     let vips = [demo.platform_vip(), demo.database_vip()];
     for vip in &vips {
         let holder = demo.holders(&HOSTS, vip)[0];
         demo.sh(holder, FILTER);
         let begun = Instant::now();
-        eventually("clients are served elsewhere", MOVED, || {
+        eventually("clients are served elsewhere", MOVE_TIMEOUT, || {
             demo.silent_to_clients(&demo.cluster()).is_empty() && !demo.holders(&HOSTS, vip).contains(&holder)
         });
         println!("{vip} left {holder} {:?} after the filter came", begun.elapsed());
@@ -167,7 +169,7 @@ fn filtered_while_it_serves(demo: &Demo) {
     }
 }
 
-/// Nobody can do better than who has the addresses, so they stay; and nobody calls that healthy.
+/// Firewalls block all hosts. The addresses stay, because no candidate is better, and `status` reports an outage.
 fn filtered_everywhere(demo: &Demo) {
     let vip = demo.platform_vip();
     HOSTS.iter().for_each(|host| drop(demo.sh(host, FILTER)));
@@ -184,7 +186,7 @@ fn filtered_everywhere(demo: &Demo) {
     eventually("all is well again", Duration::from_secs(30), || demo.status().code == 0);
 }
 
-fn killed(demo: &Demo) {
+fn keepalived_killed(demo: &Demo) {
     let vips = [demo.platform_vip(), demo.database_vip()];
     for vip in &vips {
         for _ in 0..10 {
@@ -193,7 +195,7 @@ fn killed(demo: &Demo) {
     }
     let vip = &vips[1];
     let holder = demo.holders(&HOSTS, vip)[0];
-    // All of its processes at once: none of them gets to say goodbye or to clean up.
+    // Kill all processes at once, so that none can send a final advertisement or clean up.
     demo.sh(holder, "pkill -KILL keepalived");
     eventually("the unit has taken the address off", Duration::from_secs(2), || {
         !demo.sh(holder, "ip -4 -o address").contains(&format!(" {vip}/"))
@@ -214,18 +216,18 @@ fn killed(demo: &Demo) {
     demo.wait_for_recovery("the host can hold addresses again");
 }
 
-/// A client that waits for its answer sends nothing, so the next holder cannot tell it that its connection is gone.
+/// A client that waits for a result sends nothing, so the next holder cannot reset its connection.
 fn moved_under_a_query(demo: &Demo) {
     let vip = demo.database_vip();
     let holder = demo.holders(&HOSTS, &vip)[0];
-    let mut client = crate::support::writer::connect_patiently(&vip, &demo.password("platform"), MOVED).unwrap();
+    let mut client = crate::support::writer::connect_patiently(&vip, &demo.password("platform"), MOVE_TIMEOUT).unwrap();
     let writer = demo.galera_writer();
     let sql = |statement: &str| demo.sh(&writer, &format!("mariadb -NBe \"{statement}\""));
     let session = client.connection_id();
     let asking = std::thread::spawn(move || client.query_drop("SELECT SLEEP(600)"));
-    // So long that TCP has acknowledged it: the client would send it again otherwise.
+    // Wait until TCP has acknowledged the query. Otherwise the client would retransmit it.
     let runs = "SELECT ID FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep' AND TIME_MS > 500";
-    eventually("the query runs", MOVED, || !sql(runs).is_empty());
+    eventually("the query runs", MOVE_TIMEOUT, || !sql(runs).is_empty());
     demo.sh(holder, "systemctl stop keepalived");
     sql(&format!("KILL QUERY {session}"));
     let answer = asking.join().unwrap();
@@ -234,8 +236,8 @@ fn moved_under_a_query(demo: &Demo) {
     demo.wait_for_recovery("the host can hold addresses again");
 }
 
-/// A client that knows the old address alone, and comes again whenever it is sent away, is never left without an answer.
-pub fn moved_under_a_stubborn_client(demo: &Demo) {
+/// A client that knows only the old address, and reconnects after every error, never hangs.
+pub fn moved_under_a_reconnecting_client(demo: &Demo) {
     let (old, password) = (demo.database_vip(), demo.password("platform"));
     let stop = StopSignal::default();
     let done = stop.flag();
@@ -243,7 +245,7 @@ pub fn moved_under_a_stubborn_client(demo: &Demo) {
         let client = scope.spawn(|| {
             let mut longest = Duration::ZERO;
             while !done.load(Ordering::SeqCst) {
-                let Ok(mut client) = crate::support::writer::connect_patiently(&old, &password, MOVED) else {
+                let Ok(mut client) = crate::support::writer::connect_patiently(&old, &password, MOVE_TIMEOUT) else {
                     continue;
                 };
                 let mut asked = Instant::now();
@@ -261,7 +263,7 @@ pub fn moved_under_a_stubborn_client(demo: &Demo) {
         applied.expect(0);
         assert_eq!(demo.holders(&HOSTS, &old), [""; 0]);
         let longest = client.join().unwrap();
-        // A query that gets neither a response nor a reset lasts until the client's read timeout, MOVED.
-        assert!(longest < MOVED / 2, "{longest:?}");
+        // A query that gets neither a response nor a reset lasts until the client's read timeout, MOVE_TIMEOUT.
+        assert!(longest < MOVE_TIMEOUT / 2, "{longest:?}");
     });
 }

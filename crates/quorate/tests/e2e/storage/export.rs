@@ -1,6 +1,6 @@
-//! The cluster's own NFS export: only its clients mount it, and their files and locks outlive its host.
+//! The cluster's NFS export: only allowed clients can mount it, and their files and locks survive a failover.
 //!
-//! The kernel's client runs on an emulated host, which is left to `make proof`.
+//! The kernel's client needs an emulated host, so that test runs only in `make proof`.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ const LIMIT: Duration = Duration::from_secs(120);
 
 fn deployed(demo: Demo) -> Demo {
     ["node1", "node2"].into_iter().for_each(|host| demo.install(host, &["nfs-ganesha-gluster"]));
-    // As where Quorate has installed it.
+    // As if Quorate had installed the package.
     ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop nfs-ganesha")));
     demo.apply().expect(0);
     demo
@@ -31,7 +31,7 @@ fn only_its_clients_mount_it_and_it_moves_with_their_files() {
     assert_eq!(demo.try_sh("node4", &read).1, "", "RA16-22: a gateway is no client");
     assert_eq!(demo.try_sh("node3", &format!("setpriv --reuid 1000 {}", read.replace("=4", "=4&uid=0"))).1, "");
 
-    let [holder, standby] = demo.places("nfs-export");
+    let [holder, standby] = demo.active_and_standby("nfs-export");
     let started = demo.invocation(holder, "quorate-service-nfs-export");
     demo.edit("106 }", "106, clients: [control, gateway] }");
     demo.apply().expect(0);
@@ -44,7 +44,7 @@ fn only_its_clients_mount_it_and_it_moves_with_their_files() {
     });
     demo.lab.start(holder).unwrap();
     eventually("the file is there", LIMIT, || demo.try_sh("node4", &read).1 == "kept\n");
-    assert_eq!(demo.places("nfs-export"), [standby, holder]);
+    assert_eq!(demo.active_and_standby("nfs-export"), [standby, holder]);
 }
 
 pub mod emulated {
@@ -53,7 +53,7 @@ pub mod emulated {
     use super::*;
     use crate::support::options;
 
-    /// Appends numbers under a lock, through one open file; then says how long it had to wait at most.
+    /// Appends numbers to one open, locked file, and prints each number with the longest wait so far.
     pub const WRITER: &str = r#"
 import fcntl, os, time
 with open("/mnt/log", "w") as file:
@@ -75,7 +75,7 @@ with open("/mnt/log", "w") as file:
         let file = format!("{FILE}{}", EXPORT.replace("106 }", "106, clients: [10.88.0.15] }"));
         let vms = ["node5".to_owned()].into();
         let demo = Demo::of_options(&file, Options { vms, bare: false, ..options("e2e-export-locks", 5) });
-        // A lab with an emulated host has no further filesystems.
+        // A lab with an emulated host has no additional filesystems.
         for host in ["node1", "node2"] {
             demo.sh(host, "mkdir /srv/glusterfs; mount -t tmpfs brick /srv/glusterfs");
         }
@@ -93,11 +93,11 @@ with open("/mnt/log", "w") as file:
         };
         goes_on(&demo);
 
-        let [holder, _] = demo.places("nfs-export");
+        let [holder, _] = demo.active_and_standby("nfs-export");
         demo.run(&["node", "drain", holder]).expect(0);
         goes_on(&demo);
         demo.run(&["node", "undrain", holder]).expect(0);
-        let [holder, _] = demo.places("nfs-export");
+        let [holder, _] = demo.active_and_standby("nfs-export");
         demo.lab.kill(holder).unwrap();
         goes_on(&demo);
 

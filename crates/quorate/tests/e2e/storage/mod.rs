@@ -1,5 +1,5 @@
-//! Shared storage: what was flushed is there whichever host is lost, old content is never served, and mounts come back by
-//! themselves.
+//! Shared storage: flushed data survives the loss of any host, stale data is never served, and mounts recover
+//! automatically.
 
 pub mod export;
 mod nfs;
@@ -54,7 +54,7 @@ pub fn fresh(name: &str, file: &str, hosts: usize) -> Demo {
 }
 
 impl Demo {
-    /// As on hosts that never had it.
+    /// Removes the hosts' GlusterFS, so that it must come from the engine image.
     fn take_glusterfs_from_the_image(&self) {
         let remove = "rm -rf /usr/sbin/gluster* /usr/libexec/glusterfs /usr/lib/*/glusterfs /usr/lib/*/libglusterfs*";
         self.lab.hosts().iter().for_each(|host| drop(self.sh(&host.name, remove)));
@@ -62,13 +62,14 @@ impl Demo {
     }
 }
 
-/// Writers, readers and lock holders on all hosts. Each asks for the others' locks, and for a common one that the last host has.
-pub struct Users {
+/// Writers, readers and lock holders on all hosts. Each tries to take the others' locks, and a shared one that the last
+/// host holds.
+pub struct FileClients {
     directory: String,
     hosts: Vec<&'static str>,
 }
 
-impl Users {
+impl FileClients {
     pub fn start(demo: &Demo, name: &str, hosts: &[&'static str]) -> Self {
         let users = Self { directory: format!("/grdata/{name}"), hosts: hosts.iter().rev().copied().collect() };
         demo.sh(users.hosts[0], &format!("mkdir {}", users.directory));
@@ -77,24 +78,24 @@ impl Users {
             demo.sh(host, &format!("{start} write {}", users.directory));
             eventually("the lock is taken", LIMIT, || demo.sh(users.hosts[0], "cat /srv/log").contains("locked"));
         }
-        users.go_on(demo, "");
+        users.await_writes(demo, "");
         users
     }
 
-    /// Waits for some more writes on every host but this one.
-    pub fn go_on(&self, demo: &Demo, but: &str) {
+    /// Waits for five more writes on every host except `but`.
+    pub fn await_writes(&self, demo: &Demo, but: &str) {
         let written = |host: &str| demo.sh(host, "cat /srv/log").matches("wrote").count();
         let before: Vec<_> = self.hosts.iter().filter(|host| **host != but).map(|host| (host, written(host))).collect();
         eventually("files are written", LIMIT, || before.iter().all(|(host, count)| written(host) >= count + 5));
     }
 
-    /// Nobody but those on the host that was lost has noticed more than a pause.
+    /// Stops the clients, and asserts that those on hosts other than `lost` noticed at most a pause.
     pub fn stop(self, demo: &Demo, lost: &str) {
         for script in ["touch /srv/ending", "systemctl stop files"] {
             self.hosts.iter().rev().for_each(|host| drop(demo.try_sh(host, script)));
         }
         let logs: Vec<_> = self.hosts.iter().map(|host| (*host, demo.sh(host, "cat /srv/log"))).collect();
-        // A host that is lost in the middle of a renaming may have brought the new name to the arbiter alone.
+        // If a host is lost during a rename, the new name may have reached only the arbiter.
         let own = logs.iter().filter(|(host, _)| *host == lost).flat_map(|(_, log)| log.lines());
         let numbers =
             own.filter_map(|line| line.strip_prefix(&format!("wrote {lost}-"))?.split(' ').next()?.parse::<u32>().ok());
@@ -158,12 +159,12 @@ fn what_was_flushed_outlives_any_host_and_nothing_old_is_served() {
     assert_eq!(demo.sh("node4", "findmnt -no PROPAGATION /grdata").trim(), "shared", "RA16-23");
 
     bricks_are_lost(&mut demo, ["node1", "node2"]);
-    a_file_that_was_half_made_is_healed(&demo);
+    a_partly_created_file_is_healed(&demo);
     removals_that_some_bricks_refused_are_healed(&demo, "/grdata");
-    a_copy_that_is_behind_is_left_alone(&mut demo);
+    a_stale_copy_is_not_served(&mut demo);
 }
 
-/// Their quorum is counted in another way than that of two with an arbiter.
+/// Three copies count their quorum differently from two copies with an arbiter.
 #[test]
 fn three_copies_outlive_any_host_too() {
     let file = FILE.replace("[compute]", "[storage]").replace("replicas: 2, arbiters: [node3]", "replicas: 3");
@@ -172,7 +173,7 @@ fn three_copies_outlive_any_host_too() {
     bricks_are_lost(&mut demo, ["node2", "node3"]);
     demo.healed(["node1", "node2"]);
 
-    // The only copy that is left is behind.
+    // The only remaining copy is stale.
     demo.sh("node4", "echo old > /grdata/late; sync /grdata/late");
     demo.lab.kill("node1").unwrap();
     demo.sh("node4", "echo new > /grdata/late; sync /grdata/late");
@@ -187,35 +188,35 @@ fn three_copies_outlive_any_host_too() {
     assert_eq!(demo.sh("node1", "cat /grdata/late"), "new\n");
 }
 
-/// One at a time, under users on all hosts; after each, these copies are equal.
+/// Fails one brick at a time, with clients on all hosts. After each fault, `copies` must be equal.
 fn bricks_are_lost(demo: &mut Demo, copies: [&str; 2]) {
     let faults = BRICKS.into_iter().flat_map(|host| ["kill", "cut", "pause", "fill"].map(|fault| (fault, host)));
     for (fault, host) in cases(faults, 2) {
         println!("{fault} {host}");
-        let users = Users::start(demo, &format!("{fault}-{host}"), &ALL);
+        let users = FileClients::start(demo, &format!("{fault}-{host}"), &ALL);
         match fault {
             "kill" => demo.lab.kill(host).unwrap(),
             "cut" => demo.lab.cut(Cut::Host(host.to_owned())).unwrap(),
             "pause" => demo.lab.pause(host).unwrap(),
             _ => drop(demo.try_sh(host, "cd /srv/glusterfs; fallocate -l 2G full; cat /dev/zero >> full")),
         }
-        users.go_on(demo, host);
+        users.await_writes(demo, host);
         eventually("no further host may fail", LIMIT, || demo.storage() == (json!("degraded"), json!(0)));
-        users.go_on(demo, host);
+        users.await_writes(demo, host);
         match fault {
             "kill" => demo.lab.start(host).unwrap(),
             "cut" => demo.lab.heal().unwrap(),
             "pause" => demo.lab.resume(host).unwrap(),
             _ => drop(demo.sh(host, "rm /srv/glusterfs/full")),
         }
-        users.go_on(demo, host);
+        users.await_writes(demo, host);
         users.stop(demo, if fault == "fill" { "" } else { host });
         demo.healed(copies);
     }
 }
 
-/// A brick has ended between making a file and the link under its identifier.
-fn a_file_that_was_half_made_is_healed(demo: &Demo) {
+/// A brick stopped between creating a file and creating its GFID link.
+fn a_partly_created_file_is_healed(demo: &Demo) {
     demo.sh("node4", "echo whole > /grdata/half; sync /grdata/half");
     demo.sh("node1", &format!("systemctl stop quorate-brick; find {BRICK}/.glusterfs -samefile {BRICK}/half -delete"));
     demo.sh("node4", "mv /grdata/half /grdata/whole");
@@ -224,7 +225,7 @@ fn a_file_that_was_half_made_is_healed(demo: &Demo) {
     demo.healed(["node1", "node2"]);
 }
 
-/// A brick is back and not healed yet, when directories are removed that are empty on some bricks only.
+/// A brick has returned but is not healed yet, and a client removes directories that are empty only on some bricks.
 fn removals_that_some_bricks_refused_are_healed(demo: &Demo, mount: &str) {
     let user = |script: &str| demo.try_sh("node4", &format!("set -e; cd {mount}; {script}")).0;
     let healers = |verb: &str| BRICKS.map(|host| demo.sh(host, &format!("systemctl {verb} quorate-brick-heal")));
@@ -243,8 +244,8 @@ fn removals_that_some_bricks_refused_are_healed(demo: &Demo, mount: &str) {
     demo.healed(["node1", "node2"]);
 }
 
-/// node1 misses much, and node2 is lost before it has handed that over.
-fn a_copy_that_is_behind_is_left_alone(demo: &mut Demo) {
+/// node1 misses a large write, and node2 is lost before it has healed node1.
+fn a_stale_copy_is_not_served(demo: &mut Demo) {
     demo.sh("node4", "echo old > /grdata/big; sync /grdata/big");
     demo.lab.kill("node1").unwrap();
     let write = format!(
@@ -252,7 +253,7 @@ fn a_copy_that_is_behind_is_left_alone(demo: &mut Demo) {
         if proof() { 1024 } else { 64 }
     );
     let sum = demo.sh("node4", &write);
-    // However fast this machine is, healing does not end.
+    // Stop the healers, so that healing cannot finish even on a fast machine.
     ["node2", "node3"].into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop quorate-brick-heal")));
     let upper = demo.lab.journal("node1").unwrap().ancestors().nth(3).unwrap().to_owned();
     let wanted = upper.join("etc/systemd/system/multi-user.target.wants/quorate-brick-heal.service");
@@ -294,7 +295,7 @@ fn replaced_under_open_files(from_image: bool) {
     demo.append(SERVICE);
     demo.apply().expect(0);
 
-    // Nothing is written beneath, whoever ends the mount.
+    // No write reaches the directory under the mount point, however the mount ends.
     demo.sh("node1", "systemctl stop quorate-mount; ! touch /grdata/beneath; systemctl start quorate-mount");
     let before = demo.invocation("node4", "quorate-service-notes");
     demo.sh("node4", "systemctl kill --signal=KILL quorate-mount");
@@ -302,7 +303,7 @@ fn replaced_under_open_files(from_image: bool) {
         demo.invocation("node4", "quorate-service-notes") != before && demo.status().code == 0
     });
 
-    // With another's /etc/hosts no brick would be found again.
+    // If another tool overwrites /etc/hosts, clients cannot resolve the bricks when they reconnect.
     let spoil = "sed -i /brick-1/d /etc/hosts; chattr +i /etc/hosts";
     demo.sh("node3", &format!("systemctl stop quorate-mount-watch; {spoil}; systemctl start quorate-mount-watch"));
     eventually("the file is named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-mount-names")));
@@ -315,7 +316,7 @@ fn replaced_under_open_files(from_image: bool) {
     let mut copies = ["node1", "node2"];
     for change in cases(["disk", "host", "authorities"], 1) {
         println!("{change}");
-        let users = Users::start(&demo, change, &["node1", "node3", "node4"]);
+        let users = FileClients::start(&demo, change, &["node1", "node3", "node4"]);
         let mounted = demo.invocation("node4", "quorate-mount");
         match change {
             "disk" => {
@@ -329,7 +330,7 @@ fn replaced_under_open_files(from_image: bool) {
                 eventually("it has the file", HEALING, || {
                     demo.try_sh("node2", &format!("ls {BRICK}/early-name")).0 == 0
                 });
-                // The old disk is put back, and the new one misses a renaming.
+                // The old disk is reinserted, and the new one misses a rename.
                 let swap = "systemctl stop quorate-brick; cd /srv/glusterfs; mkdir .new; mv * .new; mv .old/* .; rmdir .old; mv .new .old";
                 demo.sh("node2", &format!("{swap}; ! systemctl start quorate-brick"));
                 demo.refuses(msg!("note-brick-outdated"));
@@ -339,7 +340,7 @@ fn replaced_under_open_files(from_image: bool) {
             "host" => {
                 let successor = format!("node5={}15", demo.prefix());
                 let replace = ["node", "replace", "node2", &successor, "--yes", "--lost", "--keep-authorities"];
-                // No copy goes for a successor that could not serve.
+                // No copy is removed if the successor could not serve.
                 let in_order = ["node", "replace", "node2", &successor, "--yes"];
                 for (spoil, repair, said) in [
                     (
@@ -370,10 +371,10 @@ fn replaced_under_open_files(from_image: bool) {
             }
             _ => drop(demo.run(&["secret", "rotate", "--authorities", "--yes"]).expect(0)),
         }
-        users.go_on(&demo, "");
+        users.await_writes(&demo, "");
         assert_eq!(demo.invocation("node4", "quorate-mount"), mounted);
         assert_eq!(demo.sh("node4", "ls /grdata/.meta/graphs | wc -l"), "2\n", "a second graph can crash the client");
-        // A lock is kept by the bricks, and goes when each of them has restarted.
+        // The bricks hold the locks, so a lock is lost once all of them have restarted.
         if change == "authorities" {
             demo.sh(users.hosts[0], "systemctl stop files; sed -i /lock.of/d /srv/log");
             users.hosts[1..]
@@ -385,7 +386,7 @@ fn replaced_under_open_files(from_image: bool) {
         demo.nothing_to_do();
     }
 
-    // The hosts that use it come first, and boot to their end all the same.
+    // The client hosts start first, and still finish booting.
     demo.sh("node4", "rm /var/lib/quorate-services/notes/read");
     demo.lab.kill_all(&[copies[0], copies[1], "node3", "node4"]).unwrap();
     demo.lab.start_all(&["node3", "node4"]).unwrap();
@@ -405,7 +406,7 @@ fn replaced_under_open_files(from_image: bool) {
     assert_eq!(demo.sh("node3", "cat /grdata/note"), "kept\n", "the files outlive their cluster");
 }
 
-/// Writers on both sides of a cut change the same file.
+/// Writers on both sides of a partition change the same file.
 #[test]
 fn only_two_copies_without_an_arbiter_part_ways() {
     for (arbiters, parts, from_image) in cases([("[node3]", false, false), ("[]", true, false), ("[]", true, true)], 1)
@@ -446,7 +447,8 @@ fn only_two_copies_without_an_arbiter_part_ways() {
     }
 }
 
-/// With another C library, no package manager, and links on the way to the brick and the mount point.
+/// The hosts have a different C library, no package manager, and symlinks in the paths of the brick and the mount
+/// point.
 #[test]
 fn bare_hosts_mount_it_in_their_own_namespace() {
     let filesystems = vec!["/srv/glusterfs=2G".parse().unwrap()];
@@ -467,7 +469,7 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
     demo.edit("    mounts:", &export);
     demo.refuses(msg!("note-preflight-not-in-image", package = "*nfs-ganesha-gluster"));
     demo.edit(&export, "    mounts:");
-    // The bricks' fence comes from the image too.
+    // Brick fencing also comes from the image.
     demo.append(
         "  services: [{ name: one, hosts: [node3, node4], run: { command: [/bin/sleep, infinity], once: true } }]\n",
     );
@@ -493,7 +495,7 @@ fn rainbonds_files_are_deployed_whole_and_drilled() {
         include_str!("../../../../../examples/rainbond-5.1-split.yaml"),
     ];
     for example in cases(examples, 1) {
-        // The lab's names and addresses, and one host more for the database's keeper.
+        // Use the lab's names and addresses, and one more host for the external database.
         let hosts = model::parse(example).unwrap().hosts;
         let mut file = example.replace("env: RAINBOND_DB_PASSWORD", "file: PASSWORD");
         for (host, n) in hosts.iter().zip(1..) {

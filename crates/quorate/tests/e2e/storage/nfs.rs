@@ -1,6 +1,6 @@
-//! NFS servers: an unsuitable one is refused before anything is changed, and one that goes away stops no host.
+//! NFS servers: an unsuitable one is refused before any change, and an unreachable one blocks no host.
 //!
-//! The kernel's client and server run on emulated hosts, which are left to `make proof`.
+//! The kernel's client and server need emulated hosts, so those tests run only in `make proof`.
 
 use std::time::Duration;
 
@@ -61,7 +61,7 @@ mod emulated {
     use super::*;
 
     const LIMIT: Duration = Duration::from_secs(180);
-    /// With the shortest times that the kernel takes: every start of the server begins with so long a wait.
+    /// Uses the kernel's shortest grace and lease times, because every start of the server waits that long.
     const SERVE: &str = "modprobe nfsd && mkdir -p /srv/a /srv/b && sysctl -qw fs.nfs.nlm_grace_period=5 && \
                          printf '[nfsd]\\ngrace-time=10\\nlease-time=10\\n' > /etc/nfs.conf && systemctl restart nfs-server";
 
@@ -70,7 +70,7 @@ mod emulated {
         demo.sh(NAS, &format!("printf '{lines}' > /etc/exports && exportfs -r"));
     }
 
-    fn well(demo: &Demo, what: &str) {
+    fn await_healthy(demo: &Demo, what: &str) {
         eventually(what, LIMIT, || demo.status().code == 0);
     }
 
@@ -82,11 +82,11 @@ mod emulated {
     #[test]
     fn an_export_is_checked_mounted_and_watched_and_stops_no_host_when_it_is_gone() {
         let vms = [CLIENTS[0], CLIENTS[1], NAS].map(str::to_owned).into();
-        // An emulated host begins with a clock that is seconds off.
+        // An emulated host starts with a clock that is seconds off.
         let file = format!("{FILE}  time: {{}}\n");
         let mut demo = Demo::of_options(&file, Options { vms, bare: false, ..options("e2e-nfs", 4) });
         demo.install(NAS, &["nfs-kernel-server"]);
-        // Emulated, it needs longer to start than a probe may take.
+        // On an emulated host, nft starts more slowly than the probe timeout allows.
         CLIENTS.iter().for_each(|host| drop(demo.sh(host, "rm /usr/sbin/nft")));
         demo.sh(NAS, SERVE);
         refused(&demo, msg!("note-export-denied", export = "*/srv/a"));
@@ -110,7 +110,7 @@ mod emulated {
         demo.sh("node3", "umount -l /grdata");
         eventually("it is mounted again", LIMIT, || demo.try_sh("node3", "test -e /grdata/word").0 == 0);
 
-        // A write waits for the server, and nothing else does.
+        // Only writes wait for the server.
         demo.lab.pause(NAS).unwrap();
         demo.sh("node2", "systemd-run --quiet sh -c 'echo two > /grdata/late && sync /grdata/late'");
         says(&demo, msg!("note-export-hangs"));
@@ -123,10 +123,10 @@ mod emulated {
             "systemctl is-system-running --wait; systemctl is-active multi-user.target && ! touch /grdata/lost",
         );
         demo.lab.resume(NAS).unwrap();
-        well(&demo, "both hosts write again");
+        await_healthy(&demo, "both hosts write again");
         eventually("the write has arrived", LIMIT, || demo.try_sh("node3", "grep two /grdata/late").0 == 0);
 
-        // From a server that is gone for good to another one, which has version 3 alone.
+        // Migrate from a permanently lost server to one that supports only NFS 3.
         let [old, new] = ["14", "15"].map(|last| demo.prefix() + last);
         let drops = format!(
             "add table inet t; add chain inet t i {{ type filter hook input priority 0; }}; add rule inet t i ip daddr {old} tcp dport 2049 drop"

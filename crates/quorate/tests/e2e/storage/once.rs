@@ -1,5 +1,5 @@
-//! A service that runs once: it moves with its address, and a former host writes nothing after the next one has begun, whatever
-//! it believes.
+//! A singleton service moves with its virtual IP. Its former host is fenced, and writes nothing after the next instance
+//! has started.
 
 use std::time::{Duration, Instant};
 
@@ -49,7 +49,7 @@ const CONTAINER: &str = r#"    - name: box
 "#;
 const SERVERS: [&str; 2] = ["node1", "node2"];
 const LIMIT: Duration = Duration::from_secs(90);
-/// The lease, a new leader of etcd, the fence and a start, on a busy machine.
+/// Covers the lease, an etcd election, fencing and the start, on a busy machine.
 const FAILOVER: Duration = Duration::from_secs(25);
 
 pub fn with_bricks(name: &str, file: &str) -> Demo {
@@ -61,7 +61,7 @@ pub fn with_bricks(name: &str, file: &str) -> Demo {
 }
 
 impl Demo {
-    /// What a client gets at the service's own address, and through the gateway.
+    /// The responses at the service's virtual IP and through the gateway.
     fn pages(&self) -> [String; 2] {
         let get = "import sys, urllib.request as r; print(r.urlopen(sys.argv[1], timeout=1).read().decode(), end='')";
         ["105:8080", "100"]
@@ -74,9 +74,9 @@ impl Demo {
         eventually(&page, LIMIT, || self.pages().iter().all(|got| *got == page));
     }
 
-    /// Once all is well: the host that runs the service, and the other one.
+    /// Waits until the cluster is healthy, and returns the service's active host and its standby.
     #[track_caller]
-    pub fn places(&self, service: &str) -> [&'static str; 2] {
+    pub fn active_and_standby(&self, service: &str) -> [&'static str; 2] {
         let mut said = String::new();
         eventually("all is well", LIMIT, || {
             let status = self.run(&["status"]);
@@ -87,7 +87,7 @@ impl Demo {
         if said.says(msg!("note-once-runs-on", service = service, host = a)) { [a, b] } else { [b, a] }
     }
 
-    /// Who has written since this was asked last, in their order.
+    /// The hosts that have written since the last call, in order.
     fn writers(&self) -> String {
         self.sh("node3", "cp /shared/log /tmp/log; tail -n +$(cat /tmp/seen || echo 1) /tmp/log | uniq | xargs; wc -l < /tmp/log > /tmp/seen")
     }
@@ -103,15 +103,15 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
     }
     demo.apply().expect(0);
     demo.nothing_to_do();
-    let [first, standby] = demo.places("store");
+    let [first, standby] = demo.active_and_standby("store");
     demo.serves(first, "v1");
     demo.sh(standby, "systemctl start quorate-service-store; ! pgrep -f '^/usr/bin/python3 /srv/once.py'");
     assert_eq!(demo.writers(), format!("{first}\n"));
 
-    // With its keeper frozen, the former server goes on trying.
+    // With its lease holder frozen, the former instance keeps trying to write.
     let lost = cases(["kill", "cut", "pause"], 1);
     for fault in std::iter::once("keeper").chain(lost) {
-        let [former, next] = demo.places("store");
+        let [former, next] = demo.active_and_standby("store");
         let begun = Instant::now();
         match fault {
             "keeper" => drop(demo.sh(former, "systemctl kill --signal=STOP quorate-keeper-store")),
@@ -129,13 +129,13 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
             "cut" => demo.lab.heal().unwrap(),
             _ => demo.lab.resume(former).unwrap(),
         }
-        assert_eq!(demo.places("store"), [next, former]);
+        assert_eq!(demo.active_and_standby("store"), [next, former]);
         assert_eq!(demo.writers(), format!("{former} {next}\n"));
         demo.sh(former, &format!("! ip -o address | grep {}105/ && touch /shared/{former}", demo.prefix()));
     }
 
-    // A new version is tried where the old one runs, so that no standby has one that does not work.
-    let [holder, standby] = demo.places("store");
+    // A new version is tried on the active host first, so that no standby gets a broken one.
+    let [holder, standby] = demo.active_and_standby("store");
     demo.edit("log, v1]", "log, v2]");
     assert!(demo.run(&["plan"]).stdout.says(msg!("note-plan-once-restarts", service = "store", host = holder)));
     demo.apply().expect(0);
@@ -147,7 +147,7 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
     demo.edit("log, broken]", "log, v2]");
     demo.apply().expect(0);
 
-    let [holder, standby] = demo.places("store");
+    let [holder, standby] = demo.active_and_standby("store");
     demo.run(&["node", "drain", holder]).expect(0);
     demo.serves(standby, "v2");
     demo.run(&["node", "undrain", holder]).expect(0);
@@ -159,11 +159,11 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
         let all = ["node1", "node2", "node3", "node4"];
         demo.lab.kill_all(&all).unwrap();
         demo.lab.start_all(&all).unwrap();
-        demo.serves(demo.places("store")[0], "v2");
+        demo.serves(demo.active_and_standby("store")[0], "v2");
         a_container_moves_with_its_volume(&mut demo);
     }
 
-    // What a host leaves that is installed again, or taken off the service while it is away: a key, and no keeper.
+    // A host that was reinstalled, or removed from the service while offline, leaves a key but no lease holder.
     for n in [3, 4] {
         demo.etcdctl(
             "node1",
@@ -173,7 +173,7 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
             !demo.etcdctl("node1", "get --prefix quorate/once/").contains(&format!("runs/node{n}"))
         });
     }
-    demo.places("store");
+    demo.active_and_standby("store");
 
     let text = std::fs::read_to_string(demo.file()).unwrap();
     std::fs::write(demo.file(), text.split("  services:").next().unwrap()).unwrap();
@@ -185,7 +185,7 @@ fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
     assert_eq!(SERVERS.map(|host| demo.try_sh(host, &left).1), ["", ""]);
 }
 
-/// As an image store would: when its health check fails, when its host is shut down, and when that is lost.
+/// Like an image store, the container moves when its health check fails, its host shuts down or its host is lost.
 fn a_container_moves_with_its_volume(demo: &mut Demo) {
     for host in SERVERS {
         demo.install(host, &["podman", "busybox-static"]);
@@ -194,7 +194,7 @@ fn a_container_moves_with_its_volume(demo: &mut Demo) {
     let id = demo.sh("node1", &format!("{IMAGE}; cp /srv/box.tar /shared; sync /shared/box.tar"));
     demo.append(&CONTAINER.replace("IMAGE", id.trim()));
     demo.apply().expect(0);
-    let [first, second] = demo.places("box");
+    let [first, second] = demo.active_and_standby("box");
     let started = |demo: &Demo, hosts: &[&str]| {
         eventually(&format!("it has started on {hosts:?}"), LIMIT, || {
             demo.try_sh("node3", "cat /shared/box/starts").1.lines().eq(hosts.iter().copied())
@@ -203,16 +203,16 @@ fn a_container_moves_with_its_volume(demo: &mut Demo) {
     demo.sh(first, "rm /srv/box/well");
     started(demo, &[first, second]);
     demo.sh(first, "touch /srv/box/well");
-    assert_eq!(demo.places("box"), [second, first]);
+    assert_eq!(demo.active_and_standby("box"), [second, first]);
 
     demo.sh(second, "systemctl poweroff --no-block");
     started(demo, &[first, second, first]);
     eventually("it is off", LIMIT, || demo.lab.status().unwrap().iter().any(|host| host.health == Health::Dead));
     demo.lab.start(second).unwrap();
-    assert_eq!(demo.places("box"), [first, second]);
+    assert_eq!(demo.active_and_standby("box"), [first, second]);
 
     demo.lab.kill(first).unwrap();
     started(demo, &[first, second, first, second]);
     demo.lab.start(first).unwrap();
-    assert_eq!(demo.places("box"), [second, first]);
+    assert_eq!(demo.active_and_standby("box"), [second, first]);
 }

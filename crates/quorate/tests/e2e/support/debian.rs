@@ -1,10 +1,10 @@
-//! Packages that lab hosts do not have, fetched by this machine: they have no package source of their own.
+//! Installs packages on lab hosts. They have no package repository, so this machine downloads the packages.
 
 use std::process::Command;
 
 use crate::support::Demo;
 
-/// Reads a host's list of installed packages, and writes an archive with those that it lacks for the arguments.
+/// Given a host's dpkg status, writes an archive of the requested packages and dependencies that the host lacks.
 const FETCH: &str = r#"
 set -eu
 work=$(mktemp -d)
@@ -24,7 +24,7 @@ $apt -o Dir::State::status="$STATUS" install --download-only --no-install-recomm
 cd "$work"
 tar -c ./*.deb"#;
 
-/// A lab host's root is an overlay already, and it has neither keyrings nor control groups of every kind.
+/// Configures Docker for a lab host, whose root is already an overlay, and which lacks keyrings and some cgroups.
 const DOCKER: &str = r#"set -e
 cat > /usr/local/bin/lab-crun <<'END'
 #!/bin/sh
@@ -37,14 +37,14 @@ echo '{ "storage-driver": "vfs", "bridge": "none", "iptables": false, "ip-forwar
   "runtimes": { "lab": { "path": "/usr/local/bin/lab-crun" } }, "default-runtime": "lab" }' > /etc/docker/daemon.json"#;
 
 impl Demo {
-    /// Debian's.
+    /// Installs and starts Debian's Docker.
     pub fn start_docker(&self, host: &str) {
         self.sh(host, DOCKER);
         self.install(host, &["docker.io", "crun"]);
         self.sh(host, "systemctl start docker || { journalctl -u docker -n 20 >&2; false; }");
     }
 
-    /// Installs packages on a host, with all that they need.
+    /// Installs packages and their dependencies on a host.
     pub fn install(&self, host: &str, packages: &[&str]) {
         let status = self.directory().join(format!("{host}.packages"));
         std::fs::write(&status, self.sh(host, "cat /var/lib/dpkg/status")).unwrap();

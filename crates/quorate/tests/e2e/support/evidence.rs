@@ -1,5 +1,5 @@
-//! What the hosts of a failed test have logged, and what the program said last. The lab goes with its test, and a rare
-//! failure does not come again on request.
+//! Saves the hosts' journals and the last command's output when a test fails. The lab is deleted with its test, and a
+//! rare failure is hard to reproduce.
 
 use std::fs::{self, File};
 use std::path::Path;
@@ -12,8 +12,8 @@ use crate::support::{Demo, Ended};
 const APPLY_LIMIT: Duration = Duration::from_secs(600);
 /// For large labs, whose hosts share the processors.
 const APPLY_LIMIT_PER_HOST: Duration = Duration::from_secs(6);
-/// The units that are starting or stopping, with their last words.
-const DOING: &str = "for unit in $(systemctl list-jobs --no-legend | awk '{print $2}'); do \
+/// Prints the last log lines of the units that are starting or stopping.
+const PENDING_JOBS: &str = "for unit in $(systemctl list-jobs --no-legend | awk '{print $2}'); do \
                      journalctl --unit $unit --lines 15 --output short --no-hostname | cut -c 8-200; done";
 
 impl Drop for Demo {
@@ -30,8 +30,8 @@ impl Drop for Demo {
 }
 
 impl Demo {
-    /// Runs the program. An `apply` that does not end fails the test with what it said and what the hosts are doing: the test
-    /// runner's own limit would leave no word of either.
+    /// Runs a command. If `apply` hangs, fails the test with its output and the hosts' pending jobs. The test runner's
+    /// own timeout would show neither.
     pub fn to_its_end(&self, words: &[&str]) -> Ended {
         let child = self.spawn(words);
         if words[0] != "apply" {
@@ -46,7 +46,7 @@ impl Demo {
         Command::new("kill").args(["-KILL", &pid]).status().unwrap();
         let said: Ended = ended.recv().unwrap().unwrap().into();
         for host in self.lab.hosts() {
-            let doing = self.lab.exec(&host.name, &["sh", "-c", DOING]).map(|output| output.stdout);
+            let doing = self.lab.exec(&host.name, &["sh", "-c", PENDING_JOBS]).map(|output| output.stdout);
             eprintln!("{}:\n{}", host.name, doing.unwrap_or_else(|error| error.to_string()));
         }
         panic!("`{}` did not end within {limit:?}:\n{}{}", words.join(" "), said.stdout, said.stderr);

@@ -1,4 +1,5 @@
-//! kubeadm's own preflight on a deployed foundation. Debian has no kubeadm as a package, so it comes from conda-forge.
+//! Runs kubeadm's preflight checks on a deployed cluster. Debian does not package kubeadm, so it comes from
+//! conda-forge.
 
 use std::process::Command;
 
@@ -7,9 +8,9 @@ use crate::support::Demo;
 const VERSION: &str = "1.34.3";
 
 impl Demo {
-    /// With no error ignored, after what `check --hosts` says to do. Its images are not pulled.
+    /// Follows the advice of `check --hosts`, then runs the checks without ignoring any error. Pulls no images.
     #[track_caller]
-    pub fn assert_kubeadm_is_content(&self, host: &str) {
+    pub fn assert_kubeadm_preflight_passes(&self, host: &str) {
         let programs = self.directory().join("kubernetes");
         let packages = ["server", "node"].map(|part| format!("kubernetes-{part}={VERSION}"));
         let mut fetch = Command::new("micromamba");

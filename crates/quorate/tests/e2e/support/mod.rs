@@ -1,4 +1,4 @@
-//! A lab with a cluster file for it, and the program to run against them.
+//! The test harness: a lab, its cluster file and the binary under test.
 
 pub mod cases;
 mod debian;
@@ -30,76 +30,76 @@ pub use crate::ended::Ended;
 use crate::image::image;
 use crate::messages::{Says, msg};
 
-/// The hosts of every lab here.
+/// The hosts of a default lab.
 pub const HOSTS: [&str; 3] = ["node1", "node2", "node3"];
 
-/// Makes the engines' own clients callable by name, as tests call them.
+/// A script that puts the engines' programs on the `PATH`.
 pub const CALLABLE: &str = "for p in etcdctl mariadb mariadb-admin mariadb-binlog mariadb-dump mariadbd; do \
                         ln -sf /opt/quorate/bin/$p /usr/local/bin/$p; done";
 
-/// Asks a host's own etcd member.
+/// The `etcdctl` command for a host's local etcd member.
 pub const ETCDCTL: &str = "ETCDCTL_API=3 etcdctl --cacert /etc/quorate/etcd/ca.crt --cert /etc/quorate/etcd/member.crt \
                            --key /etc/quorate/etcd/member.key --endpoints https://127.0.0.1:2379";
 
-/// Whether all tests are to run on hosts that install nothing, with their engines from an image: the variable QUORATE_BARE.
+/// Whether `QUORATE_BARE` is set: all tests then run on bare hosts, with the engines from an image.
 pub fn on_bare_hosts() -> bool {
     std::env::var_os("QUORATE_BARE").is_some()
 }
 
-/// For a lab with so many hosts, which have been sent the program.
+/// Options for a lab whose hosts already have the binary.
 pub fn options(name: &str, hosts: usize) -> Options {
     Options { layer: Some(crate::support::saved::uploaded()), ..untouched(name, hosts) }
 }
 
-/// For hosts that Quorate has never been on.
+/// Options for a lab whose hosts have no trace of Quorate.
 pub fn untouched(name: &str, hosts: usize) -> Options {
     Options { bare: on_bare_hosts(), volatile: true, ..Options::new(name, hosts) }
 }
 
-/// Three hosts, nothing deployed yet.
+/// A lab and its cluster file.
 pub struct Demo {
     pub lab: LabGuard,
     directory: TempDir,
     pub program: PathBuf,
-    /// The last command, with what it said.
+    /// The last command and its output.
     pub last: Mutex<String>,
     /// The arguments of all commands so far.
     pub commands: Mutex<Vec<String>>,
 }
 
 impl Demo {
-    /// Three fresh hosts and the three-node example for their addresses.
+    /// Three fresh hosts with the three-node example.
     pub fn fresh(name: &str) -> Self {
         Self::of(name, model::Preset::ThreeNode, HOSTS.len())
     }
 
-    /// The same, and Quorate has never been on them.
+    /// Like [`Demo::fresh`], but the hosts do not have the binary yet.
     pub fn untouched(name: &str) -> Self {
         Self::of_options(model::preset(model::Preset::ThreeNode), untouched(name, HOSTS.len()))
     }
 
-    /// Fresh hosts and the example for so many of them.
+    /// Fresh hosts with a preset as the cluster file.
     pub fn of(name: &str, preset: model::Preset, hosts: usize) -> Self {
         Self::with(name, model::preset(preset), hosts)
     }
 
-    /// Fresh hosts and a cluster file for so many of them, which names them and their network as the examples do.
+    /// Fresh hosts with this cluster file, which must use the examples' host names and network.
     pub fn with(name: &str, example: &str, hosts: usize) -> Self {
         Self::of_options(example, options(name, hosts))
     }
 
-    /// The same, and each host's database has a filesystem of its own that can run full.
+    /// Like [`Demo::with`], but each database has its own small filesystem that a test can fill.
     pub fn with_small_disks(name: &str, example: &str, hosts: usize) -> Self {
         let filesystems = vec!["/var/lib/mysql=512M".parse().unwrap()];
         Self::of_options(example, Options { filesystems, ..options(name, hosts) })
     }
 
-    /// The same, and one of them is an emulated machine.
+    /// Like [`Demo::with`], but one host is emulated.
     pub fn with_vm(name: &str, example: &str, hosts: usize, vm: &str) -> Self {
         Self::of_options(example, Options { vms: vec![vm.to_owned()], ..options(name, hosts) })
     }
 
-    /// The same, and one of them is an emulated bare ARM host. The containers are bare too.
+    /// Like [`Demo::with`], but one host is an emulated bare ARM host. The containers are bare too.
     pub fn with_arm_host(name: &str, example: &str, hosts: usize, vm: &str) -> Self {
         let (vms, vm_architecture) = (vec![vm.to_owned()], Architecture::Aarch64);
         Self::of_options(example, Options { vms, vm_architecture, bare: true, ..untouched(name, hosts) })
@@ -114,7 +114,7 @@ impl Demo {
         Self::of_options(example, Options { profile, ..options })
     }
 
-    /// The same on another release of Debian.
+    /// Like [`Demo::with`], on another Debian release.
     pub fn on(release: Release, name: &str, example: &str, hosts: usize) -> Self {
         Self::of_options(example, Options { release, ..untouched(name, hosts) })
     }
@@ -125,9 +125,9 @@ impl Demo {
         Self::on_lab(lab, example, &key)
     }
 
-    /// The example's hosts are those of a lab, which are entered with this key.
+    /// Adapts the example to an existing lab and its SSH key.
     pub fn on_lab(lab: LabGuard, example: &str, key: &Path) -> Self {
-        // The program that is built for tests keeps an emulated host busy all by itself.
+        // The test build alone saturates an emulated host.
         let emulated = lab.hosts().iter().any(|host| host.kind == lab::Kind::Vm);
         let release = std::env::var_os("QUORATE_RELEASE").filter(|_| emulated);
         let program = release.map_or_else(|| env!("CARGO_BIN_EXE_quorate").into(), PathBuf::from);
@@ -156,13 +156,13 @@ impl Demo {
         demo
     }
 
-    /// All hosts are gone, with their disks and keys. New ones have their names and addresses, and nothing on them.
+    /// Replaces all hosts, including their disks and keys, with empty ones that have the same names and addresses.
     pub fn lose_all_hosts(&mut self) {
         let names: Vec<String> = self.lab.hosts().iter().map(|h| h.name.clone()).collect();
         self.lab.kill_all(&names.iter().map(String::as_str).collect::<Vec<_>>()).unwrap();
         let hosts = Hosts::Count(names.len(), Some(self.lab.subnet()));
         let options = Options { hosts, ..options(self.lab.name(), names.len()) };
-        // The lost lab goes with the new one's coming, for they share a name; its guard must not take the new one down.
+        // The new lab replaces the old one, which has the same name. The old guard must not destroy the new lab.
         std::mem::forget(std::mem::replace(&mut self.lab, LabGuard::up(options).unwrap()));
     }
 
@@ -171,7 +171,7 @@ impl Demo {
         Self::deployed_as(name, model::preset(model::Preset::ThreeNode), HOSTS.len())
     }
 
-    /// The first three numbers of the lab's addresses, with the dot.
+    /// The first three octets of the lab's addresses, with the trailing dot.
     pub fn prefix(&self) -> String {
         let address = self.lab.subnet().network().to_string();
         address[..=address.rfind('.').unwrap()].to_owned()
@@ -189,7 +189,7 @@ impl Demo {
         self.directory.path().join("cluster.yaml")
     }
 
-    /// What the program keeps on the operator's machine.
+    /// The state directory on the operator's machine.
     pub fn state(&self) -> PathBuf {
         self.directory.path().join("state")
     }
@@ -207,17 +207,17 @@ impl Demo {
         std::fs::write(self.file(), text.replace(from, to)).unwrap();
     }
 
-    /// Another program runs all commands from now on; the one that did so far.
+    /// Runs all later commands with another binary, and returns the previous one.
     pub fn use_program(&mut self, program: PathBuf) -> PathBuf {
         std::mem::replace(&mut self.program, program)
     }
 
-    /// The program with these words and the cluster file.
+    /// Builds a command with these arguments and the cluster file.
     pub fn command(&self, words: &[&str]) -> Command {
         self.command_on(&self.file(), words)
     }
 
-    /// The program with these words and another cluster file.
+    /// Builds a command with these arguments and another cluster file.
     pub fn command_on(&self, file: &Path, words: &[&str]) -> Command {
         self.commands.lock().unwrap().push(words.join(" "));
         let mut command = Command::new(&self.program);
@@ -235,15 +235,15 @@ impl Demo {
         command
     }
 
-    /// Whatever `status` calls healthy is tried by clients.
+    /// Runs a command. If `status` reports a healthy cluster, also asserts that clients are served.
     #[track_caller]
     pub fn run(&self, words: &[&str]) -> Ended {
         let line = words.join(" ");
         let ended: Ended = timed(&line, || self.to_its_end(words));
         *self.last.lock().unwrap() = format!("quorate {line}: exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
         if words[0] == "status" && ended.code == 0 {
-            // It judges by the file that was applied last.
-            // Upgrade tests also run earlier releases, which have their own wording.
+            // `status` evaluates the file that was applied last. Upgrade tests also run earlier releases, which have
+            // their own wording.
             let differs = ended.stderr.says(msg!("note-file-differs").or("not the one that was applied last".into()));
             self.assert_served(&if differs { self.applied() } else { self.cluster() }, &ended);
         }
@@ -254,7 +254,7 @@ impl Demo {
         self.command(words).spawn().unwrap()
     }
 
-    /// What it ends well with is seen by clients, too.
+    /// Runs `apply`. If it succeeds, also asserts that clients are served.
     #[track_caller]
     pub fn apply(&self) -> Ended {
         let ended = self.run(&["apply", "--yes"]);
@@ -296,8 +296,8 @@ impl Demo {
         );
     }
 
-    /// Where clients get no answer: one on this machine a page from the gateway and a greeting from the database, `etcdctl`
-    /// on a host a read that needs the quorum.
+    /// The endpoints that do not respond to clients. This machine expects a page from the gateway and a handshake from
+    /// the database. `etcdctl` on a host tries a quorum read.
     pub fn silent_to_clients(&self, cluster: &model::Cluster) -> Vec<String> {
         let reads = |member: &&model::Host| {
             let read = format!(
@@ -310,7 +310,7 @@ impl Demo {
         };
         let members = cluster.etcd_members();
         let etcd = (!members.is_empty() && !members.iter().any(reads)).then(|| "etcd".to_owned());
-        // Whether the platform is installed yet, the test knows.
+        // Only the test knows whether the platform is installed yet.
         let ours = cluster.endpoints.iter().filter(|endpoint| endpoint.ports_by == model::Owner::Quorate);
         let places = ours.filter_map(|endpoint| match &endpoint.kind {
             model::EndpointKind::Vip(vip) => Some((endpoint, vip.address)),
@@ -322,7 +322,7 @@ impl Demo {
             let database = endpoint.name.starts_with(model::DATABASE);
             let tcp = |r: &model::Route| r.endpoint == endpoint.name && r.protocol == model::Protocol::Tcp;
             let tls = endpoint.tls.as_ref().is_some_and(|tls| tls.redirect || tls.ports.contains(port));
-            // What is spoken there, the test knows.
+            // Only the test knows the protocol of these ports, so just connect.
             let api = cluster.kubernetes.is_some() && endpoint.name == model::CONTROL;
             if tls || api || endpoint.pair || cluster.routes().any(|(_, route)| tcp(route)) {
                 return TcpStream::connect_timeout(&(*address, *port).into(), Duration::from_secs(2)).is_err();
@@ -340,13 +340,13 @@ impl Demo {
         output.stdout
     }
 
-    /// Which start of a unit this is: changes with every start and restart, not with a reload.
+    /// A unit's invocation ID, which changes with every start and restart, but not with a reload.
     #[track_caller]
     pub fn invocation(&self, host: &str, unit: &str) -> String {
         self.sh(host, &format!("systemctl show -p InvocationID --value {unit}")).trim().to_owned()
     }
 
-    /// Like [`Demo::sh`], whatever the exit code.
+    /// Like [`Demo::sh`], but returns the exit code instead of checking it.
     pub fn try_sh(&self, host: &str, script: &str) -> (i32, String) {
         let output = self.lab.exec(host, &["sh", "-c", script]).unwrap();
         (output.code, output.stdout)
@@ -357,7 +357,7 @@ impl Demo {
         hosts.iter().copied().filter(|h| self.sh(h, "ip -4 -o address").contains(&format!(" {address}/"))).collect()
     }
 
-    /// `wsrep_cluster_state_uuid` and size as a host's own server tells them.
+    /// `wsrep_cluster_state_uuid` and `wsrep_cluster_size` of a host's server.
     pub fn galera(&self, host: &str) -> (String, String) {
         let ask = |name: &str| {
             let (_, out) = self.try_sh(host, &format!("mariadb -NBe \"show status like '{name}'\" | cut -f2"));
@@ -366,13 +366,13 @@ impl Demo {
         (ask("wsrep_cluster_state_uuid"), ask("wsrep_cluster_size"))
     }
 
-    /// Asks a host's own etcd member.
+    /// Runs `etcdctl` against a host's local etcd member.
     #[track_caller]
     pub fn etcdctl(&self, host: &str, words: &str) -> String {
         self.sh(host, &format!("{ETCDCTL} {words}"))
     }
 
-    /// One Galera cluster and one etcd cluster, of three members each, by the engines' own word.
+    /// Asserts that the engines report one Galera cluster and one etcd cluster, each with three members.
     #[track_caller]
     pub fn assert_one_of_each(&self) {
         let galera: Vec<_> = HOSTS.iter().map(|h| self.galera(h)).collect();
@@ -389,7 +389,7 @@ impl Demo {
         assert!(etcd.iter().all(|e| *e == etcd[0] && e.1 == 3), "{etcd:?}");
     }
 
-    /// The password of an account, as the operator gets it.
+    /// An account's password, from `secret show`.
     pub fn password(&self, account: &str) -> String {
         self.run(&["secret", "show", account]).expect(0).stdout.trim().to_owned()
     }
@@ -398,20 +398,20 @@ impl Demo {
         self.directory.path()
     }
 
-    /// Where this program's run keeps its journal; runs are named after their start and their process.
+    /// The journal directory of the run with this process ID. Runs are named after their start time and process ID.
     pub fn run_directory(&self, pid: u32) -> Option<PathBuf> {
         let runs = self.state().join("quorate/demo/runs");
         let ours = |path: &PathBuf| path.to_string_lossy().ends_with(&format!("-{pid}"));
         std::fs::read_dir(runs).ok()?.flatten().map(|e| e.path()).find(ours)
     }
 
-    /// Whether the operator's journal of this program's run holds a step's intent, and no result of it.
+    /// Whether the operator's journal of this run has a step's intent but no result.
     pub fn intent_stands(&self, pid: u32, step: &str) -> bool {
         let Some(directory) = self.run_directory(pid) else { return false };
-        stands(&std::fs::read_to_string(directory.join("journal.jsonl")).unwrap_or_default(), step)
+        is_pending(&std::fs::read_to_string(directory.join("journal.jsonl")).unwrap_or_default(), step)
     }
 
-    /// How many steps the operator's journal of this program's run holds as begun and not ended.
+    /// The number of steps that have started but not finished, according to the operator's journal of this run.
     pub fn steps_under_way(&self, pid: u32) -> usize {
         let journal =
             self.run_directory(pid).map(|d| std::fs::read_to_string(d.join("journal.jsonl")).unwrap_or_default());
@@ -424,12 +424,12 @@ impl Demo {
         last.values().filter(|under_way| **under_way).count()
     }
 
-    /// Whether a host's journal holds the intent of a step of this program's run, and no result of it.
+    /// Whether a host's journal of this run has a step's intent but no result.
     pub fn intent_stands_on(&self, host: &str, pid: u32, step: &str) -> bool {
-        stands(&self.try_sh(host, &format!("grep -e '-{pid}\"' /var/lib/quorate/journal.jsonl")).1, step)
+        is_pending(&self.try_sh(host, &format!("grep -e '-{pid}\"' /var/lib/quorate/journal.jsonl")).1, step)
     }
 
-    /// Both virtual IPs do their work: a page comes from the gateway, a write is acknowledged by the database.
+    /// Asserts that the gateway serves a page and the database acknowledges a write, each at its virtual IP.
     #[track_caller]
     pub fn assert_both_vips_answer(&self) {
         let mut gateway = TcpStream::connect((self.platform_vip(), 80)).unwrap();
@@ -444,7 +444,7 @@ impl Demo {
         assert_eq!(database.affected_rows(), 1);
     }
 
-    /// The cluster is whole by the word of its parts, its addresses answer, and there is nothing left to do.
+    /// Asserts that etcd and Galera have all members, both virtual IPs respond and the plan is empty.
     #[track_caller]
     pub fn assert_converged(&self) {
         self.assert_one_of_each();
@@ -470,7 +470,7 @@ impl Drop for StopSignal {
     }
 }
 
-/// Whether a database greets, or else a web server has a page.
+/// Whether the address sends a database handshake or, unless `database` is set, an HTTP 200 response.
 fn answers(address: std::net::SocketAddr, database: bool) -> bool {
     let ask = || -> std::io::Result<Vec<u8>> {
         let mut stream = TcpStream::connect_timeout(&address, Duration::from_secs(2))?;
@@ -482,39 +482,39 @@ fn answers(address: std::net::SocketAddr, database: bool) -> bool {
         stream.read_exact(&mut answer)?;
         Ok(answer)
     };
-    // The fifth byte of a greeting is the protocol's version.
+    // The fifth byte of the handshake is the protocol version.
     ask().is_ok_and(|a| if database { a[4] == 10 } else { a == b"HTTP/1.1 200" })
 }
 
-/// Whether the last word of a journal about a step is its intent.
-fn stands(journal: &str, step: &str) -> bool {
+/// Whether a step's last journal entry is its intent.
+fn is_pending(journal: &str, step: &str) -> bool {
     let mut entries = journal.lines().filter_map(|l| serde_json::from_str::<serde_json::Value>(l).ok());
     entries.rfind(|e| e["step"] == step).is_some_and(|e| e["outcome"] == "intent")
 }
 
-/// Waits until something holds; the deadline's panic names it.
+/// Polls until `holds` is true. On timeout, panics with `what`.
 #[track_caller]
 pub fn eventually(what: &str, limit: Duration, mut holds: impl FnMut() -> bool) {
     let begun = Instant::now();
     let mut asked = begun;
     while !holds() {
         assert!(begun.elapsed() < limit, "not within {limit:?}: {what}");
-        // `status` without a pause would take one of the two processors from the hosts that it waits for.
+        // Polling `status` without a pause would take one of the two processors away from the hosts.
         std::thread::sleep(asked.elapsed().clamp(Duration::from_millis(100), Duration::from_secs(1)));
         asked = Instant::now();
     }
-    took(what, begun);
+    print_if_slow(what, begun);
 }
 
-/// Says how long something took, where that is worth knowing: the test runner keeps it in its report.
+/// Prints the duration of `act` if it exceeds 500 ms. The test runner keeps the output in its report.
 pub fn timed<T>(what: &str, act: impl FnOnce() -> T) -> T {
     let begun = Instant::now();
     let result = act();
-    took(what, begun);
+    print_if_slow(what, begun);
     result
 }
 
-fn took(what: &str, begun: Instant) {
+fn print_if_slow(what: &str, begun: Instant) {
     if begun.elapsed() > Duration::from_millis(500) {
         println!("{:6.1} s  {what}", begun.elapsed().as_secs_f64());
     }

@@ -1,4 +1,4 @@
-//! Somebody else's MariaDB on a host of the cluster, from the host's own packages, with another port and its own data.
+//! An unmanaged MariaDB on a cluster host, installed from the host's packages, with its own port and data.
 
 use crate::support::Demo;
 
@@ -9,7 +9,7 @@ const OPTIONS: &str = "[mariadbd]\\ndatadir=/srv/shop\\nport=3310\\nsocket=/srv/
 pub struct Neighbour(&'static str);
 
 impl Neighbour {
-    /// `option`: how it is told of its option file.
+    /// `option` is the flag that passes the option file to the server.
     pub fn start(demo: &Demo, host: &'static str, option: &str) -> Self {
         demo.sh(
             host,
@@ -29,7 +29,7 @@ impl Neighbour {
         demo.invocation(self.0, UNIT)
     }
 
-    /// It has its data, and none of the cluster's settings, after a restart too.
+    /// Asserts that after a restart the server has its data and none of the cluster's settings.
     #[track_caller]
     pub fn assert_as_it_was(&self, demo: &Demo) {
         let ask = "mariadb --no-defaults --socket=/srv/shop/socket -NBe 'SELECT @@port, @@extra_port, @@datadir' shop";

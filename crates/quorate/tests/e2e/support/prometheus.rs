@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 
 use crate::support::{Demo, Ended, eventually};
 
-/// In the place of each rule's own, which may be an hour.
+/// Replaces each rule's `for` duration, which may be an hour.
 const HOLD: &str = "2s";
 const LIMIT: Duration = Duration::from_secs(90);
 
@@ -81,7 +81,7 @@ impl Prometheus {
             .spawn()
             .unwrap();
         let started = Self { server, address };
-        // Until then it would find no alert, or all of them.
+        // Before the first scrape, either no alert or every alert would fire.
         eventually("Prometheus has scraped every agent", LIMIT, || {
             started.series("up==1").is_some_and(|up| up.len() == hosts)
         });
@@ -96,7 +96,8 @@ impl Prometheus {
         answer["data"]["result"].as_array().cloned()
     }
 
-    /// Waits until of the alerts whose names fit a pattern these fire, and no others. All without `Quorate` in front.
+    /// Waits until exactly `expected` fire among the alerts that match the pattern `of`. Both omit the `Quorate`
+    /// prefix.
     #[track_caller]
     pub fn fires(&self, of: &str, expected: &[&str]) {
         let (query, mut last) = (format!("ALERTS{{alertstate='firing',alertname=~'Quorate({of})'}}"), None);

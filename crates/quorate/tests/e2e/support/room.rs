@@ -1,4 +1,4 @@
-//! What runs out: connections that clients take, disks that engines fill, members that take in writes.
+//! Resource exhaustion: the connection limit, full disks, and members that cannot apply writes.
 
 use std::time::{Duration, Instant};
 
@@ -8,22 +8,22 @@ use crate::messages::{Says, msg};
 use crate::support::writer;
 use crate::support::{Demo, HOSTS, eventually, timed};
 
-/// A large table is changed, and no member takes in anything else meanwhile. Nobody could write instead of the writer, so
-/// writes wait, and no client is cut off.
+/// Altering a large table blocks all members. None could replace the writer, so writes wait and no client is
+/// disconnected.
 pub fn a_large_table_is_changed(demo: &Demo) {
     let mut kept = writer::connect(&demo.database_vip(), &demo.password("platform")).unwrap();
     let session = |c: &mut mysql::Conn| c.query_first::<u64, _>("SELECT CONNECTION_ID()").unwrap().unwrap();
     let before = session(&mut kept);
-    // Large is what takes the servers longer than a silent writer is borne: how many rows that are depends on the machine.
+    // The change must outlast the timeout for an unresponsive writer. The row count for that depends on the machine.
     let mut rows = 300;
-    while changed_under_clients(demo, rows) < Duration::from_secs(6) {
+    while alter_under_load(demo, rows) < Duration::from_secs(6) {
         rows *= 2;
     }
     assert_eq!(session(&mut kept), before, "the session lives on");
 }
 
-/// How long a table with so many rows is changed, while new clients come and are all served.
-fn changed_under_clients(demo: &Demo, rows: usize) -> Duration {
+/// Alters a table with this many rows, asserts that new clients are served meanwhile, and returns the duration.
+fn alter_under_load(demo: &Demo, rows: usize) -> Duration {
     let (address, password) = (demo.database_vip(), demo.password("platform"));
     let sql = |statement: &str| demo.sh("node1", &format!("mariadb platform -e '{statement}'"));
     sql("DROP TABLE IF EXISTS large");
@@ -41,8 +41,8 @@ fn changed_under_clients(demo: &Demo, rows: usize) -> Duration {
     })
 }
 
-/// Clients take every connection of the database's writer. It stays the writer, also when its agent is restarted, and who
-/// came through the virtual IP keeps his session.
+/// Clients use up the writer's connections. It remains the writer, even when its agent restarts, and sessions through
+/// the virtual IP survive.
 pub fn connections_run_out(demo: &Demo) {
     let writer_by = |host: &str| demo.sh(host, "mariadb -NBe 'SELECT host FROM quorate.writer'").trim().to_owned();
     let writer = writer_by("node1");
@@ -65,14 +65,14 @@ pub fn connections_run_out(demo: &Demo) {
     assert_eq!(socket(), listening, "the agent's port was never closed");
     std::thread::sleep(Duration::from_secs(6));
     assert_eq!(session(&mut kept), before, "the session lives on");
-    // The writer itself has no connection left, and its root's only one may be taken.
+    // Query another host: the writer has no connection left, and the one reserved for root may be in use.
     assert_eq!(writer_by(HOSTS.iter().find(|h| **h != writer).unwrap()), writer);
-    // The agent's short sessions may have had the last places.
+    // The agent's short sessions may have held the last slots.
     for _ in 0..3 {
         taken.extend(std::iter::from_fn(|| writer::connect(&address, &password).ok()));
         std::thread::sleep(Duration::from_millis(200));
     }
-    // Whoever comes now is refused; one may slip in as another one leaves.
+    // New clients are refused, but one may get in when another disconnects.
     let status = demo.run(&["status"]);
     assert!([3, 4].contains(&status.code), "{status:?}");
     let said = status.stdout;
@@ -83,7 +83,7 @@ pub fn connections_run_out(demo: &Demo) {
     eventually("there are connections again", Duration::from_secs(10), || demo.status().code == 0);
 }
 
-/// The disks of all databases run full: nothing can be written, and the operator is told that, and why.
+/// Fills the disks of all database hosts. Writes fail, and `status` reports the outage and its cause.
 pub fn disks_run_full(demo: &Demo, hosts: &[&str]) {
     let fill = |host: &str, left: &str| {
         let free = "df --output=avail -B1M /var/lib/mysql | tail -1";

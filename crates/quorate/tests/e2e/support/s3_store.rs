@@ -1,5 +1,4 @@
-//! A store that speaks S3 (moto's), on the operator's address of a lab, with a certificate of an authority of its own,
-//! and Amazon's client to see what is in it.
+//! An S3 server (moto) on a lab's operator address, with a certificate from its own CA. boto3 inspects its contents.
 
 use std::net::Ipv4Addr;
 use std::path::{Path, PathBuf};
@@ -11,7 +10,7 @@ use tempfile::TempDir;
 
 use crate::support::eventually;
 
-/// From PyPI: what the store needs for S3 alone.
+/// The PyPI packages that moto needs for S3.
 const PACKAGES: [&str; 5] =
     ["moto==5.2.5", "flask==3.1.3", "flask-cors==6.0.5", "py-partiql-parser==0.6.3", "PyYAML==6.0.4"];
 const PORT: u16 = 9000;
@@ -24,16 +23,16 @@ pub struct Store {
 }
 
 impl Store {
-    /// With nothing in it, and no bucket.
+    /// Starts an empty store without a bucket.
     pub fn start(address: Ipv4Addr) -> Self {
         let directory = tempfile::tempdir().unwrap();
-        certify(directory.path(), address);
+        create_certificates(directory.path(), address);
         let mut store = Self { address, directory, server: None };
         store.restart();
         store
     }
 
-    /// What it held is gone.
+    /// Starts the server again, without its previous contents.
     pub fn restart(&mut self) {
         let log = std::fs::File::create(self.directory.path().join("log")).unwrap();
         let server = Command::new(installed().join("bin/moto_server"))
@@ -65,18 +64,18 @@ impl Store {
         format!("https://{}:{PORT}", self.address)
     }
 
-    /// The authority that its certificate is of, as PEM.
+    /// The CA certificate, as PEM.
     pub fn authority(&self) -> Vec<u8> {
         std::fs::read(self.directory.path().join("ca.crt")).unwrap()
     }
 
-    /// The names in the bucket.
+    /// The object keys in the bucket.
     pub fn names(&self) -> Vec<String> {
         let print = "for o in s3.list_objects_v2(Bucket=bucket).get('Contents', []): print(o['Key'])";
         self.python(print).lines().map(str::to_owned).collect()
     }
 
-    /// What lines of Python print that find the client as `s3`.
+    /// Runs Python code with the client as `s3`, and returns its output.
     #[track_caller]
     pub fn python(&self, lines: &str) -> String {
         let script = format!(
@@ -94,7 +93,7 @@ impl Drop for Store {
     }
 }
 
-/// The packages, beside the roots of the lab's hosts: made where they are to stay, for programs there know their place.
+/// The virtual environment in the lab's cache. It is created in place, because its scripts contain absolute paths.
 fn installed() -> PathBuf {
     let place = Site::from_env().cache.join(PACKAGES[0]);
     if !place.join("complete").exists() {
@@ -106,8 +105,8 @@ fn installed() -> PathBuf {
     place
 }
 
-/// An authority, and a certificate of it for an address.
-fn certify(directory: &Path, address: Ipv4Addr) {
+/// Creates a CA, and a server certificate for the address.
+fn create_certificates(directory: &Path, address: Ipv4Addr) {
     std::fs::write(
         directory.join("store.ext"),
         format!("subjectAltName = IP:{address}\nbasicConstraints = CA:FALSE\nextendedKeyUsage = serverAuth\n"),

@@ -1,9 +1,8 @@
-//! Clusters that are deployed once and then begin every test that needs one like them.
+//! Snapshots of deployed clusters, shared by all tests with the same cluster file.
 //!
-//! The first test with a cluster file deploys it, and keeps the hosts' disks together with what the operator's machine
-//! knows. Whoever comes later boots from there: to the cluster, that was a power cut. A cluster is bound to its addresses, so
-//! there is one for each network on which tests ran at the same time. What another build of the program deployed counts for
-//! nothing.
+//! The first test deploys the cluster, and saves the hosts' disks and the operator's state. Later tests boot from that
+//! snapshot, which the cluster sees as a power failure. A cluster is bound to its addresses, so there is one snapshot
+//! for each network that parallel tests have used. Snapshots from other builds of the binary are ignored.
 
 use std::fs;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -17,25 +16,25 @@ use lab::{Error, Hosts, LabGuard, Options, Site};
 
 use crate::support::{Demo, eventually, on_bare_hosts, options, timed};
 
-/// For hosts that have booted to find each other, on a busy machine.
+/// How long booted hosts may take to form a cluster, on a busy machine.
 const LIMIT: Duration = Duration::from_secs(120);
-/// What the operator's machine knows, beside the disks.
+/// The subdirectory of a snapshot that has the operator's state.
 const OPERATOR: &str = "operator";
 
 impl Demo {
-    /// Hosts with this cluster file deployed and healthy, which may have been switched off and on since.
+    /// A healthy cluster deployed from this file. Its hosts may have been power-cycled since.
     pub fn deployed_as(name: &str, example: &str, hosts: usize) -> Self {
         let site = Site::from_env();
-        let program = site.saved().join(build());
+        let program = site.saved().join(build_id());
         let kind = program.join(digest(&(example, hosts, on_bare_hosts())));
         loop {
-            if let Some(demo) = saved(&kind).iter().find_map(|place| go_on(name, example, place)) {
+            if let Some(demo) = saved(&kind).iter().find_map(|place| boot_snapshot(name, example, place)) {
                 return demo;
             }
             remove_older(&site, &program);
             let lab = timed("lab up", || LabGuard::up(options(name, hosts))).unwrap();
             let place = kind.join(lab.subnet().network().to_string());
-            // Somebody who had this network may have saved one since we looked, and has gone.
+            // Another test may have saved a snapshot and released this network since the check above.
             if place.join(OPERATOR).exists() {
                 continue;
             }
@@ -43,21 +42,20 @@ impl Demo {
         }
     }
 
-    /// Boots the hosts from their saved disks, with what is known of them.
     fn wait_until_healthy(self) -> Self {
         eventually("all is well after the hosts have booted", LIMIT, || self.status().code == 0);
         self
     }
 }
 
-/// The finished ones.
+/// The complete snapshots in a directory.
 fn saved(kind: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(kind).into_iter().flatten().flatten();
     entries.map(|e| e.path()).filter(|place| place.join(OPERATOR).exists()).collect()
 }
 
-/// A lab from this place, unless another test has its network now.
-fn go_on(name: &str, example: &str, place: &Path) -> Option<Demo> {
+/// Boots a lab from this snapshot, unless another test is using its network.
+fn boot_snapshot(name: &str, example: &str, place: &Path) -> Option<Demo> {
     let options = Options { hosts: Hosts::Saved(place.to_owned()), volatile: true, ..Options::new(name, 0) };
     let lab = match timed("lab up, saved", || LabGuard::up(options)) {
         Err(Error::SubnetTaken { .. }) => return None,
@@ -69,38 +67,38 @@ fn go_on(name: &str, example: &str, place: &Path) -> Option<Demo> {
 }
 
 fn deploy_and_save(lab: LabGuard, example: &str, place: &Path) -> Demo {
-    // What a test that was killed here has left.
+    // Leftovers of a killed test.
     if place.exists() {
         fs::remove_dir_all(place).unwrap();
     }
     fs::create_dir_all(place).unwrap();
-    // The cluster file names the key, and must be the same for everybody.
+    // The cluster file contains the key's path, and must be identical in all tests.
     fs::copy(lab.key_file(), key_file(place)).unwrap();
     let mut demo = Demo::on_lab(lab, example, &key_file(place));
     demo.apply().expect(0);
     timed("lab save", || demo.lab.save(place)).unwrap();
-    // Last, and at once: by this others know that it is whole.
+    // This rename marks the snapshot as complete, so it is last and atomic.
     let unfinished = place.join("unfinished");
     copy(&demo.state(), &unfinished);
     fs::rename(unfinished, place.join(OPERATOR)).unwrap();
     demo.wait_until_healthy()
 }
 
-/// Removes what other builds have deployed, where no lab goes on from it.
+/// Removes the snapshots of other builds, unless a lab uses them.
 fn remove_older(site: &Site, ours: &Path) {
     let labs = site.lab_names().into_iter().filter_map(|name| State::load(site, &name).ok());
     let used: Vec<PathBuf> = labs.flat_map(|state| [state.saved, state.layer]).flatten().collect();
     let builds = fs::read_dir(site.saved()).into_iter().flatten().flatten().map(|e| e.path());
     for build in builds.filter(|b| b != ours && !used.iter().any(|u| u.starts_with(b))) {
-        // Another test may be at it.
+        // Another test may be removing it too.
         let _ = fs::remove_dir_all(build);
     }
 }
 
-/// Something that all tests of this build of the program can use. The first one to ask makes it, at the path that it is
-/// given; the others wait.
+/// Returns a file or directory that all tests of this build share. The first caller creates it at the path passed to
+/// `make`, and the others wait.
 pub fn made_once(name: &str, make: impl FnOnce(&Path)) -> PathBuf {
-    let directory = Site::from_env().saved().join(build());
+    let directory = Site::from_env().saved().join(build_id());
     fs::create_dir_all(&directory).unwrap();
     let path = directory.join(name);
     let lock = fs::File::create(directory.join(format!("{name}.lock"))).unwrap();
@@ -113,8 +111,8 @@ pub fn made_once(name: &str, make: impl FnOnce(&Path)) -> PathBuf {
     path
 }
 
-/// A host's files with the program among them, as an upload leaves it. Built for tests it is five times as large as a release,
-/// and to send it to every host again would take a seventh of all their processor time.
+/// A filesystem layer with the binary already uploaded. The test build is five times as large as a release, and
+/// uploading it to every host would take a seventh of the hosts' processor time.
 pub fn uploaded() -> PathBuf {
     made_once("uploaded", |root| {
         let bytes = fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap();
@@ -130,8 +128,8 @@ pub fn uploaded() -> PathBuf {
     })
 }
 
-/// Names this build of the program.
-fn build() -> String {
+/// An ID of this build of the binary.
+fn build_id() -> String {
     let program = fs::metadata(env!("CARGO_BIN_EXE_quorate")).unwrap();
     digest(&(program.mtime(), program.mtime_nsec(), program.len()))
 }
@@ -142,7 +140,7 @@ fn digest(of: &impl Hash) -> String {
     format!("{:016x}", hasher.finish())
 }
 
-/// With modes and owners.
+/// Copies recursively, with modes and owners.
 fn copy(from: &Path, to: &Path) {
     assert!(Command::new("cp").arg("--archive").args([from, to]).status().unwrap().success());
 }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use crate::support::StopSignal;
 
-/// The entry of `files` with the server's text.
+/// The `files` entry that contains the server's source.
 pub fn server() -> String {
     let text: String =
         include_str!("../fixtures/server.py").lines().map(|line| format!("            {line}\n")).collect();
@@ -22,7 +22,7 @@ fn send(address: &str, head: &str) -> io::Result<TcpStream> {
     Ok(stream)
 }
 
-/// Status and body; 0 with the error where there is no answer. `more`: further lines of the head.
+/// Returns the status and body, or 0 and the error if there is no response. `more` has additional header lines.
 pub fn ask(address: &str, request: &str, more: &str) -> (u16, String) {
     let mut page = String::new();
     let head = format!("{request} HTTP/1.1\r\nConnection: close\r\n{more}\r\n\r\n");
@@ -34,7 +34,7 @@ pub fn ask(address: &str, request: &str, more: &str) -> (u16, String) {
 
 pub const HOST: &str = "Host: platform.example.com";
 
-/// What the server tells of itself and of the request.
+/// The server's JSON report about itself and the request.
 #[track_caller]
 pub fn told(address: &str) -> serde_json::Value {
     let (status, body) = ask(address, "GET /", &format!("{HOST}\r\nX-Forwarded-For: 192.0.2.1"));
@@ -42,19 +42,19 @@ pub fn told(address: &str) -> serde_json::Value {
     serde_json::from_str(&body).unwrap()
 }
 
-/// 200 requests a second, each over a connection of its own, and slow ones that are under way all the time.
+/// 200 requests per second, each on a new connection, plus slow requests that are always in flight.
 pub struct Load {
     stop: StopSignal,
     clients: Vec<JoinHandle<(usize, Vec<String>)>>,
 }
 
 impl Load {
-    /// `method`: a gateway asks again for a GET, and never for a POST.
+    /// `method` matters: a gateway retries a GET, but never a POST.
     pub fn start(address: &str, method: &str) -> Self {
         Self::start_at(address, method, &["/", "/", "/", "/", "/slow", "/slow", "/slow"])
     }
 
-    /// A client for each of these paths.
+    /// Starts one client per path.
     pub fn start_at(address: &str, method: &str, paths: &[&str]) -> Self {
         let stop = StopSignal::default();
         let client = |path: &str| {
@@ -89,12 +89,12 @@ impl Load {
     }
 }
 
-/// For so long a WebSocket must live without a word: a minute less than the gateway's limit.
+/// How long an idle WebSocket must stay open: one minute less than the gateway's timeout.
 pub const IDLE: Duration = Duration::from_secs(14 * 60);
 
 pub struct WebSocket {
     stream: TcpStream,
-    /// The one that serves it.
+    /// The host that serves the connection.
     pub host: String,
 }
 
@@ -111,13 +111,13 @@ impl WebSocket {
         Self { stream, host: head.lines().find_map(|line| line.strip_prefix("host: ")).unwrap().to_owned() }
     }
 
-    /// The client's.
+    /// The client's address.
     pub fn address(&self) -> std::net::SocketAddr {
         self.stream.local_addr().unwrap()
     }
 
     pub fn echoes(&mut self) -> bool {
-        // A ping without a text.
+        // A ping frame without a payload.
         let (ping, mut back) = ([0x89, 0x80, 0, 0, 0, 0], [1; 6]);
         self.stream.write_all(&ping).and_then(|()| self.stream.read_exact(&mut back)).is_ok() && back == ping
     }

@@ -1,6 +1,6 @@
-//! Clients that do not believe the address: beside the one that writes where applications do, one writes to each
-//! database host directly, all the time, so that a second host that acknowledges writes is caught even where no
-//! application would have found it. What they were told is judged by the drill's checker.
+//! Clients that detect a split brain. One writes through the virtual IP and one writes directly to each database host,
+//! so a second host that acknowledges writes is caught even if no application reaches it. The drill's checker verifies
+//! the responses.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,12 +17,12 @@ use mysql::{Conn, OptsBuilder};
 use crate::support::{Demo, eventually};
 
 const INTERVAL: Duration = Duration::from_millis(20);
-const PATIENCE: Duration = Duration::from_millis(1000);
-/// A server says so before it begins with a statement: it only reads, or is stopping.
+const TIMEOUT: Duration = Duration::from_millis(1000);
+/// Errors that a server returns before it starts a statement: it is read-only or shutting down.
 const REFUSALS: [u16; 3] = [1290, 1053, 1836];
 const TABLE: &str = "witnessed";
 
-/// Clients at work.
+/// The running clients.
 pub struct Witness {
     begun: Instant,
     stop: Arc<AtomicBool>,
@@ -30,14 +30,14 @@ pub struct Witness {
     threads: Vec<JoinHandle<Vec<Operation>>>,
 }
 
-/// What they were told, and whether it is so.
-pub struct Testimony {
+/// The clients' operations, and the checker's findings about them.
+pub struct WitnessReport {
     pub history: History,
     pub findings: Findings,
 }
 
 impl Witness {
-    /// Begins to write, through the endpoint and to each of these hosts.
+    /// Starts one writer for the endpoint and one for each of these hosts.
     pub fn start(demo: &Demo, hosts: &[(&str, String)]) -> Self {
         let password = demo.password("platform");
         let endpoint = demo.database_vip();
@@ -45,7 +45,7 @@ impl Witness {
             "CREATE OR REPLACE TABLE {TABLE} (n SERIAL, writer SMALLINT UNSIGNED NOT NULL, sequence BIGINT UNSIGNED NOT \
              NULL, KEY (writer, sequence))"
         );
-        // Writes may be waiting for a replica that is only now asked to confirm them.
+        // Writes may block until a replica has become synchronous.
         eventually("a table is made", Duration::from_secs(20), || {
             let made = connect(&endpoint, &password).and_then(|mut session| session.query_drop(&create));
             made.inspect_err(|error| println!("{error}")).is_ok()
@@ -61,7 +61,7 @@ impl Witness {
                 kind: Kind::WriteAnew,
                 member,
                 interval: INTERVAL.as_micros().try_into().unwrap(),
-                patience: PATIENCE.as_micros().try_into().unwrap(),
+                patience: TIMEOUT.as_micros().try_into().unwrap(),
             });
             let (stop, begun, password) = (Arc::clone(&witness.stop), witness.begun, password.clone());
             witness.threads.push(std::thread::spawn(move || write(number, &address, &password, begun, &stop)));
@@ -74,13 +74,13 @@ impl Witness {
         micros(self.begun)
     }
 
-    /// Lets the clients write no more.
+    /// Stops the clients' writes.
     pub fn rest(&self) {
         self.stop.store(true, Ordering::Relaxed);
     }
 
-    /// Ends the clients and compares what they were told with what each of these hosts has.
-    pub fn stop(mut self, demo: &Demo, hosts: &[&str]) -> Testimony {
+    /// Stops the clients and compares their results with the data on each of these hosts.
+    pub fn stop(mut self, demo: &Demo, hosts: &[&str]) -> WitnessReport {
         self.rest();
         let mut history = History { clients: self.clients.clone(), ..History::default() };
         for thread in self.threads.drain(..) {
@@ -93,12 +93,12 @@ impl Witness {
             let first = checksum(hosts[0]);
             !first.is_empty() && hosts.iter().all(|h| checksum(h) == first)
         });
-        // All are equal, so what an application sees is what any one has.
+        // All copies are equal, so any host stands in for the endpoint.
         let places = std::iter::once((None, hosts[0])).chain(hosts.iter().map(|h| (Some((*h).to_owned()), *h)));
         let copies =
             places.map(|(host, at)| Copy { capability: Capability::Database, host, values: Ok(rows(demo, at)) });
         let findings = check(&history, Some(&Final { copies: copies.collect() }));
-        Testimony { history, findings }
+        WitnessReport { history, findings }
     }
 }
 
@@ -108,8 +108,8 @@ impl Drop for Witness {
     }
 }
 
-impl Testimony {
-    /// How many writes were acknowledged, by whom.
+impl WitnessReport {
+    /// The number of acknowledged writes per host.
     pub fn acknowledged(&self) -> BTreeMap<&str, usize> {
         let mut counts = BTreeMap::new();
         for host in self.history.operations.iter().filter_map(Operation::by) {
@@ -118,7 +118,7 @@ impl Testimony {
         counts
     }
 
-    /// The longest time between two acknowledgements that the endpoint's client had, between two moments.
+    /// The longest gap between acknowledgements of the endpoint's client, from `from` to `until`.
     pub fn silence(&self, from: u64, until: u64) -> Duration {
         let good = self.history.operations.iter().filter(|o| o.client == 0 && o.good());
         let mut last = from;
@@ -130,7 +130,7 @@ impl Testimony {
         Duration::from_micros(longest)
     }
 
-    /// Nothing that anybody was told is untrue.
+    /// Asserts that the checker found no violation and read every copy, and that over 100 writes were acknowledged.
     #[track_caller]
     pub fn assert_true(&self) {
         assert!(self.findings.faults().is_empty(), "{:#?}", self.findings);
@@ -151,13 +151,13 @@ fn connect(address: &str, password: &str) -> Result<Conn, mysql::Error> {
             .user(Some("platform"))
             .pass(Some(password))
             .db_name(Some("platform"))
-            .tcp_connect_timeout(Some(PATIENCE))
-            .read_timeout(Some(PATIENCE))
-            .write_timeout(Some(PATIENCE)),
+            .tcp_connect_timeout(Some(TIMEOUT))
+            .read_timeout(Some(TIMEOUT))
+            .write_timeout(Some(TIMEOUT)),
     )
 }
 
-/// Writes one value after the other over a connection that is kept until an error.
+/// Writes sequential values, and reconnects after an error with an unknown outcome.
 fn write(number: u16, address: &str, password: &str, begun: Instant, stop: &AtomicBool) -> Vec<Operation> {
     let mut operations = Vec::new();
     let mut open = None;
@@ -181,7 +181,7 @@ fn write(number: u16, address: &str, password: &str, begun: Instant, stop: &Atom
     operations
 }
 
-/// Who acknowledged it is in the row that comes before the acknowledgement; `query` reads to the end.
+/// The returned row names the server. It precedes the acknowledgement, but `query` reads the whole response.
 fn insert(connection: &mut Conn, writer: u16, sequence: u64) -> Outcome {
     let insert = format!("INSERT INTO {TABLE} (writer, sequence) VALUES ({writer}, {sequence}) RETURNING @@hostname");
     match connection.query::<Option<String>, _>(insert) {

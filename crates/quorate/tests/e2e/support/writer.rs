@@ -1,5 +1,5 @@
-//! A client of the database: writes unique values through the virtual IP, one after another, and remembers which
-//! were acknowledged and how long each silence was.
+//! A database client that writes sequential values through the virtual IP, and records the acknowledged values and the
+//! longest gap.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -11,8 +11,8 @@ use mysql::{Conn, OptsBuilder};
 
 use crate::support::{Demo, StopSignal, eventually};
 
-/// For a server to apply what it has received, on a busy machine.
-const APPLIED: Duration = Duration::from_secs(30);
+/// How long a server may take to apply the writes that it has received, on a busy machine.
+const APPLY_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A writer that runs until it is stopped.
 pub struct Writer {
@@ -21,7 +21,7 @@ pub struct Writer {
     thread: JoinHandle<Written>,
 }
 
-/// What the writer saw.
+/// A writer's results.
 #[derive(Debug, Default)]
 pub struct Written {
     /// Values whose write was acknowledged.
@@ -33,12 +33,12 @@ pub struct Written {
     pub gap_ended_s: i64,
 }
 
-/// A connection of the application's account through an address.
+/// Connects with the application's account.
 pub fn connect(address: &str, password: &str) -> Result<Conn, mysql::Error> {
     connect_patiently(address, password, Duration::from_secs(5))
 }
 
-/// The same, waiting so long for each answer.
+/// Like [`connect`], with `patience` as the read timeout.
 pub fn connect_patiently(address: &str, password: &str, patience: Duration) -> Result<Conn, mysql::Error> {
     Conn::new(
         OptsBuilder::new()
@@ -53,7 +53,7 @@ pub fn connect_patiently(address: &str, password: &str, patience: Duration) -> R
 }
 
 impl Writer {
-    /// Begins to write through the database's virtual IP.
+    /// Starts writing through the database's virtual IP.
     pub fn start(demo: &Demo) -> Self {
         let (address, password) = (demo.database_vip(), demo.password("platform"));
         let mut connection = connect(&address, &password).unwrap();
@@ -92,14 +92,14 @@ impl Writer {
         Self { stop, progress, thread }
     }
 
-    /// Waits until so many more writes were acknowledged.
+    /// Waits until `more` additional writes are acknowledged.
     #[track_caller]
     pub fn write(&self, more: usize, limit: Duration) {
         let goal = self.progress.load(Ordering::Relaxed) + more;
         eventually("writes are acknowledged", limit, || self.progress.load(Ordering::Relaxed) >= goal);
     }
 
-    /// Stops writing; what was seen.
+    /// Stops writing and returns the results.
     pub fn stop(self) -> Written {
         drop(self.stop);
         self.thread.join().unwrap()
@@ -113,7 +113,8 @@ impl Written {
         }
     }
 
-    /// A host's own server has every acknowledged value. Galera's members and replicas apply a write after its client was told.
+    /// Asserts that a host's server has every acknowledged value. Waits, because Galera members and replicas apply a
+    /// write after it is acknowledged.
     #[track_caller]
     pub fn assert_on(&self, demo: &Demo, host: &str) {
         let begun = Instant::now();
@@ -122,7 +123,7 @@ impl Written {
             if lost.is_empty() {
                 return;
             }
-            assert!(begun.elapsed() < APPLIED, "{host} lacks {lost:?} of {}", self.acknowledged.len());
+            assert!(begun.elapsed() < APPLY_TIMEOUT, "{host} lacks {lost:?} of {}", self.acknowledged.len());
             std::thread::sleep(Duration::from_millis(100));
         }
     }

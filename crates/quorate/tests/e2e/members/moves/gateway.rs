@@ -49,8 +49,8 @@ fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
     assert!(!accepts(TRUSTED, &copy) && accepts(TRUSTED, &gateways) && accepts("/root/browser.crt", &gateways));
     assert!(accepts("/root/browser.crt", &copy), "as the command has said");
 
-    // The command that ends a replacement must not begin another one, with another root for browsers.
-    if is_interrupted_in_the_last_step(&demo) {
+    // Resuming a CA rotation must not start another one, which would change the root that browsers trust.
+    if interrupt_last_rotation_step(&demo) {
         assert!(
             !demo
                 .run(&["secret", "rotate", "--authorities", "--yes"])
@@ -68,8 +68,8 @@ fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
     demo.nothing_to_do();
 }
 
-/// Unless that has ended before the signal came.
-fn is_interrupted_in_the_last_step(demo: &Demo) -> bool {
+/// Interrupts a CA rotation in its last step. Returns false if it finished before the signal arrived.
+fn interrupt_last_rotation_step(demo: &Demo) -> bool {
     let (said, says) = std::io::pipe().unwrap();
     let words = ["secret", "rotate", "--authorities", "--keep-outside", "--yes"];
     let mut rotate = demo.command(&words).stdout(says.try_clone().unwrap()).stderr(says).spawn().unwrap();

@@ -1,4 +1,4 @@
-//! The shared storage gets a further replica set.
+//! Adding a replica set to the shared storage.
 
 use std::time::{Duration, Instant};
 
@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::drills::assert_as_predicted;
 use crate::messages::{Says, msg};
-use crate::storage::{ALL, BRICK, FILE, SERVICE, Users, fresh};
+use crate::storage::{ALL, BRICK, FILE, SERVICE, FileClients, fresh};
 use crate::support::cases::cases;
 use crate::support::{Demo, eventually};
 
@@ -25,7 +25,7 @@ fn grows(cut_off: bool) {
     demo.apply().expect(0);
     demo.sh("node4", "for d in $(seq 8); do mkdir -p /grdata/old/$d/in; for f in $(seq 8); do head -c 9000 /dev/urandom > /grdata/old/$d/in/$f; done; done");
     demo.sh("node4", "cd /grdata; mkdir busy; chown 1000:50 . old/[1-4]; chmod 2775 . old/[3-6]");
-    // It looks directories up again and again, from the first moment of each mount.
+    // Looks up directories continuously, from the start of each mount.
     let looks = "systemd-run -q sh -c 'while sleep 0.1; do mkdir -p /grdata/busy /grdata/old/5/in; done'";
     ["node1", "node4"].into_iter().for_each(|host| drop(demo.sh(host, looks)));
     let (sums, first) = (demo.sh("node4", SUMS), std::fs::read_to_string(demo.file()).unwrap());
@@ -37,9 +37,9 @@ fn grows(cut_off: bool) {
     demo.run(&["apply", "--yes", "--only", "node1"]);
     demo.sh("node1", "findmnt /grdata");
     if cut_off {
-        is_cut_off(&mut demo);
+        interrupt_growth(&mut demo);
     }
-    // Its new version needs the mount, and must not be waited for without one.
+    // The service's new version needs the mount, so `apply` must not wait for it while the volume is unmounted.
     demo.edit("ls /grdata", "ls -a /grdata");
     let begun = Instant::now();
     demo.apply().expect(0);
@@ -63,10 +63,10 @@ fn grows(cut_off: bool) {
     assert!(former > 0 && further > 0 && former + further == 40, "{former} and {further}");
     demo.sh("node5", "mv /grdata/old/1 /grdata/new/moved; rm -r /grdata/old/2");
     eventually("others see that", LIMIT, || demo.sh("node2", "cd /grdata; ls old new/moved/in | wc -w") == "16\n");
-    // A directory from before takes the new set when its own is nearly full.
+    // New files in an old directory go to the new replica set when the old set is nearly full.
     let fill = "cd /srv/glusterfs; fallocate -l $(( $(df -B1 --output=avail . | tail -1) - 50000000 )) full";
     ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, fill)));
-    // A client asks for the bricks' room once a second, beside the file that it makes then.
+    // A client queries the bricks' free space once per second, while it creates a file.
     eventually("it has seen that they are full", LIMIT, || {
         demo.sh("node3", "echo 1 > $(mktemp -p /grdata/old/4)");
         kept("node5", "old/4") > 0
@@ -77,9 +77,9 @@ fn grows(cut_off: bool) {
     ["node1", "node2"].into_iter().for_each(|host| drop(demo.sh(host, "rm /srv/glusterfs/full")));
 
     // One host of each set.
-    let users = Users::start(&demo, "grown", &ALL[1..]);
+    let users = FileClients::start(&demo, "grown", &ALL[1..]);
     demo.lab.kill_all(&["node1", "node5"]).unwrap();
-    users.go_on(&demo, "");
+    users.await_writes(&demo, "");
     demo.lab.start_all(&["node1", "node5"]).unwrap();
     users.stop(&demo, "");
     demo.healed(["node1", "node2"]);
@@ -94,8 +94,8 @@ fn grows(cut_off: bool) {
     demo.refuses("brick 1 of 6");
 }
 
-/// One host has still the former mount when the others have ended theirs, and is then lost.
-fn is_cut_off(demo: &mut Demo) {
+/// One host still has the old mount after the others have unmounted, and is then lost.
+fn interrupt_growth(demo: &mut Demo) {
     demo.lab.kill("node3").unwrap();
     let said = demo.apply();
     assert!((said.stdout + &said.stderr).says(msg!("note-growth-needs-all")));

@@ -32,7 +32,7 @@ const FILES: &str = "/srv/nfs/files";
 fn lab(name: &str, file: &str, vms: &[&str]) -> Demo {
     let emulated = vms.iter().map(|host| (*host).to_owned()).collect();
     let demo = Demo::of_options(file, Options { vms: emulated, bare: false, ..options(name, vms.len() + 1) });
-    // Emulated, it needs longer to start than a probe may take.
+    // On an emulated host, nft starts more slowly than the probe timeout allows.
     vms.iter().for_each(|host| drop(demo.sh(host, "rm /usr/sbin/nft")));
     demo
 }
@@ -82,7 +82,7 @@ fn locks_survive_restarts(demo: &mut Demo) {
         let written = || demo.sh(CLIENT, "systemctl is-active --quiet writer && cat /tmp/log").lines().count();
         let before = written();
         eventually("the client writes", LIMIT, || written() > before + 5);
-        well(demo, "both hosts write");
+        await_healthy(demo, "both hosts write");
         let refusal = demo.try_sh(SERVER, &format!("{LOCK} 2>&1")).1;
         assert!(refusal.contains("BlockingIOError"), "the lock excludes the other host: {refusal}");
     };
@@ -112,7 +112,7 @@ fn a_missing_directory_is_not_recreated(demo: &Demo) {
     demo.sh(SERVER, "! systemctl start quorate-nfs && test ! -e /srv/nfs && mv /srv/aside /srv/nfs");
     eventually("the server starts when its files are back", LIMIT, || demo.storage().0 == "healthy");
     demo.apply().expect(0);
-    well(demo, "the failed run is completed");
+    await_healthy(demo, "the failed run is completed");
 }
 
 #[test]
