@@ -1,4 +1,4 @@
-//! Scheduled events of a Galera cluster: its writer runs them, whoever that is, and a restored schema has them as they were.
+//! Scheduled events on Galera run on the current writer, and a restore preserves them.
 
 use std::time::Duration;
 
@@ -9,18 +9,18 @@ const LIMIT: Duration = Duration::from_secs(60);
 const BACKUP: &str = "    settings: { event_scheduler: ON }\n    backup: { to: { directory: { host: node3, path: /mnt/backup } } }\n    schemas:";
 
 fn sql(demo: &Demo, host: &str, statement: &str) -> String {
-    // Another member may have been written to just now.
+    // Wait for any recent write on another member.
     let synced = "SET wsrep_sync_wait = 1; SELECT COUNT(*) INTO @rows FROM quorate.writer";
     demo.sh(host, &format!("mariadb -NBe \"{synced}; {statement}\" platform"))
 }
 
-/// The member that is written, as another one sees it.
+/// The writer, according to a member other than `lost`.
 fn writer(demo: &Demo, lost: &str) -> String {
     let witness = HOSTS.into_iter().find(|h| *h != lost).unwrap();
     demo.try_sh(witness, "mariadb -NBe 'SELECT host FROM quorate.writer'").1.trim().to_owned()
 }
 
-fn ticks_on(demo: &Demo, host: &str) {
+fn await_event_on(demo: &Demo, host: &str) {
     eventually(&format!("the event runs on {host}"), LIMIT, || {
         let last = "SELECT COUNT(*) FROM ticks WHERE host = @@hostname AND id + 20 > (SELECT MAX(id) FROM ticks)";
         sql(demo, host, last).trim().parse::<u32>().unwrap() >= 2
@@ -38,8 +38,8 @@ fn the_writer_runs_the_events_and_a_restore_brings_them_back() {
     sql(&demo, &first, "CREATE TABLE ticks (id SERIAL, host VARCHAR(64))");
     sql(&demo, &first, &format!("CREATE EVENT tick {every} DO INSERT INTO ticks (host) VALUES (@@hostname)"));
     sql(&demo, &first, &format!("CREATE EVENT off {every} DISABLE DO INSERT INTO ticks (host) VALUES ('off')"));
-    ticks_on(&demo, &first);
-    // The agents note an event within a second or two.
+    await_event_on(&demo, &first);
+    // The agents record an event within a second or two.
     std::thread::sleep(Duration::from_secs(5));
     demo.lab.kill(&first).unwrap();
     eventually("another member is the writer", LIMIT, || {
@@ -47,7 +47,7 @@ fn the_writer_runs_the_events_and_a_restore_brings_them_back() {
         !now.is_empty() && now != first
     });
     let second = writer(&demo, &first);
-    ticks_on(&demo, &second);
+    await_event_on(&demo, &second);
     demo.lab.start(&first).unwrap();
     demo.wait_for_recovery("the lost member is back");
 
@@ -57,14 +57,14 @@ fn the_writer_runs_the_events_and_a_restore_brings_them_back() {
     demo.run(&["db", "restore", "latest", "--schema", "platform", "--replace", "--yes"]).expect(0);
     let comment = "SELECT schema_comment FROM information_schema.schemata WHERE schema_name = 'platform'";
     assert_eq!(sql(&demo, &writer(&demo, ""), comment).trim(), "the platform's own");
-    // The restored table has rows of before.
+    // Delete the rows that came from the backup.
     sql(&demo, &writer(&demo, ""), "DELETE FROM ticks WHERE host <> 'off'");
-    ticks_on(&demo, &writer(&demo, ""));
+    await_event_on(&demo, &writer(&demo, ""));
     let off = sql(&demo, &second, "SELECT COUNT(*) FROM ticks WHERE host = 'off'");
     assert_eq!(off.trim(), "0", "an event that was disabled stays so");
     let running = HOSTS.map(|h| sql(&demo, h, "SELECT status FROM mysql.event WHERE name = 'tick'"));
     assert_eq!(running.iter().filter(|s| s.trim() == "ENABLED").count(), 1, "{running:?}");
-    view_of_a_package(&demo);
+    a_package_view_rolls_the_load_back(&demo);
 }
 
 const PACKAGE: &str = "
@@ -77,9 +77,9 @@ DELIMITER ;
 CREATE VIEW v AS SELECT p.one() AS one, id FROM t;
 ";
 
-/// The server's own words for a view that calls a package do not make that view. So the load fails, with the package loaded
-/// already, and nothing of it stays.
-fn view_of_a_package(demo: &Demo) {
+/// The server's stored definition of a view that calls a package cannot recreate the view. The load therefore fails
+/// after the package is loaded, and must be rolled back completely.
+fn a_package_view_rolls_the_load_back(demo: &Demo) {
     demo.sh("node1", &format!("mariadb <<'EOF'\n{PACKAGE}\nEOF"));
     demo.run(&["db", "backup"]).expect(0);
     let failed = demo.run(&["db", "restore", "latest", "--schema", "ora", "--as", "ora2", "--yes"]).expect(1);

@@ -1,4 +1,4 @@
-//! Shared files come back from a backup as they were, beside those that are live, and never from a forged one.
+//! Shared files are restored unchanged, alongside the live files. A tampered backup is refused.
 
 use std::time::Duration;
 
@@ -24,15 +24,15 @@ spec:
     mounts: [{ path: /grdata }]
     backup: true
 ";
-const MAKE: &str = "cd /grdata && mkdir -p 'app/上传 [1]' other && head -c 3M /dev/urandom > 'app/上传 [1]/-a\\b' && \
+const CREATE_FILES: &str = "cd /grdata && mkdir -p 'app/上传 [1]' other && head -c 3M /dev/urandom > 'app/上传 [1]/-a\\b' && \
                     chown 1234:99 'app/上传 [1]/-a\\b' && chmod 4750 'app/上传 [1]/-a\\b' && echo one > other/f && \
                     ln other/f other/hard && ln -s /etc/passwd other/soft && touch other/.quorate-mine && \
                     python3 -c 'import os; os.setxattr(\"other/f\", \"user.k\", b\"v\")'";
 const LIMIT: Duration = Duration::from_secs(60);
 const TARGET: &str = "/srv/backup/demo/files";
 
-/// All that is known of the files in a directory.
-fn described(demo: &Demo, directory: &str) -> String {
+/// The metadata, checksums and an extended attribute of the files in a directory.
+fn describe_files(demo: &Demo, directory: &str) -> String {
     let each = "find app other -printf '%p %y %U:%G %m %l\\n' -type f -printf '%n %Ts\\n' -exec sha256sum {} + | sort";
     demo.sh(
         "node3",
@@ -40,7 +40,7 @@ fn described(demo: &Demo, directory: &str) -> String {
     )
 }
 
-/// They fail no backup, and those beside them are whole in it.
+/// Files that are being replaced do not fail the backup, and the other files in it are complete.
 fn while_files_are_replaced(demo: &Demo) {
     let all = "for n in $(seq 30); do yes | head -c 200000 > new && mv new f$n; done";
     eventually("the storage is back", LIMIT, || demo.status().code == 0);
@@ -63,8 +63,8 @@ fn shared_files_come_back_as_they_were() {
     demo.sh("node1", "mkdir /srv/backup");
     demo.add_backups("    single: {}\n", "    single: {}\n    backup: { to: { directory: { path: /srv/backup } } }\n");
     demo.apply().expect(0);
-    demo.sh("node2", MAKE);
-    let before = described(&demo, "/grdata");
+    demo.sh("node2", CREATE_FILES);
+    let before = describe_files(&demo, "/grdata");
 
     demo.sh("node1", "systemctl start quorate-backup-files && systemctl start quorate-backup-files");
     let listed = demo.run(&["storage", "backup", "--list", "--json"]).expect(0).json();
@@ -76,8 +76,8 @@ fn shared_files_come_back_as_they_were() {
     assert!(demo.run(&["storage", "backup"]).expect(0).stdout.says(msg!("files-verified")));
     let restore = |words: &[&str]| demo.run(&[&["storage", "restore"], words].concat());
     restore(&[first]).expect(0);
-    assert_eq!(described(&demo, &format!("/grdata/restored-{first}")), before);
-    // A host that has read a file sees another one's change up to a second late.
+    assert_eq!(describe_files(&demo, &format!("/grdata/restored-{first}")), before);
+    // A host that has read a file sees another host's change up to a second late.
     eventually("the live file stays", Duration::from_secs(5), || demo.sh("node3", "cat /grdata/other/f") == "two\n");
     assert!(restore(&["latest", "--as", "other"]).expect(1).stderr.says(msg!("note-files-there")));
     restore(&[first, "--path", "/grdata/app/上传 [1]/-a\\b", "--as", "part"]).expect(0);
@@ -95,7 +95,7 @@ fn shared_files_come_back_as_they_were() {
     assert!(restore(&["latest", "--path", "other"]).expect(1).stderr.says(msg!("note-files-no-room")));
     demo.sh("node1", "rm /grdata/large");
 
-    // The empty directory beneath the mount is no backup.
+    // The empty mount point must not be backed up.
     demo.sh("node1", "systemctl stop quorate-mount");
     assert!(demo.run(&["storage", "backup"]).expect(1).stderr.says(msg!("note-files-unreadable")));
     demo.sh("node1", "systemctl start quorate-mount");
@@ -104,7 +104,7 @@ fn shared_files_come_back_as_they_were() {
     eventually("all is well", LIMIT, || demo.status().code == 0);
 }
 
-/// As beside Rainbond 5.1, whose database is somebody else's.
+/// As with Rainbond 5.1, whose database is external.
 #[test]
 fn without_a_database_they_have_a_place_of_their_own() {
     let file = FILE
@@ -118,22 +118,22 @@ fn without_a_database_they_have_a_place_of_their_own() {
     demo.apply().expect(0);
     demo.nothing_to_do();
     assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("note-files-none-yet")));
-    demo.sh("node2", MAKE);
-    let before = described(&demo, "/grdata");
+    demo.sh("node2", CREATE_FILES);
+    let before = describe_files(&demo, "/grdata");
 
     demo.sh("node1", "systemctl is-active quorate-backup-files.timer && systemctl start quorate-backup-files");
     let listed = demo.run(&["storage", "backup", "--list", "--json"]).expect(0).json();
     assert_eq!(listed["backups"][0]["verified"]["missed"], 0, "{listed:#}");
     demo.sh("node2", "rm -r /grdata/app /grdata/other");
     demo.run(&["storage", "restore", "latest", "--as", "back"]).expect(0);
-    assert_eq!(described(&demo, "/grdata/back"), before);
+    assert_eq!(describe_files(&demo, "/grdata/back"), before);
 
     demo.sh("node1", "mv /srv/backup /srv/gone");
     assert!(demo.run(&["status"]).expect(3).stdout.contains("/srv/backup"));
     demo.sh("node1", "mv /srv/gone /srv/backup");
     demo.status().expect(0);
 
-    // The backups outlast the wish for more.
+    // Disabling backups keeps the existing ones.
     demo.edit("backup: { to: { directory: { path: /srv/backup } }, schedule: every 12h }", "backup: false");
     demo.apply().expect(0);
     demo.sh("node1", &format!("! systemctl is-active quorate-backup-files.timer && ls {TARGET}/*.age"));

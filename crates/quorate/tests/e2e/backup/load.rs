@@ -1,5 +1,5 @@
-//! A restored schema takes the place of a live one, and the host that loads it is lost in the middle: clients find the old
-//! tables or the new ones at every moment, never a part; `status` tells what is left; and the same command ends it.
+//! The loading host is lost while a restore replaces a live schema. Clients always see either the old or the new
+//! tables, `status` reports the leftovers, and the same command completes the restore.
 
 use std::time::Duration;
 
@@ -10,14 +10,14 @@ use crate::support::{Demo, HOSTS, eventually};
 const LIMIT: Duration = Duration::from_secs(180);
 const BACKUP: &str = "    backup: { to: { directory: { host: node3, path: /mnt/backup } } }\n    schemas:";
 const RESTORE: [&str; 6] = ["db", "restore", "latest", "--schema", "shop", "--replace"];
-/// So many that they take a while to be recreated: that is when the host is lost.
+/// Enough that recreating them leaves time to kill the host.
 const ROUTINES: usize = 400;
 
-/// How far a load has come, as any host of the database sees it.
+/// Prints the phase of a load, on any database host.
 const PHASE: &str = "for s in $(mariadb -NBe 'SHOW DATABASES' | grep -E 'quorate_(loading|replaced)_'); do \
                      mariadb -NBe \"SELECT phase FROM $s.quorate_restore WHERE part = 0\" 2>/dev/null; done";
 
-/// Everything that clients see from now on, each answer once as long as it stays the same.
+/// Logs the results that a client sees, without consecutive duplicates.
 const WATCH: &str = "nohup timeout 900 sh -c 'while :; do mariadb --skip-print-query-on-error -NBe \
                      \"SELECT (SELECT COUNT(*) FROM shop.orders), (SELECT COUNT(*) FROM shop.items)\" 2>&1; \
                      sleep 0.05; done | stdbuf -oL uniq >>/tmp/seen' >/dev/null 2>&1 & echo $! >/tmp/watch";
@@ -26,7 +26,7 @@ fn routines() -> String {
     (0..ROUTINES).map(|n| format!("CREATE PROCEDURE shop.p{n}() SELECT {n};\n")).collect()
 }
 
-fn on_host(demo: &Demo, host: &str, script: &str) {
+fn run_sql(demo: &Demo, host: &str, script: &str) {
     let done = demo.lab.exec_with_stdin(host, &["mariadb"], script.as_bytes()).unwrap();
     assert_eq!(done.code, 0, "{}", done.stderr);
 }
@@ -37,8 +37,8 @@ fn has_no_successor(demo: &Demo, host: &str) -> bool {
     record["primary"] == host && record["sync"] == serde_json::json!([])
 }
 
-/// The host that loads is lost while it loads, and while tables change places. `writer`: who takes writes now.
-fn lost_while_it_loads(
+/// Kills the loading host during the load and during the table swap. `writer` returns the current writer.
+fn lose_host_during_load(
     demo: &mut Demo,
     loader: &str,
     writer: &dyn Fn(&Demo) -> String,
@@ -51,7 +51,7 @@ fn lost_while_it_loads(
         INSERT INTO shop.bulk SELECT seq, REPEAT(MD5(seq), 20) FROM shop.seq_1_to_60000;
         CREATE TRIGGER shop.t BEFORE INSERT ON shop.orders FOR EACH ROW SET NEW.id = NEW.id;
         INSERT INTO shop.orders VALUES (1), (2); INSERT INTO shop.items VALUES (1), (2);\n";
-    on_host(demo, &writer(demo), &(tables.to_owned() + &routines()));
+    run_sql(demo, &writer(demo), &(tables.to_owned() + &routines()));
     demo.run(&["db", "backup"]).expect(0);
     let newer: String = (0..ROUTINES).map(|n| format!("DROP PROCEDURE IF EXISTS shop.p{n};\n")).collect::<String>()
         + "INSERT INTO shop.orders VALUES (3); INSERT INTO shop.items VALUES (3);\n";
@@ -60,13 +60,13 @@ fn lost_while_it_loads(
     });
 
     for phase in cases(["loading", "changing"], 1) {
-        on_host(demo, &writer(demo), &newer);
+        run_sql(demo, &writer(demo), &newer);
         eventually("the witness has what is newer", LIMIT, || {
             demo.try_sh(witness, "mariadb -NBe 'SELECT COUNT(*) FROM shop.items'").1 == "3\n"
         });
         demo.sh(witness, WATCH);
         let restoring = demo.spawn(&[&RESTORE[..], &["--yes"]].concat());
-        // A replica may see the phase when it is over. It can last less than a second, so the host polls by itself.
+        // A replica may see the phase too late. It can last less than a second, so poll on the host itself.
         let wait = format!("until {PHASE} | grep -q {phase}; do sleep 0.01; done");
         let waited = demo.lab.exec_with_stdin(loader, &["timeout", "180", "sh"], wait.as_bytes()).unwrap();
         assert_eq!(waited.code, 0, "the restore never was {phase}");
@@ -74,7 +74,7 @@ fn lost_while_it_loads(
         let cut_off = restoring.wait_with_output().unwrap();
         let said = String::from_utf8_lossy(&cut_off.stderr).into_owned();
         assert!(!cut_off.status.success() && said.says(msg!("note-restore-cut-off")), "{said}");
-        // Somebody is told, and only where clients may miss something it is a fault.
+        // The leftovers are always reported, but are a fault only if clients may be affected.
         let told = if phase == "loading" { "restore-left-loading" } else { "restore-" };
         eventually("status tells what is left", LIMIT, || demo.run(&["status", "--json"]).stdout.contains(told));
 
@@ -107,9 +107,9 @@ fn lost_while_it_loads(
         demo.sh(witness, "kill $(cat /tmp/watch)");
         let seen = demo.sh(witness, "cat /tmp/seen; rm /tmp/seen");
         println!("{phase}: clients saw {:?}", seen.lines().collect::<Vec<_>>());
-        // A server that has lost its group says so (1047), and one whose role changes ends its sessions (1927, or what the
-        // client calls a lost connection, from 2000 on). Galera aborts a read that is in the way of a RENAME (1213). One
-        // that answers has all of the old or all of the new.
+        // Expected errors: the server has no quorum (1047), closes its sessions on a role change (1927, or a client
+        // error from 2000 on), or Galera aborts a read that blocks a RENAME (1213). A successful read must return only
+        // old or only new tables.
         let unanswered = ["ERROR 1047", "ERROR 1213", "ERROR 1927", "ERROR 2"];
         let whole = |line: &str| line == "3\t3" || line == "2\t2" || unanswered.iter().any(|e| line.starts_with(e));
         assert!(seen.lines().all(whole), "{phase}: {seen}");
@@ -127,7 +127,7 @@ fn galera() {
     demo.add_backups("    schemas:", BACKUP);
     demo.sh("node3", "mkdir /mnt/backup");
     demo.apply().expect(0);
-    lost_while_it_loads(&mut demo, "node3", &|_| "node2".to_owned(), &|demo, host| {
+    lose_host_during_load(&mut demo, "node3", &|_| "node2".to_owned(), &|demo, host| {
         demo.lab.start(host).unwrap();
     });
 }
@@ -137,15 +137,15 @@ fn replicated() {
     demo.add_backups("    schemas:", BACKUP);
     demo.sh("node3", "mkdir /mnt/backup");
     demo.apply().expect(0);
-    // Only node3 reaches the backups: it has the lead while it loads, and loses it with its power.
-    lost_while_it_loads(&mut demo, "node3", &|demo| demo.pair().0, &|demo, host| {
+    // Only node3 can read the backups, so it is the primary during the load, until it is killed.
+    lose_host_during_load(&mut demo, "node3", &|demo| demo.pair().0, &|demo, host| {
         let no_successor = has_no_successor(demo, host);
         demo.lab.start(host).unwrap();
         eventually("the host has a working server", LIMIT, || {
             if no_successor {
                 return demo.db_status()["primary"] == host;
             }
-            // MariaDB does not start where its log has DDL that no replica acknowledged: the data are copied again.
+            // MariaDB does not start if its log has DDL that no replica acknowledged, so reinitialize the host.
             demo.run(&["db", "reinit", host, "--yes"]).code == 0
         });
     });

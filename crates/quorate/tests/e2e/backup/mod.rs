@@ -1,5 +1,5 @@
-//! A backup that was never restored is not one: rows come back as of the moment before the mistake, a forged backup is
-//! refused, a target that is away leaves nothing half done, and no secret is seen meanwhile.
+//! Backup and restore: point-in-time recovery works, a tampered backup is refused, an unreachable target leaves no
+//! partial files, and no secret leaks.
 
 mod events;
 mod files_backup;
@@ -21,7 +21,7 @@ use crate::support::{Demo, eventually};
 const ALWAYS_DUE: &str = "sed -i 's/\"intervalS\": 86400/\"intervalS\": 1/' /etc/quorate/backup/config.json";
 
 impl Demo {
-    /// Changes the cluster file to one with backups, none of which is scheduled for the hours in which the test runs.
+    /// Enables backups in the cluster file, scheduled 12 hours from now so that none starts during the test.
     pub fn add_backups(&self, from: &str, to: &str) {
         self.edit(from, to);
         let hour = (UNIX_EPOCH.elapsed().unwrap().as_secs() / 3600 + 12) % 24;
@@ -29,9 +29,9 @@ impl Demo {
     }
 }
 
-/// A time as `--until` reads it, between what was before and what comes.
+/// A value for `--until` that separates earlier writes from later ones.
 pub fn moment(demo: &Demo) -> String {
-    // Binary logs know whole seconds.
+    // Binary log timestamps have a resolution of one second.
     std::thread::sleep(Duration::from_millis(1100));
     let now = demo.sh("node1", "date -u '+%F %T'").trim().to_owned();
     std::thread::sleep(Duration::from_millis(1100));
@@ -43,7 +43,7 @@ fn names(listed: &serde_json::Value) -> Vec<String> {
     backups.map(|b| b["record"]["name"].as_str().unwrap().to_owned()).collect()
 }
 
-/// The cluster gets another key, as one that was recreated without the old one would.
+/// Replaces the backup key, as if the cluster had been recreated without the old one.
 #[track_caller]
 fn each_backup_is_opened_with_its_own_key(demo: &Demo, key: &str, first: &str) {
     let other = ::backup::seal::new_identity();
@@ -61,11 +61,11 @@ fn each_backup_is_opened_with_its_own_key(demo: &Demo, key: &str, first: &str) {
     let replace = |schema: &str, words: &[&str]| {
         demo.run(&[&["db", "restore", first, "--schema", schema, "--replace", "--yes", "--json"], words].concat())
     };
-    // What comes to nothing leaves nothing: no copy that was made for a replacement which was not.
+    // A failed replacement leaves no safety backup.
     replace("nosuch", &[]).expect(1);
     assert_eq!(names(&list()), before);
     replace("platform", &[]).expect(0);
-    // Where this machine does not have the key, it is given.
+    // If the state directory lacks the key, `--key` supplies it.
     let elsewhere = demo.directory().join("old.key");
     std::fs::rename(kept, &elsewhere).unwrap();
     let missing = replace("platform", &[]).expect(1);
@@ -75,14 +75,14 @@ fn each_backup_is_opened_with_its_own_key(demo: &Demo, key: &str, first: &str) {
     assert_eq!(names(&listed).len(), before.len() + 2, "{listed}");
     let saved = listed["backups"].as_array().unwrap().last().unwrap();
     assert!(saved["record"]["name"] == replaced["savedAs"] && saved["record"]["heldUntilS"].is_i64(), "{listed}");
-    // `latest` is none of these.
+    // `latest` ignores the safety backups.
     let latest = demo.run(&["db", "restore", "latest", "--json", "--key", elsewhere.to_str().unwrap()]);
     assert_eq!(latest.expect(0).json()["backup"], *before.last().unwrap());
     std::fs::copy(&elsewhere, keys.join("backup-old.key")).unwrap();
 }
 
 /// Columns whose values a dump can lose, or lose in part.
-const KINDS: &str = "id INT PRIMARY KEY, f FLOAT NOT NULL, p FLOAT(10,2), hidden FLOAT INVISIBLE DEFAULT 1.2345678, \
+const LOSSY_COLUMNS: &str = "id INT PRIMARY KEY, f FLOAT NOT NULL, p FLOAT(10,2), hidden FLOAT INVISIBLE DEFAULT 1.2345678, \
     twice FLOAT AS (f * 2), d DOUBLE, t TIMESTAMP(6) NULL, g POINT, b BIT(5) DEFAULT 3, e ENUM('a', '二') DEFAULT '二'";
 
 #[test]
@@ -114,10 +114,10 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     assert!(made["backup"]["verified"]["tables"].as_u64().unwrap() > 1, "{made}");
     let first = made["backup"]["record"]["name"].as_str().unwrap().to_owned();
     sql("INSERT INTO platform.orders VALUES (3)");
-    // One statement that is larger than what a server takes from a client at once.
+    // A statement larger than the server's maximum packet size.
     sql("CREATE TABLE \\`web-shop\\`.items SELECT seq id, REPEAT(MD5(seq), 32) v FROM platform.orders, \
          platform.seq_1_to_40000 WHERE id = 1");
-    // So much to replay that it can be watched.
+    // Make the replay long enough for the watch to see it.
     sql("INSERT INTO platform.orders SELECT seq FROM platform.orders, platform.seq_10_to_100000 WHERE id = 1");
     sql("DELETE FROM platform.orders WHERE id >= 10");
     let before = moment(&demo);
@@ -137,7 +137,7 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     demo.run(&[&load[..], &at].concat()).expect(0);
     assert_eq!(sql("SELECT GROUP_CONCAT(id ORDER BY id) FROM rescued.orders"), "1,2,3\n");
     assert!(sql("SHOW GRANTS FOR platform").contains("ON `rescued`.*"), "who has the original may look at it");
-    // Where there are tables, nothing is loaded over them.
+    // Existing tables are not overwritten.
     let occupied = demo.run(&[&load[..], &at].concat()).expect(1);
     assert!(occupied.stderr.contains("--replace"), "{}", occupied.stderr);
     let watched = watch.stop();
@@ -149,8 +149,8 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     let found = demo.lab.exec_with_stdin("node1", &["sh", "-c", elsewhere], key.as_bytes()).unwrap();
     assert_eq!(found.stdout, "", "the key is kept with the cluster's state alone");
 
-    // The host's own timer makes one as well; the one from before the mistake stays, though of a day one is enough.
-    // That one is now as an older version left it: the key proves whose it is.
+    // The scheduled backup runs too. The backup from before the mistake is kept, although retention is one per day.
+    // Remove its cluster field, which older versions did not write: the key must identify its owner.
     demo.sh("node1", &format!("sed -i '/\"cluster\"/d' /mnt/backup/solo/base/{first}.json"));
     demo.sh("node1", &format!("{ALWAYS_DUE}; systemctl start quorate-backup"));
     let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
@@ -166,7 +166,7 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     let tampered = demo.run(&["db", "restore", "latest"]).expect(1);
     assert!(tampered.stderr.contains("node1: "), "{}", tampered.stderr);
     assert!(tampered.stderr.says(msg!("note-backup-tampered")), "{}", tampered.stderr);
-    // No transfer is under way as the directory goes.
+    // Let any transfer finish before the directory is moved.
     demo.sh("node1", "systemctl stop quorate-binlogs.timer; systemctl start quorate-binlogs; mv /mnt/backup /mnt/away");
     let away = demo.run(&["db", "backup"]).expect(1);
     assert!(away.stderr.says(msg!("note-backup-target-failed")), "{}", away.stderr);
@@ -177,10 +177,10 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     assert_eq!(demo.sh("node1", "find /mnt/backup -name '.partial*' -o -name '*.begun'"), "");
     demo.sh("node1", "systemctl start quorate-binlogs.timer");
 
-    // A table in the live one's place: what refers to newer rows of it is told.
+    // Replacing a live table reports the rows whose foreign keys now dangle.
     sql("CREATE OR REPLACE TABLE platform.orders (id INT PRIMARY KEY) SELECT seq id FROM platform.seq_1_to_3; \
          CREATE TABLE platform.lines (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES platform.orders (id))");
-    sql(&format!("CREATE TABLE \\`web-shop\\`.kinds ({KINDS}) WITH SYSTEM VERSIONING"));
+    sql(&format!("CREATE TABLE \\`web-shop\\`.kinds ({LOSSY_COLUMNS}) WITH SYSTEM VERSIONING"));
     sql("INSERT INTO \\`web-shop\\`.kinds (id, f, p, d, t, g) SELECT seq, 16777216 / 3 + seq, seq / 3, PI() * seq, \
          FROM_UNIXTIME(seq * 1000000.5), POINT(seq, 1 / seq) FROM \\`web-shop\\`.seq_1_to_500");
     sql("UPDATE \\`web-shop\\`.kinds SET f = f / 7, hidden = f / 11");
@@ -207,7 +207,7 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
     let replaced = demo.run(&replace).expect(0).json();
     assert_eq!(replaced["dangling"][0]["rows"], 1, "{replaced}");
     assert_eq!(sql("SELECT GROUP_CONCAT(id ORDER BY id) FROM platform.orders"), "1,2,3\n");
-    // The backup needs the key from before, and the logs since both.
+    // The backup needs the old key, and the later logs need both keys.
     demo.run(&["db", "restore", "latest", "--until", "latest", "--schema", "platform", "--as", "after", "--yes"])
         .expect(0);
     assert_eq!(sql("SELECT GROUP_CONCAT(id ORDER BY id) FROM after.orders"), "1,2,3\n");
@@ -215,10 +215,10 @@ fn a_dropped_table_comes_back_as_of_the_moment_before() {
         demo.sh("node1", "ls -d /var/lib/quorate/scratch 2>/dev/null; systemctl list-units -q 'quorate-scratch*'"),
         ""
     );
-    a_scheduled_backup_waits_and_ends_with_the_cluster(&demo);
+    destroy_stops_a_waiting_backup(&demo);
 }
 
-fn a_scheduled_backup_waits_and_ends_with_the_cluster(demo: &Demo) {
+fn destroy_stops_a_waiting_backup(demo: &Demo) {
     let locks = || demo.sh("node1", "lslocks -n -o COMMAND,MODE");
     demo.sh("node1", "systemd-run --quiet flock /run/quorate/backup.lock sleep 600");
     eventually("other work has the turn", Duration::from_secs(30), || locks().contains("flock"));
@@ -249,7 +249,7 @@ fn an_s3_store_keeps_backups() {
     let watch = Watch::start();
     demo.apply().expect(0);
     let sql = |statement: &str| demo.sh("node1", &format!("mariadb -NBe \"{statement}\""));
-    // More than one part of an upload, and nothing that could be compressed.
+    // Incompressible, and larger than one upload part.
     sql("CREATE TABLE platform.parts (id INT PRIMARY KEY, part BLOB); \
          INSERT INTO platform.parts SELECT seq, RANDOM_BYTES(1024) FROM platform.seq_1_to_40000");
 
@@ -279,7 +279,7 @@ fn an_s3_store_keeps_backups() {
 
     let base = "name = next(o['Key'] for o in s3.list_objects_v2(Bucket=bucket)['Contents'] if 'base/' in o['Key'])\n\
                 data = bytearray(s3.get_object(Bucket=bucket, Key=name)['Body'].read())\n";
-    // The mark of an object ends with the number of parts that it came in.
+    // An ETag ends with the number of upload parts.
     let tag = store.python(&format!("{base}print(s3.head_object(Bucket=bucket, Key=name)['ETag'].strip('\"'))"));
     assert!(tag.trim().rsplit_once('-').is_some_and(|(_, parts)| parts != "1"), "{tag}");
     store.python(&format!("{base}data[20_000_000] ^= 1\ns3.put_object(Bucket=bucket, Key=name, Body=bytes(data))"));
@@ -290,7 +290,7 @@ fn an_s3_store_keeps_backups() {
     assert!(away.stderr.says(msg!("note-backup-target-failed")), "{}", away.stderr);
     store.restart();
     store.make_bucket();
-    // Closed to writes by hand, it is no replica.
+    // A server that was set read-only manually is not a replica.
     demo.sh("node1", "mariadb -e 'SET GLOBAL read_only = ON'");
     assert!(
         !demo

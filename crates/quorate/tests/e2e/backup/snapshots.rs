@@ -1,4 +1,4 @@
-//! etcd goes back to a snapshot, in which an old record says who has every write of the database.
+//! Restores of an etcd snapshot whose replication record is outdated.
 
 use std::io::{BufRead, BufReader};
 use std::time::Duration;
@@ -26,7 +26,7 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     demo.wait_for_recovery("etcd accepts writes");
     assert!(demo.run(&["snapshot", "save", path]).expect(2).stderr.says(msg!("note-snapshot-exists")));
 
-    // Another host is the primary, and another one has every write.
+    // The primary and the synchronous replica both change.
     demo.etcdctl("node1", "put colour new");
     let (primary, _) = demo.pair();
     demo.hands_over_for_maintenance(&primary);
@@ -36,21 +36,21 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     let refused = demo.run(&["snapshot", "restore", path, "--yes"]).expect(2).stderr;
     assert!(refused.says(msg!("note-snapshot-etcd-works")) && refused.contains("--replace"), "{refused}");
     assert_eq!(demo.etcdctl("node1", "get colour --print-value-only"), "new\n");
-    goes_back(&demo, path, &["--replace"]);
+    restore_snapshot(&demo, path, &["--replace"]);
     writer.write(50, LIMIT);
 
-    // The member that gets the snapshot is still starting, for it finds no quorum.
+    // The member that receives the snapshot is still starting, because it has no quorum.
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl stop etcd")));
     demo.sh("node1", "systemctl start --no-block etcd");
-    goes_back(&demo, path, &["--replace"]);
+    restore_snapshot(&demo, path, &["--replace"]);
     writer.write(50, LIMIT);
 
-    is_cut_off_before_the_record_goes(&demo, path);
+    an_interrupted_restore_hides_the_old_record(&demo, path);
     writer.write(50, LIMIT);
 
-    // All of etcd's data are lost, and nothing else.
+    // Only etcd's data is lost, on all hosts.
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl kill -s KILL etcd; rm -rf /var/lib/etcd/*")));
-    goes_back(&demo, path, &[]);
+    restore_snapshot(&demo, path, &[]);
     writer.write(50, LIMIT);
     let written = writer.stop();
     for host in HOSTS {
@@ -58,7 +58,7 @@ fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
     }
 }
 
-/// A host is off meanwhile, and comes back with the etcd of before.
+/// A host is offline during the restore, and returns with its old etcd data.
 #[test]
 fn a_host_that_missed_the_restore_joins_again() {
     let mut demo = Demo::deployed_as("e2e-snapshot-absent", EXAMPLE, HOSTS.len());
@@ -75,14 +75,14 @@ fn a_host_that_missed_the_restore_joins_again() {
     assert_eq!(demo.etcd_members("node3"), HOSTS);
     writer.write(20, LIMIT);
     if proof() {
-        is_restored_twice(&mut demo, path.to_str().unwrap());
+        restore_twice(&mut demo, path.to_str().unwrap());
         writer.write(20, LIMIT);
     }
     writer.stop().assert_on(&demo, "node3");
 }
 
-/// The member that has got the snapshot is lost before the others join it. They get the snapshot, and it comes back.
-fn is_restored_twice(demo: &mut Demo, path: &str) {
+/// The restored member is lost before the others join. They are restored without it, and then it returns.
+fn restore_twice(demo: &mut Demo, path: &str) {
     let restore = ["snapshot", "restore", path, "--replace", "--yes"];
     let mut restoring = demo.spawn(&restore);
     let mut said = BufReader::new(restoring.stdout.take().unwrap()).lines();
@@ -98,8 +98,8 @@ fn is_restored_twice(demo: &mut Demo, path: &str) {
     assert_eq!(demo.etcd_members("node1"), HOSTS);
 }
 
-/// Everything was switched off, and etcd's data are lost. The members of Galera were cut off one after another: the last of
-/// them has the latest writes, and not the one that gets the snapshot.
+/// etcd's data is lost in a full outage. The Galera members stopped one after another, so the member that receives the
+/// snapshot does not have the latest writes.
 #[test]
 fn galera_keeps_its_latest_writes_when_etcd_goes_back() {
     let demo = Demo::deployed("e2e-snapshot-galera");
@@ -109,7 +109,7 @@ fn galera_keeps_its_latest_writes_when_etcd_goes_back() {
     demo.run(&["snapshot", "save", path]).expect(0);
     let writer = Writer::start(&demo);
     writer.write(20, LIMIT);
-    // Or systemd would start it again.
+    // Stop the unit too, or systemd would restart it.
     let crash = "systemctl stop quorate-galera-recover; systemctl kill -s KILL mariadb; systemctl stop mariadb";
     demo.sh("node1", crash);
     writer.write(50, LIMIT);
@@ -118,14 +118,14 @@ fn galera_keeps_its_latest_writes_when_etcd_goes_back() {
         demo.sh(host, crash);
     }
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl kill -s KILL etcd; rm -rf /var/lib/etcd/*")));
-    goes_back(&demo, path, &[]);
+    restore_snapshot(&demo, path, &[]);
     for host in HOSTS {
         written.assert_on(&demo, host);
     }
 }
 
-/// The first start with the snapshot's data fails, and systemd starts the member again by itself.
-fn is_cut_off_before_the_record_goes(demo: &Demo, path: &str) {
+/// The first start on the restored data fails, and the member restarts before the old record is deleted.
+fn an_interrupted_restore_hides_the_old_record(demo: &Demo, path: &str) {
     let hindrance = "/run/systemd/system/etcd.service.d";
     let unit = "[Service]\\nExecStartPre=/usr/bin/test ! -e /run/hindered\\n";
     demo.sh("node1", &format!("mkdir -p {hindrance}; printf '{unit}' > {hindrance}/test.conf; touch /run/hindered"));
@@ -140,15 +140,15 @@ fn is_cut_off_before_the_record_goes(demo: &Demo, path: &str) {
         assert!(said.says(msg!("note-etcd-restore-unfinished", host = "node1")), "{said}");
     }
     demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
-    is_back(demo);
+    assert_restored(demo);
 }
 
-fn goes_back(demo: &Demo, path: &str, more: &[&str]) {
+fn restore_snapshot(demo: &Demo, path: &str, more: &[&str]) {
     demo.run(&[&["snapshot", "restore", path, "--yes"], more].concat()).expect(0);
-    is_back(demo);
+    assert_restored(demo);
 }
 
-fn is_back(demo: &Demo) {
+fn assert_restored(demo: &Demo) {
     eventually("all is healthy", LIMIT, || demo.status().code == 0);
     for host in HOSTS {
         assert_eq!(demo.etcdctl(host, "get colour --print-value-only"), "old\n", "{host}");

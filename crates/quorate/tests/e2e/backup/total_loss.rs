@@ -1,5 +1,5 @@
-//! All hosts are gone, and everything comes back by what the page about it says: its commands are run word for word, on
-//! hosts that were never seen before, from what it says to keep.
+//! Recovery from the loss of all hosts. The commands of `docs/total-loss.md` run verbatim on new hosts, using only the
+//! files that the page says to keep.
 
 use std::path::Path;
 use std::process::Command;
@@ -12,18 +12,18 @@ use crate::support::{Demo, Ended, eventually};
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const PAGE: &str = include_str!("../../../../../docs/total-loss.md");
 const CHINESE: &str = include_str!("../../../../../docs/zh-CN/total-loss.md");
-/// What the page names as examples.
+/// Example values on the page.
 const BACKUP: &str = "20261120T023000Z-node3";
 const MOMENT: &str = "2026-11-20 14:05:00";
 
-/// The commands of a page, one a line, by the blocks that they stand in.
+/// The command lines of each shell block on a page.
 fn blocks(page: &str) -> Vec<Vec<&str>> {
     let blocks = page.split("```sh\n").skip(1).map(|b| b.split("```").next().unwrap());
     blocks.map(|b| b.lines().filter(|l| !l.is_empty()).collect()).collect()
 }
 
-/// Runs a command of the page where the operator would: beside the cluster file, at home.
-fn follow(demo: &Demo, line: &str) -> Ended {
+/// Runs a command of the page in the cluster file's directory, which is also the home directory.
+fn run_documented(demo: &Demo, line: &str) -> Ended {
     let program = Path::new(env!("CARGO_BIN_EXE_quorate")).parent().unwrap();
     let path = format!("{}:{}", program.display(), std::env::var("PATH").unwrap());
     let begun = Instant::now();
@@ -64,7 +64,7 @@ fn a_cluster_comes_back_from_what_the_page_says_to_keep() {
         sql(&demo, &format!("CREATE TABLE {schema}.orders (id INT PRIMARY KEY, note TEXT) ENGINE=InnoDB"));
         sql(&demo, &format!("INSERT INTO {schema}.orders SELECT seq, MD5(seq) FROM {schema}.seq_1_to_5000"));
     }
-    // What leads from one schema into the other comes back too, whichever is loaded first.
+    // Cross-schema references are restored regardless of the load order.
     sql(&demo, "CREATE VIEW platform.sold AS SELECT id FROM shop.orders");
     sql(&demo, "CREATE TABLE shop.sold (id INT PRIMARY KEY)");
     sql(
@@ -80,7 +80,7 @@ fn a_cluster_comes_back_from_what_the_page_says_to_keep() {
     });
     let before = moment(&demo);
     sql(&demo, "SET SESSION foreign_key_checks = 0; DROP TABLE shop.orders");
-    // A careful operator makes a backup first; the one that is needed stays.
+    // A new backup after the mistake must not prune the one that is needed.
     let careful = demo.run(&["db", "backup", "--json"]).expect(0).json();
     assert_eq!(careful["removed"].as_array().unwrap().len(), 0, "{careful}");
     demo.sh("node3", "systemctl start quorate-binlogs");
@@ -88,15 +88,15 @@ fn a_cluster_comes_back_from_what_the_page_says_to_keep() {
 
     let run = |demo: &Demo, commands: &[&str]| -> Vec<Ended> {
         let words = |line: &&str| line.replace(BACKUP, &backup).replace(MOMENT, &before);
-        commands.iter().map(|line| follow(demo, &words(line)).expect(0)).collect()
+        commands.iter().map(|line| run_documented(demo, &words(line)).expect(0)).collect()
     };
     run(&demo, keep);
-    // The directory is another machine's disk: it outlives the hosts.
+    // The backup directory stands for external storage that outlives the hosts.
     let disk = demo.lab.exec("node3", &["sh", "-c", "tar -C /mnt -cz backup | base64"]).unwrap().stdout;
     let (certificate, known_hosts) = (demo.state().join("quorate/demo/root-ca.crt"), "quorate/demo/known_hosts");
     let root = std::fs::read(&certificate).unwrap();
     demo.lose_all_hosts();
-    // So is the operator's machine, but for the host keys, which are in the way now.
+    // The operator's state is lost too, except for the pinned host keys, which are now outdated.
     let pinned = std::fs::read(demo.state().join(known_hosts)).unwrap();
     std::fs::remove_dir_all(demo.state()).unwrap();
     std::fs::create_dir_all(demo.state().join("quorate/demo")).unwrap();
@@ -110,7 +110,7 @@ fn a_cluster_comes_back_from_what_the_page_says_to_keep() {
     assert!(listed.contains(&backup) && listed.says(msg!("backup-of-another")), "{listed}");
     let lead = demo.primary();
     run(&demo, restore);
-    // The same in the place of what is there by now.
+    // Restore again, replacing the existing schemas.
     let replace: Vec<String> = restore.iter().map(|line| line.replace("--yes", "--replace --yes")).collect();
     run(&demo, &replace.iter().map(String::as_str).collect::<Vec<_>>());
     assert_eq!(demo.primary(), lead, "the lead was lent for the load, and is back");
@@ -133,7 +133,7 @@ fn a_cluster_comes_back_from_what_the_page_says_to_keep() {
     let listed = demo.run(&["db", "backup", "--list", "--json"]).expect(0).json();
     let backups = listed["backups"].as_array().unwrap();
     let others = backups.iter().filter(|b| b["ofAnother"] == true).count();
-    // Its own are the first one, and the one from before the replacement.
+    // The new cluster has its first backup and the safety backup of the replacement.
     assert_eq!((others, backups.len()), (2, 4), "what the lost cluster made stays: {listed}");
     let kept = std::fs::read_dir(demo.state().join("quorate/demo")).unwrap().flatten().map(|e| e.path());
     let old =

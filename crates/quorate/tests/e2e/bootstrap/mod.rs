@@ -1,4 +1,4 @@
-//! The bootstrap pair, by its clients: skopeo, apt and Python on a host that has nothing but the pair.
+//! The bootstrap pair, tested with skopeo, apt and Python on a host that has no other source.
 
 mod pair;
 
@@ -44,7 +44,7 @@ impl Demo {
         fs::write(self.directory().join("big"), noise(2, 5 << 20)).unwrap();
     }
 
-    /// A bundle whose text file has its name; the cluster file trusts the first one's key.
+    /// Creates a bundle whose text file contains `name`. The cluster file trusts the key of the first bundle.
     pub fn bundle(&self, name: &str, more: &str, words: &[&str]) -> String {
         fs::write(self.directory().join("说明 1.txt"), format!("this is {name}")).unwrap();
         fs::write(self.directory().join("bundle.yaml"), format!("name: {name}\n{RECIPE}{more}")).unwrap();
@@ -64,7 +64,7 @@ impl Demo {
         self.lab.exec("node3", &[&["python3", "-c", GET], words].concat()).unwrap().stdout
     }
 
-    /// The text file, by the name or from one host.
+    /// Fetches the text file from the pair's name or a host's address.
     pub fn text_at(&self, server: &str) -> String {
         self.ask_pair(&["GET", &format!("https://{server}/files/read%20me")])
     }
@@ -81,14 +81,14 @@ impl Demo {
         );
     }
 
-    /// With a storage driver that works in a lab host.
+    /// Uses a storage driver that works on a lab host.
     pub fn install_podman(&self, host: &str, beside: &[&str]) {
         self.install(host, &[&["podman"], beside].concat());
         let storage = "[storage]\ndriver='vfs'\nrunroot='/run/podman'\ngraphroot='/var/lib/podman'";
         self.sh(host, &format!("echo \"{storage}\" > /etc/containers/storage.conf"));
     }
 
-    /// By the name that it has outside, which leads nowhere here.
+    /// Pulls the image by its upstream name, which does not resolve in the lab.
     pub fn pulls(&self) -> bool {
         self.try_sh("node3", "rm -rf /tmp/pulled; skopeo --command-timeout 20s copy -q docker://registry.example.com/team/web:1 dir:/tmp/pulled").0 == 0
     }
@@ -98,23 +98,23 @@ impl Demo {
         eventually("the pair is well", LIMIT, || self.run(&["bootstrap", "status"]).code == 0);
     }
 
-    /// A host that is busy for a second loses the name, and pushes want it with the primary.
+    /// Fails back: a primary that is busy for a second loses the endpoint, and a push needs it there.
     #[track_caller]
     pub fn on_primary(&self) {
         self.pair_is_well();
         self.run(&["bootstrap", "failback"]).expect(0);
     }
 
-    fn exported(&self, host: &str, name: &str) -> String {
+    fn metric_lines(&self, host: &str, name: &str) -> String {
         let all = "import urllib.request as r; print(r.urlopen('http://127.0.0.1:9346/metrics').read().decode())";
         self.try_sh(host, &format!("python3 -c \"{all}\" | grep ^{name}")).1
     }
 
     fn metric(&self, host: &str, name: &str) -> Option<u64> {
-        self.exported(host, name).split_whitespace().last()?.parse().ok()
+        self.metric_lines(host, name).split_whitespace().last()?.parse().ok()
     }
 
-    /// Loses the host that has the name.
+    /// Kills the primary, and waits for the standby to serve.
     fn fails_over(&mut self, bundle: &str, within: Duration) {
         self.on_primary();
         self.lab.kill("node1").unwrap();
@@ -133,7 +133,7 @@ impl Demo {
         });
     }
 
-    fn is_drilled(&self, hold: &str) {
+    fn drill_pair(&self, hold: &str) {
         let faults = ["kill host node1", "kill host node2", "freeze bootstrap node1", "stop bootstrap node2"];
         let drilled = self.drill_for(hold, &faults.map(|fault| ["--fault", fault]).concat());
         let report = assert_as_predicted(&drilled, faults.len());
@@ -158,9 +158,9 @@ fn both_hosts_serve_the_same_or_nothing() {
     }
     let second = upgrades(&demo, &first);
     damage_is_repaired(&demo, &second);
-    pushes_that_stop(&demo);
+    failed_pushes_change_nothing(&demo);
     if proof() {
-        demo.is_drilled("10");
+        demo.drill_pair("10");
     }
     a_host_misses_a_generation(&mut demo);
 }
@@ -186,7 +186,7 @@ fn clients_are_served(demo: &Demo) {
     assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("capability-artifacts")));
 }
 
-/// The host with the name is switched off while it sends, slowly, to four clients. Each may try once more.
+/// Kills the active host during throttled transfers to four clients. Each client may retry once.
 fn lost_in_mid_transfer(demo: &mut Demo) {
     demo.install_podman("node3", &["containerd"]);
     demo.sh("node3", "systemctl start containerd");
@@ -257,7 +257,7 @@ fn damage_is_repaired(demo: &Demo, bundle: &str) {
     eventually("it has the other's", LIMIT, || demo.try_sh("node2", &format!("cat {blob}")).1 == "this is whole");
     demo.pair_is_well();
     demo.on_primary();
-    // Without the keeper, nobody knows before the switch is asked for.
+    // Without the sync daemon, the damage is first detected by the switchover.
     demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; {flip}"));
     says(demo.run(&["bootstrap", "switch"]), 1, "files/read me");
     demo.sh("node1", &flip);
@@ -270,7 +270,7 @@ fn damage_is_repaired(demo: &Demo, bundle: &str) {
     demo.both_serve("whole");
 }
 
-fn pushes_that_stop(demo: &Demo) {
+fn failed_pushes_change_nothing(demo: &Demo) {
     fs::write(demo.directory().join("big"), noise(3, 48 << 20)).unwrap();
     let third = demo.bundle("third", "", &[]);
     demo.on_primary();
@@ -320,7 +320,7 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
     demo.both_serve("fourth");
     demo.run(&["bootstrap", "failback"]).expect(0);
 
-    // A disk with errors is made read-only, and the damaged blob stays.
+    // Simulate a disk that became read-only after errors, so that the damaged blob cannot be repaired.
     let blob = format!("{DIRECTORY}/blobs/{}", hash::of(b"this is fourth").place());
     demo.sh("node1", &format!("echo this is fifth > /run/bad; mount --bind /run/bad {blob}"));
     eventually("the standby serves it", LIMIT, || {
@@ -329,8 +329,8 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
     says(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-unsound"));
 }
 
-/// Somebody else's BIND, with a zone and a key that may change one name in it.
-const THEIR_SERVER: &str = r#"set -e; cd /etc/bind
+/// An external BIND server, with a zone and a key that may update one name in it.
+const EXTERNAL_DNS: &str = r#"set -e; cd /etc/bind
 echo 'key "theirs" { algorithm hmac-sha256; secret "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3"; };
 zone "example.com" { type primary; file "/var/cache/bind/example"; update-policy { grant theirs name bootstrap.example.com. A; }; };' > named.conf.local
 echo 'options { directory "/var/cache/bind"; recursion no; dnssec-validation no; };' > named.conf.options
@@ -383,7 +383,7 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     demo.sh("node3", "sed -i '$d' /etc/hosts");
 
     demo.fails_over("first", Duration::from_secs(15));
-    an_hour_on_standby_wakes_somebody(&demo);
+    an_hour_on_standby_fires_an_alert(&demo);
     demo.lab.start("node1").unwrap();
     let first_answer =
         format!("until dig +short +tries=1 +time=1 @{primary} {NAME} | grep '^[0-9]'; do sleep 0.02; done");
@@ -394,15 +394,15 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
     assert_eq!(demo.sh("node3", &format!("dig +short {NAME}")), format!("{primary}\n"));
 
     if proof() {
-        changes_are_quiet(&demo);
-        // In the first moments of a primary that is back.
+        changes_cause_no_outage(&demo);
+        // Fail back immediately after the primary has returned.
         demo.fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
         demo.run(&["bootstrap", "failback"]).expect(0);
         std::thread::sleep(Duration::from_secs(3));
         assert_eq!(answers(&demo, NAME), [0; 2].map(|_| format!("{primary}\n")));
-        demo.is_drilled("20");
-        demo.sh("node3", THEIR_SERVER);
+        demo.drill_pair("20");
+        demo.sh("node3", EXTERNAL_DNS);
         fs::write(demo.directory().join("secret"), "MDEyMzQ1Njc4OWFiY2RlZjAxMjM0NTY3\n").unwrap();
         let secret = format!("secretFrom: {{ file: {}/secret }}", demo.directory().display());
         demo.edit("dns: {}", &format!("dns: {{ server: {{ address: {third}, key: theirs, {secret} }} }}"));
@@ -419,12 +419,12 @@ fn the_name_follows_by_dns_where_no_address_can_move() {
         demo.fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
         demo.on_primary();
-        by_hand(&demo, &primary);
+        dns_is_switched_manually(&demo, &primary);
     }
 }
 
-/// A run leaves an operator's switch alone, and another standby is there before the primary restarts for it.
-fn changes_are_quiet(demo: &Demo) {
+/// `apply` does not revert a manual switchover, and deploys a new standby before it restarts the primary.
+fn changes_cause_no_outage(demo: &Demo) {
     demo.run(&["bootstrap", "switch"]).expect(0);
     std::thread::sleep(Duration::from_secs(8));
     demo.edit("mirrors: [", "mirrors: [more.example.com, ");
@@ -441,13 +441,13 @@ fn changes_are_quiet(demo: &Demo) {
     demo.on_primary();
 }
 
-/// Prometheus' own judge is given the cluster's rules, and what the standby exports.
-fn an_hour_on_standby_wakes_somebody(demo: &Demo) {
+/// Runs `promtool test` with the cluster's alert rules and the standby's metric.
+fn an_hour_on_standby_fires_an_alert(demo: &Demo) {
     const METRIC: &str = "quorate_bootstrap_standby_seconds";
     let rules = Command::new(env!("CARGO_BIN_EXE_quorate")).arg("alerts").arg(demo.file()).output().unwrap();
     fs::write(demo.directory().join("rules.yaml"), Ended::from(rules).expect(0).stdout).unwrap();
     let fires = || {
-        let (series, seconds) = (demo.exported("node2", METRIC), demo.metric("node2", METRIC).unwrap());
+        let (series, seconds) = (demo.metric_lines("node2", METRIC), demo.metric("node2", METRIC).unwrap());
         let input = json!([{ "series": series.split(' ').next(), "values": format!("{seconds}x5") }]);
         let firing = r#"count(ALERTS{alertstate="firing", alertname=~"(?i).*standby.*"})"#;
         let expected = json!([{ "expr": firing, "eval_time": "3m", "exp_samples": [{ "labels": "{}", "value": 1 }] }]);
@@ -465,12 +465,12 @@ fn an_hour_on_standby_wakes_somebody(demo: &Demo) {
     chosen_at(host_system::clock::now_ms() - 3_700_000);
     eventually("it is exported", LIMIT, || demo.metric("node2", METRIC) > Some(3600));
     assert!(fires());
-    // The primary's own choice is of a moment ago, and would be the later one.
+    // Restore the timestamp, or the primary's recent choice would be newer and win.
     chosen_at(host_system::clock::now_ms());
 }
 
-/// Nobody changes the record for the operator.
-fn by_hand(demo: &Demo, primary: &str) {
+/// Without a DNS server to update, the operator must change the record.
+fn dns_is_switched_manually(demo: &Demo, primary: &str) {
     let text = fs::read_to_string(demo.file()).unwrap();
     fs::write(demo.file(), text.lines().filter(|line| !line.contains("theirs")).collect::<Vec<_>>().join("\n"))
         .unwrap();

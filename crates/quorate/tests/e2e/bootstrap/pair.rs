@@ -1,4 +1,4 @@
-//! The bootstrap pair goes on serving whatever happens to it: uploads, pushes that break, hosts that die or leave.
+//! The bootstrap pair keeps serving through uploads, interrupted pushes, and lost or removed hosts.
 
 use std::fs;
 use std::process::{Child, Command};
@@ -16,7 +16,7 @@ use crate::wares::noise;
 
 const PAIR: [&str; 2] = ["node1", "node2"];
 
-/// With the bundle `first`, on small disks.
+/// Deploys the bundle `first` on small disks.
 fn deployed(lab: &str, file: &str, hosts: usize, recipe: &str) -> Demo {
     let filesystems = vec![format!("{DIRECTORY}=256M").parse().unwrap()];
     let demo = Demo::of_options(file, Options { filesystems, bare: false, ..options(lab, hosts) });
@@ -30,7 +30,7 @@ fn ended(child: Child) -> Ended {
     Ended::from(child.wait_with_output().unwrap())
 }
 
-/// A client of the protocol by hand: a blob in chunks, whose second breaks in its middle.
+/// A minimal registry client that uploads a blob in chunks, and interrupts the second chunk.
 const IN_CHUNKS: &str = r"
 import base64, hashlib, http.client as h, json, re, ssl, sys, time
 name, password = sys.argv[1], sys.stdin.read()
@@ -70,7 +70,7 @@ fn is_denied(output: &str, values: &[&str]) -> bool {
 }
 
 impl Demo {
-    /// The image of the bundle with one more layer of so many MiB, as `team/own:TAG`; what skopeo says.
+    /// Uploads an image with a layer of `mib` MiB as `team/own:TAG`. Returns skopeo's exit code and output.
     fn upload(&self, tag: &str, mib: usize) -> (i32, String) {
         let place = self.directory().join(format!("own-{tag}"));
         crate::wares::image(&place, &noise(hash::of(tag.as_bytes()).hex().as_bytes()[0].into(), mib << 20));
@@ -81,8 +81,8 @@ impl Demo {
         (done.code, done.stdout)
     }
 
-    /// Whether a client without an account gets all of it.
-    fn pulls_own(&self, from: &str, tag: &str) -> bool {
+    /// Whether an anonymous client can pull the whole image.
+    fn pulls_upload(&self, from: &str, tag: &str) -> bool {
         let from =
             format!("--src-no-creds --src-cert-dir /etc/containers/certs.d/{NAME} docker://{from}/team/own:{tag}");
         self.try_sh(
@@ -92,8 +92,8 @@ impl Demo {
         .0 == 0
     }
 
-    fn have_own(&self, tag: &str) -> [bool; 2] {
-        PAIR.map(|host| self.pulls_own(&self.address(host), tag))
+    fn serve_upload(&self, tag: &str) -> [bool; 2] {
+        PAIR.map(|host| self.pulls_upload(&self.address(host), tag))
     }
 
     /// Waits until node3 has recorded all uploads of both hosts.
@@ -136,10 +136,10 @@ fn a_restored_host_does_not_serve_an_outdated_tag() {
     );
     demo.power_cycle("node2");
     eventually("the host is reported", LIMIT, || demo.status().stdout.contains("bootstrap-uploads-behind"));
-    assert_eq!(demo.have_own("1"), [false; 2]);
+    assert_eq!(demo.serve_upload("1"), [false; 2]);
     demo.sh("node2", &format!("chattr -i {DIRECTORY}/uploads"));
     demo.pair_is_well();
-    assert_eq!([demo.have_own("1"), demo.have_own("2")], [[false; 2], [true; 2]]);
+    assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[false; 2], [true; 2]]);
     restored_while_the_peer_is_offline(&mut demo, &restore);
 }
 
@@ -155,7 +155,7 @@ fn restored_while_the_peer_is_offline(demo: &mut Demo, restore: &str) {
 
     demo.lab.kill("node1").unwrap();
     demo.power_cycle("node2");
-    eventually("a current host serves alone", LIMIT, || demo.pulls_own(&node2, "3"));
+    eventually("a current host serves alone", LIMIT, || demo.pulls_upload(&node2, "3"));
 
     // The restarted witness has only its stored record.
     demo.sh("node2", &format!("set -e; systemctl stop quorate-bootstrap-keeper; {restore}"));
@@ -175,9 +175,9 @@ fn restored_while_the_peer_is_offline(demo: &mut Demo, restore: &str) {
     let accepted = demo.run(&["bootstrap", "rollback", "--only", "node2"]);
     says(accepted, 3, msg!("note-bootstrap-without-uploads", host = "node2"));
     assert_eq!(demo.text_at(&node2), "200 this is first");
-    assert_eq!(["2", "3"].map(|tag| demo.pulls_own(&node2, tag)), [true, false]);
+    assert_eq!(["2", "3"].map(|tag| demo.pulls_upload(&node2, tag)), [true, false]);
     demo.lab.start("node1").unwrap();
-    eventually("the returning peer brings the upload back", LIMIT, || demo.have_own("3") == [true; 2]);
+    eventually("the returning peer brings the upload back", LIMIT, || demo.serve_upload("3") == [true; 2]);
     demo.pair_is_well();
 }
 
@@ -194,7 +194,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     assert_eq!(by_hand.code, 0, "{}", by_hand.stderr);
 
     demo.log_in("skopeo");
-    assert_eq!((demo.upload("1", 8), demo.have_own("1")), ((0, String::new()), [true; 2]));
+    assert_eq!((demo.upload("1", 8), demo.serve_upload("1")), ((0, String::new()), [true; 2]));
     assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/team/own")).contains("\"1\""));
     says(demo.run(&["bootstrap", "status"]), 0, msg!("bootstrap-uploaded", count = 3));
     says(demo.run(&["bootstrap", "uploads"]), 0, "UPLOADED\nteam/own@sha256:");
@@ -212,7 +212,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
             &format!("fallocate -l $(($(df -k --output=avail {DIRECTORY} | tail -1) - 70000))K {DIRECTORY}/theirs"),
         );
         let (code, said) = demo.upload("large", 8);
-        assert!(code != 0 && is_denied(&said, &["MiB"]) && demo.have_own("large") == [false; 2], "{host}: {said}");
+        assert!(code != 0 && is_denied(&said, &["MiB"]) && demo.serve_upload("large") == [false; 2], "{host}: {said}");
         demo.sh(host, &format!("rm {DIRECTORY}/theirs"));
     }
     demo.on_primary();
@@ -227,25 +227,25 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
         other_clients_upload(&demo);
     }
 
-    // The standby takes uploads as well. Then it comes back with an empty disk.
+    // The standby accepts uploads too. It later returns with an empty disk.
     demo.run(&["bootstrap", "switch"]).expect(0);
     assert_eq!(demo.upload("2", 1).0, 0);
     demo.lab.kill("node2").unwrap();
-    eventually("the other one has both", LIMIT, || demo.pulls_own(NAME, "2") && demo.pulls_own(NAME, "1"));
+    eventually("the other one has both", LIMIT, || demo.pulls_upload(NAME, "2") && demo.pulls_upload(NAME, "1"));
     let (code, said) = demo.upload("3", 1);
-    assert!(code != 0 && is_denied(&said, &NODE2_DOWN) && !demo.pulls_own(NAME, "3"), "{said}");
+    assert!(code != 0 && is_denied(&said, &NODE2_DOWN) && !demo.pulls_upload(NAME, "3"), "{said}");
     demo.lab.start("node2").unwrap();
     demo.pair_is_well();
     demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; find {DIRECTORY} -mindepth 1 -delete; systemctl start quorate-bootstrap-keeper"));
     eventually("it has the generation again", LIMIT, || demo.text_at(&demo.address("node2")) == "200 this is second");
-    assert_eq!([demo.have_own("1"), demo.have_own("2")], [[true; 2]; 2]);
+    assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[true; 2]; 2]);
     demo.sh("node1", &format!("sed -i s,team/own:2,team/own:4, {DIRECTORY}/uploads"));
     eventually("a damaged list is the other's again", LIMIT, || {
         demo.try_sh("node1", &format!("grep -q team/own:2 {DIRECTORY}/uploads")).0 == 0
     });
     demo.pair_is_well();
     demo.sh("node3", &format!("skopeo delete docker://{NAME}/team/own:2"));
-    assert_eq!([demo.have_own("1"), demo.have_own("2")], [[true; 2], [false; 2]]);
+    assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[true; 2], [false; 2]]);
     demo.sh(
         "node3",
         &format!(
@@ -255,17 +255,17 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     let catalogue = demo.ask_pair(&["GET", &format!("https://{NAME}/v2/_catalog")]);
     assert!(catalogue.contains("team/own") && !catalogue.contains("gone"), "{catalogue}");
     if proof() {
-        // The other host takes the offer, and never answers.
+        // The peer accepts the request but never responds.
         demo.on_primary();
-        demo.bar("node2", DIRECTORY);
+        demo.hold_lock("node2", DIRECTORY);
         let again = format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/team/own:4 2>/tmp/said");
         demo.sh("node3", &format!("systemd-run --quiet --unit again sh -c '{again}'"));
-        demo.at_bar("node2", DIRECTORY);
+        demo.await_lock_waiter("node2", DIRECTORY);
         demo.lab.pause("node2").unwrap();
         eventually("it is refused", LIMIT, || is_denied(&demo.sh("node3", "cat /tmp/said"), &NODE2_DOWN));
         demo.lab.resume("node2").unwrap();
-        demo.unbar("node2");
-        eventually("both have what one has taken", LIMIT, || demo.have_own("4") == [true; 2]);
+        demo.release_lock("node2");
+        eventually("both have what one has taken", LIMIT, || demo.serve_upload("4") == [true; 2]);
     }
     demo.run(&["secret", "rotate", "--account", "bootstrap/upload", "--yes"]).expect(0);
     assert!(demo.upload("5", 1).0 != 0 && demo.pulls(), "an outdated login keeps nobody from pulling");
@@ -285,17 +285,17 @@ fn other_clients_upload(demo: &Demo) {
         "node3",
         &format!("timeout 60 ctr image push {ctr} --user upload:{password} {NAME}/team/own:ctr {NAME}/team/own:1"),
     );
-    assert_eq!([demo.have_own("podman"), demo.have_own("ctr")], [[true; 2]; 2]);
+    assert_eq!([demo.serve_upload("podman"), demo.serve_upload("ctr")], [[true; 2]; 2]);
 }
 
-/// Where a push waits.
+/// The stage at which a push is blocked.
 #[derive(Clone, Copy, Debug, PartialEq, PartialOrd)]
 enum Stage {
     Sending,
-    /// The primary has made the generation ready, the standby has not.
+    /// Only the primary has staged the generation.
     Staging,
     Staged,
-    /// The primary serves it, the standby does not.
+    /// Only the primary serves the generation.
     Flipping,
 }
 
@@ -309,18 +309,18 @@ enum Disruption {
 
 impl Demo {
     /// Takes a lock that a push needs.
-    fn bar(&self, host: &str, path: &str) {
+    fn hold_lock(&self, host: &str, path: &str) {
         let hold =
             format!("systemd-run --quiet --collect --unit bar flock {path} sh -c 'touch /run/barred; sleep 600'");
         self.sh(host, &format!("rm -f /run/barred; {hold}; until test -e /run/barred; do sleep 0.02; done"));
     }
 
-    fn unbar(&self, host: &str) {
+    fn release_lock(&self, host: &str) {
         self.try_sh(host, "systemctl stop bar");
     }
 
-    /// Until somebody waits for the bar.
-    fn at_bar(&self, host: &str, path: &str) {
+    /// Waits until a process blocks on that lock.
+    fn await_lock_waiter(&self, host: &str, path: &str) {
         eventually(&format!("the push waits on {host}"), LIMIT, || {
             self.try_sh(host, &format!("grep -q -- \"-> .*:$(stat -c %i {path}) \" /proc/locks")).0 == 0
         });
@@ -331,9 +331,9 @@ impl Demo {
             Stage::Sending => format!("{DIRECTORY}/incoming/{}", hash::of(big).hex()),
             _ => DIRECTORY.to_owned(),
         };
-        self.bar("node2", &first);
+        self.hold_lock("node2", &first);
         let push = self.spawn(&["bootstrap", "push", bundle]);
-        self.at_bar("node2", &first);
+        self.await_lock_waiter("node2", &first);
         let came = format!("test -e {DIRECTORY}/blobs/{} && ! ls {DIRECTORY}/incoming/*", hash::of(big).place());
         eventually("the primary has all", LIMIT, || self.try_sh("node1", &came).0 == 0);
         if stage >= Stage::Staging {
@@ -345,15 +345,15 @@ impl Demo {
         }
         for (from, waits, goes) in [(Stage::Staged, "node1", "node2"), (Stage::Flipping, "node2", "node1")] {
             if stage >= from {
-                self.bar(waits, DIRECTORY);
-                self.unbar(goes);
-                self.at_bar(waits, DIRECTORY);
+                self.hold_lock(waits, DIRECTORY);
+                self.release_lock(goes);
+                self.await_lock_waiter(waits, DIRECTORY);
             }
         }
         push
     }
 
-    /// The bundle that a server serves: its two files are of the same one.
+    /// The bundle that a server serves. Asserts that both files come from the same bundle.
     fn served_by(&self, server: &str) -> Option<String> {
         let text = || self.text_at(server).strip_prefix("200 this is ").map(str::to_owned);
         let (before, big) =
@@ -404,7 +404,7 @@ fn a_push_may_break_at_every_stage() {
         }
         let alive: Vec<_> =
             PAIR.into_iter().filter(|host| !matches!(disruption, Disruption::Kill(dead) if dead == *host)).collect();
-        alive.iter().for_each(|host| demo.unbar(host));
+        alive.iter().for_each(|host| demo.release_lock(host));
         let pushed = ended(push);
         let stopped = stage == Stage::Sending && !matches!(disruption, Disruption::Fill(_) | Disruption::Kill("node1"));
         for host in &alive {
@@ -428,7 +428,7 @@ fn a_push_may_break_at_every_stage() {
     }
 }
 
-/// It brings a service, whose package is on its way from the host with the name.
+/// The run adds a service, whose package is being downloaded from the active host.
 #[test]
 fn apply_goes_on_when_the_active_host_dies() {
     let mut demo = deployed(
@@ -464,7 +464,7 @@ fn apply_goes_on_when_the_active_host_dies() {
     demo.apply().expect(0);
 }
 
-/// Nobody can tell clients outside of a new root, and the one who leaves must be shut out all the same.
+/// A removed host loses access, while external clients, which cannot be given a new root CA, keep working.
 #[test]
 fn hosts_leave_and_clients_outside_notice_nothing() {
     let workers: String =
@@ -499,11 +499,11 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
     demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any");
     demo.nothing_to_do();
 
-    // Of a lost host it matters what it had.
+    // For a lost host, the rotation depends on the keys that it held.
     demo.lab.kill("node5").unwrap();
     says(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, msg!("note-authority-outside-stays"));
     assert!(served(&first));
-    cut_off_in_its_first_step(&demo);
+    interrupt_ca_rotation(&demo);
     says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-outside-stays"));
     assert!(served(&first));
     says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-hand-out"));
@@ -513,8 +513,8 @@ fn hosts_leave_and_clients_outside_notice_nothing() {
     demo.nothing_to_do();
 }
 
-/// One command goes on, and keeps what was begun.
-fn cut_off_in_its_first_step(demo: &Demo) {
+/// Interrupts a CA rotation. Every command must name the one that resumes it.
+fn interrupt_ca_rotation(demo: &Demo) {
     let rotate = demo.spawn(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]);
     eventually("it has begun", LIMIT, || demo.steps_under_way(rotate.id()) > 0);
     assert!(Command::new("kill").args(["-INT", &rotate.id().to_string()]).status().unwrap().success());
@@ -524,7 +524,8 @@ fn cut_off_in_its_first_step(demo: &Demo) {
     }
 }
 
-/// Neither a key that is locked away nor a replacement that was cut off leaves a host accepted in silence, or cuts a client off.
+/// Neither an offline root key nor an interrupted rotation silently leaves a removed host trusted, or locks clients
+/// out.
 #[test]
 fn a_host_of_the_pair_leaves_at_a_bad_time() {
     let mut demo = deployed("e2e-pair-bad-time", EXAMPLE, 5, "");
@@ -547,7 +548,7 @@ fn a_host_of_the_pair_leaves_at_a_bad_time() {
     assert!(accepted(&first));
 
     fs::rename(&away, &key).unwrap();
-    cut_off_in_its_first_step(&demo);
+    interrupt_ca_rotation(&demo);
     let known = trusted(&demo);
     demo.lab.kill("node2").unwrap();
     let successor = format!("node5={}", demo.address("node5"));
@@ -558,7 +559,7 @@ fn a_host_of_the_pair_leaves_at_a_bad_time() {
     demo.nothing_to_do();
 }
 
-/// The pair has no room for a third, so its host leaves first: not for a successor that could not serve.
+/// The pair cannot have three hosts, so the old one leaves first. An unusable successor is refused before that.
 #[test]
 fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
     let demo = deployed("e2e-pair-successor", &EXAMPLE.replace("# uploads:", "uploads:"), 4, "");
@@ -592,13 +593,13 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
     assert!(verdict("node1", 8443).starts_with("Verification error"));
     assert_eq!(verdict("node4", 443), "Verification: OK\n");
     demo.pair_is_well();
-    assert!(demo.pulls_own(&demo.address("node4"), "1") && demo.upload("2", 1).0 == 0);
+    assert!(demo.pulls_upload(&demo.address("node4"), "1") && demo.upload("2", 1).0 == 0);
     assert!(fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap().starts_with(&root));
     demo.nothing_to_do();
 
     // The replacement left the endpoint on the standby, and `apply` fails back only after a switchover that it caused.
     demo.run(&["bootstrap", "failback"]).expect(0);
-    // Address, name and port at once, and back.
+    // Change the address, name and port together, then revert them.
     let (before, after) = (format!("102, names: [{NAME}]"), "103, names: [hub.example.com], ports: [5443]");
     for (from, to, name) in [(before.as_str(), after, "hub.example.com:5443"), (after, &before, NAME)] {
         demo.edit(from, to);
@@ -607,7 +608,7 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
     }
 }
 
-/// At a site there may be no other machine: the program, the key and the bundle are on the primary.
+/// A site may have no other machine, so the binary, the key and the bundle are on the primary.
 #[test]
 fn the_operators_machine_is_the_first_bootstrap_host() {
     let demo = Demo::of_options(EXAMPLE, Options { bare: false, ..options("e2e-pair-own", 3) });
@@ -619,7 +620,7 @@ fn the_operators_machine_is_the_first_bootstrap_host() {
         let put = format!("umask 077; cat > /root/{name}; chmod u+x /root/{name}");
         assert_eq!(demo.lab.exec_with_stdin("node1", &["sh", "-c", &put], bytes).unwrap().code, 0);
     }
-    // The bundle is made on a disk that has room for nothing else.
+    // The bundle is built on a disk with no spare room.
     let script = "set -e; cd /root; mkdir files disk; mount -t tmpfs -o size=33m disk disk
         for n in 1 2 3 4; do head -c 8M /dev/urandom > files/$n; done; printf 'this is own' > 'files/read me'
         echo '{ name: own, files: [{ from: files/1 }, { from: files/2 }, { from: files/3 }, { from: files/4 }, { from: files/read me }] }' > bundle.yaml

@@ -1,5 +1,5 @@
-//! A host that is switched off during `apply`: the run ends and says so, and nothing is bootstrapped that the missing host
-//! could be the better half of. When it is back, `apply` completes what is missing.
+//! A host is offline during `apply`. The run ends, reports the host, and bootstraps nothing for which that host might
+//! have newer data. Once it is back, `apply` completes the deployment.
 
 use std::time::{Duration, Instant};
 
@@ -8,12 +8,12 @@ use serde_json::Value;
 use crate::changes::kill_walk::{Point, stand_still};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
-/// A run without a host ends within this: the bootstrap of a database that waits for the lost host is given up after 45
-/// s, an unreachable host after some 20 s; the rest is the slack of a busy machine.
+/// Time limit of a run without a host. The database bootstrap gives up after 45 s and a connection after about 20 s;
+/// the rest is slack for a busy machine.
 const BOUND: Duration = Duration::from_secs(120);
 
-/// What a run without a host left: it did not hang, failed, and named the host.
-fn reported(ended: Ended, took: Duration, host: &str) -> Value {
+/// Asserts that the run failed in time and reported the host. Returns its report.
+fn assert_reported(ended: Ended, took: Duration, host: &str) -> Value {
     assert!(took < BOUND, "{took:?}");
     let report = ended.expect(1).json();
     assert!(report["absent"][host].is_object(), "{report}");
@@ -24,10 +24,10 @@ fn reported(ended: Ended, took: Duration, host: &str) -> Value {
 fn apply_without(demo: &Demo, host: &str) -> Value {
     let begun = Instant::now();
     let ended = demo.run(&["apply", "--yes", "--json"]);
-    reported(ended, begun.elapsed(), host)
+    assert_reported(ended, begun.elapsed(), host)
 }
 
-/// Neither engine has any data of a cluster, and neither runs.
+/// Asserts that etcd and Galera have no cluster data and are not running.
 fn assert_nothing_bootstrapped(demo: &Demo, hosts: &[&str]) {
     for host in hosts {
         let found = demo
@@ -52,7 +52,7 @@ fn nothing_is_bootstrapped_while_a_member_is_unreachable() {
         }
         assert_nothing_bootstrapped(&demo, &["node1", "node2"]);
     }
-    // What needs no quorum is done: the gateway answers through its address.
+    // Steps that need no quorum are done: the gateway has its virtual IP.
     assert_eq!(demo.holders(&["node1", "node2"], &demo.platform_vip()).len(), 1);
     assert_eq!(demo.sh("node1", "systemctl is-active nginx haproxy keepalived quorate-agent"), "active\n".repeat(4));
 
@@ -61,13 +61,13 @@ fn nothing_is_bootstrapped_while_a_member_is_unreachable() {
     demo.assert_converged();
 }
 
-/// Switches a host off at the moment when it has begun a step, and on again when the run has ended.
-fn lost_in_the_middle(name: &str, step: &str, host: &str) {
+/// Kills a host once it has started a step, and boots it after the run has ended.
+fn lose_host_during_step(name: &str, step: &str, host: &str) {
     let mut demo = Demo::fresh(name);
     let operator = stand_still(&demo, step, Point::BeforeAction);
     let begun = Instant::now();
     demo.lab.kill(host).unwrap();
-    let report = reported(operator.wait_with_output().unwrap().into(), begun.elapsed(), host);
+    let report = assert_reported(operator.wait_with_output().unwrap().into(), begun.elapsed(), host);
     assert!(report["outcomes"][step]["failed"].is_object(), "the step that it had begun: {report}");
     demo.lab.start(host).unwrap();
     demo.apply().expect(0);
@@ -76,12 +76,12 @@ fn lost_in_the_middle(name: &str, step: &str, host: &str) {
 
 #[test]
 fn a_host_lost_while_the_clusters_are_bootstrapped() {
-    lost_in_the_middle("e2e-absent-found", "galera/node2/run", "node2");
+    lose_host_during_step("e2e-absent-found", "galera/node2/run", "node2");
 }
 
 #[test]
 fn the_host_lost_through_which_the_accounts_are_made() {
-    lost_in_the_middle("e2e-absent-once", "galera/node1/once", "node1");
+    lose_host_during_step("e2e-absent-once", "galera/node1/once", "node1");
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn a_cluster_whose_members_are_unreachable_is_not_bootstrapped_again() {
     demo.assert_both_vips_answer();
     demo.etcdctl("node1", "put kept yes");
 
-    // One of three is left: it has no quorum, and nobody may give it one.
+    // The last of three members has no quorum, and `apply` must not force one.
     demo.lab.kill_all(&["node2", "node3"]).unwrap();
     let begun = Instant::now();
     let refused = demo.apply().expect(1);
@@ -103,7 +103,7 @@ fn a_cluster_whose_members_are_unreachable_is_not_bootstrapped_again() {
     demo.apply().expect(1);
     assert!(demo.try_sh("node1", "mariadb -NBe \"show status like 'wsrep_cluster_status'\"").1.contains("non-Primary"));
 
-    // Two are reached and run no database; the third was off meanwhile and may have had the latest data.
+    // Two hosts are reachable, with their databases stopped. The offline one may have the latest data.
     demo.lab.start("node2").unwrap();
     demo.sh("node1", "systemctl kill -s KILL mariadb; systemctl stop mariadb");
     demo.sh("node2", "systemctl kill -s KILL mariadb; systemctl stop mariadb");

@@ -1,4 +1,4 @@
-//! Who gets in changes on a live cluster: the SSH login, and the password of an application.
+//! Changes to the SSH login and an application's password on a live cluster.
 
 use std::time::Duration;
 

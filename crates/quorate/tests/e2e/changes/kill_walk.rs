@@ -1,7 +1,7 @@
-//! Killed between the intent and the result of a step, at every point where that makes a difference: `apply` again
-//! brings the cluster to its file, and there is one of each.
+//! A run is killed at each relevant point between a step's intent and its result. The next `apply` must converge
+//! without bootstrapping anything twice.
 //!
-//! Every step is walked by `make kill-walk`, and otherwise a few, most of them where most is at stake.
+//! `make kill-walk` covers every step. Other runs cover a sample, mostly of the critical steps.
 
 use std::collections::BTreeSet;
 use std::process::Child;
@@ -11,14 +11,14 @@ use crate::messages::{Says, msg};
 use crate::support::cases::cases;
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
-/// Where a run stands still to be killed.
+/// The point at which a run pauses to be killed.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Point {
-    /// The operator's program has written the intent; the host has heard nothing.
+    /// The CLI has journaled the intent, but has not contacted the host.
     Operator,
-    /// The helper has written the intent and done nothing.
+    /// The helper has journaled the intent, but has changed nothing.
     BeforeAction,
-    /// The helper has done everything and written no result.
+    /// The helper has made all changes, but has not journaled the result.
     BeforeResult,
 }
 
@@ -35,7 +35,7 @@ impl Point {
     }
 }
 
-/// Steps whose loss could found a second cluster, lose a secret or leave an address without a holder.
+/// Steps whose interruption could bootstrap a second cluster, lose a secret or leave a virtual IP without a holder.
 const CORE: [&str; 6] = [
     "identity/node1/configure",
     "etcd/node2/run",
@@ -44,19 +44,18 @@ const CORE: [&str; 6] = [
     "galera/node1/once",
     "vip/node1/run",
 ];
-/// How many of them, and of the others, are walked where not all are.
+/// Sample sizes for the core steps and for the others.
 const SAMPLES: [usize; 2] = [3, 1];
-/// A helper that ended with its connection has given the run's lock up by then, and the lock of one that was killed
-/// has expired; with the slack of a busy machine.
+/// Time until a killed run's lock is released or has expired, with slack for a busy machine.
 const LOCK_LIMIT: Duration = Duration::from_secs(45);
-/// Until a run has come to a step: two members may have to copy a database before it, one after the other.
+/// Time until a run reaches a step. Two members may first have to copy the database, one after the other.
 const STEP_LIMIT: Duration = Duration::from_secs(300);
 
 fn host_of(step: &str) -> &str {
     step.split('/').nth(1).unwrap()
 }
 
-/// Starts an apply and waits until it stands still at this point of this step.
+/// Starts `apply` and waits until it pauses at this point of the step.
 pub fn stand_still(demo: &Demo, step: &str, point: Point) -> Child {
     pause_command(demo, &APPLY, step, point)
 }
@@ -77,18 +76,18 @@ fn pause_command(demo: &Demo, words: &[&str], step: &str, point: Point) -> Child
         if !over {
             return child;
         }
-        be_patient(begun, &child.wait_with_output().unwrap().into());
+        wait_for_lock(begun, &child.wait_with_output().unwrap().into());
     }
 }
 
-/// A run may be refused, for a while, because the killed one still has the lock; nothing else may have gone wrong.
-fn be_patient(begun: Instant, refused: &Ended) {
+/// Asserts that a run failed only because the killed run still holds the lock, and waits before the retry.
+fn wait_for_lock(begun: Instant, refused: &Ended) {
     assert!(refused.stderr.says(msg!("note-lock-held")), "{refused:?}");
     assert!(begun.elapsed() < LOCK_LIMIT, "the lock of a dead run: {refused:?}");
     std::thread::sleep(Duration::from_millis(300));
 }
 
-/// SIGKILL to the helper on a host, from outside of it.
+/// Sends SIGKILL to the helper on a host.
 pub fn kill_helper(demo: &Demo, host: &str) {
     let killed = demo.sh(
         host,
@@ -97,12 +96,12 @@ pub fn kill_helper(demo: &Demo, host: &str) {
     assert!(!killed.is_empty(), "no helper ran on {host}");
 }
 
-/// Kills the operator's program, and where the helper has begun the helper too, between intent and result of a step.
+/// Kills the CLI between a step's intent and its result, and the helper too if it has started the step.
 pub fn kill_at(demo: &Demo, step: &str, point: Point) {
     kill_command_at(demo, &APPLY, step, point);
 }
 
-/// The same for another command that executes steps.
+/// Like [`kill_at`], for any command that executes steps.
 pub fn kill_command_at(demo: &Demo, words: &[&str], step: &str, point: Point) {
     let mut operator = pause_command(demo, words, step, point);
     let pid = operator.id();
@@ -115,13 +114,13 @@ pub fn kill_command_at(demo: &Demo, words: &[&str], step: &str, point: Point) {
     }
 }
 
-/// The apply that brings the cluster to its file after kills.
+/// Applies the cluster file after a kill.
 fn converge(demo: &Demo) {
     again(|| demo.apply());
     demo.assert_converged();
 }
 
-/// Runs a command as soon as the killed one has lost its lock; it must end well.
+/// Retries a command until the killed run's lock is free. The command must then succeed.
 pub fn again(command: impl Fn() -> Ended) {
     let begun = Instant::now();
     loop {
@@ -129,11 +128,11 @@ pub fn again(command: impl Fn() -> Ended) {
         if ended.code == 0 {
             return;
         }
-        be_patient(begun, &ended);
+        wait_for_lock(begun, &ended);
     }
 }
 
-/// Kills at every point of one step of the first deployment, each time in what the kill before left, and converges.
+/// Kills the first deployment at each point of one step, without cleaning up in between, and then converges.
 fn walk(name: &str, step: &str) {
     let begun = Instant::now();
     let demo = Demo::fresh(name);
@@ -144,7 +143,7 @@ fn walk(name: &str, step: &str) {
     println!("{step}: {:.1} s", begun.elapsed().as_secs_f64());
 }
 
-/// Every step of a deployment from nothing.
+/// The steps of a first deployment.
 fn all_steps(name: &str) -> Vec<String> {
     let plan = Demo::fresh(name).run(&["plan", "--json"]).expect(0).json();
     plan["steps"].as_array().unwrap().iter().map(|s| s["id"].as_str().unwrap().to_owned()).collect()
@@ -169,7 +168,7 @@ fn kill_walk_of_the_other_steps() {
     }
 }
 
-/// The operator's program lives on when a helper is killed: it says so, gives the lock up, and the next run goes on.
+/// If only a helper is killed, the CLI reports it and releases the lock, and the next run continues.
 #[test]
 fn kill_walk_of_the_helper_alone() {
     let demo = Demo::fresh("e2e-kill-helper");
@@ -188,24 +187,23 @@ fn kill_walk_of_the_helper_alone() {
     demo.assert_converged();
 
     demo.edit("galera: {}", "galera: { maxConnections: 301 }");
-    let [_, second, third] = turns(&demo);
+    let [_, second, third] = restart_order(&demo);
     let report = killed(&format!("galera/{second}/run"), Point::BeforeResult);
-    // With that one out of sight, one more member at rest could cost the quorum.
+    // With that host lost, stopping another member could break the quorum.
     assert_eq!(report["outcomes"][format!("galera/{third}/run")]["blocked"]["code"], "guard-refused", "{report}");
     demo.apply().expect(0);
     demo.assert_converged();
 }
 
-/// The hosts in the order in which a change restarts their databases: the one that clients are connected to is the last.
-fn turns(demo: &Demo) -> [&'static str; 3] {
+/// The order in which a change restarts the databases: the writer is last.
+fn restart_order(demo: &Demo) -> [&'static str; 3] {
     let writer = demo.sh("node1", "mariadb -NBe 'SELECT host FROM quorate.writer'");
     let mut hosts = HOSTS;
     hosts.sort_by_key(|host| *host == writer.trim());
     hosts
 }
 
-/// A member that has its new configuration and owes the restart still owes it to the next run; what was done is not
-/// done again.
+/// The next run performs the pending restarts of reconfigured members, and repeats no completed one.
 #[test]
 fn kill_walk_of_a_rolling_change() {
     let demo = Demo::deployed("e2e-kill-rolling");
@@ -222,7 +220,7 @@ fn kill_walk_of_a_rolling_change() {
         }
     };
 
-    let [first, second, third] = turns(&demo);
+    let [first, second, third] = restart_order(&demo);
     let before = starts();
     demo.edit("galera: {}", "galera: { maxConnections: 301 }");
     kill_at(&demo, &format!("galera/{second}/run"), Point::BeforeAction);
@@ -244,9 +242,9 @@ fn kill_walk_of_a_rolling_change() {
     connections("301");
     assert_eq!(restarted(&between), BTreeSet::from([second, third]), "only those that owed it");
 
-    let [first, second, third] = turns(&demo);
+    let [first, second, third] = restart_order(&demo);
     demo.edit("maxConnections: 301", "maxConnections: 302");
-    // Held at the first to restart, none has begun.
+    // No restart has begun while the run is paused at the first host.
     kill_at(&demo, &format!("galera/{first}/configure"), Point::BeforeResult);
     assert!(owes(first), "noted before the file changed");
     kill_at(&demo, &format!("galera/{first}/run"), Point::BeforeResult);

@@ -1,5 +1,4 @@
-//! One run at a time, from the file that the cluster knows: the run lock, file generations, saved plans, and carrying
-//! out a part of a plan.
+//! The run lock, file generations, saved plans and partial runs.
 
 use std::io::{BufRead, BufReader};
 use std::process::{Child, Command};
@@ -10,11 +9,11 @@ use serde_json::Value;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
-/// How long a grant lives without renewal, and the slack of a busy machine.
+/// The lifetime of an unrenewed lock. `SLACK` allows for a busy machine.
 const EXPIRY: Duration = Duration::from_secs(20);
 const SLACK: Duration = Duration::from_secs(25);
 
-/// Everything that a refused run must leave alone. The history records it, and is written all the time.
+/// The state that a refused run must not change. The history is excluded, because it is written continuously.
 fn state_of_hosts(demo: &Demo) -> Vec<String> {
     let script = "find /etc /usr/local /var/lib/quorate -xdev -type f ! -name lock.json ! -path '*/bin/*' \
                       ! -path '/var/lib/quorate/history*' \
@@ -24,12 +23,12 @@ fn state_of_hosts(demo: &Demo) -> Vec<String> {
 }
 
 /// Waits until a host's journal holds the intent of a step.
-fn intended(demo: &Demo, host: &str, step: &str) {
+fn await_intent(demo: &Demo, host: &str, step: &str) {
     let entry = format!("grep -q '\"step\":\"{step}\".*\"intent\"' /var/lib/quorate/journal.jsonl");
     eventually(&format!("the intent of {step}"), Duration::from_secs(40), || demo.try_sh(host, &entry).0 == 0);
 }
 
-/// What a child of this test did, once it has ended.
+/// Waits for a child process.
 fn ended(child: Child) -> Ended {
     child.wait_with_output().unwrap().into()
 }
@@ -39,7 +38,7 @@ fn signal(child: &Child, name: &str) {
     assert!(status.success());
 }
 
-/// Repeats an apply until the lock is free; how long it was held, and the run.
+/// Retries `apply` until the lock is free. Returns how long the lock was held, and the run.
 fn apply_once_free(demo: &Demo) -> (Duration, Ended) {
     let begun = Instant::now();
     let mut held = Duration::ZERO;
@@ -61,18 +60,18 @@ fn no_steps(demo: &Demo) {
 #[test]
 fn one_run_at_a_time_and_a_silent_one_loses_the_lock_for_good() {
     let demo = Demo::fresh("e2e-lock");
-    killed(&demo);
-    silent(&demo);
+    a_killed_run_releases_the_lock(&demo);
+    a_suspended_run_loses_the_lock(&demo);
 }
 
-/// A run that holds the lock while it deploys: others are refused. Killed, its helpers hear it and give the lock up.
-fn killed(demo: &Demo) {
+/// Other runs are refused during a deployment. When it is killed, its helpers release the lock.
+fn a_killed_run_releases_the_lock(demo: &Demo) {
     let mut first = demo.spawn(&["apply", "--yes", "--hold-at", "etcd/node1/run:before-action"]);
-    // A run that began at the same moment uploads the program too.
+    // Simulate a concurrent run that uploads the binary too.
     let upload = "cd /var/lib/quorate/bin && pgrep -f '^/var/lib/quorate/bin/.* helper' && cp -p quorate-* .new && mv .new quorate-*";
     eventually("the running helper is replaced", Duration::from_secs(60), || demo.try_sh("node2", upload).0 == 0);
-    intended(demo, "node1", "etcd/node1/run");
-    // Other steps go on while one is held: until they have come to rest, changes are the first run's.
+    await_intent(demo, "node1", "etcd/node1/run");
+    // Other steps continue while one is paused. Wait for them, so that their changes are not blamed on the second run.
     let mut before = state_of_hosts(demo);
     eventually("the held run comes to rest", Duration::from_secs(60), || {
         std::thread::sleep(Duration::from_secs(2));
@@ -97,8 +96,8 @@ fn killed(demo: &Demo) {
     no_steps(demo);
 }
 
-/// A run that falls silent in the middle of a rolling change and wakes up after another has taken over.
-fn silent(demo: &Demo) {
+/// A run is suspended during a rolling change, and resumes after another has taken the lock.
+fn a_suspended_run_loses_the_lock(demo: &Demo) {
     demo.edit("galera: {}", "galera: { maxConnections: 301 }");
     let first = demo.spawn(&["apply", "--yes", "--json"]);
     eventually("the first restart", Duration::from_secs(40), || {
@@ -129,7 +128,7 @@ fn silent(demo: &Demo) {
 #[test]
 fn a_file_that_the_cluster_has_moved_past_is_refused_with_what_changed() {
     let demo = Demo::fresh("e2e-generation");
-    // The first plan is saved and carried out: the secrets that it will need are in neither.
+    // Save and apply the first plan, before any of its secrets exist.
     let plan = demo.directory().join("plan.json");
     let plan = plan.to_str().unwrap();
     demo.run(&["plan", "-o", plan]).expect(0);
@@ -161,11 +160,11 @@ fn generations(demo: &Demo) {
     let elsewhere = demo.directory().join("elsewhere");
     let other =
         |words: &[&str]| -> Ended { demo.command(words).env("XDG_STATE_HOME", &elsewhere).output().unwrap().into() };
-    // Another machine with the cluster's own file: nothing is new, nothing is done.
+    // Another machine with the deployed file changes nothing.
     let same = other(&["apply", "--yes", "--json"]).expect(0).json();
     assert_eq!((&same["generation"], same["outcomes"].as_object().unwrap().len()), (&1.into(), 0));
 
-    // A third machine, which has never seen this cluster, with another file.
+    // A third machine has no local state, and a different file.
     std::fs::remove_dir_all(&elsewhere).unwrap();
     let ours = std::fs::read_to_string(demo.file()).unwrap();
     demo.edit("galera: {}", "galera: { maxConnections: 333 }");
@@ -186,7 +185,7 @@ fn generations(demo: &Demo) {
     let accepted = other(&["apply", "--yes", "--json", "--from-generation", "1"]).expect(0).json();
     assert_eq!(accepted["generation"], 2);
 
-    // Now the first machine's file is the one that the cluster has moved past.
+    // Now the first machine's file is stale.
     std::fs::write(demo.file(), format!("{ours}# mine\n")).unwrap();
     let stale = demo.run(&["apply", "--yes"]).expect(2);
     assert!(stale.stderr.contains("maxConnections: 333"), "{}", stale.stderr);
@@ -225,7 +224,7 @@ fn parts_of_a_plan_are_carried_out_alone() {
         let units = demo.try_sh(host, "systemctl is-active etcd mariadb nginx haproxy keepalived quorate-agent").1;
         assert_eq!(units.replace('\n', " "), "active inactive inactive inactive inactive inactive ", "{host}");
     }
-    // What the numbers 1 to 4 left open.
+    // Apply the rest, with a range that overlaps the completed steps.
     let rest = done(&["apply", "--yes", "--json", "-j", "3+"]);
     assert!(rest.contains(&"vip/node3/run".to_owned()) && !rest.iter().any(|s| s.starts_with("etcd/")), "{rest:?}");
     demo.assert_one_of_each();
@@ -242,7 +241,7 @@ fn parts_of_a_plan_are_carried_out_alone() {
         on_node2,
         ["balancer/node2/configure", "balancer/node2/run", "gateway/node2/configure", "gateway/node2/run"]
     );
-    // The reload that the single step left owing is in the plan, beside what was not selected.
+    // The plan has the pending reload of the single step, and the steps that were not selected.
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
     let ids: Vec<_> = plan["steps"].as_array().unwrap().iter().map(|s| s["id"].as_str().unwrap()).collect();
     assert!(ids.contains(&"gateway/node1/run") && !ids.contains(&"gateway/node1/configure"), "{ids:?}");
@@ -252,7 +251,7 @@ fn parts_of_a_plan_are_carried_out_alone() {
     no_steps(&demo);
 }
 
-/// The first one waits for a step that does not end, and says so; the second one leaves.
+/// The first Ctrl-C waits for the running step, and reports that. The second one exits.
 fn ctrl_c_twice(demo: &Demo, step: &str) {
     let mut run = demo.spawn(&["apply", "--yes", "--hold-at", &format!("{step}:operator")]);
     let pid = run.id();
@@ -261,7 +260,7 @@ fn ctrl_c_twice(demo: &Demo, step: &str) {
     ctrl_c();
     let mut said = BufReader::new(run.stderr.take().unwrap()).lines();
     assert!(said.any(|line| line.unwrap().says(msg!("apply-stopping"))));
-    // Within half a second it would count as the echo of the first.
+    // Within half a second, it would count as a duplicate of the first.
     std::thread::sleep(Duration::from_secs(1));
     assert_eq!(run.try_wait().unwrap(), None);
     ctrl_c();

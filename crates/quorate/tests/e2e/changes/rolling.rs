@@ -1,4 +1,4 @@
-//! Changes that need restarts: one host after another while clients write, and not at all where a quorum would break.
+//! Rolling restarts while clients write. A restart that would break a quorum is refused.
 
 use std::net::{SocketAddr, TcpStream};
 use std::sync::atomic::Ordering;
@@ -15,7 +15,7 @@ use crate::support::{Demo, HOSTS, StopSignal, eventually};
 /// and one 5 s read timeout of the writer. bench/failover.py holds the speed goal.
 const ONE_FAILOVER: Duration = Duration::from_secs(6);
 
-/// Watches a port of every host and counts how many refuse at the same time.
+/// Polls a port on every host, and records which hosts are down at the same time.
 pub struct Watch {
     stop: StopSignal,
     thread: JoinHandle<Vec<Vec<usize>>>,
@@ -49,7 +49,7 @@ impl Watch {
         Self { stop, thread }
     }
 
-    /// Asserts that every host was down once and never two at a time. Says in which order.
+    /// Asserts that every host was down, but never two at a time. Returns their order.
     #[track_caller]
     pub fn one_at_a_time(self) -> Vec<usize> {
         drop(self.stop);
@@ -65,7 +65,7 @@ impl Watch {
     }
 }
 
-fn starts(demo: &Demo, unit: &str) -> Vec<String> {
+fn invocations(demo: &Demo, unit: &str) -> Vec<String> {
     HOSTS.map(|h| demo.invocation(h, unit)).into()
 }
 
@@ -80,12 +80,12 @@ fn a_change_that_needs_restarts_rolls_while_clients_write_and_stops_where_a_quor
     galera(&demo);
     fatal_setting(&demo);
     etcd(&demo);
-    guarded(&mut demo);
+    the_guard_defers_restarts(&mut demo);
 }
 
-/// A setting that the server does not know would keep it from starting again: it is asked before anything is owed.
+/// An unknown setting would prevent the restart, so it is refused before any change.
 fn refused_setting(demo: &Demo) {
-    let before = starts(demo, "mariadb");
+    let before = invocations(demo, "mariadb");
     let (sound, wrong) = ("    galera: {}", "    settings: { slow_qery_log: ON }\n    galera: {}");
     demo.edit(sound, wrong);
     let kept = || demo.sh("node1", "cat /var/lib/quorate/state.json");
@@ -101,12 +101,12 @@ fn refused_setting(demo: &Demo) {
     assert!(demo.run(&["plan"]).expect(0).stdout.contains("95-quorate-settings.cnf"));
     demo.edit("    settings: { default_time_zone: '+08:00' }\n", "");
     no_steps(demo);
-    assert_eq!(before, starts(demo, "mariadb"));
+    assert_eq!(before, invocations(demo, "mariadb"));
 }
 
 fn galera(demo: &Demo) {
     let others = ["etcd", "quorate-agent", "haproxy", "nginx", "keepalived"];
-    let before = (starts(demo, "mariadb"), others.map(|u| starts(demo, u)));
+    let before = (invocations(demo, "mariadb"), others.map(|u| invocations(demo, u)));
     let (writer, watch) = (Writer::start(demo), Watch::start(demo, 3306));
     std::thread::sleep(Duration::from_millis(500));
     let settings = "settings: { slow_query_log: ON, long_query_time: 0.5 }";
@@ -125,13 +125,13 @@ fn galera(demo: &Demo) {
     );
     assert!(written.acknowledged.len() > 50, "{written:?}");
     assert!(written.longest_gap < ONE_FAILOVER, "{:?}", written.longest_gap);
-    for (host, (before, now)) in HOSTS.iter().zip(before.0.iter().zip(starts(demo, "mariadb"))) {
+    for (host, (before, now)) in HOSTS.iter().zip(before.0.iter().zip(invocations(demo, "mariadb"))) {
         assert_ne!(*before, now, "{host}");
         let now = demo.sh(host, "mariadb -NBe 'SELECT @@max_connections, @@slow_query_log, @@long_query_time'");
         assert_eq!(now.trim(), "333\t1\t0.500000", "{host}");
         written.assert_on(demo, host);
     }
-    assert_eq!(before.1, others.map(|u| starts(demo, u)), "nothing else was restarted");
+    assert_eq!(before.1, others.map(|u| invocations(demo, u)), "nothing else was restarted");
     demo.assert_one_of_each();
     no_steps(demo);
 }
@@ -155,23 +155,23 @@ fn fatal_setting(demo: &Demo) {
     no_steps(demo);
 }
 
-/// etcd has no setting that an operator could change, so its files are changed: putting them back needs a restart.
+/// etcd has no settings in the cluster file, so edit its file on the hosts. Reverting that needs a restart.
 fn etcd(demo: &Demo) {
     for host in HOSTS {
         demo.sh(host, "echo '# edited' >> /etc/quorate/etcd/etcd.env");
     }
-    let before = starts(demo, "etcd");
+    let before = invocations(demo, "etcd");
     let watch = Watch::start(demo, 2379);
     demo.apply().expect(0);
     let order = watch.one_at_a_time();
     println!("rolled etcd over hosts {order:?}");
-    assert!(before.iter().zip(starts(demo, "etcd")).all(|(b, n)| *b != n));
+    assert!(before.iter().zip(invocations(demo, "etcd")).all(|(b, n)| *b != n));
     demo.assert_one_of_each();
     no_steps(demo);
 }
 
-/// With one host down, no other member of a quorum is restarted; the change is owed until the host is back.
-fn guarded(demo: &mut Demo) {
+/// With one host down, no other quorum member is restarted. The restarts stay pending until the host is back.
+fn the_guard_defers_restarts(demo: &mut Demo) {
     demo.lab.kill("node3").unwrap();
     demo.edit("maxConnections: 333", "maxConnections: 334");
     let left = ["node1", "node2"];
@@ -180,7 +180,7 @@ fn guarded(demo: &mut Demo) {
     let refused = demo.run(&["apply", "--yes", "--json"]).expect(1);
     let took = begun.elapsed();
     let report = refused.json();
-    // The member that is written comes last, so it is the other one that is refused.
+    // The writer restarts last, so the other member's step is the one refused.
     let run = |host: &str| &report["outcomes"][format!("galera/{host}/run")];
     let first = left.into_iter().find(|h| run(h)["blocked"].is_object()).unwrap_or_else(|| panic!("{report:#}"));
     let blocked = &run(first)["blocked"];
@@ -191,7 +191,7 @@ fn guarded(demo: &mut Demo) {
     assert_eq!(left.map(|h| demo.invocation(h, "mariadb")), before, "no quorum member was restarted");
     println!("refused in {took:.1?}");
 
-    // The files are written, what they need is owed, and the plan says so.
+    // The files are written, and the plan shows the pending restarts.
     let plan = demo.run(&["plan", "--json"]).expect(3).json();
     for host in left {
         let id = format!("galera/{host}/run");
@@ -218,7 +218,7 @@ fn guarded(demo: &mut Demo) {
     let status = demo.status().expect(3).json();
     let owed = |code: &str| status["owed"].as_array().is_some_and(|o| o.iter().any(|n| n["code"] == code));
     assert!(owed("run-not-ended") && owed("host-older"), "{status:#}");
-    // A writer writes each value once: the second begins on an empty table.
+    // The second writer reuses the values of the first, so it needs an empty table.
     demo.sh("node1", "mariadb platform -e 'DROP TABLE written'");
     let (writer, watch) = (Writer::start(demo), Watch::start(demo, 3306));
     demo.apply().expect(0);

@@ -1,4 +1,4 @@
-//! Newer packages and reboots, on one host after another, while clients write.
+//! Rolling package upgrades and reboots while clients write.
 
 use std::net::{IpAddr, TcpStream};
 use std::process::Command;
@@ -12,7 +12,7 @@ use crate::support::{Demo, Ended, HOSTS};
 const EXAMPLE: &str = include_str!("../../../../../examples/three-node.yaml");
 const SOON: Duration = Duration::from_secs(1);
 
-/// A package source with the same packages in a version that counts as newer, as a tar archive.
+/// Prints a tar archive of an apt repository with the same packages under a higher version.
 const SOURCE: &str = "
 set -eu
 work=$(mktemp -d)

@@ -1,5 +1,5 @@
-//! A change that cannot be done whole is refused by `plan` and `apply`, and nothing on any host is touched; what an earlier
-//! attempt left behind is taken back.
+//! `plan` and `apply` refuse a change that cannot be completed, and modify no host. Leftovers of an earlier attempt are
+//! removed.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ const LIMIT: Duration = Duration::from_secs(60);
 const EXAMPLE: &str = include_str!("../../../../../examples/three-node.yaml");
 const ALL: [&str; 4] = ["node1", "node2", "node3", "node4"];
 
-/// Files with their inodes and times, and since when each unit runs.
+/// The metadata of the files, and the state of the units.
 fn state_of(demo: &Demo, host: &str) -> String {
     let files =
         "find /etc /var/lib/quorate/manifest.json /var/lib/quorate/state.json -printf '%p %i %T@ %m %u\\n' | sort";
@@ -21,18 +21,18 @@ fn state_of(demo: &Demo, host: &str) -> String {
     demo.sh(host, &format!("{files}; {units}"))
 }
 
-fn all_of(demo: &Demo) -> [String; 4] {
+fn state_of_all(demo: &Demo) -> [String; 4] {
     ALL.map(|host| state_of(demo, host))
 }
 
-/// Somebody's server on a host that is to become a member: it goes on as it was, also after a restart.
+/// An unmanaged server on a future member is left unchanged, and can still restart.
 fn foreign_data(demo: &Demo) {
     demo.sh("node2", "systemctl start mariadb && mariadb -e 'CREATE DATABASE shop'");
-    // Data that the option files have elsewhere, and a second server that reads those files.
+    // A relocated data directory, and a second server that reads the same option files.
     let moved = "/etc/mysql/mariadb.conf.d/60-moved.cnf";
     demo.sh("node1", &format!("printf '[mysqld]\\ndatadir = /data/mysql\\n' > {moved}"));
     let neighbour = Neighbour::start(demo, "node3", "--defaults-extra-file");
-    let before = all_of(demo);
+    let before = state_of_all(demo);
     for words in [&["check", "--hosts"][..], &["plan"], &["apply", "--yes"]] {
         let refused = demo.run(words).expect(1);
         let said = format!("{}{}", refused.stdout, refused.stderr);
@@ -42,9 +42,9 @@ fn foreign_data(demo: &Demo) {
             assert!(said.lines().any(|line| line.contains(host) && line.says(&what)), "{words:?}: {said}");
         }
     }
-    assert_eq!(all_of(demo), before);
+    assert_eq!(state_of_all(demo), before);
     neighbour.assert_as_it_was(demo);
-    // With a file of its own, and a port that the cluster needs.
+    // Now it has its own option file, but uses a port that the cluster needs.
     demo.sh(
         "node3",
         "sed -i s/-extra-file/-file/ /etc/systemd/system/shop-db.service; sed -i s/3310/3307/ /srv/shop.cnf",
@@ -61,9 +61,9 @@ fn foreign_data(demo: &Demo) {
     demo.sh("node2", "systemctl restart mariadb && mariadb -e 'DROP DATABASE shop' && systemctl stop mariadb");
 }
 
-/// What a version left that began with another database mode and could not end it: the settings of that mode, and a unit
-/// that waits for an agent to start it.
-fn half_an_attempt(demo: &Demo, host: &str) {
+/// Simulates an older version's incomplete change of the database mode: that mode's settings, and a unit that waits for
+/// the agent to start it.
+fn leave_partial_mode_change(demo: &Demo, host: &str) {
     let settings = "/etc/mysql/mariadb.conf.d/90-quorate-replication.cnf";
     let unit = "/etc/systemd/system/mariadb.service.d/quorate.conf";
     demo.sh(
@@ -83,7 +83,7 @@ json.dump(manifest, open(path, 'w'))\""
 
 #[test]
 fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
-    // A host without data: it could be taken for one that may just go.
+    // A host without data, whose removal from the file might seem harmless.
     let more =
         "    - { name: node4, address: 10.88.0.14, roles: [gateway], failureDomain: { rack: a } }\n\n  endpoints:\n";
     let example = EXAMPLE.replacen("\n  endpoints:\n", more, 1);
@@ -92,7 +92,7 @@ fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
     demo.apply().expect(0);
 
     let file = std::fs::read_to_string(demo.file()).unwrap();
-    let before = all_of(&demo);
+    let before = state_of_all(&demo);
     let gone = file.lines().find(|l| l.contains("name: node4")).unwrap();
     let third = format!("{}13", demo.prefix());
     let cases = [
@@ -120,7 +120,7 @@ fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
             let refused = demo.run(words).expect(1);
             assert!(refused.stderr.says(&named), "{case}, {words:?}: {}", refused.stderr);
         }
-        // A busy machine may keep one look waiting for an answer.
+        // On a busy machine, a probe may time out.
         let mut said = String::new();
         eventually("the running cluster is healthy", LIMIT, || {
             let status = demo.run(&["status"]);
@@ -128,10 +128,10 @@ fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
             status.code == 0
         });
         assert!(said.says(msg!("note-file-differs")), "{case}: {said}");
-        assert_eq!(all_of(&demo), before, "{case}");
+        assert_eq!(state_of_all(&demo), before, "{case}");
     }
 
-    // A role without data may go; what served it goes with it.
+    // A stateless role can be removed, together with its services.
     std::fs::write(
         demo.file(),
         file.replace("13, roles: [control, gateway, database]", "13, roles: [control, database]"),
@@ -145,7 +145,7 @@ fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
     assert_eq!(demo.holders(&ALL, &demo.platform_vip()).len(), 1);
     demo.assert_converged();
 
-    half_an_attempt(&demo, "node1");
+    leave_partial_mode_change(&demo, "node1");
     demo.apply().expect(0);
     assert_eq!(demo.try_sh("node1", "ls /etc/mysql/mariadb.conf.d/ | grep replication").1, "");
     demo.lab.kill_all(&ALL).unwrap();

@@ -1,4 +1,4 @@
-//! Scripts and dashboards that were written for the first program go on working.
+//! Scripts and dashboards written for the first release keep working.
 
 use std::collections::BTreeSet;
 use std::io::{Read, Write};
@@ -30,7 +30,7 @@ pub fn metrics(demo: &Demo) -> BTreeSet<String> {
     found
 }
 
-/// A restore on a terminal says what its host is doing.
+/// On a terminal, a restore shows its current stage.
 fn shows_progress(demo: &Demo) {
     let line = r#""$quorate" db restore latest "$file" --schema platform --as shown --yes"#;
     let mut terminal = Command::new("script");

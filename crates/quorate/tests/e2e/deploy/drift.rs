@@ -1,5 +1,4 @@
-//! What somebody changed by hand is shown and put back, and nothing else is touched; what Quorate made can be taken
-//! back, and nothing else goes.
+//! Drift is shown and reverted, and nothing else is touched. `destroy` removes only what Quorate created.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,20 +11,20 @@ use crate::support::{Demo, Ended, HOSTS};
 const MARK: &str = "# edited by hand";
 const UNITS: [&str; 6] = ["etcd", "mariadb", "quorate-agent", "haproxy", "nginx", "keepalived"];
 
-/// `host key` of everything that a plan changes, units that take the changes up aside.
+/// The `host key` of each resource that a plan changes, except units that only restart or reload.
 fn planned(plan: &Value) -> BTreeSet<String> {
     let steps = plan["steps"].as_array().unwrap();
     let of_step = |s: &Value| -> Vec<String> {
         let host = s["host"].as_str().unwrap();
         let changes = s["changes"].as_array().unwrap();
-        // A unit's own difference has aspects; one that only takes up a changed file has none.
+        // A drifted unit has changed aspects. One that only reloads a changed file has none.
         let own = |c: &&Value| !c["key"].as_str().unwrap().starts_with("unit:") || c["changes"] != Value::Array(vec![]);
         changes.iter().filter(own).map(|c| format!("{host} {}", c["key"].as_str().unwrap())).collect()
     };
     steps.iter().flat_map(of_step).collect()
 }
 
-/// The differences that a plan shows for one thing.
+/// The differences that a plan shows for one resource.
 fn shown<'p>(plan: &'p Value, host: &str, key: &str) -> &'p Value {
     let steps = plan["steps"].as_array().unwrap().iter().filter(|s| s["host"] == host);
     let mut changes = steps.flat_map(|s| s["changes"].as_array().unwrap());
@@ -39,7 +38,7 @@ fn managed(demo: &Demo, host: &str) -> Vec<String> {
     keys.filter_map(|k| k.strip_prefix("file:").or_else(|| k.strip_prefix("program:"))).map(str::to_owned).collect()
 }
 
-/// The key under which a managed file is compared: the three files of a certificate are one thing.
+/// The resource key of a managed file. The three files of a certificate are one resource.
 fn key_of(path: &str, all: &[String]) -> String {
     if path == "/usr/local/lib/quorate/quorate" {
         return format!("program:{path}");
@@ -52,7 +51,7 @@ fn key_of(path: &str, all: &[String]) -> String {
     }
 }
 
-/// What must stay as it was: every file by inode, times and content, every unit by its start.
+/// The metadata of each file, and the invocation ID of each unit.
 fn fingerprint(demo: &Demo, host: &str) -> BTreeMap<String, String> {
     let script = "find /etc /usr/local /var/lib/quorate/manifest.json /var/lib/quorate/state.json -xdev -type f \
                       -printf '%p %i %m %u:%g %T@ %C@\\n'
@@ -75,14 +74,14 @@ fn set<const N: usize>(items: [&str; N]) -> BTreeSet<String> {
 #[test]
 fn a_hand_edit_of_anything_managed_is_shown_and_only_that_is_repaired() {
     let demo = Demo::deployed("e2e-drift");
-    the_operators_own_change(&demo);
+    a_file_change_is_not_drift(&demo);
     every_file(&demo);
     every_kind(&demo);
     each_part_of_a_certificate(&demo);
 }
 
-/// What differs because the cluster file has changed was changed by nobody on the host.
-fn the_operators_own_change(demo: &Demo) {
+/// A change to the cluster file is not drift.
+fn a_file_change_is_not_drift(demo: &Demo) {
     demo.edit("[platform.example.com]", "[platform.example.org]");
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
     let changes = plan["steps"].as_array().unwrap().iter().flat_map(|s| s["changes"].as_array().unwrap());
@@ -100,7 +99,7 @@ fn every_file(demo: &Demo) {
     for host in HOSTS {
         let files = managed(demo, host);
         assert!(files.len() >= 19, "{host}: {files:?}");
-        // A program that runs cannot be written to; who replaces it by hand moves another one there.
+        // A running binary cannot be written to, so replace each file by a rename.
         let edit =
             |path| format!("cp -aL {path} /root/edited; echo '{MARK}' >> /root/edited; mv /root/edited {path}\n");
         demo.sh(host, &format!("set -e\n{}", files.iter().map(edit).collect::<String>()));
@@ -132,7 +131,7 @@ fn every_file(demo: &Demo) {
     demo.assert_one_of_each();
 }
 
-/// Each other kind of change, spread over the hosts; whatever needs no restart keeps running.
+/// The other kinds of drift, spread over the hosts. Units that need no restart keep running.
 fn every_kind(demo: &Demo) {
     let before = HOSTS.map(|h| fingerprint(demo, h));
     demo.sh("node1", "rm /etc/quorate/pki/host.key; systemctl disable --quiet nginx");
@@ -190,7 +189,7 @@ fn every_kind(demo: &Demo) {
         different(&before[0], &after[0]),
         set(["/etc/quorate/pki/ca.crt", "/etc/quorate/pki/host.crt", "/etc/quorate/pki/host.key"])
     );
-    // A key that others could read is not trusted any more: it is recreated, and etcd must take it up.
+    // A key that was world-readable is regenerated, and etcd restarts to load it.
     let etcd = ["ca.crt", "member.crt", "member.key"].map(|f| format!("/etc/quorate/etcd/{f}"));
     let mut on_node2 = set(["/etc/haproxy/haproxy.cfg", "/etc/nginx/conf.d/quorate.conf", "unit:etcd"]);
     on_node2.extend(etcd);
@@ -207,7 +206,7 @@ fn every_kind(demo: &Demo) {
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], Value::Array(vec![]));
 }
 
-/// A certificate is three files: an edit of each alone is seen, also where readers of PEM would not mind it.
+/// An edit to any of a certificate's three files is detected, even one that PEM parsers would ignore.
 fn each_part_of_a_certificate(demo: &Demo) {
     let edits = [
         ("node1", "rm /etc/quorate/pki/host.crt"),
@@ -233,8 +232,8 @@ fn each_part_of_a_certificate(demo: &Demo) {
     demo.assert_one_of_each();
 }
 
-/// All that `apply` could leave behind: files with owner, mode and content, units, accounts, settings, addresses,
-/// listeners. Not the data of engines, which are kept, and not what every change of an account leaves.
+/// Lists everything that `apply` could leave behind: files, units, accounts, settings, addresses and listeners. It
+/// omits engine data, which is kept, and the backup and lock files of account changes.
 const EVERYTHING: &str = "
     find /etc /usr/local /var/lib /var/cache /root /opt /srv /home /run/quorate /run/systemd/system -xdev \
         \\( -path /var/lib/mysql -o -path /var/lib/etcd -o -path /var/lib/systemd -o -path '/var/lib/apt/*' \
@@ -255,7 +254,7 @@ fn everything(demo: &Demo, host: &str) -> BTreeSet<String> {
 #[test]
 fn destroy_takes_back_exactly_what_apply_made_and_apply_works_again() {
     let demo = Demo::untouched("e2e-destroy");
-    // Configurations that somebody had before Quorate came: they must come back, with mode and owner.
+    // Preexisting configuration files must be restored, with their mode and owner.
     demo.sh(
         "node1",
         "printf 'global_defs {\\n}\\n' > /etc/keepalived/keepalived.conf; chmod 0600 /etc/keepalived/keepalived.conf",
@@ -285,9 +284,9 @@ fn destroy_takes_back_exactly_what_apply_made_and_apply_works_again() {
         assert!(gone.is_empty() && left.is_empty(), "{host}: gone {gone:#?}, left {left:#?}");
         assert_eq!(demo.sh(host, "ls /var/lib/mysql | grep -c platform").trim(), "1", "the data are kept");
     }
-    // Taken back once more: nothing is there to take.
+    // `destroy` is idempotent.
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
-    // With nobody to look at the fingerprints of hosts that were forgotten.
+    // Run without a terminal, so that the forgotten host keys cannot be confirmed.
     let mut asked = std::process::Command::new(env!("CARGO_BIN_EXE_quorate"));
     asked.arg("status").arg(demo.file()).env("XDG_STATE_HOME", demo.state()).env("LANG", "C");
     let status: Ended = asked.stdin(std::process::Stdio::null()).output().unwrap().into();

@@ -1,10 +1,9 @@
-//! Hosts that somebody has hardened: what their firewall refuses is named before anything is changed, and opened where the
-//! file asks for it.
+//! Host firewalls: blocked ports are reported before any change, and opened with `firewall: managed`.
 
 use crate::messages::{Expected, Says, msg};
 use crate::support::{Demo, HOSTS};
 
-/// Debian's `/etc/nftables.conf` as hardening guides have it: nothing but ssh and icmp is let in.
+/// A hardened `/etc/nftables.conf` for Debian, which accepts only SSH and ICMP.
 const RULES: &str = "#!/usr/sbin/nft -f
 flush ruleset
 table inet filter {
@@ -18,7 +17,7 @@ table inet filter {
 }
 ";
 
-/// Lets nothing in but ssh and icmp, from now on and after each start.
+/// Installs and enables [`RULES`] on all hosts.
 pub fn harden(demo: &Demo) {
     for host in HOSTS {
         let load = "systemctl enable --quiet nftables && systemctl restart nftables";
@@ -37,7 +36,7 @@ pub fn suspected() -> Expected {
         .or(msg!("note-endpoint-standby-hosts-only"))
 }
 
-/// The operator is told what is refused, with lines that open it, and nothing is begun that could not end.
+/// Blocked ports are reported with the commands that open them, and `apply` changes nothing.
 pub fn is_named(demo: &Demo) {
     let found = demo.run(&["check", "--hosts"]).expect(1).stdout;
     for said in [
@@ -59,7 +58,7 @@ pub fn is_named(demo: &Demo) {
     }
 }
 
-/// What Quorate opened outlasts whoever loads the rules again; what somebody shuts is named.
+/// Quorate's rules survive a reload of the ruleset, and a port that is blocked later is reported.
 pub fn stays_open(demo: &Demo) {
     demo.sh("node1", "systemctl reload nftables");
     demo.sh("node2", "systemctl restart nftables");
@@ -75,7 +74,7 @@ pub fn stays_open(demo: &Demo) {
     demo.sh("node2", "systemctl reload nftables");
     demo.status().expect(0);
 
-    // The hosts reach each other and every address, and no client gets in.
+    // Block the clients, but not the hosts.
     let hosts = HOSTS.map(|host| demo.lab.host(host).unwrap().address.to_string()).join(", ");
     let shut_out = format!(
         "nft 'insert rule inet filter input iif != lo tcp dport {{ 80, 3306 }} ip saddr != {{ {hosts} }} drop'"
@@ -87,7 +86,7 @@ pub fn stays_open(demo: &Demo) {
             && lost.says(msg!("note-endpoint-hosts-only", endpoint = "database")),
         "{lost}"
     );
-    // Each host's lines stand below its name.
+    // The commands are grouped by host.
     let mut host = "";
     for line in lost.lines().map(str::trim) {
         match HOSTS.into_iter().find(|host| line.says(msg!("commands-for", host = host))) {
@@ -100,7 +99,7 @@ pub fn stays_open(demo: &Demo) {
     HOSTS.into_iter().for_each(|host| drop(demo.sh(host, "systemctl reload nftables")));
 }
 
-/// ufw on one host and firewalld on another, each letting ssh in and no more.
+/// ufw on one host and firewalld on another, each allowing only SSH.
 #[test]
 fn ufw_and_firewalld_are_named_opened_and_shut_again() {
     let demo = Demo::fresh("e2e-firewalls");
@@ -133,7 +132,7 @@ fn ufw_and_firewalld_are_named_opened_and_shut_again() {
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(rules(), before);
 
-    // The operator types what was printed.
+    // Run the printed commands.
     demo.edit("  firewall: managed\n", "");
     for (host, program) in [("node1", "ufw allow "), ("node2", "firewall-cmd ")] {
         let lines: Vec<_> = found.lines().map(str::trim).filter(|line| line.starts_with(program)).collect();

@@ -1,4 +1,4 @@
-//! The main job: from one file to a foundation that works, and the same file again changes nothing.
+//! The first deployment from a cluster file, and its idempotence.
 
 mod drift;
 pub mod firewall;
@@ -17,8 +17,7 @@ use crate::backup::moment;
 use crate::support::writer::{self, Writer};
 use crate::support::{Demo, HOSTS, eventually};
 
-/// Inode, change time and content of every file that is managed, and the start times of every unit: what a second
-/// run must leave alone.
+/// The state that a second run must not change: file metadata, unit start times and addresses.
 const FINGERPRINT: &str = "
     find /etc /var/lib/quorate/manifest.json /var/lib/quorate/state.json /usr/local/lib/quorate -xdev -type f \
         -printf '%p %i %T@ %C@\\n' | sort
@@ -27,7 +26,7 @@ const FINGERPRINT: &str = "
     done
     ip -4 -o address | cut -d' ' -f1-7";
 
-/// What Rancher 1.6 and its MaxScale want of a database (RA16-5, RA16-6), beside the example's own schema.
+/// The schema and account that Rancher 1.6 and its MaxScale need (RA16-5, RA16-6).
 const DECLARED: &str = "    accounts:
       - user: scale_monusr
         grants:
@@ -39,7 +38,7 @@ const DECLARED: &str = "    accounts:
       - { name: cattle, charset: utf8, collation: utf8_general_ci }
 ";
 
-/// The schema has its character set, and the account its privileges and nothing else, on every member.
+/// On every member, the schema has its character set and the account has exactly its privileges.
 fn assert_declared(demo: &Demo) {
     for host in HOSTS {
         let ask = |query: &str| demo.sh(host, &format!("mariadb -NBe \"{query}\""));
@@ -134,18 +133,18 @@ fn debian_13_does_as_well() {
         demo.apply().expect(0);
         demo.status().expect(0);
         demo.assert_both_vips_answer();
-        // As after each new certificate.
+        // As after a certificate renewal.
         HOSTS.iter().for_each(|host| drop(demo.sh(host, "systemctl reload mariadb")));
         assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"].as_array().unwrap().len(), 0);
         let writer = Writer::start(&demo);
         writer.write(20, Duration::from_secs(10));
         writer.stop();
-        a_table_comes_back(&demo);
+        a_table_is_restored(&demo);
     }
 }
 
-/// With rows from the backup and from the logs after it.
-fn a_table_comes_back(demo: &Demo) {
+/// Restores a table with rows from both the backup and the later binary logs.
+fn a_table_is_restored(demo: &Demo) {
     let sql = |statement: &str| {
         let mut database = writer::connect(&demo.database_vip(), &demo.password("platform")).unwrap();
         database.query_first::<u64, _>(statement).unwrap()

@@ -1,6 +1,5 @@
-//! What an operator does to a replicated database by hand, while clients write and every command line and environment of
-//! every process is read: the lead is handed over, a copy is recreated, a backup is made and loaded, settings are changed.
-//! Nothing that was acknowledged is lost, and no secret is seen.
+//! Manual operations on a replicated database while clients write: switchover, reinitialization, backup and restore. No
+//! acknowledged write is lost, and no secret appears in a command line or an environment.
 
 use std::time::{Duration, Instant};
 
@@ -25,7 +24,7 @@ impl Demo {
         HOSTS.map(|h| (h, self.lab.host(h).unwrap().address.to_string()))
     }
 
-    /// The secrets that the hosts' servers, agents and backups work with.
+    /// The secrets used by the hosts' servers, agents and backups.
     fn working_secrets(&self) -> Vec<String> {
         let mut all = vec![self.password("platform")];
         let state: serde_json::Value =
@@ -33,7 +32,7 @@ impl Demo {
         all.push(state["secrets"]["backup"]["identity"].as_str().unwrap().to_owned());
         for host in HOSTS {
             for key in self.sh(host, "find /etc/quorate -name '*.key'").lines() {
-                // A line out of the middle is no other key's.
+                // A line from the middle is unique to this key.
                 let pem = self.sh(host, &format!("grep -v -e ----- {key}"));
                 let lines: Vec<_> = pem.lines().collect();
                 all.push(lines[lines.len() / 2].to_owned());
@@ -56,7 +55,7 @@ fn by_hand_nothing_is_lost_and_no_secret_is_seen() {
     demo.wait_for_recovery("the database is whole");
     let witness = Witness::start(&demo, &demo.addresses());
 
-    handed_over(&demo);
+    switchovers(&demo);
     a_broken_replica(&mut demo);
     backups(&demo);
 
@@ -73,8 +72,8 @@ fn by_hand_nothing_is_lost_and_no_secret_is_seen() {
     }
 }
 
-/// To the synchronous host, and to one that must first become it; what makes no sense is refused.
-fn handed_over(demo: &Demo) {
+/// Switches over to the synchronous replica, then to the other one. Invalid requests are refused.
+fn switchovers(demo: &Demo) {
     let (_, sync, _) = demo.roles();
     demo.run(&["db", "switchover"]).expect(0);
     assert!(demo.db_status()["record"]["sync"][0].is_string(), "the command ends with a synchronous replica");
@@ -96,10 +95,11 @@ fn handed_over(demo: &Demo) {
     assert!(ended.stderr.contains("--force"), "{}", ended.stderr);
 }
 
-/// One that has stopped applying is not synchronous, has no address, and is never promoted; a copy makes it good again.
+/// A replica that has stopped applying is not synchronous, holds no virtual IP and is never promoted. `db reinit`
+/// repairs it.
 fn a_broken_replica(demo: &mut Demo) {
     let (primary, broken, _) = demo.roles();
-    // A row that only it has keeps it from applying the same row of the primary's.
+    // A local row makes the same row from the primary fail to apply.
     demo.sh(&primary, "mariadb platform -e 'CREATE TABLE odd (id INT PRIMARY KEY)'");
     eventually("the table is copied", LIMIT, || demo.try_sh(&broken, "mariadb platform -e 'SELECT * FROM odd'").0 == 0);
     demo.sh(&broken, "mariadb platform -e 'SET sql_log_bin = 0; INSERT INTO odd VALUES (1)'");
@@ -121,14 +121,14 @@ fn a_broken_replica(demo: &mut Demo) {
     eventually("the old primary follows", LIMIT, || {
         demo.db_status()["record"]["sync"].as_array().is_some_and(|s| s.iter().any(|h| *h == primary.as_str()))
     });
-    // The agent makes a copy by itself only where logs differ.
+    // The agent reinitializes a replica automatically only if the logs differ.
     let begun = Instant::now();
     demo.run(&["db", "reinit", &broken, "--yes"]).expect(0);
     println!("copied again in {:?}", begun.elapsed());
     demo.wait_for_recovery("the copy is part of it");
 }
 
-/// Made by a replica, looked at, loaded beside what is there and in its place.
+/// Backs up on a replica, then restores under a new name and in place.
 fn backups(demo: &Demo) {
     let primary = demo.pair().0;
     let sql = |statement: &str| demo.sh(&primary, &format!("mariadb -NBe \"{statement}\""));
@@ -142,7 +142,7 @@ fn backups(demo: &Demo) {
     sql("DELETE FROM shop.orders");
     let load = ["db", "restore", "latest", "--until", &moment, "--schema", "shop", "--yes"];
     let beside = [&load[..], &["--as", "rescued"]].concat();
-    // Only node3 reaches the backups, and only the primary takes writes: node3 has the lead while it loads.
+    // Only node3 can read the backups, so it becomes the primary for the load.
     demo.run(&beside).expect(0);
     assert_eq!(demo.pair().0, primary, "the lead is back");
     let epoch = || demo.db_status()["record"]["epoch"].as_u64().unwrap();

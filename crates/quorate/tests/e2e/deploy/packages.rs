@@ -1,11 +1,11 @@
-//! Hosts on which nothing is installed, what their packages would do by themselves, and the package of the program.
+//! Package installation on hosts without engines, its side effects, and Quorate's own packages.
 
 use std::process::Command;
 
 use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS};
 
-/// Leaves a host as its distribution delivers it: no engine, no data, no configuration, and a package source.
+/// Removes all engines with their data and configuration, and configures a package source.
 const BARE: &str = "set -e
 installed() { dpkg-query -Wf '${Package} ${db:Status-Status}\\n' | awk '$2 == \"installed\" {print $1}'; }
 engines=$(installed | grep -xE 'etcd-server|mariadb-(server|client|backup|plugin).*|galera-.*|haproxy|keepalived|nginx.*|libnginx-.*')
@@ -13,7 +13,7 @@ DEBIAN_FRONTEND=noninteractive dpkg --purge $engines >/dev/null 2>&1
 rm -rf /var/lib/mysql /var/lib/etcd
 echo 'deb [trusted=yes] file:/srv/debian ./' > /etc/apt/sources.list";
 
-/// A service that runs a program which has been replaced since, and needrestart as Ubuntu has it: it asks nobody.
+/// Starts a service and replaces its binary. needrestart is set to restart it without asking, as on Ubuntu.
 const OUTDATED: &str = "set -e
 echo '$nrconf{restart} = q(a); $nrconf{kernelhints} = 0; $nrconf{ucodehints} = 0;' > /etc/needrestart/conf.d/ubuntu.conf
 cp /usr/bin/sleep /usr/bin/theirs
@@ -42,7 +42,7 @@ fn what_is_missing_is_installed_and_starts_only_as_the_cluster_s() {
     demo.assert_converged();
     for host in HOSTS {
         demo.sh(host, "test ! -e /usr/sbin/policy-rc.d");
-        // A member that the package had started by itself would have left its data here.
+        // If the package had started etcd, its data would be here.
         assert_eq!(demo.sh(host, "ls /var/lib/etcd"), "quorate\n", "{host}");
         let enabled = demo.sh(host, "systemctl is-enabled etcd mariadb haproxy keepalived nginx");
         assert_eq!(enabled, "enabled\n".repeat(5), "{host}");
@@ -64,7 +64,7 @@ fn assert_rpm_installs(package: &std::path::Path) {
     }
 }
 
-/// A machine with neither Rust nor this tree, and with nothing but the package, deploys another one.
+/// A machine with only the package, without Rust or the source tree, deploys another host.
 #[test]
 fn the_package_has_all_that_an_operator_needs() {
     let demo = Demo::of_options(model::preset(model::Preset::Single), crate::support::untouched("e2e-package", 2));
@@ -92,7 +92,7 @@ fn the_package_has_all_that_an_operator_needs() {
     let said = demo.sh("node2", "quorate apply --yes --accept-new-host-keys /root/cluster.yaml 2>&1");
     assert!(demo.silent_to_clients(&demo.cluster()).is_empty(), "{said}");
     demo.sh("node2", "quorate survive /usr/share/quorate/examples/three-node.yaml");
-    // Lab hosts leave documents out, as many small systems do.
+    // Like many minimal systems, lab hosts do not install documentation.
     let files = demo.sh("node2", "dpkg --listfiles quorate");
     for file in ["man/man1/quorate.1.gz", "man/man1/quorate-apply.1.gz", "bash-completion/completions/quorate"] {
         assert!(files.contains(&format!("/usr/share/{file}\n")), "{files}");

@@ -1,8 +1,7 @@
-//! Secrets are nowhere where somebody could read them: not on command lines, in environments, logs, plans, journals, or
-//! files that others may read.
+//! No secret appears in command lines, environments, logs, plans, journals or world-readable files.
 //!
-//! The processes of lab hosts are processes of this machine too, so all of them are watched from here the whole time;
-//! what was seen is searched afterwards, when the secrets that were made meanwhile are known.
+//! The processes of lab hosts are visible on this machine, so they are recorded from here. The recording is searched
+//! afterwards, when the generated secrets are known.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::os::unix::fs::PermissionsExt;
@@ -15,7 +14,7 @@ use serde_json::Value;
 
 use crate::support::{Demo, HOSTS, StopSignal, eventually};
 
-/// Reads the command line and environment of every process, again and again.
+/// Polls the command line and environment of every process.
 pub struct Watch {
     stop: StopSignal,
     thread: JoinHandle<Watched>,
@@ -58,7 +57,7 @@ impl Watched {
                 continue;
             }
             let Ok(line) = std::fs::read(entry.path().join("cmdline")) else { continue };
-            // A process keeps its environment until it becomes another program, and then its command line changes.
+            // The environment changes only on `exec`, which also changes the command line.
             if last.get(&pid) == Some(&line) {
                 continue;
             }
@@ -85,7 +84,7 @@ fn body(pem: &str) -> String {
     lines[lines.len() / 2].trim().to_owned()
 }
 
-/// Every secret there is, by what it is.
+/// All secrets, by description.
 fn secrets(demo: &Demo) -> BTreeMap<String, String> {
     let mut all = BTreeMap::new();
     all.insert("the password of platform".to_owned(), demo.password("platform"));
@@ -155,7 +154,7 @@ fn no_secret_is_where_others_can_read_it() {
     run(&["status"]);
     let watched = watch.stop();
 
-    // The watch sees what it must: helpers, engines, the programs that copy a database.
+    // Sanity check: the watch sees helpers, engines and state transfer scripts.
     for seen in ["helper", "/etc/quorate/agent.json", "mariadbd", "wsrep_sst_mariabackup", "sudo", "systemctl"] {
         assert!(watched.saw(seen), "{seen} was not among {} texts", watched.texts.len());
     }
@@ -169,20 +168,20 @@ fn no_secret_is_where_others_can_read_it() {
     hosts_files(&demo, &secrets);
 }
 
-/// Takes a member's position away, so that it must copy all data from another, and brings it back.
+/// Deletes a member's saved position, so that it rejoins by a full state transfer.
 fn full_copy(demo: &Demo) {
     let drop = "systemctl stop mariadb; rm -f /var/lib/mysql/grastate.dat /var/lib/mysql/galera.cache /var/lib/mysql/gvwstate.dat";
     demo.sh("node3", drop);
     demo.run(&["apply", "--yes"]).expect(0);
-    // What it missed would be named IST. Not by unit: the copying script is gone before the journal has looked up whose
-    // its last words were; the server that received the copy says so as well.
+    // An incremental transfer would log IST. Do not filter by unit: the script can exit before journald has attributed
+    // its last lines. The joiner's message counts too.
     let copied = "journalctl --no-pager | grep -cE 'mariabackup SST completed on donor|WSREP: SST received'";
     eventually("a full copy took place", Duration::from_secs(30), || {
         HOSTS.iter().any(|h| demo.try_sh(h, copied).1.trim().parse::<usize>().is_ok_and(|n| n > 0))
     });
 }
 
-/// Everything in the operator's directories but the root's key and the password that the operator gave.
+/// Searches the operator's directories. Only the root key's own file may contain a secret.
 fn operators_files(demo: &Demo, secrets: &BTreeMap<String, String>) {
     let all = files(demo.directory());
     for name in ["plan.json", "drift.json", "journal.jsonl", "report.json"] {
@@ -194,7 +193,7 @@ fn operators_files(demo: &Demo, secrets: &BTreeMap<String, String>) {
             assert!(!contains(content, secret), "{what} is in {}", path.display());
         }
     }
-    // The pinned host keys are public, and so is that somebody locks them.
+    // The pinned host keys and their lock file are public.
     let pinned = |p: &Path| p.file_name().is_some_and(|n| n.to_string_lossy().starts_with("known_hosts"));
     for (path, _) in files(&demo.state()).iter().filter(|(p, _)| !pinned(p)) {
         let mode = std::fs::metadata(path).unwrap().permissions().mode() & 0o7777;

@@ -1,4 +1,4 @@
-//! Clocks that Quorate keeps. Containers have this machine's clock, so only an emulated host can have a wrong one.
+//! Time synchronization. Containers share this machine's clock, so only an emulated host can have a wrong one.
 
 use std::time::Duration;
 
@@ -9,12 +9,12 @@ use crate::support::{Demo, HOSTS, eventually};
 const LIMIT: Duration = Duration::from_secs(90);
 const THREE: &str = include_str!("../../../../../examples/three-node.yaml");
 
-/// Whom a host's chrony follows; nobody where it is the site's source.
-fn follows(demo: &Demo, host: &str) -> String {
+/// The source that a host's chrony follows, if the host is not the site's time source itself.
+fn time_source(demo: &Demo, host: &str) -> String {
     demo.sh(host, "chronyc -c -n tracking").split(',').nth(1).unwrap().to_owned()
 }
 
-fn agreeing(demo: &Demo) -> u64 {
+fn synchronized_hosts(demo: &Demo) -> u64 {
     let health = demo.status().json();
     health["components"].as_array().unwrap().iter().find(|c| c["component"] == "time").unwrap()["healthy"]
         .as_u64()
@@ -36,7 +36,7 @@ fn a_cluster_that_runs_gets_a_time_of_its_own_which_outlives_its_source() {
     assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("note-time-alone")));
     let address = |n: u8| format!("{}{n}", demo.prefix());
     eventually("all follow the first", LIMIT, || {
-        ["node2", "node3"].iter().all(|host| follows(&demo, host) == address(11))
+        ["node2", "node3"].iter().all(|host| time_source(&demo, host) == address(11))
     });
     let key = demo.password("time/key");
     demo.sh(
@@ -47,18 +47,18 @@ fn a_cluster_that_runs_gets_a_time_of_its_own_which_outlives_its_source() {
 
     demo.run(&["secret", "rotate", "--account", "time/key", "--yes"]).expect(0);
     assert_ne!(demo.password("time/key"), key);
-    eventually("they follow it with the new key", LIMIT, || follows(&demo, "node3") == address(11));
+    eventually("they follow it with the new key", LIMIT, || time_source(&demo, "node3") == address(11));
 
     demo.sh("node1", "systemctl stop quorate-time");
     let said = demo.run(&["status"]).expect(3).stdout;
     assert!(said.says(msg!("note-time-silent").on("node1")), "{said}");
-    // Otherwise they would run on by themselves for hours.
+    // Without a restart, they would free-run for hours.
     demo.sh("node2", "systemctl restart quorate-time");
     demo.sh("node3", "systemctl restart quorate-time");
-    eventually("the second is the source", LIMIT, || follows(&demo, "node3") == address(12));
-    assert_eq!(agreeing(&demo), 2);
+    eventually("the second is the source", LIMIT, || time_source(&demo, "node3") == address(12));
+    assert_eq!(synchronized_hosts(&demo), 2);
 
-    // A server outside, as a site has it that keeps its own time.
+    // An external server, as at a site with its own time source.
     let server = format!(
         "chronyd -n -x -u root 'bindaddress {}' 'local stratum 10' allow 'cmdport 0' 'bindcmdaddress /' 'pidfile /run/outside.pid'",
         address(8)
@@ -70,7 +70,7 @@ fn a_cluster_that_runs_gets_a_time_of_its_own_which_outlives_its_source() {
     demo.edit(&format!("servers: [{}]", address(9)), &format!("servers: [{}]", address(8)));
     demo.apply().expect(0);
     eventually("the server is followed", LIMIT, || {
-        ["node1", "node2"].iter().all(|host| follows(&demo, host) == address(8))
+        ["node1", "node2"].iter().all(|host| time_source(&demo, host) == address(8))
     });
     assert!(!demo.run(&["status"]).stdout.says(msg!("note-time-alone")));
 
@@ -79,11 +79,11 @@ fn a_cluster_that_runs_gets_a_time_of_its_own_which_outlives_its_source() {
     demo.sh("node2", "! pidof chronyd && test ! -e /etc/chrony/quorate.keys");
 }
 
-/// Not one of the tests in `make test`: an emulated host takes minutes.
+/// Not part of `make test`, because an emulated host takes minutes.
 mod emulated {
     use super::*;
 
-    fn off(demo: &Demo, host: &str) -> i64 {
+    fn clock_offset(demo: &Demo, host: &str) -> i64 {
         demo.sh(host, "date +%s").trim().parse::<i64>().unwrap()
             - demo.sh("node1", "date +%s").trim().parse::<i64>().unwrap()
     }
@@ -92,7 +92,7 @@ mod emulated {
     fn a_clock_that_is_a_year_off_is_set_or_refused_before_anything_is_signed() {
         let fourth = "rack: c } }\n    - { name: node4, address: 10.88.0.14, roles: [build] }\n";
         let mut demo = Demo::with_vm("e2e-clock", &THREE.replacen("rack: c } }\n", fourth, 1), 4, "node4");
-        // Emulated, it needs longer to start than a probe may take.
+        // Under emulation, `nft` starts too slowly for a probe's timeout.
         demo.sh("node4", "rm /usr/sbin/nft");
         demo.sh("node4", "date -s '1 year ago'");
         assert!(demo.apply().expect(1).stderr.says(msg!("note-preflight-clock-behind").on("node4")));
@@ -101,12 +101,12 @@ mod emulated {
         demo.edit("  endpoints:\n", "  time: {}\n  endpoints:\n");
         assert!(demo.run(&["check", "--hosts"]).expect(0).stdout.says(msg!("note-preflight-clocks-set")));
         demo.apply().expect(0);
-        assert!(off(&demo, "node4").abs() <= 2);
+        assert!(clock_offset(&demo, "node4").abs() <= 2);
         demo.sh("node4", "cd /etc/quorate/pki && openssl verify -CAfile ca.crt -untrusted host.crt host.crt");
 
         demo.run(&["secret", "rotate", "--account", "time/key", "--yes"]).expect(0);
 
-        // After its first three updates nothing jumps, and nothing is signed for it.
+        // After its first three updates chrony no longer steps the clock, and no certificate is issued for the host.
         let mut updates = std::collections::BTreeSet::new();
         eventually("chrony is past them", LIMIT, || {
             updates.insert(demo.sh("node4", "chronyc -c -n tracking | cut -d, -f4"));
@@ -116,10 +116,10 @@ mod emulated {
         assert!(demo.run(&["status"]).expect(3).stdout.says(msg!("note-time-ahead")));
         assert!(demo.apply().expect(1).stderr.says(msg!("note-preflight-clock-ahead")));
         demo.sh("node4", "systemctl restart quorate-time");
-        eventually("it is set again", LIMIT, || agreeing(&demo) == 4);
+        eventually("it is set again", LIMIT, || synchronized_hosts(&demo) == 4);
 
         demo.lab.kill("node4").unwrap();
         demo.lab.start("node4").unwrap();
-        eventually("it keeps the time after a start", 3 * LIMIT, || agreeing(&demo) == 4);
+        eventually("it keeps the time after a start", 3 * LIMIT, || synchronized_hosts(&demo) == 4);
     }
 }

@@ -15,11 +15,11 @@ fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
         ended
     };
 
-    // An account that is not root and was given no way to become it.
+    // A non-root account without sudo.
     demo.edit("user: root", "user: ops");
     let ended = run(&["apply", "--yes"]);
     assert!(ended.code == 2 && ended.stderr.contains("sudo"), "{ended:?}");
-    // sudo asks for a password, and the file says that it does not, or has the wrong one.
+    // sudo needs a password, which is missing and then wrong.
     demo.edit("user: ops", "user: ops\n    sudo: {}");
     let ended = run(&["apply", "--yes"]);
     assert!(ended.code == 2 && ended.stderr.contains("passwordFrom"), "{ended:?}");
@@ -36,7 +36,7 @@ fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
     std::fs::write(demo.file(), file.replace(demo.lab.key_file().to_str().unwrap(), other.to_str().unwrap())).unwrap();
     let ended = run(&["apply", "--yes"]);
     assert!(ended.code == 2 && ended.stderr.contains("node"), "{ended:?}");
-    // Nobody is there to say yes.
+    // There is no terminal for the confirmation.
     std::fs::write(demo.file(), &file).unwrap();
     run(&["apply"]).expect(2);
     for host in HOSTS {
@@ -44,13 +44,13 @@ fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
         assert_eq!(left, "", "{host}");
     }
 
-    // A host whose key is another than before is not talked to.
+    // A host whose key has changed is refused.
     demo.sh("node2", "rm /etc/ssh/ssh_host_ed25519_key*; ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key; systemctl restart ssh");
     let ended = demo.run(&["apply", "--yes"]);
     ended.assert_no_panic(&["apply"]);
     assert!(ended.code == 1 && ended.stderr.contains("node2") && ended.stderr.contains("known_hosts"), "{ended:?}");
 
-    // Nobody answers at all.
+    // All hosts are unreachable.
     demo.lab.kill_all(&HOSTS).unwrap();
     for words in [&["plan"][..], &["apply", "--yes"], &["status"], &["check", "--hosts"], &["destroy", "--yes", "demo"]]
     {

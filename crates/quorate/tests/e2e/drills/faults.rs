@@ -1,6 +1,5 @@
-//! Every fault that a host inflicts on itself, and its undoing when the operator is dead: each is ordered by a process
-//! that is killed, with its whole group and its connection, right after the host's answer. What is broken and what is
-//! whole again is seen from outside Quorate.
+//! Each fault that a host injects is undone even if the operator dies. The requesting process group is killed right
+//! after the host's reply. The fault and the recovery are observed independently of Quorate.
 
 use std::cell::Cell;
 use std::net::{IpAddr, SocketAddr, TcpStream, UdpSocket};
@@ -22,11 +21,11 @@ use crate::support::eventually;
 const LAB: &str = "e2e-faults";
 const CLUSTER: &str = "faults";
 const UNIT: &str = "drilled.service";
-/// When a host undoes a fault by itself in these tests: time to look at what is broken, on a busy machine.
+/// The delay until a host undoes a fault. It leaves time to observe the fault on a busy machine.
 const AFTER: Duration = Duration::from_secs(5);
-/// Two minutes are far away: who waits for less sees a fault that somebody has undone.
+/// Longer than any wait, so that a recovery shows an explicit undo.
 const LONG: Duration = Duration::from_secs(120);
-/// Slack of a busy machine.
+/// Slack for a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
 
 /// An operator with a connection to one host and the run lock there.
@@ -87,7 +86,7 @@ impl Operator {
         assert_eq!(self.ask(Request::Undo { id: id.to_owned() }).unwrap(), Reply::Undone);
     }
 
-    /// The codes of what is left on the host.
+    /// The codes of the fault residue on the host.
     fn residue(&self) -> Vec<String> {
         match self.ask(Request::Residue) {
             Ok(Reply::Residue(notes)) => notes.into_iter().map(|n| n.code).collect(),
@@ -102,7 +101,7 @@ impl Operator {
     }
 }
 
-/// Two hosts: one that is broken, and one that sees it from beside.
+/// Two hosts: node1 has the faults, and node2 observes it.
 struct Scene {
     lab: LabGuard,
 }
@@ -111,11 +110,11 @@ impl Scene {
     fn new() -> Self {
         let filesystems = vec!["/var/lib/etcd=64M".parse().unwrap()];
         let scene = Self { lab: LabGuard::up(Options { filesystems, ..Options::new(LAB, 2) }).unwrap() };
-        // A unit with processes below its first one, and a heartbeat from it.
+        // A unit with child processes and a heartbeat.
         let unit = "[Service]\nExecStart=/bin/sh -c 'exec 9> /var/lib/etcd/held; sleep infinity & while :; do date +%%s%%N > /run/tick; sleep 0.05; \
                     done'\n[Install]\nWantedBy=multi-user.target\n";
         scene.sh(&format!("printf '%s' \"{unit}\" > /etc/systemd/system/{UNIT}; systemctl enable --now {UNIT}"));
-        // The first connection takes the program to the host, which is no part of what is timed later.
+        // The first connection uploads the binary, which must not affect later timings.
         assert_eq!(scene.operator().ask(Request::Ping).unwrap(), Reply::Pong);
         scene
     }
@@ -137,7 +136,7 @@ impl Scene {
         self.sh_on("node1", &format!("systemctl is-active {UNIT}")).0 == 0
     }
 
-    /// Whether the unit does its work.
+    /// Whether the unit's heartbeat advances.
     fn ticks(&self) -> bool {
         let tick = "stat -c %Y%Z /run/tick; cat /run/tick";
         self.sh_on("node1", &format!("{tick} > /run/one; sleep 0.4; {tick} | cmp -s - /run/one")).0 != 0
@@ -148,12 +147,12 @@ impl Scene {
         self.sh_on("node1", write).0 == 0
     }
 
-    /// Whether a host beside it reaches it.
-    fn reached(&self) -> bool {
+    /// Whether node2 can ping node1.
+    fn answers_ping(&self) -> bool {
         self.sh_on("node2", &format!("ping -c1 -W1 {}", self.address("node1"))).0 == 0
     }
 
-    fn greets(&self) -> bool {
+    fn accepts_ssh(&self) -> bool {
         let address = SocketAddr::from((self.address("node1"), 22));
         TcpStream::connect_timeout(&address, Duration::from_millis(500)).is_ok()
     }
@@ -166,24 +165,24 @@ impl Scene {
         Operator::new(&self.lab, "node1")
     }
 
-    /// Orders a fault from a process of its own, and kills that as soon as the host has answered.
+    /// Requests a fault from a separate process, and kills that process once the host has replied.
     fn inject_and_die(&self, id: &str, fault: &Fault) {
         let marker = self.lab.dir().join(format!("injected-{id}"));
-        let mut operator = part("orders_a_fault_until_killed")
+        let mut operator = subprocess("orders_a_fault_until_killed")
             .env("FAULT", serde_json::to_string(fault).unwrap())
             .env("FAULT_ID", id)
             .spawn()
             .unwrap();
         eventually(&format!("{id} is injected"), LIMIT, || {
             assert_eq!(operator.try_wait().unwrap(), None, "the operator of {id} failed");
-            // The answer of a host that nobody reaches comes only when it has healed.
-            marker.exists() || !self.greets()
+            // An isolated host's reply arrives only after it has healed.
+            marker.exists() || !self.accepts_ssh()
         });
         kill_group(&mut operator);
     }
 
-    /// A fault that is seen as long as it lasts, and is gone without anybody's doing.
-    fn prove(&self, id: &str, fault: Fault, broken: impl Fn() -> bool) {
+    /// Asserts that the fault takes effect and is undone automatically.
+    fn assert_self_heals(&self, id: &str, fault: Fault, broken: impl Fn() -> bool) {
         self.inject_and_die(id, &fault);
         let injected = Instant::now();
         assert!(broken(), "{id}: nothing is broken");
@@ -197,8 +196,8 @@ impl Scene {
     }
 }
 
-/// This test's own executable, as another process in a group of its own.
-fn part(name: &str) -> Command {
+/// Runs an ignored test of this executable in its own process group.
+fn subprocess(name: &str) -> Command {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command.args(["--exact", &format!("drills::faults::{name}"), "--ignored", "--nocapture"]);
     command.stdout(Stdio::null()).process_group(0);
@@ -230,20 +229,20 @@ fn every_fault_ends_without_its_operator() {
     let cut = |from: Vec<IpAddr>, direction, except| Fault::Cut(Cut { from, direction, except_ssh_of: except });
     let begun = Instant::now();
 
-    scene.prove("kill", Fault::Kill { unit: unit() }, || !scene.is_active());
-    scene.prove("freeze", Fault::Freeze { unit: unit() }, || scene.is_active() && !scene.ticks());
+    scene.assert_self_heals("kill", Fault::Kill { unit: unit() }, || !scene.is_active());
+    scene.assert_self_heals("freeze", Fault::Freeze { unit: unit() }, || scene.is_active() && !scene.ticks());
     let is_stopped = format!("grep -q '^State:.T' /proc/$(systemctl show -p MainPID --value {UNIT})/status");
-    scene.prove("stall", Fault::Stall { unit: unit() }, || (0..10).any(|_| scene.sh_on("node1", &is_stopped).0 == 0));
-    scene.prove("inodes", Fault::ExhaustInodes { directory: "/var/lib/etcd".into() }, || !scene.writable());
+    scene.assert_self_heals("stall", Fault::Stall { unit: unit() }, || (0..10).any(|_| scene.sh_on("node1", &is_stopped).0 == 0));
+    scene.assert_self_heals("inodes", Fault::ExhaustInodes { directory: "/var/lib/etcd".into() }, || !scene.writable());
     let (impairment, peers) = (lab::Impairment::Mtu { bytes: 1400 }, vec![scene.address("node2")]);
     let large = format!("ping -c1 -W1 -s 1450 {}", scene.address("node1"));
-    scene.prove("mtu", Fault::Impair { impairment, peers, except_ssh_of: None }, || {
-        scene.reached() && scene.sh_on("node2", &large).0 != 0
+    scene.assert_self_heals("mtu", Fault::Impair { impairment, peers, except_ssh_of: None }, || {
+        scene.answers_ping() && scene.sh_on("node2", &large).0 != 0
     });
-    scene.prove("stop", Fault::Stop { unit: unit() }, || !scene.is_active());
-    // A service that a full disk has ended runs again once there is space.
+    scene.assert_self_heals("stop", Fault::Stop { unit: unit() }, || !scene.is_active());
+    // A service that failed on a full disk is restarted once there is space.
     let ended = Cell::new(false);
-    scene.prove("fill", Fault::Fill { directory: "/var/lib/etcd".into() }, || {
+    scene.assert_self_heals("fill", Fault::Fill { directory: "/var/lib/etcd".into() }, || {
         let full = !scene.writable();
         if !ended.replace(true) {
             scene.sh(&format!("systemctl stop {UNIT}"));
@@ -251,20 +250,20 @@ fn every_fault_ends_without_its_operator() {
         full
     });
     eventually("the service on the disk runs again", LIMIT, || scene.is_active());
-    scene.prove("cut-all", cut(vec![], Direction::Both, None), || !scene.greets());
+    scene.assert_self_heals("cut-all", cut(vec![], Direction::Both, None), || !scene.accepts_ssh());
     scene
-        .prove("cut-in", cut(vec![scene.address("node2")], Direction::In, None), || scene.greets() && !scene.reached());
-    cut_off_but_for_the_operator(&scene);
+        .assert_self_heals("cut-in", cut(vec![scene.address("node2")], Direction::In, None), || scene.accepts_ssh() && !scene.answers_ping());
+    a_cut_keeps_the_operators_ssh(&scene);
     reset_in_the_middle_of_a_full_disk(&scene);
     refusals(&scene);
-    nothing_is_overlooked(&scene);
+    residue_is_found(&scene);
     println!("all faults of hosts: {:?}", begun.elapsed());
 
-    from_outside(scene);
+    supervisors_heal_the_lab(scene);
 }
 
-/// The operator's SSH stays, and nothing else: a virtual IP on the host is answered for to nobody.
-fn cut_off_but_for_the_operator(scene: &Scene) {
+/// Only the operator's SSH passes. The host does not answer ARP for its virtual IP.
+fn a_cut_keeps_the_operators_ssh(scene: &Scene) {
     let vip = format!("{}100", scene.lab.operator().to_string().trim_end_matches(char::is_numeric));
     scene.sh(&format!("ip address add {vip}/32 dev host0"));
     let neighbour = |words: &[&str]| {
@@ -290,21 +289,21 @@ fn cut_off_but_for_the_operator(scene: &Scene) {
         except_ssh_of: Some(IpAddr::V4(scene.lab.operator())),
     });
     assert_eq!(operator.inject("cut-off", fault, LONG).unwrap(), Reply::Injected);
-    assert!(!scene.reached());
+    assert!(!scene.answers_ping());
     assert!(!answers_for(&vip), "a host that is cut off holds on to its virtual IP");
-    // What the kernels remembered of each other is asked for again, across the cut.
+    // ARP for the host's own address must still work across the cut.
     scene.sh("ip neigh flush all");
     assert!(answers_for(&scene.address("node1").to_string()));
     assert_eq!(operator.ask(Request::Ping).unwrap(), Reply::Pong);
     assert!(!scene.operator().residue().is_empty(), "and a new connection is possible");
     operator.undo("cut-off");
-    assert!(scene.reached());
+    assert!(scene.answers_ping());
     operator.undo("cut-off");
     assert_eq!(operator.residue(), [] as [&str; 0]);
     scene.sh(&format!("ip address del {vip}/32 dev host0"));
 }
 
-/// What outlives a reset is undone at the next boot.
+/// A fault that survives a reset is undone at the next boot.
 fn reset_in_the_middle_of_a_full_disk(scene: &Scene) {
     let operator = scene.operator();
     operator.take_lock();
@@ -315,7 +314,7 @@ fn reset_in_the_middle_of_a_full_disk(scene: &Scene) {
     assert_eq!(operator.inject("reset", Fault::Reset, LONG * 10).unwrap(), Reply::Injected);
     eventually("the host has been reset", LIMIT, || {
         let pid = scene.lab.status().unwrap()[0].pid;
-        pid.is_some() && pid != before && scene.greets()
+        pid.is_some() && pid != before && scene.accepts_ssh()
     });
     drop(operator);
     eventually("the unit runs again", LIMIT, || scene.is_active());
@@ -335,13 +334,13 @@ fn refusals(scene: &Scene) {
     let older = Operator { token: operator.token - 1, ..scene.operator() };
     older.assert_refused("a", Fault::Reset, "lock-lost");
 
-    // Half way: the filesystem takes no file. The timer was armed, and is gone again.
+    // The injection fails halfway, on a read-only filesystem. Its undo timer must be removed.
     scene.sh(&format!("systemctl stop {UNIT}; mount -o remount,ro /var/lib/etcd"));
     operator.assert_refused("a", fill("/var/lib/etcd"), "host-error");
     scene.sh(&format!("mount -o remount,rw /var/lib/etcd; systemctl start {UNIT}"));
 
     let freeze = || Fault::Freeze { unit: UNIT.into() };
-    // A host that cannot be given the order to undo it is not broken.
+    // No fault is injected if its undo cannot be scheduled.
     scene.sh("mv /usr/bin/systemd-run /usr/bin/systemd-run.away");
     operator.assert_refused("a", freeze(), "host-error");
     assert!(scene.ticks());
@@ -355,8 +354,8 @@ fn refusals(scene: &Scene) {
     assert_eq!(operator.residue(), [] as [&str; 0]);
 }
 
-/// Residue is found where it is, with no record to tell of it; and undoing by name takes it away.
-fn nothing_is_overlooked(scene: &Scene) {
+/// Residue is found even without a record, and an undo by ID removes it.
+fn residue_is_found(scene: &Scene) {
     let operator = scene.operator();
     scene.sh("nft add table inet quorate-drill-lost");
     scene.sh("touch /var/lib/etcd/.quorate-drill-lost");
@@ -372,7 +371,7 @@ fn nothing_is_overlooked(scene: &Scene) {
     scene.sh(&format!("systemctl kill -s CONT {UNIT}"));
     assert_eq!(operator.residue(), [] as [&str; 0]);
 
-    // A cluster that is taken back takes the faults on its hosts along.
+    // Uninstalling a cluster also undoes its faults.
     operator.take_lock();
     assert_eq!(operator.inject("last", Fault::Freeze { unit: UNIT.into() }, LONG).unwrap(), Reply::Injected);
     let withdraw = Request::Withdraw { token: operator.token, cluster: CLUSTER.into(), delete_data: false };
@@ -395,15 +394,15 @@ fn breaks_hosts_from_outside_until_killed() {
     std::thread::sleep(LONG * 10);
 }
 
-/// A killed and a paused host come back by their supervisors, which the program itself becomes.
-fn from_outside(scene: Scene) {
+/// A killed and a paused host are recovered by `quorate lab supervise`.
+fn supervisors_heal_the_lab(scene: Scene) {
     let broken: &Path = &scene.lab.dir().join("broken");
-    let mut operator = part("breaks_hosts_from_outside_until_killed").spawn().unwrap();
+    let mut operator = subprocess("breaks_hosts_from_outside_until_killed").spawn().unwrap();
     eventually("two hosts are broken", LIMIT, || broken.exists());
     kill_group(&mut operator);
     let health = || scene.lab.status().unwrap().into_iter().map(|h| h.health).collect::<Vec<_>>();
     assert_eq!(health(), [Health::Dead, Health::Paused]);
     eventually("the supervisors have healed the lab", AFTER + LIMIT, || scene.lab.undo_orders().is_empty());
     assert_eq!(health(), [Health::Running; 2]);
-    assert!(scene.reached());
+    assert!(scene.answers_ping());
 }

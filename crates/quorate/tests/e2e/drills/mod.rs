@@ -1,4 +1,4 @@
-//! Predictions put to the test: clusters are broken as `quorate drill` breaks them, and lies are planted for it to find.
+//! `quorate drill` confirms correct predictions, and detects a deliberately wrong rule and probe.
 
 pub mod faults;
 mod partial_faults;
@@ -14,12 +14,12 @@ use crate::support::cases::cases;
 use crate::support::{Demo, Ended, HOSTS};
 
 impl Demo {
-    /// A drill on this lab; most trials end sooner than an operator's would.
+    /// Runs a drill on this lab, with shorter faults than the default.
     pub fn drill(&self, words: &[&str]) -> Ended {
         self.drill_for("13", words)
     }
 
-    /// The same, with faults that last so many seconds.
+    /// Runs a drill whose faults last `hold` seconds.
     pub fn drill_for(&self, hold: &str, words: &[&str]) -> Ended {
         let mut all = vec!["drill", "--yes", "--json", "--hold", hold, "--lab", self.lab.name()];
         all.extend(words);
@@ -27,13 +27,13 @@ impl Demo {
     }
 }
 
-/// An example in which Quorate's own gateway stands in for the platform, which is not installed here: drills need a page.
+/// Replaces an example's platform, which is not installed here, with Quorate's gateway. Drills need a page to fetch.
 pub fn with_gateway(example: &str) -> String {
-    // Its clocks are drilled in `time`.
+    // Time synchronization is tested in `time`.
     example.replace(" by: platform,", "").replace("  time: {}", "")
 }
 
-/// Hosts are lost one at a time, each as predicted: all of them, or so many.
+/// Kills all hosts, or a sample of `few`, one at a time, and asserts each prediction.
 #[track_caller]
 pub fn lose_one_by_one<'h>(demo: &Demo, hold: &str, hosts: &[&'h str], few: usize) -> (Vec<&'h str>, Value) {
     let hosts = cases(hosts.iter().copied(), few);
@@ -43,7 +43,7 @@ pub fn lose_one_by_one<'h>(demo: &Demo, hold: &str, hosts: &[&'h str], few: usiz
     (hosts, report)
 }
 
-/// Every trial happened as predicted, and so many were made.
+/// Asserts the number of trials, and that each matched its prediction.
 #[track_caller]
 pub fn assert_as_predicted(ended: &Ended, trials: usize) -> Value {
     let report = ended.json();
@@ -51,7 +51,7 @@ pub fn assert_as_predicted(ended: &Ended, trials: usize) -> Value {
     for trial in made {
         let name = &trial["prediction"]["trial"]["name"];
         assert_eq!(trial["outcome"], "passed", "{name}: {:#} {:#}", trial["differences"], trial["observation"]);
-        // Of shared files the hosts tell; clients write where there is etcd or a database.
+        // The hosts probe shared storage. Clients write only if there is etcd or a database.
         let used = trial["observation"]["capabilities"].as_array().unwrap();
         let files_alone = matches!(&used[..], [only] if only["capability"] == "storage");
         assert!(
@@ -72,7 +72,7 @@ pub fn assert_as_predicted(ended: &Ended, trials: usize) -> Value {
     report
 }
 
-/// What was said of a capability in a trial: promised to serve, and observed.
+/// Whether a capability was predicted to serve in a trial, and what was observed.
 pub fn said<'r>(report: &'r Value, trial: &str, capability: &str) -> (bool, &'r str) {
     let trials = report["trials"].as_array().unwrap();
     let trial = trials.iter().find(|t| t["prediction"]["trial"]["name"] == trial).unwrap();
@@ -82,7 +82,7 @@ pub fn said<'r>(report: &'r Value, trial: &str, capability: &str) -> (bool, &'r 
     (promised, of(&trial["observation"]["capabilities"])["observed"].as_str().unwrap())
 }
 
-/// Three hosts that do everything: any one may be lost, and two at once take the quorums with them.
+/// Three hosts with all roles tolerate the loss of any one. Losing two breaks the quorums.
 #[test]
 fn three_hosts_with_galera() {
     let demo = Demo::deployed("e2e-drill-three");
@@ -117,7 +117,7 @@ fn lying_rule(demo: &Demo) {
     assert!(found.contains(r#""capability":"database""#) && found.contains(r#""observed":"lost""#), "{found}");
 }
 
-/// A check that always says yes: the virtual IP stays where no gateway answers any more.
+/// With a probe that always passes, the virtual IP stays on a host whose gateway is down.
 fn lying_probe(demo: &Demo) {
     for host in HOSTS {
         demo.sh(
@@ -149,7 +149,7 @@ fn cloudpods_on_four_hosts() {
     assert_eq!(said(&report, "kill host node4", "ingress"), (true, "served"));
 }
 
-/// Five hosts, of which some stand in front and others hold the data.
+/// Five hosts, with separate gateway and data roles.
 #[test]
 fn five_hosts_with_split_roles() {
     let demo = Demo::of("e2e-drill-five", model::Preset::FiveNode, 5);

@@ -1,5 +1,5 @@
-//! Faults at random on a replicated database, one or two at a time: `scripts/test` derives `SOAK_SEED` from
-//! the commit. Run it for longer with `make soak`.
+//! Random faults on a replicated database, one or two at a time. `scripts/test` derives `SOAK_SEED` from the commit.
+//! Run it for longer with `make soak`.
 
 use std::time::{Duration, Instant};
 
@@ -8,9 +8,9 @@ use crate::support::cases::proof;
 use crate::support::{Demo, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
-/// Seconds; as long as a lease of a primary can last when etcd's leader is lost with it, and a while to judge.
+/// In seconds: the longest lease of a primary that is lost together with etcd's leader, plus time to observe.
 const HOLD: &str = "16";
-/// Minutes, and how many trials they have room for at least: in a proof, and otherwise.
+/// The duration in minutes and the minimum number of trials, for a proof run and for other runs.
 const LENGTHS: [(&str, usize); 2] = [("5", 5), ("2", 2)];
 const SEED: &str = "20785";
 

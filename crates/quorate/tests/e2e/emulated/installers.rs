@@ -1,9 +1,9 @@
-//! The installers' public rules for hosts, on deployed foundations. kubeadm's own program is run in `kubeadm`.
+//! Checks deployed hosts against the installers' published requirements. kubeadm itself runs in `kubeadm`.
 
 use crate::support::Demo;
 
 impl Demo {
-    /// The rules of an installer that a host does not meet. `at`: an address for the rules that take one.
+    /// The requirements of an installer that a host does not meet. `at` is the address for rules that take one.
     pub fn unmet(&self, installer: &str, host: &str, at: &str) -> Vec<String> {
         let control = self.cluster().with_role(model::Role::Control).iter().any(|it| it.name.as_str() == host);
         let words = ["sh", "-s", installer, if control { "control" } else { "worker" }, at];
@@ -12,18 +12,18 @@ impl Demo {
         ran.stdout.lines().map(str::to_owned).collect()
     }
 
-    /// A container has this machine's size, swap and kernel, which are not the foundation's to meet.
+    /// Ignores size, swap and kernel requirements, because a container inherits these from this machine.
     #[track_caller]
     pub fn assert_content(&self, installer: &str, hosts: &[&str]) {
         for host in self.lab.hosts().iter().filter(|host| hosts.contains(&host.name.as_str())) {
             let unmet = self.unmet(installer, &host.name, &host.address.to_string());
             println!("{installer} on {}: unmet {unmet:?}", host.name);
-            assert!(unmet.iter().all(|rule| MACHINES.contains(&rule.as_str())), "{}: {unmet:?}", host.name);
+            assert!(unmet.iter().all(|rule| HARDWARE_RULES.contains(&rule.as_str())), "{}: {unmet:?}", host.name);
         }
     }
 }
 
-const MACHINES: [&str; 5] = ["processors", "memory", "disk", "swap", "nbd"];
+const HARDWARE_RULES: [&str; 5] = ["processors", "memory", "disk", "swap", "nbd"];
 
 mod emulated {
     use lab::{Options, Size};

@@ -1,5 +1,4 @@
-//! The Rancher guide's way to the servers: directors, gateways behind them, servers behind those. The directors are emulated
-//! machines, for IPVS.
+//! The Rancher guide's topology: LVS directors, gateways and servers. The directors are emulated hosts, for IPVS.
 
 use std::collections::BTreeSet;
 use std::net::TcpStream;
@@ -40,7 +39,7 @@ spec:
 fn directors_and_gateways_are_lost_and_clients_go_on() {
     let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-lvs", 6) };
     let mut demo = Demo::of_options(&(FILE.to_owned() + &server()), options);
-    // Emulated, it needs longer to start than a probe may take.
+    // Under emulation, `nft` starts too slowly for a probe's timeout.
     DIRECTORS.iter().for_each(|director| drop(demo.sh(director, "rm /usr/sbin/nft")));
     let forwarding = demo.sh("node1", "sysctl net.ipv4.ip_forward");
     demo.apply().expect(0);
@@ -50,7 +49,7 @@ fn directors_and_gateways_are_lost_and_clients_go_on() {
     let answers = demo.sh("node3", &format!("arping -b -c 2 -I host0 {vip} | grep -o '\\[.*\\]' | sort -u"));
     assert_eq!(answers.lines().count(), 1, "one director alone answers for the address: {answers}");
 
-    // The client stays with its gateway, until that is gone.
+    // The client stays on one gateway until that fails.
     let gateway = || ask(&address, "GET /.quorate/healthz", HOST).1.trim().replace("demo ", "");
     let used: BTreeSet<_> = (0..10).map(|_| gateway()).collect();
     let [first] = &used.into_iter().collect::<Vec<_>>()[..] else { panic!("no persistence") };
@@ -72,7 +71,7 @@ fn directors_and_gateways_are_lost_and_clients_go_on() {
     too_few_gateways(&demo, &vip);
     over_tls_alone(&demo, &vip);
 
-    // Connections outlast their director.
+    // Connections survive the loss of their director.
     let mut socket = WebSocket::open(&address);
     let [holder] = demo.holders(&DIRECTORS, &vip)[..] else { panic!("not one holder") };
     let standby = DIRECTORS.into_iter().find(|director| *director != holder).unwrap();
@@ -93,7 +92,8 @@ fn directors_and_gateways_are_lost_and_clients_go_on() {
     assert!(socket.echoes());
 }
 
-/// A gateway whose page is gone is left out although its host is up (RA16-17), and a sorry server stands in for the other.
+/// A gateway whose health page fails is excluded although its host is up (RA16-17). The quorum is then missed, so the
+/// sorry server takes over.
 fn too_few_gateways(demo: &Demo, vip: &str) {
     let address = format!("{vip}:80");
     let sorry = format!(
@@ -118,7 +118,7 @@ fn too_few_gateways(demo: &Demo, vip: &str) {
     assert!((25..=35).contains(&first), "three quarters of 40 go to the first gateway, not {first}");
 }
 
-/// The directors then ask for the gateways' page over TLS, too.
+/// With only a TLS port, the directors' health checks use TLS too.
 fn over_tls_alone(demo: &Demo, vip: &str) {
     let (plain, secure) = ("through: lvs,", "ports: [443], tls: {}, through: lvs,");
     demo.edit(plain, secure);

@@ -1,5 +1,5 @@
-//! The Rancher guide's file as a whole. In Rancher's place is OpenStack Keystone, which keeps all its state in the database
-//! too; beside it a server of WebSockets, for the workers.
+//! The Rancher guide's complete cluster file. OpenStack Keystone, which also keeps all state in the database, stands in
+//! for Rancher. A WebSocket server serves the workers.
 
 use std::time::{Duration, Instant};
 
@@ -12,7 +12,7 @@ use crate::support::web::{HOST, IDLE, WebSocket, ask, server};
 use crate::support::{Demo, eventually, options};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/rancher-1.6.yaml");
-/// The example's hosts with the ends of their addresses, in the order of the lab's.
+/// The example's hosts and the last octets of their addresses, in the order of the lab hosts.
 const HOSTS: [(&str, u8); 11] = [
     ("lvs1", 11),
     ("lvs2", 12),
@@ -65,7 +65,7 @@ const SERVICES: &str = r#"  services:
         files:
 "#;
 
-/// With the remedy that it names for MaxScale, which no package source here has.
+/// The example, with HAProxy as its documented substitute for MaxScale, which no package source here has.
 fn file() -> String {
     let example = EXAMPLE.split("  services:").next().unwrap();
     let example =
@@ -110,7 +110,7 @@ impl Keystone {
         ureq::Agent::config_builder().proxy(None).timeout_global(Some(Duration::from_secs(20))).build().into()
     }
 
-    /// Makes a project, unless it is there; the names of all.
+    /// Creates a project if it is missing, and returns the names of all projects.
     fn with_project(&self, name: &str) -> Result<Vec<String>, ureq::Error> {
         let (token, url) = (self.token()?, format!("{}/projects", self.url));
         match self
@@ -132,12 +132,12 @@ fn sockets(demo: &Demo, worker: &str) -> Vec<String> {
     demo.try_sh(worker, "cat /run/sockets").1.split_whitespace().map(str::to_owned).collect()
 }
 
-/// Deploys the file, with agents on the workers and a server that was added after them.
+/// Deploys the file, starts agents on the workers, and then adds a server.
 fn deployed(demo: &Demo) -> Keystone {
     std::thread::scope(|scope| {
         SERVERS.into_iter().for_each(|host| drop(scope.spawn(|| demo.install(host, &["python3-keystone"]))));
     });
-    // While emulated directors take the program in, they leave the other hosts no processor.
+    // Uploading the binary to the emulated directors starves the other hosts of CPU.
     eventually("the hosts pass their checks", LIMIT, || demo.run(&["check", "--hosts"]).code == 0);
     demo.apply().expect(0);
     demo.nothing_to_do();
@@ -163,7 +163,7 @@ fn all_connected(demo: &Demo) {
     eventually("all agents are connected", LIMIT, || WORKERS.iter().all(|w| sockets(demo, w).len() == SOCKETS));
 }
 
-/// The deployed file, and what must be the same after each loss.
+/// The deployed cluster, and the state that must survive each host loss.
 struct Site<'d> {
     demo: &'d Demo,
     keystone: Keystone,
@@ -179,9 +179,9 @@ impl<'d> Site<'d> {
         Self { demo, keystone, projects: vec!["before".to_owned()], agents: agents(demo), session: session(demo) }
     }
 
-    fn loses(&mut self, host: &str) {
+    fn survives_loss_of(&mut self, host: &str) {
         let fault = format!("kill host {host}");
-        // Keystone's server for trials answers a dozen requests a second here.
+        // Keystone's development server handles about a dozen requests a second here.
         let report = assert_as_predicted(&self.demo.drill(&["--fault", &fault, "--interval", "200"]), 1);
         for capability in ["control", "ingress", "database"] {
             assert_eq!(said(&report, &fault, capability), (true, "served"), "{fault}: {capability}");
@@ -195,8 +195,8 @@ impl<'d> Site<'d> {
         assert!((0..5).all(|_| session(self.demo) == self.session), "after {fault}, a session is with its server");
     }
 
-    fn loses_the_databases_address(&mut self) {
-        self.loses(self.demo.holders(&["node7", "node8"], &self.demo.database_vip())[0]);
+    fn survives_loss_of_database_vip(&mut self) {
+        self.survives_loss_of(self.demo.holders(&["node7", "node8"], &self.demo.database_vip())[0]);
     }
 
     fn assert_untouched_agents_use_the_added_server(&self) {
@@ -223,19 +223,19 @@ fn session(demo: &Demo) -> String {
 fn each_claim_of_the_guide_holds_with_its_directors() {
     let options = Options { vms: DIRECTORS.map(str::to_owned).into(), ..options("e2e-rancher-lvs", HOSTS.len()) };
     let demo = Demo::of_options(&file(), options);
-    // Emulated, it needs longer to start than a probe may take.
+    // Under emulation, `nft` starts too slowly for a probe's timeout.
     DIRECTORS.iter().for_each(|director| drop(demo.sh(director, "rm /usr/sbin/nft")));
     let (mut site, address) = (Site::of(&demo), address(&demo));
     let gateway = || ask(&address, "GET /.quorate/healthz", HOST).1.trim().replace("rancher ", "");
-    site.loses(&gateway());
+    site.survives_loss_of(&gateway());
     let kept = gateway();
 
     let mut idle: Vec<_> = (0..30).map(|_| WebSocket::open(&address)).collect();
     let opened = Instant::now();
     idle.retain(|socket| socket.host != SERVERS[0]);
-    site.loses(SERVERS[0]);
-    site.loses_the_databases_address();
-    site.loses(demo.holders(&DIRECTORS, &demo.platform_vip())[0]);
+    site.survives_loss_of(SERVERS[0]);
+    site.survives_loss_of_database_vip();
+    site.survives_loss_of(demo.holders(&DIRECTORS, &demo.platform_vip())[0]);
     let mut many = comes_and_goes(&demo, &address, &GATEWAYS, SERVERS[0], "quorate-service-agents");
     assert!(many.iter_mut().all(WebSocket::echoes));
     site.assert_untouched_agents_use_the_added_server();
@@ -252,8 +252,8 @@ fn a_server_a_gateway_and_a_database_host_are_lost() {
     let file: String = file().lines().filter(kept).map(|line| format!("{line}\n")).collect();
     let demo = Demo::with("e2e-rancher", &file, HOSTS.len());
     let mut site = Site::of(&demo);
-    site.loses(SERVERS[0]);
-    site.loses(demo.holders(&GATEWAYS, &demo.platform_vip())[0]);
-    site.loses_the_databases_address();
+    site.survives_loss_of(SERVERS[0]);
+    site.survives_loss_of(demo.holders(&GATEWAYS, &demo.platform_vip())[0]);
+    site.survives_loss_of_database_vip();
     site.assert_untouched_agents_use_the_added_server();
 }

@@ -1,8 +1,7 @@
-//! A database that somebody else keeps: what is wrong with it is found before anything is changed, and what is right is
-//! used, watched, and never taken for Quorate's own.
+//! An external database is checked before any change, then used and monitored, but never managed.
 //!
-//! Debian 12 has no MySQL. A MariaDB that Quorate knows nothing of stands for it, and tells another version by its option
-//! `version`.
+//! Debian 12 has no MySQL. An unmanaged MariaDB stands in for it, and reports a MySQL version through its `version`
+//! option.
 
 mod mysql_servers;
 mod outside_services;
@@ -31,7 +30,7 @@ spec:
 const RIGHT: &str = "only-the-keeper-and-we-know";
 const WRONG: &str = "an-older-password";
 
-/// Starts the keeper's server with these settings.
+/// Starts the external server with these settings.
 fn serve(demo: &Demo, settings: &str) {
     let configuration = format!("[mysqld]\nbind-address = 0.0.0.0\n{settings}");
     let path = "/etc/mysql/mariadb.conf.d/99-keeper.cnf";
@@ -42,7 +41,7 @@ fn sql(demo: &Demo, statements: &str) {
     demo.sh("node2", &format!("mariadb -e \"{statements}\""));
 }
 
-/// What the agent on the control host exports.
+/// The metrics of the agent on the control host.
 pub fn metrics(demo: &Demo) -> String {
     let mut agent = TcpStream::connect((format!("{}11", demo.prefix()), 9346)).unwrap();
     agent.set_read_timeout(Some(Duration::from_secs(5))).unwrap();
@@ -98,8 +97,8 @@ fn an_external_database_is_judged_before_anything_is_changed() {
         ],
     );
 
-    // What its keeper was asked for; region is left for Quorate to make. Now it wants sessions to be encrypted, by a
-    // certificate that nobody knows.
+    // Fix the findings, but leave `region` for Quorate to create. The server now requires TLS, with a self-signed
+    // certificate.
     let plain = demo.run(&["check", "--hosts"]).expect(1);
     assert!(plain.stdout.says(msg!("note-preflight-external-plain")), "{}", plain.stdout);
     demo.sh(
@@ -123,7 +122,7 @@ fn an_external_database_is_judged_before_anything_is_changed() {
     let steps = demo.run(&["plan", "--json"]).expect(0).json()["steps"].clone();
     assert_eq!(steps.as_array().map(Vec::len), Some(0), "{steps}");
 
-    // The password is in the one file that the agent reads, and in nothing that others may read or that is kept of runs.
+    // The password is only in the agent's file, and not in other files or the records of runs.
     let kept = demo.sh("node1", "stat -c '%U:%G %a' /etc/quorate/external-database.password");
     assert_eq!(kept.trim(), "root:quorate 640");
     let found = demo.try_sh("node1", &format!("grep -rl {RIGHT} /etc /var/log /run")).1;
@@ -137,7 +136,7 @@ fn an_external_database_is_judged_before_anything_is_changed() {
             status.json()["capabilities"].as_array().unwrap().iter().find(|c| c["capability"] == capability).cloned();
         (status.code, found.unwrap()["state"].as_str().unwrap().to_owned())
     };
-    // A machine with much else to do may be late for a probe's limit.
+    // On a busy machine, a probe may time out.
     let patience = Duration::from_secs(15);
     eventually("the database serves", patience, || state("database").1 == "healthy");
     let seen = |value: u8| {
@@ -145,19 +144,19 @@ fn an_external_database_is_judged_before_anything_is_changed() {
         metrics(&demo).contains(&sample)
     };
     eventually("the agent sees the database", patience, || seen(1));
-    // A failover of its keeper's that hangs half-way: it answers, and takes no writes.
+    // Simulate a stuck failover: the server responds, but is read-only.
     sql(&demo, "SET GLOBAL read_only = 1");
     assert_eq!(state("database"), (4, "lost".to_owned()));
     eventually("the agent sees that nothing is taken", patience, || seen(0));
     sql(&demo, "SET GLOBAL read_only = 0");
     eventually("the control plane has its database again", patience, || state("control").1 == "healthy");
 
-    // Taking the cluster back leaves what is not on its hosts.
+    // `destroy` does not touch the external database.
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(demo.sh("node2", "mariadb -NBe \"SHOW DATABASES LIKE 'region'\"").trim(), "region");
 }
 
-/// With a certificate of an authority of its own.
+/// Starts a registry with a certificate from a private CA.
 const REGISTRY: &str = r#"set -e; cd /root
 new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes'
 $new -subj /CN=theirs -keyout ca.key -out ca.crt

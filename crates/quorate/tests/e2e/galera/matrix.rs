@@ -1,5 +1,5 @@
-//! Galera in every way in which a replicated database is broken (`failover.rs`). What it serves is predicted; what it
-//! loses and what is read late is counted.
+//! The faults of the replication tests (`failover.rs`), applied to Galera. Availability must match the prediction. Lost
+//! writes and stale reads are only counted.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use crate::drills::assert_as_predicted;
 use crate::support::cases::cases;
 use crate::support::{Demo, HOSTS, eventually};
 
-/// Seconds: an address moves and a member is given up within six, and the rest is there to be judged.
+/// In seconds. A virtual IP moves and a member is evicted within six; the rest is time to observe.
 const HOLD: &str = "13";
 
 const FAULTS: [&str; 10] = [
@@ -44,13 +44,13 @@ fn galera_in_every_way_to_break_it() {
     demo.assert_converged();
 }
 
-/// What a member has missed takes longer than one may stand outside its group: it is left to it.
+/// A member that is catching up is not restarted, even if that takes longer than it may stay outside its group.
 #[test]
 fn a_member_takes_its_time_to_catch_up() {
     let mut demo = Demo::deployed("e2e-catch-up");
     demo.lab.kill("node3").unwrap();
     eventually("the others go on", Duration::from_secs(30), || demo.galera("node1").1 == "2");
-    // Each member carries the statement out itself, and it keeps no processor busy.
+    // Each member executes the statement itself, and the sleep uses no CPU.
     let slow =
         "CREATE EVENT slow ON SCHEDULE AT NOW() + INTERVAL 1 + SLEEP(IF(@@hostname = 'node3', 30, 0)) DAY DO DO 0";
     demo.sh("node1", &format!("mariadb platform -e \"{slow}\""));
@@ -66,7 +66,7 @@ fn a_member_takes_its_time_to_catch_up() {
 }
 
 impl Demo {
-    /// The member that the agents agreed to write to.
+    /// The member that the agents elected as the writer.
     pub fn galera_writer(&self) -> String {
         let mut found = String::new();
         eventually("a member is written to", Duration::from_secs(60), || {

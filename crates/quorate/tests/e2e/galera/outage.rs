@@ -1,5 +1,5 @@
-//! All hosts lose power and get it back, in each of the ways in which Galera's members can have ended: the cluster is
-//! the one that it was, and every acknowledged write is on every member.
+//! Recovery from a full outage, for each order in which Galera's members can stop. The cluster keeps its identity, and
+//! every member has every acknowledged write.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use crate::support::{Demo, HOSTS, eventually};
 /// Long enough for a failover and for a recovery, on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
 
-/// A deployed cluster with a writer at work, and what must be the same afterwards.
+/// A deployed cluster, a running writer, and the cluster UUID that must not change.
 struct Scene {
     demo: Demo,
     writer: Writer,
@@ -32,7 +32,7 @@ impl Scene {
         HOSTS.iter().filter(|h| self.demo.try_sh(h, status).1.trim() == "Primary").count()
     }
 
-    /// The writer goes on, and what it was told is true on every member.
+    /// Asserts that writes resume, and that every member has all acknowledged ones.
     fn assert_nothing_lost(self) {
         self.demo.assert_converged();
         self.writer.write(20, LIMIT);
@@ -56,8 +56,8 @@ fn a_power_cut_of_all_hosts_at_once() {
     scene.assert_nothing_lost();
 }
 
-/// The member that went first knows less than the others and, with all of them back, keeps the group from forming by
-/// itself. Its position is found out although somebody else's server runs on its host.
+/// The member that failed first is behind, which prevents Galera's own recovery. Its position must be determined
+/// although an unmanaged server runs on its host.
 #[test]
 fn hosts_that_lose_power_one_after_another() {
     let mut scene = Scene::new("e2e-outage-uneven");
@@ -71,8 +71,8 @@ fn hosts_that_lose_power_one_after_another() {
     scene.assert_nothing_lost();
 }
 
-/// After an orderly stop of every member none may lead by itself, and what was stopped by hand stays stopped. When the
-/// hosts boot again, nobody need be there: the members agree on the one that stopped last.
+/// Members that were stopped manually stay stopped. After a reboot, they bootstrap automatically from the one that
+/// stopped last.
 #[test]
 fn members_that_are_stopped_one_after_another() {
     let mut scene = Scene::new("e2e-outage-clean");

@@ -1,4 +1,4 @@
-//! Images and bundles for two architectures, as far as x86-64 hosts show it.
+//! Images and bundles for two architectures, tested on x86-64 hosts.
 
 use std::fs;
 

@@ -1,4 +1,4 @@
-//! A bare host with a kernel of its own has the image under dm-verity.
+//! A bare host with its own kernel mounts the image with dm-verity.
 
 mod mixed;
 
@@ -16,12 +16,12 @@ const HOST: &str = "node1";
 const LIMIT: Duration = Duration::from_secs(240);
 /// A program that this cluster does not run.
 const IDLE: &str = "/opt/quorate/engines/current/usr/bin/docker-registry";
-/// Changes a byte of it on the disk.
+/// Corrupts one byte of that program on disk.
 const DAMAGE: &str = "data=$(echo /opt/quorate/engines/*.verity/data); \
     at=$(grep -abo -m1 'registry/storage/driver/filesystem' $data | head -n 1 | cut -d: -f1); \
     printf X | dd of=$data bs=1 seek=$at conv=notrunc,fsync && echo 3 > /proc/sys/vm/drop_caches";
 
-fn is_verified(demo: &Demo) {
+fn assert_verified(demo: &Demo) {
     eventually("all is healthy", LIMIT, || demo.run(&["status"]).code == 0);
     assert!(demo.run(&["status"]).stdout.says(msg!("note-status-engines-verified", hosts = "node1*")));
     demo.sh(HOST, &format!("cat {IDLE} > /dev/null && ! touch {IDLE}"));
@@ -42,7 +42,7 @@ fn a_block_that_has_changed_is_never_read() {
     demo.nothing_to_do();
     demo.lab.kill(HOST).unwrap();
     demo.lab.start(HOST).unwrap();
-    is_verified(&demo);
+    assert_verified(&demo);
 
     demo.sh(HOST, DAMAGE);
     assert!(demo.try_sh(HOST, &format!("cat {IDLE} 2>&1 > /dev/null")).1.contains("Input/output error"));
@@ -54,7 +54,7 @@ fn a_block_that_has_changed_is_never_read() {
     says(demo.run(&["status"]), 3, msg!("note-status-engines-replaced"));
     demo.lab.kill(HOST).unwrap();
     demo.lab.start(HOST).unwrap();
-    is_verified(&demo);
+    assert_verified(&demo);
 
     demo.run(&["destroy", "--yes", "solo"]).expect(0);
     eventually("nothing is left", Duration::from_secs(30), || {

@@ -7,7 +7,7 @@ use super::image;
 use crate::drills::assert_as_predicted;
 use crate::support::{Demo, options};
 
-/// With the lab's names and addresses, and so many hosts to spare.
+/// Adapts an example to the lab's names and addresses, with `spare` additional hosts.
 fn on_debian_11(name: &str, spare: usize) -> Demo {
     let mut file =
         std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"))).unwrap();
@@ -55,7 +55,7 @@ fn those_with_an_external_database_are_deployed() {
     for name in ["rainbond-5.1-shared", "rainbond-5.1-split", "rainbond-5.17-external"] {
         let demo = on_debian_11(name, 1);
         let keeper = demo.lab.hosts().last().unwrap();
-        // The lab has no other way to a database than a second cluster.
+        // On bare hosts, only a second cluster can provide the external database.
         let (theirs, password) = (demo.directory().join("keeper.yaml"), demo.directory().join("password"));
         let spec = serde_json::json!({
             "ssh": { "keyFile": demo.lab.key_file() }, "engines": image(),

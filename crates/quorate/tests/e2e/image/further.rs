@@ -1,4 +1,4 @@
-//! What only some clusters need comes in an image that was made for them.
+//! Images that are built with additional packages for specific cluster files.
 
 use std::time::Duration;
 
@@ -79,7 +79,7 @@ fn the_pairs_name_follows_by_dns() {
     eventually("the standby has the name", LIMIT, || answer(&demo).trim() == standby);
 }
 
-/// The hosts have packages, for the client's sake, but no nfs-ganesha.
+/// The hosts can install packages, which the client needs, but lack nfs-ganesha.
 #[test]
 fn the_export_is_served() {
     let file = format!("{}    export: {{ vip: 10.88.0.106 }}\n", crate::storage::once::FILE);

@@ -1,4 +1,4 @@
-//! Hosts with systemd and sshd alone: the engines come in one image, and work as those of packages do.
+//! Hosts with only systemd and sshd get their engines from one image. These must behave like the packaged engines.
 
 mod architectures;
 mod emulated;
@@ -25,12 +25,12 @@ const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 /// The alerts that count etcd's members.
 const MEMBERS: &str = "Etcd(NoMargin|Lost)";
 
-/// The image with the engines of a release, made once for each build of the program.
+/// The engine image of a Debian release, built once per build of the binary.
 fn image_of(release: &str) -> PathBuf {
     built(release, &["--release", release], &[])
 }
 
-/// One that also has what these cluster files need.
+/// An image that also has the packages that these cluster files need.
 pub fn image_for(name: &str, files: &[&str]) -> PathBuf {
     built(name, &[], files)
 }
@@ -59,7 +59,7 @@ fn arm_image() -> PathBuf {
     built("aarch64", &["--arch", "aarch64"], &[])
 }
 
-/// On another Debian than the image's, with another C library.
+/// Bare hosts whose Debian release and C library differ from the image's.
 fn hosts(name: &str, example: &str) -> Demo {
     let options = Options { bare: true, release: Release::Trixie, ..crate::support::untouched(name, HOSTS.len()) };
     let lab = timed("lab up", || LabGuard::up(options)).unwrap();
@@ -83,7 +83,7 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     let image = image();
     let image = image.to_str().unwrap();
 
-    // What is not whole is refused before anything is changed.
+    // A truncated image is refused before any change.
     let cut = demo.directory().join("cut.img");
     let bytes = std::fs::read(image).unwrap();
     std::fs::write(&cut, &bytes[..bytes.len() / 2]).unwrap();
@@ -98,7 +98,7 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     demo.edit(&of_stranger, "spec:\n");
     demo.sh("node1", "test ! -e /etc/quorate && test ! -e /var/lib/mysql");
 
-    a_host_that_cannot_take_it_stops_all(&demo, image);
+    an_unusable_opt_stops_all_hosts(&demo, image);
     demo.run(&["apply", "--yes", "--engines", image]).expect(0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], serde_json::json!([]));
     assert_eq!(demo.status().code, 0);
@@ -112,7 +112,7 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
             .stdout
             .says(msg!("note-preflight-installs-nothing").or(msg!("note-preflight-not-in-image")))
     );
-    // The gateway in front of services comes out of the image too.
+    // The gateway for services comes from the image too.
     demo.edit("{ name: platform, vip", "{ name: platform, tls: { redirect: false }, vip");
     demo.run(&["apply", "--yes"]).expect(0);
     assert_eq!(
@@ -145,8 +145,8 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     alerts.fires(MEMBERS, &[]);
 }
 
-fn a_host_that_cannot_take_it_stops_all(demo: &Demo, image: &str) {
-    // There is room by the bytes, and the disk runs full while it is unpacked.
+fn an_unusable_opt_stops_all_hosts(demo: &Demo, image: &str) {
+    // In the last case there is enough space, but unpacking runs out of inodes.
     for (options, why) in cases(
         [
             ("noexec", "noexec".into()),
@@ -163,8 +163,8 @@ fn a_host_that_cannot_take_it_stops_all(demo: &Demo, image: &str) {
     }
 }
 
-/// Clients write all the time; every host changes over by itself, and nothing that was acknowledged is missing. Another
-/// MariaDB on one of the hosts notices nothing.
+/// The hosts switch one at a time while clients write, and no acknowledged write is lost. An unmanaged MariaDB on one
+/// host is not affected.
 #[test]
 fn a_live_cluster_changes_from_packages_to_an_image_and_back() {
     let demo = Demo::deployed_as("e2e-engines", EXAMPLE, HOSTS.len());
@@ -195,14 +195,14 @@ fn a_live_cluster_changes_from_packages_to_an_image_and_back() {
     neighbour.assert_as_it_was(&demo);
 }
 
-/// MariaDB and etcd go to their next major and minor version, replicas and followers first, while a client writes. Half-way the
-/// host of the primary is lost, and returns with the old versions. There is no way back for their data.
+/// Upgrades MariaDB to the next major and etcd to the next minor version, replicas and followers first, while a client
+/// writes. The primary's host is lost halfway, and returns with the old versions. A downgrade is refused.
 #[test]
 fn a_live_database_moves_to_newer_engines() {
     let mut demo = hosts("e2e-newer", EXAMPLE);
     let (old, new) = (image(), image_of("trixie"));
     let (old, new) = (old.to_str().unwrap(), new.to_str().unwrap());
-    // The image is named where everything else is.
+    // The cluster file names the image.
     demo.edit("spec:\n", &format!("spec:\n  engines: {{ image: {old} }}\n"));
     demo.apply().expect(0);
     let version = |demo: &Demo, host: &str| sql(demo, host, "SELECT LEFT(VERSION(), 5)").trim().to_owned();
@@ -218,7 +218,7 @@ fn a_live_database_moves_to_newer_engines() {
     let lost = primary(&demo);
     assert_eq!(version(&demo, lost), "10.11", "the primary goes last");
     demo.lab.kill(lost).unwrap();
-    // Another member may be away for its own restart.
+    // Another member may be down for its own restart.
     writer.write(20, Duration::from_secs(90));
     assert_ne!(under_way.wait_with_output().unwrap().status.code(), Some(0));
     demo.lab.start(lost).unwrap();

@@ -52,7 +52,7 @@ fn hosts_that_differ_run_the_same_engines_and_accounts() {
     let ids = HOSTS.map(|host| demo.sh(host, "id svc-web"));
     assert!(ids.iter().all(|id| *id == ids[0]), "{ids:?}");
 
-    // As an earlier version left it: the server in a zone of its own, and the account with other numbers.
+    // Simulate an earlier version: the server uses the host's time zone, and the account has another uid.
     let unpin =
         format!("rm {}; systemctl daemon-reload; systemctl restart mariadb", wire::database::time_zone::DROP_IN);
     demo.sh("node1", &format!("set -e; ln -sf /usr/share/zoneinfo/Asia/Tokyo /etc/localtime; {unpin}"));

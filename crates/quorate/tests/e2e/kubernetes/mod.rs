@@ -1,4 +1,4 @@
-//! Kubernetes on lab hosts: it comes from one file and one bundle, and survives its masters.
+//! Kubernetes is deployed from one file and one bundle, and survives the loss of a control plane node.
 
 mod emulated;
 mod install;
@@ -47,7 +47,7 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
     if example.contains("upstream:") {
         upstream::assert_in_use(&demo, &MASTERS);
     }
-    // No worker has more than the authorities' certificates, and nothing lets another one in.
+    // Workers have only the CA certificates, and no bootstrap token remains.
     assert_eq!(demo.sh("node5", "ls /etc/kubernetes/pki"), "ca.crt\nclient-ca.crt\n");
     eventually("no token is left", LIMIT, || {
         !demo.kubectl("node1", "-n kube-system get secrets").contains("bootstrap-token")
@@ -67,17 +67,17 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
 
     let alerts = Prometheus::watch(&demo);
     status_schedules_a_pod(&demo, &alerts);
-    what_ends_on_a_host_that_runs_fires_an_alert(&demo, &alerts);
+    stopped_components_fire_alerts(&demo, &alerts);
 
     let rounds = if proof() { 10 } else { 1 };
     for fault in cases(FAULTS, 1).into_iter().cycle().take(rounds) {
         let holder = demo.api_holder();
-        master_is_lost(&mut demo, &alerts, fault, holder);
+        lose_control_plane_node(&mut demo, &alerts, fault, holder);
     }
     for fault in FAULTS.into_iter().filter(|_| proof()) {
         let other = another_than(demo.api_holder());
-        comes_to_lead_etcd(&demo, other);
-        master_is_lost(&mut demo, &alerts, fault, other);
+        move_etcd_leader_to(&demo, other);
+        lose_control_plane_node(&mut demo, &alerts, fault, other);
     }
     let of_hosts =
         ["kill host", "cut host", "pause host"].into_iter().flat_map(|fault| [(fault, true), (fault, false)]);
@@ -102,8 +102,8 @@ fn another_than(master: &str) -> &'static str {
     MASTERS.into_iter().find(|other| *other != master).unwrap()
 }
 
-/// Its loss then costs an election.
-fn comes_to_lead_etcd(demo: &Demo, master: &str) {
+/// Moves etcd's leadership to this node, so that its loss causes an election.
+fn move_etcd_leader_to(demo: &Demo, master: &str) {
     let etcdctl = ETCDCTL.replace("/etcd/", "/kube-etcd/").replace("2379", "2479");
     let status = || {
         serde_json::from_str::<serde_json::Value>(&demo.sh(master, &format!("{etcdctl} endpoint status -w json")))
@@ -117,7 +117,7 @@ fn comes_to_lead_etcd(demo: &Demo, master: &str) {
     });
 }
 
-fn what_ends_on_a_host_that_runs_fires_an_alert(demo: &Demo, alerts: &Prometheus) {
+fn stopped_components_fire_alerts(demo: &Demo, alerts: &Prometheus) {
     alerts.fires(MEMBERS, &[]);
     demo.sh("node5", "systemctl stop kubelet");
     demo.sh("node2", "pkill -STOP -x kube-scheduler");
@@ -161,7 +161,7 @@ fn snapshots_are_taken(demo: &Demo) {
     demo.sh("node3", "mv /srv/gone /srv/backup");
 }
 
-/// Neither a lease that no scheduler has nor a webhook that is down fails any other probe.
+/// No other probe detects a stuck scheduler lease or an unreachable webhook.
 fn status_schedules_a_pod(demo: &Demo, alerts: &Prometheus) {
     let checked = || demo.run(&["status", "--json"]).json()["platform"][0].clone();
     eventually("a pod is scheduled", LIMIT, || checked()["healthy"] == 1);
@@ -184,7 +184,7 @@ fn status_schedules_a_pod(demo: &Demo, alerts: &Prometheus) {
     assert_eq!(demo.kubectl("node1", "-n kube-system get pods -o name -l quorate.dev/probe"), "");
 }
 
-fn master_is_lost(demo: &mut Demo, alerts: &Prometheus, fault: &str, master: &str) {
+fn lose_control_plane_node(demo: &mut Demo, alerts: &Prometheus, fault: &str, master: &str) {
     let (holds, address) = (demo.api_holder() == master, demo.web_at("node5"));
     // Before the fault: Kubernetes may report the lost node before the alerts fire, and reports it only once.
     demo.kubectl(master, "delete --raw /api/v1/namespaces/default/events");
@@ -205,7 +205,7 @@ fn master_is_lost(demo: &mut Demo, alerts: &Prometheus, fault: &str, master: &st
     assert!(pages < FAILOVER / 2, "pods on other nodes must keep serving");
     alerts.fires(MEMBERS, &["KubernetesReduced", "KubeEtcdNoMargin"]);
     if fault == "freeze" && holds {
-        // By the time that Kubernetes gives up on it, any kubelet that had waited for it would be given up too.
+        // By the time the frozen node is NotReady, any kubelet that was stuck on it would be NotReady too.
         let other = another_than(master);
         let events =
             || demo.try_sh(other, "kubectl get events --field-selector reason=NodeNotReady,involvedObject.kind=Node").1;

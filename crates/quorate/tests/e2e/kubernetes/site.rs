@@ -1,4 +1,4 @@
-//! Lab hosts with Kubernetes from a bundle, whose releases `scripts/kubernetes` has made, and clients of it.
+//! Lab clusters with Kubernetes, and their clients. `scripts/kubernetes` builds the releases for the bundle.
 
 use std::collections::BTreeMap;
 use std::io::{Read, Write};
@@ -69,7 +69,7 @@ fn recipe(file: &str, versions: &[&str], release: Release) -> Value {
 }
 
 impl Demo {
-    /// The file, deployed from one bundle with these releases; `source` is its bootstrap host.
+    /// Deploys the file from one bundle with these releases. `source` is the bootstrap host.
     pub fn with_kubernetes(
         name: &str,
         (file, source): (&str, &str),
@@ -132,14 +132,14 @@ impl Demo {
 
     #[track_caller]
     pub fn is_well(&self) {
-        // Asked without a pause, it would keep from the masters the time that they need.
+        // Polling without a pause would starve the control plane.
         eventually("the cluster is healthy", LIMIT, || {
             thread::sleep(Duration::from_secs(2));
             self.run(&["status"]).code == 0
         });
     }
 
-    /// And waits until its lock has ended.
+    /// Kills a run, and waits until its lock is free.
     pub fn kill_run(&self, mut run: Child) {
         run.kill().and_then(|()| run.wait()).unwrap();
         eventually("the lock is free", LIMIT, || {
@@ -147,13 +147,13 @@ impl Demo {
         });
     }
 
-    /// As root on a master.
+    /// Runs kubectl as root on a control plane node.
     #[track_caller]
     pub fn kubectl(&self, master: &str, words: &str) -> String {
         self.sh(master, &format!("kubectl {words}"))
     }
 
-    /// Each node with whether it is ready, takes pods, and its version.
+    /// The name, status and version of each node.
     pub fn nodes(&self, master: &str) -> Vec<String> {
         let row = |line: &str| [0, 1, 4].map(|n| line.split_whitespace().nth(n).unwrap()).join(" ");
         self.kubectl(master, "get nodes --no-headers").lines().map(row).collect()
@@ -170,12 +170,12 @@ impl Demo {
         self.kubectl("node1", "rollout status deployment/web --timeout=120s");
     }
 
-    /// The pods' service, through a node.
+    /// The address of the pods' NodePort on a node.
     pub fn web_at(&self, host: &str) -> SocketAddr {
         (self.lab.host(host).unwrap().address, 30080).into()
     }
 
-    /// By every node, and by its name from a pod.
+    /// Waits until the Service responds through each node, and resolves from a pod.
     #[track_caller]
     pub fn pods_answer(&self, master: &str, nodes: &[&str]) {
         for node in nodes {
@@ -187,13 +187,13 @@ impl Demo {
         });
     }
 
-    /// One write through the virtual IP, over a new connection, with what `quorate kubeconfig` prints.
+    /// Returns a function that writes once through the virtual IP, on a new connection, with `quorate kubeconfig`.
     pub fn api_write(&self) -> impl Fn() -> bool + Send + Sync + use<> {
         let write = self.api_answer();
         move || write().is_ok()
     }
 
-    /// The same, with why it has failed.
+    /// Like [`Demo::api_write`], but the function returns the error.
     pub fn api_answer(&self) -> impl Fn() -> Result<(), wire::Note> + Send + Sync + use<> {
         let text = self.run(&["kubeconfig"]).expect(0).stdout;
         let value = |key: &str| text.lines().find_map(|line| line.trim().strip_prefix(key)).unwrap().trim_matches('"');
@@ -224,7 +224,7 @@ pub fn web(address: SocketAddr) -> bool {
     ask().is_ok_and(|page| page.contains("web-"))
 }
 
-/// A client that begins a request five times a second, whatever became of the last one.
+/// A client that starts five requests a second, without waiting for earlier ones.
 pub struct Requests(StopSignal, thread::JoinHandle<Duration>);
 
 impl Requests {

@@ -1,4 +1,4 @@
-//! What a node had is refused once it has left, and applications' pods do not notice.
+//! The credentials of a removed node are rejected, and application pods are not disrupted.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use crate::kubernetes::site::{LIMIT, PACKAGED, Requests, web};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
 
-/// Prints the status with which a port answers a certificate: 0 where the handshake fails.
+/// Prints the HTTP status that a port returns for a client certificate, or 0 if the handshake fails.
 const ASK: &str = r#"import http.client, ssl, sys
 pem, address, port, path = sys.argv[1:]
 context = ssl._create_unverified_context()
@@ -22,23 +22,23 @@ except (ssl.SSLError, ConnectionResetError, BrokenPipeError):
     print(0)
 "#;
 const API: (&str, &str) = ("6443", "/api/v1/services");
-/// The stems of a master's certificates, each with what it opens.
-const OF_MASTER: [(&str, (&str, &str)); 4] = [
+/// The path stems of a control plane node's certificates, each with an endpoint that accepts it.
+const CONTROL_PLANE_CERTIFICATES: [(&str, (&str, &str)); 4] = [
     ("/etc/kubernetes/pki/apiserver-kubelet-client", API),
     ("/etc/kubernetes/pki/apiserver-kubelet-client", ("10250", "/pods")),
     ("/etc/kubernetes/pki/front-proxy-client", API),
     ("/etc/quorate/kube-etcd/member", ("2479", "/version")),
 ];
 
-fn answers(demo: &Demo, from: &str, pem: &str, (port, path): (&str, &str)) -> [String; 2] {
+fn certificate_statuses(demo: &Demo, from: &str, pem: &str, (port, path): (&str, &str)) -> [String; 2] {
     ["node2", "node3"].map(|master| {
         let ask = ["python3", "-", pem, &demo.address(master), port, path];
         demo.lab.exec_with_stdin(from, &ask, ASK.as_bytes()).unwrap().stdout.trim().to_owned()
     })
 }
 
-/// The status with which the masters answer a token.
-fn answers_token(demo: &Demo, token: &str) -> [String; 2] {
+/// The HTTP status that each API server returns for a token.
+fn token_statuses(demo: &Demo, token: &str) -> [String; 2] {
     let ask = format!(
         "import http.client, ssl, sys
 connection = http.client.HTTPSConnection(sys.argv[1], 6443, context=ssl._create_unverified_context())
@@ -50,8 +50,8 @@ print(connection.getresponse().status, end='')",
         .map(|master| demo.lab.exec("node4", &["python3", "-c", &ask, &demo.address(master)]).unwrap().stdout)
 }
 
-/// Whether a server with the certificate in this file passes for an API server: with a kubelet, and in a pod.
-fn passes_for_api(demo: &Demo, pem: &str) -> [bool; 2] {
+/// Whether a kubelet and a pod would trust an API server with this certificate.
+fn is_trusted_as_api_server(demo: &Demo, pem: &str) -> [bool; 2] {
     demo.lab.exec_with_stdin("node4", &["tee", "/root/server"], pem.as_bytes()).unwrap();
     let of_pod = "$(ls -d /proc/$(pidof -s kube-proxy)/root/var/run/secrets/kubernetes.io/serviceaccount/ca.crt)";
     ["/etc/kubernetes/pki/ca.crt", of_pod].map(|trusted| {
@@ -61,8 +61,8 @@ fn passes_for_api(demo: &Demo, pem: &str) -> [bool; 2] {
     })
 }
 
-/// Runs a command under requests; those of a kubeconfig that it ends count when they are refused.
-fn unnoticed(demo: &Demo, words: &[&str]) -> String {
+/// Runs a command under load. A rejection of the kubeconfig that it revokes counts as a response.
+fn run_without_outage(demo: &Demo, words: &[&str]) -> String {
     let (write, address) = (demo.api_answer(), demo.web_at("node4"));
     let is_refused =
         |note: wire::Note| ["status=401", "invalid peer certificate"].iter().any(|it| note.to_string().contains(it));
@@ -89,36 +89,36 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
     let (before, etcd) = (pods(), demo.invocation("node2", "quorate-kube-etcd"));
 
     demo.sh("node5", "cp -L /var/lib/kubelet/pki/kubelet-client-current.pem /root/copy");
-    assert_eq!(answers(&demo, "node5", "/root/copy", API), ["200"; 2]);
-    let said = unnoticed(&demo, &["node", "replace", "node5", &format!("node7={}", demo.address("node7")), "--yes"]);
+    assert_eq!(certificate_statuses(&demo, "node5", "/root/copy", API), ["200"; 2]);
+    let said = run_without_outage(&demo, &["node", "replace", "node5", &format!("node7={}", demo.address("node7")), "--yes"]);
     assert!(
         said.says(msg!("note-kubernetes-authorities-go")) && !said.says(msg!("note-kubernetes-tokens-go")),
         "{said}"
     );
-    assert_eq!(answers(&demo, "node5", "/root/copy", API), ["401"; 2]);
+    assert_eq!(certificate_statuses(&demo, "node5", "/root/copy", API), ["401"; 2]);
     assert_eq!(demo.invocation("node2", "quorate-kube-etcd"), etcd, "a worker knows nothing of it");
 
-    let copied = |n: usize| answers(&demo, "node1", &format!("/root/copy{n}"), OF_MASTER[n].1);
-    for (n, (stem, _)) in OF_MASTER.iter().enumerate() {
+    let copied = |n: usize| certificate_statuses(&demo, "node1", &format!("/root/copy{n}"), CONTROL_PLANE_CERTIFICATES[n].1);
+    for (n, (stem, _)) in CONTROL_PLANE_CERTIFICATES.iter().enumerate() {
         demo.sh("node1", &format!("cat {stem}.crt {stem}.key > /root/copy{n}"));
         assert_eq!(copied(n), ["200"; 2], "{stem}");
     }
     let token = demo.kubectl("node2", "-n kube-system create token coredns").trim().to_owned();
     let server = demo.sh("node1", "cat /etc/kubernetes/pki/apiserver.crt");
     assert_eq!(
-        (answers_token(&demo, &token), passes_for_api(&demo, &server)),
+        (token_statuses(&demo, &token), is_trusted_as_api_server(&demo, &server)),
         (["200"; 2].map(String::from), [true; 2])
     );
     let snapshot = demo.directory().join("saved").display().to_string();
     demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
     let successor = format!("node6={}", demo.address("node6"));
     assert!(
-        unnoticed(&demo, &["node", "replace", "node1", &successor, "--yes"]).says(msg!("note-kubernetes-tokens-go"))
+        run_without_outage(&demo, &["node", "replace", "node1", &successor, "--yes"]).says(msg!("note-kubernetes-tokens-go"))
     );
     let are_refused = || {
         assert_eq!([0, 1, 2, 3].map(copied), [["401"; 2], ["401"; 2], ["401"; 2], ["0"; 2]]);
         assert_eq!(
-            (answers_token(&demo, &token), passes_for_api(&demo, &server)),
+            (token_statuses(&demo, &token), is_trusted_as_api_server(&demo, &server)),
             (["401"; 2].map(String::from), [false; 2])
         );
         let published = "-n kube-system get configmap extension-apiserver-authentication -o yaml | grep -c BEGIN";
@@ -127,14 +127,14 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
     are_refused();
     assert_eq!(pods(), before);
     demo.kubectl("node6", "logs deployment/web");
-    the_new_authority_signs_for_kubelets(&demo);
+    the_new_ca_signs_for_kubelets(&demo);
 
     demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     are_refused();
     demo.pods_answer("node2", &["node4"]);
 }
 
-fn the_new_authority_signs_for_kubelets(demo: &Demo) {
+fn the_new_ca_signs_for_kubelets(demo: &Demo) {
     let request = r#"cd /root; openssl req -new -newkey rsa:2048 -nodes -keyout asked.key -subj /O=system:nodes/CN=system:node:node2 -out csr
 kubectl --kubeconfig /etc/kubernetes/kubelet.conf create -f - <<END
 { "apiVersion": "certificates.k8s.io/v1", "kind": "CertificateSigningRequest", "metadata": { "name": "asked" },
@@ -147,5 +147,5 @@ END"#;
         std::thread::sleep(Duration::from_secs(1));
         demo.sh("node2", &format!("{keep}; cat asked")).contains("CERTIFICATE")
     });
-    assert_eq!(answers(demo, "node2", "/root/asked", API), ["200"; 2]);
+    assert_eq!(certificate_statuses(demo, "node2", "/root/asked", API), ["200"; 2]);
 }

@@ -1,4 +1,4 @@
-//! Kubernetes whose container runtime comes from the engines' image.
+//! Kubernetes with the container runtime from the engine image.
 
 use lab::{Options, Release};
 
@@ -50,7 +50,7 @@ fn pods_go_on_while_the_runtime_changes_to_the_image_and_back() {
     let file = without(&NODES[1..]);
     let demo = Demo::with_kubernetes("e2e-kube-image", (&file, "node1"), 1, &[VERSION], Release::Bookworm);
     demo.start_pods();
-    // Not those that answer one request.
+    // Excludes the children that handle a single request.
     let processes = || demo.sh("node1", "pgrep -x httpd -P $(pgrep -d, '^sh$|containerd-shim')");
     for (source, place) in [(&*image(), "/opt/quorate/"), ("packages", "/usr/bin/")] {
         eventually("both servers run", LIMIT, || processes().lines().count() == 2);

@@ -1,4 +1,4 @@
-//! Cloudpods' chart finds its database on Quorate's Kubernetes, and what `handover` prints leads to its console.
+//! Cloudpods' chart reaches its database, and the commands from `handover` expose its console.
 
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ fn its_console_is_at_the_virtual_ip() {
     let login = format!("MYSQL_PWD={} mariadb -h {} -u {}", value("password: "), value("host: "), value("user: "));
     demo.sh("node2", &format!("{login} -e \"{as_its_operator_does}\""));
 
-    // No registry here has its images. These pods stand in for the console's, under their names and at their port.
+    // Its images are not available here. These pods stand in for the console, with its names and port.
     let pods = include_str!("../pods.yaml")
         .replace("name: web }", "name: default-cloudpods-web, namespace: onecloud }")
         .replace("httpd -f", "httpd -p 443 -f")

@@ -1,4 +1,4 @@
-//! What was bootstrapped on one host does not hang on it when there are three.
+//! A cluster that has grown from one host to three no longer depends on the first.
 
 use lab::Release;
 

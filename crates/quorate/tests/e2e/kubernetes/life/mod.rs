@@ -1,4 +1,4 @@
-//! The life of a Kubernetes: hosts come and go, versions change, certificates end. For a proof alone.
+//! The Kubernetes lifecycle: adding and removing hosts, upgrades and certificate expiry. Only for proof runs.
 
 mod authorities;
 mod bare;
@@ -33,7 +33,7 @@ pub(super) fn remove_hosts(file: &str, hosts: &[&str]) -> String {
     file.lines().filter(stays).map(|line| format!("{line}\n")).collect()
 }
 
-/// With the oldest release that is known, whose pods have their tokens from Secrets.
+/// Uses the oldest supported release, which stores service account tokens in Secrets.
 fn with_database(not: &[&str]) -> String {
     let database = "    - { name: database, vip: 10.88.0.101 }\n  database: { replication: {}, backup: { to: { directory: { path: /srv/backup } } }, schemas: [{ name: platform }] }\n\n  platform:";
     without(not)
@@ -59,7 +59,7 @@ fn masters_and_workers_come_and_go() {
     let mut demo =
         Demo::with_kubernetes("e2e-kube-hosts", (&file, "node4"), 8, &["1.29.4", "1.30.3"], Release::Bookworm);
     demo.start_pods();
-    // Nobody stands in for the only master, and the plan says so.
+    // The plan warns that upgrading the only control plane node causes an outage.
     demo.edit("1.29.4", "1.30.3");
     let plan = demo.run(&["plan", "--json"]).json();
     assert!(plan["remarks"].to_string().contains("plan-tolerance-stops"), "{plan:#}");
@@ -124,7 +124,7 @@ fn versions_and_certificates_change_under_requests() {
         refused(&demo, &["apply", "--yes"], because);
     }
     demo.edit(written, "1.30.3");
-    // Five hosts that unpack images at once leave the masters none of the two cores.
+    // Five hosts that unpack images at once would starve the control plane on two cores.
     assert!([0, 3].contains(&demo.run(&["apply", "--yes", "--only", "containerd"]).code));
     demo.sh("node3", "mv /srv/backup /srv/gone");
     refused(&demo, &["apply", "--yes"], "--no-backup");
@@ -154,14 +154,14 @@ fn versions_and_certificates_change_under_requests() {
         version = "v1.30.3",
         hosts = "node1, node2, node3, node4, node5"
     )));
-    the_way_back_was_kept(&demo);
-    budgets_are_kept(&demo);
+    a_snapshot_precedes_the_upgrade(&demo);
+    disruption_budgets_are_respected(&demo);
     certificates_are_renewed(&demo);
-    apply_renews_before_the_keeper_would(&demo);
+    apply_renews_before_the_node_daemon(&demo);
     etcd_is_upgraded_after_a_snapshot(&demo);
 }
 
-fn the_way_back_was_kept(demo: &Demo) {
+fn a_snapshot_precedes_the_upgrade(demo: &Demo) {
     let listed = demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json();
     let [before, now] = ["before", "now"].map(|name| demo.directory().join(name).display().to_string());
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", listed[0]["name"].as_str().unwrap(), &before]).expect(0);
@@ -183,7 +183,7 @@ fn etcd_is_upgraded_after_a_snapshot(demo: &Demo) {
     assert!(members().iter().zip(&before.1).all(|(now, was)| now != was), "a member runs the former version");
 }
 
-fn budgets_are_kept(demo: &Demo) {
+fn disruption_budgets_are_respected(demo: &Demo) {
     let pods = || demo.kubectl("node1", "get pods -o wide --no-headers");
     // The upgrade has drained it last, and the other worker is the only bootstrap host.
     let worker = "node5";
@@ -201,8 +201,8 @@ fn budgets_are_kept(demo: &Demo) {
     assert!(!state().contains("SchedulingDisabled"), "the next node's pods may come at once");
 }
 
-/// Containers have the machine's clock, and Kubernetes' programs cannot be told another one. So every certificate of its
-/// authorities is issued again by a clock that is a year less a week behind.
+/// Ages every Kubernetes certificate by reissuing it with a clock that is 358 days behind. Containers share this
+/// machine's clock, and Kubernetes' binaries cannot be given a fake one.
 const AGE: &str = r#"set -e; cd /etc/kubernetes/pki
 age() {
   openssl x509 -in $1 -x509toreq -key $2 -copy_extensions copy |
@@ -222,8 +222,8 @@ both < $kubelet > /run/new; openssl pkey -in /run/old >> /run/new; cat /run/new 
 if openssl x509 -noout -checkend 700000 -in $kubelet; then exit 1; fi
 systemctl restart kubelet quorate-kube-keeper"#;
 
-/// Prints the files with a certificate that ends within 360 days.
-const ENDING: &str = r#"for file in /etc/kubernetes/pki/*.crt /etc/quorate/kube-etcd/*.crt /var/lib/kubelet/pki/*current.pem /etc/kubernetes/[acs]*.conf; do
+/// Prints the files with a certificate that expires within 360 days.
+const EXPIRING: &str = r#"for file in /etc/kubernetes/pki/*.crt /etc/quorate/kube-etcd/*.crt /var/lib/kubelet/pki/*current.pem /etc/kubernetes/[acs]*.conf; do
   case $file in *.conf) awk '/client-certificate-data/ { print $2 }' $file | base64 -d;; *) cat $file;; esac |
     openssl x509 -noout -checkend 31104000 >/dev/null || echo $file
 done"#;
@@ -241,7 +241,7 @@ fn certificates_are_renewed(demo: &Demo) {
         eventually("it has restarted with a new one", 2 * LIMIT, || {
             ![before.as_str(), ""].contains(&began(master).as_str()) && demo.try_sh(master, &served).0 == 0
         });
-        eventually("none ends soon", LIMIT, || demo.sh(master, ENDING).is_empty());
+        eventually("none ends soon", LIMIT, || demo.sh(master, EXPIRING).is_empty());
     }
     demo.is_well();
     let gap = writes.longest_gap();
@@ -253,13 +253,13 @@ fn certificates_are_renewed(demo: &Demo) {
     });
 }
 
-fn apply_renews_before_the_keeper_would(demo: &Demo) {
+fn apply_renews_before_the_node_daemon(demo: &Demo) {
     demo.sh("node2", &AGE.replace("358d", "265d").replace("700000", "9000000"));
-    assert!(demo.sh("node2", ENDING).contains("apiserver.crt"));
+    assert!(demo.sh("node2", EXPIRING).contains("apiserver.crt"));
     demo.is_well();
     demo.settles(&["apply", "--yes"]);
-    // A kubelet renews its own when it sees fit.
-    assert!(demo.sh("node2", ENDING).lines().all(|file| file.starts_with("/var/lib/kubelet/")));
+    // A kubelet renews its certificate on its own schedule.
+    assert!(demo.sh("node2", EXPIRING).lines().all(|file| file.starts_with("/var/lib/kubelet/")));
 }
 
 #[test]
@@ -269,10 +269,10 @@ fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
     demo.start_pods();
     demo.pods_answer("node1", &MASTERS);
     demo.nothing_to_do();
-    goes_back_to_a_snapshot(&demo);
+    a_snapshot_is_restored(&demo);
     let alerts = Prometheus::watch(&demo);
     alerts.fires("KubernetesQuota", &[]);
-    // It has more than that already.
+    // The database already exceeds this quota.
     demo.sh(
         "node1",
         "sed -i s/4294967296/100000/ /etc/quorate/kube-etcd/etcd.env; systemctl restart quorate-kube-etcd",
@@ -289,10 +289,10 @@ fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
     writer.stop().assert_on(&demo, demo.holders(&others, &demo.database_vip())[0]);
 }
 
-fn goes_back_to_a_snapshot(demo: &Demo) {
+fn a_snapshot_is_restored(demo: &Demo) {
     let [own, snapshot] = ["own", "kubernetes"].map(|name| demo.directory().join(name).display().to_string());
     demo.run(&["snapshot", "save", &own]).expect(0);
-    // The one of this hour may be older than the pods.
+    // This hour's snapshot may be older than the pods.
     demo.sh("node3", "rm -rf /srv/backup/demo/kubernetes; systemctl start quorate-binlogs");
     assert_eq!(demo.run(&["snapshot", "list", "--kubernetes", "--json"]).expect(0).json().as_array().unwrap().len(), 1);
     demo.run(&["snapshot", "save", "--kubernetes", "--backup", "latest", &snapshot]).expect(0);
@@ -322,10 +322,10 @@ fn the_newest_form_of_configuration_runs_on_debian_13_with_a_plugin_of_the_opera
         "10.244.0.0/24own.conflist\n"
     );
     demo.nothing_to_do();
-    comes_back_under_other_authorities(&mut demo);
+    a_snapshot_is_restored_under_new_cas(&mut demo);
 }
 
-fn comes_back_under_other_authorities(demo: &mut Demo) {
+fn a_snapshot_is_restored_under_new_cas(demo: &mut Demo) {
     let [snapshot, bundle] = ["kubernetes", "site.tar"].map(|name| demo.directory().join(name).display().to_string());
     let authority = || demo.sh("node1", "cat /etc/kubernetes/pki/ca.crt");
     let former = authority();

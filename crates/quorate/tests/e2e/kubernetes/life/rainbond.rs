@@ -1,4 +1,4 @@
-//! Rainbond's installer finds on Quorate's Kubernetes what its guide asks for.
+//! Quorate's Kubernetes meets the prerequisites in Rainbond's installation guide.
 
 use std::io::{BufRead, BufReader};
 use std::net::TcpListener;
@@ -90,7 +90,7 @@ fn helm_is_all_that_is_left() {
     );
     demo.nothing_to_do();
     images_come_through_the_proxy(&demo);
-    the_keeper_takes_up_a_new_program(&demo);
+    the_node_daemon_restarts_with_a_new_binary(&demo);
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn the_pods_with_its_secret_get_a_new_authority() {
     demo.sh("node1", &format!("echo '{users}' | kubectl -n rbd-system create -f -"));
     demo.kubectl("node1", "-n rbd-system rollout status deployment/api");
     let before = demo.kubectl("node1", "-n rbd-system get pods -o name");
-    // Here tokens lie in Secrets.
+    // This release stores tokens in Secrets.
     let of_dns = "-n kube-system get secret $(kubectl -n kube-system get sa coredns -o jsonpath={.secrets[0].name})";
     let token = || demo.kubectl("node1", &format!("{of_dns} -o jsonpath={{.data.token}} | base64 -d"));
     let opens = |token: &str| {
@@ -183,13 +183,13 @@ fn images_come_through_the_proxy(demo: &Demo) {
         asked.try_iter().any(|line| line.starts_with("HEAD /v2/none/manifests/1"))
     });
 
-    // Quorate's own downloads take the same way.
+    // Quorate's own downloads use the proxy too.
     demo.edit("1.20.3", "1.20.4, programs: 'https://programs.invalid'");
     demo.run(&["apply", "--yes"]).expect(1);
     assert!(asked.try_iter().any(|line| line.starts_with("CONNECT programs.invalid:443")));
 }
 
-fn the_keeper_takes_up_a_new_program(demo: &Demo) {
+fn the_node_daemon_restarts_with_a_new_binary(demo: &Demo) {
     let before = demo.invocation("node1", "quorate-kube-keeper");
     assert_eq!(demo.sh("node1", "systemctl show -P NRestarts quorate-kube-keeper"), "0\n");
     demo.sh("node1", &format!("p=$(realpath {}); cp $p $p.new; mv $p.new $p", wire::PROGRAM));

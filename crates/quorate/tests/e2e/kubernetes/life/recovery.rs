@@ -1,4 +1,4 @@
-//! Kubernetes after the loss of its quorum, and of everything but a store with its snapshots.
+//! Recovery from a lost quorum, and from a total loss with snapshots in S3.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt;

@@ -22,15 +22,15 @@ fn it_lives_beside_the_database_in_one_etcd() {
     assert!(faults.iter().all(|fault| said(&report, fault, "control") == (true, "served")));
     demo.is_well();
 
-    // An API server that knew the former root alone would not come back to its member.
+    // An API server that trusted only the old root CA could not reconnect to etcd.
     let rotated = demo.settles(&["secret", "rotate", "--authorities", "--yes"]);
     assert!(rotated.stdout.says(msg!("note-kubernetes-kubeconfigs-ended")), "{rotated:?}");
     demo.nothing_to_do();
-    goes_back_with_the_clusters_snapshot(&demo);
-    a_quota_that_is_nearly_used_is_told(&demo);
+    the_clusters_snapshot_restores_kubernetes(&demo);
+    a_nearly_full_quota_is_reported(&demo);
 }
 
-fn goes_back_with_the_clusters_snapshot(demo: &Demo) {
+fn the_clusters_snapshot_restores_kubernetes(demo: &Demo) {
     let snapshot = demo.directory().join("saved").display().to_string();
     demo.sh("node3", "rm -rf /srv/backup/demo/etcd; systemctl start quorate-binlogs");
     assert!(demo.run(&["snapshot", "save", "--backup", "latest", &snapshot]).expect(0).stdout.contains("saved.pki"));
@@ -46,7 +46,7 @@ fn goes_back_with_the_clusters_snapshot(demo: &Demo) {
     demo.nothing_to_do();
 }
 
-fn a_quota_that_is_nearly_used_is_told(demo: &Demo) {
+fn a_nearly_full_quota_is_reported(demo: &Demo) {
     demo.sh("node1", "for n in $(seq 30); do head -c 900000 /dev/urandom > /run/b; kubectl create secret generic b$n --from-file /run/b; done");
     let size = "$(stat -c %s /var/lib/etcd/quorate/member/snap/db)";
     demo.sh("node1", &format!("sed -i s/4294967296/{size}/ /etc/quorate/etcd/etcd.env; systemctl restart etcd"));

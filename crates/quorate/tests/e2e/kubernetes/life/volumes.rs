@@ -18,17 +18,17 @@ fn claim(demo: &Demo, master: &str, name: &str, mut spec: Value) {
 }
 
 #[track_caller]
-fn prints(demo: &Demo, master: &str, words: &str, wanted: &str) {
+fn await_output(demo: &Demo, master: &str, words: &str, wanted: &str) {
     eventually(&format!("{words}: {wanted}"), LIMIT, || {
         std::thread::sleep(Duration::from_secs(1));
         demo.try_sh(master, &format!("timeout 10 kubectl {words}")).1.contains(wanted)
     });
 }
 
-/// A claim of this class, or of the default one.
+/// Asserts that a claim of this class, or of the default class, is bound.
 pub fn binds(demo: &Demo, master: &str, name: &str, class: Option<&str>) {
     claim(demo, master, name, json!({ "storageClassName": class }));
-    prints(demo, master, &format!("get pvc {name}"), "Bound");
+    await_output(demo, master, &format!("get pvc {name}"), "Bound");
 }
 
 #[test]
@@ -41,7 +41,7 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
     demo.nothing_to_do();
     claim(&demo, "node1", "raw", json!({ "volumeMode": "Block" }));
     binds(&demo, "node1", "data", None);
-    prints(&demo, "node1", "describe pvc raw", "`volumeMode: Block`");
+    await_output(&demo, "node1", "describe pvc raw", "`volumeMode: Block`");
     demo.create("node1", include_str!("volumes.yaml"));
     demo.kubectl("node1", "rollout status deployment/keeps --timeout=120s");
     demo.kubectl("node1", "exec deployment/keeps -- sh -c 'echo kept > /part/file && busybox sync /part/file'");
@@ -50,12 +50,12 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
     demo.run(&["storage", "restore", "latest", "--path", "kube-volumes", "--as", "back"]).expect(0);
     assert_eq!(demo.sh("node3", "cat /shared/back/kube-volumes/default_data_*/part/file"), "kept\n");
     let reads = |demo: &Demo, master| {
-        prints(demo, master, "exec deployment/keeps -- busybox cat /data/part/file /part/file", "kept\nkept");
+        await_output(demo, master, "exec deployment/keeps -- busybox cat /data/part/file /part/file", "kept\nkept");
     };
 
     let node = demo.kubectl("node1", "get pods -o jsonpath={.items[0].spec.nodeName}");
     demo.sh(&node, "systemctl kill --signal KILL quorate-mount");
-    prints(
+    await_output(
         &demo,
         "node1",
         "get pods -o jsonpath=restarts={.items[0].status.containerStatuses[0].restartCount}",
