@@ -332,8 +332,11 @@ fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) 
         });
     }
     let fault = known.into_iter().find(|fault| verb_of(fault) == verb);
-    let wrong =
-        || ParseFaultError::Verb { component: component.to_owned(), host: host.name.to_string(), verb: verb.to_owned() };
+    let wrong = || ParseFaultError::Verb {
+        component: component.to_owned(),
+        host: host.name.to_string(),
+        verb: verb.to_owned(),
+    };
     fault.map(|fault| Trial::of_fault(component, host, fault)).ok_or_else(wrong)
 }
 

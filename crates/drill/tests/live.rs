@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use components::Capability;
 use drill::checker::{Gap, check, tally};
 use drill::history::{History, Kind};
-use drill::workload::{Error, Ingress, Pace, Targets, WorkloadData, Workload};
+use drill::workload::{Error, Ingress, Pace, Targets, Workload, WorkloadData};
 
 const PAGE: &str = "HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\ndemo node7";
 

@@ -17,7 +17,8 @@ use super::api::{kubelet_version, node_path, readiness};
 use super::master::ControlPlaneRecord;
 use super::network_plugin::require_ready;
 use super::{
-    api, authorities, credentials, etcd_secret, locality, state_file, retry_until, write_if_changed, release, tokens, volumes,
+    api, authorities, credentials, etcd_secret, locality, release, retry_until, state_file, tokens, volumes,
+    write_if_changed,
 };
 
 /// The ConfigMap that records the settings of the applied add-ons.
@@ -217,7 +218,9 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
             retry_until(LIMIT, || api.get(locality::DNS))?.unwrap_or_default()["spec"]["trafficDistribution"].clone();
         phase(&["addon", "coredns"])?;
         if !distribution.is_null() {
-            retry_until(LIMIT, || api.merge(locality::DNS, &json!({ "spec": { "trafficDistribution": distribution } })))?;
+            retry_until(LIMIT, || {
+                api.merge(locality::DNS, &json!({ "spec": { "trafficDistribution": distribution } }))
+            })?;
         }
         if ready { retry_until(LIMIT, || check_dns(&api)) } else { Ok(()) }
     };

@@ -16,7 +16,7 @@ use wire::kubernetes::{
     CA, CLIENT_CA, CLIENT_SIGNER, ETCD_CA, ETCD_CERTIFICATES, FRONT_PROXY_CA, Master, PKI, SERVER_SIGNER,
 };
 
-use super::authorities::{trusted, current, issuer};
+use super::authorities::{current, issuer, trusted};
 use super::write_if_changed;
 
 pub(super) const ADMIN: &str = wire::kubernetes::ADMIN_CONFIG;

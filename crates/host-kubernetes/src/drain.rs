@@ -54,7 +54,8 @@ pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error>
     // Only the current pods: some tolerate the cordon, so their replacements return to this node.
     let present = retry_until(API_WAIT, || cordon(api, node, true).and_then(|()| pods(api, node)))?;
     // Wait for deletion, not just termination: only then does a StatefulSet recreate the pod.
-    let leaves = |pod: &Value| present.iter().any(|it| is_evictable(it) && it["metadata"]["uid"] == pod["metadata"]["uid"]);
+    let leaves =
+        |pod: &Value| present.iter().any(|it| is_evictable(it) && it["metadata"]["uid"] == pod["metadata"]["uid"]);
     retry_until(limit, || {
         let pods: Vec<_> = pods(api, node)?.into_iter().filter(leaves).collect();
         for pod in pods.iter().filter(|pod| pod["metadata"]["deletionTimestamp"].is_null()) {
@@ -105,7 +106,9 @@ mod tests {
         assert!(is_evictable(&pod("ReplicaSet", "Running")) && is_evictable(&pod("StatefulSet", "Pending")));
         let bare = json!({ "metadata": {}, "status": { "phase": "Running" } });
         assert!(
-            ![pod("DaemonSet", "Running"), pod("Node", "Running"), pod("Job", "Succeeded"), bare].iter().any(is_evictable)
+            ![pod("DaemonSet", "Running"), pod("Node", "Running"), pod("Job", "Succeeded"), bare]
+                .iter()
+                .any(is_evictable)
         );
     }
 }

@@ -13,7 +13,7 @@ use wire::Note;
 use wire::kubernetes::{ETCD_CA, ETCD_SECRET};
 
 use super::api::{file, items};
-use super::authorities::{trusted, current, issuer};
+use super::authorities::{current, issuer, trusted};
 use super::credentials::issue_error;
 use super::restart::{Outdated, is_recreated};
 use super::{api, retry_until};

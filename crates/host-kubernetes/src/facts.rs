@@ -30,7 +30,9 @@ fn foreign() -> Option<String> {
 
 pub fn facts() -> NodeFacts {
     let written = ControlPlaneRecord::load();
-    let ask = |written: &ControlPlaneRecord| api::admin(written.master.address, REQUEST_TIMEOUT).and_then(|api| addons::api_facts(&api)).ok();
+    let ask = |written: &ControlPlaneRecord| {
+        api::admin(written.master.address, REQUEST_TIMEOUT).and_then(|api| addons::api_facts(&api)).ok()
+    };
     NodeFacts {
         foreign: foreign(),
         name: release::current().and(super::settings().ok()).map(|node| node.name),

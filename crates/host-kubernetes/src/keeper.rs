@@ -31,7 +31,9 @@ const RENEWAL: Turn = Turn { name: "quorate-renewal", lasts_ms: 600_000 };
 /// Returns when the binary is replaced, so that systemd starts the new one. `run_delegated_probes` gets its own thread.
 pub fn keep(run_delegated_probes: fn()) {
     // A separate thread, so that routes are maintained while the node waits for its control plane pods.
-    thread::spawn(|| repeat(|node| network(node).and(uncordon_after_maintenance(&node.name, None).map_err(Error::Noted)), || true));
+    thread::spawn(|| {
+        repeat(|node| network(node).and(uncordon_after_maintenance(&node.name, None).map_err(Error::Noted)), || true)
+    });
     let mut loaded = None;
     thread::spawn(move || repeat(|_| super::host_network::maintain(&mut loaded), || true));
     // These can block on the shared storage for a long time.
@@ -116,10 +118,13 @@ fn take_turn(node: &Node) -> Result<(), Note> {
 }
 
 fn certificates(node: &Node) -> Result<(), Error> {
-    let left = |written: &ControlPlaneRecord| credentials::remaining_validity(&written.master, OffsetDateTime::now_utc());
+    let left =
+        |written: &ControlPlaneRecord| credentials::remaining_validity(&written.master, OffsetDateTime::now_utc());
     // A run that rotates the root CA restarts the etcd members, and then the control planes under its own guard.
     let idle = || host_system::lock::look(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
-    let due = |written: &ControlPlaneRecord| left(written) < DUE || !written.runs() || (!written.has_current_trust() && idle());
+    let due = |written: &ControlPlaneRecord| {
+        left(written) < DUE || !written.runs() || (!written.has_current_trust() && idle())
+    };
     if !ControlPlaneRecord::load().as_ref().is_some_and(due) {
         return Ok(());
     }

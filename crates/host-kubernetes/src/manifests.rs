@@ -12,7 +12,7 @@ use serde_json::json;
 use wire::Note;
 use wire::kubernetes::{ManifestBatch, ManifestUpdate};
 
-use super::{api, credentials, retry_until, release};
+use super::{api, credentials, release, retry_until};
 
 /// The applied digests. It is a Secret, because a digest would let its reader test guesses of a password in a manifest.
 const RECORD: &str = "/api/v1/namespaces/kube-system/secrets/quorate-manifests";

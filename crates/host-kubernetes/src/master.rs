@@ -19,8 +19,8 @@ use wire::{Note, code};
 use super::api::{kubelet_version, node_path};
 use super::static_pod::{self, REVISION};
 use super::{
-    MANIFESTS, api, authorities, credentials, directory, encryption, state_file, retry_until, write_if_changed, read, release, rollout,
-    write,
+    MANIFESTS, api, authorities, credentials, directory, encryption, read, release, retry_until, rollout, state_file,
+    write, write_if_changed,
 };
 
 pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
@@ -252,7 +252,9 @@ fn prepare(master: &Master, write_key: &WriteKey) -> Result<ControlPlaneRecord, 
     if before.as_ref().is_none_or(|before| before.master != *master) || is_due(master, now) {
         credentials::renew(master, now)?;
     }
-    for (path, to) in [(KUBECTL, release::version_dir(CURRENT).join("kubectl")), (ROOT_KUBECONFIG, credentials::ADMIN.into())] {
+    for (path, to) in
+        [(KUBECTL, release::version_dir(CURRENT).join("kubectl")), (ROOT_KUBECONFIG, credentials::ADMIN.into())]
+    {
         let _ = Path::new(path).parent().map(fs::create_dir_all);
         let _ = std::os::unix::fs::symlink(to, path);
     }
@@ -281,7 +283,8 @@ pub(super) fn replace_stopped(master: &Master) -> Result<(), Error> {
 pub(super) fn apply(master: &Master, write_key: &WriteKey) -> Result<(), Error> {
     let _lock = lock_control_plane()?;
     let written = prepare(master, write_key)?;
-    let bootstraps = ControlPlaneRecord::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
+    let bootstraps =
+        ControlPlaneRecord::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
     let first_key = written.write_key.clone().filter(|_| *write_key == WriteKey::Current);
     written.start()?;
     if let Some(key) = first_key {
@@ -304,7 +307,9 @@ pub(super) fn join(master: &Master) -> Result<(), Error> {
 /// A restarted containerd drops each pod in whose cgroup it finds no process, which happens on cgroup v1. The API server
 /// stays ready until the kubelet notices, so an immediate check would let the run continue with the next node.
 pub(super) fn await_after_runtime_change() -> Result<(), Error> {
-    let Some(ControlPlaneRecord { running: Some(revision), master, .. }) = ControlPlaneRecord::load() else { return Ok(()) };
+    let Some(ControlPlaneRecord { running: Some(revision), master, .. }) = ControlPlaneRecord::load() else {
+        return Ok(());
+    };
     std::thread::sleep(RESYNC);
     rollout::await_pods(&revision, master.address, false)
 }

@@ -20,7 +20,8 @@ use super::api::{is_ready, kubelet_version, node_path};
 use super::drain::{API_WAIT, cordon, evict};
 use super::master::{self, ControlPlaneRecord};
 use super::{
-    addons, api, authorities, link, state_file, retry_until, write_if_changed, read, release, reset, serving, settings, write,
+    addons, api, authorities, link, read, release, reset, retry_until, serving, settings, state_file, write,
+    write_if_changed,
 };
 
 /// The kubelet renews its certificate much earlier, unless it was stopped or the renewal failed.

@@ -13,7 +13,7 @@ use wire::kubernetes::{
     CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, list_images_arguments, minor, program,
 };
 
-use super::{directory, link, write_if_changed, read, write};
+use super::{directory, link, read, write, write_if_changed};
 
 /// Written last. Records what is installed of the release.
 const COMPLETE: &str = "release.json";

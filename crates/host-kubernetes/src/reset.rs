@@ -9,7 +9,7 @@ use host_system::{Error, command, mounts};
 use wire::Note;
 use wire::kubernetes::{BRIDGE, GENERATED_FILES, KEEPER, KUBELET_IDENTITY, OPERATOR_FILES, RELEASES};
 
-use super::{STATE_FILES, PROTOCOL, TABLE, credentials, ctr, master, retry_until, release};
+use super::{PROTOCOL, STATE_FILES, TABLE, credentials, ctr, master, release, retry_until};
 
 /// Releases before 1.27 would wait a minute for their watches.
 const GRACE: Duration = Duration::from_secs(12);

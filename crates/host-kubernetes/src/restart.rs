@@ -16,7 +16,7 @@ use wire::{Note, code};
 use super::api::{name, readiness};
 use super::drain::{API_WAIT, controller, evict_pod, has_ended};
 use super::tokens::TokenRollout;
-use super::{api, etcd_secret, state_file, retry_until};
+use super::{api, etcd_secret, retry_until, state_file};
 
 /// How long to wait until the next pod can be evicted.
 const PROGRESS: Duration = Duration::from_secs(300);

@@ -9,7 +9,7 @@ use wire::Note;
 
 use super::master::PODS;
 use super::static_pod::StaticPod;
-use super::{api, retry_until, probe};
+use super::{api, probe, retry_until};
 
 const START: Duration = Duration::from_secs(300);
 /// The kubelet restarts a container at once, and then after 10 s, so the third exit comes after about 15 s.

@@ -6,7 +6,7 @@ use std::path::Path;
 use host_system::{Error, store, systemd};
 use wire::kubernetes::{SUSPENSION, Suspension};
 
-use super::{heartbeat, write_if_changed, release, reset, settings};
+use super::{heartbeat, release, reset, settings, write_if_changed};
 
 pub(super) fn suspend(suspension: &Suspension) -> Result<(), Error> {
     write_if_changed(Path::new(SUSPENSION), suspension.drop_in().as_bytes(), 0o644)?;

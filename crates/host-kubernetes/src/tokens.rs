@@ -16,7 +16,7 @@ use wire::kubernetes::{CA, FORMER_CAS, SIGNING};
 use wire::registry::abbreviated_list;
 
 use super::api::{file, items, name};
-use super::authorities::{trusted, read};
+use super::authorities::{read, trusted};
 use super::restart::{Outdated, is_recreated, pods};
 use super::{api, retry_until};
 

@@ -13,7 +13,7 @@ use wire::kubernetes::RELEASES;
 use wire::upstream::{Asset, Install, KIND, Project};
 use wire::{Change, Difference, Note};
 
-use super::release::{ARCHITECTURE, with_retries, open_through, save_verified};
+use super::release::{ARCHITECTURE, open_through, save_verified, with_retries};
 
 /// What a running containerd needs to start containers.
 const RUNTIME: [Project; 2] = [Project::Containerd, Project::Runc];

@@ -34,7 +34,8 @@ const DEFAULT: [&str; 2] =
 /// The label and value of the classes that Quorate created. Users may create others with the same provisioner.
 const OURS: [&str; 2] = ["app.kubernetes.io/managed-by", "quorate"];
 /// Kubernetes sets these annotations when no volume matches a claim. The first exists since 1.23.
-const PROVISIONER_ANNOTATIONS: [&str; 2] = ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
+const PROVISIONER_ANNOTATIONS: [&str; 2] =
+    ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
 /// GlusterFS can corrupt a directory that two hosts create at once. The lease outlasts a storage failover.
 const TURN: Turn = Turn { name: "quorate-volumes", lasts_ms: 20_000 };
 const LIMIT: Duration = Duration::from_secs(60);
@@ -224,7 +225,8 @@ pub(super) fn serve(node: &Node, served: &mut IdleVersion) -> Result<(), Error> 
             break;
         }
         let provided = provision(&api, &claim, Path::new(storage));
-        outcome = outcome.and(provided.inspect_err(|error| drop(record_event(&api, &claim, "failed", &error.to_string()))));
+        outcome =
+            outcome.and(provided.inspect_err(|error| drop(record_event(&api, &claim, "failed", &error.to_string()))));
     }
     *served = now.filter(|_| idle);
     outcome
@@ -259,7 +261,11 @@ mod tests {
 
     #[test]
     fn only_a_claim_that_asks_for_an_empty_directory_gets_one() {
-        assert!(is_pending(&claim(&json!({}))) && !is_pending(&claim(&json!({ "volumeName": "a" }))) && !is_pending(&json!({})));
+        assert!(
+            is_pending(&claim(&json!({})))
+                && !is_pending(&claim(&json!({ "volumeName": "a" })))
+                && !is_pending(&json!({}))
+        );
         let specs =
             [json!({ "volumeMode": "Filesystem" }), json!({ "volumeMode": "Block" }), json!({ "dataSource": {} })];
         assert_eq!(specs.map(|spec| unsupported(&claim(&spec))), [None, Some("volumeMode: Block"), Some("dataSource")]);

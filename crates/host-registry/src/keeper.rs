@@ -25,7 +25,7 @@ use super::blobs::Depot;
 use super::name::{self, Round};
 use super::revision::{self, UPLOADS_BEHIND};
 use super::{
-    NEWEST, WITHHELD, connect, newest, switchover, publish, read, repair, runtime, scrub, settings, status, withhold,
+    NEWEST, WITHHELD, connect, newest, publish, read, repair, runtime, scrub, settings, status, switchover, withhold,
     witness,
 };
 
@@ -98,8 +98,8 @@ pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     settings()?;
     let state = SharedState { status: status().unwrap_or_default(), ..SharedState::default() };
     let daemon: &Daemon = Box::leak(Box::new(Daemon { depot: Depot::at(DIRECTORY), state: Mutex::new(state) }));
-    let helpers =
-        [Daemon::scrub, Daemon::repair, Daemon::probe_peer, Daemon::point].map(|work| thread::spawn(move || work(daemon)));
+    let helpers = [Daemon::scrub, Daemon::repair, Daemon::probe_peer, Daemon::point]
+        .map(|work| thread::spawn(move || work(daemon)));
     let uploads =
         thread::spawn(move || take_uploads().unwrap_or_else(|error| tracing::error!(%error, "cannot serve uploads")));
     let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
@@ -113,7 +113,11 @@ pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
 }
 
 /// A host's status, and whether it serves.
-fn query_peer(settings: &Settings, address: IpAddr, fetched: &mut Option<(Instant, PeerFacts)>) -> Option<(PeerFacts, bool)> {
+fn query_peer(
+    settings: &Settings,
+    address: IpAddr,
+    fetched: &mut Option<(Instant, PeerFacts)>,
+) -> Option<(PeerFacts, bool)> {
     let client = connect(&settings.service, address, LIMIT);
     let last = fetched.take();
     let seen = client.look().ok()?;
@@ -261,8 +265,15 @@ impl Daemon {
             Front::Dns { .. } => {
                 let fetched = connect(&settings.service, settings.me.address, LIMIT).fetch();
                 let (serves, switchover) = (fetched.is_ok_and(|seen| !seen.status.yields), switchover());
-                let round =
-                    Round { me, peer, serves, peer_serves, peer_lost, switchover: switchover.as_deref(), now_ms: now_ms() };
+                let round = Round {
+                    me,
+                    peer,
+                    serves,
+                    peer_serves,
+                    peer_lost,
+                    switchover: switchover.as_deref(),
+                    now_ms: now_ms(),
+                };
                 name::choose(known, round)
             }
         };
@@ -358,9 +369,9 @@ impl Daemon {
     fn probe_peer(&self) {
         while let Ok(Settings { service, peer, front, .. }) = settings() {
             let begun = Instant::now();
-            let failure = peer
-                .filter(|_| matches!(front, Front::Dns { .. }))
-                .and_then(|peer| TcpStream::connect_timeout(&SocketAddr::new(peer.address, service.port), HANDSHAKE_TIMEOUT).err());
+            let failure = peer.filter(|_| matches!(front, Front::Dns { .. })).and_then(|peer| {
+                TcpStream::connect_timeout(&SocketAddr::new(peer.address, service.port), HANDSHAKE_TIMEOUT).err()
+            });
             let unanswered = failure.is_some_and(|error| error.kind() != ErrorKind::ConnectionRefused);
             let mut state = self.state();
             state.silent = unanswered.then(|| state.silent.unwrap_or(begun));

@@ -90,8 +90,15 @@ fn update(name: &str, found: &BTreeSet<IpAddr>, to: IpAddr, server: IpAddr, ttl_
 mod tests {
     use super::*;
 
-    const HEALTHY: Round<'_> =
-        Round { me: "b", peer: Some("a"), serves: true, peer_serves: true, peer_lost: false, switchover: None, now_ms: 5 };
+    const HEALTHY: Round<'_> = Round {
+        me: "b",
+        peer: Some("a"),
+        serves: true,
+        peer_serves: true,
+        peer_lost: false,
+        switchover: None,
+        now_ms: 5,
+    };
 
     #[test]
     fn the_name_fails_over_to_a_serving_host_and_does_not_fail_back() {

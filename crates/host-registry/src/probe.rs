@@ -15,7 +15,7 @@ use wire::transfer::Kind;
 use wire::{Note, code};
 
 use super::revision::{UPLOADS_BEHIND, UPLOADS_MISSING};
-use super::{connect, newest, switchover, status};
+use super::{connect, newest, status, switchover};
 
 /// The timeout of a reverse lookup. Without a record, an unreachable resolver delays the probe this long.
 const REVERSE: Duration = Duration::from_millis(500);

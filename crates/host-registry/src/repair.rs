@@ -59,7 +59,14 @@ pub(super) fn uploads(depot: &Depot, settings: &Settings, on_copy: impl FnOnce()
     }
 }
 
-fn fetch_blob(depot: &Depot, peer: &Client, digest: &Digest, size: u64, mut at: u64, meter: &mut Meter) -> Result<(), Error> {
+fn fetch_blob(
+    depot: &Depot,
+    peer: &Client,
+    digest: &Digest,
+    size: u64,
+    mut at: u64,
+    meter: &mut Meter,
+) -> Result<(), Error> {
     loop {
         let (here, whole) = if at < size {
             let piece = peer.blob(digest, (at, size.min(at + CHUNK_BYTES) - 1)).map_err(Error::Noted)?;

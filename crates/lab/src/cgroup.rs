@@ -174,7 +174,9 @@ fn remove_tree(dir: &Path) -> Result<()> {
     let start = Instant::now();
     loop {
         match fs::remove_dir(dir) {
-            Err(e) if e.raw_os_error() == Some(nix::libc::EBUSY) && start.elapsed() < EXIT_TIMEOUT => thread::sleep(STEP),
+            Err(e) if e.raw_os_error() == Some(nix::libc::EBUSY) && start.elapsed() < EXIT_TIMEOUT => {
+                thread::sleep(STEP)
+            }
             Err(e) if e.kind() == std::io::ErrorKind::NotFound => return Ok(()),
             other => return other.doing("cannot remove the cgroup", dir),
         }

@@ -55,8 +55,16 @@ fn a_failure_and_its_recovery_each_notify_once() {
     assert_eq!(notification_times(&[(100, one)]), [115], "two of three at once (RA16-11)");
     assert_eq!(notification_times(&[(100, one), (500, two), (510, three)]), [115, 540]);
     assert_eq!(notification_times(&[(100, two), (600, one)]), [160, 615], "one, and later another");
-    assert_eq!(notification_times(&[(100, two), (150, three), (300, one), (310, three)]), [0; 0], "a reboot, a failover");
-    assert_eq!(notification_times(&[(100, one), (200, &with_responding(1, "quorate_galera_ready 0")), (400, one)]), [115], "a late symptom");
+    assert_eq!(
+        notification_times(&[(100, two), (150, three), (300, one), (310, three)]),
+        [0; 0],
+        "a reboot, a failover"
+    );
+    assert_eq!(
+        notification_times(&[(100, one), (200, &with_responding(1, "quorate_galera_ready 0")), (400, one)]),
+        [115],
+        "a late symptom"
+    );
 }
 
 #[test]
@@ -333,7 +341,11 @@ fn a_stopped_daemon_is_reported_unless_that_is_expected() {
         assert_eq!(notification_times(&[(0, &stopped), (200, &applying), (400, &none)]), [120, 430], "{id}");
         assert_eq!(notification_times(&[(0, &stopped), (60, &none)]), [0; 0], "{id} restarts");
         assert_eq!(notification_times(&[(0, &applying), (500, &stopped)]), [620], "{id} stays down after apply");
-        assert_eq!(notification_times(&[(0, &alarms("quorate_maintenance{host=\"node3\"} 1\n", false))]), [0; 0], "{id}");
+        assert_eq!(
+            notification_times(&[(0, &alarms("quorate_maintenance{host=\"node3\"} 1\n", false))]),
+            [0; 0],
+            "{id}"
+        );
         assert!(!evaluate(&cluster, &["", ""]).contains_key(alert), "the host is down");
     }
 }

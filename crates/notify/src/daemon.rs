@@ -168,12 +168,16 @@ impl Notifier<'_> {
     fn event(&mut self, alarms: &Alarms, changing: bool) -> Option<Event> {
         let (running_s, last) = (self.started.elapsed().as_secs(), self.ledger.last());
         let channels: BTreeSet<String> = self.sender.channels().map(|channel| channel.word().to_owned()).collect();
-        let news =
-            self.debouncer.should_notify(alarms, &last.map(|event| event.alerts.clone()).unwrap_or_default(), running_s);
+        let news = self.debouncer.should_notify(
+            alarms,
+            &last.map(|event| event.alerts.clone()).unwrap_or_default(),
+            running_s,
+        );
         let mailed = self.sender.mail_settings_hash();
         // A new channel or URL gets a message at once, so that a mistake is noticed before the first failure.
         let untried = |event: &Event| {
-            self.changed_s.is_some_and(|changed_s| event.at_s < changed_s && changed_s + SECRET_PROPAGATION_S < crate::now_s())
+            self.changed_s
+                .is_some_and(|changed_s| event.at_s < changed_s && changed_s + SECRET_PROPAGATION_S < crate::now_s())
         };
         let first =
             last.is_none_or(|event| !channels.is_subset(&event.channels) || event.mailed != mailed || untried(event));

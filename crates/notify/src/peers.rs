@@ -42,7 +42,8 @@ fn read_all(address: SocketAddr) -> Option<String> {
 
 /// Scrapes an agent.
 pub fn metrics(agent: SocketAddr) -> Option<String> {
-    let request = Get { address: agent, host: "localhost", path: "/metrics", timeout: TIMEOUT, max_body: MAX_RESPONSE_BYTES };
+    let request =
+        Get { address: agent, host: "localhost", path: "/metrics", timeout: TIMEOUT, max_body: MAX_RESPONSE_BYTES };
     let response = request.send().ok().filter(|response| !response.truncated)?;
     Some(response.body).filter(|body| body.contains("quorate_agent_info"))
 }

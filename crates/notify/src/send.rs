@@ -81,10 +81,13 @@ impl Sender<'_> {
                     _ => {}
                 }
             }
-            while let Some(event) = own.oldest_pending(channel.word()).filter(|_| begun.elapsed() < BACKLOG_WINDOW).cloned() {
+            while let Some(event) =
+                own.oldest_pending(channel.word()).filter(|_| begun.elapsed() < BACKLOG_WINDOW).cloned()
+            {
                 if let Err(DeliveryError { why: error, refused }) = send(&event, &mut own.mail) {
                     // A permanently rejected event must not hide an outage. The latest event lists all firing alerts.
-                    let latest = own.substitute(channel.word()).filter(|_| refused && begun.elapsed() < SUBSTITUTE_WINDOW);
+                    let latest =
+                        own.substitute(channel.word()).filter(|_| refused && begun.elapsed() < SUBSTITUTE_WINDOW);
                     if latest.is_some_and(|latest| send(&latest, &mut own.mail).is_ok()) {
                         tracing::warn!(channel = channel.word(), %error, "a notification was rejected; delivered the latest one instead");
                         while own.oldest_pending(channel.word()).is_some() {
@@ -111,7 +114,9 @@ impl Sender<'_> {
 
     /// Sends the latest event, which lists all firing alerts, to the recipients that did not get it.
     fn retry_skipped(&self, email: &Email, password: Option<&Secret>, ledger: &mut Ledger) {
-        let Some(event) = ledger.last().filter(|e| !ledger.mail.skipped.is_empty() && e.mailed == self.mail_settings_hash()) else {
+        let Some(event) =
+            ledger.last().filter(|e| !ledger.mail.skipped.is_empty() && e.mailed == self.mail_settings_hash())
+        else {
             return;
         };
         let message = Message::new(&self.cluster.name, event, self.words);
@@ -125,7 +130,9 @@ impl Sender<'_> {
     pub fn skipped_recipients(&self, ledger: &Ledger) -> Option<wire::Note> {
         let email = self.channels().find_map(|c| if let Channel::Email(email) = c { Some(email) } else { None })?;
         // Positions refer to the list of recipients at that time.
-        ledger.last().filter(|event| event.mailed == self.mail_settings_hash() && ledger.oldest_pending("email").is_none())?;
+        ledger
+            .last()
+            .filter(|event| event.mailed == self.mail_settings_hash() && ledger.oldest_pending("email").is_none())?;
         let skipped = ledger.mail.skipped.iter();
         let named: Vec<_> =
             skipped.filter_map(|(index, code)| Some(format!("{} ({code})", email.to.get(*index)?))).collect();

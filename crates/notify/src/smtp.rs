@@ -170,7 +170,8 @@ mod tests {
         }
 
         fn add_event(&mut self) {
-            let mailed = Sender { cluster: &self.cluster, secrets: &[].into(), words: &wire::Note::to_string }.mail_settings_hash();
+            let mailed = Sender { cluster: &self.cluster, secrets: &[].into(), words: &wire::Note::to_string }
+                .mail_settings_hash();
             self.ledger
                 .add(Event { mailed, ..Event::now("a", State::Lost, [].into(), vec![], ["email".to_owned()].into()) });
         }

@@ -187,7 +187,8 @@ mod tests {
         answer(&mut facts, processors(), "0-1,4,6\n");
         answer(&mut facts, root_size(), "1G-blocks\n 30\n");
         wrong(&mut facts);
-        let notes = unmet_prerequisites(At { cluster: &cluster, host: cluster.with_role(Role::Control)[0], facts: &facts });
+        let notes =
+            unmet_prerequisites(At { cluster: &cluster, host: cluster.with_role(Role::Control)[0], facts: &facts });
         notes
             .into_iter()
             .chain(of_file(&cluster))

@@ -8,7 +8,7 @@ use model::{Cluster, HostName};
 use planner::health::{ComponentHealth, Health, HostHealth, State};
 use wire::Note;
 
-use crate::status::{is_running, distinct, maintenance, possibly_lost};
+use crate::status::{distinct, is_running, maintenance, possibly_lost};
 use crate::words;
 
 /// The code of the remark that the observer's own host may be the one that is cut off.

@@ -158,9 +158,6 @@ mod tests {
 
     #[test]
     fn mpis_have_no_leading_zeroes() {
-        assert_eq!(
-            [mpi(&[0, 0, 1]), mpi(&[1, 255]), mpi(&[0])],
-            [vec![0, 1, 1], vec![0, 9, 1, 255], vec![0, 0]]
-        );
+        assert_eq!([mpi(&[0, 0, 1]), mpi(&[1, 255]), mpi(&[0])], [vec![0, 1, 1], vec![0, 9, 1, 255], vec![0, 0]]);
     }
 }

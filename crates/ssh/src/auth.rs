@@ -18,7 +18,11 @@ use crate::target::{Auth, Target};
 use crate::verifier::Verifier;
 
 /// Logs in with the target's credentials. `waiting` counts the pending ssh-agent signatures.
-pub(crate) async fn log_in(handle: &mut Handle<Verifier>, target: &Target, waiting: &PendingSignatures) -> Result<(), Error> {
+pub(crate) async fn log_in(
+    handle: &mut Handle<Verifier>,
+    target: &Target,
+    waiting: &PendingSignatures,
+) -> Result<(), Error> {
     let host = || target.host.clone();
     let lost = |error: russh::Error| Error::Lost { host: host(), reason: external_note(error) };
     let (result, tried) = match &target.auth {
@@ -112,7 +116,8 @@ async fn by_agent(
     certificate: Option<&Certificate>,
     waiting: &PendingSignatures,
 ) -> Result<AuthResult, AgentAuthError> {
-    let mut agent = AgentSigner::connect(socket, held.clone(), handle, waiting.clone()).await.map_err(AgentAuthError::Key)?;
+    let mut agent =
+        AgentSigner::connect(socket, held.clone(), handle, waiting.clone()).await.map_err(AgentAuthError::Key)?;
     let hash = rsa_hash(handle, &held.public_key().algorithm()).await;
     match certificate {
         Some(certificate) => handle.authenticate_certificate_with(user, certificate.clone(), hash, &mut agent).await,
@@ -154,7 +159,11 @@ async fn rsa_hash(handle: &Handle<Verifier>, algorithm: &Algorithm) -> Option<Ha
 }
 
 /// Answers the password prompt of a PAM conversation. A second round means a wrong password or a second factor.
-async fn keyboard_interactive(handle: &mut Handle<Verifier>, user: &str, password: &Secret) -> Result<AuthResult, russh::Error> {
+async fn keyboard_interactive(
+    handle: &mut Handle<Verifier>,
+    user: &str,
+    password: &Secret,
+) -> Result<AuthResult, russh::Error> {
     let mut response = handle.authenticate_keyboard_interactive_start(user, None).await?;
     let mut answered = false;
     loop {

@@ -13,22 +13,53 @@ use crate::host_key::HostKey;
 #[derive(Debug, Clone)]
 pub enum Error {
     /// No TCP connection.
-    Unreachable { host: String, address: String, reason: Note },
-    Timeout { host: String, address: String, phase: Phase, after: Duration },
+    Unreachable {
+        host: String,
+        address: String,
+        reason: Note,
+    },
+    Timeout {
+        host: String,
+        address: String,
+        phase: Phase,
+        after: Duration,
+    },
     /// TCP is connected, but the SSH handshake failed.
-    Handshake { host: String, address: String, reason: Note },
+    Handshake {
+        host: String,
+        address: String,
+        reason: Note,
+    },
     /// First contact: the key must be confirmed and pinned before anything is sent.
     UnknownHostKey(Box<HostKey>),
     /// The key differs from the pinned ones (line numbers and fingerprints); nothing was sent.
-    HostKeyChanged { offered: Box<HostKey>, pinned: Vec<(usize, String)>, file: PathBuf },
+    HostKeyChanged {
+        offered: Box<HostKey>,
+        pinned: Vec<(usize, String)>,
+        file: PathBuf,
+    },
     /// The key is revoked in known_hosts; nothing was sent.
-    HostKeyRevoked { offered: Box<HostKey>, file: PathBuf, line: usize },
+    HostKeyRevoked {
+        offered: Box<HostKey>,
+        file: PathBuf,
+        line: usize,
+    },
     /// A known_hosts line that may refer to the host is malformed, so the key cannot be verified.
-    HostKeyUnclear { offered: Box<HostKey>, file: PathBuf, line: usize },
+    HostKeyUnclear {
+        offered: Box<HostKey>,
+        file: PathBuf,
+        line: usize,
+    },
     /// The file of pinned keys cannot be read or written.
-    KnownHosts { path: PathBuf, reason: Note },
+    KnownHosts {
+        path: PathBuf,
+        reason: Note,
+    },
     /// The key cannot be used.
-    KeyFile { path: PathBuf, reason: KeyFileReason },
+    KeyFile {
+        path: PathBuf,
+        reason: KeyFileReason,
+    },
     /// Authentication failed.
     AuthRefused {
         host: String,
@@ -41,30 +72,77 @@ pub enum Error {
         partial: bool,
     },
     /// ssh-agent holds the key and did not sign with it.
-    NotSigned { host: String, key: String, reason: Note },
+    NotSigned {
+        host: String,
+        key: String,
+        reason: Note,
+    },
     /// The connection failed at a bastion.
-    Bastion { host: String, bastion: String, source: Box<Error> },
+    Bastion {
+        host: String,
+        bastion: String,
+        source: Box<Error>,
+    },
     /// The operator's SSH configuration at `path` is involved. The notes describe its settings and the other routes.
-    Configured { host: String, source: Box<Error>, path: PathBuf, notes: Vec<Note> },
+    Configured {
+        host: String,
+        source: Box<Error>,
+        path: PathBuf,
+        notes: Vec<Note>,
+    },
     /// An established connection was lost.
-    Lost { host: String, reason: Note },
+    Lost {
+        host: String,
+        reason: Note,
+    },
     /// The server runs no commands for this account.
-    Refused { host: String, user: String, reason: Note },
+    Refused {
+        host: String,
+        user: String,
+        reason: Note,
+    },
     /// The login shell exited, or printed too much, before the bootstrap script ran. `output` is the tail of its
     /// output.
-    Shell { host: String, user: String, exit: Exit, output: String },
+    Shell {
+        host: String,
+        user: String,
+        exit: Exit,
+        output: String,
+    },
     /// The account is not root and has no sudo.
-    NotRoot { host: String, user: String },
+    NotRoot {
+        host: String,
+        user: String,
+    },
     /// sudo failed.
-    Sudo { host: String, user: String, reason: SudoReason },
+    Sudo {
+        host: String,
+        user: String,
+        reason: SudoReason,
+    },
     /// This machine has no usable binary for the host's architecture.
-    Architecture { host: String, reason: Note },
+    Architecture {
+        host: String,
+        reason: Note,
+    },
     /// The binary could not be installed. `step` is the failed step of the bootstrap script.
-    Upload { host: String, dir: String, step: String, output: String },
+    Upload {
+        host: String,
+        dir: String,
+        step: String,
+        output: String,
+    },
     /// The helper exited. `output` is the tail of its stderr.
-    Helper { host: String, exit: Exit, output: String },
+    Helper {
+        host: String,
+        exit: Exit,
+        output: String,
+    },
     /// The helper sent an invalid frame, or an outgoing frame is too large.
-    Frame { host: String, reason: Note },
+    Frame {
+        host: String,
+        reason: Note,
+    },
     /// Invalid input, detected before anything was sent.
     Input(Note),
 }

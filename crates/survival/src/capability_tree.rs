@@ -47,7 +47,8 @@ pub fn capability_tree(
     // A host that has already failed is a house event.
     let hosts = without.iter().map(|h| (h.clone(), Input::Constant(true))).collect();
     let by_name = cluster.hosts.iter().map(|h| (&h.name, h)).collect();
-    let mut made = TreeBuilder { cluster, by_name, losses, grain, builder: Builder::new(name), known: Vec::new(), hosts };
+    let mut made =
+        TreeBuilder { cluster, by_name, losses, grain, builder: Builder::new(name), known: Vec::new(), hosts };
     let top = made.failure(rule);
     let tree = made.builder.finish(top)?;
     Ok(CapabilityTree { tree, losses: made.known })

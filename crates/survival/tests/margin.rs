@@ -118,7 +118,10 @@ fn a_hundred_hosts_are_quick() {
 fn the_number_of_reported_sets_is_limited() {
     let h = hosts(30);
     assert_eq!(margin(&Rule::All(up("a", &h)), &h, Losses::AtOnce, &all_up, 3).smallest.len(), MAX_FATAL_SETS);
-    assert_eq!(margin(&Rule::majority(up("a", &h[..9])), &h, Losses::AtOnce, &all_up, 5).smallest.len(), MAX_FATAL_SETS);
+    assert_eq!(
+        margin(&Rule::majority(up("a", &h[..9])), &h, Losses::AtOnce, &all_up, 5).smallest.len(),
+        MAX_FATAL_SETS
+    );
 }
 
 const FEW: usize = 6;

@@ -21,7 +21,7 @@ use crate::bundles::packages::{self, Apt, Stanza};
 use crate::bundles::recipe::{Packages, PlatformSources};
 use crate::bundles::release::{self, Platform};
 use crate::bundles::writer::Writer;
-use crate::bundles::{charts, cluster, is_fatal, files, images, kubernetes, platforms, unwritable, upstream};
+use crate::bundles::{charts, cluster, files, images, is_fatal, kubernetes, platforms, unwritable, upstream};
 
 /// The errors of the items that could not be fetched.
 #[derive(Default)]
@@ -151,7 +151,8 @@ fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note
         begin(image);
         let other = wire::kubernetes::nested(image).filter(|_| !recipe.images.contains(image));
         let pulled = images::pull(into, image);
-        failed.record(image, pulled.or_else(|why| other.and_then(|other| images::pull(into, &other).ok()).ok_or(why)))?;
+        failed
+            .record(image, pulled.or_else(|why| other.and_then(|other| images::pull(into, &other).ok()).ok_or(why)))?;
     }
     for archive in &recipe.archives {
         let what = archive.from.display().to_string();

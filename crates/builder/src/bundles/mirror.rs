@@ -6,7 +6,7 @@ use url::Url;
 use wire::{Note, code};
 
 use crate::bundles::download::redact_url;
-use crate::bundles::reference::{Reference, DOCKER_HUB, DOCKER_HUB_SERVER};
+use crate::bundles::reference::{DOCKER_HUB, DOCKER_HUB_SERVER, Reference};
 
 pub struct Mirror(Url);
 

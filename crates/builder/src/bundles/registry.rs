@@ -15,7 +15,7 @@ use wire::Note;
 use wire::registry::Digest;
 
 use crate::bundles::client::Client;
-use crate::bundles::reference::{Reference, DOCKER_HUB};
+use crate::bundles::reference::{DOCKER_HUB, Reference};
 
 pub struct Repository<'c> {
     client: &'c Client<'c>,

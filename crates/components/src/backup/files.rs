@@ -5,7 +5,7 @@ use std::path::Path;
 use model::{Cluster, Host};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
-use super::jobs::{self, FILES, folder, none_yet, timer_probe, target_config, without_timers};
+use super::jobs::{self, FILES, folder, none_yet, target_config, timer_probe, without_timers};
 use super::placement::{self, kept_in};
 use crate::component::*;
 use crate::shared::ids::{self, FILES_BACKUP as ID};

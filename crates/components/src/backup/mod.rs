@@ -16,7 +16,7 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
 use crate::component::*;
 use crate::shared::ids::{self, BACKUP as ID};
-use jobs::{FILES, SHIP, TAKE, Job, every, folder, none_yet, queries, timer_probe, target_config, without_timers};
+use jobs::{FILES, Job, SHIP, TAKE, every, folder, none_yet, queries, target_config, timer_probe, without_timers};
 use placement::{database_hosts, kept_in, settings};
 
 pub struct Backup;

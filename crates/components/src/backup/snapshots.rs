@@ -3,7 +3,7 @@
 use model::{Cluster, Host};
 use wire::{FactQuery, Probe, ProbeKind, Resource};
 
-use super::jobs::{self, Job, every, folder, timer_probe, target_config, without_timers};
+use super::jobs::{self, Job, every, folder, target_config, timer_probe, without_timers};
 use super::placement::{kept_in, snapshot_hosts};
 use crate::component::*;
 use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};

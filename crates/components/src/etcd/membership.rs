@@ -208,7 +208,13 @@ fn disarm(etcd: Etcd, cluster: &Cluster, survivor: &Host) -> Resource {
 }
 
 /// Prepares a member's next start as a single-member cluster, with `env` in its start flag. `first` prepares its data.
-fn prepare_single_member(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: Option<Resource>, env: &str) -> Vec<Resource> {
+fn prepare_single_member(
+    etcd: Etcd,
+    cluster: &Cluster,
+    survivor: &Host,
+    first: Option<Resource>,
+    env: &str,
+) -> Vec<Resource> {
     let flag = |content| Resource::Flag { path: etcd.flag().into(), content };
     // Stopping the unit deletes the start flag, so stop it first.
     let mut resources = vec![etcd.runs(false)];
@@ -237,7 +243,12 @@ fn prepare_single_member(etcd: Etcd, cluster: &Cluster, survivor: &Host, first: 
 
 /// The steps, host by host, that restore the snapshot on `host`. Afterwards only that member has data and runs; the
 /// next run joins the others.
-pub fn restore_steps(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &Path) -> Vec<(HostName, Vec<Resource>)> {
+pub fn restore_steps(
+    etcd: Etcd,
+    cluster: &Cluster,
+    host: &HostName,
+    snapshot: &Path,
+) -> Vec<(HostName, Vec<Resource>)> {
     let members = etcd.members(cluster);
     let change = |member: &Host, change| etcd.member(member.name.to_string(), vec![], change);
     let aside = |member: &Host, restored| change(member, EtcdChange::SetAside { restored });
@@ -260,7 +271,10 @@ pub fn restore_steps(etcd: Etcd, cluster: &Cluster, host: &HostName, snapshot: &
 pub fn with_data(etcd: Etcd, view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
     let group = Group::of(etcd, view);
     // A member also lists peers that it cannot reach.
-    (group.populated.iter().map(|host| host.name.clone()).collect(), group.known.is_some() && group.has_voter_majority())
+    (
+        group.populated.iter().map(|host| host.name.clone()).collect(),
+        group.known.is_some() && group.has_voter_majority(),
+    )
 }
 
 /// Stops the gRPC proxies before a restore, because their caches and watches would outlive it.

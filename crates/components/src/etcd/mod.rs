@@ -245,7 +245,9 @@ impl Membership for EtcdCluster {
             },
             Etcd::OfKubernetes => Snapshots {
                 members: |view| membership::with_data(Etcd::OfKubernetes, view),
-                restore: |cluster, host, snapshot| membership::restore_steps(Etcd::OfKubernetes, cluster, host, snapshot),
+                restore: |cluster, host, snapshot| {
+                    membership::restore_steps(Etcd::OfKubernetes, cluster, host, snapshot)
+                },
             },
         })
     }

@@ -110,7 +110,8 @@ impl Preflight for Masters {
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        let old = skew::offered_etcd_refusal(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
+        let old =
+            skew::offered_etcd_refusal(at).map(|note| Finding { severity: Severity::Error, note, of_cluster: false });
         let shared = || Finding { severity: Severity::Warning, note: Note::new("kubernetes-shares"), of_cluster: true };
         old.into_iter().chain(at.cluster.shares_etcd().then(shared)).collect()
     }
@@ -213,7 +214,10 @@ impl FailureModel for Masters {
 impl Monitoring for Masters {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let writes = Check::Writes { address: configuration::server(cluster, host) };
-        std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes))).chain(health_probes()).chain([quota()]).collect()
+        std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes)))
+            .chain(health_probes())
+            .chain([quota()])
+            .collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
@@ -222,7 +226,10 @@ impl Monitoring for Masters {
         let member = ProbeKind::Listens { address: MEMBER };
         let expiry = probe(ID, "certificate", ProbeKind::Expiry { certificate: format!("{PKI}/apiserver.crt").into() });
         let verdict = [probe(ID, "api", serves), probe(ID, "etcd", member)].map(|probe| (Some(ID), probe));
-        verdict.into_iter().chain(health_probes().into_iter().chain([expiry, quota()]).map(|probe| (None, probe))).collect()
+        verdict
+            .into_iter()
+            .chain(health_probes().into_iter().chain([expiry, quota()]).map(|probe| (None, probe)))
+            .collect()
     }
 
     /// Checks scheduling, volume binding and DNS. Only `status` runs them, because any other caller would have to wait

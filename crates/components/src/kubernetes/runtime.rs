@@ -99,8 +99,15 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
         environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
     };
     let file = |path: &str, template, touches| plain_file(path, render(template, values.clone()), touches);
-    let folders =
-        [DROP_IN_DIR, "/etc/containerd", "/etc/cni", "/etc/cni/net.d", "/etc/kubernetes", PKI, "/etc/quorate/kubernetes"];
+    let folders = [
+        DROP_IN_DIR,
+        "/etc/containerd",
+        "/etc/cni",
+        "/etc/cni/net.d",
+        "/etc/kubernetes",
+        PKI,
+        "/etc/quorate/kubernetes",
+    ];
     let settings = serde_json::to_string_pretty(&node(at.cluster, kubernetes, at.host)).unwrap_or_default();
     let packages = packages.iter().copied().filter(|package| !upstream::replaces(at.cluster, package));
     let mut resources: Vec<_> = packages.map(Resource::package).collect();
@@ -275,10 +282,9 @@ impl Membership for Runtime {
             let (version, repository) = (kubernetes.version(), kubernetes.image_repository.clone());
             let release = Release { version, repository, master: roles(view.cluster, host).master };
             let lacks = !facts.releases.contains(&release) || facts.kubelet.is_none();
-            let version_changes = view
-                .facts
-                .get(&host.name)
-                .is_some_and(|facts| plan_containerd_version(At { cluster: view.cluster, host, facts }, lacks, &mut membership));
+            let version_changes = view.facts.get(&host.name).is_some_and(|facts| {
+                plan_containerd_version(At { cluster: view.cluster, host, facts }, lacks, &mut membership)
+            });
             let recover = (version_changes && facts.cluster.is_some()).then_some(Work::AwaitControlPlane);
             let fetch = lacks.then(|| Work::Fetch { release, from: programs(view.cluster, kubernetes) });
             let enrol = kubelet_certificates::enrolment(host, facts);

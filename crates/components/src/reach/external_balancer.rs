@@ -69,7 +69,8 @@ pub(crate) fn function(
 /// Probes every port of an endpoint on each backend. The agents probe database servers.
 pub fn doors(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
     let EndpointKind::External { .. } = endpoint.kind else { return None };
-    expected_response(catalog, cluster, endpoint, *endpoint.ports.first()?).filter(|sign| *sign != ExpectedResponse::SqlGreeting)?;
+    expected_response(catalog, cluster, endpoint, *endpoint.ports.first()?)
+        .filter(|sign| *sign != ExpectedResponse::SqlGreeting)?;
     let addresses = hosts(catalog, cluster, endpoint).into_iter().map(|host| host.address);
     let doors = addresses.flat_map(|at| endpoint.ports.iter().map(move |port| SocketAddr::new(at, *port))).collect();
     Some(probe(ENDPOINT, &format!("behind-{}", endpoint.name), ProbeKind::Doors { doors }))

@@ -59,7 +59,9 @@ fn needed(cluster: &Cluster) -> impl Iterator<Item = (&'static str, Query<bool>)
 }
 
 pub(super) fn queries(cluster: &Cluster) -> impl Iterator<Item = FactQuery> {
-    needed(cluster).map(|(_, query)| query.into()).chain(unit(cluster).map(|_| FactQuery::Unit(PACKAGED_UNIT.to_owned())))
+    needed(cluster)
+        .map(|(_, query)| query.into())
+        .chain(unit(cluster).map(|_| FactQuery::Unit(PACKAGED_UNIT.to_owned())))
 }
 
 fn missing(at: At<'_>) -> Vec<&'static str> {

@@ -194,7 +194,8 @@ impl Component for Pair {
     fn in_use(&self, facts: &Facts) -> Vec<String> {
         // Reverting these would stop units that the administrator has started since.
         let had_page = facts.owned.contains(&format!("file:{}", page::CONFIGURATION));
-        let units = [servers::PACKAGED_REGISTRY_UNIT, dns::PACKAGED_UNIT].into_iter().chain((!had_page).then_some(page::UNIT));
+        let units =
+            [servers::PACKAGED_REGISTRY_UNIT, dns::PACKAGED_UNIT].into_iter().chain((!had_page).then_some(page::UNIT));
         units.map(|unit| format!("unit:{unit}")).collect()
     }
 

@@ -13,7 +13,7 @@ use wire::service::{Escape, Piece};
 use wire::{FactQuery, Resource, UnitEffect};
 
 use super::dns;
-use super::pair::{self, takes_uploads, disable_if_inactive};
+use super::pair::{self, disable_if_inactive, takes_uploads};
 use crate::component::{At, Package};
 use crate::gateway::{page, placement};
 use crate::shared::units::BOOTSTRAP as WEB_UNIT;

@@ -252,9 +252,9 @@ impl Membership for Services {
             let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
             let login = values::login(cluster).filter(|_| new && runs().any(Service::uses_database));
             let obstacle = |at| {
-                clashes::on(self.0, at)
-                    .or_else(|| runs().find_map(|s| uploads::unavailable(at, s)))
-                    .or_else(|| runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::running_unit_refusal(at, s))))
+                clashes::on(self.0, at).or_else(|| runs().find_map(|s| uploads::unavailable(at, s))).or_else(|| {
+                    runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::running_unit_refusal(at, s)))
+                })
             };
             match view.facts.get(&host.name).and_then(|facts| obstacle(At { cluster, host, facts })) {
                 Some(note) => Start::Refused(note),

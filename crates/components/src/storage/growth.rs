@@ -82,7 +82,8 @@ pub(super) fn of_brick(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, 
     let (mounts, directory) = (mounts(view, volume), PathBuf::from(&volume.directory));
     let in_use = mounts.iter().any(|(_, mount)| *mount == Mount::Current);
     let mark = (sets == 1 && !in_use).then(|| Growth::Mark { directory: directory.clone() });
-    let quiet = awaited_hosts(view, volume).is_empty() && !mounts.iter().any(|(_, mount)| matches!(mount, Mount::Former(_)));
+    let quiet =
+        awaited_hosts(view, volume).is_empty() && !mounts.iter().any(|(_, mount)| matches!(mount, Mount::Former(_)));
     mark.into_iter().chain(quiet.then_some(Growth::Place { directory, place })).map(Resource::Growth).collect()
 }
 

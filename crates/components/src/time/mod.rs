@@ -31,7 +31,8 @@ const STRATUM_METRIC: &str = "quorate_clock_stratum";
 /// Time services that Debian starts by itself.
 const DEBIAN_TIME_UNITS: [&str; 2] = ["chrony.service", "systemd-timesyncd.service"];
 /// Those of other distributions, and those that an administrator may have chosen.
-const OTHER_TIME_UNITS: [&str; 5] = ["chronyd.service", "ntp.service", "ntpd.service", "ntpsec.service", "openntpd.service"];
+const OTHER_TIME_UNITS: [&str; 5] =
+    ["chronyd.service", "ntp.service", "ntpd.service", "ntpsec.service", "openntpd.service"];
 /// Packages that apt would remove for chrony.
 const CONFLICTING_PACKAGES: [&str; 4] = ["systemd-timesyncd", "ntpsec", "ntp", "openntpd"];
 

@@ -19,7 +19,7 @@ pub use overlap::{HANDOVER, Overlap};
 pub use reads::ReadAnomaly;
 pub use service::{Gap, Lag, Service, Tally, tally};
 pub use spread::{Spread, percentile};
-pub use writes::{UnknownWrites, Lost, Repeated, Stranger};
+pub use writes::{Lost, Repeated, Stranger, UnknownWrites};
 
 /// The result of a check. [`Findings::faults`] summarizes the anomalies.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

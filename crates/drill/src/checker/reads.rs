@@ -61,7 +61,8 @@ struct ReadChecker<'l, 'h> {
 
 impl ReadChecker<'_, '_> {
     fn highest(&mut self, capability: Capability, read: &Operation, writer: u16, saw: u64, findings: &mut Findings) {
-        let misread = |sequence| ReadAnomaly { value: Value { writer, sequence }, saw, ..ReadAnomaly::of(capability, read) };
+        let misread =
+            |sequence| ReadAnomaly { value: Value { writer, sequence }, saw, ..ReadAnomaly::of(capability, read) };
         if saw > 0 && !self.could_exist(Value { writer, sequence: saw }, read) {
             findings.phantoms.push(misread(saw));
             return;

@@ -20,8 +20,14 @@ pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, has_ended: bool,
         for read in group.iter() {
             let Act::Highest { saw, .. } = &read.act else { continue };
             let saw = highest(saw, value.writer);
-            let misread =
-                |value| ReadAnomaly { capability: CAPABILITY, reader: read.client, sent: read.sent, by: None, value, saw };
+            let misread = |value| ReadAnomaly {
+                capability: CAPABILITY,
+                reader: read.client,
+                sent: read.sent,
+                by: None,
+                value,
+                saw,
+            };
             let seen = Value { sequence: saw, ..value };
             let source = ledger.get(seen).filter(|it| it.sent <= read.ended);
             if saw > 0 && source.is_none() {

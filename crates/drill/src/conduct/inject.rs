@@ -26,7 +26,13 @@ pub(super) struct ActiveFaults {
 
 impl Conductor<'_> {
     /// Injects all of the trial's faults at once.
-    pub(super) fn inject(&mut self, fleet: &Fleet, trial: &Trial, token: u64, drill: &str) -> Result<ActiveFaults, Note> {
+    pub(super) fn inject(
+        &mut self,
+        fleet: &Fleet,
+        trial: &Trial,
+        token: u64,
+        drill: &str,
+    ) -> Result<ActiveFaults, Note> {
         let of = |wanted: How| -> Vec<String> {
             trial.strikes.iter().filter(|s| s.how == wanted).map(|s| s.host.to_string()).collect()
         };
@@ -37,9 +43,11 @@ impl Conductor<'_> {
         // A host behind the lab's partition is unreachable, so its faults must be injected first.
         let behind = |s: &Strike| trial.partition.as_ref().is_some_and(|partition| partition.near.contains(&s.host));
         let outcome = if broken.cut.is_some() && trial.strikes.iter().any(behind) {
-            self.inject_on_hosts(fleet, trial, token, drill, &mut broken).and_then(|()| self.inject_from_lab(&mut broken))
+            self.inject_on_hosts(fleet, trial, token, drill, &mut broken)
+                .and_then(|()| self.inject_from_lab(&mut broken))
         } else {
-            self.inject_from_lab(&mut broken).and_then(|()| self.inject_on_hosts(fleet, trial, token, drill, &mut broken))
+            self.inject_from_lab(&mut broken)
+                .and_then(|()| self.inject_on_hosts(fleet, trial, token, drill, &mut broken))
         };
         match outcome {
             Ok(()) => Ok(broken),
@@ -73,7 +81,14 @@ impl Conductor<'_> {
     }
 
     /// Injects all other faults through the hosts' helpers.
-    fn inject_on_hosts(&self, fleet: &Fleet, trial: &Trial, token: u64, drill: &str, broken: &mut ActiveFaults) -> Result<(), Note> {
+    fn inject_on_hosts(
+        &self,
+        fleet: &Fleet,
+        trial: &Trial,
+        token: u64,
+        drill: &str,
+        broken: &mut ActiveFaults,
+    ) -> Result<(), Note> {
         let mut orders = Vec::new();
         let mut strikes = trial.strikes.clone();
         if let (Some(partition), None) = (&trial.partition, &self.lab) {

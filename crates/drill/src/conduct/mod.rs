@@ -30,7 +30,7 @@ use crate::prediction::{Expected, Prediction};
 use crate::report::{NotTested, Outcome, Report, Settings, TrialReport};
 use crate::trial::EXERCISED;
 use crate::verdict::{Observation, differences};
-use crate::workload::{Pace, Platform, Targets, WorkloadData, Workload};
+use crate::workload::{Pace, Platform, Targets, Workload, WorkloadData};
 
 /// Connects to the hosts. A drill reconnects before each trial, because faults break connections.
 pub trait Hosts {
@@ -358,7 +358,8 @@ impl Conductor<'_> {
             let now = workload.now();
             // An unpredicted outage decides the trial, so end the fault early.
             let since = judged.saturating_sub(JUST_BEFORE_US).max(injected);
-            let is_silent = |c: Capability| !workload.serves(c, Duration::from_micros(now - since).max(outage_threshold(c)));
+            let is_silent =
+                |c: Capability| !workload.serves(c, Duration::from_micros(now - since).max(outage_threshold(c)));
             let worse = now > judged + 1_000_000 && asked.iter().any(|c| promised(c) && is_silent(*c));
             if now >= end && !self.stopped() && !worse && once_more {
                 once_more = false;

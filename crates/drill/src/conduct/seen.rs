@@ -51,14 +51,17 @@ pub fn capabilities(
 
 /// A client that waits for a response sends nothing new, and may wait for longer than the evaluation window.
 fn was_waiting(history: &History, capability: Capability, span: &TrialTimes) -> bool {
-    let mut overlapping = history.availability_probes(capability).filter(|o| o.sent < span.undone && o.ended >= span.judged);
+    let mut overlapping =
+        history.availability_probes(capability).filter(|o| o.sent < span.undone && o.ended >= span.judged);
     overlapping.any(|o| o.failed() || (o.good() && o.ended >= span.undone))
 }
 
 /// Whether a capability failed an operation in `span` after it served at the span's start or at some time `since`.
 pub fn faltered(history: &History, capability: Capability, since: u64, span: Range<u64>) -> bool {
     let sent = |within: Range<u64>| {
-        history.availability_probes(capability).filter(move |o| within.contains(&o.sent) && o.outcome != Outcome::Unsent)
+        history
+            .availability_probes(capability)
+            .filter(move |o| within.contains(&o.sent) && o.outcome != Outcome::Unsent)
     };
     let served = sent(since..span.start).any(Operation::good)
         || sent(span.clone()).min_by_key(|o| o.sent).is_some_and(Operation::good);

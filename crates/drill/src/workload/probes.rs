@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep_until, timeout};
 
 use super::pace::max_in_flight;
 use super::recorder::{Recorder, micros};
-use super::{Bootstrap, Error, Discovery, Ingress, Kubernetes, Pace, Work};
+use super::{Bootstrap, Discovery, Error, Ingress, Kubernetes, Pace, Work};
 use crate::history::{Act, Client, Kind, Operation, Outcome};
 
 /// The maximum size of a page.
@@ -144,8 +144,13 @@ fn register(recorder: &Recorder, name: String, capability: Capability, kind: Kin
 }
 
 /// Sends probes at a fixed rate until the workload stops, and then waits for those in flight.
-async fn probe_loop<F>(recorder: &Arc<Recorder>, client: u16, interval: Duration, patience: Duration, probe: impl Fn() -> F)
-where
+async fn probe_loop<F>(
+    recorder: &Arc<Recorder>,
+    client: u16,
+    interval: Duration,
+    patience: Duration,
+    probe: impl Fn() -> F,
+) where
     F: Future<Output = Result<Option<String>, String>> + Send + 'static,
 {
     let most = max_in_flight(interval, patience, 1) + 8;

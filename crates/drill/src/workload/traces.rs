@@ -9,7 +9,7 @@ use components::Capability;
 use mysql::prelude::Queryable;
 use mysql::{Conn, Error as Sql};
 
-use super::coordination::gateway::{Gateway, CallError};
+use super::coordination::gateway::{CallError, Gateway};
 use super::{Coordination, Database, Error, Targets, database, pods};
 use crate::history::{Copy, Final, Value};
 
@@ -88,8 +88,9 @@ impl WorkloadData {
     pub fn read_back(&self) -> Final {
         let mut copies = Vec::new();
         if let Some(target) = &self.targets.database {
-            let read =
-                |address| on_server(target, address, "read the table", |c| rows(c, &self.table)).map_err(|e| e.to_string());
+            let read = |address| {
+                on_server(target, address, "read the table", |c| rows(c, &self.table)).map_err(|e| e.to_string())
+            };
             let all = read(target.address);
             let written = all.clone().unwrap_or_default();
             copies.push(Copy { capability: Capability::Database, host: None, values: all });
@@ -204,7 +205,11 @@ fn rows(connection: &mut Conn, table: &str) -> Result<Vec<(Value, u64)>, Sql> {
 }
 
 /// Tries the etcd members in turn until one succeeds. `work` must be idempotent.
-fn on_any_member<T>(target: &Coordination, what: &str, work: impl Fn(&mut Gateway) -> Result<T, CallError>) -> Result<T, Error> {
+fn on_any_member<T>(
+    target: &Coordination,
+    what: &str,
+    work: impl Fn(&mut Gateway) -> Result<T, CallError>,
+) -> Result<T, Error> {
     let mut gateway = Gateway::new(target, &target.members, PATIENCE)?;
     let mut reasons = Vec::new();
     for _ in 0..gateway.members() {

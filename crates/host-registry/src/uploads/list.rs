@@ -24,7 +24,9 @@ const COUNT: &str = "uploads-count";
 /// `None` if the list is damaged.
 pub(crate) fn read(file: &[u8]) -> Option<Uploads> {
     let (digest, list) = (file.get(..DIGITS)?, file.get(DIGITS + 1..)?);
-    serde_json::from_slice(list).ok().filter(|uploads| hash::of(list).hex().as_bytes() == digest && has_valid_names(uploads))
+    serde_json::from_slice(list)
+        .ok()
+        .filter(|uploads| hash::of(list).hex().as_bytes() == digest && has_valid_names(uploads))
 }
 
 /// Whether every name is safe to use as a path.

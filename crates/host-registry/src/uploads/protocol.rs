@@ -110,8 +110,12 @@ impl Registry<'_> {
             }
             ("HEAD", _, Some((_, "blobs", which))) => self.has(&digest(which)?),
             ("POST", _, Some((repository, "blobs/uploads", ""))) => self.begin(repository, head, body),
-            (_, _, Some((repository, "blobs/uploads", id))) => continue_upload(repository, self.depot.session(id)?, head, body),
-            ("PUT", _, Some((repository, "manifests", which))) => self.put(repository, which, &read_limited(body, LONGEST)?),
+            (_, _, Some((repository, "blobs/uploads", id))) => {
+                continue_upload(repository, self.depot.session(id)?, head, body)
+            }
+            ("PUT", _, Some((repository, "manifests", which))) => {
+                self.put(repository, which, &read_limited(body, LONGEST)?)
+            }
             ("DELETE", _, Some((repository, "manifests", which))) => self.delete(repository, which),
             _ => Err(Refusal::unsupported("blobs are removed automatically when their manifests are deleted")),
         }

@@ -30,8 +30,10 @@ impl Depot {
 
     /// Uploads leave a tenth of the disk free: the system or etcd may share it, and build pipelines run unattended.
     pub(super) fn has_room(&self, bytes: u64) -> Result<(), Error> {
-        let needed =
-            host_system::disk::room(&self.root).map_or(0, |disk| disk.size / 10).max(RESERVED_SPACE).saturating_add(bytes);
+        let needed = host_system::disk::room(&self.root)
+            .map_or(0, |disk| disk.size / 10)
+            .max(RESERVED_SPACE)
+            .saturating_add(bytes);
         if bytes == 0 || self.free() >= needed { Ok(()) } else { Err(self.no_room(needed)) }
     }
 

@@ -17,7 +17,8 @@ use super::{connected, program};
 /// Only a client with this PID may blame a brick, as glusterd's does in `replace-brick`.
 const REPLACING: &str = "--client-pid=-12";
 /// Disables caching, so that every lookup reaches the brick.
-const UNCACHED_READ_ONLY: [&str; 4] = ["--read-only", "--entry-timeout=0", "--attribute-timeout=0", "--use-readdirp=no"];
+const UNCACHED_READ_ONLY: [&str; 4] =
+    ["--read-only", "--entry-timeout=0", "--attribute-timeout=0", "--use-readdirp=no"];
 const LIMIT: Duration = Duration::from_secs(30);
 
 /// Unmounted when it is dropped.

@@ -139,7 +139,9 @@ impl Set {
             match listed.collect::<io::Result<Listed>>() {
                 // An unreadable brick is not blamed.
                 Ok(listed) => {
-                    odd.extend(listed.keys().flat_map(|place| self.deviations_in(&directory, &listed, *place)).flatten());
+                    odd.extend(
+                        listed.keys().flat_map(|place| self.deviations_in(&directory, &listed, *place)).flatten(),
+                    );
                 }
                 // A brick lacks it.
                 Err(_) => directories.extend(parent(&directory)),

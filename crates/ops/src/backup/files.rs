@@ -54,10 +54,13 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
     runner::backup::file_backup_hosts(&file.cluster).map_err(not_configured)?;
     let mounts: Vec<_> =
         file.cluster.storage.iter().flat_map(Storage::mounts).map(|mount| mount.path.as_str()).collect();
-    let relative =
-        |typed: &String| relative_to_storage(typed, &mounts).ok_or_else(|| Note::new("files-bad-path").with("path", typed));
+    let relative = |typed: &String| {
+        relative_to_storage(typed, &mounts).ok_or_else(|| Note::new("files-bad-path").with("path", typed))
+    };
     let paths = options.paths.iter().map(relative).collect::<Result<_, _>>().map_err(Failure::input)?;
-    if let Some(name) = options.directory.as_ref().filter(|name| name.contains('/') || relative_to_storage(name, &[]).is_none()) {
+    if let Some(name) =
+        options.directory.as_ref().filter(|name| name.contains('/') || relative_to_storage(name, &[]).is_none())
+    {
         return Err(Failure::input(Note::new("files-bad-name").with("name", name)));
     }
     let mut client = Client::for_files(session, file).await?;

@@ -133,7 +133,9 @@ fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<Etcd, 
         return Err(Failure::input(Note::new("snapshot-damaged").with("path", from.display())));
     }
     let etcd = Etcd::select(&file.cluster, options.kubernetes)?;
-    if file.cluster.kubernetes.is_some() && kubernetes::has_kubernetes_data(from).is_ok_and(|has| has != etcd.has_kubernetes) {
+    if file.cluster.kubernetes.is_some()
+        && kubernetes::has_kubernetes_data(from).is_ok_and(|has| has != etcd.has_kubernetes)
+    {
         let note = Note::new("kubernetes-other-snapshot").with("path", from.display());
         return Err(Failure::input(note.with("of", if etcd.has_kubernetes { "other" } else { "kubernetes" })));
     }

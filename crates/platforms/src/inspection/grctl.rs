@@ -4,7 +4,7 @@ use model::{Cluster, Host, HostName, Platform};
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, exists, failed, has, is_manager, cluster_host, plain, reached, run};
+use super::check::{Check, cluster_host, exists, failed, has, is_manager, plain, reached, run};
 use crate::component::ClusterFacts;
 
 const PROGRAM: &str = "/usr/local/bin/grctl";

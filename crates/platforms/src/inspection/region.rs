@@ -7,7 +7,7 @@ use secret::Secret;
 use wire::Note;
 use wire::database::external::{ExternalServer, Rows, Statement};
 
-use super::check::{Check, endpoints, is, cluster_host, plain, with_host};
+use super::check::{Check, cluster_host, endpoints, is, plain, with_host};
 use crate::shared::database::mode;
 use crate::site::Site;
 

@@ -7,7 +7,9 @@ use model::{Cluster, ETCD_PORTS, Host, PlatformKind, Role};
 use wire::query::{self, Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, endpoints, exists, has, host_of, is, is_manager, cluster_host, plain, reached, run, with_host};
+use super::check::{
+    Check, cluster_host, endpoints, exists, has, host_of, is, is_manager, plain, reached, run, with_host,
+};
 use super::grctl;
 use crate::component::ClusterFacts;
 use crate::shared::addresses::HOSTS_FILE;
@@ -75,8 +77,9 @@ fn list<'t>(text: &'t str, key: &str) -> Option<Vec<&'t str>> {
 
 fn of_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str]) -> Option<Note> {
     let managers = cluster.with_role(Role::Control);
-    let named =
-        |manager: &&Host| entries.iter().any(|url| cluster_host(cluster, url).is_some_and(|to| to.name == manager.name));
+    let named = |manager: &&Host| {
+        entries.iter().any(|url| cluster_host(cluster, url).is_some_and(|to| to.name == manager.name))
+    };
     let missing: Vec<_> =
         managers.iter().filter(|manager| !named(manager)).map(|manager| manager.name.as_str()).collect();
     let local = entries.iter().all(|url| ["127.0.0.1", "localhost"].contains(&host_of(url)));

@@ -11,7 +11,7 @@ use ops::{Failure, comma_separated};
 use wire::Note;
 
 use super::{destroy, hosts, maintenance, plan};
-use crate::args::{FileArgs, RemovalArgs, NodeAction, NodeArgs};
+use crate::args::{FileArgs, NodeAction, NodeArgs, RemovalArgs};
 use crate::terminal::{self, View};
 use crate::{exit, render};
 

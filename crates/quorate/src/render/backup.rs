@@ -11,7 +11,7 @@ use wire::transfer::bytes_of;
 pub use wire::transfer::size;
 
 use super::progress::LineTimer;
-use super::{BOLD, DIM, WARN, clock, with_symbol, table};
+use super::{BOLD, DIM, WARN, clock, table, with_symbol};
 
 fn time(at_s: i64) -> String {
     clock(at_s.saturating_mul(1000))

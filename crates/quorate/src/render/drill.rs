@@ -7,7 +7,7 @@ use report::drill::summary::{self, promises};
 use report::drill::trial::{observed, of_capability, promised};
 use report::{numbers, words};
 
-use super::{BAD, BOLD, DIM, GOOD, WARN, with_symbol, table};
+use super::{BAD, BOLD, DIM, GOOD, WARN, table, with_symbol};
 
 /// The planned trials with their predictions.
 pub fn planned(predictions: &[Prediction], not_tested: &[NotTested], texts: &Texts) {

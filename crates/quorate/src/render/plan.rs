@@ -9,7 +9,7 @@ use planner::{ChangeKind, Plan, PlannedChange};
 use report::plan::{self as words, drifted};
 use similar::{ChangeTag, TextDiff};
 
-use super::{BAD, BOLD, DIM, GOOD, WARN, pager, with_symbol, table};
+use super::{BAD, BOLD, DIM, GOOD, WARN, pager, table, with_symbol};
 
 /// A plan with at most this many lines of details is shown in full, because a summary would be as long.
 const SHORT: usize = 30;

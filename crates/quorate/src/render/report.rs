@@ -7,7 +7,7 @@ use model::HostName;
 use report::{Tone, run};
 use runner::{Report, StepOutcome};
 
-use super::{BAD, DIM, GOOD, WARN, with_symbol, status};
+use super::{BAD, DIM, GOOD, WARN, status, with_symbol};
 
 /// Output that the operator has already seen, and that the report omits.
 pub struct AlreadyShown {

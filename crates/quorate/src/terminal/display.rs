@@ -88,7 +88,8 @@ impl Display {
             Event::RunEnded { report, .. } if self.json => render::json(report),
             Event::RunEnded { report, announced, deferred, explains_resumption } => {
                 let (absent, follow) = (announced.iter().cloned().collect(), deferred.to_vec());
-                let already_shown = AlreadyShown { absent, follow, failures: outputs_are_merged(), explains_resumption };
+                let already_shown =
+                    AlreadyShown { absent, follow, failures: outputs_are_merged(), explains_resumption };
                 render::report::show(report, &already_shown, texts);
             }
             Event::BackupProgress { host, stage, bytes, total } => {

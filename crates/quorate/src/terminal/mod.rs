@@ -18,8 +18,8 @@ use secret::Secret;
 
 use self::display::Display;
 pub use self::display::stop_message;
-pub use self::interrupt::SIGNAL_DEBOUNCE;
 use self::interrupt::Interrupt;
+pub use self::interrupt::SIGNAL_DEBOUNCE;
 use crate::args::FileArgs;
 use crate::render;
 

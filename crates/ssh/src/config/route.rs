@@ -288,7 +288,9 @@ impl Fallback {
         work: impl FnOnce(&dyn Local) -> Result<T, Error> + Send + 'static,
     ) -> Result<T, Error> {
         let local = Arc::clone(&self.local);
-        tokio::task::spawn_blocking(move || work(local.as_ref())).await.map_err(|error| Error::Input(external_note(error)))?
+        tokio::task::spawn_blocking(move || work(local.as_ref()))
+            .await
+            .map_err(|error| Error::Input(external_note(error)))?
     }
 }
 

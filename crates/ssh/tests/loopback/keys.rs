@@ -155,7 +155,8 @@ async fn the_agents_keys_log_in_also_through_a_bastion() {
     let error = agent.keys().await.named(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
     assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(Without::Key), .. }), "{error}");
     drop(agent);
-    let error = Keys::new(Some(server.path("agent"))).await.named(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
+    let error =
+        Keys::new(Some(server.path("agent"))).await.named(&server.path("rsa.pub"), &mut no_passphrase).unwrap_err();
     assert!(matches!(error, Error::KeyFile { reason: KeyFileReason::PublicKey(Without::Answer(_)), .. }), "{error}");
 }
 
@@ -196,7 +197,9 @@ async fn a_certificate_beside_the_key_logs_in() {
         site.log_in(server.file(kind)).await.unwrap();
         agent.add(&server.path(kind));
         fs::remove_file(server.path(kind)).unwrap();
-        site.log_in(Auth::Keys(agent.keys().await.named(&server.path(kind), &mut no_passphrase).unwrap())).await.unwrap();
+        site.log_in(Auth::Keys(agent.keys().await.named(&server.path(kind), &mut no_passphrase).unwrap()))
+            .await
+            .unwrap();
     }
 }
 

@@ -27,7 +27,11 @@ pub struct ModuleSets {
 }
 
 /// From the diagrams of all modules: one family for each.
-pub fn from_diagrams(modules: &[Module], order: Option<usize>, limit: usize) -> Result<Vec<ModuleSets>, NodeLimitReached> {
+pub fn from_diagrams(
+    modules: &[Module],
+    order: Option<usize>,
+    limit: usize,
+) -> Result<Vec<ModuleSets>, NodeLimitReached> {
     let family = |module: &Module| match order {
         None => whole(module, limit),
         Some(order) => up_to(module, order, limit),
@@ -111,7 +115,12 @@ fn up_to(module: &Module, order: usize, limit: usize) -> Result<Family, NodeLimi
 }
 
 /// Computes the families directly from the gates of a coherent graph.
-pub fn from_gates(graph: &Graph, modules: &[usize], order: usize, limit: usize) -> Result<Vec<ModuleSets>, NodeLimitReached> {
+pub fn from_gates(
+    graph: &Graph,
+    modules: &[usize],
+    order: usize,
+    limit: usize,
+) -> Result<Vec<ModuleSets>, NodeLimitReached> {
     let weights = Weights::new(graph);
     let negated = graph.negated();
     let order = u32::try_from(order).unwrap_or(ANY_ORDER).min(ANY_ORDER);

@@ -5,7 +5,7 @@
 //! the requested order as they run. They use an explicit stack, because a family may be deeper than the call stack
 //! allows.
 
-use super::store::{NodeLimitReached, Node, Store};
+use super::store::{Node, NodeLimitReached, Store};
 
 /// No set at all.
 pub const NONE: u32 = 0;

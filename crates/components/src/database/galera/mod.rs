@@ -18,8 +18,8 @@ use wire::reach::Choice;
 use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
 use super::server::{
-    self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, server_ports,
-    units, writer,
+    self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, server_ports, units,
+    writer,
 };
 use super::tables::Tables;
 use super::{accounts, mode, settings, time_zone};

@@ -10,7 +10,7 @@ use super::pace::Ticker;
 use super::recorder::{Recorder, Values, micros};
 use super::{Coordination, Error, Pace, Work};
 use crate::history::{Act, Client, Kind, Outcome};
-use gateway::{Gateway, CallError};
+use gateway::{CallError, Gateway};
 
 pub(super) mod gateway;
 

@@ -232,7 +232,9 @@ fn every_fault_ends_without_its_operator() {
     scene.assert_self_heals("kill", Fault::Kill { unit: unit() }, || !scene.is_active());
     scene.assert_self_heals("freeze", Fault::Freeze { unit: unit() }, || scene.is_active() && !scene.ticks());
     let is_stopped = format!("grep -q '^State:.T' /proc/$(systemctl show -p MainPID --value {UNIT})/status");
-    scene.assert_self_heals("stall", Fault::Stall { unit: unit() }, || (0..10).any(|_| scene.sh_on("node1", &is_stopped).0 == 0));
+    scene.assert_self_heals("stall", Fault::Stall { unit: unit() }, || {
+        (0..10).any(|_| scene.sh_on("node1", &is_stopped).0 == 0)
+    });
     scene.assert_self_heals("inodes", Fault::ExhaustInodes { directory: "/var/lib/etcd".into() }, || !scene.writable());
     let (impairment, peers) = (lab::Impairment::Mtu { bytes: 1400 }, vec![scene.address("node2")]);
     let large = format!("ping -c1 -W1 -s 1450 {}", scene.address("node1"));
@@ -251,8 +253,9 @@ fn every_fault_ends_without_its_operator() {
     });
     eventually("the service on the disk runs again", LIMIT, || scene.is_active());
     scene.assert_self_heals("cut-all", cut(vec![], Direction::Both, None), || !scene.accepts_ssh());
-    scene
-        .assert_self_heals("cut-in", cut(vec![scene.address("node2")], Direction::In, None), || scene.accepts_ssh() && !scene.answers_ping());
+    scene.assert_self_heals("cut-in", cut(vec![scene.address("node2")], Direction::In, None), || {
+        scene.accepts_ssh() && !scene.answers_ping()
+    });
     a_cut_keeps_the_operators_ssh(&scene);
     reset_in_the_middle_of_a_full_disk(&scene);
     refusals(&scene);

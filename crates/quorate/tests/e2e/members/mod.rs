@@ -38,7 +38,12 @@ impl Demo {
 /// New hosts join, and the hosts that bootstrapped the cluster leave.
 #[test]
 fn a_cluster_outlives_those_who_bootstrapped_it() {
-    let all = [replace_by_editing_the_file as fn(), grows_and_shrinks, replace_replicas_one_by_one, replace_after_a_failed_successor];
+    let all = [
+        replace_by_editing_the_file as fn(),
+        grows_and_shrinks,
+        replace_replicas_one_by_one,
+        replace_after_a_failed_successor,
+    ];
     cases(all, 1).into_iter().for_each(|case| case());
 }
 

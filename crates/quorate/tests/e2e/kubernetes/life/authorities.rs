@@ -90,7 +90,8 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
 
     demo.sh("node5", "cp -L /var/lib/kubelet/pki/kubelet-client-current.pem /root/copy");
     assert_eq!(certificate_statuses(&demo, "node5", "/root/copy", API), ["200"; 2]);
-    let said = run_without_outage(&demo, &["node", "replace", "node5", &format!("node7={}", demo.address("node7")), "--yes"]);
+    let said =
+        run_without_outage(&demo, &["node", "replace", "node5", &format!("node7={}", demo.address("node7")), "--yes"]);
     assert!(
         said.says(msg!("note-kubernetes-authorities-go")) && !said.says(msg!("note-kubernetes-tokens-go")),
         "{said}"
@@ -98,7 +99,8 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
     assert_eq!(certificate_statuses(&demo, "node5", "/root/copy", API), ["401"; 2]);
     assert_eq!(demo.invocation("node2", "quorate-kube-etcd"), etcd, "a worker knows nothing of it");
 
-    let copied = |n: usize| certificate_statuses(&demo, "node1", &format!("/root/copy{n}"), CONTROL_PLANE_CERTIFICATES[n].1);
+    let copied =
+        |n: usize| certificate_statuses(&demo, "node1", &format!("/root/copy{n}"), CONTROL_PLANE_CERTIFICATES[n].1);
     for (n, (stem, _)) in CONTROL_PLANE_CERTIFICATES.iter().enumerate() {
         demo.sh("node1", &format!("cat {stem}.crt {stem}.key > /root/copy{n}"));
         assert_eq!(copied(n), ["200"; 2], "{stem}");
@@ -113,7 +115,8 @@ fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
     demo.run(&["snapshot", "save", "--kubernetes", &snapshot]).expect(0);
     let successor = format!("node6={}", demo.address("node6"));
     assert!(
-        run_without_outage(&demo, &["node", "replace", "node1", &successor, "--yes"]).says(msg!("note-kubernetes-tokens-go"))
+        run_without_outage(&demo, &["node", "replace", "node1", &successor, "--yes"])
+            .says(msg!("note-kubernetes-tokens-go"))
     );
     let are_refused = || {
         assert_eq!([0, 1, 2, 3].map(copied), [["401"; 2], ["401"; 2], ["401"; 2], ["0"; 2]]);

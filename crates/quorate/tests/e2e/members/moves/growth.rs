@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::drills::assert_as_predicted;
 use crate::messages::{Says, msg};
-use crate::storage::{ALL, BRICK, FILE, SERVICE, FileClients, fresh};
+use crate::storage::{ALL, BRICK, FILE, FileClients, SERVICE, fresh};
 use crate::support::cases::cases;
 use crate::support::{Demo, eventually};
 
