@@ -286,7 +286,7 @@ fn rancher_gets_its_database_by_name_and_its_password_from_a_file() {
 }
 
 #[test]
-fn what_would_not_work_is_refused_with_all_its_reasons() {
+fn an_invalid_handover_is_refused_with_all_reasons() {
     let refused = |name, change| prepared(name, &[change]).unwrap_err();
     assert_eq!(
         refused("cloudpods-3", (" by: platform,", "")),

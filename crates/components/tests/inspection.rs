@@ -118,7 +118,7 @@ fn nodes_pages_and_kubelets_of_cloudpods() {
 }
 
 #[test]
-fn grctls_tables_and_the_lists_of_etcd() {
+fn grctl_output_and_etcd_endpoint_lists_are_checked() {
     let tables = |api: &str, status: &str| {
         format!(
             "CPU\t3/48\n+--+\n| Service | HealthyQuantity/Total | Message |\n| \x1b[0;33;33mClusterStatus\x1b[0m | \x1b[0;32;32mhealthy\x1b[0m | |\n\

@@ -334,7 +334,7 @@ fn services_gateways_and_directors() {
 }
 
 #[test]
-fn an_existing_balancer_is_told_every_port_and_every_gateway() {
+fn the_balancer_export_lists_every_port_and_gateway() {
     use components::{Balancer, export};
     let text = include_str!("../../../examples/services.yaml");
     assert_eq!(export(&model::parse(text).unwrap(), Balancer::F5).unwrap_err().code, "export-nothing");

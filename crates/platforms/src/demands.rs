@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn what_each_installer_stops_at_is_named() {
+    fn unmet_installer_prerequisites_are_reported() {
         type Case<'a> = (&'a str, fn(&mut Facts), &'a str);
         let (old, dockers) = (CLOUDPODS.replace("3.11.9", "3.10.15"), GRCTL.replace("10.88.0.", "172.30.0."));
         let two = DCE.replace("13, roles: [control, ", "13, roles: [etcd, ");

@@ -224,7 +224,7 @@ fn cloudpods_on_five_hosts() {
 }
 
 #[test]
-fn a_third_database_host_is_no_reason_to_promise_more_at_once() {
+fn a_third_database_host_tolerates_no_more_simultaneous_failures() {
     let plan = changed(
         "cloudpods-5",
         "    - { name: db2, address: 10.88.0.15, roles: [database] }\n",
@@ -355,7 +355,7 @@ fn rainbond_5_17_with_its_own_services() {
 }
 
 #[test]
-fn rainbond_5_17_as_its_guide_wants_it() {
+fn rainbond_5_17_with_external_services() {
     let plan = plan("rainbond-5.17-external");
     let pairs = "1: node1+node2 node1+node3 node2+node3";
     claim("R517-13", &plan, Control, pairs);

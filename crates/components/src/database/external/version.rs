@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn each_platform_has_its_servers() {
+    fn each_platform_allows_its_documented_servers() {
         use PlatformKind::{Cloudpods, Kubernetes, Rainbond, Rancher};
         let of = |platform: Option<(PlatformKind, Option<(u32, u32)>)>, version: &str| {
             let platform = platform.map(|(kind, version)| Platform { kind, version, patch: None });

@@ -28,7 +28,7 @@ fn await_event_on(demo: &Demo, host: &str) {
 }
 
 #[test]
-fn the_writer_runs_the_events_and_a_restore_brings_them_back() {
+fn scheduled_events_run_on_the_writer_and_survive_a_restore() {
     let mut demo = Demo::fresh("e2e-events");
     demo.add_backups("    schemas:", BACKUP);
     demo.sh("node3", "mkdir /mnt/backup");

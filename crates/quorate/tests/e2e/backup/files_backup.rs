@@ -57,7 +57,7 @@ fn while_files_are_replaced(demo: &Demo) {
 }
 
 #[test]
-fn shared_files_come_back_as_they_were() {
+fn the_shared_files_are_restored_unchanged() {
     let filesystems = vec!["/srv/glusterfs=256M".parse().unwrap()];
     let demo = Demo::of_options(FILE, lab::Options { filesystems, bare: false, ..options("e2e-files-backup", 3) });
     demo.sh("node1", "mkdir /srv/backup");
@@ -106,7 +106,7 @@ fn shared_files_come_back_as_they_were() {
 
 /// As with Rainbond 5.1, whose database is external.
 #[test]
-fn without_a_database_they_have_a_place_of_their_own() {
+fn a_files_backup_has_its_own_target_without_a_database() {
     let file = FILE
         .replace("control, database", "control")
         .replace("  database:\n    single: {}\n    schemas: [{ name: app }]\n", "");

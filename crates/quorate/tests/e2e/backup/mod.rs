@@ -86,7 +86,7 @@ const LOSSY_COLUMNS: &str = "id INT PRIMARY KEY, f FLOAT NOT NULL, p FLOAT(10,2)
     twice FLOAT AS (f * 2), d DOUBLE, t TIMESTAMP(6) NULL, g POINT, b BIT(5) DEFAULT 3, e ENUM('a', '二') DEFAULT '二'";
 
 #[test]
-fn a_dropped_table_comes_back_as_of_the_moment_before() {
+fn a_dropped_table_is_restored_to_a_point_in_time() {
     let demo = Demo::of("e2e-backup", model::Preset::Single, 1);
     let backup =
         "single: {}\n    backup: { to: { directory: { path: /mnt/backup } }, keep: { daily: 1, weekly: 0 } }\n#";

@@ -13,7 +13,7 @@ const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
 const LIMIT: Duration = Duration::from_secs(90);
 
 #[test]
-fn an_old_snapshot_of_etcd_costs_no_write_of_the_database() {
+fn restoring_an_old_etcd_snapshot_loses_no_database_write() {
     let demo = Demo::deployed_as("e2e-snapshot", EXAMPLE, HOSTS.len());
     let writer = Writer::start(&demo);
     let file = demo.state().join("etcd.snapshot");
@@ -101,7 +101,7 @@ fn restore_twice(demo: &mut Demo, path: &str) {
 /// etcd's data is lost in a full outage. The Galera members stopped one after another, so the member that receives the
 /// snapshot does not have the latest writes.
 #[test]
-fn galera_keeps_its_latest_writes_when_etcd_goes_back() {
+fn an_etcd_restore_keeps_the_latest_galera_writes() {
     let demo = Demo::deployed("e2e-snapshot-galera");
     let path = demo.state().join("etcd.snapshot");
     let path = path.to_str().unwrap();

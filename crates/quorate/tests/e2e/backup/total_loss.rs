@@ -40,7 +40,7 @@ fn run_documented(demo: &Demo, line: &str) -> Ended {
 }
 
 #[test]
-fn a_cluster_comes_back_from_what_the_page_says_to_keep() {
+fn the_documented_commands_recover_a_lost_cluster() {
     let pages = blocks(PAGE);
     assert_eq!(pages, blocks(CHINESE), "both languages have the same commands");
     let [keep, unpack, known, apply, list, restore, passwords, end] = pages.as_slice() else { panic!("{pages:?}") };

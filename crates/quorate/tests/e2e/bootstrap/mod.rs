@@ -338,7 +338,7 @@ printf '$TTL 5\n@ SOA ns root 1 9 9 9 1\n@ NS ns\nns A 127.0.0.1\n' > /var/cache
 systemctl start named"#;
 
 #[test]
-fn the_name_follows_by_dns_where_no_address_can_move() {
+fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
     let file = EXAMPLE
         .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
         .replace("    mirrors:", "    dns: {}\n    mirrors:");

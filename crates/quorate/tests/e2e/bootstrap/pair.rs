@@ -430,7 +430,7 @@ fn a_push_may_break_at_every_stage() {
 
 /// The run adds a service, whose package is being downloaded from the active host.
 #[test]
-fn apply_goes_on_when_the_active_host_dies() {
+fn apply_continues_when_the_active_host_dies() {
     let mut demo = deployed(
         "e2e-pair-apply",
         &EXAMPLE.replace("roles: [control] }", "roles: [control, build] }"),
@@ -466,7 +466,7 @@ fn apply_goes_on_when_the_active_host_dies() {
 
 /// A removed host loses access, while external clients, which cannot be given a new root CA, keep working.
 #[test]
-fn hosts_leave_and_clients_outside_notice_nothing() {
+fn removing_hosts_does_not_affect_external_clients() {
     let workers: String =
         [4, 5].map(|n| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [build] }}\n")).concat();
     let mut demo = deployed(
@@ -527,7 +527,7 @@ fn interrupt_ca_rotation(demo: &Demo) {
 /// Neither an offline root key nor an interrupted rotation silently leaves a removed host trusted, or locks clients
 /// out.
 #[test]
-fn a_host_of_the_pair_leaves_at_a_bad_time() {
+fn a_host_is_replaced_without_the_root_key_and_during_a_rotation() {
     let mut demo = deployed("e2e-pair-bad-time", EXAMPLE, 5, "");
     let (key, away) = (demo.state().join("quorate/demo/root-ca.key"), demo.directory().join("away"));
     let first = fs::read_to_string(key.with_extension("crt")).unwrap();

@@ -80,7 +80,7 @@ fn a_host_lost_while_the_clusters_are_bootstrapped() {
 }
 
 #[test]
-fn the_host_lost_through_which_the_accounts_are_made() {
+fn the_host_that_creates_the_accounts_is_lost() {
     lose_host_during_step("e2e-absent-once", "galera/node1/once", "node1");
 }
 

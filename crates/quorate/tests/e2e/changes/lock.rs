@@ -58,7 +58,7 @@ fn no_steps(demo: &Demo) {
 }
 
 #[test]
-fn one_run_at_a_time_and_a_silent_one_loses_the_lock_for_good() {
+fn the_lock_is_exclusive_and_a_suspended_run_is_fenced() {
     let demo = Demo::fresh("e2e-lock");
     a_killed_run_releases_the_lock(&demo);
     a_suspended_run_loses_the_lock(&demo);
@@ -126,7 +126,7 @@ fn a_suspended_run_loses_the_lock(demo: &Demo) {
 }
 
 #[test]
-fn a_file_that_the_cluster_has_moved_past_is_refused_with_what_changed() {
+fn a_stale_file_is_refused_with_a_diff() {
     let demo = Demo::fresh("e2e-generation");
     // Save and apply the first plan, before any of its secrets exist.
     let plan = demo.directory().join("plan.json");
@@ -192,7 +192,7 @@ fn generations(demo: &Demo) {
 }
 
 #[test]
-fn parts_of_a_plan_are_carried_out_alone() {
+fn selected_steps_are_applied_alone() {
     let demo = Demo::fresh("e2e-select");
     let done = |words: &[&str]| -> Vec<String> {
         let report = demo.run(words).json();

@@ -45,7 +45,7 @@ pub fn offer_newer_packages<'a>(demo: &Demo, hosts: impl IntoIterator<Item = &'a
 }
 
 #[test]
-fn newer_packages_and_reboots_come_to_one_host_after_another() {
+fn package_upgrades_and_reboots_are_rolling() {
     let demo = Demo::with("e2e-upgrade", EXAMPLE, HOSTS.len());
     demo.add_backups(
         "    schemas:\n",

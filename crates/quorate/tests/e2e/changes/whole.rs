@@ -82,7 +82,7 @@ json.dump(manifest, open(path, 'w'))\""
 }
 
 #[test]
-fn what_cannot_be_done_whole_is_refused_and_nothing_is_touched() {
+fn unsupported_changes_are_refused_without_touching_a_host() {
     // A host without data, whose removal from the file might seem harmless.
     let more =
         "    - { name: node4, address: 10.88.0.14, roles: [gateway], failureDomain: { rack: a } }\n\n  endpoints:\n";

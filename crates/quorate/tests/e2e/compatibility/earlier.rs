@@ -48,7 +48,7 @@ fn shows_progress(demo: &Demo) {
 }
 
 #[test]
-fn json_and_metrics_have_what_they_had_at_first() {
+fn json_and_metrics_stay_backward_compatible() {
     for (kind, example) in cases([("galera", GALERA), ("replication", REPLICATION)], 1) {
         let demo = Demo::with("e2e-earlier", example, HOSTS.len());
         demo.add_backups("    schemas:", "    backup: { to: { directory: { path: /mnt/backup } } }\n    schemas:");

@@ -277,7 +277,7 @@ fn the_session_survives_the_loss_of_one_and_two_hosts() {
 }
 
 #[test]
-fn silent_agents_and_maintenance_are_shown_as_such() {
+fn unresponsive_agents_and_maintenance_are_shown() {
     let (demo, client) = with_console("e2e-console-agents");
     let own = address(&demo, "node3");
     demo.sh("node3", "systemctl kill -s STOP quorate-agent");

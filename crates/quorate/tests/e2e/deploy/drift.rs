@@ -252,7 +252,7 @@ fn everything(demo: &Demo, host: &str) -> BTreeSet<String> {
 }
 
 #[test]
-fn destroy_takes_back_exactly_what_apply_made_and_apply_works_again() {
+fn destroy_reverts_exactly_what_apply_changed_and_apply_works_again() {
     let demo = Demo::untouched("e2e-destroy");
     // Preexisting configuration files must be restored, with their mode and owner.
     demo.sh(

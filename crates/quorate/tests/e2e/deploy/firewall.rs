@@ -101,7 +101,7 @@ pub fn stays_open(demo: &Demo) {
 
 /// ufw on one host and firewalld on another, each allowing only SSH.
 #[test]
-fn ufw_and_firewalld_are_named_opened_and_shut_again() {
+fn ufw_and_firewalld_are_reported_opened_and_restored() {
     let demo = Demo::fresh("e2e-firewalls");
     std::thread::scope(|scope| {
         scope.spawn(|| demo.install("node1", &["ufw", "netbase"]));

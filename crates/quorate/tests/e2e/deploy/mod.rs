@@ -61,7 +61,7 @@ fn assert_declared(demo: &Demo) {
 }
 
 #[test]
-fn one_file_makes_a_working_foundation_and_a_second_run_changes_nothing() {
+fn one_file_deploys_a_working_cluster_idempotently() {
     let demo = Demo::untouched("e2e-deploy");
     demo.edit("    schemas:\n", DECLARED);
     demo.apply().expect(0);
@@ -92,7 +92,7 @@ fn one_file_makes_a_working_foundation_and_a_second_run_changes_nothing() {
 }
 
 #[test]
-fn the_other_examples_work_too_and_say_what_they_survive() {
+fn the_other_presets_deploy_and_report_their_tolerance() {
     let margins = |demo: &Demo| -> Vec<(String, u64)> {
         let status = demo.status().expect(0).json();
         let capabilities = status["capabilities"].as_array().unwrap().clone();
@@ -118,7 +118,7 @@ fn the_other_examples_work_too_and_say_what_they_survive() {
 
 /// Newer engines throughout: etcd 3.5, MariaDB 11.8, HAProxy 3.0, keepalived 2.3.
 #[test]
-fn debian_13_does_as_well() {
+fn apply_and_restore_work_on_debian_13() {
     const REPLICATION: &str = include_str!("../../../../../examples/replication.yaml");
     for (name, example) in [("e2e-trixie", model::preset(model::Preset::ThreeNode)), ("e2e-trixie-repl", REPLICATION)] {
         let demo = Demo::on(lab::Release::Trixie, name, example, HOSTS.len());

@@ -44,7 +44,7 @@ impl Demo {
 }
 
 #[test]
-fn by_hand_nothing_is_lost_and_no_secret_is_seen() {
+fn manual_operations_lose_no_write_and_leak_no_secret() {
     let mut demo = Demo::with("e2e-operator", EXAMPLE, HOSTS.len());
     let backup =
         "    backup: { to: { directory: { path: /mnt/backup } }, keep: { daily: 1, weekly: 0 } }\n    schemas:";

@@ -22,7 +22,7 @@ systemctl start theirs
 cp --remove-destination /usr/bin/sleep /usr/bin/theirs";
 
 #[test]
-fn what_is_missing_is_installed_and_starts_only_as_the_cluster_s() {
+fn missing_packages_are_installed_without_starting_their_services() {
     let demo = Demo::untouched("e2e-packages");
     for host in HOSTS {
         demo.sh(host, BARE);

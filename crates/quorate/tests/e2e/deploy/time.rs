@@ -22,7 +22,7 @@ fn synchronized_hosts(demo: &Demo) -> u64 {
 }
 
 #[test]
-fn a_cluster_that_runs_gets_a_time_of_its_own_which_outlives_its_source() {
+fn a_live_cluster_gets_time_sync_that_survives_its_source() {
     let demo = Demo::deployed("e2e-time");
     harden(&demo);
     demo.edit(
@@ -89,7 +89,7 @@ mod emulated {
     }
 
     #[test]
-    fn a_clock_that_is_a_year_off_is_set_or_refused_before_anything_is_signed() {
+    fn a_wrong_clock_is_set_or_refused_before_certificates_are_issued() {
         let fourth = "rack: c } }\n    - { name: node4, address: 10.88.0.14, roles: [build] }\n";
         let mut demo = Demo::with_vm("e2e-clock", &THREE.replacen("rack: c } }\n", fourth, 1), 4, "node4");
         // Under emulation, `nft` starts too slowly for a probe's timeout.

@@ -6,7 +6,7 @@ use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS};
 
 #[test]
-fn hosts_that_cannot_be_worked_on_are_named_and_nothing_is_done() {
+fn unusable_hosts_are_reported_before_any_change() {
     let mut demo = Demo::untouched("e2e-wrong");
     let file = std::fs::read_to_string(demo.file()).unwrap();
     let run = |words: &[&str]| {

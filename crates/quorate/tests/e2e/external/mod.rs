@@ -52,7 +52,7 @@ pub fn metrics(demo: &Demo) -> String {
 }
 
 #[test]
-fn an_external_database_is_judged_before_anything_is_changed() {
+fn an_external_database_is_checked_before_any_change() {
     let demo = Demo::with("e2e-external", FILE, 2);
     let password = demo.directory().join("password");
     demo.edit("PASSWORD", password.to_str().unwrap());

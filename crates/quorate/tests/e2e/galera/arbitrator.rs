@@ -68,7 +68,7 @@ fn two_members_and_an_arbitrator_survive_any_one_host() {
 /// All three hosts lose power, and recover from their saved views, with and without the arbitrator. Then the members
 /// stop in turn, which leaves the arbitrator in a group without data.
 #[test]
-fn the_group_comes_back_by_itself_after_any_outage() {
+fn the_cluster_recovers_automatically_from_any_outage() {
     let mut demo = Demo::with("e2e-arbitrator-outage", EXAMPLE, HOSTS.len());
     demo.apply().expect(0);
     let cluster = demo.galera("node1").0;

@@ -24,7 +24,7 @@ const FAULTS: [&str; 10] = [
 ];
 
 #[test]
-fn galera_in_every_way_to_break_it() {
+fn every_galera_fault_matches_its_prediction() {
     let demo = Demo::with_small_disks("e2e-matrix", model::preset(model::Preset::ThreeNode), HOSTS.len());
     demo.apply().expect(0);
     for fault in cases(FAULTS, 2) {
@@ -46,7 +46,7 @@ fn galera_in_every_way_to_break_it() {
 
 /// A member that is catching up is not restarted, even if that takes longer than it may stay outside its group.
 #[test]
-fn a_member_takes_its_time_to_catch_up() {
+fn a_member_that_catches_up_slowly_is_not_restarted() {
     let mut demo = Demo::deployed("e2e-catch-up");
     demo.lab.kill("node3").unwrap();
     eventually("the others go on", Duration::from_secs(30), || demo.galera("node1").1 == "2");

@@ -51,7 +51,7 @@ fn foundations_are_deployed() {
 }
 
 #[test]
-fn those_with_an_external_database_are_deployed() {
+fn the_external_database_examples_are_deployed() {
     for name in ["rainbond-5.1-shared", "rainbond-5.1-split", "rainbond-5.17-external"] {
         let demo = on_debian_11(name, 1);
         let keeper = demo.lab.hosts().last().unwrap();

@@ -55,7 +55,7 @@ fn a_service_gets_its_packages_and_keeps_them() {
 }
 
 #[test]
-fn the_pairs_name_follows_by_dns() {
+fn the_bootstrap_endpoint_fails_over_by_dns() {
     let file = OFFLINE
         .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
         .replace("    mirrors:", "    dns: {}\n    mirrors:");

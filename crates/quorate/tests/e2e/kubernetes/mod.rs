@@ -29,7 +29,7 @@ const FAULTS: [&str; 3] = ["kill", "cut", "freeze"];
 const MEMBERS: &str = "Kube(rnetes|let|Etcd)(Reduced|NoMargin|Lost)";
 
 #[test]
-fn the_control_plane_survives_its_masters() {
+fn the_control_plane_survives_node_failures() {
     survives_its_masters("e2e-kubernetes", EXAMPLE, "1.34.3");
 }
 

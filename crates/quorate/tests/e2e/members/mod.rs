@@ -37,7 +37,7 @@ impl Demo {
 
 /// New hosts join, and the hosts that bootstrapped the cluster leave.
 #[test]
-fn a_cluster_outlives_those_who_bootstrapped_it() {
+fn a_cluster_outlives_its_original_hosts() {
     let all = [
         replace_by_editing_the_file as fn(),
         grows_and_shrinks,
@@ -225,7 +225,7 @@ pub fn assert_tolerates_loss(demo: &Demo, hosts: &str) {
 /// A host returns with empty disks under its old name. It regains its etcd vote and the data, and no acknowledged write
 /// is lost.
 #[test]
-fn a_host_that_lost_its_disks_is_taken_in_again() {
+fn a_host_with_wiped_disks_rejoins() {
     let demo = Demo::deployed_as("e2e-replaced", REPLICATION, HOSTS.len());
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
@@ -305,7 +305,7 @@ fn a_single_host_becomes_three() {
 /// The only member with data loses quorum when the joiner dies, because it is one of two. The third host has never been
 /// a member.
 #[test]
-fn a_new_member_that_dies_during_its_copy_stops_the_database_only_for_a_while() {
+fn the_database_recovers_when_a_joiner_dies_during_state_transfer() {
     let demo = Demo::deployed_as("e2e-joiner-dies", &SINGLE.replace("name: solo", "name: demo"), HOSTS.len());
     let writer = Writer::start(&demo);
     let host = |n: u8| {
@@ -338,7 +338,7 @@ fn a_new_member_that_dies_during_its_copy_stops_the_database_only_for_a_while() 
 
 /// A single server with undeclared data becomes a primary with two replicas.
 #[test]
-fn a_single_database_is_replicated_with_all_that_it_has() {
+fn converting_to_replication_copies_all_existing_data() {
     let demo = Demo::deployed_as("e2e-replicates", SINGLE, HOSTS.len());
     // Backups enable binary logs, but those do not cover the oldest data.
     demo.sh("node1", "mkdir -p /mnt/backup");
@@ -402,7 +402,7 @@ fn a_member_that_was_ahead_comes_back(demo: &mut Demo) {
 
 /// Two of three hosts are lost permanently. New machines have their names, and the operator selects the data to keep.
 #[test]
-fn one_survivor_of_three_gives_the_others_everything() {
+fn a_galera_cluster_recovers_from_one_survivor() {
     let mut demo = Demo::deployed_as("e2e-survivor", EXAMPLE, HOSTS.len());
     a_member_that_was_ahead_comes_back(&mut demo);
     let writer = Writer::start(&demo);
@@ -426,7 +426,7 @@ fn one_survivor_of_three_gives_the_others_everything() {
 /// The same for a replicated database. etcd's record of which hosts have every write is lost, so the databases are
 /// queried instead.
 #[test]
-fn a_replicated_database_goes_on_from_one_survivor() {
+fn a_replicated_database_recovers_from_one_survivor() {
     let demo = Demo::deployed_as("e2e-last-replica", REPLICATION, HOSTS.len());
     let writer = Writer::start(&demo);
     writer.write(20, Duration::from_secs(20));
@@ -504,7 +504,7 @@ fn a_dead_host_is_replaced_by_another_one() {
 
 /// An unrelated machine with a different host key responds at a lost host's address.
 #[test]
-fn a_stranger_at_a_lost_hosts_address_is_left_alone() {
+fn an_unrelated_machine_at_a_lost_hosts_address_is_not_changed() {
     let demo = Demo::deployed_as("e2e-stranger", EXAMPLE, 4);
     let units = "etcd mariadb haproxy keepalived nginx quorate-agent quorate-galera-recover";
     demo.sh("node3", &format!("systemctl disable --quiet --now {units}; rm /etc/ssh/ssh_host_ed25519_key*"));
@@ -521,7 +521,7 @@ fn a_stranger_at_a_lost_hosts_address_is_left_alone() {
 /// The host with the most active roles enters maintenance. The roles have moved when the command ends, and clients
 /// hardly notice.
 #[test]
-fn a_host_in_maintenance_leads_nothing() {
+fn a_host_in_maintenance_has_no_active_role() {
     let demo = Demo::deployed_as("e2e-maintenance", EXAMPLE, HOSTS.len());
     let led = |host: &str| {
         let hosts = demo.run(&["node", "list", "--json"]).expect(0).json();
@@ -577,7 +577,7 @@ fn a_host_in_maintenance_leads_nothing() {
 
 /// The address of the virtual IP holder moves to a bridge, as Cloudpods does it (CP-3). Then a host gets another role.
 #[test]
-fn another_interface_and_another_role_concern_one_host_alone() {
+fn an_interface_or_role_change_affects_only_its_host() {
     for example in cases([EXAMPLE, REPLICATION], 1) {
         let demo = Demo::deployed_as("e2e-interface", example, HOSTS.len());
         let writer = Writer::start(&demo);

@@ -137,7 +137,7 @@ fn replication_grows_from_one_host_to_five_and_shrinks_to_three() {
 
 /// The primary is partitioned and keeps running. It is replaced, and then the partition heals.
 #[test]
-fn a_primary_that_was_replaced_comes_back_to_nothing() {
+fn a_replaced_primary_is_rejected_when_it_returns() {
     let mut demo = Demo::deployed_as("e2e-moves-cut", REPLICATION, 4);
     let writer = Writer::start(&demo);
     let lost = demo.primary();
@@ -163,7 +163,7 @@ fn a_primary_that_was_replaced_comes_back_to_nothing() {
 /// A gateway is added while the first host is partitioned. That host and another one are then removed as lost, and
 /// their partitions heal.
 #[test]
-fn hosts_that_were_removed_as_lost_come_back_to_nothing() {
+fn removed_lost_hosts_are_rejected_when_they_return() {
     let host =
         |n: u8| format!("    - {{ name: node{n}, address: 10.88.0.1{n}, roles: [control, gateway, database] }}\n");
     let five = GALERA.replace("  endpoints:\n", &format!("{}{}  endpoints:\n", host(4), host(5)));
@@ -213,7 +213,7 @@ fn hosts_that_were_removed_as_lost_come_back_to_nothing() {
 
 /// The CLI is killed before the CA rotation, and then the lost host is powered on.
 #[test]
-fn a_lost_host_that_is_still_trusted_is_not_forgotten() {
+fn a_lost_host_is_reported_until_the_cas_are_rotated() {
     let mut demo = Demo::deployed_as("e2e-moves-trusted", GALERA, 4);
     let (writer, successor) = (Writer::start(&demo), format!("node4={}14", demo.prefix()));
     let file = |demo: &Demo| std::fs::read_to_string(demo.file()).unwrap();

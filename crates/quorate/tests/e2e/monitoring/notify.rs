@@ -72,7 +72,7 @@ fn smtp(stream: &mut BufReader<TcpStream>, _refuses: bool) -> Option<String> {
 }
 
 #[test]
-fn each_event_is_told_once_by_whoever_is_left() {
+fn each_event_is_sent_once_by_a_surviving_host() {
     let mut demo = Demo::fresh("e2e-notify");
     let (hook, mail, here) = (Inbox::default(), Inbox::default(), demo.lab.operator());
     let url = demo.directory().join("url");

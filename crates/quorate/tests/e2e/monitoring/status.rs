@@ -14,7 +14,7 @@ use crate::support::room;
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 #[test]
-fn findings_and_status_tell_what_is_wrong() {
+fn preflight_and_status_report_each_fault() {
     let mut demo = Demo::fresh("e2e-status");
     preflight(&demo);
     demo.edit("galera: {}", "galera: { maxConnections: 60 }");

@@ -38,7 +38,7 @@ const LIMIT: Duration = Duration::from_secs(60);
 const SESSION: Duration = Duration::from_secs(20);
 
 #[test]
-fn an_impaired_host_is_named_and_leaves_its_roles() {
+fn an_impaired_host_is_reported_and_gives_up_its_roles() {
     let mut demo = storage::fresh("e2e-impaired", FILE, HOSTS.len());
     demo.apply().expect(0);
     let vip = demo.platform_vip();

@@ -199,7 +199,7 @@ fn checks(demo: &Demo) -> Vec<String> {
 }
 
 #[test]
-fn dces_standby_takes_the_name_over() {
+fn the_dce_standby_takes_over_the_bootstrap_endpoint() {
     const PORTS: [u16; 3] = [443, 8081, 9000];
     let mut demo = Demo::with("e2e-dce", DCE, 4);
     demo.apply().expect(0);
@@ -238,7 +238,7 @@ fn dces_standby_takes_the_name_over() {
 }
 
 #[test]
-fn what_rainbond_has_tied_to_one_host_is_named_and_its_region_is_repaired() {
+fn single_host_addresses_in_rainbond_are_reported_and_its_region_is_repaired() {
     let database = "  database: { single: {}, schemas: [{ name: console }, { name: region }] }\n  platform:";
     let example = RAINBOND
         .replace("    - { name: mysql, hosts: [node2], capability: database }\n", "")

@@ -51,7 +51,7 @@ fn replication_cut(demo: &Demo, primary: &str, time: Duration) {
 /// With `onReplicaLoss: block`, no write is acknowledged while only one host has it. Failover also works with `timing:
 /// fast`, and a rolling reboot loses nothing.
 #[test]
-fn writes_wait_for_a_replica_where_the_file_says_so() {
+fn writes_wait_for_a_replica_in_block_mode() {
     let mut demo = Demo::with("e2e-block", EXAMPLE, HOSTS.len());
     demo.edit("timing: safe ", "timing: fast ");
     demo.edit("onReplicaLoss: degrade", "onReplicaLoss: block");

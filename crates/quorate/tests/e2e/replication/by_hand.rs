@@ -22,7 +22,7 @@ fn status_says(demo: &Demo, code: i32, words: &[impl Into<Expected> + Clone + st
 }
 
 #[test]
-fn galera_members_that_hinder_writes_are_named() {
+fn write_blocking_galera_members_are_reported() {
     let demo = Demo::deployed("e2e-hindered");
     let writer = &demo.galera_writer();
     let others: Vec<_> = HOSTS.into_iter().filter(|host| host != writer).collect();
@@ -185,7 +185,7 @@ fn an_agent_is_stopped(demo: &Demo) {
 }
 
 #[test]
-fn a_backup_on_a_replica_has_what_was_written_before() {
+fn a_backup_on_a_replica_includes_all_earlier_writes() {
     let mut demo = Demo::with("e2e-lagging", REPLICATION, HOSTS.len());
     demo.add_backups(
         "    schemas:",

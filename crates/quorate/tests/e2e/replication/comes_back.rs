@@ -11,7 +11,7 @@ const LIMIT: Duration = Duration::from_secs(60);
 const BACKUP_HOST: &str = "node3";
 
 #[test]
-fn a_replicated_database_comes_back_by_itself() {
+fn a_replicated_database_recovers_automatically() {
     let mut demo = Demo::with("e2e-comes-back", EXAMPLE, HOSTS.len());
     let backup = "backup: { to: { directory: { host: node3, path: /srv/backup } }, binlogEvery: 1 }";
     demo.add_backups(

@@ -109,7 +109,7 @@ fn cloudpods_on_three_hosts() {
 /// A host that can send but not receive keeps a keepalived virtual IP, but loses the database's virtual IP with its
 /// lease.
 #[test]
-fn hosts_that_hear_nobody() {
+fn the_database_survives_one_way_partitions() {
     let demo = Demo::with("e2e-failover-deaf", &with_gateway(CP3), 3);
     demo.apply().expect(0);
     for replica in cases([false, true], 1) {

@@ -80,7 +80,7 @@ impl Clients {
 }
 
 #[test]
-fn writers_are_led_to_the_primary_and_readers_to_replicas() {
+fn haproxy_routes_writes_to_the_primary_and_reads_to_replicas() {
     let file = EXAMPLE.replace(
         "    - { name: database, vip: 10.88.0.101 }\n",
         "    - { name: database, vip: 10.88.0.101, through: haproxy, ports: [3309] }\n    \

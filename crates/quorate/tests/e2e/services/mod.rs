@@ -239,7 +239,7 @@ id=$(tar -C / -c bin/busybox | podman import --quiet - box)
 podman save --quiet --output /srv/box.tar box; podman rmi box > /dev/null; echo "$id""#;
 
 #[test]
-fn containers_units_and_the_servers_of_others_are_published_over_tls_and_tcp() {
+fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
     let demo = Demo::with("e2e-services", OTHERS, HOSTS.len());
     demo.install("node3", &["podman", "busybox-static", "nginx-light"]);
     demo.sh("node3", PODMAN);

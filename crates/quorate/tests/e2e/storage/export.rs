@@ -20,7 +20,7 @@ fn deployed(demo: Demo) -> Demo {
 }
 
 #[test]
-fn only_its_clients_mount_it_and_it_moves_with_their_files() {
+fn the_export_admits_only_its_clients_and_fails_over_with_their_files() {
     let mut demo = deployed(with_bricks("e2e-export", &format!("{FILE}{EXPORT}")));
     demo.nothing_to_do();
     ["node3", "node4"].into_iter().for_each(|host| demo.install(host, &["libnfs-utils"]));

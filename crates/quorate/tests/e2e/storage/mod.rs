@@ -145,7 +145,7 @@ impl Demo {
 }
 
 #[test]
-fn what_was_flushed_outlives_any_host_and_nothing_old_is_served() {
+fn flushed_data_survives_any_host_and_stale_data_is_not_served() {
     let mut demo = fresh("e2e-storage", FILE, ALL.len());
     demo.sh("node4", "mkdir /grdata; touch /grdata/theirs");
     demo.refuses(msg!("note-mount-hides", path = "/grdata").on("node4"));
@@ -166,7 +166,7 @@ fn what_was_flushed_outlives_any_host_and_nothing_old_is_served() {
 
 /// Three copies count their quorum differently from two copies with an arbiter.
 #[test]
-fn three_copies_outlive_any_host_too() {
+fn three_copies_survive_the_loss_of_any_host() {
     let file = FILE.replace("[compute]", "[storage]").replace("replicas: 2, arbiters: [node3]", "replicas: 3");
     let mut demo = fresh("e2e-three-copies", &file, ALL.len());
     demo.apply().expect(0);
@@ -281,7 +281,7 @@ pub const SERVICE: &str = "  services:
 ";
 
 #[test]
-fn disks_hosts_and_authorities_are_replaced_under_open_files() {
+fn open_files_survive_replacing_disks_hosts_and_cas() {
     cases([false, true], 1).into_iter().for_each(replaced_under_open_files);
 }
 
@@ -408,7 +408,7 @@ fn replaced_under_open_files(from_image: bool) {
 
 /// Writers on both sides of a partition change the same file.
 #[test]
-fn only_two_copies_without_an_arbiter_part_ways() {
+fn split_brain_needs_two_copies_without_an_arbiter() {
     for (arbiters, parts, from_image) in cases([("[node3]", false, false), ("[]", true, false), ("[]", true, true)], 1)
     {
         let mut demo = fresh("e2e-split-brain", &FILE.replace("[node3] }", &format!("{arbiters} }}")), ALL.len());
@@ -489,7 +489,7 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
 }
 
 #[test]
-fn rainbonds_files_are_deployed_whole_and_drilled() {
+fn the_rainbond_examples_are_deployed_and_drilled() {
     let examples = [
         include_str!("../../../../../examples/rainbond-5.1-shared.yaml"),
         include_str!("../../../../../examples/rainbond-5.1-split.yaml"),

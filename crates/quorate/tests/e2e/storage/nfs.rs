@@ -34,7 +34,7 @@ fn refused(demo: &Demo, words: impl Into<Expected>) {
 }
 
 #[test]
-fn a_server_that_does_not_answer_is_refused_also_for_a_cluster_that_runs() {
+fn an_unreachable_server_is_refused_for_new_and_running_clusters() {
     let demo = Demo::with("e2e-nfs-silent", FILE, 4);
     refused(&demo, msg!("note-export-unreachable", port = 2049));
     demo.sh("node2", "test ! -e /etc/quorate && test ! -e /grdata");

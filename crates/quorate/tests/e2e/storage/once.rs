@@ -94,7 +94,7 @@ impl Demo {
 }
 
 #[test]
-fn it_moves_with_its_address_and_its_former_host_writes_no_more() {
+fn a_singleton_moves_with_its_address_and_its_former_host_is_fenced() {
     let mut demo = with_bricks("e2e-once", &format!("{FILE}{SERVICE}"));
     for host in SERVERS {
         demo.lab

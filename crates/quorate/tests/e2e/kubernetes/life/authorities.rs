@@ -79,7 +79,7 @@ fn run_without_outage(demo: &Demo, words: &[&str]) -> String {
 }
 
 #[test]
-fn the_certificates_of_a_former_worker_and_of_a_former_master_open_nothing() {
+fn the_certificates_of_removed_nodes_are_rejected() {
     let demo = Demo::with_kubernetes("e2e-kube-trust", (PACKAGED, "node4"), 7, &["1.29.4"], Release::Bookworm);
     demo.start_pods();
     let pods =

@@ -27,7 +27,7 @@ fn deployed(lab: &str, example: &str, nodes: &[&str], release: Release) -> Demo 
 
 /// Debian 11's C library is too old for the image's programs.
 #[test]
-fn the_example_survives_a_master() {
+fn the_example_survives_the_loss_of_a_control_plane_node() {
     let demo = deployed("e2e-kube-bare", PACKAGED, &NODES, Release::Bullseye);
     assert_as_predicted(&demo.drill_for("15", &["--fault", &format!("kill host {}", demo.api_holder())]), 1);
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
@@ -46,7 +46,7 @@ fn the_platforms_examples_are_deployed() {
 }
 
 #[test]
-fn pods_go_on_while_the_runtime_changes_to_the_image_and_back() {
+fn pods_keep_running_while_the_runtime_changes_to_the_image_and_back() {
     let file = without(&NODES[1..]);
     let demo = Demo::with_kubernetes("e2e-kube-image", (&file, "node1"), 1, &[VERSION], Release::Bookworm);
     demo.start_pods();

@@ -7,7 +7,7 @@ use crate::kubernetes::site::LIMIT;
 use crate::support::{Demo, eventually};
 
 #[test]
-fn pods_find_names_without_the_first_host() {
+fn pod_dns_works_without_the_first_host() {
     let file = without(&["node2", "node3", "node4", "node5"]);
     let mut demo = Demo::with_kubernetes("e2e-kube-grown", (&file, "node1"), 3, &["1.29.4"], Release::Bookworm);
     let dns = "-n kube-system get pods -l k8s-app=kube-dns -o wide --no-headers";

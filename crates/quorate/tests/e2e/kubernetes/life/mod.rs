@@ -49,12 +49,12 @@ pub(super) fn refused(demo: &Demo, words: &[&str], because: impl Into<Expected>)
 }
 
 #[test]
-fn the_oldest_release_survives_its_masters() {
+fn the_oldest_release_survives_control_plane_node_failures() {
     super::survives_its_masters("e2e-kube-oldest", &PACKAGED.replace("1.29.4", "1.20.3"), "1.20.3");
 }
 
 #[test]
-fn masters_and_workers_come_and_go() {
+fn control_plane_nodes_and_workers_are_added_replaced_and_removed() {
     let file = without(&["node2", "node3"]);
     let mut demo =
         Demo::with_kubernetes("e2e-kube-hosts", (&file, "node4"), 8, &["1.29.4", "1.30.3"], Release::Bookworm);
@@ -311,7 +311,7 @@ fn a_snapshot_is_restored(demo: &Demo) {
 }
 
 #[test]
-fn the_newest_form_of_configuration_runs_on_debian_13_with_a_plugin_of_the_operators() {
+fn the_newest_config_format_runs_on_debian_13_with_a_custom_network_plugin() {
     let file = without(&["node2", "node3", "node4", "node5"])
         .replace("1.29.4", "1.32.3, networkPlugin: 'https://bootstrap.example.com/files/plugin.yaml'");
     let mut demo = Demo::with_kubernetes("e2e-kube-newest", (&file, "node1"), 1, &["1.32.3"], Release::Trixie);
@@ -352,7 +352,7 @@ fn a_snapshot_is_restored_under_new_cas(demo: &mut Demo) {
 }
 
 #[test]
-fn after_a_total_loss_the_backups_bring_pods_and_authorities_back() {
+fn the_backups_restore_pods_and_cas_after_a_total_loss() {
     let demo = Demo::with_kubernetes(
         "e2e-kube-lost",
         (&with_database(&["node4", "node5"]), "node3"),

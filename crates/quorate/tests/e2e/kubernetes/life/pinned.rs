@@ -10,7 +10,7 @@ use crate::support::{Demo, eventually};
 const NAME: &str = "bootstrap.example.com";
 
 #[test]
-fn an_address_in_coredns_is_named() {
+fn an_address_pinned_in_coredns_is_reported() {
     let file = without(&["node2", "node3", "node4", "node5"]);
     let demo = Demo::with_kubernetes("e2e-kube-pinned", (&file, "node1"), 1, &["1.29.4"], Release::Bookworm);
     let address = demo.address("node1");

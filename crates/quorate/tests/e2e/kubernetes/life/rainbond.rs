@@ -35,7 +35,7 @@ spec:
 ";
 
 #[test]
-fn helm_is_all_that_is_left() {
+fn the_charts_prerequisites_are_met() {
     let storage = "glusterfs: { systemDisk: true }\n    export: { vip: 10.88.0.106 }";
     let file = EXAMPLE.replace("1.27.16", "1.20.3, etcdProxy: true").replace("glusterfs: {}", storage);
     let demo = Demo::with_kubernetes("e2e-kube-rainbond", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);
@@ -94,7 +94,7 @@ fn helm_is_all_that_is_left() {
 }
 
 #[test]
-fn the_pods_with_its_secret_get_a_new_authority() {
+fn pods_that_mount_the_etcd_secret_get_the_rotated_ca() {
     let file = ONE_HOST.replace("1.20.3", "1.20.3, etcdProxy: grpc");
     let demo = Demo::with_kubernetes("e2e-kube-secret", (&file, "node1"), 1, &["1.20.3"], Release::Bookworm);
     let secret = wire::kubernetes::ETCD_SECRET[1];

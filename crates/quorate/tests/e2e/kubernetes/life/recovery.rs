@@ -12,7 +12,7 @@ use crate::support::s3_store::{BUCKET, Store};
 use crate::support::{Demo, eventually};
 
 #[test]
-fn it_goes_on_from_one_master_and_from_a_store() {
+fn the_cluster_recovers_from_one_node_and_from_s3() {
     let file = without(&["node4", "node5"]);
     let demo = Demo::with_kubernetes("e2e-kube-recovery", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
     demo.start_pods();

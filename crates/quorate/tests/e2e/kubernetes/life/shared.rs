@@ -10,7 +10,7 @@ use crate::support::writer::Writer;
 use crate::support::{Demo, eventually};
 
 #[test]
-fn it_lives_beside_the_database_in_one_etcd() {
+fn one_etcd_serves_kubernetes_and_the_database() {
     let file = with_database(&["node4", "node5"]).replace("1.20.3", "1.29.4, etcd: shared");
     let demo = Demo::with_kubernetes("e2e-kube-shared", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
     demo.start_pods();
