@@ -79,7 +79,7 @@ pub fn entries(parts: &Parts) -> impl Iterator<Item = Result<Entry, (u64, io::Er
 }
 
 /// Reads to the end. Fails if there are more than `most` bytes.
-pub fn at_most(most: u64, from: impl Read) -> io::Result<Vec<u8>> {
+pub fn read_limited(most: u64, from: impl Read) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     from.take(most + 1).read_to_end(&mut bytes)?;
     if bytes.len() as u64 > most {

@@ -11,12 +11,12 @@ use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::registry::{CHARTS, Catalogue, Content, Digest, FILES, Image, PACKAGES, abbreviated_list};
 
-use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, at_most};
+use crate::archive::{self, Entry, INDEX, LAYOUT, SIGNATURE, read_limited};
 use crate::parts::Parts;
 use crate::unreadable;
 
 /// The limit of images and files. Each takes one or a few inodes on the hosts.
-pub const MOST_ITEMS: usize = 100_000;
+pub const MAX_ITEMS: usize = 100_000;
 /// The limit of blobs in the archive, and of the layers of all images together.
 const MAX_BLOBS: usize = 400_000;
 /// The limit of manifest bytes that are read. A manifest counts once per reference.
@@ -75,7 +75,7 @@ impl Difference {
 }
 
 fn too_large() -> Note {
-    Note::new("bundle-too-large").with("most", MOST_ITEMS)
+    Note::new("bundle-too-large").with("most", MAX_ITEMS)
 }
 
 impl Bundle {
@@ -93,7 +93,7 @@ impl Bundle {
         let (blobs, files) = contents(&parts)?;
         let file = |name: &str| {
             let entry = files.get(name).ok_or_else(|| Note::new("bundle-none"))?;
-            at_most(oci::LONGEST_LIST, parts.read(entry.at, entry.size)).map_err(unreadable(Path::new(name)))
+            read_limited(oci::LONGEST_LIST, parts.read(entry.at, entry.size)).map_err(unreadable(Path::new(name)))
         };
         let (index, signature) = (file(INDEX)?, serde_json::from_slice::<Signature>(&file(SIGNATURE)?).ok());
         let signed = signature.filter(|s| signer::has_signed(&s.signer, &index, &s.signature));
@@ -148,7 +148,7 @@ impl Bundle {
             catalogue.sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
             if layers > MAX_BLOBS
                 || read > MAX_MANIFEST_BYTES
-                || catalogue.images.len() + catalogue.files.len() > MOST_ITEMS
+                || catalogue.images.len() + catalogue.files.len() > MAX_ITEMS
             {
                 return Err(too_large());
             }
@@ -160,7 +160,7 @@ impl Bundle {
         if descriptor.size > most {
             return Err(too_large());
         }
-        let bytes = self.blob(&descriptor.digest).and_then(|blob| at_most(descriptor.size, blob).ok());
+        let bytes = self.blob(&descriptor.digest).and_then(|blob| read_limited(descriptor.size, blob).ok());
         let right =
             bytes.filter(|bytes| (hash::of(bytes), bytes.len() as u64) == (descriptor.digest.clone(), descriptor.size));
         right.ok_or_else(|| {
@@ -185,7 +185,9 @@ impl Bundle {
         let mut blobs: Vec<_> = self.blobs.iter().collect();
         blobs.sort_by_key(|(_, entry)| entry.at);
         let is_right = |digest: &Digest| {
-            self.blob(digest).and_then(|mut blob| hash::all(&mut blob).ok()).is_some_and(|(d, _)| d == *digest)
+            self.blob(digest)
+                .and_then(|mut blob| hash::digest_reader(&mut blob).ok())
+                .is_some_and(|(d, _)| d == *digest)
         };
         self.damaged(&blobs.iter().map(|(digest, _)| (*digest).clone()).filter(|digest| !is_right(digest)).collect())?;
         Ok(self.bytes())

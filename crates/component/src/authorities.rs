@@ -31,7 +31,7 @@ impl Phase {
 }
 
 /// Secrets that the operator supplies, by name.
-pub type Given = BTreeMap<String, Secret>;
+pub type SuppliedSecrets = BTreeMap<String, Secret>;
 
 /// The CAs of one component.
 #[derive(Clone, Copy)]
@@ -39,7 +39,7 @@ pub struct OwnAuthorities {
     /// The names that a certificate uses as its `authority`. They are unique across components.
     pub names: &'static [&'static str],
     /// Generates the CAs that the cluster file needs and the secrets lack.
-    pub complete: fn(&Cluster, &mut ClusterSecrets, &Given, OffsetDateTime) -> Result<(), pki::Error>,
+    pub complete: fn(&Cluster, &mut ClusterSecrets, &SuppliedSecrets, OffsetDateTime) -> Result<(), pki::Error>,
     /// The trusted certificates of the named CA.
     pub certificate: fn(&ClusterSecrets, &str) -> Option<String>,
     /// Issues the certificate that a resource requests from these CAs, if any.

@@ -4,7 +4,7 @@ use wire::state::ClusterSecrets;
 
 use crate::builtin;
 
-pub use crate::component::authorities::{Given, OwnAuthorities, Phase};
+pub use crate::component::authorities::{OwnAuthorities, Phase, SuppliedSecrets};
 
 /// The CAs of all components.
 pub fn all() -> impl Iterator<Item = OwnAuthorities> {

@@ -8,14 +8,14 @@ use wire::{Resource, Touch, UnitEffect};
 use crate::builtin;
 use crate::component::{At, Component};
 use crate::service::image;
-use crate::shared::images::{inside, is_standard};
+use crate::shared::images::{is_standard, with_image};
 
 pub use crate::component::package::{Package, declared_by, is_taken};
-pub use crate::shared::images::is_inside;
+pub use crate::shared::images::uses_image;
 
 /// The image's packages in addition to those that components declare: their undeclared dependencies, a shell for their
 /// scripts, and the dm-verity tools.
-pub const BESIDE: &[&str] = &[
+pub const BASE_PACKAGES: &[&str] = &[
     "bash",
     "bsdutils",
     "coreutils",
@@ -72,12 +72,12 @@ pub fn desired(component: &dyn Component, at: At<'_>, image: &Image) -> Vec<Reso
     let packages = packages();
     component.desired_in_image(at, image, &packages).unwrap_or_else(|| match component.descriptor().packages {
         [] => component.desired(at),
-        _ => inside(component.desired(at), image, &at.facts.links, &packages),
+        _ => with_image(component.desired(at), image, &at.facts.links, &packages),
     })
 }
 
 /// Converts resources for a host that switches from an image back to packages.
-pub fn outside(resources: Vec<Resource>) -> Vec<Resource> {
+pub fn with_packages(resources: Vec<Resource>) -> Vec<Resource> {
     let touch = |unit: &&str| Touch { unit: (*unit).to_owned(), effect: UnitEffect::Restart };
     let outside = |resource| match resource {
         Resource::Package { name, .. } => {
@@ -99,7 +99,7 @@ pub fn newest(resources: Vec<Resource>) -> Vec<Resource> {
         }
         other => other,
     };
-    outside(resources).into_iter().map(newest).collect()
+    with_packages(resources).into_iter().map(newest).collect()
 }
 
 /// Whether a resource exists only for an image. It must not be removed before the package is installed.
@@ -132,7 +132,7 @@ mod tests {
         };
         let package = Resource::package("etcd-server");
         let keys: Vec<_> =
-            inside(vec![package], &image, &HostLinks::default(), &packages()).iter().map(Resource::key).collect();
+            with_image(vec![package], &image, &HostLinks::default(), &packages()).iter().map(Resource::key).collect();
         let unit = "file:/etc/systemd/system/etcd.service";
         let expected = [
             "file:/etc/tmpfiles.d/quorate-etcd-server.conf".to_owned(),

@@ -53,8 +53,9 @@ pub use agent::CONFIGURATION as AGENT_CONFIGURATION;
 pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
 pub use backup::RESTORE_ORPHANS;
 pub use backup::placement::{
-    keepers as backup_keepers, keepers_down as backup_keepers_down, kept_in as backups_in, masters as backup_masters,
-    unsaved as kubernetes_unsaved, without_keepers as without_backups,
+    backup_hosts as backup_keepers, keepers_down as backup_keepers_down,
+    kubernetes_not_backed_up as kubernetes_unsaved, local_backup_dir as backups_in, masters as backup_masters,
+    without_keepers as without_backups,
 };
 pub use builtin::{add, all};
 pub use component::{
@@ -69,8 +70,8 @@ pub use database::galera::group::{
     FLAG as GALERA_FLAG, GROUP_PORT as GALERA_PORT, REDUCED_GROUP, node_name as galera_node_name,
 };
 pub use database::galera::{
-    DONORS as GALERA_DONORS, EVICTED as GALERA_EVICTED, NOT_COPIED as GALERA_UNREPLICATED, PENDING as GALERA_PENDING,
-    PRESERVED as GALERA_PRESERVED, advice as galera_advice, answers_late,
+    DONORS as GALERA_DONORS, EVICTED as GALERA_EVICTED, PENDING as GALERA_PENDING, PRESERVED as GALERA_PRESERVED,
+    UNREPLICATED_TABLES as GALERA_UNREPLICATED, advice as galera_advice, may_serve_stale_reads,
 };
 pub use database::mode::fill_server;
 pub use database::mode::uses_maxscale;
@@ -92,10 +93,10 @@ pub use kubernetes::runtime::binary_directories;
 pub use link::primary_link_probe;
 pub use model::places;
 pub use overview::{
-    after, after_everywhere, after_the_push, attach_inputs, behind, by_id, capabilities, console_clash, export,
+    after, after_everywhere, attach_inputs, by_id, capabilities, capability_of, console_clash, export,
     external_balancer, external_facts, external_query, foundation, handover, held_with_inbound_blocked, hosts_of,
-    hosts_with_data, is_part, later, logins, needs_services, number, of_leaf, on, openings, published, secrets,
-    service_clash, used_by_hosts, watched_outside, words,
+    hosts_with_data, is_part, logins, messages, needing_bundle, needs_services, number, of_leaf, on, openings,
+    published, secrets, service_clash, undeployable, used_by_hosts, watched_outside,
 };
 pub use platform::handover::queries as handover_queries;
 pub use platform::installer::wants_etcd_secret;

@@ -34,7 +34,7 @@ pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
 }
 
 /// The messages of all components, including shared ones.
-pub fn words() -> impl Iterator<Item = Messages> {
+pub fn messages() -> impl Iterator<Item = Messages> {
     std::iter::once(room::MESSAGES).chain(all().iter().map(|c| c.descriptor().messages))
 }
 
@@ -44,7 +44,7 @@ pub fn on<'a>(cluster: &'a Cluster, host: &'a Host) -> impl Iterator<Item = &'st
 }
 
 /// The components that need packages or binaries from the bundle, which `apply --from` therefore pushes first.
-pub fn after_the_push(cluster: &Cluster) -> Vec<&'static str> {
+pub fn needing_bundle(cluster: &Cluster) -> Vec<&'static str> {
     all().iter().filter(|c| cluster.kubernetes.is_some() && c.descriptor().order.needs_bundle).map(|c| c.id()).collect()
 }
 
@@ -87,7 +87,7 @@ pub fn hosts_of<'c>(cluster: &'c Cluster, leaf: &str) -> Vec<&'c Host> {
 }
 
 /// The components that the cluster file selects and this version cannot deploy, with their hosts. `apply` refuses them.
-pub fn later(cluster: &Cluster) -> Vec<(&'static dyn Component, Vec<&Host>)> {
+pub fn undeployable(cluster: &Cluster) -> Vec<(&'static dyn Component, Vec<&Host>)> {
     let of = |component: &'static dyn Component| {
         let mut hosts = component.hosts(cluster);
         hosts.retain(|h| component.deployable(cluster, h) == Deployable::Later);
@@ -116,7 +116,7 @@ pub fn attach_inputs(
 }
 
 /// The capability that an endpoint provides.
-pub fn behind(endpoint: &Endpoint) -> Capability {
+pub fn capability_of(endpoint: &Endpoint) -> Capability {
     CATALOG.behind(endpoint)
 }
 
@@ -218,7 +218,7 @@ pub mod external_balancer {
 
     with_catalog! {
         hosts<'c>(cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> = reach::external_balancer::hosts;
-        doors(cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> = reach::external_balancer::doors;
-        doors_from(cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> = reach::external_balancer::doors_from;
+        doors(cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> = reach::external_balancer::backend_probe;
+        backend_probes_from(cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> = reach::external_balancer::backend_probes_from;
     }
 }

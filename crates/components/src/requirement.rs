@@ -10,7 +10,7 @@ use wire::Note;
 
 use crate::builtin::{CATALOG, all};
 use crate::component::{Capability, FailureModel, Rule};
-use crate::overview::{self, behind};
+use crate::overview::{self, capability_of};
 use crate::service;
 use crate::shared::ids;
 
@@ -102,7 +102,7 @@ pub fn scopes(cluster: &Cluster) -> Vec<Scope> {
             Some(service) => {
                 narrowed.services = vec![service.clone()];
                 narrowed.endpoints.retain(|endpoint| {
-                    behind(endpoint) != Capability::Ingress
+                    capability_of(endpoint) != Capability::Ingress
                         || service.routes.iter().any(|route| route.endpoint == endpoint.name)
                 });
                 let used = service::Services(CATALOG).dependencies(&narrowed).into_iter();

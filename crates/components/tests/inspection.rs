@@ -42,7 +42,8 @@ fn seen(file: &str, world: &World<'_>) -> Vec<String> {
         let before = facts.clone();
         for host in &cluster.hosts {
             let view = ClusterFacts { cluster, facts: &before, recover_with: None };
-            let queries = if round == 0 { inspection::present(cluster, host) } else { inspection::queries(view, host) };
+            let queries =
+                if round == 0 { inspection::discovery_queries(cluster, host) } else { inspection::queries(view, host) };
             let answers = queries.iter().map(|query| (query.key(), answer(world, &host.name, query)));
             facts.entry(host.name.clone()).or_default().answers.extend(answers);
         }
@@ -203,7 +204,7 @@ fn coredns_has_no_address_of_its_own_for_the_bootstrap_name() {
         "  endpoints:\n",
         "  platform: { kind: kubernetes, version: 1.34.3 }\n  endpoints:\n    - { name: control, vip: 10.88.0.100 }\n",
     );
-    assert!(inspection::is_wanted(&model::parse(&own).unwrap()));
+    assert!(inspection::applies_to(&model::parse(&own).unwrap()));
     let pinned = ["coredns 0/1", "node1 platform-name-in-coredns name=seed.example.com"];
     let cases: [(&str, &[&str]); 4] = [
         ("hosts {\n  10.88.0.11 other SEED.example.com\n}", &pinned),
@@ -233,7 +234,7 @@ fn only_the_addresses_of_this_clusters_region_change() {
     ];
     let listed = Rows { rows: rows.map(|row| row.map(str::to_owned).into()).into(), changed: 0 };
     let typed: Vec<_> =
-        region::tied(&cluster, &listed).iter().map(|tied| tied.note("").args["lines"].clone()).collect();
+        region::single_host_regions(&cluster, &listed).iter().map(|tied| tied.note("").args["lines"].clone()).collect();
     let expected = "UPDATE console.region_info SET wsurl = 'ws://10.88.0.100:6060', tcpdomain = '10.88.0.100' \
                     WHERE region_name = 'it''s? \\\\' AND wsurl = 'ws://10.88.0.11:6060' AND tcpdomain = '10.88.0.11';";
     assert_eq!(typed, [expected]);

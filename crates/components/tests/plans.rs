@@ -53,7 +53,7 @@ fn a_database_on_one_host_has_a_name_and_no_balancer() {
 fn components_of_other_installers_are_never_deployed() {
     for text in [CLOUDPODS_4, RAINBOND] {
         let cluster = parse(text);
-        assert!(components::later(&cluster).is_empty());
+        assert!(components::undeployable(&cluster).is_empty());
         for component in components::all() {
             let elsewhere = ["platform", "compute", "service", "outside", "listeners"].contains(&component.id());
             for host in component.hosts(&cluster) {
@@ -69,7 +69,7 @@ fn components_of_other_installers_are_never_deployed() {
 #[test]
 fn kubernetes_without_a_version_is_only_calculated() {
     let cluster = parse(&CLOUDPODS_4.replace("cloudpods, version: 3.11.9", "kubernetes").replace(" by: platform,", ""));
-    let later: Vec<_> = components::later(&cluster).iter().map(|(c, hosts)| (c.id(), hosts.len())).collect();
+    let later: Vec<_> = components::undeployable(&cluster).iter().map(|(c, hosts)| (c.id(), hosts.len())).collect();
     assert_eq!(later, [("platform", 3), ("compute", 3)]);
 }
 

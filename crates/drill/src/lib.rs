@@ -12,10 +12,10 @@ pub use lab::{CancelUndo, Lab, LabFault};
 pub use prediction::{Expected, Holders, Holding, Prediction, Promise, Reads};
 pub use report::{Gaps, NotTested, Outcome, Report, Settings, Span, Timeline, TrialReport};
 pub use soak::soak;
-pub use trial::{EXERCISED, How, Means, ParseFaultError, Partition, Strike, Trial, parse, trials};
+pub use trial::{AllowedMethods, EXERCISED, InjectionMethod, ParseFaultError, Partition, Strike, Trial, parse, trials};
 pub use verdict::{
-    CapabilityObservation, DataObservation, Difference, HolderObservation, Observation, Observed, as_promised,
-    differences,
+    CapabilityObservation, DataObservation, Difference, HolderObservation, Observation, Observed, differences,
+    matches_prediction,
 };
 
 pub mod checker;

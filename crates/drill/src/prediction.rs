@@ -126,7 +126,9 @@ impl Prediction {
             .collect();
         let holders =
             if trial.may_duplicate_vip() { Holders::TwoUntilHeard { within_ms: HEARD_MS } } else { Holders::One };
-        let late = trial.resuming_with_stale_state().any(|(host, unit)| components::answers_late(cluster, host, unit));
+        let late = trial
+            .resuming_with_stale_state()
+            .any(|(host, unit)| components::may_serve_stale_reads(cluster, host, unit));
         let reads = if late { Reads::MayBeLate } else { Reads::Current };
         let prediction = Self { trial, capabilities, holders, reads, serve_if_standby: vec![] };
         if prediction.trial.is_partial() { prediction.of_partial_fault(cluster, rules) } else { prediction }

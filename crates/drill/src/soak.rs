@@ -5,13 +5,13 @@ use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 use wire::Fault;
 
-use crate::trial::{Means, Trial, parse};
+use crate::trial::{AllowedMethods, Trial, parse};
 
 /// One in this many trials injects two faults at once.
 const DOUBLE: u32 = 3;
 
 /// Draws `count` trials. A double fault combines two single ones.
-pub fn soak(cluster: &Cluster, seed: u64, count: usize, means: Means) -> Vec<Trial> {
+pub fn soak(cluster: &Cluster, seed: u64, count: usize, means: AllowedMethods) -> Vec<Trial> {
     let pool: Vec<Trial> = single_faults(cluster).iter().filter_map(|w| parse(w, cluster, means).ok()).collect();
     if pool.is_empty() {
         return vec![];
@@ -75,7 +75,7 @@ mod tests {
     }
 
     fn names(seed: u64, count: usize) -> Vec<String> {
-        let means = Means { lab: true, power: false };
+        let means = AllowedMethods { lab: true, power: false };
         soak(&cluster(), seed, count, means).into_iter().map(|t| t.name).collect()
     }
 

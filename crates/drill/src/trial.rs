@@ -12,13 +12,13 @@ use wire::fault::{Cut, Direction, Impairment};
 #[serde(rename_all = "camelCase")]
 pub struct Strike {
     pub host: HostName,
-    pub how: How,
+    pub how: InjectionMethod,
 }
 
 /// How a fault is injected.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum How {
+pub enum InjectionMethod {
     /// Powers the host off from outside. Test hosts only.
     Kill,
     /// Pauses the host. Test hosts only.
@@ -50,7 +50,7 @@ pub struct Partition {
 
 /// The injection methods that a drill may use.
 #[derive(Clone, Copy, Debug, Default)]
-pub struct Means {
+pub struct AllowedMethods {
     /// The hosts are test hosts on this machine: they can be killed and paused from outside.
     pub lab: bool,
     /// Hosts may be reset.
@@ -59,10 +59,10 @@ pub struct Means {
 
 impl Trial {
     /// The simultaneous loss of these hosts, by the most severe method available.
-    pub fn of_hosts(cluster: &Cluster, hosts: &[HostName], means: Means) -> Self {
-        let (verb, how): (_, fn() -> How) = match means {
-            Means { lab: true, .. } => ("kill", || How::Kill),
-            Means { power: true, .. } => ("reset", || How::Fault(Fault::Reset)),
+    pub fn of_hosts(cluster: &Cluster, hosts: &[HostName], means: AllowedMethods) -> Self {
+        let (verb, how): (_, fn() -> InjectionMethod) = match means {
+            AllowedMethods { lab: true, .. } => ("kill", || InjectionMethod::Kill),
+            AllowedMethods { power: true, .. } => ("reset", || InjectionMethod::Fault(Fault::Reset)),
             _ => ("cut", || cut(Direction::Both)),
         };
         let names: Vec<_> = cluster.hosts.iter().map(|h| &h.name).filter(|h| hosts.contains(h)).collect();
@@ -85,7 +85,7 @@ impl Trial {
         let loss = Loss::Component { component: component.to_owned(), host: host.name.clone() };
         Self {
             name: format!("{verb} {component} {}", host.name),
-            strikes: vec![Strike { host: host.name.clone(), how: How::Fault(fault) }],
+            strikes: vec![Strike { host: host.name.clone(), how: InjectionMethod::Fault(fault) }],
             losses: if momentary { vec![] } else { vec![loss] },
             partition: None,
         }
@@ -104,18 +104,19 @@ impl Trial {
     pub fn degrades_member(&self) -> bool {
         let degrades =
             |fault: &Fault| matches!(fault, Fault::Stall { .. } | Fault::ExhaustInodes { .. } | Fault::ReadLock);
-        self.strikes.iter().any(|strike| matches!(&strike.how, How::Fault(fault) if degrades(fault)))
+        self.strikes.iter().any(|strike| matches!(&strike.how, InjectionMethod::Fault(fault) if degrades(fault)))
     }
 
     /// Whether any of its losses is partial. These take longer to detect, and need not cause an outage.
     pub fn is_partial(&self) -> bool {
-        self.degrades_member() || self.strikes.iter().any(|s| matches!(s.how, How::Fault(Fault::Impair { .. })))
+        self.degrades_member()
+            || self.strikes.iter().any(|s| matches!(s.how, InjectionMethod::Fault(Fault::Impair { .. })))
     }
 
     /// The hosts that can send packets but receive none.
     pub fn inbound_blocked(&self) -> impl Iterator<Item = &HostName> {
         let inbound_blocked = |s: &&Strike| match &s.how {
-            How::Fault(Fault::Cut(cut)) => cut.direction == Direction::In && cut.from.is_empty(),
+            InjectionMethod::Fault(Fault::Cut(cut)) => cut.direction == Direction::In && cut.from.is_empty(),
             _ => false,
         };
         self.strikes.iter().filter(inbound_blocked).map(|s| &s.host)
@@ -125,8 +126,12 @@ impl Trial {
     pub fn resuming_with_stale_state(&self) -> impl Iterator<Item = (&HostName, Option<&str>)> {
         let sides = self.partition.iter().flat_map(|p| p.near.iter().chain(&p.far));
         let struck = self.strikes.iter().filter_map(|s| match &s.how {
-            How::Pause | How::Fault(Fault::Cut(_) | Fault::Impair { .. } | Fault::ReadLock) => Some((&s.host, None)),
-            How::Fault(Fault::Freeze { unit } | Fault::Stall { unit }) => Some((&s.host, Some(unit.as_str()))),
+            InjectionMethod::Pause | InjectionMethod::Fault(Fault::Cut(_) | Fault::Impair { .. } | Fault::ReadLock) => {
+                Some((&s.host, None))
+            }
+            InjectionMethod::Fault(Fault::Freeze { unit } | Fault::Stall { unit }) => {
+                Some((&s.host, Some(unit.as_str())))
+            }
             _ => None,
         });
         struck.chain(sides.map(|host| (host, None)))
@@ -136,8 +141,9 @@ impl Trial {
     pub fn may_duplicate_vip(&self) -> bool {
         let holds = |unit: &str| unit.trim_end_matches(".service") == components::VIP_UNIT.trim_end_matches(".service");
         let silent = |s: &Strike| match &s.how {
-            How::Pause | How::Fault(Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. }) => true,
-            How::Fault(Fault::Freeze { unit }) => holds(unit),
+            InjectionMethod::Pause
+            | InjectionMethod::Fault(Fault::Cut(_) | Fault::CutLink { .. } | Fault::Impair { .. }) => true,
+            InjectionMethod::Fault(Fault::Freeze { unit }) => holds(unit),
             _ => false,
         };
         self.partition.is_some() || self.strikes.iter().any(silent)
@@ -172,9 +178,9 @@ fn impairment(words: &[&str]) -> Option<Impairment> {
 }
 
 /// Isolates a host from all other machines.
-fn cut(direction: Direction) -> How {
+fn cut(direction: Direction) -> InjectionMethod {
     // The SSH exemption is set at injection time, when the operator's address is known.
-    How::Fault(Fault::Cut(Cut { from: vec![], direction, except_ssh_of: None }))
+    InjectionMethod::Fault(Fault::Cut(Cut { from: vec![], direction, except_ssh_of: None }))
 }
 
 /// An invalid fault specification.
@@ -211,7 +217,7 @@ const EXAMPLES: &str = "kill host node2, pause host node2, cut host node2 [in|ou
 ///
 /// # Errors
 /// If the syntax is invalid, a name is not in the cluster file, or `means` does not allow the fault.
-pub fn parse(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, ParseFaultError> {
+pub fn parse(text: &str, cluster: &Cluster, means: AllowedMethods) -> Result<Trial, ParseFaultError> {
     let mut parts = text.split('+').map(|part| parse_one(part.trim(), cluster, means));
     let first = parts.next().ok_or_else(|| ParseFaultError::Grammar(text.to_owned()))??;
     let trial = parts.try_fold(first, |trial, part| {
@@ -222,7 +228,9 @@ pub fn parse(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Parse
         }
         Ok(trial.and(part))
     })?;
-    let total = |how: &How| matches!(how, How::Kill | How::Pause | How::Fault(Fault::Reset));
+    let total = |how: &InjectionMethod| {
+        matches!(how, InjectionMethod::Kill | InjectionMethod::Pause | InjectionMethod::Fault(Fault::Reset))
+    };
     for (place, one) in trial.strikes.iter().enumerate() {
         let mut others = trial.strikes[..place].iter().filter(|s| s.host == one.host);
         if others.any(|other| other == one || total(&one.how) || total(&other.how)) {
@@ -232,7 +240,7 @@ pub fn parse(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Parse
     Ok(trial)
 }
 
-fn parse_one(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, ParseFaultError> {
+fn parse_one(text: &str, cluster: &Cluster, means: AllowedMethods) -> Result<Trial, ParseFaultError> {
     let host = |name: &str| {
         cluster.host(&name.into()).ok_or_else(|| ParseFaultError::Host {
             name: name.to_owned(),
@@ -242,13 +250,15 @@ fn parse_one(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Parse
     let words: Vec<&str> = text.split_whitespace().collect();
     match words.as_slice() {
         [verb @ ("kill" | "pause"), "host", name] => {
-            let how = if *verb == "kill" { How::Kill } else { How::Pause };
+            let how = if *verb == "kill" { InjectionMethod::Kill } else { InjectionMethod::Pause };
             if !means.lab {
                 return Err(ParseFaultError::LabOnly((*verb).to_owned() + " host"));
             }
             Ok(whole_host(text, host(name)?, how))
         }
-        ["reset", "host", name] if means.power => Ok(whole_host(text, host(name)?, How::Fault(Fault::Reset))),
+        ["reset", "host", name] if means.power => {
+            Ok(whole_host(text, host(name)?, InjectionMethod::Fault(Fault::Reset)))
+        }
         ["reset", "host", _] => Err(ParseFaultError::Power),
         ["cut", "host", name, rest @ ..] => {
             let direction = match rest {
@@ -263,7 +273,11 @@ fn parse_one(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Parse
             let impairment = impairment(rest).ok_or_else(|| ParseFaultError::Grammar(text.to_owned()))?;
             let others = cluster.hosts.iter().filter(|other| other.name.as_str() != *name);
             let peers = others.flat_map(Host::own_addresses).collect();
-            Ok(whole_host(text, host(name)?, How::Fault(Fault::Impair { impairment, peers, except_ssh_of: None })))
+            Ok(whole_host(
+                text,
+                host(name)?,
+                InjectionMethod::Fault(Fault::Impair { impairment, peers, except_ssh_of: None }),
+            ))
         }
         ["cut", near, "from", far] => {
             let list = |names: &str| names.split(',').map(host).collect::<Result<Vec<&Host>, _>>();
@@ -283,7 +297,7 @@ fn parse_one(text: &str, cluster: &Cluster, means: Means) -> Result<Trial, Parse
     }
 }
 
-fn whole_host(name: &str, host: &Host, how: How) -> Trial {
+fn whole_host(name: &str, host: &Host, how: InjectionMethod) -> Trial {
     Trial {
         name: name.to_owned(),
         strikes: vec![Strike { host: host.name.clone(), how }],
@@ -341,7 +355,7 @@ fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) 
 }
 
 /// The trials of a drill: every single failure, whether it is tolerated or not, and from order 2 every pair of hosts.
-pub fn trials(cluster: &Cluster, order: usize, with_components: bool, means: Means) -> Vec<Trial> {
+pub fn trials(cluster: &Cluster, order: usize, with_components: bool, means: AllowedMethods) -> Vec<Trial> {
     let hosts: Vec<&HostName> = cluster.hosts.iter().map(|h| &h.name).collect();
     let mut trials: Vec<Trial> =
         hosts.iter().map(|h| Trial::of_hosts(cluster, std::slice::from_ref(*h), means)).collect();

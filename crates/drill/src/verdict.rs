@@ -129,7 +129,7 @@ pub enum Difference {
 }
 
 /// Whether the observed state matches the prediction. `None` allows either stable state.
-pub fn as_promised(serves: Option<bool>, observed: Observed) -> bool {
+pub fn matches_prediction(serves: Option<bool>, observed: Observed) -> bool {
     match observed {
         Observed::NotAsked => true,
         Observed::Served => serves != Some(false),
@@ -150,7 +150,7 @@ pub fn differences(prediction: &Prediction, observation: &Observation) -> Vec<Di
         let serves = promise.expected.serves(&observation.holders.at_fault);
         // The platform's pods may be rescheduled at any moment of the fault.
         let may_be_unstable = serves.is_none() && (prediction.trial.is_partial() || capability == Capability::Platform);
-        if !may_be_unstable && !as_promised(serves, observed) {
+        if !may_be_unstable && !matches_prediction(serves, observed) {
             found.push(Difference::Capability { capability, predicted_to_serve: serves.unwrap_or(true), observed });
         }
     }

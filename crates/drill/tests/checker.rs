@@ -3,7 +3,7 @@
 use crate::common::*;
 use components::Capability;
 use drill::checker::{Contradiction, Findings, Gap, Spread, Tally, check, percentile, tally};
-use drill::history::{Copy, Final, History, Kind, Outcome};
+use drill::history::{DataCopy, FinalState, History, Kind, Outcome};
 
 /// Three acknowledged writes by one host, and one with an unknown outcome.
 fn four() -> History {
@@ -15,7 +15,7 @@ fn four() -> History {
     ])
 }
 
-fn found(history: &History, last: &Final) -> (Findings, Vec<Contradiction>) {
+fn found(history: &History, last: &FinalState) -> (Findings, Vec<Contradiction>) {
     let findings = check(history, Some(last));
     let faults = findings.faults();
     (findings, faults)
@@ -43,7 +43,7 @@ fn a_missing_acknowledged_write_is_lost() {
 #[test]
 fn a_write_that_one_copy_lacks_is_lost_there() {
     let mut last = there(&once(SESSION, &[1, 2, 4]));
-    let copy = |host: &str, sequences: &[u64]| Copy {
+    let copy = |host: &str, sequences: &[u64]| DataCopy {
         capability: Capability::Database,
         host: Some(host.to_owned()),
         values: Ok(once(SESSION, sequences)),
@@ -85,10 +85,10 @@ fn duplicate_values_are_reported() {
 
 #[test]
 fn a_copy_that_was_not_read_back_is_reported_as_unread() {
-    let (findings, faults) = found(&four(), &Final::default());
+    let (findings, faults) = found(&four(), &FinalState::default());
     assert_eq!((faults, findings.unread.len()), (vec![], 1));
-    let unread = Copy { capability: Capability::Database, host: None, values: Err("no login".into()) };
-    let (findings, faults) = found(&four(), &Final { copies: vec![unread] });
+    let unread = DataCopy { capability: Capability::Database, host: None, values: Err("no login".into()) };
+    let (findings, faults) = found(&four(), &FinalState { copies: vec![unread] });
     assert_eq!((faults, findings.unread[0].reason.as_str()), (vec![], "no login"));
 }
 

@@ -2,8 +2,8 @@
 
 use components::Capability;
 use drill::checker::{Contradiction, check};
-use drill::history::{Act, Client, Final, History, Kind, Operation};
-use drill::{Expected, Means, Prediction, parse};
+use drill::history::{Act, Client, FinalState, History, Kind, Operation};
+use drill::{AllowedMethods, Expected, Prediction, parse};
 
 use crate::common::{ok, unknown, value, write};
 
@@ -27,7 +27,7 @@ spec:
 ";
 
 fn promise(cluster: &model::Cluster, fault: &str) -> Option<Expected> {
-    let trial = parse(fault, cluster, Means { lab: true, power: true }).unwrap();
+    let trial = parse(fault, cluster, AllowedMethods { lab: true, power: true }).unwrap();
     let promises = Prediction::new(cluster, &components::capabilities(cluster), trial).capabilities;
     promises.into_iter().find(|it| it.capability == Capability::Platform).map(|it| it.expected)
 }
@@ -92,7 +92,7 @@ fn an_acknowledged_value_must_be_read_back_before_it_is_replaced() {
         ("never written", "w1 r7", &[Phantom], 0),
         ("the last read failed", "w1 r1 w2", &[], 1),
     ] {
-        let findings = check(&history(operations), Some(&Final::default()));
+        let findings = check(&history(operations), Some(&FinalState::default()));
         assert_eq!((findings.faults().as_slice(), findings.unread.len()), (faults, unread), "{case}");
     }
 }

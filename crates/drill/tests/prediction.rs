@@ -1,10 +1,10 @@
 //! The expected predictions for the presets and examples.
 
 use components::{Capability, Rule};
-use drill::{EXERCISED, Expected, Holders, Means, Prediction, Reads, parse, trials};
+use drill::{AllowedMethods, EXERCISED, Expected, Holders, Prediction, Reads, parse, trials};
 use model::Cluster;
 
-const ALL: Means = Means { lab: true, power: true };
+const ALL: AllowedMethods = AllowedMethods { lab: true, power: true };
 
 /// Loads an example with all addresses managed by Quorate, because drills send nothing to the platform's addresses.
 fn example(name: &str) -> Cluster {
@@ -251,7 +251,7 @@ fn a_prediction_round_trips_through_json() {
         let cluster = example(name);
         let rules = components::capabilities(&cluster);
         let mut all = trials(&cluster, 2, true, ALL);
-        all.extend(trials(&cluster, 1, false, Means::default()));
+        all.extend(trials(&cluster, 1, false, AllowedMethods::default()));
         if cluster.hosts.len() > 1 {
             all.push(parse("cut node1 from node2", &cluster, ALL).unwrap());
         }

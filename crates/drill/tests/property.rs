@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use crate::common::*;
 use drill::checker::{Contradiction, check};
-use drill::history::{Act, Final, History, Operation, Outcome, Value};
+use drill::history::{Act, FinalState, History, Operation, Outcome, Value};
 use proptest::prelude::*;
 use proptest::sample::Index;
 
@@ -37,7 +37,7 @@ fn primary(at: u64) -> Option<&'static str> {
 }
 
 /// Simulates a store that never loses a write, in chronological order.
-fn live(clients: Vec<Vec<Step>>) -> (History, Final) {
+fn live(clients: Vec<Vec<Step>>) -> (History, FinalState) {
     let mut events: Vec<(u64, Operation)> = Vec::new();
     let mut late_effects = Vec::new();
     for steps in clients {
@@ -108,13 +108,13 @@ fn live(clients: Vec<Vec<Step>>) -> (History, Final) {
 }
 
 prop_compose! {
-    fn lives()(session in steps(SESSION), visitor in steps(VISITOR), reader in steps(READER)) -> (History, Final) {
+    fn lives()(session in steps(SESSION), visitor in steps(VISITOR), reader in steps(READER)) -> (History, FinalState) {
         live(vec![session, visitor, reader])
     }
 }
 
 /// Plants an anomaly. Returns false if the history has no suitable operation.
-fn plant(fault: Contradiction, history: &mut History, last: &mut Final, at: Index) -> bool {
+fn plant(fault: Contradiction, history: &mut History, last: &mut FinalState, at: Index) -> bool {
     let values = last.copies[0].values.as_mut().unwrap();
     let pick = |of: Vec<usize>| (!of.is_empty()).then(|| of[at.index(of.len())]);
     let operations = &mut history.operations;

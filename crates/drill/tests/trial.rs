@@ -1,15 +1,15 @@
 //! The `--fault` syntax: every valid form, the errors, and the default trials of a drill.
 
-use drill::{How, Means, ParseFaultError, Trial, parse, trials};
+use drill::{AllowedMethods, InjectionMethod, ParseFaultError, Trial, parse, trials};
 use model::{Cluster, HostName, Preset, preset};
 use proptest::prelude::*;
 use survival::Loss;
 use wire::Fault;
 use wire::fault::Direction;
 
-const NOTHING: Means = Means { lab: false, power: false };
-const LAB: Means = Means { lab: true, power: false };
-const ALL: Means = Means { lab: true, power: true };
+const NOTHING: AllowedMethods = AllowedMethods { lab: false, power: false };
+const LAB: AllowedMethods = AllowedMethods { lab: true, power: false };
+const ALL: AllowedMethods = AllowedMethods { lab: true, power: true };
 
 fn cluster(which: Preset) -> Cluster {
     model::parse(preset(which)).unwrap()
@@ -21,23 +21,23 @@ fn three() -> Cluster {
 
 /// A trial in one line: its faults, its losses, and the sides of its partition.
 fn words(trial: &Trial) -> String {
-    let how = |how: &How| match how {
-        How::Kill => "kill".to_owned(),
-        How::Pause => "pause".to_owned(),
-        How::Fault(Fault::Reset) => "reset".to_owned(),
-        How::Fault(Fault::Kill { unit }) => format!("kill {unit}"),
-        How::Fault(Fault::Freeze { unit }) => format!("freeze {unit}"),
-        How::Fault(Fault::Stop { unit }) => format!("stop {unit}"),
-        How::Fault(Fault::Fill { directory }) => format!("fill {}", directory.display()),
-        How::Fault(Fault::CutLink { address, .. }) => format!("cut {address}"),
-        How::Fault(
+    let how = |how: &InjectionMethod| match how {
+        InjectionMethod::Kill => "kill".to_owned(),
+        InjectionMethod::Pause => "pause".to_owned(),
+        InjectionMethod::Fault(Fault::Reset) => "reset".to_owned(),
+        InjectionMethod::Fault(Fault::Kill { unit }) => format!("kill {unit}"),
+        InjectionMethod::Fault(Fault::Freeze { unit }) => format!("freeze {unit}"),
+        InjectionMethod::Fault(Fault::Stop { unit }) => format!("stop {unit}"),
+        InjectionMethod::Fault(Fault::Fill { directory }) => format!("fill {}", directory.display()),
+        InjectionMethod::Fault(Fault::CutLink { address, .. }) => format!("cut {address}"),
+        InjectionMethod::Fault(
             fault @ (Fault::Impair { .. }
             | Fault::Stall { .. }
             | Fault::ExhaustInodes { .. }
             | Fault::ReadLock
             | Fault::Setting { .. }),
         ) => fault.note().to_string(),
-        How::Fault(Fault::Cut(cut)) => {
+        InjectionMethod::Fault(Fault::Cut(cut)) => {
             assert_eq!((&cut.from[..], cut.except_ssh_of), (&[][..], None));
             let direction = match cut.direction {
                 Direction::Both => "both",
@@ -119,7 +119,7 @@ fn invalid_faults_return_specific_errors() {
         host: "node1".to_owned(),
         verb: verb.to_owned(),
     };
-    let cases: Vec<(&str, Means, ParseFaultError)> = vec![
+    let cases: Vec<(&str, AllowedMethods, ParseFaultError)> = vec![
         ("", ALL, grammar("")),
         ("kill", ALL, grammar("kill")),
         ("kill node1", ALL, grammar("kill node1")),
@@ -208,7 +208,8 @@ fn host_trials_use_the_most_severe_available_method() {
         let all = trials(&three(), 2, false, means);
         all.iter().map(|t| t.name.split(' ').next().unwrap().to_owned()).collect::<std::collections::BTreeSet<_>>()
     };
-    for (means, verb) in [(ALL, "kill"), (LAB, "kill"), (Means { lab: false, power: true }, "reset"), (NOTHING, "cut")]
+    for (means, verb) in
+        [(ALL, "kill"), (LAB, "kill"), (AllowedMethods { lab: false, power: true }, "reset"), (NOTHING, "cut")]
     {
         assert_eq!(Vec::from_iter(verbs(means)), [verb], "{means:?}");
     }
@@ -218,7 +219,7 @@ fn host_trials_use_the_most_severe_available_method() {
 fn names_of_trials_parse_back_to_the_same_trial() {
     for which in [Preset::Single, Preset::ThreeNode, Preset::FiveNode] {
         let cluster = cluster(which);
-        for means in [NOTHING, LAB, Means { lab: false, power: true }, ALL] {
+        for means in [NOTHING, LAB, AllowedMethods { lab: false, power: true }, ALL] {
             for trial in trials(&cluster, 2, true, means) {
                 assert_eq!(parse(&trial.name, &cluster, means).as_ref(), Ok(&trial), "{}", trial.name);
             }
@@ -271,7 +272,7 @@ fn texts() -> impl Strategy<Value = String> {
 proptest! {
     #[test]
     fn parsing_never_panics(text in prop_oneof![any::<String>(), texts()], lab: bool, power: bool) {
-        let (cluster, means) = (three(), Means { lab, power });
+        let (cluster, means) = (three(), AllowedMethods { lab, power });
         match parse(&text, &cluster, means) {
             // Every valid trial injects a fault, and its name parses to the same trial.
             Ok(trial) => {

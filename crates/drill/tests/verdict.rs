@@ -3,7 +3,7 @@
 use components::Capability::{Coordination, Database, Ingress, Storage};
 use drill::{
     CapabilityObservation, DataObservation, Difference, Expected, HolderObservation, Holders, Holding, Observation,
-    Observed, Prediction, Promise, Reads, Trial, as_promised, differences,
+    Observed, Prediction, Promise, Reads, Trial, differences, matches_prediction,
 };
 use wire::Note;
 
@@ -40,7 +40,7 @@ fn a_conditional_loss_depends_on_the_address_holder() {
 
 #[test]
 fn an_open_prediction_accepts_only_stable_states() {
-    let fits = |serves, observed| as_promised(serves, observed);
+    let fits = |serves, observed| matches_prediction(serves, observed);
     assert!(fits(None, Observed::Served) && fits(None, Observed::Lost) && !fits(None, Observed::Unsteady));
     assert!(fits(Some(true), Observed::Served) && !fits(Some(true), Observed::Lost));
     assert!(!fits(Some(false), Observed::Served) && fits(Some(false), Observed::Lost));

@@ -55,13 +55,13 @@ impl Write for Sha256 {
 
 /// A verified image file on the operator's machine.
 #[derive(Clone, Debug)]
-pub struct Carried {
+pub struct ImageFile {
     pub image: Image,
     pub path: PathBuf,
     pub bytes: u64,
 }
 
-impl Carried {
+impl ImageFile {
     /// Its packages and their versions, one per line.
     pub fn contents(&self) -> Result<String, Error> {
         let read = || {
@@ -78,7 +78,7 @@ impl Carried {
 }
 
 /// Reads an image and verifies its digest and signature.
-pub fn open(path: &Path) -> Result<Carried, Error> {
+pub fn open(path: &Path) -> Result<ImageFile, Error> {
     let refused = |code: &str| Error::Noted(Note::new(code).with("path", path.display()));
     let unreadable = || Error::file("cannot read", path);
     let mut file = BufReader::with_capacity(256 << 10, File::open(path).map_err(unreadable())?);
@@ -111,12 +111,12 @@ pub fn open(path: &Path) -> Result<Carried, Error> {
     }
     hash.update(&closing);
     image.digest = hash.hex();
-    Ok(Carried { image, path: path.to_owned(), bytes })
+    Ok(ImageFile { image, path: path.to_owned(), bytes })
 }
 
 /// Reads the images of one cluster or bundle, which has at most one for each architecture.
-pub fn open_all(paths: &[PathBuf]) -> Result<Vec<Carried>, Error> {
-    let mut files: Vec<Carried> = Vec::new();
+pub fn open_all(paths: &[PathBuf]) -> Result<Vec<ImageFile>, Error> {
+    let mut files: Vec<ImageFile> = Vec::new();
     for path in paths {
         let file = open(path)?;
         if let Some(other) = files.iter().find(|other| other.image.architecture == file.image.architecture) {

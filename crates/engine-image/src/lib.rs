@@ -11,5 +11,5 @@ mod signature;
 
 pub use content::{content_digest, content_digest_of_copy};
 pub use error::Error;
-pub use file::{Carried, begin, end, open, open_all};
+pub use file::{ImageFile, begin, end, open, open_all};
 pub use signature::Key;

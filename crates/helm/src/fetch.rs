@@ -42,7 +42,7 @@ pub fn unpack(chart: &Chart, url: &str, archive: &[u8]) -> Result<ChartFiles, No
         Some((expected, actual)) if actual.trim_start_matches('v').split(['-', '+']).next() != Some(expected) => {
             Err(Note::new("chart-version")
                 .with("url", url)
-                .with("actual", net::tame(&actual))
+                .with("actual", net::sanitize_line(&actual))
                 .with("expected", expected))
         }
         _ => Ok(files),
@@ -85,7 +85,7 @@ pub fn fetch(chart: &Chart, local: Option<&[u8]>, open: Open<'_>) -> Result<Veri
     };
     let compare = |expected: &str, actual: &str| {
         let note = if chart.sha256.is_some() { Note::new("chart-pin-mismatch") } else { Note::new("chart-mismatch") };
-        let note = note.with("url", &url).with("expected", net::tame(expected));
+        let note = note.with("url", &url).with("expected", net::sanitize_line(expected));
         let is_equal = expected.trim_start_matches("sha256:").eq_ignore_ascii_case(actual);
         if is_equal { Ok(()) } else { Err(note.with("actual", actual)) }
     };

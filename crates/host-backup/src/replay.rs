@@ -11,7 +11,7 @@ use std::time::Duration;
 use backup::{Binlog, BinlogFilter, Position, Window, seal};
 use host_database::mariadb::{Session, literal};
 use host_system::{Error, resources};
-use net::tame;
+use net::sanitize_line;
 use secret::Secret;
 use wire::Note;
 use wire::backup::{BackupRecord, Until};
@@ -142,7 +142,7 @@ impl RelayLog {
             let field = |name: &str| status.get(name).map(String::as_str).unwrap_or_default();
             if field("slave_sql_running") != "Yes" {
                 let note = Note::new("backup-replay-failed").with("log", &self.source);
-                return Err(Error::Noted(note.with("error", tame(field("last_sql_error")))));
+                return Err(Error::Noted(note.with("error", sanitize_line(field("last_sql_error")))));
             }
             let at: u64 = field("relay_log_pos").parse().unwrap_or_default();
             let here = self.path.file_name().is_some_and(|n| n.to_string_lossy() == field("relay_log_file"));

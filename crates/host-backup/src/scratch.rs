@@ -7,7 +7,7 @@ use std::process::Stdio;
 use std::time::Duration;
 
 use host_database::mariadb::scratch::{Instance, Launch};
-use host_database::mariadb::{OF_DATA, Options, Session};
+use host_database::mariadb::{Options, STORAGE_FORMAT_SETTINGS, Session};
 use host_system::command::{self, Running};
 use host_system::{Error, resources};
 use wire::{Note, code};
@@ -112,7 +112,7 @@ fn buffer_pool_mib() -> u64 {
 /// Settings of the live server without which its data or its logs cannot be read.
 fn data_options() -> Vec<String> {
     let options = Options::read();
-    OF_DATA.iter().filter_map(|name| Some(format!("--{name}={}", options.last(name)?))).collect()
+    STORAGE_FORMAT_SETTINGS.iter().filter_map(|name| Some(format!("--{name}={}", options.last(name)?))).collect()
 }
 
 /// Makes the server's account the owner of a directory tree.

@@ -6,7 +6,7 @@ use std::process::Stdio;
 
 use host_system::Error;
 use host_system::command::Running;
-use net::tame;
+use net::sanitize_line;
 use wire::Note;
 
 /// Numeric owners, and none of the storage's internal attributes.
@@ -73,7 +73,7 @@ pub(super) fn path(complaint: &str) -> Option<Vec<u8>> {
 }
 
 fn failed(outcome: String, complaints: &[&String]) -> Error {
-    let first: Vec<_> = complaints.iter().take(3).map(|complaint| tame(complaint)).collect();
+    let first: Vec<_> = complaints.iter().take(3).map(|complaint| sanitize_line(complaint)).collect();
     Error::Command { program: "tar".to_owned(), outcome, message: first.join("; ") }
 }
 
@@ -107,7 +107,7 @@ pub(super) fn read(tar: Running) -> Result<(), Error> {
     }
     let about = |words: &str, code: &str| {
         let path = path(complaints.iter().find(|complaint| has(complaint, &[words]))?)?;
-        Some(Error::Noted(Note::new(code).with("path", tame(&String::from_utf8_lossy(&path[2..])))))
+        Some(Error::Noted(Note::new(code).with("path", sanitize_line(&String::from_utf8_lossy(&path[2..])))))
     };
     let known = about("Not found in archive", "files-no-such").or_else(|| about("Cannot hard link", "files-hard-link"));
     Err(known.unwrap_or_else(|| failed(format!("failed ({status})"), &complaints.iter().collect::<Vec<_>>())))

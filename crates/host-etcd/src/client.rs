@@ -376,7 +376,7 @@ mod tests {
     fn a_closed_endpoint_fails_quickly_without_a_change() {
         let closed = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let client = Client {
-            agent: net::http::client(net::http::straight(ATTEMPT_TIMEOUT).build()),
+            agent: net::http::client(net::http::direct_config(ATTEMPT_TIMEOUT).build()),
             endpoints: vec![closed, closed],
             preference: EndpointPreference::default(),
         };

@@ -46,7 +46,7 @@ fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), EtcdError> {
     let Some(impairment) = report.own_impairment() else { return Ok(()) };
     candidates.retain(|member| !member.learner && !report.impaired.contains_key(&member.name));
     // A status request would need a TLS handshake, which does not pass an MTU black hole.
-    candidates.retain(|member| net::knock(&endpoints(member), QUERY).into_values().any(|open| open));
+    candidates.retain(|member| net::probe_ports(&endpoints(member), QUERY).into_values().any(|open| open));
     let Some(successor) = candidates.iter().cycle().nth(failures) else { return Ok(()) };
     client.transfer_leadership(&successor.id, Instant::now() + TRANSFER)?;
     tracing::info!(to = successor.name, "transferred etcd leadership away from this impaired host");

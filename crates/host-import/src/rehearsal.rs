@@ -5,7 +5,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use host_database::mariadb::scratch::{Instance, Launch};
-use host_database::mariadb::{OF_DATA, Session, SessionError, code};
+use host_database::mariadb::{STORAGE_FORMAT_SETTINGS, Session, SessionError, code};
 use host_system::{Error, disk};
 use import::Plan;
 use wire::Note;
@@ -70,7 +70,7 @@ fn with_scratch_server(target: &Target, plan: &Plan) -> Result<Vec<Finding>, Err
             "Description=Scratch server for the check of an import".to_owned(),
             // Ends the server if this process is killed.
             "RuntimeMaxSec=1h".to_owned(),
-            instance.initialization(&options(|name| OF_DATA.contains(&name))),
+            instance.initialization(&options(|name| STORAGE_FORMAT_SETTINGS.contains(&name))),
         ],
         options: &options(|_| true),
         limit: Duration::from_secs(10),

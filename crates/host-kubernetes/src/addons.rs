@@ -181,7 +181,7 @@ fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
 }
 
 pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: bool) -> Result<(), Error> {
-    let api = api::any_master().map_err(Error::Noted)?;
+    let api = api::admin_client().map_err(Error::Noted)?;
     let marked = || retry_until(LIMIT, || nodes.iter().try_for_each(|(name, roles)| set_roles(&api, name, *roles)));
     let made = serde_json::to_string(addons).unwrap_or_default();
     let before = retry_until(LIMIT, || api.written(RECORD))?;

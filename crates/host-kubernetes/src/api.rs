@@ -8,7 +8,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use components::kubernetes::BALANCER;
 use net::kubernetes::Api;
-use net::tame;
+use net::sanitize_line;
 use serde_json::Value;
 use wire::Note;
 use wire::kubernetes::{KUBELET_IDENTITY, PKI};
@@ -37,7 +37,7 @@ pub(super) fn admin(address: SocketAddr, limit: Duration) -> Result<Api, Note> {
 }
 
 /// An administrator's client for any API server that is ready.
-pub fn any_master() -> Result<Api, Note> {
+pub fn admin_client() -> Result<Api, Note> {
     admin(BALANCER, REQUEST_TIMEOUT)
 }
 
@@ -97,5 +97,5 @@ pub(super) fn is_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
         return Ok(());
     }
     let said = ready.and_then(|it| it["message"].as_str()).unwrap_or("-");
-    Err(Note::new("kubernetes-not-ready").with("node", name).with("said", tame(said)))
+    Err(Note::new("kubernetes-not-ready").with("node", name).with("said", sanitize_line(said)))
 }

@@ -73,7 +73,7 @@ pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error>
 
 /// Drains and deletes a node, from a control plane node. A lost node is not drained: its pods would never terminate.
 pub(super) fn remove_node(node: &str) -> Result<(), Error> {
-    let (api, limit) = (api::any_master().map_err(Error::Noted)?, Duration::from_secs(settings()?.drain_s));
+    let (api, limit) = (api::admin_client().map_err(Error::Noted)?, Duration::from_secs(settings()?.drain_s));
     let Some(seen) = retry_until(API_WAIT, || api.get(&node_path(node)))? else { return Ok(()) };
     let answers = |address: &str| {
         let address =

@@ -135,7 +135,7 @@ fn rewrite(api: &Api, path: &str) -> Result<(), Error> {
 /// Every API server must already write with `key`.
 pub(super) fn encrypt_secrets(key: &str, purge_history: PurgeHistory) -> Result<(), Error> {
     let written = ControlPlaneRecord::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-missing")))?;
-    let api = &api::any_master().map_err(Error::Noted)?;
+    let api = &api::admin_client().map_err(Error::Noted)?;
     let paths = retry_until(RETRY, || secret_paths(api))?;
     std::thread::scope(|scope| {
         let rewrite_all = |part: &[Value]| part.iter().filter_map(Value::as_str).try_for_each(|it| rewrite(api, it));

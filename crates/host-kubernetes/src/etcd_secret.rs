@@ -59,7 +59,7 @@ pub(super) fn restarted(api: &Api) -> Result<(), Note> {
 }
 
 pub(super) fn make() -> Result<(), Error> {
-    let ([space, name], api) = (ETCD_SECRET, api::any_master().map_err(Error::Noted)?);
+    let ([space, name], api) = (ETCD_SECRET, api::admin_client().map_err(Error::Noted)?);
     // The platform's pods read it once and would miss a renewal, so it is valid for as long as its CA.
     let holder = Holder { days: AUTHORITY_DAYS, ..Holder::client(name, None) };
     let issued = issue(&issuer(ETCD_CA), holder, None, OffsetDateTime::now_utc()).map_err(issue_error)?;

@@ -17,7 +17,7 @@ use super::fencing::attach::Attacher;
 use super::fencing::node::readmit_returned;
 use super::master::{ControlPlaneRecord, lock_control_plane};
 use super::node::uncordon_after_maintenance;
-use super::turn::Turn;
+use super::turn::Lease;
 use super::{PROTOCOL, TABLE, api, credentials, settings, stale, volumes};
 
 const ROUND: Duration = Duration::from_secs(5);
@@ -26,10 +26,10 @@ const DUE: time::Duration = time::Duration::days(90);
 /// With less validity left, a renewal does not wait for other nodes.
 const URGENT: time::Duration = time::Duration::days(1);
 /// Control plane nodes restart one at a time.
-const RENEWAL: Turn = Turn { name: "quorate-renewal", lasts_ms: 600_000 };
+const RENEWAL: Lease = Lease { name: "quorate-renewal", lasts_ms: 600_000 };
 
 /// Returns when the binary is replaced, so that systemd starts the new one. `run_delegated_probes` gets its own thread.
-pub fn keep(run_delegated_probes: fn()) {
+pub fn run_daemon(run_delegated_probes: fn()) {
     // A separate thread, so that routes are maintained while the node waits for its control plane pods.
     thread::spawn(|| {
         repeat(|node| network(node).and(uncordon_after_maintenance(&node.name, None).map_err(Error::Noted)), || true)
@@ -89,7 +89,7 @@ fn run_with_input(words: [&str; 3], input: String) -> Result<(), Error> {
     let failed = || Error::Command {
         program: words.join(" "),
         outcome: "failed".to_owned(),
-        message: net::tame(&output.stderr),
+        message: net::sanitize_line(&output.stderr),
     };
     if output.success { Ok(()) } else { Err(failed()) }
 }
@@ -113,7 +113,7 @@ fn network(node: &Node) -> Result<(), Error> {
 }
 
 fn take_turn(node: &Node) -> Result<(), Note> {
-    let other = RENEWAL.take(&api::any_master()?, &node.name)?;
+    let other = RENEWAL.take(&api::admin_client()?, &node.name)?;
     other.map_or(Ok(()), |master| Err(Note::new("kubernetes-turn").with("master", master)))
 }
 
@@ -149,7 +149,7 @@ fn certificates(node: &Node) -> Result<(), Error> {
     tracing::info!("restarting the control plane to load its new certificates");
     written.start()?;
     if turn.is_some() {
-        api::any_master().and_then(|api| RENEWAL.end(&api)).map_err(Error::Noted)?;
+        api::admin_client().and_then(|api| RENEWAL.end(&api)).map_err(Error::Noted)?;
     }
     Ok(())
 }

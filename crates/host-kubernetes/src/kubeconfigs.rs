@@ -86,7 +86,7 @@ fn delete_revoked(api: &Api, ids: &[String]) -> Result<(), Note> {
 }
 
 pub fn answer(request: &AccessRequest) -> Result<Vec<AccessGrant>, Error> {
-    let api = api::any_master().map_err(Error::Noted)?;
+    let api = api::admin_client().map_err(Error::Noted)?;
     let answer = match request {
         AccessRequest::List => {
             bindings(&api).map(|all| all.iter().filter(|it| is_valid(it)).filter_map(grant_of).collect())
@@ -115,6 +115,6 @@ pub(super) fn enforce_revocations() -> Result<(), Error> {
     if ids.is_empty() {
         Ok(())
     } else {
-        api::any_master().and_then(|api| delete_revoked(&api, &ids)).map_err(Error::Noted)
+        api::admin_client().and_then(|api| delete_revoked(&api, &ids)).map_err(Error::Noted)
     }
 }

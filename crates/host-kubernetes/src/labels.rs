@@ -50,7 +50,7 @@ fn patch(node: &Value, wanted: &NodeLabels) -> Value {
 }
 
 pub(super) fn apply(name: &str, wanted: &NodeLabels) -> Result<(), Error> {
-    let (api, path) = (api::any_master().map_err(Error::Noted)?, node_path(name));
+    let (api, path) = (api::admin_client().map_err(Error::Noted)?, node_path(name));
     retry_until(LIMIT, || {
         let node = api.get(&path)?.ok_or_else(|| Note::new("kubernetes-unregistered").with("node", name))?;
         api.merge(&path, &patch(&node, wanted))

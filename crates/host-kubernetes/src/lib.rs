@@ -54,13 +54,13 @@ use serde::Serialize;
 use wire::Note;
 use wire::kubernetes::{Node, SETTINGS, Work};
 
-pub use api::any_master;
+pub use api::admin_client;
 pub use drain::evict_pod;
 pub use encryption::PurgeHistory;
 pub use facts::facts;
 pub use fencing::node::fence;
 pub use images::pull_all as pull_images;
-pub use keeper::keep;
+pub use keeper::run_daemon;
 pub use kubeconfigs::answer as answer_kubeconfig;
 pub use locality::localize;
 pub use master::validate_configuration;
@@ -69,7 +69,7 @@ pub use placement::read as read_placement;
 pub use probe::probe;
 pub use release::{kubectl, open as download};
 pub use reset::reset;
-pub use turn::Turn;
+pub use turn::Lease;
 
 /// State that persists between runs.
 const STATE_FILES: &str = "/var/lib/quorate/kubernetes";
@@ -97,7 +97,7 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::EtcdSecret => etcd_secret::make(),
         Work::StorageClass { name } => volumes::create_class(name),
         Work::NoStorageClass { name } => volumes::remove_class(name),
-        Work::ForgetAuthorities => authorities::unpublish_former(&api::any_master().map_err(Error::Noted)?),
+        Work::ForgetAuthorities => authorities::unpublish_former(&api::admin_client().map_err(Error::Noted)?),
         Work::TellPods => tokens::propagate(),
         Work::RestartPods => restart::outdated(),
         Work::Unenrol { .. } => node::unenrol(),

@@ -50,7 +50,7 @@ fn rejection(batch: &ManifestBatch, stderr: &str) -> (Note, bool) {
     } else {
         // Messages are shortened, so begin with the line that matters.
         let start = permanent.and_then(|at| stderr[..at].rfind('\n')).unwrap_or(0);
-        Note::new("kubernetes-manifest-rejected").with("said", net::tame(&stderr[start..]))
+        Note::new("kubernetes-manifest-rejected").with("said", net::sanitize_line(&stderr[start..]))
     };
     (note.with("source", &batch.source), permanent.is_some())
 }
@@ -88,7 +88,7 @@ fn apply_all(batches: &[ManifestBatch]) -> Result<(), Error> {
 pub(super) fn apply(update: Option<&Secret>, forget: &[String]) -> Result<(), Error> {
     let update: Option<ManifestUpdate> = update.and_then(|text| serde_json::from_str(text.expose()).ok());
     let update = update.ok_or_else(|| Error::Damaged("the step is missing the manifests to apply".to_owned()))?;
-    let api = api::any_master().map_err(Error::Noted)?;
+    let api = api::admin_client().map_err(Error::Noted)?;
     let mut digests = retry_until(LIMIT, || applied(&api))?;
     // Objects in a new namespace or of a new CRD cannot be checked yet.
     update.batches.iter().try_for_each(|batch| attempt(batch, true).map(drop))?;

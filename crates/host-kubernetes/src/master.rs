@@ -220,7 +220,7 @@ pub fn validate_configuration(master: &Master) -> Result<(), Error> {
     let output = command::of_list(&words, Some(&Secret::new(master.kubeadm.clone())), command::SHORT);
     let Some(output) = output.ok().filter(|output| !output.success) else { return Ok(()) };
     let errors = output.stderr.lines().filter(|line| !line.starts_with("To see the stack trace"));
-    let reason: Vec<_> = errors.map(net::tame).collect();
+    let reason: Vec<_> = errors.map(net::sanitize_line).collect();
     let note = Note::new(code::CONFIG_REJECTED).with("program", "kubeadm").with("file", "kubeadm.yaml");
     Err(Error::Noted(note.with("reason", reason.join("; "))))
 }

@@ -4,7 +4,7 @@
 
 use net::kubernetes::Api;
 use net::probes::{LIMIT, ProbeResult};
-use net::tame;
+use net::sanitize_line;
 use serde_json::Value;
 use wire::Note;
 
@@ -56,7 +56,7 @@ fn start_failure(pod: &Value) -> Option<Note> {
     })?;
     let [namespace, pod] = name(pod);
     let note = Note::new("kubernetes-plugin-pod-failing").with("namespace", namespace).with("pod", pod);
-    Some(note.with("reason", tame(&reason)))
+    Some(note.with("reason", sanitize_line(&reason)))
 }
 
 #[cfg(test)]

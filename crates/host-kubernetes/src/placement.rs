@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use components::kubernetes::BALANCER;
 use components::placement::Collector;
 use host_system::command;
-use net::tame;
+use net::sanitize_line;
 use serde_json::Value;
 use wire::Note;
 use wire::placement::{Access, DEADLINE_S, Inventory, PAGE_LIMIT_S, Reading, Source};
@@ -38,7 +38,8 @@ pub fn read(source: &Source) -> Reading {
 }
 
 fn kubectl(program: &str, kubeconfig: &str, path: &str) -> Result<Value, Note> {
-    let failed = |said: &str| Note::new("platform-program-fails").with("program", "kubectl").with("said", tame(said));
+    let failed =
+        |said: &str| Note::new("platform-program-fails").with("program", "kubectl").with("said", sanitize_line(said));
     let output = command::run(program, &["--kubeconfig", kubeconfig, "get", "--raw", path], PAGE_LIMIT)
         .map_err(|error| failed(&error.to_string()))?;
     if !output.success {

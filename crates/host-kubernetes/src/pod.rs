@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use components::kubernetes::BALANCER;
 use net::kubernetes::Api;
 use net::probes::{LIMIT, ProbeResult};
-use net::tame;
+use net::sanitize_line;
 use serde_json::{Value, json};
 use wire::Note;
 

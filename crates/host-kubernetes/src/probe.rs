@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use net::kubernetes::Api;
 use net::probes::{LIMIT, ProbeResult, http};
-use net::{tame, web};
+use net::{sanitize_line, web};
 use wire::Note;
 use wire::kubernetes::{Check, KUBELET, KUBELET_VERSION};
 
@@ -85,7 +85,7 @@ pub(super) fn healthy(program: &str, port: u16) -> Result<(), Note> {
 pub(super) fn kubelet(address: SocketAddr) -> Result<(), Note> {
     let said = match http::get(&format!("http://{address}/healthz")) {
         Ok((200, _)) => return Ok(()),
-        Ok((_, page)) => tame(&page),
+        Ok((_, page)) => sanitize_line(&page),
         Err(error) => error.to_string(),
     };
     Err(Note::new("kubernetes-kubelet-silent").with("said", said))
@@ -119,7 +119,7 @@ fn ready() -> Result<ProbeResult, Note> {
             let version = node.as_ref().and_then(kubelet_version);
             // Only a warning, so that `apply` can still change the eviction thresholds.
             let result = ProbeResult { note: node.as_ref().and_then(api::pressure), ..ProbeResult::good() };
-            Ok(version.into_iter().fold(result, |result, it| result.reading(KUBELET_VERSION, tame(it))))
+            Ok(version.into_iter().fold(result, |result, it| result.reading(KUBELET_VERSION, sanitize_line(it))))
         }
     }
 }

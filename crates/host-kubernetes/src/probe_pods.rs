@@ -81,7 +81,7 @@ fn objects(image: &str) -> Vec<(String, Value)> {
 
 /// The pods are not awaited: they may need a network plugin that is not installed yet.
 pub(super) fn install(image: &str) -> Result<(), Error> {
-    let api = api::any_master().map_err(Error::Noted)?;
+    let api = api::admin_client().map_err(Error::Noted)?;
     objects(image).iter().try_for_each(|(path, object)| retry_until(LIMIT, || api.apply(path, object)))
 }
 

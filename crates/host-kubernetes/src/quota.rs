@@ -18,7 +18,8 @@ static LAST: Mutex<Option<(Instant, ProbeResult)>> = Mutex::new(None);
 pub(super) fn probe(address: SocketAddr) -> ProbeResult {
     let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
     if last.as_ref().is_none_or(|(when, _)| when.elapsed() >= CACHE_TTL) {
-        let asked = http::client(http::straight(LIMIT / 2).build()).get(format!("http://{address}/metrics")).call();
+        let asked =
+            http::client(http::direct_config(LIMIT / 2).build()).get(format!("http://{address}/metrics")).call();
         let page = asked.and_then(|mut answer| answer.body_mut().read_to_string()).unwrap_or_default();
         *last = Some((Instant::now(), judge(&page).unwrap_or_else(ProbeResult::good)));
     }

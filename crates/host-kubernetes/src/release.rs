@@ -82,7 +82,7 @@ pub(super) fn open_through(from: &str, proxy: Option<&Proxy>) -> io::Result<Box<
     if answer.status() != 200 {
         return Err(io::Error::other(format!("HTTP {}", answer.status())));
     }
-    Ok(Box::new(web::Flowing::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT)))
+    Ok(Box::new(web::IdleTimeoutReader::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT)))
 }
 
 pub(super) fn fetch_error(from: &str) -> impl FnOnce(io::Error) -> Error + use<> {
@@ -117,7 +117,7 @@ fn download(from: &str, to: &Path) -> io::Result<()> {
 pub(super) fn save_verified(from: &mut dyn Read, sum: &str, to: &Path) -> io::Result<()> {
     let fresh = to.with_extension("part");
     let mut file = File::options().write(true).create(true).truncate(true).mode(0o755).open(&fresh)?;
-    let (digest, _) = hash::through(from, &mut |piece| file.write_all(piece))?;
+    let (digest, _) = hash::digest_with(from, &mut |piece| file.write_all(piece))?;
     if !sum.eq_ignore_ascii_case(digest.hex()) {
         return Err(io::Error::other(format!(
             "checksum mismatch: SHA-256 {} differs from the published checksum",

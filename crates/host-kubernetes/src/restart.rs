@@ -197,7 +197,7 @@ pub(super) fn outdated() -> Result<(), Error> {
     let path = state_file("restart.lock");
     let _lock =
         File::create(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))?;
-    let (api, begun) = (api::any_master().map_err(Error::Noted)?, Instant::now());
+    let (api, begun) = (api::admin_client().map_err(Error::Noted)?, Instant::now());
     let (secret, mut told) = retry_until(API_WAIT, || Ok((etcd_secret::read(&api)?, TokenRollout::read(&api)?)))?;
     let (of_secret, of_api) =
         (secret.as_ref().and_then(etcd_secret::outdated), told.as_mut().and_then(|told| told.outdated.take()));

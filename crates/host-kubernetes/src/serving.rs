@@ -50,7 +50,7 @@ pub(super) fn approve_requests(node: &Node) -> Result<(), Note> {
     if node.kubelets.is_empty() || ControlPlaneRecord::load().is_none() {
         return Ok(());
     }
-    let api = api::any_master()?;
+    let api = api::admin_client()?;
     for mut request in api.list(&format!("{REQUESTS}?fieldSelector=spec.signerName%3D{SIGNER}"))? {
         if items(&request["status"]["conditions"]).next().is_some() || !is_legitimate(&request, node) {
             continue;

@@ -59,7 +59,7 @@ impl StaticPod {
         }
         let log = fs::read(self.logs.join(format!("{latest}.log"))).ok()?;
         let note = Note::new("kubernetes-pod-crashed").with("pod", self.name);
-        Some(note.with("said", net::tame(error_line(&String::from_utf8_lossy(&log)))))
+        Some(note.with("said", net::sanitize_line(error_line(&String::from_utf8_lossy(&log)))))
     }
 }
 

@@ -146,7 +146,7 @@ impl RoleHolders {
 }
 
 pub(super) fn propagate() -> Result<(), Error> {
-    let api = api::any_master().map_err(Error::Noted)?;
+    let api = api::admin_client().map_err(Error::Noted)?;
     // The operator must delete pods that no controller recreates. They are reported once, before they lose API access.
     let announces = read(FORMER_CAS).is_some_and(|former| former.contains(pki::first(&trusted(CA)).trim()));
     retry_until(LIMIT, || {

@@ -4,13 +4,13 @@ use net::kubernetes::{Api, MAPS};
 use serde_json::{Value, json};
 use wire::Note;
 
-pub struct Turn {
+pub struct Lease {
     pub name: &'static str,
     /// After this time another node may take it over.
     pub lasts_ms: i64,
 }
 
-impl Turn {
+impl Lease {
     fn path(&self) -> String {
         format!("{MAPS}/{}", self.name)
     }

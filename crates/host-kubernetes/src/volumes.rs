@@ -22,7 +22,7 @@ use wire::registry::abbreviated_list;
 use super::api::name;
 use super::fencing::{gate, lock};
 use super::master::ControlPlaneRecord;
-use super::turn::Turn;
+use super::turn::Lease;
 use super::{api, retry_until};
 
 const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
@@ -37,7 +37,7 @@ const OURS: [&str; 2] = ["app.kubernetes.io/managed-by", "quorate"];
 const PROVISIONER_ANNOTATIONS: [&str; 2] =
     ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
 /// GlusterFS can corrupt a directory that two hosts create at once. The lease outlasts a storage failover.
-const TURN: Turn = Turn { name: "quorate-volumes", lasts_ms: 20_000 };
+const TURN: Lease = Lease { name: "quorate-volumes", lasts_ms: 20_000 };
 const LIMIT: Duration = Duration::from_secs(60);
 
 /// All storage classes with their provisioners, and the names of those that Quorate created.
@@ -85,7 +85,7 @@ pub(super) fn unfenced_claims(api: &Api) -> Result<Vec<String>, Note> {
 
 /// The class becomes the default unless there already is one.
 pub(super) fn create_class(name: &str) -> Result<(), Error> {
-    let api = api::any_master().map_err(Error::Noted)?;
+    let api = api::admin_client().map_err(Error::Noted)?;
     retry_until(LIMIT, || {
         let is_default = |class: &Value| DEFAULT.iter().any(|key| class["metadata"]["annotations"][key] == "true");
         let first = !api.list(CLASSES)?.iter().any(is_default);
@@ -97,7 +97,7 @@ pub(super) fn create_class(name: &str) -> Result<(), Error> {
 }
 
 pub(super) fn remove_class(name: &str) -> Result<(), Error> {
-    let api = api::any_master().map_err(Error::Noted)?;
+    let api = api::admin_client().map_err(Error::Noted)?;
     retry_until(LIMIT, || api.ask("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
 }
 
@@ -198,7 +198,7 @@ pub(super) type IdleVersion = Option<(String, Instant)>;
 /// One round of the node daemon on a control plane node.
 pub(super) fn serve(node: &Node, served: &mut IdleVersion) -> Result<(), Error> {
     let Some(storage) = node.storage.as_ref().filter(|_| ControlPlaneRecord::load().is_some()) else { return Ok(()) };
-    let api = api::any_master().map_err(Error::Noted)?;
+    let api = api::admin_client().map_err(Error::Noted)?;
     // A snapshot restore reverts resource versions, so all claims are listed periodically.
     *served = served.take().filter(|(version, when)| when.elapsed() < LIMIT && unchanged(&api, version));
     if served.is_some() {

@@ -29,7 +29,7 @@ pub(crate) fn secret_file(secret: &Value, name: &str) -> Option<Vec<u8>> {
 
 impl Client {
     pub fn new() -> Result<Self, Note> {
-        Ok(Self { api: host_kubernetes::any_master()?, secrets: Secrets::default() })
+        Ok(Self { api: host_kubernetes::admin_client()?, secrets: Secrets::default() })
     }
 
     fn kubectl(&self, namespace: &str, arguments: &[&str], input: &Secret) -> Result<String, Note> {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use helm::values::overlay;
-use host_kubernetes::Turn;
+use host_kubernetes::Lease;
 use model::Version;
 use platforms::release::Definition;
 use platforms::release::difference::{Side, changes};
@@ -17,7 +17,7 @@ use crate::kubernetes::Client;
 use crate::record::Record;
 
 /// Held by the host that runs a job. The run lock is not enough, because a job outlives its run.
-pub(crate) const LOCK: Turn = Turn { name: "quorate-release", lasts_ms: 45_000 };
+pub(crate) const LOCK: Lease = Lease { name: "quorate-release", lasts_ms: 45_000 };
 /// A pending revision that Quorate did not start may belong to a running Helm, whose default timeout is five minutes.
 const ABANDONED_AFTER: time::Duration = time::Duration::minutes(10);
 

@@ -11,7 +11,7 @@ fn obstacle(pod: &Value) -> Option<String> {
     let waiting = list("initContainerStatuses").chain(list("containerStatuses")).map(|it| &it["state"]["waiting"]);
     let unschedulable = list("conditions").filter(|it| it["reason"] == "Unschedulable");
     let cause = waiting.chain(unschedulable).find(|it| it["message"].is_string())?;
-    Some(net::tame(&format!("{}: {}", cause["reason"].as_str()?, cause["message"].as_str()?)))
+    Some(net::sanitize_line(&format!("{}: {}", cause["reason"].as_str()?, cause["message"].as_str()?)))
 }
 
 /// The name of a pod of one of these Deployments that should be ready and is not.

@@ -170,7 +170,7 @@ impl Depot {
     /// Moves a file into the store if it has this digest, and deletes it otherwise. Returns its size.
     pub(super) fn place(&self, file: &mut File, path: &Path, digest: &Digest) -> Result<u64, Error> {
         let (failed, place) = (|| Error::file("cannot write", path), self.blob(digest));
-        let (found, size) = file.rewind().and_then(|()| hash::all(file)).map_err(failed())?;
+        let (found, size) = file.rewind().and_then(|()| hash::digest_reader(file)).map_err(failed())?;
         if found != *digest {
             fs::remove_file(path).map_err(failed())?;
             return Err(Error::Noted(Note::new(code::BOOTSTRAP_BLOB_DIFFERS).with("digest", digest)));

@@ -94,7 +94,7 @@ struct Daemon {
 ///
 /// # Errors
 /// When the settings are missing, or the status cannot be published.
-pub fn keep(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
+pub fn run_daemon(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     settings()?;
     let state = SharedState { status: status().unwrap_or_default(), ..SharedState::default() };
     let daemon: &Daemon = Box::leak(Box::new(Daemon { depot: Depot::at(DIRECTORY), state: Mutex::new(state) }));

@@ -59,7 +59,7 @@ pub(super) fn save_for_bind(to: IpAddr) {
 pub(super) fn point(name: &str, to: IpAddr, server: IpAddr, (ttl_s, key): (u32, &str)) -> Result<(), String> {
     let said = |output: command::Output| match output.success {
         true => Ok(output.stdout),
-        false => Err(net::tame(&(output.stderr + &output.stdout))),
+        false => Err(net::sanitize_line(&(output.stderr + &output.stdout))),
     };
     let question =
         ["+short", "+norecurse", "+tries=1", "+time=1", &format!("@{server}"), &format!("{name}."), kind(to)];

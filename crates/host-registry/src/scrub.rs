@@ -27,7 +27,7 @@ pub(super) fn pass(depot: &Depot, since_s: Option<i64>, mut rest: impl FnMut(Dur
         // Read from the disk, not from the page cache.
         let _ = fadvise(&file, 0, None, Advice::DontNeed);
         let mut begun = Instant::now();
-        let found = hash::through(&mut file, &mut |_| {
+        let found = hash::digest_with(&mut file, &mut |_| {
             rest(begun.elapsed());
             begun = Instant::now();
             Ok(())

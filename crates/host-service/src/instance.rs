@@ -43,13 +43,15 @@ pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
     let seen = match check {
         Check::Http { address, path, host } => return http::healthy(*address, path, host.as_deref()),
         // A completed connection would add a line to the server's log each time.
-        Check::Tcp(address) if net::knock(&[*address].into(), LIMIT).into_values().any(|open| open) => return Ok(()),
+        Check::Tcp(address) if net::probe_ports(&[*address].into(), LIMIT).into_values().any(|open| open) => {
+            return Ok(());
+        }
         Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
         Check::Nfs(address) => return nfs::answers(*address),
         Check::Command(run) => {
             let message = match command::unprivileged(run, LIMIT) {
                 Ok(output) if output.success => return Ok(()),
-                Ok(output) => net::tame(&(output.stderr + &output.stdout)),
+                Ok(output) => net::sanitize_line(&(output.stderr + &output.stdout)),
                 Err(error) => error.to_string(),
             };
             return Err(Note::new("service-command-fails").with("command", run.join(" ")).with("said", message));
@@ -87,7 +89,7 @@ pub fn has_ended(name: &str) -> bool {
     let ports: BTreeSet<_> = spec(name).into_iter().flat_map(|spec| spec.published).collect();
     let begun = Instant::now();
     !ports.is_empty()
-        && !net::knock(&ports, REFUSAL_TIMEOUT).into_values().any(|open| open)
+        && !net::probe_ports(&ports, REFUSAL_TIMEOUT).into_values().any(|open| open)
         && begun.elapsed() < REFUSAL_TIMEOUT
 }
 

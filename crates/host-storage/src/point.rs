@@ -26,7 +26,7 @@ fn is_ours(path: &Path) -> bool {
 }
 
 /// Why the storage cannot be mounted at this path.
-pub fn in_the_way(path: &Path) -> Option<Note> {
+pub fn obstacle(path: &Path) -> Option<Note> {
     let taken =
         |other: &Path| Some(Note::new("mount-taken").with("path", path.display()).with("other", other.display()));
     match mounted() {
@@ -70,7 +70,7 @@ pub fn apply(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
 }
 
 pub(crate) fn make(path: &Path) -> Result<(), Error> {
-    if let Some(note) = in_the_way(path) {
+    if let Some(note) = obstacle(path) {
         return Err(Error::Noted(note));
     }
     fs::create_dir_all(path).map_err(Error::file("cannot create", path))?;
@@ -79,7 +79,7 @@ pub(crate) fn make(path: &Path) -> Result<(), Error> {
 }
 
 /// Reverts the mount point after its unit has stopped. Returns whether anything changed.
-pub fn take_back(path: &Path, made: bool) -> bool {
+pub fn revert(path: &Path, made: bool) -> bool {
     !is_ours(path) && seal(path, false).is_ok() && (!made || fs::remove_dir(path).is_ok())
 }
 
@@ -96,12 +96,12 @@ mod tests {
     #[test]
     fn an_occupied_mount_point_is_rejected() {
         let directory = tempfile::tempdir().unwrap();
-        let said = |name: &str| in_the_way(&directory.path().join(name)).map(|note| note.code);
+        let said = |name: &str| obstacle(&directory.path().join(name)).map(|note| note.code);
         fs::create_dir_all(directory.path().join("full/empty")).unwrap();
         std::os::unix::fs::symlink("full/empty", directory.path().join("link")).unwrap();
         assert_eq!((said("none/yet"), said("full/empty")), (None, None));
         assert_eq!(said("full").as_deref(), Some("mount-hides"));
         assert_eq!(said("link").as_deref(), Some("mount-taken"));
-        assert_eq!(in_the_way(Path::new("/proc")).unwrap().code, "mount-taken");
+        assert_eq!(obstacle(Path::new("/proc")).unwrap().code, "mount-taken");
     }
 }

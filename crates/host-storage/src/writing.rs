@@ -38,7 +38,7 @@ fn failed(note: Note) -> MountStatus {
 }
 
 fn fails(code: &str, error: &io::Error) -> MountStatus {
-    failed(Note::new(code).with("error", net::tame(&error.to_string())))
+    failed(Note::new(code).with("error", net::sanitize_line(&error.to_string())))
 }
 
 /// `due`: whether it is time for a write.

@@ -9,7 +9,7 @@ use std::process::{Command, Stdio};
 use std::sync::{LazyLock, mpsc};
 use std::time::{Duration, Instant};
 
-use net::{LONGEST_LINE, tame};
+use net::{LONGEST_LINE, sanitize_line};
 use secret::Secret;
 use wire::engines::PROGRAMS;
 
@@ -299,7 +299,7 @@ fn error_summary(words: &[String]) -> String {
 fn stderr_tail(mut pipe: impl Read) -> Vec<String> {
     let mut words = std::collections::VecDeque::new();
     let mut keep = |line: &[u8]| {
-        words.push_back(tame(&String::from_utf8_lossy(line)));
+        words.push_back(sanitize_line(&String::from_utf8_lossy(line)));
         if words.len() > STDERR_TAIL_LINES {
             words.pop_front();
         }

@@ -57,7 +57,7 @@ fn answer(query: &FactQuery) -> Fact {
         }
         FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::lacks(*oldest, modules)),
         FactQuery::Brick(directory) => Fact::Brick(glusterfs::brick::facts(directory)),
-        FactQuery::MountPoint(path) => Fact::Obstacle(host_storage::point::in_the_way(path)),
+        FactQuery::MountPoint(path) => Fact::Obstacle(host_storage::point::obstacle(path)),
         FactQuery::Export(examination) => Fact::Export(host_storage::nfs::examine::unless_mounted(examination)),
         FactQuery::TrustedPage(url) => Fact::Page(net::web::trusted_page(url).map_err(|error| error.to_string())),
         FactQuery::Page(url) => Fact::Page(net::web::page(url).map_err(|error| error.to_string())),
@@ -69,5 +69,5 @@ fn answer(query: &FactQuery) -> Fact {
 fn printed(run: &[String], input: Option<&Path>) -> Result<String, String> {
     let output = command::reading(run, input, command::SHORT).map_err(|e| e.to_string())?;
     let message = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
-    if output.success { Ok(output.stdout) } else { Err(net::tame(message)) }
+    if output.success { Ok(output.stdout) } else { Err(net::sanitize_line(message)) }
 }

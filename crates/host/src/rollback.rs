@@ -177,7 +177,7 @@ fn last_log_lines(unit: &str) -> Option<String> {
         .iter()
         .filter(|entry| entry["_SYSTEMD_INVOCATION_ID"] == *start)
         .filter_map(|entry| entry["MESSAGE"].as_str());
-    let mut lines: Vec<_> = messages.map(net::tame).collect();
+    let mut lines: Vec<_> = messages.map(net::sanitize_line).collect();
     lines.dedup();
     let lines = &lines[lines.len().saturating_sub(8)..];
     (!lines.is_empty()).then(|| lines.join("; "))

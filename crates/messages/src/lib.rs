@@ -56,7 +56,7 @@ impl Language {
             Self::English => ENGLISH_CATALOGUES,
             Self::Chinese => CHINESE_CATALOGUES,
         };
-        let of_components = components::words().map(|w| match self {
+        let of_components = components::messages().map(|w| match self {
             Self::English => w.english,
             Self::Chinese => w.chinese,
         });
@@ -491,7 +491,7 @@ mod tests {
             let key = |l: &str| Some(l.split_once(" =")?.0.to_owned()).filter(|k| !k.starts_with(' '));
             text.lines().filter_map(key).collect::<std::collections::BTreeSet<_>>()
         };
-        for words in components::words() {
+        for words in components::messages() {
             assert_eq!(keys(words.english), keys(words.chinese));
         }
         for (language, own) in [(Language::English, ENGLISH_CATALOGUES), (Language::Chinese, CHINESE_CATALOGUES)] {

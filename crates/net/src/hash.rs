@@ -24,7 +24,7 @@ fn finish(hash: Context) -> Digest {
 ///
 /// # Errors
 /// If the reader or `each` fails.
-pub fn through(from: &mut dyn Read, each: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<(Digest, u64)> {
+pub fn digest_with(from: &mut dyn Read, each: &mut dyn FnMut(&[u8]) -> io::Result<()>) -> io::Result<(Digest, u64)> {
     let (mut hash, mut size, mut buffer) = (Context::new(&SHA256), 0, vec![0; CHUNK_SIZE]);
     loop {
         match from.read(&mut buffer) {
@@ -40,10 +40,10 @@ pub fn through(from: &mut dyn Read, each: &mut dyn FnMut(&[u8]) -> io::Result<()
     }
 }
 
-/// Like [`through`], but discards the data.
+/// Like [`digest_with`], but discards the data.
 ///
 /// # Errors
 /// If the reader fails.
-pub fn all(from: &mut dyn Read) -> io::Result<(Digest, u64)> {
-    through(from, &mut |_| Ok(()))
+pub fn digest_reader(from: &mut dyn Read) -> io::Result<(Digest, u64)> {
+    digest_with(from, &mut |_| Ok(()))
 }

@@ -40,7 +40,7 @@ impl Get<'_> {
     /// # Errors
     /// `TimedOut` at the deadline, `InvalidData` if the server does not send an HTTP response, or the socket's error.
     pub fn send(self) -> io::Result<Response> {
-        let config = straight(self.timeout).accept(AutoHeaderValue::None).build();
+        let config = direct_config(self.timeout).accept(AutoHeaderValue::None).build();
         let client = ureq::Agent::with_parts(config, TcpConnector::default(), Fixed(self.address));
         let request = client.get(format!("http://{}{}", self.address, self.path));
         let response = request.header("host", self.host).header("connection", "close").call().map_err(classify)?;
@@ -62,7 +62,7 @@ fn classify(error: ureq::Error) -> io::Error {
 }
 
 /// A configuration for direct requests, which ignores proxy variables and follows no redirects.
-pub fn straight(limit: Duration) -> ConfigBuilder<AgentScope> {
+pub fn direct_config(limit: Duration) -> ConfigBuilder<AgentScope> {
     ureq::Agent::config_builder()
         .proxy(None)
         .max_redirects(0)

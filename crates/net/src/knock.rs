@@ -21,7 +21,7 @@ pub enum Handshake {
 }
 
 /// Probes all addresses in parallel; `true` means that the port is open.
-pub fn knock(doors: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
+pub fn probe_ports(doors: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
     // After a local error, all ports count as closed.
     let mut results = handshakes(&Vec::from_iter(doors.iter().copied()), limit).unwrap_or_default().into_iter();
     doors.iter().map(|door| (*door, results.next() == Some(Handshake::Accepted))).collect()
@@ -91,7 +91,7 @@ mod tests {
         let open = listener.local_addr().unwrap();
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         for _ in 0..20 {
-            let seen = knock(&[open, closed].into(), Duration::from_millis(500));
+            let seen = probe_ports(&[open, closed].into(), Duration::from_millis(500));
             assert_eq!(seen, [(open, true), (closed, false)].into());
         }
         listener.set_nonblocking(true).unwrap();
@@ -101,7 +101,7 @@ mod tests {
     #[test]
     fn an_empty_set_returns_immediately() {
         let since = Instant::now();
-        assert!(knock(&BTreeSet::new(), Duration::from_secs(5)).is_empty());
+        assert!(probe_ports(&BTreeSet::new(), Duration::from_secs(5)).is_empty());
         assert!(since.elapsed() < Duration::from_secs(1));
     }
 }

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use ureq::http::Request;
 use wire::Note;
 
-use crate::{http, mtls, tame, web};
+use crate::{http, mtls, sanitize_line, web};
 
 const PAGE: usize = 500;
 /// The maximum response size. It must fit a page of nodes, including their image lists.
@@ -48,7 +48,7 @@ impl Api {
 
     /// A client without a certificate, which may only check readiness.
     pub fn anonymous(address: SocketAddr, authority: &[u8], limit: Duration) -> Self {
-        let agent = http::client(http::straight(limit).tls_config(web::trusting(authority)).build());
+        let agent = http::client(http::direct_config(limit).tls_config(web::trusting(authority)).build());
         Self { agent, address: address.to_string() }
     }
 
@@ -76,7 +76,7 @@ impl Api {
         let note = Note::new("kubernetes-refuses")
             .with("address", &self.address)
             .with("path", path.split('?').next().unwrap_or(path));
-        note.with("status", status).with("said", tame(&said))
+        note.with("status", status).with("said", sanitize_line(&said))
     }
 
     /// Sends a request and parses the response. `None` if the status is one of the `expected` errors.

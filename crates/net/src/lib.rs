@@ -16,5 +16,5 @@ pub mod rpc;
 mod text;
 pub mod web;
 
-pub use knock::{Handshake, handshakes, knock};
-pub use text::{LONGEST_LINE, tame};
+pub use knock::{Handshake, handshakes, probe_ports};
+pub use text::{LONGEST_LINE, sanitize_line};

@@ -32,7 +32,7 @@ pub(crate) fn settings(
         .client_cert(Some(ClientCert::new_with_certs(chain, key)))
         .build();
     // etcd recognizes a gateway request by its `Accept` header, and logs a warning for each one.
-    http::straight(limit).tls_config(tls).accept(AutoHeaderValue::None).build()
+    http::direct_config(limit).tls_config(tls).accept(AutoHeaderValue::None).build()
 }
 
 /// Parses all certificates in PEM data. Fails if there is none.

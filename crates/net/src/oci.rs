@@ -99,7 +99,7 @@ pub fn platform(written: &str) -> String {
 }
 
 /// The error for an image that lacks the wanted platforms.
-pub fn lacks<'p>(wanted: &[String], has: impl Iterator<Item = &'p Platform>) -> Note {
+pub fn missing_platform_error<'p>(wanted: &[String], has: impl Iterator<Item = &'p Platform>) -> Note {
     let has: BTreeSet<_> = has.map(Platform::to_string).filter(|name| name != "unknown/unknown").collect();
     Note::new("bundle-no-platform").with("platforms", wanted.join(", ")).with("has", Vec::from_iter(has).join(", "))
 }
@@ -166,7 +166,7 @@ pub fn walk_for(
     let is_chosen = |child: &&Descriptor| platforms.is_none_or(|platforms| child.is_for(platforms));
     let chosen: Vec<_> = manifest.manifests.iter().flatten().filter(is_chosen).collect();
     if manifest.manifests.is_some() && !(1..=64).contains(&chosen.len()) {
-        return Err(lacks(
+        return Err(missing_platform_error(
             platforms.unwrap_or_default(),
             manifest.manifests.iter().flatten().filter_map(|child| child.platform.as_ref()),
         ));

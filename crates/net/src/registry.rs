@@ -11,7 +11,7 @@ use wire::registry::{ANONYMOUS, DaemonStatus, Digest, GENERATION, Generation, ST
 use wire::{Note, code};
 
 use super::oci::{LONGEST, LONGEST_LIST};
-use crate::http::{client_at, straight};
+use crate::http::{client_at, direct_config};
 use crate::web;
 
 /// The note code for an unresponsive host.
@@ -46,7 +46,7 @@ impl Client {
 
     /// `limit` is the timeout of each request, including the response body.
     pub fn new(service: &Service, address: IpAddr, authority: &[u8], limit: Duration) -> Self {
-        let config = straight(limit).tls_config(web::trusting(authority)).build();
+        let config = direct_config(limit).tls_config(web::trusting(authority)).build();
         Self { agent: client_at(SocketAddr::new(address, service.port), config), service: service.clone(), address }
     }
 

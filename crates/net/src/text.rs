@@ -5,7 +5,7 @@ pub const LONGEST_LINE: usize = 300;
 
 /// Converts a program's output to one short line without control characters. It is truncated because database clients
 /// print the failed statement with all its data.
-pub fn tame(text: &str) -> String {
+pub fn sanitize_line(text: &str) -> String {
     let plain: String = text.trim().chars().map(|c| if c.is_control() { ' ' } else { c }).take(LONGEST_LINE).collect();
     if text.trim().chars().nth(LONGEST_LINE).is_some() { plain + "…" } else { plain }
 }

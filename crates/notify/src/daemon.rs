@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 use std::{fs, io};
 
-use components::notify::{Config, ESTABLISHED, LEDGER, TROUBLE, notifiers, secret_file};
+use components::notify::{Config, DELIVERY_ERROR, ESTABLISHED, LEDGER, notifiers, secret_file};
 use model::{Cluster, HostName};
 use secret::Secret;
 use serde::Serialize;
@@ -17,7 +17,7 @@ use wire::{AGENT_PORT, Note};
 
 use crate::alarms::{Alarms, Evaluator, Severity, lines};
 use crate::ledger::{Event, Ledger, State, TURN_S, has_turn};
-use crate::message::Words;
+use crate::message::Translator;
 use crate::patience::Debouncer;
 use crate::peers::{self, parallel_map};
 use crate::promql::Metrics;
@@ -38,7 +38,7 @@ fn read(path: &Path) -> Result<String, Error> {
 }
 
 /// Reads the notifier's configuration file.
-pub fn configuration(path: &Path) -> Result<Config, Error> {
+pub fn read_config(path: &Path) -> Result<Config, Error> {
     serde_json::from_str(&read(path)?).map_err(|error| Error::Read { path: path.to_owned(), source: error.into() })
 }
 
@@ -47,7 +47,7 @@ pub fn configuration(path: &Path) -> Result<Config, Error> {
 pub fn run(
     config: &Config,
     path: &Path,
-    words: Words<'_>,
+    words: Translator<'_>,
     unfinished_run_age: fn() -> Option<Duration>,
 ) -> Result<(), Error> {
     let cluster = &config.cluster;
@@ -81,7 +81,7 @@ pub fn run(
         let begun = Instant::now();
         let modified = fs::metadata(path).and_then(|file| file.modified()).ok();
         if modified != last_modified
-            && let Ok(next) = configuration(path)
+            && let Ok(next) = read_config(path)
         {
             notifier.evaluator.prepare_for(&next.cluster);
             last_modified = modified;
@@ -140,13 +140,13 @@ impl Notifier<'_> {
         self.refused.retain(|channel, _| self.ledger.oldest_pending(channel).is_some());
         if self.refused.is_empty() {
             match self.sender.skipped_recipients(&self.ledger) {
-                Some(note) => save(TROUBLE, &note),
-                None => drop(fs::remove_file(TROUBLE)),
+                Some(note) => save(DELIVERY_ERROR, &note),
+                None => drop(fs::remove_file(DELIVERY_ERROR)),
             }
         } else {
             let channels = self.refused.keys().copied().collect::<Vec<_>>().join(", ");
             let errors = self.refused.values().map(String::as_str).collect::<Vec<_>>().join("; ");
-            save(TROUBLE, &Note::new("notify-not-taken").with("channel", channels).with("error", errors));
+            save(DELIVERY_ERROR, &Note::new("notify-not-taken").with("channel", channels).with("error", errors));
         }
     }
 

@@ -20,8 +20,8 @@ mod watcher;
 use std::path::PathBuf;
 use std::time::UNIX_EPOCH;
 
-pub use daemon::{configuration, run};
-pub use message::Words;
+pub use daemon::{read_config, run};
+pub use message::Translator;
 pub use send::is_url;
 pub use watcher::watch;
 

@@ -14,7 +14,7 @@ use crate::ledger::Event;
 const MAX_TEXT_BYTES: usize = 2048;
 
 /// Translates a note into the language of the notifications.
-pub type Words<'a> = &'a (dyn Fn(&Note) -> String + Sync);
+pub type Translator<'a> = &'a (dyn Fn(&Note) -> String + Sync);
 
 pub struct Message<'a> {
     pub cluster: &'a str,
@@ -25,7 +25,7 @@ pub struct Message<'a> {
 }
 
 impl<'a> Message<'a> {
-    pub fn new(cluster: &'a str, event: &'a Event, words: Words<'_>) -> Self {
+    pub fn new(cluster: &'a str, event: &'a Event, words: Translator<'_>) -> Self {
         let at = time::OffsetDateTime::from_unix_timestamp(event.at_s).unwrap_or(time::OffsetDateTime::UNIX_EPOCH);
         let time = format!("{} {:02}:{:02}:{:02}", at.date(), at.hour(), at.minute(), at.second());
         let seen = Note::new("event-seen").with("host", &event.seen_from).with("time", time);

@@ -11,7 +11,7 @@ use net::web;
 use secret::Secret;
 
 use crate::ledger::{Event, Ledger};
-use crate::message::{Message, Words, is_retryable, refusal};
+use crate::message::{Message, Translator, is_retryable, refusal};
 use crate::smtp::{self, ContentRejected, MailState, Skipped};
 
 /// The timeout for one message, which must be sent within its notifier's turn.
@@ -47,7 +47,7 @@ impl<T: ToString> From<T> for DeliveryError {
 pub struct Sender<'a> {
     pub cluster: &'a Cluster,
     pub secrets: &'a BTreeMap<String, Secret>,
-    pub words: Words<'a>,
+    pub words: Translator<'a>,
 }
 
 impl Sender<'_> {

@@ -11,7 +11,7 @@ use wire::Note;
 
 use crate::daemon::{POLL_INTERVAL, subject};
 use crate::ledger::{Event, Ledger, State, TURN_S};
-use crate::message::Words;
+use crate::message::Translator;
 use crate::peers::{self, parallel_map};
 use crate::send::Sender;
 
@@ -24,7 +24,7 @@ const ALERT: &str = "QuorateSiteLost";
 pub fn watch(
     cluster: &Cluster,
     secrets: &BTreeMap<String, Secret>,
-    words: Words<'_>,
+    words: Translator<'_>,
     me: &str,
     begins: impl FnOnce(&str),
 ) -> Result<(), Note> {

@@ -73,7 +73,7 @@ pub async fn apply_from_bundle(
     crate::platform::inputs::complete(session, missing, &mut cluster, &fleet).await?;
     drop(fleet);
     let mut first = RunOptions { engines: registry::extract_engines(&bundle, file)?, ..options.clone() };
-    first.steps.except.extend(components::after_the_push(&file.cluster).into_iter().map(str::to_owned));
+    first.steps.except.extend(components::needing_bundle(&file.cluster).into_iter().map(str::to_owned));
     let first_part = file.cluster.kubernetes.is_some();
     let report = run::run(session, file, &first, Mode { first_part, push_follows: true, ..Mode::default() }).await;
     for path in &first.engines {

@@ -220,7 +220,7 @@ async fn await_role(
         return Ok(RoleChange { host: host.clone(), took });
     }
     let (members, _) = statuses(cluster, fleet).await;
-    Err(Replicas::new(cluster, &members).not_done(host, limit.as_secs()))
+    Err(Replicas::new(cluster, &members).timeout_error(host, limit.as_secs()))
 }
 
 pub(crate) async fn warn_unless_synchronous(session: &Session, cluster: &Cluster, fleet: &Fleet, primary: &HostName) {

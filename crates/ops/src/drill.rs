@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use drill::conduct::{Conductor, Hosts};
 use drill::workload::Pace;
-use drill::{Means, NotTested, Prediction, Report, Settings, Trial};
+use drill::{AllowedMethods, NotTested, Prediction, Report, Settings, Trial};
 use model::Cluster;
 use runner::Fleet;
 use runner::journal::write_private;
@@ -140,7 +140,7 @@ fn predict(
     hold_s: u64,
 ) -> Result<(Vec<Prediction>, Vec<NotTested>), Failure> {
     let (means, rules) =
-        (Means { lab: options.lab.is_some(), power: options.allow_power }, components::capabilities(cluster));
+        (AllowedMethods { lab: options.lab.is_some(), power: options.allow_power }, components::capabilities(cluster));
     let predict =
         |trials: Vec<Trial>| trials.into_iter().map(|trial| Prediction::new(cluster, &rules, trial)).collect();
     let all: Vec<_> = match &options.trials {

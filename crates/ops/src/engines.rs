@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use engine_image::Carried;
+use engine_image::ImageFile;
 use model::{Cluster, Engines};
 use planner::preflight::{distrusted, incompatible_images};
 use runner::engines::Source;
@@ -51,14 +51,14 @@ pub fn source(
 }
 
 /// Whether the next run could replace this image with one that the cluster file names.
-fn is_overridden(given: &Carried, named: &[PathBuf]) -> bool {
+fn is_overridden(given: &ImageFile, named: &[PathBuf]) -> bool {
     let competes =
         |path: &PathBuf| open(path).ok().is_none_or(|other| other.image.architecture == given.image.architecture);
     named.iter().all(|path| path.file_name() != given.path.file_name()) && named.iter().any(competes)
 }
 
 /// Opens the images, and checks them against each other and against the cluster file's signer.
-fn trusted(paths: &[PathBuf], cluster: &Cluster) -> Result<Vec<Carried>, Failure> {
+fn trusted(paths: &[PathBuf], cluster: &Cluster) -> Result<Vec<ImageFile>, Failure> {
     let files = engine_image::open_all(paths).map_err(|e| Failure::input(e.note()))?;
     let untrusted = files.iter().find_map(|file| distrusted(None, cluster.signer(), &file.image));
     let conflict = || incompatible_images(cluster, &ImageSet::new(files.iter().map(|file| &file.image))?);
@@ -69,6 +69,6 @@ fn trusted(paths: &[PathBuf], cluster: &Cluster) -> Result<Vec<Carried>, Failure
 }
 
 /// Reads an image that a command names.
-pub fn open(path: &Path) -> Result<Carried, Failure> {
+pub fn open(path: &Path) -> Result<ImageFile, Failure> {
     engine_image::open(path).map_err(|e| Failure::input(e.note()))
 }

@@ -29,7 +29,7 @@ pub fn recipe(path: &Path) -> Result<String, Failure> {
 
 /// The text of an Open-PSA fault tree, which may declare its encoding.
 pub fn open_psa(path: &Path) -> Result<String, Failure> {
-    text(path, survival::open_psa::MOST_BYTES, "model-unreadable", textfile::decode_xml)
+    text(path, survival::open_psa::MAX_BYTES, "model-unreadable", textfile::decode_xml)
 }
 
 /// The text of a file that Quorate saved. `unreadable` is the code of the note for a read error.
@@ -63,7 +63,7 @@ pub fn check_replaceable(path: &Path) -> Result<(), Failure> {
 }
 
 /// Refuses to overwrite a non-empty file that is not HTML: the cluster file is easily passed as the output by mistake.
-pub fn may_hold_page(path: &Path) -> Result<(), Failure> {
+pub fn check_html_destination(path: &Path) -> Result<(), Failure> {
     let mut beginning = Vec::new();
     let there = path.is_file() && File::open(path).and_then(|f| f.take(64).read_to_end(&mut beginning)).is_ok();
     let page = String::from_utf8_lossy(&beginning).trim_start().to_ascii_lowercase().starts_with("<!doctype html");
@@ -106,8 +106,8 @@ pub fn create(path: &Path, text: &str) -> Result<bool, Failure> {
 }
 
 /// Writes a report's page.
-pub fn page(path: &Path, page: &str) -> Result<(), Failure> {
-    may_hold_page(path)?;
+pub fn write_html(path: &Path, page: &str) -> Result<(), Failure> {
+    check_html_destination(path)?;
     let unwritable = |e| Note::new("file-unwritable").with("path", path.display()).with("error", e);
     std::fs::write(path, page).map_err(|e| Failure::failed(unwritable(e)))
 }
@@ -157,7 +157,7 @@ fn bytes(path: &Path, most: usize) -> std::io::Result<Option<Vec<u8>>> {
 mod tests {
     use std::os::unix::fs::{MetadataExt, chown};
 
-    use super::{bytes, page, replace};
+    use super::{bytes, replace, write_html};
 
     #[test]
     fn replace_preserves_encoding_and_owner_and_refuses_a_changed_file() {
@@ -178,10 +178,10 @@ mod tests {
         let path = folder.path().join("file");
         for (before, written) in [("", true), ("<!DOCTYPE html>\n<p>old", true), ("kind: Cluster\n", false)] {
             std::fs::write(&path, before).unwrap();
-            assert_eq!(page(&path, "new").is_ok(), written, "{before}");
+            assert_eq!(write_html(&path, "new").is_ok(), written, "{before}");
             assert_eq!(std::fs::read_to_string(&path).unwrap(), if written { "new" } else { before });
         }
-        assert!(page(&folder.path().join("fresh"), "new").is_ok());
+        assert!(write_html(&folder.path().join("fresh"), "new").is_ok());
     }
 
     #[test]

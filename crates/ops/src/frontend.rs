@@ -136,5 +136,5 @@ pub enum Event<'a> {
     SnapshotSelected(&'a ListedSnapshot),
     PushProgress(runner::registry::Step<'a>),
     Pushed(&'a runner::registry::Survey),
-    Drill(&'a drill::conduct::Moment),
+    Drill(&'a drill::conduct::ProgressEvent),
 }

@@ -97,9 +97,9 @@ async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet,
 async fn steady_health(cluster: &Cluster, fleet: &mut Fleet) -> Health {
     let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SLOW_PROBE_GRACE));
     loop {
-        let kept = runner::status::stored_records(fleet, status::PROBES).await;
+        let kept = runner::status::stored_records(fleet, status::PROBE_TIMEOUT).await;
         let (health, reports) =
-            runner::status::status_with_reports(cluster, fleet, kept, &mut None, status::PROBES).await;
+            runner::status::status_with_reports(cluster, fleet, kept, &mut None, status::PROBE_TIMEOUT).await;
         let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && fleet.absent.is_empty();
         if health.state == State::Healthy || !is_slow {
             return health;

@@ -151,9 +151,10 @@ fn extract(bundle: &Bundle, name: &str, directory: &Path) -> Result<Option<PathB
         return Ok(None);
     };
     let path = directory.join(name.rsplit('/').next().unwrap_or_default());
-    let copied = atomic_file::create_dir_all(directory, 0o700)
-        .and_then(|()| File::create(&path))
-        .and_then(|mut file| net::hash::through(&mut blob, &mut |piece| std::io::Write::write_all(&mut file, piece)));
+    let copied =
+        atomic_file::create_dir_all(directory, 0o700).and_then(|()| File::create(&path)).and_then(|mut file| {
+            net::hash::digest_with(&mut blob, &mut |piece| std::io::Write::write_all(&mut file, piece))
+        });
     let (found, _) =
         copied.map_err(|error| Note::new("engines-failed").with("error", format!("{}: {error}", path.display())))?;
     if found != *digest {

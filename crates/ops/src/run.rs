@@ -165,7 +165,7 @@ pub(crate) async fn run(
     if mode.push_follows && report.complete() {
         report.health.remarks.retain(|note| note.code != code::BOOTSTRAP_EMPTY);
     }
-    let deferred = if mode.first_part { components::after_the_push(&file.cluster) } else { vec![] };
+    let deferred = if mode.first_part { components::needing_bundle(&file.cluster) } else { vec![] };
     session.emit(Event::RunEnded { report: &report, announced: &announced, deferred: &deferred, explains_resumption });
     Ok(Some(report))
 }
@@ -304,7 +304,7 @@ pub(crate) fn undeployable(cluster: &Cluster) -> Option<Note> {
     if cluster.bootstrap.as_ref().is_some_and(model::Bootstrap::lacks_signer) {
         return Some(Note::new("bootstrap-signer-pending"));
     }
-    let placements: Vec<_> = components::later(cluster)
+    let placements: Vec<_> = components::undeployable(cluster)
         .iter()
         .map(|(component, hosts)| format!("{} ({})", component.id(), comma_separated(hosts.iter().map(|h| &h.name))))
         .collect();

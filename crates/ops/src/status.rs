@@ -24,7 +24,7 @@ pub const LIMITS: Limits = Limits {
     keepalive_max: 2,
 };
 /// Probes limit themselves to about a second.
-pub const PROBES: Duration = Duration::from_millis(3000);
+pub const PROBE_TIMEOUT: Duration = Duration::from_millis(3000);
 
 /// Connects to those hosts of the applied cluster that respond quickly.
 pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
@@ -39,13 +39,13 @@ pub(crate) async fn connect_quietly(session: &Session, file: &ClusterFile) -> Re
 /// The health of everything that Quorate deploys.
 pub async fn health(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
-    Ok(runner::status::status(&applied.cluster, &mut fleet, PROBES).await)
+    Ok(runner::status::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await)
 }
 
 /// The same, with the slower checks of an installed platform.
 pub async fn health_with_platform(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
-    let health = runner::status::status(&applied.cluster, &mut fleet, PROBES).await;
+    let health = runner::status::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await;
     let health = health.with_platform(runner::platform::checks(&applied.cluster, &mut fleet).await);
     Ok(health.with_placement(runner::placement::read(&applied.cluster, &fleet).await))
 }

@@ -73,8 +73,8 @@ fn parts_of(view: ClusterFacts<'_>, supply: Supply<'_>) -> Vec<Part> {
                 Supply::Newest if packages.iter().any(|package| package.only_for.is_none()) => {
                     installed::newest(component.desired(at))
                 }
-                _ if !packages.is_empty() && installed::is_inside(&facts.owned) => {
-                    installed::outside(component.desired(at))
+                _ if !packages.is_empty() && installed::uses_image(&facts.owned) => {
+                    installed::with_packages(component.desired(at))
                 }
                 _ => component.desired(at),
             };

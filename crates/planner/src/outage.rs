@@ -53,7 +53,9 @@ impl Outage {
     /// Whether an [active role](crate::health::leads) may have no other host to move to.
     pub fn strands(&self, cluster: &Cluster, role: &str) -> bool {
         let stops = |cause: &Requirement| match role.split_once('-') {
-            Some(("vip", name)) => cluster.endpoint(name).map(components::behind) == Some(cause.subject.capability),
+            Some(("vip", name)) => {
+                cluster.endpoint(name).map(components::capability_of) == Some(cause.subject.capability)
+            }
             Some(("service", name)) => {
                 cause.rule.leaves().iter().any(|(leaf, _)| *leaf == components::service_leaf(name))
             }

@@ -4,7 +4,7 @@ mod balancer;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::{FENCE, MOUNT, Published, behind, gateways_of, link_to, listener, published, routes_cut_off};
+use components::{FENCE, MOUNT, Published, capability_of, gateways_of, link_to, listener, published, routes_cut_off};
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::{HOSTS_ONLY, Note, ProbeReport, code};
 
@@ -38,7 +38,7 @@ pub(crate) fn findings(
     let expected = |e: &Endpoint, port| e.ports_by == Owner::Quorate || seen.installed(&listener(e, port));
     let awaited = |e: &Endpoint| !e.ports.iter().any(|port| expected(e, *port));
     all.retain(|p| expected(p.endpoint, p.address.port));
-    endpoints.retain(|e| foundation.contains(&behind(e)) && !(e.address_by == Owner::Platform && awaited(e)));
+    endpoints.retain(|e| foundation.contains(&capability_of(e)) && !(e.address_by == Owner::Platform && awaited(e)));
     let found = endpoints
         .into_iter()
         .flat_map(|e| with_former_address(seen, from_operator, e, of_endpoint(seen, from_operator, e, &all)));

@@ -10,7 +10,7 @@ use wire::{Note, code};
 use crate::{Line, Tone};
 
 /// Whether a note says that the whole run ended, rather than something about its step.
-pub fn follows(note: &Note) -> bool {
+pub fn is_run_abort(note: &Note) -> bool {
     [code::RUN_STOPPED, code::RUN_LOCK_LOST].contains(&note.code.as_str())
 }
 
@@ -35,13 +35,13 @@ pub fn only_stopped(outcomes: &BTreeMap<String, StepOutcome>) -> bool {
 }
 
 /// Failed steps are bad and blocked ones are warnings. Plain lines count the steps that did not start for one reason.
-pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts) -> Vec<Line> {
+pub fn incomplete_steps(outcomes: &BTreeMap<String, StepOutcome>, texts: &Texts) -> Vec<Line> {
     let mut lines = Vec::new();
     let mut together: BTreeMap<String, usize> = BTreeMap::new();
     for (step, outcome) in outcomes {
         let root = root(outcomes, step);
         let ended = match outcomes.get(root) {
-            Some(StepOutcome::Blocked(note)) if follows(note) => Some(texts.note(note)),
+            Some(StepOutcome::Blocked(note)) if is_run_abort(note) => Some(texts.note(note)),
             _ => None,
         };
         match (outcome, ended) {

@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::{Capability, Losses};
 use drill::{
-    CapabilityObservation, DataObservation, Expected, HolderObservation, Holders, How, NotTested, Observation,
-    Observed, Outcome, Prediction, Promise, Reads, Report, Settings, Span, Strike, Timeline, Trial, TrialReport,
+    CapabilityObservation, DataObservation, Expected, HolderObservation, Holders, InjectionMethod, NotTested,
+    Observation, Observed, Outcome, Prediction, Promise, Reads, Report, Settings, Span, Strike, Timeline, Trial,
+    TrialReport,
 };
 use messages::Texts;
 use model::{Cluster, HostName};
-use survival::survey::{Question, survey};
-use survival::{Grain, Loss};
+use survival::survey::{SurveyOptions, survey};
+use survival::{Granularity, Loss};
 use wire::Note;
 
 use super::{drill as drill_page, survive};
@@ -56,13 +57,19 @@ fn large(hosts: usize) -> Cluster {
 }
 
 fn survive_page(cluster: &Cluster, without: &[HostName], language: &str) -> String {
-    let question = Question { without: without.to_vec(), ..Question::default() };
+    let question = SurveyOptions { without: without.to_vec(), ..Question::default() };
     let survey = survey(cluster, &question).unwrap();
     let trees: Vec<_> = components::capabilities(cluster)
         .into_iter()
         .map(|(capability, rule)| {
-            let tree =
-                survival::capability_tree(cluster, capability.id(), &rule, without, Losses::AtOnce, Grain::Everything);
+            let tree = survival::capability_tree(
+                cluster,
+                capability.id(),
+                &rule,
+                without,
+                Losses::AtOnce,
+                Granularity::Everything,
+            );
             (capability, tree.unwrap())
         })
         .collect();
@@ -115,7 +122,7 @@ fn trial(round: usize, host: &str, wrong: bool) -> TrialReport {
         serve_if_standby: vec![],
         trial: Trial {
             name: format!("kill host {host}"),
-            strikes: vec![Strike { host: host.into(), how: How::Kill }],
+            strikes: vec![Strike { host: host.into(), how: InjectionMethod::Kill }],
             losses: vec![Loss::Host(host.into())],
             partition: None,
         },

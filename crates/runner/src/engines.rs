@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use engine_image::Carried;
+use engine_image::ImageFile;
 use futures_util::FutureExt;
 use futures_util::future::join_all;
 use model::HostName;
@@ -29,14 +29,14 @@ pub enum Source {
     /// Hosts of an architecture that has no file here keep the cluster's image.
     Images {
         /// At most one for each architecture.
-        files: Vec<Carried>,
+        files: Vec<ImageFile>,
         /// An error for each image that the cluster file names and that is not on this machine.
         missing: Vec<Note>,
     },
 }
 
 /// The image files on this machine.
-pub fn files(source: Option<&Source>) -> &[Carried] {
+pub fn files(source: Option<&Source>) -> &[ImageFile] {
     match source {
         Some(Source::Images { files, .. }) => files,
         _ => &[],
@@ -56,7 +56,7 @@ pub(crate) fn assign<'a>(
     links: &BTreeMap<HostName, Link>,
     facts: &BTreeMap<HostName, Facts>,
     source: Option<&'a Source>,
-) -> Vec<(Link, &'a Carried)> {
+) -> Vec<(Link, &'a ImageFile)> {
     let file_for = |link: &Link| {
         let architecture = facts.get(&link.host)?.architecture;
         Some((link.clone(), files(source).iter().find(|file| file.image.architecture == architecture)?))
@@ -70,7 +70,7 @@ const EARLY_UPLOAD_LIMIT: u64 = 100 << 20;
 /// Uploads the files in parallel to all hosts that lack them, and resumes interrupted uploads. A failure on any host
 /// ends the run. If an upload is needed, `tell` is called with the size of the largest file.
 pub(crate) async fn upload_images(
-    assigned: &[(Link, &Carried)],
+    assigned: &[(Link, &ImageFile)],
     stop: &CancellationToken,
     tell: impl FnOnce(u64),
 ) -> Result<(), Error> {
@@ -83,7 +83,7 @@ pub(crate) async fn upload_images(
     for ((link, carried), answer) in assigned.iter().zip(answers) {
         if !matches!(answer, Ok((_, true))) {
             largest = largest.max(Some(carried.bytes));
-            let (link, carried, stop) = (link.clone(), Carried::clone(carried), stop.clone());
+            let (link, carried, stop) = (link.clone(), ImageFile::clone(carried), stop.clone());
             tasks.spawn(async move { (link.host.clone(), send(&link, &carried, &stop).await) });
         }
     }
@@ -165,7 +165,7 @@ pub async fn provide_images(
 
 /// Starts the uploads during `preflight`, which mostly waits. Hosts that have no part of their image buffer its
 /// beginning in memory, so a refusal leaves nothing on them.
-pub(crate) async fn upload_during<T>(assigned: Vec<(Link, &Carried)>, preflight: impl Future<Output = T>) -> T {
+pub(crate) async fn upload_during<T>(assigned: Vec<(Link, &ImageFile)>, preflight: impl Future<Output = T>) -> T {
     let (end, ended) = watch::channel(false);
     let mut uploads = Vec::new();
     for (link, carried) in &assigned {
@@ -181,7 +181,7 @@ pub(crate) async fn upload_during<T>(assigned: Vec<(Link, &Carried)>, preflight:
     .0
 }
 
-async fn send_ahead(link: &Link, carried: &Carried, ended: &watch::Receiver<bool>) -> Result<(), Note> {
+async fn send_ahead(link: &Link, carried: &ImageFile, ended: &watch::Receiver<bool>) -> Result<(), Note> {
     let mut at = 0;
     let has_nothing = held_by(link, carried).await? == (0, false);
     while has_nothing && at < carried.bytes.min(EARLY_UPLOAD_LIMIT) && !*ended.borrow() {
@@ -190,13 +190,13 @@ async fn send_ahead(link: &Link, carried: &Carried, ended: &watch::Receiver<bool
     Ok(())
 }
 
-async fn send(link: &Link, carried: &Carried, stop: &CancellationToken) -> Result<(), Note> {
+async fn send(link: &Link, carried: &ImageFile, stop: &CancellationToken) -> Result<(), Note> {
     match held_by(link, carried).await? {
         (_, true) => Ok(()),
         (at, false) => Upload::of(carried).send_from(link, if at > carried.bytes { 0 } else { at }, stop).await,
     }
 }
 
-async fn held_by(link: &Link, carried: &Carried) -> Result<(u64, bool), Note> {
+async fn held_by(link: &Link, carried: &ImageFile) -> Result<(u64, bool), Note> {
     link.call(call::image_held(carried.image.digest.clone()), CHUNK_TIMEOUT).await
 }

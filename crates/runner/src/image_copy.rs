@@ -114,7 +114,7 @@ impl ImageCopy {
             file.write_all(&chunk).map_err(failed)?;
             at += chunk.len() as u64;
         }
-        let (checksum, size) = file.rewind().and_then(|()| net::hash::all(&mut file)).map_err(failed)?;
+        let (checksum, size) = file.rewind().and_then(|()| net::hash::digest_reader(&mut file)).map_err(failed)?;
         Ok((checksum.hex().to_owned(), size))
     }
 }

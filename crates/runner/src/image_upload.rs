@@ -5,7 +5,7 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::time::Duration;
 
-use engine_image::Carried;
+use engine_image::ImageFile;
 use tokio_util::sync::CancellationToken;
 use wire::Note;
 
@@ -27,7 +27,7 @@ pub(crate) struct Upload<'a> {
 }
 
 impl<'a> Upload<'a> {
-    pub fn of(carried: &'a Carried) -> Self {
+    pub fn of(carried: &'a ImageFile) -> Self {
         let digest = &carried.image.digest;
         Self { digest, checksum: digest, path: &carried.path, size: carried.bytes }
     }

@@ -162,7 +162,7 @@ impl Link {
         }
         self.inner.trips.fetch_add(1, Ordering::Relaxed);
         let exchange = async {
-            self.inner.sender.lock().await.send_both(head, tail).await.map_err(|e| lost(&e.note()))?;
+            self.inner.sender.lock().await.send_parts(head, tail).await.map_err(|e| lost(&e.note()))?;
             receiver.await.map_err(|_| {
                 let waiting = self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner);
                 lost(waiting.ended.as_ref().unwrap_or(&Note::new("ssh-helper-done")))

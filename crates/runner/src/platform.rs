@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use components::ClusterFacts;
-use components::inspection::region::{self, Tied};
+use components::inspection::region::{self, SingleHostRegion};
 use components::inspection::{self, Check};
 use model::{Cluster, HostName, Role};
 use wire::Note;
@@ -34,10 +34,11 @@ pub async fn stop_refusal(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fle
 }
 
 async fn installed(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
-    if !inspection::is_wanted(cluster) {
+    if !inspection::applies_to(cluster) {
         return vec![];
     }
-    let mut facts = observe::facts(cluster, fleet, LIMIT, |host| inspection::present(cluster, host)).await.facts;
+    let mut facts =
+        observe::facts(cluster, fleet, LIMIT, |host| inspection::discovery_queries(cluster, host)).await.facts;
     let first = ClusterFacts { cluster, facts: &facts, recover_with: None };
     for (host, more) in observe::facts(cluster, fleet, LIMIT, |host| inspection::queries(first, host)).await.facts {
         facts.entry(host).or_default().answers.extend(more.answers);
@@ -70,14 +71,14 @@ impl Regions {
     }
 
     /// The region addresses that point to a single host.
-    pub async fn tied(cluster: &Cluster, fleet: &mut Fleet) -> Result<(Self, Vec<Tied>), Error> {
+    pub async fn tied(cluster: &Cluster, fleet: &mut Fleet) -> Result<(Self, Vec<SingleHostRegion>), Error> {
         let none = || Note::new("region-none");
         let (regions, listed) = Self::read(cluster, fleet).await.ok_or_else(none)?;
-        Ok((regions, region::tied(cluster, &listed?.ok_or_else(none)?)))
+        Ok((regions, region::single_host_regions(cluster, &listed?.ok_or_else(none)?)))
     }
 
     /// Points one such address at the cluster's endpoints.
-    pub async fn update(&self, fleet: &mut Fleet, tied: &Tied) -> Result<(), Error> {
+    pub async fn update(&self, fleet: &mut Fleet, tied: &SingleHostRegion) -> Result<(), Error> {
         match self.ask(fleet, tied.update(self.server.clone())).await? {
             Some(Rows { changed: 1.., .. }) => Ok(()),
             _ => {

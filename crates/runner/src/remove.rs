@@ -260,7 +260,7 @@ pub(crate) async fn hand_over(
     let (replies, _) = database::statuses(removal.before, fleet).await;
     let lost = database::lost_links(removal.before, fleet).await;
     let replicas = Replicas::new(removal.before, &replies).with_maintenance(&maintained).with_lost_links(&lost);
-    let heir = replicas.heir(host, removal.hosts)?;
+    let heir = replicas.successor(host, removal.hosts)?;
     let Some(heir) = heir else { return Ok(()) };
     tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
     database::order(fleet, host, AgentRequest::Switchover { to: Some(heir.to_string()) }).await?;

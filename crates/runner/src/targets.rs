@@ -102,7 +102,7 @@ impl Reading<'_> {
         let mut ask_passphrase = |key: &Path, wrong: usize| passphrase(operator, source, key, wrong);
         Ok(Auth::Keys(match auth {
             SshAuth::KeyFile(path) => self.keys.named(&expand(path, self.home), &mut ask_passphrase)?,
-            _ => self.keys.usual(&expand(Path::new(DEFAULT_SSH_KEY), self.home), &mut ask_passphrase)?,
+            _ => self.keys.default_keys(&expand(Path::new(DEFAULT_SSH_KEY), self.home), &mut ask_passphrase)?,
         }))
     }
 }

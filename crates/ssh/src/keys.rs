@@ -64,7 +64,7 @@ impl Keys {
     }
 
     /// The keys that `ssh` offers by default: the one at `path`, and those in the agent.
-    pub fn usual(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
+    pub fn default_keys(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
         if let Some(keys) = &self.usual {
             return keys.clone();
         }

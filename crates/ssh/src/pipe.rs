@@ -112,11 +112,11 @@ impl HelperSender {
     /// Sends one frame of at most [`MAX_FRAME`] bytes. Not cancel-safe: a partial frame may be sent, so do not use the
     /// pipe after a cancellation.
     pub async fn send(&mut self, frame: Vec<u8>) -> Result<(), Error> {
-        self.send_both(frame, vec![]).await
+        self.send_parts(frame, vec![]).await
     }
 
     /// Sends `head` and `tail` as one frame, without copying `tail`.
-    pub async fn send_both(&mut self, head: Vec<u8>, tail: Vec<u8>) -> Result<(), Error> {
+    pub async fn send_parts(&mut self, head: Vec<u8>, tail: Vec<u8>) -> Result<(), Error> {
         let (host, bytes) = (|| self.link.session.target().host.clone(), head.len() + tail.len());
         let Some(length) = u32::try_from(bytes).ok().filter(|_| bytes <= MAX_FRAME) else {
             let reason = Note::new("ssh-frame-large").with("bytes", bytes).with("limit", MAX_FRAME);

@@ -16,7 +16,7 @@ use crate::rates;
 
 /// Which basic events a tree has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Grain {
+pub enum Granularity {
     /// Only hosts, as in `status`.
     Hosts,
     /// Hosts, failure domains and external dependencies.
@@ -42,7 +42,7 @@ pub fn capability_tree(
     rule: &Rule,
     without: &[HostName],
     losses: Losses,
-    grain: Grain,
+    grain: Granularity,
 ) -> Result<CapabilityTree, TreeError> {
     // A host that has already failed is a house event.
     let hosts = without.iter().map(|h| (h.clone(), Input::Constant(true))).collect();
@@ -58,7 +58,7 @@ struct TreeBuilder<'a> {
     cluster: &'a Cluster,
     by_name: HashMap<&'a HostName, &'a Host>,
     losses: Losses,
-    grain: Grain,
+    grain: Granularity,
     builder: Builder,
     known: Vec<Loss>,
     /// The input that is true when a host is down for any reason.
@@ -80,14 +80,14 @@ impl TreeBuilder<'_> {
         }
         match rule {
             Rule::Up { component, host } => self.down(component, host),
-            Rule::Outside(what) if self.grain != Grain::Hosts => self.event(Loss::Outside(what.clone())),
+            Rule::Outside(what) if self.grain != Granularity::Hosts => self.event(Loss::Outside(what.clone())),
             _ => Input::Constant(false),
         }
     }
 
     fn down(&mut self, component: &str, host: &HostName) -> Input {
         let lost = self.host(host);
-        if self.grain != Grain::Everything {
+        if self.grain != Granularity::Everything {
             return lost;
         }
         let own = self.event(Loss::Component { component: component.to_owned(), host: host.clone() });
@@ -99,7 +99,7 @@ impl TreeBuilder<'_> {
             return *known;
         }
         let mut causes = vec![self.event(Loss::Host(name.clone()))];
-        if self.grain != Grain::Hosts
+        if self.grain != Granularity::Hosts
             && let Some(host) = self.by_name.get(name).copied()
         {
             for (kind, name) in &host.failure_domain {

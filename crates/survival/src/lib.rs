@@ -12,7 +12,7 @@ pub mod rates;
 mod sides;
 pub mod survey;
 
-pub use capability_tree::{CapabilityTree, Grain, capability_tree};
+pub use capability_tree::{CapabilityTree, Granularity, capability_tree};
 pub use loss::{Loss, Lost};
 pub use margin::{MAX_FATAL_SETS, Margin, margin};
 pub use sides::{CapabilitySides, Sides, domain_cuts, sides};

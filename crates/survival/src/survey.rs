@@ -7,7 +7,7 @@ use model::{Cluster, HostName};
 use serde::Serialize;
 use wire::Note;
 
-use crate::capability_tree::{CapabilityTree, Grain, capability_tree};
+use crate::capability_tree::{CapabilityTree, Granularity, capability_tree};
 use crate::diagram::{Analysis, AnalysisError, Limits};
 use crate::loss::Loss;
 use crate::rates::Availability;
@@ -15,7 +15,7 @@ use crate::sides::{Sides, domain_cuts_without};
 
 /// The options of a survey.
 #[derive(Clone, Debug)]
-pub struct Question {
+pub struct SurveyOptions {
     /// Cut sets up to this many losses are listed.
     pub order: usize,
     /// The maximum number of listed cut sets per capability.
@@ -24,7 +24,7 @@ pub struct Question {
     pub without: Vec<HostName>,
 }
 
-impl Default for Question {
+impl Default for SurveyOptions {
     fn default() -> Self {
         Self { order: 2, most: 200, without: Vec::new() }
     }
@@ -104,11 +104,11 @@ pub struct SinglePoint {
 ///
 /// # Errors
 /// If a tree exceeds the memory that `Limits` allows.
-pub fn survey(cluster: &Cluster, question: &Question) -> Result<Survey, AnalysisError> {
-    survey_with_limits(cluster, question, Limits { nodes: MOST_NODES, ..Limits::default() })
+pub fn survey(cluster: &Cluster, question: &SurveyOptions) -> Result<Survey, AnalysisError> {
+    survey_with_limits(cluster, question, Limits { nodes: MAX_NODES, ..Limits::default() })
 }
 
-fn survey_with_limits(cluster: &Cluster, question: &Question, limits: Limits) -> Result<Survey, AnalysisError> {
+fn survey_with_limits(cluster: &Cluster, question: &SurveyOptions, limits: Limits) -> Result<Survey, AnalysisError> {
     let rules = components::capabilities(cluster);
     let mut capabilities = Vec::new();
     let mut single_points = Vec::new();
@@ -132,7 +132,7 @@ fn survey_with_limits(cluster: &Cluster, question: &Question, limits: Limits) ->
 /// The margin is searched up to this many host failures, unless a higher order is requested.
 const MARGIN: usize = 4;
 /// Limits a tree to about 120 MB and to seconds instead of minutes. A thousand hosts need a hundredth of it.
-pub const MOST_NODES: usize = 4_000_000;
+pub const MAX_NODES: usize = 4_000_000;
 /// How many events the importance ranking lists.
 const MAX_RANKED_EVENTS: usize = 10;
 
@@ -140,7 +140,7 @@ fn of_capability(
     cluster: &Cluster,
     capability: Capability,
     rule: &Rule,
-    question: &Question,
+    question: &SurveyOptions,
     limits: Limits,
 ) -> Result<(CapabilitySurvey, Vec<SinglePoint>), AnalysisError> {
     let without: BTreeSet<&HostName> = question.without.iter().collect();
@@ -153,7 +153,7 @@ fn of_capability(
     };
 
     let margin = |losses| -> Result<Option<usize>, AnalysisError> {
-        let mut hosts = ask(losses, Grain::Hosts)?;
+        let mut hosts = ask(losses, Granularity::Hosts)?;
         Ok(hosts
             .analysis
             .cut_set_counts(Some(question.order.max(MARGIN)))?
@@ -162,12 +162,12 @@ fn of_capability(
     };
     let (at_once, settled) = (margin(Losses::AtOnce)?, margin(Losses::Settled)?);
     let mut smallest =
-        ask(Losses::AtOnce, Grain::Sites)?.sets(question.order.max(MARGIN), question.order, question.most)?;
+        ask(Losses::AtOnce, Granularity::Sites)?.sets(question.order.max(MARGIN), question.order, question.most)?;
     // Hosts first: a set with a rack in place of one of its hosts adds no information.
     let not_hosts = |set: &[Loss]| set.iter().filter(|l| !matches!(l, Loss::Host(_))).count();
     smallest.sort_by_key(|set| (set.len(), not_hosts(set)));
 
-    let mut all = ask(Losses::AtOnce, Grain::Everything)?;
+    let mut all = ask(Losses::AtOnce, Granularity::Everything)?;
     let counts = all.analysis.cut_set_counts(Some(question.order))?;
     let unavailability = match all.analysis.probability() {
         Err(AnalysisError::TooLarge { .. }) => None,
@@ -247,7 +247,7 @@ struct TreeRequest<'a> {
     rule: &'a Rule,
     without: &'a [HostName],
     losses: Losses,
-    grain: Grain,
+    grain: Granularity,
     limits: Limits,
 }
 
@@ -303,7 +303,7 @@ mod tests {
             &format!("\n{hosts}\n  endpoints:"),
             1,
         );
-        let found = survey(&model::parse(&text).unwrap(), &Question::default()).unwrap();
+        let found = survey(&model::parse(&text).unwrap(), &SurveyOptions::default()).unwrap();
         let ingress = found.capabilities.iter().find(|c| c.capability == Capability::Ingress).unwrap();
         let nines = ingress.availability.unwrap().nines;
         assert!(nines.is_some_and(|nines| nines > 300.0 && nines.is_finite()), "{nines:?}");
@@ -312,7 +312,7 @@ mod tests {
     #[test]
     fn an_oversized_tree_omits_only_availability_and_importance() {
         let limits = Limits { nodes: 50_000, ..Limits::default() };
-        let found = survey_with_limits(&sprawling(), &Question::default(), limits).unwrap();
+        let found = survey_with_limits(&sprawling(), &SurveyOptions::default(), limits).unwrap();
         let of = |capability| found.capabilities.iter().find(|c| c.capability == capability).unwrap();
         let storage = of(Capability::Storage);
         assert_eq!((storage.availability, storage.importance.len()), (None, 0));

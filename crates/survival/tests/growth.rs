@@ -1,7 +1,7 @@
 //! Calculating takes time in proportion to the hosts, not to their square.
 
 use rustix::time::{ClockId, clock_gettime};
-use survival::survey::{Question, survey};
+use survival::survey::{SurveyOptions, survey};
 
 /// Nearly all hosts are gateways, in twenty racks, and one service runs on all of them.
 fn cluster(hosts: usize) -> model::Cluster {
@@ -30,7 +30,7 @@ fn processor_seconds(hosts: usize) -> f64 {
         time.tv_sec as f64 + time.tv_nsec as f64 / 1e9
     };
     let before = now();
-    let found = survey(&cluster, &Question::default()).unwrap();
+    let found = survey(&cluster, &SurveyOptions::default()).unwrap();
     assert!(found.capabilities.iter().all(|c| c.works && c.availability.is_some()));
     now() - before
 }

@@ -70,7 +70,7 @@ impl Plan {
         let of = |(c, hosts): &(&dyn components::Component, Vec<&model::Host>)| {
             format!("{} {}", c.id(), hosts.iter().map(|h| h.name.as_str()).collect::<Vec<_>>().join(","))
         };
-        components::later(&self.cluster).iter().map(of).collect::<Vec<_>>().join("; ")
+        components::undeployable(&self.cluster).iter().map(of).collect::<Vec<_>>().join("; ")
     }
 
     fn hosts(&self) -> Vec<&str> {

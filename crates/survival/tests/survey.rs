@@ -8,8 +8,8 @@ use model::{Cluster, HostName};
 use proptest::prelude::*;
 use survival::diagram::{Analysis, Limits};
 use survival::rates::{self, Rate};
-use survival::survey::{CapabilitySurvey, Question, Survey, survey};
-use survival::{CapabilitySides, Grain, Loss, Sides, capability_tree, domain_cuts, margin, sides};
+use survival::survey::{CapabilitySurvey, Survey, SurveyOptions, survey};
+use survival::{CapabilitySides, Granularity, Loss, Sides, capability_tree, domain_cuts, margin, sides};
 
 fn text(name: &str) -> String {
     std::fs::read_to_string(format!("{}/../../examples/{name}.yaml", env!("CARGO_MANIFEST_DIR"))).unwrap()
@@ -43,7 +43,7 @@ fn names(hosts: &[&str]) -> Vec<HostName> {
 }
 
 fn without(cluster: &Cluster, lost: &[&str]) -> Survey {
-    survey(cluster, &Question { without: names(lost), ..Question::default() }).unwrap()
+    survey(cluster, &SurveyOptions { without: names(lost), ..Question::default() }).unwrap()
 }
 
 fn of(survey: &Survey, capability: Capability) -> &CapabilitySurvey {
@@ -84,7 +84,7 @@ fn margins_for_simultaneous_and_sequential_failures() {
     assert_eq!(margins(&five, Coordination), (Some(2), Some(2)));
     // Margins of four and more are reported only if a higher order is requested.
     assert_eq!(margins(&five, Ingress), (None, None));
-    let five = survey(&alike(5), &Question { order: 5, ..Question::default() }).unwrap();
+    let five = survey(&alike(5), &SurveyOptions { order: 5, ..Question::default() }).unwrap();
     assert_eq!(margins(&five, Ingress), (Some(4), Some(4)));
     let three = without(&example("three-node"), &[]);
     assert_eq!(
@@ -399,7 +399,7 @@ proptest! {
         let left = |h: &HostName| !without.contains(h);
         let candidates: Vec<&HostName> = hosts.iter().filter(|h| left(h)).collect();
         for losses in [Losses::AtOnce, Losses::Settled] {
-            let made = capability_tree(&cluster, "t", &rule, &without, losses, Grain::Hosts).unwrap();
+            let made = capability_tree(&cluster, "t", &rule, &without, losses, Granularity::Hosts).unwrap();
             let mut analysis = Analysis::new(&made.tree, Limits::default()).unwrap();
             let named = |set: Vec<survival::fault_tree::EventId>| -> u32 {
                 let place = |l: &Loss| candidates.iter().position(|h| *l == Loss::Host((*h).clone())).unwrap();
@@ -426,7 +426,7 @@ proptest! {
         let cluster = alike(5);
         // The same rule over hosts that share no rack.
         let rule = renamed(&rule);
-        let made = capability_tree(&cluster, "t", &rule, &[], Losses::AtOnce, Grain::Everything).unwrap();
+        let made = capability_tree(&cluster, "t", &rule, &[], Losses::AtOnce, Granularity::Everything).unwrap();
         let found = Analysis::new(&made.tree, Limits::default()).unwrap().probability().unwrap();
         let expected = enumerated(&cluster, &rule);
         prop_assert!((found - expected).abs() < 1e-12, "{found} is not {expected}");

@@ -10,7 +10,7 @@ use messages::Texts;
 use model::HostName;
 use ops::backup::Listing;
 use ops::history::Report;
-use ops::watch::{Hosts, Status, Unwatched, Watcher};
+use ops::watch::{Hosts, Status, WatchError, Watcher};
 use ops::{Answer, Event, Failure, Frontend, Preview, Question, SecretPrompt, Session};
 use secret::Secret;
 use tokio_util::sync::CancellationToken;
@@ -119,12 +119,12 @@ async fn close_unused(shared: Weak<tokio::sync::Mutex<InUse>>, hosts: Weak<Mutex
     }
 }
 
-impl From<Unwatched> for Unobserved {
-    fn from(why: Unwatched) -> Self {
+impl From<WatchError> for Unobserved {
+    fn from(why: WatchError) -> Self {
         match why {
-            Unwatched::NotConnected(failure) => Self::NotConnected(failure),
-            Unwatched::NotDeployed => Self::NotDeployed,
-            Unwatched::Failed(failure) => Self::Failed(failure),
+            WatchError::NotConnected(failure) => Self::NotConnected(failure),
+            WatchError::NotDeployed => Self::NotDeployed,
+            WatchError::Failed(failure) => Self::Failed(failure),
         }
     }
 }

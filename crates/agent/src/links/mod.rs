@@ -92,7 +92,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
 fn round(config: &Config, trackers: &mut [Tracker]) -> Vec<(LinkState, BTreeSet<IpAddr>)> {
     let agent = |address: &IpAddr| SocketAddr::new(*address, config.listen.port());
     let peers = || config.links.iter().flat_map(|link| &link.peers);
-    let open = net::knock(&peers().map(|(_, address)| agent(address)).collect(), PROBE_LIMIT);
+    let open = net::probe_ports(&peers().map(|(_, address)| agent(address)).collect(), PROBE_LIMIT);
     let answers = |(_, address): &(&String, &IpAddr)| open.get(&agent(address)) == Some(&true);
     let observe = |monitored: &MonitoredLink| LinkState {
         reaches: monitored.peers.iter().filter(answers).map(|(host, _)| host.clone()).collect(),

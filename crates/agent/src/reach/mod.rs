@@ -100,7 +100,7 @@ struct Monitor {
 impl Monitor {
     fn round(&mut self) {
         self.handicaps = self.find_handicaps();
-        let mut tried = net::knock(&self.doors, PROBE_TIMEOUT);
+        let mut tried = net::probe_ports(&self.doors, PROBE_TIMEOUT);
         tried.retain(|door, open| *open || !self.board.links.is_cut_off_from(door.ip()));
         let own = self.build_report(tried);
         // Even a sole candidate needs the reports, because other hosts may know that its address has moved.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::Read;
 
-use bundle::archive::at_most;
+use bundle::archive::read_limited;
 use bundle::unreadable;
 use flate2::read::MultiGzDecoder;
 use net::oci::{self, Descriptor, Manifest};
@@ -92,7 +92,7 @@ fn read_metadata(packed: &[u8]) -> Result<Listed, Note> {
                 return Err(std::io::Error::other(path.escape_debug().to_string()));
             }
             if path.split_once('/').is_some_and(|(_, name)| name == "Chart.yaml") {
-                found = Some(at_most(1 << 20, entry)?);
+                found = Some(read_limited(1 << 20, entry)?);
             }
         }
         std::io::copy(&mut unpacked, &mut std::io::sink()).map(|_| found)
@@ -180,7 +180,7 @@ pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> R
         }
         (None, None, None) => {
             let path = into.resolve_path(from);
-            File::open(&path).and_then(|file| at_most(MAX_CHART_BYTES, file)).map_err(unreadable(&path))?
+            File::open(&path).and_then(|file| read_limited(MAX_CHART_BYTES, file)).map_err(unreadable(&path))?
         }
         _ => return Err(Note::new("bundle-chart-keys")),
     };

@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::Read;
 use std::path::{Path, PathBuf};
 
-use bundle::{MOST_ITEMS, unreadable};
+use bundle::{MAX_ITEMS, unreadable};
 use net::hash;
 use net::oci::Descriptor;
 use wire::Note;
@@ -14,7 +14,7 @@ use wire::registry::{Digest, is_path};
 use crate::bundles::client::Client;
 use crate::bundles::download::{self, Request};
 use crate::bundles::mirror::Mirror;
-use crate::bundles::order::Order;
+use crate::bundles::order::CreateOptions;
 use crate::bundles::reference::Reference;
 use crate::bundles::registry::Repository;
 use crate::bundles::unwritable;
@@ -24,7 +24,7 @@ use crate::bundles::writer::Writer;
 pub type Blob = (Digest, u64);
 
 pub struct Collector<'o> {
-    pub order: &'o Order<'o>,
+    pub order: &'o CreateOptions<'o>,
     pub client: Client<'o>,
     /// By registry.
     pub mirrors: BTreeMap<String, Mirror>,
@@ -107,7 +107,7 @@ impl Collector<'_> {
     pub fn local(&mut self, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
         let open = || File::open(path).map_err(unreadable(path));
         if self.may_know {
-            let (found, _) = hash::all(&mut open()?).map_err(unreadable(path))?;
+            let (found, _) = hash::digest_reader(&mut open()?).map_err(unreadable(path))?;
             if let Some(blob) = expected.is_none_or(|expected| *expected == found).then(|| self.known(&found)).flatten()
             {
                 return Ok(blob);
@@ -169,8 +169,8 @@ impl Collector<'_> {
     }
 
     fn check_item_limit(&self) -> Result<(), Note> {
-        let full = self.images.len() + self.files.len() > MOST_ITEMS;
-        if full { Err(Note::new("bundle-too-large").with("most", MOST_ITEMS)) } else { Ok(()) }
+        let full = self.images.len() + self.files.len() > MAX_ITEMS;
+        if full { Err(Note::new("bundle-too-large").with("most", MAX_ITEMS)) } else { Ok(()) }
     }
 }
 

@@ -16,7 +16,7 @@ use crate::bundles::client::Client;
 use crate::bundles::collector::Collector;
 use crate::bundles::download::redact_url;
 use crate::bundles::mirror::Mirror;
-use crate::bundles::order::Order;
+use crate::bundles::order::CreateOptions;
 use crate::bundles::packages::{self, Apt, Stanza};
 use crate::bundles::recipe::{Packages, PlatformSources};
 use crate::bundles::release::{self, Platform};
@@ -42,7 +42,7 @@ impl ItemErrors {
 
 /// # Errors
 /// All errors of the run. No bundle is created then.
-pub fn create(order: &Order<'_>) -> Result<Bundle, Vec<Note>> {
+pub fn create(order: &CreateOptions<'_>) -> Result<Bundle, Vec<Note>> {
     let mut failed = ItemErrors::default();
     match make(order, &mut failed) {
         Ok(bundle) => Ok(bundle),
@@ -50,7 +50,7 @@ pub fn create(order: &Order<'_>) -> Result<Bundle, Vec<Note>> {
     }
 }
 
-fn make(order: &Order<'_>, failed: &mut ItemErrors) -> Result<Bundle, Note> {
+fn make(order: &CreateOptions<'_>, failed: &mut ItemErrors) -> Result<Bundle, Note> {
     if let Some(key) = order.recipe.key_that_needs_linux().filter(|_| !cfg!(target_os = "linux")) {
         return Err(Note::new("bundle-needs-linux").with("key", key));
     }
@@ -86,7 +86,11 @@ fn make(order: &Order<'_>, failed: &mut ItemErrors) -> Result<Bundle, Note> {
     Bundle::open(output, None)
 }
 
-fn collector<'o>(order: &'o Order<'o>, work: &Path, mirrors: BTreeMap<String, Mirror>) -> Result<Collector<'o>, Note> {
+fn collector<'o>(
+    order: &'o CreateOptions<'o>,
+    work: &Path,
+    mirrors: BTreeMap<String, Mirror>,
+) -> Result<Collector<'o>, Note> {
     // Parts of another size are of no use.
     let name = format!("parts-{}", order.part_size.unwrap_or(0));
     let other = |path: &PathBuf| {
@@ -120,7 +124,7 @@ fn collector<'o>(order: &'o Order<'o>, work: &Path, mirrors: BTreeMap<String, Mi
 }
 
 fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
-    let Order { recipe, begins, .. } = into.order;
+    let CreateOptions { recipe, begins, .. } = into.order;
     let begin = |what: &str| begins(&redact_url(what));
     let lists =
         [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len(), recipe.kubernetes.len()];
@@ -184,7 +188,7 @@ fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note
 }
 
 fn collect_packages(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
-    let Order { recipe, begins, .. } = into.order;
+    let CreateOptions { recipe, begins, .. } = into.order;
     let mut listed = Vec::new();
     let mut wanted = recipe.packages.clone().unwrap_or_default();
     if !recipe.kubernetes.is_empty() && into.order.cluster.is_none_or(cluster::takes_packages) {
@@ -233,7 +237,7 @@ fn fetch_packages(
 }
 
 fn seal(mut into: Collector<'_>) -> Result<Parts, Note> {
-    let Order { recipe, key, now_s, former, .. } = into.order;
+    let CreateOptions { recipe, key, now_s, former, .. } = into.order;
     let file = |(path, blob): (&String, &_)| {
         Descriptor::new("application/octet-stream", Clone::clone(blob)).with(oci::TITLE, path)
     };

@@ -70,7 +70,7 @@ fn from(request: Request<'_>, file: &mut File, at: u64, most: u64) -> Result<(),
         status => return Err(Note::new("bundle-download-status").with("status", status)),
     };
     let (mut body, mut piece) =
-        (net::web::Flowing::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT), vec![0; 128 << 10]);
+        (net::web::IdleTimeoutReader::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT), vec![0; 128 << 10]);
     loop {
         let count = body.read(&mut piece).map_err(failed)?;
         if count == 0 {

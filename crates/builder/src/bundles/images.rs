@@ -5,7 +5,7 @@ use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use bundle::archive::{self, Entry, at_most};
+use bundle::archive::{self, Entry, read_limited};
 use bundle::parts::Parts;
 use bundle::unreadable;
 use net::hash;
@@ -28,7 +28,7 @@ fn manifest_path(into: &Collector<'_>, digest: &Digest) -> PathBuf {
 
 /// A manifest from this run, an interrupted run or the previous bundle.
 fn cached_manifest(into: &Collector<'_>, digest: &Digest) -> Option<Vec<u8>> {
-    let previous = || at_most(oci::LONGEST, into.order.former?.blob(digest)?).ok();
+    let previous = || read_limited(oci::LONGEST, into.order.former?.blob(digest)?).ok();
     let bytes = into.writer.read(digest).or_else(previous).or_else(|| fs::read(manifest_path(into, digest)).ok())?;
     checked(bytes, Some(digest)).ok()
 }
@@ -77,7 +77,9 @@ fn compare_platforms(into: &Collector<'_>, name: &str, top: &Descriptor) {
         into.platforms.iter().filter(|name| !has.iter().any(|platform| platform.is(name))).cloned().collect();
     if !has.is_empty() && !missing.is_empty() {
         (into.order.warns)(
-            Note::new("bundle-item").with("item", name).with_note("why", &oci::lacks(&missing, has.iter())),
+            Note::new("bundle-item")
+                .with("item", name)
+                .with_note("why", &oci::missing_platform_error(&missing, has.iter())),
         );
     }
 }
@@ -112,7 +114,7 @@ impl Layout {
 pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
     let (reference, path) = (Reference::parse(&archive.name)?, into.resolve_path(&archive.from));
     let layout = Layout::at(&path)?;
-    let index = layout.open(archive::INDEX).and_then(|index| at_most(oci::LONGEST_LIST, index));
+    let index = layout.open(archive::INDEX).and_then(|index| read_limited(oci::LONGEST_LIST, index));
     let all = Manifest::read(&index.map_err(|_| Note::new("bundle-no-layout"))?)?.manifests.unwrap_or_default();
     let named = |said: &str| Reference::parse(said).as_ref() == Ok(&reference);
     let by_name = all.iter().find(|image| [FULL_NAME, oci::NAME].iter().filter_map(|key| image.says(key)).any(named));
@@ -128,8 +130,10 @@ pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
         })?;
     let (_, blobs) = oci::walk(top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
         let name = archive::name_of(digest);
-        let bytes =
-            layout.open(&name).and_then(|blob| at_most(oci::LONGEST, blob)).map_err(unreadable(&path.join(&name)))?;
+        let bytes = layout
+            .open(&name)
+            .and_then(|blob| read_limited(oci::LONGEST, blob))
+            .map_err(unreadable(&path.join(&name)))?;
         checked(bytes, Some(digest)).and_then(|bytes| into.carry(&bytes).map(|_| bytes))
     })?;
     for Descriptor { digest, .. } in blobs {

@@ -75,7 +75,8 @@ fn list_images(into: &Collector<'_>, source: &str, version: &str, repository: &s
     } else {
         fs::copy(into.resolve_path(source), &kubeadm).map_err(unreadable(&into.resolve_path(source)))?;
     }
-    let (found, _) = File::open(&kubeadm).and_then(|mut file| net::hash::all(&mut file)).map_err(unwritable)?;
+    let (found, _) =
+        File::open(&kubeadm).and_then(|mut file| net::hash::digest_reader(&mut file)).map_err(unwritable)?;
     if found != expected {
         return Err(Note::new("bundle-digest").with("expected", expected).with("found", found));
     }

@@ -26,7 +26,7 @@ mod writer;
 use wire::{Note, code};
 
 pub use create::create;
-pub use order::Order;
+pub use order::CreateOptions;
 pub use recipe::Recipe;
 pub use release::{check_platform, dropped_platform};
 

@@ -10,7 +10,7 @@ use wire::Note;
 use crate::bundles::recipe::Recipe;
 
 /// The inputs and output of `bundle create`.
-pub struct Order<'o> {
+pub struct CreateOptions<'o> {
     pub recipe: &'o Recipe,
     /// The cluster that was added to the recipe, with the inputs of its platform.
     pub cluster: Option<&'o Cluster>,

@@ -14,7 +14,7 @@ use wire::Note;
 
 use crate::bundles::create::sign;
 use crate::bundles::writer::Writer;
-use crate::bundles::{Order, Recipe, create, recipe};
+use crate::bundles::{CreateOptions, Recipe, create, recipe};
 
 /// The code of the root cause.
 fn cause(note: &Note) -> String {
@@ -58,7 +58,7 @@ fn made(place: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bundle,
     let key_file = &place.join("key");
     let (key, output) = (&Key::at(key_file).unwrap(), &place.join("b.tar"));
     let (directory, home) = (place, place);
-    create(&Order {
+    create(&CreateOptions {
         recipe,
         cluster: None,
         directory,

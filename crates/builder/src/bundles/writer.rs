@@ -21,7 +21,7 @@ pub struct Writer {
 impl Writer {
     pub fn resume(parts: Parts) -> io::Result<Self> {
         let whole = |entry: Entry| {
-            let found = hash::all(&mut parts.read(entry.at, entry.size)).ok()?.0;
+            let found = hash::digest_reader(&mut parts.read(entry.at, entry.size)).ok()?.0;
             (entry.blob()? == found).then_some((found, entry))
         };
         let blobs: BTreeMap<_, _> = archive::entries(&parts).map_while(|entry| whole(entry.ok()?)).collect();
@@ -42,14 +42,14 @@ impl Writer {
     pub fn read(&self, digest: &Digest) -> Option<Vec<u8>> {
         self.blobs
             .get(digest)
-            .and_then(|entry| archive::at_most(net::oci::LONGEST, self.parts.read(entry.at, entry.size)).ok())
+            .and_then(|entry| archive::read_limited(net::oci::LONGEST, self.parts.read(entry.at, entry.size)).ok())
     }
 
     /// Adds the reader's content as a blob, unless it is a duplicate. The inner error is the reader's.
     pub fn add(&mut self, from: &mut dyn Read) -> Result<io::Result<(Digest, u64)>, Note> {
         let (mut at, mut failed) = (self.end + BLOCK, None);
         self.parts.write(self.end, &[0; BLOCK as usize]).map_err(unwritable)?;
-        let read = hash::through(from, &mut |piece| {
+        let read = hash::digest_with(from, &mut |piece| {
             self.parts.write(at, piece).inspect_err(|error| failed = Some(error.to_string()))?;
             at += piece.len() as u64;
             Ok(())
@@ -84,7 +84,7 @@ impl Writer {
         for entry in kept {
             let mut at = self.end + BLOCK;
             if at != entry.at {
-                hash::through(&mut self.parts.read(entry.at, entry.size), &mut |piece| {
+                hash::digest_with(&mut self.parts.read(entry.at, entry.size), &mut |piece| {
                     at += piece.len() as u64;
                     self.parts.write(at - piece.len() as u64, piece)
                 })?;

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::{ChildStdout, Command, Stdio};
 
 use components::installed;
-use engine_image::{Carried, Error, Key, begin, content_digest, end, open};
+use engine_image::{Error, ImageFile, Key, begin, content_digest, end, open};
 use lab::Release;
 use model::Cluster;
 use wire::engines::{CONTENTS, CURRENT, DESCRIPTION, Image, OF_SERVICES, Packaged};
@@ -38,7 +38,7 @@ pub struct Recipe<'a> {
 }
 
 /// Builds an image from Debian packages at `output`, which must not exist.
-pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<Carried, Error> {
+pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<ImageFile, Error> {
     if output.exists() {
         return Err(Error::Noted(Note::new("engines-exists").with("path", output.display())));
     }
@@ -61,7 +61,7 @@ pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<Carried, Error> {
 fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error> {
     let tree = beside.join("tree");
     let packages = installed::packages_for(recipe.clusters);
-    let names: Vec<&str> = packages.iter().map(|p| p.name).chain(installed::BESIDE.iter().copied()).collect();
+    let names: Vec<&str> = packages.iter().map(|p| p.name).chain(installed::BASE_PACKAGES.iter().copied()).collect();
     let script: String = packages.iter().map(|p| p.fit).chain([include_str!("prune.sh")]).collect();
     if packages.iter().any(|package| !package.fit.is_empty()) {
         extract(&Recipe { architecture: Architecture::NATIVE, ..*recipe }, &["patchelf"], "", &beside.join(TOOLS))?;

@@ -11,7 +11,7 @@ use super::{credentials, units};
 use crate::At;
 use crate::package::Package;
 
-pub const WRITTEN: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
+pub const MANAGED_HEADER: &str = "# Written by Quorate; changes made here are shown as drift and put back.";
 
 /// Whether every image includes this package.
 pub fn is_standard(name: &str, packages: &[Package]) -> bool {
@@ -19,12 +19,12 @@ pub fn is_standard(name: &str, packages: &[Package]) -> bool {
 }
 
 /// Whether a host gets its engines from an image, judged by the resources that Quorate owns there.
-pub fn is_inside(owned: &[String]) -> bool {
+pub fn uses_image(owned: &[String]) -> bool {
     owned.iter().any(|key| key.ends_with(SETTINGS))
 }
 
 /// Converts resources so that packages come from the image and their units run in it.
-pub fn inside(resources: Vec<Resource>, image: &Image, links: &HostLinks, packages: &[Package]) -> Vec<Resource> {
+pub fn with_image(resources: Vec<Resource>, image: &Image, links: &HostLinks, packages: &[Package]) -> Vec<Resource> {
     let mut inside: Vec<Resource> = Vec::new();
     let keys: Vec<String> = resources.iter().map(Resource::key).collect();
     for resource in resources {
@@ -63,7 +63,7 @@ pub fn take(name: &str, image: &Image, packages: &[Package]) -> Vec<Resource> {
     let volatile: String = directories.split_inclusive('\n').filter(|line| line.contains(" /run/")).collect();
     // Even without directories, the file records that the next image must include the package.
     let declared = (!directories.is_empty() || !is_standard(name, packages))
-        .then(|| files::plain_file(&format!("{DECLARED}{name}.conf"), format!("{WRITTEN}\n{volatile}"), vec![]));
+        .then(|| files::plain_file(&format!("{DECLARED}{name}.conf"), format!("{MANAGED_HEADER}\n{volatile}"), vec![]));
     let package =
         Resource::Package { name: name.to_owned(), image: Some(image.digest.clone()), newest: false, touches: vec![] };
     declared.into_iter().chain([package]).collect()
@@ -102,7 +102,7 @@ pub fn bind_usr(resources: &mut Vec<Resource>, at: At<'_>, root: &Path, unit: &s
     add_settings(resources, unit, &settings);
 
     // This drop-in keeps links from `/etc` into the host's `/usr` working. It takes effect at the next start.
-    let mut lines = vec![WRITTEN.to_owned(), "[Service]".to_owned()];
+    let mut lines = vec![MANAGED_HEADER.to_owned(), "[Service]".to_owned()];
     let hidden = at.facts.links.mountable(root).into_iter().filter(|path| path.starts_with("/usr"));
     lines.extend(hidden.map(|path| format!("BindReadOnlyPaths=-{}", path.display())));
     if is_packaged {
@@ -157,7 +157,7 @@ fn unit_resources(
         // The condition would look for the binary on the host.
         let looked_for = text.as_ref().is_some_and(|text| text.contains("\nConditionFileIsExecutable=/usr/"));
         let unit_settings = if looked_for { "[Unit]\nConditionFileIsExecutable=\n\n" } else { "" };
-        let content = format!("{WRITTEN}\n{unit_settings}[Service]\n{settings}");
+        let content = format!("{MANAGED_HEADER}\n{unit_settings}[Service]\n{settings}");
         resources.push(file(format!("{directory}/{SETTINGS}"), content, unit));
     }
     resources

@@ -20,7 +20,7 @@ pub fn connections(component: &str) -> Probe {
 }
 
 /// Alerts for a nearly full and a full disk.
-pub fn disk_watches(component: &str) -> Vec<AlertRule> {
+pub fn disk_alerts(component: &str) -> Vec<AlertRule> {
     let [free, size, free_inodes, inodes] = ["free_bytes", "size_bytes", "free_inodes", "inodes"]
         .map(|metric| format!("quorate_disk_{metric}{{component=\"{component}\"}}"));
     let tight = format!(
@@ -35,7 +35,7 @@ pub fn disk_watches(component: &str) -> Vec<AlertRule> {
 }
 
 /// Alerts for nearly exhausted and exhausted connections.
-pub fn connection_watches() -> Vec<AlertRule> {
+pub fn connection_alerts() -> Vec<AlertRule> {
     let (taken, limit) = ("quorate_database_connections", "quorate_database_connections_limit");
     vec![
         AlertRule {

@@ -13,7 +13,7 @@ pub fn published<'c>(cluster: &'c Cluster, host: &'c Host) -> impl Iterator<Item
 }
 
 /// Whether the host has a checked service that Quorate does not start.
-pub fn theirs(cluster: &Cluster, host: &Host) -> bool {
+pub fn has_unmanaged(cluster: &Cluster, host: &Host) -> bool {
     checked(cluster, host).any(|service| service.run.is_none())
 }
 

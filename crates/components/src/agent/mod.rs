@@ -63,7 +63,7 @@ impl Component for Agent {
         let file = |path: &str, content: String| plain_file(path, content, restart());
         let recovers = recovery::runs(at.cluster, at.host);
         let notes = installer::served_endpoints(self.0, at.cluster, at.host).next().is_some()
-            || services::theirs(at.cluster, at.host);
+            || services::has_unmanaged(at.cluster, at.host);
         let mut program = restart();
         program.extend(recovers.then(recovery::touch));
         program.extend(notify::touch(at.cluster, at.host));
@@ -158,7 +158,7 @@ impl Monitoring for Agent {
                 .filter(|p| !placement::cannot_probe(cluster, p.endpoint, host))
                 .map(|p| p.probe),
         );
-        probes.extend(external_balancer::doors_from(self.0, cluster, Some(host)));
+        probes.extend(external_balancer::backend_probes_from(self.0, cluster, Some(host)));
         if !network::peers(self.0, cluster, host).is_empty() {
             probes.push(probe(ID, wire::network::PROBE, ProbeKind::NetworkQuality));
         }

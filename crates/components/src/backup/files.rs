@@ -6,7 +6,7 @@ use model::{Cluster, Host};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
 use super::jobs::{self, FILES, folder, none_yet, target_config, timer_probe, without_timers};
-use super::placement::{self, kept_in};
+use super::placement::{self, local_backup_dir};
 use crate::component::*;
 use crate::shared::ids::{self, FILES_BACKUP as ID};
 
@@ -30,7 +30,7 @@ impl Component for Files {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(settings) = &at.cluster.files_backup else { return vec![] };
         let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
-        let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().chain(mount.map(Path::new)).collect();
+        let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(mount.map(Path::new)).collect();
         let config = (!placement::snapshot_hosts(at.cluster).contains(&at.host)).then(|| target_config(at));
         let when = format!("OnCalendar={}", settings.schedule.on_calendar());
         config.into_iter().flatten().chain(FILES.files(&when, &uses)).chain([FILES.timer()]).collect()

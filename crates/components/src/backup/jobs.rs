@@ -7,7 +7,7 @@ use model::{BackupTo, Cluster, Host};
 use wire::backup::{BackupConfig, BackupTarget, CONFIG, CREDENTIALS, Keep};
 use wire::{FactQuery, Probe, ProbeKind, Resource, Touch, UnitEffect};
 
-use super::placement::{self, kept_in, masters, settings};
+use super::placement::{self, local_backup_dir, masters, settings};
 use crate::component::{At, HealthCheck, Reports};
 use crate::shared::{credentials, directory, plain_file, render};
 
@@ -64,7 +64,7 @@ pub(super) fn every(minutes: u32) -> String {
 }
 
 pub(crate) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    kept_in(cluster, host).map(|path| FactQuery::Directory(path.to_owned())).into_iter().collect()
+    local_backup_dir(cluster, host).map(|path| FactQuery::Directory(path.to_owned())).into_iter().collect()
 }
 
 /// The configuration and credentials for the backup target.

@@ -17,7 +17,7 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 use crate::component::*;
 use crate::shared::ids::{self, BACKUP as ID};
 use jobs::{FILES, Job, SHIP, TAKE, every, folder, none_yet, queries, target_config, timer_probe, without_timers};
-use placement::{database_hosts, kept_in, settings};
+use placement::{database_hosts, local_backup_dir, settings};
 
 pub struct Backup;
 declare_component!(Backup, DESCRIPTOR, [Monitoring]);
@@ -62,7 +62,7 @@ impl Component for Backup {
         let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
         for (work, when) in &works {
             let reads = mount.filter(|_| work.unit == FILES.unit).map(Path::new);
-            let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().chain(reads).collect();
+            let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(reads).collect();
             resources.extend(work.files(when, &uses));
         }
         resources.extend(works.iter().map(|(work, _)| work.timer()));

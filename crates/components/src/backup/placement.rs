@@ -16,7 +16,7 @@ pub(crate) fn wants_binlogs(cluster: &Cluster) -> bool {
 }
 
 /// The backup directory, if it is on this host.
-pub fn kept_in<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Path> {
+pub fn local_backup_dir<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c Path> {
     match cluster.backup_destination()? {
         BackupTo::Directory { host: of, path } if *of == host.name => Some(path),
         _ => None,
@@ -46,18 +46,18 @@ pub(crate) fn snapshot_hosts(cluster: &Cluster) -> Vec<&Host> {
 }
 
 /// The hosts with access to the backup target.
-pub fn keepers(cluster: &Cluster) -> Vec<&Host> {
+pub fn backup_hosts(cluster: &Cluster) -> Vec<&Host> {
     [database_hosts(cluster), snapshot_hosts(cluster)].concat()
 }
 
-/// The control plane nodes among [`keepers`], which have Kubernetes' etcd and its CAs.
+/// The control plane nodes among [`backup_hosts`], which have Kubernetes' etcd and its CAs.
 pub fn masters(cluster: &Cluster) -> Vec<&Host> {
     let masters = cluster.masters();
-    keepers(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
+    backup_hosts(cluster).into_iter().filter(|host| masters.iter().any(|master| master.name == host.name)).collect()
 }
 
 /// The warning if Kubernetes, or a part of it, is not backed up.
-pub fn unsaved(cluster: &Cluster) -> Option<Note> {
+pub fn kubernetes_not_backed_up(cluster: &Cluster) -> Option<Note> {
     let why = match cluster.backup_destination() {
         None => "none",
         Some(_) if cluster.shares_etcd() => "shared",
@@ -69,7 +69,7 @@ pub fn unsaved(cluster: &Cluster) -> Option<Note> {
 
 /// Why no host has any backups.
 pub fn without_keepers(cluster: &Cluster) -> Note {
-    unsaved(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"))
+    kubernetes_not_backed_up(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"))
 }
 
 /// The error if `hosts`, the only ones with access to the backups, are down.

@@ -4,7 +4,7 @@ use model::{Cluster, Host};
 use wire::{FactQuery, Probe, ProbeKind, Resource};
 
 use super::jobs::{self, Job, every, folder, target_config, timer_probe, without_timers};
-use super::placement::{kept_in, snapshot_hosts};
+use super::placement::{local_backup_dir, snapshot_hosts};
 use crate::component::*;
 use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
 
@@ -36,7 +36,7 @@ impl Component for Snapshots {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let uses: Vec<_> = kept_in(at.cluster, at.host).into_iter().collect();
+        let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().collect();
         // Take the first snapshot immediately.
         let when = format!("OnActiveSec=0\n{}", every(MINUTES));
         target_config(at).into_iter().chain(JOB.files(&when, &uses)).chain([JOB.timer()]).collect()

@@ -29,7 +29,7 @@ pub const OPTIONS: &str = "/etc/mysql/mariadb.conf.d";
 /// The unit's drop-in directory.
 pub(crate) const DROP_IN_DIR: &str = "/etc/systemd/system/mariadb.service.d";
 /// Settings that define the storage format. If they change, the server does not start or finds no tables.
-pub const OF_DATA: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lower_case_table_names"];
+pub const STORAGE_FORMAT_SETTINGS: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lower_case_table_names"];
 /// Client options for the tools that Debian's unit runs, such as the upgrade of the system tables.
 const MAINTENANCE: &str = "# For programs that look after the server on this host, through its socket.\n\
                            [client]\nuser = root\nskip-ssl\n";

@@ -145,7 +145,7 @@ impl Component for EtcdCluster {
         let mut resources = self.desired(at);
         // Such a host may have no package source, and uses the CAs that it has.
         resources.retain(|resource| *resource != version::trusted_cas());
-        Some(images::inside(resources, image, &at.facts.links, packages))
+        Some(images::with_image(resources, image, &at.facts.links, packages))
     }
 
     fn ports(&self, cluster: &Cluster, _host: &Host) -> Vec<Port> {
@@ -319,7 +319,7 @@ impl Monitoring for EtcdCluster {
             return vec![];
         }
         let alarms = alarms::alert_rules().into_iter().filter(|_| self.etcd.is_own());
-        room::disk_watches(self.etcd.id()).into_iter().chain(alarms).collect()
+        room::disk_alerts(self.etcd.id()).into_iter().chain(alarms).collect()
     }
 
     fn plan_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {

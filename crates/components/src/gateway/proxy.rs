@@ -41,28 +41,33 @@ pub(crate) fn idle_s(cluster: &Cluster) -> u32 {
 
 /// The protocol of a frontend port.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Speaks {
+pub(crate) enum FrontendProtocol {
     Http,
     Https,
     Tcp,
 }
 
-pub(crate) fn speaks(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Speaks {
+pub(crate) fn frontend_protocol(cluster: &Cluster, endpoint: &Endpoint, port: u16) -> FrontendProtocol {
     if endpoint.tls.as_ref().is_some_and(|tls| tls.ports.contains(&port)) {
-        Speaks::Https
+        FrontendProtocol::Https
     } else if routes(cluster, endpoint, port).iter().any(|(_, _, route)| route.protocol == Protocol::Tcp) {
-        Speaks::Tcp
+        FrontendProtocol::Tcp
     } else {
-        Speaks::Http
+        FrontendProtocol::Http
     }
 }
 
 /// The probe of a gateway at an address. With `host`, that host must be the one that answers.
-pub(crate) fn function(cluster: &Cluster, endpoint: &Endpoint, address: SocketAddr, host: Option<&Host>) -> ProbeKind {
+pub(crate) fn frontend_probe(
+    cluster: &Cluster,
+    endpoint: &Endpoint,
+    address: SocketAddr,
+    host: Option<&Host>,
+) -> ProbeKind {
     let contains = host.map_or_else(|| cluster.name.clone(), |host| format!("{} {}", cluster.name, host.name));
-    match speaks(cluster, endpoint, address.port()) {
-        Speaks::Http => ProbeKind::Http { address, path: HEALTH.to_owned(), contains },
-        Speaks::Https | Speaks::Tcp => ProbeKind::Listens { address },
+    match frontend_protocol(cluster, endpoint, address.port()) {
+        FrontendProtocol::Http => ProbeKind::Http { address, path: HEALTH.to_owned(), contains },
+        FrontendProtocol::Https | FrontendProtocol::Tcp => ProbeKind::Listens { address },
     }
 }
 
@@ -70,7 +75,7 @@ pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     let mut probes = vec![probe(ID, "alive", ProbeKind::HaproxyAlive { socket: SOCKET.into() })];
     probes.push(probe(ID, "backends", ProbeKind::HaproxyBackends { socket: SOCKET.into() }));
     for (port, endpoint) in ports(cluster, host) {
-        let kind = function(cluster, endpoint, SocketAddr::new(host.address, port), Some(host));
+        let kind = frontend_probe(cluster, endpoint, SocketAddr::new(host.address, port), Some(host));
         probes.push(probe(ID, &format!("http-{port}"), kind));
     }
     for endpoint in placement::endpoints(cluster, host).filter(|endpoint| !endpoint.former) {
@@ -149,12 +154,15 @@ fn frontend(at: At<'_>, endpoint: &Endpoint, port: u16) -> Value {
     let vips = at.cluster.vips().filter(|(e, _)| e.name == endpoint.name).map(|(_, vip)| vip.address);
     let binds = own.then_some(at.host.address).into_iter().chain(checked_addresses(at, endpoint, port)).chain(vips);
     let binds: Vec<_> = binds.map(|address| SocketAddr::new(address, port).to_string()).collect();
-    let (routes, speaks) = (routes(at.cluster, endpoint, port), speaks(at.cluster, endpoint, port));
-    let redirect =
-        endpoint.tls.as_ref().filter(|tls| tls.redirect && speaks == Speaks::Http).and_then(|tls| tls.ports.first());
+    let (routes, speaks) = (routes(at.cluster, endpoint, port), frontend_protocol(at.cluster, endpoint, port));
+    let redirect = endpoint
+        .tls
+        .as_ref()
+        .filter(|tls| tls.redirect && speaks == FrontendProtocol::Http)
+        .and_then(|tls| tls.ports.first());
     context! {
-        name => format!("{}:{port}", endpoint.name), binds, tcp => speaks == Speaks::Tcp, choices => choices(&routes),
-        certificate => (speaks == Speaks::Https).then(|| certificates::file(endpoint)),
+        name => format!("{}:{port}", endpoint.name), binds, tcp => speaks == FrontendProtocol::Tcp, choices => choices(&routes),
+        certificate => (speaks == FrontendProtocol::Https).then(|| certificates::file(endpoint)),
         redirect => redirect.is_some(),
         redirect_port => redirect.filter(|port| **port != 443).map(|port| format!(":{port}")).unwrap_or_default(),
         behind_another => matches!(endpoint.kind, EndpointKind::External { .. }),

@@ -6,7 +6,7 @@
 use wire::{LOCAL_UNITS, Resource};
 
 use crate::registry::REGISTRY_UNIT;
-use crate::shared::images::WRITTEN;
+use crate::shared::images::MANAGED_HEADER;
 use crate::shared::{directory, plain_file, units};
 
 const DROP_IN: &str = "10-quorate-cpu.conf";
@@ -30,7 +30,7 @@ const WEIGHTS: [(&str, u16); 9] = [
 pub(super) fn resources() -> Vec<Resource> {
     let of_unit = |(unit, weight): (&str, u16)| {
         let section = if unit.ends_with(".slice") { "Slice" } else { "Service" };
-        let content = format!("{WRITTEN}\n[{section}]\nCPUWeight={weight}\n");
+        let content = format!("{MANAGED_HEADER}\n[{section}]\nCPUWeight={weight}\n");
         // Not in `/etc`: the drop-in directories there belong to the units' own components.
         let folder = format!("{LOCAL_UNITS}/{unit}.d");
         [directory(&folder, "root", "root", 0o755), plain_file(&format!("{folder}/{DROP_IN}"), content, vec![])]

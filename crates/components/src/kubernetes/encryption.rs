@@ -13,7 +13,7 @@ use wire::state::ClusterSecrets;
 
 use super::nodes::seen;
 use crate::component::ClusterFacts;
-use crate::component::authorities::Given;
+use crate::component::authorities::SuppliedSecrets;
 
 /// A cluster secret that exists during a rotation. A second key proves none, because a restore imports keys too.
 const ROTATING: &str = "encryption.rotating";
@@ -27,7 +27,7 @@ fn store(secrets: &mut ClusterSecrets, keyring: &Keyring) {
 }
 
 /// Generates the first key, and adds those that a restored snapshot needs.
-pub(super) fn complete(secrets: &mut ClusterSecrets, given: &Given) {
+pub(super) fn complete(secrets: &mut ClusterSecrets, given: &SuppliedSecrets) {
     if keyring(secrets).current().is_none() {
         add_key(secrets);
     }

@@ -118,7 +118,7 @@ impl Preflight for Masters {
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
         let severity = if cluster.backup_destination().is_some() { Severity::Warning } else { Severity::Info };
-        placement::unsaved(cluster).map(|note| (severity, note)).into_iter().collect()
+        placement::kubernetes_not_backed_up(cluster).map(|note| (severity, note)).into_iter().collect()
     }
 }
 
@@ -261,6 +261,6 @@ impl Monitoring for Masters {
     }
 
     fn remarks(&self, cluster: &Cluster, _reports: &Reports) -> Vec<Note> {
-        placement::unsaved(cluster).into_iter().collect()
+        placement::kubernetes_not_backed_up(cluster).into_iter().collect()
     }
 }

@@ -187,7 +187,7 @@ impl Component for Runtime {
             return Some(self.desired(at));
         }
         let names: Vec<_> = image::package_names(image).chain([packages::NFTABLES.name]).collect();
-        Some(images::inside(resources(at, &names, &image::plugins()), image, &at.facts.links, packages))
+        Some(images::with_image(resources(at, &names, &image::plugins()), image, &at.facts.links, packages))
     }
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {

@@ -8,7 +8,7 @@ use model::{Cluster, Endpoint, Host, Role, Vip};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect};
 
 use crate::component::*;
-use crate::gateway::proxy::{self, Speaks};
+use crate::gateway::proxy::{self, FrontendProtocol};
 use crate::shared::ids::{self, LVS as ID};
 use crate::shared::links::with_links;
 use crate::shared::{Catalog, own_unit, placement};
@@ -27,10 +27,11 @@ fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c E
 /// The `virtual_server` blocks of a director's keepalived configuration.
 pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
     let of_endpoint = |(endpoint, vip, lvs): (&Endpoint, &Vip, &model::Lvs)| {
-        let checked = endpoint.ports.iter().map(|port| (proxy::speaks(cluster, endpoint, *port), *port)).min();
+        let checked =
+            endpoint.ports.iter().map(|port| (proxy::frontend_protocol(cluster, endpoint, *port), *port)).min();
         let check = match checked {
-            Some((Speaks::Http, _)) => "HTTP_GET",
-            Some((Speaks::Https, _)) => "SSL_GET",
+            Some((FrontendProtocol::Http, _)) => "HTTP_GET",
+            Some((FrontendProtocol::Https, _)) => "SSL_GET",
             _ => "TCP_CHECK",
         };
         let server = |h: &Host| {

@@ -29,7 +29,7 @@ pub const LEDGER: &str = "/var/lib/quorate/notify/ledger.json";
 /// The outage alerts that it has seen clear at least once.
 pub const ESTABLISHED: &str = "/var/lib/quorate/notify/established.json";
 /// Contains a note while a message cannot be delivered.
-pub const TROUBLE: &str = "/var/lib/quorate/notify/trouble.json";
+pub const DELIVERY_ERROR: &str = "/var/lib/quorate/notify/trouble.json";
 
 /// The notifier's configuration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -133,7 +133,7 @@ impl Monitoring for Notify {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         vec![
             probe(ID, "runs", ProbeKind::Unit { unit: UNIT.to_owned() }),
-            probe(ID, "delivers", ProbeKind::Noted { path: TROUBLE.into() }),
+            probe(ID, "delivers", ProbeKind::Noted { path: DELIVERY_ERROR.into() }),
         ]
     }
 

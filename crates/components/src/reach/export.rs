@@ -63,7 +63,7 @@ fn pool(
 ) -> Value {
     let agent = agent_check_path(endpoint);
     let behind = if agent.is_some() { model::DATABASE_PORT } else { port };
-    let page = match reach::function(catalog, endpoint, cluster, SocketAddr::from(([0, 0, 0, 0], port))) {
+    let page = match reach::probe_kind(catalog, endpoint, cluster, SocketAddr::from(([0, 0, 0, 0], port))) {
         ProbeKind::Http { path, .. } => Some(path),
         _ => agent.map(str::to_owned),
     };

@@ -43,9 +43,9 @@ fn expected_response(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, p
         // DCE's MetalLB claims such an address.
         _ if gateways == 0 || (dce && endpoint.name == model::PLATFORM && !endpoint.proxied) => return None,
         Capability::Database | Capability::Reads => ExpectedResponse::SqlGreeting,
-        _ if placement::serves(cluster, endpoint) => match proxy::speaks(cluster, endpoint, port) {
-            proxy::Speaks::Tcp => ExpectedResponse::Connection,
-            speaks => page(proxy::HEALTH, speaks == proxy::Speaks::Https),
+        _ if placement::serves(cluster, endpoint) => match proxy::frontend_protocol(cluster, endpoint, port) {
+            proxy::FrontendProtocol::Tcp => ExpectedResponse::Connection,
+            speaks => page(proxy::HEALTH, speaks == proxy::FrontendProtocol::Https),
         },
         Capability::Control if cluster.kubernetes.is_some() => ExpectedResponse::Connection,
         _ if endpoint.name == model::PLATFORM => page(page::HEALTH, false),
@@ -67,7 +67,7 @@ pub(crate) fn function(
 }
 
 /// Probes every port of an endpoint on each backend. The agents probe database servers.
-pub fn doors(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
+pub fn backend_probe(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> {
     let EndpointKind::External { .. } = endpoint.kind else { return None };
     expected_response(catalog, cluster, endpoint, *endpoint.ports.first()?)
         .filter(|sign| *sign != ExpectedResponse::SqlGreeting)?;
@@ -76,10 +76,10 @@ pub fn doors(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> Option
     Some(probe(ENDPOINT, &format!("behind-{}", endpoint.name), ProbeKind::Doors { doors }))
 }
 
-/// [`doors`] for the endpoints of which a host is a backend, or for all of them from the operator's machine.
-pub fn doors_from(catalog: Catalog, cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> {
+/// [`backend_probe`] for the endpoints of which a host is a backend, or for all of them from the operator's machine.
+pub fn backend_probes_from(catalog: Catalog, cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> {
     let external = cluster.endpoints.iter().filter(|e| matches!(e.kind, EndpointKind::External { .. }));
     let tries =
         |e: &&Endpoint| host.is_none_or(|host| hosts(catalog, cluster, e).iter().any(|it| it.name == host.name));
-    external.filter(tries).filter_map(|endpoint| doors(catalog, cluster, endpoint)).collect()
+    external.filter(tries).filter_map(|endpoint| backend_probe(catalog, cluster, endpoint)).collect()
 }

@@ -36,7 +36,7 @@ pub fn published(catalog: Catalog, cluster: &Cluster) -> Vec<Published<'_>> {
 }
 
 fn place<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Published<'c>> {
-    let own = |address: SocketAddr| (function(catalog, endpoint, cluster, address), address.into());
+    let own = |address: SocketAddr| (probe_kind(catalog, endpoint, cluster, address), address.into());
     // The response of a control plane from another installer is unknown.
     let known = endpoint.proxied || cluster.kubernetes.is_some() || catalog.behind(endpoint) != Capability::Control;
     let (kind, address) = match &endpoint.kind {
@@ -54,10 +54,10 @@ fn place<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: 
 
 /// The functional check of a published port: a database greeting or a gateway response. For the operator's own servers,
 /// it only checks that they listen.
-pub(crate) fn function(catalog: Catalog, endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
+pub(crate) fn probe_kind(catalog: Catalog, endpoint: &Endpoint, cluster: &Cluster, address: SocketAddr) -> ProbeKind {
     match catalog.behind(endpoint) {
         Capability::Database | Capability::Reads => ProbeKind::SqlGreeting { address },
-        _ if placement::serves(cluster, endpoint) => proxy::function(cluster, endpoint, address, None),
+        _ if placement::serves(cluster, endpoint) => proxy::frontend_probe(cluster, endpoint, address, None),
         _ if endpoint.name != model::PLATFORM || endpoint.ports_by == Owner::Platform => ProbeKind::Listens { address },
         _ => ProbeKind::Http { address, path: page::HEALTH.to_owned(), contains: cluster.name.clone() },
     }

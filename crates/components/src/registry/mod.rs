@@ -27,7 +27,7 @@ use pair::takes_uploads;
 pub use crate::shared::ids::{BOOTSTRAP as ID, SOURCES};
 pub use architectures::{ArchitectureGaps, architecture_gaps};
 pub use pair::{folder, service};
-pub use sources::{Sources, by_name};
+pub use sources::{Sources, fetch_by_name_probe};
 
 pub(crate) struct Pair(pub Catalog);
 declare_component!(Pair, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
@@ -41,13 +41,13 @@ const STANDBY: Metric = Metric {
 const STANDBY_LIMIT_S: u64 = 3600;
 
 /// Fetches one artifact of each kind from a host of the pair. Can run on any host (DCE-11, DCE-14).
-pub fn fetches(cluster: &Cluster, from: &Host) -> Option<Probe> {
+pub fn fetch_probe(cluster: &Cluster, from: &Host) -> Option<Probe> {
     let check = Check::Serves { service: service(cluster)?, address: from.address };
     Some(probe(ID, &format!("serves-{}", from.name), ProbeKind::Bootstrap(check)))
 }
 
 /// Reports the result of the sync daemon's integrity check.
-pub fn whole() -> Probe {
+pub fn integrity_probe() -> Probe {
     probe(ID, "whole", ProbeKind::Bootstrap(Check::Whole))
 }
 
@@ -63,7 +63,7 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let spread = cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));
     if let [primary, standby] = cluster.pair()[..]
         && !spread
-        && by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&standby.name.0))
+        && fetch_by_name_probe().any(|report| report.readings.get(ANSWERED_BY) == Some(&standby.name.0))
     {
         let seconds = reading(ON_STANDBY).filter_map(|seconds| seconds.parse::<u64>().ok()).max().filter(|s| *s > 0);
         let minutes = seconds.map_or_else(|| "none".to_owned(), |seconds| (seconds / 60).to_string());
@@ -262,7 +262,7 @@ impl Monitoring for Pair {
         let keeper = probe(ID, "keeper", ProbeKind::Unit { unit: servers::KEEPER_UNIT.to_owned() });
         let room = probe(ID, "room", ProbeKind::Disk { directory: DIRECTORY.into() });
         let name = dns::unit(cluster).map(|unit| probe(ID, "dns", ProbeKind::Unit { unit: unit.to_owned() }));
-        fetches(cluster, host).into_iter().chain([whole(), keeper, room]).chain(name).collect()
+        fetch_probe(cluster, host).into_iter().chain([integrity_probe(), keeper, room]).chain(name).collect()
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {

@@ -46,7 +46,7 @@ fn probe(name: &str, check: Check) -> Probe {
 }
 
 /// Fetches one artifact of each kind through the pair's name, as clients do (DCE-3, DCE-4, DCE-11).
-pub fn by_name(cluster: &Cluster) -> Option<Probe> {
+pub fn fetch_by_name_probe(cluster: &Cluster) -> Option<Probe> {
     let by_dns = matches!(cluster.pair_endpoint()?.kind, EndpointKind::Dns { .. });
     let resolvers = cluster.pair().iter().filter(|_| dns::unit(cluster).is_some()).map(|host| host.address).collect();
     Some(probe("by-name", Check::ByName { service: service(cluster)?, by_dns, resolvers }))
@@ -150,7 +150,7 @@ impl Preflight for Sources {
 
 impl Monitoring for Sources {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        by_name(cluster).into_iter().collect()
+        fetch_by_name_probe(cluster).into_iter().collect()
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {

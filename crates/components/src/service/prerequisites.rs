@@ -49,7 +49,7 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
 }
 
 pub(super) fn missing(at: At<'_>) -> Vec<Note> {
-    let from_image = matches!(at.cluster.engines, Some(Engines::Image { .. })) || images::is_inside(&at.facts.owned);
+    let from_image = matches!(at.cluster.engines, Some(Engines::Image { .. })) || images::uses_image(&at.facts.owned);
     let mut notes = Vec::new();
     for service in checked(at.cluster, at.host) {
         let packages = packages(service);

@@ -203,7 +203,7 @@ impl Monitoring for Bricks {
             AlertRule { name: "divergent", expression: any(&METRICS[2]), hold_s: 5, critical: true },
             AlertRule { name: "stale", expression: any(&METRICS[3]), hold_s: 60, critical: true },
         ];
-        room::disk_watches(ID).into_iter().chain(own).collect()
+        room::disk_alerts(ID).into_iter().chain(own).collect()
     }
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {

@@ -180,7 +180,7 @@ impl Monitoring for Mounts {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         if cluster.export().is_some() {
-            return room::disk_watches(ID);
+            return room::disk_alerts(ID);
         }
         let expression = format!("{} > 0", UNREACHED.name);
         cluster

@@ -182,7 +182,7 @@ impl Monitoring for Nfs {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        cluster.nfs_server().map(|_| room::disk_watches(ID)).unwrap_or_default()
+        cluster.nfs_server().map(|_| room::disk_alerts(ID)).unwrap_or_default()
     }
 }
 

@@ -43,7 +43,7 @@ pub(super) fn in_image(resources: Vec<Resource>, image: &Image, packages: &[Pack
         format!("ExecStart={} {CLIENT_PROGRAM}", IMAGE_COMMAND_PREFIX.join(" ")),
     );
     // These programs enter the image themselves, and bind the host's files then.
-    let mut resources = images::inside(resources, image, &wire::engines::HostLinks::default(), packages);
+    let mut resources = images::with_image(resources, image, &wire::engines::HostLinks::default(), packages);
     for resource in &mut resources {
         if let Resource::File { content, .. } = resource
             && content.contains(&own)

@@ -185,7 +185,7 @@ impl Membership for Time {
         let refused = |host: &Host| {
             let from_image = match &view.cluster.engines {
                 Some(engines) => matches!(engines, Engines::Image { .. }),
-                None => images::is_inside(&view.facts.get(&host.name)?.owned),
+                None => images::uses_image(&view.facts.get(&host.name)?.owned),
             };
             let installed = view.fact(&host.name, &conflicting_packages())?;
             let note = Note::new("time-rival").with("package", installed.keys().next().filter(|_| !from_image)?);

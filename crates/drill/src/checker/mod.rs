@@ -13,7 +13,7 @@ mod writes;
 use components::Capability;
 use serde::{Deserialize, Serialize};
 
-use crate::history::{Final, History, Value};
+use crate::history::{FinalState, History, Value};
 
 pub use overlap::{HANDOVER, Overlap};
 pub use reads::ReadAnomaly;
@@ -73,7 +73,7 @@ pub enum Contradiction {
 
 /// Checks a history, and compares it with the final state `last`. Without `last`, as while the workload is running,
 /// lost, duplicate and unexpected writes are not checked.
-pub fn check(history: &History, last: Option<&Final>) -> Findings {
+pub fn check(history: &History, last: Option<&FinalState>) -> Findings {
     let mut findings = Findings { overlaps: overlap::find(history, HANDOVER), ..Findings::default() };
     let ledger = writes::WriteIndex::new(history);
     if let Some(last) = last {

@@ -6,7 +6,7 @@ use components::Capability;
 use serde::{Deserialize, Serialize};
 
 use super::{Findings, Unread, register};
-use crate::history::{Copy, Final, History, Operation, Outcome, Value};
+use crate::history::{DataCopy, FinalState, History, Operation, Outcome, Value};
 
 /// An acknowledged write that is missing from the final state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,7 +71,7 @@ impl<'h> WriteIndex<'h> {
         self.writes.range(all).map(|(v, o)| (*v, *o)).filter(|(_, o)| o.good())
     }
 
-    pub fn compare(&self, last: &Final, findings: &mut Findings) {
+    pub fn compare(&self, last: &FinalState, findings: &mut Findings) {
         let capabilities: BTreeSet<Capability> =
             self.writes.values().filter_map(|o| self.history.client(o)).map(|c| c.capability).collect();
         for copy in &last.copies {
@@ -143,7 +143,7 @@ struct CountedCopy<'c> {
 }
 
 impl<'c> CountedCopy<'c> {
-    fn new(copy: &'c Copy) -> Option<Self> {
+    fn new(copy: &'c DataCopy) -> Option<Self> {
         let mut values = BTreeMap::new();
         for (value, times) in copy.values.as_ref().ok()? {
             *values.entry(*value).or_default() += times;

@@ -11,7 +11,7 @@ use wire::{Fault, Injection, Note, code};
 
 use super::{Conductor, LIMIT, UNDO_LIMIT, is_connected};
 use crate::lab::{CancelUndo, LabFault};
-use crate::trial::{How, Partition, Strike, Trial};
+use crate::trial::{InjectionMethod, Partition, Strike, Trial};
 
 /// The faults that are currently injected.
 pub(super) struct ActiveFaults {
@@ -33,11 +33,13 @@ impl Conductor<'_> {
         token: u64,
         drill: &str,
     ) -> Result<ActiveFaults, Note> {
-        let of = |wanted: How| -> Vec<String> {
+        let of = |wanted: InjectionMethod| -> Vec<String> {
             trial.strikes.iter().filter(|s| s.how == wanted).map(|s| s.host.to_string()).collect()
         };
         let halt = |how, fault: fn(Vec<String>) -> LabFault| Some(of(how)).filter(|hosts| !hosts.is_empty()).map(fault);
-        let halted = halt(How::Kill, LabFault::PowerOff).into_iter().chain(halt(How::Pause, LabFault::Pause));
+        let halted = halt(InjectionMethod::Kill, LabFault::PowerOff)
+            .into_iter()
+            .chain(halt(InjectionMethod::Pause, LabFault::Pause));
         let cut = trial.partition.as_ref().filter(|_| self.lab.is_some()).map(lab_partition);
         let mut broken = ActiveFaults { halted: halted.collect(), cut, supervisors: vec![], injected: vec![] };
         // A host behind the lab's partition is unreachable, so its faults must be injected first.
@@ -95,7 +97,7 @@ impl Conductor<'_> {
             strikes.extend(self.host_partition(partition));
         }
         for (place, strike) in strikes.iter().enumerate() {
-            let How::Fault(fault) = &strike.how else { continue };
+            let InjectionMethod::Fault(fault) = &strike.how else { continue };
             if !is_connected(fleet, &strike.host) {
                 let unknown =
                     || Note::new(code::HOST_UNREACHABLE).with("host", &strike.host).with("error", "no connection");
@@ -147,7 +149,7 @@ impl Conductor<'_> {
         };
         let strike = |host: &HostName, from: Vec<IpAddr>| Strike {
             host: host.clone(),
-            how: How::Fault(Fault::Cut(Cut { from, direction: Direction::Both, except_ssh_of: None })),
+            how: InjectionMethod::Fault(Fault::Cut(Cut { from, direction: Direction::Both, except_ssh_of: None })),
         };
         let near = partition.near.iter().map(|host| {
             let us = self.cluster.host(host).and_then(|h| own_address_towards(h.ssh_address()));

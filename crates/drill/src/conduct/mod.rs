@@ -42,7 +42,7 @@ pub trait Hosts {
 /// A progress event of a drill.
 #[derive(Clone, Debug, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
-pub enum Moment {
+pub enum ProgressEvent {
     /// Trial `number` of `of` starts.
     Begins {
         number: usize,
@@ -78,7 +78,7 @@ pub struct Conductor<'a> {
     pub until: Option<Instant>,
     /// Stops the drill, after reverting the current fault.
     pub stop: CancellationToken,
-    pub tell: Box<dyn Fn(Moment) + 'a>,
+    pub tell: Box<dyn Fn(ProgressEvent) + 'a>,
 }
 
 /// The timeout of quick requests to a host.
@@ -123,9 +123,9 @@ impl Conductor<'_> {
                 if self.stopped() || self.until.is_some_and(|end| Instant::now() >= end) {
                     break 'all;
                 }
-                (self.tell)(Moment::Begins { number, of, name: prediction.trial.name.clone() });
+                (self.tell)(ProgressEvent::Begins { number, of, name: prediction.trial.name.clone() });
                 let trial = self.trial(number, round, prediction.clone(), &mut report.not_tested);
-                (self.tell)(Moment::Ended { trial: Box::new(trial.clone()) });
+                (self.tell)(ProgressEvent::Ended { trial: Box::new(trial.clone()) });
                 // Inject no more faults into a cluster that has not recovered.
                 let go_on = trial.observation.as_ref().is_some_and(|o| o.whole_after_ms.is_some());
                 report.trials.push(trial);
@@ -245,7 +245,7 @@ impl Conductor<'_> {
         let holders = HolderSampler::start(&self.runtime, self.cluster, &fleet, workload.now());
         let asked = exercised(&targets);
         let begun = self.warm_up(&workload, &asked).and_then(|()| {
-            (self.tell)(Moment::Steady);
+            (self.tell)(ProgressEvent::Steady);
             workload.mark("inject");
             self.inject(&fleet, &prediction.trial, held.token, &name)
         });
@@ -258,18 +258,18 @@ impl Conductor<'_> {
                 return Err(note);
             }
         };
-        (self.tell)(Moment::Broken);
+        (self.tell)(ProgressEvent::Broken);
         let injected = workload.now();
         let judged = self.hold(&workload, prediction, &asked, injected);
 
         workload.mark("undo");
         let undone = workload.now();
         let mut left = self.undo(&fleet, broken);
-        (self.tell)(Moment::Undone);
+        (self.tell)(ProgressEvent::Undone);
         let whole = self.await_recovery(&holders, &workload);
         if whole.is_ok() {
             workload.mark("whole");
-            (self.tell)(Moment::Whole);
+            (self.tell)(ProgressEvent::Whole);
             workload.resume_pace();
             std::thread::sleep(COOL_DOWN);
         }
@@ -405,7 +405,7 @@ impl Conductor<'_> {
                     return Err(problems);
                 }
                 if recovery::is_overloaded(begun.elapsed(), &problems) && workload.slow_down() {
-                    (self.tell)(Moment::SlowedDown);
+                    (self.tell)(ProgressEvent::SlowedDown);
                 }
                 checks.record(started, begun.elapsed());
             }

@@ -20,7 +20,7 @@ const LIMIT: Duration = Duration::from_secs(2);
 /// The addresses that accept no connection from this machine.
 pub(super) fn closed_ports(mut addresses: BTreeSet<SocketAddr>) -> BTreeSet<SocketAddr> {
     for _ in 0..ATTEMPTS {
-        let open = net::knock(&addresses, LIMIT);
+        let open = net::probe_ports(&addresses, LIMIT);
         addresses.retain(|address| open.get(address) != Some(&true));
     }
     addresses

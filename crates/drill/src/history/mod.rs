@@ -155,13 +155,13 @@ pub struct Mark {
 
 /// The cluster's data after it has recovered.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Final {
-    pub copies: Vec<Copy>,
+pub struct FinalState {
+    pub copies: Vec<DataCopy>,
 }
 
 /// The values in one copy of the data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Copy {
+pub struct DataCopy {
     pub capability: Capability,
     /// The host whose local data was read, or `None` for the application's view.
     pub host: Option<String>,

@@ -11,7 +11,7 @@ use mysql::{Conn, Error as Sql};
 
 use super::coordination::gateway::{CallError, Gateway};
 use super::{Coordination, Database, Error, Targets, database, pods};
-use crate::history::{Copy, Final, Value};
+use crate::history::{DataCopy, FinalState, Value};
 
 /// The timeout of operations outside a fault. Dropping a table waits for all members.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -85,7 +85,7 @@ impl WorkloadData {
 
     /// Reads the final state: the application's view, and each database server's local copy. An unreadable copy
     /// contains its error.
-    pub fn read_back(&self) -> Final {
+    pub fn read_back(&self) -> FinalState {
         let mut copies = Vec::new();
         if let Some(target) = &self.targets.database {
             let read = |address| {
@@ -93,17 +93,17 @@ impl WorkloadData {
             };
             let all = read(target.address);
             let written = all.clone().unwrap_or_default();
-            copies.push(Copy { capability: Capability::Database, host: None, values: all });
+            copies.push(DataCopy { capability: Capability::Database, host: None, values: all });
             for (host, address) in &target.members {
                 let values = caught_up(&written, || read(*address));
-                copies.push(Copy { capability: Capability::Database, host: Some(host.clone()), values });
+                copies.push(DataCopy { capability: Capability::Database, host: Some(host.clone()), values });
             }
         }
         if let Some(target) = &self.targets.coordination {
             let values = on_any_member(target, "read keys", |g| g.all(&self.prefix)).map_err(|e| e.to_string());
-            copies.push(Copy { capability: Capability::Coordination, host: None, values });
+            copies.push(DataCopy { capability: Capability::Coordination, host: None, values });
         }
-        Final { copies }
+        FinalState { copies }
     }
 
     /// Cleans up, and returns the leftovers. Retries for up to `late`, because a write in flight may arrive after the

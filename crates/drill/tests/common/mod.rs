@@ -1,7 +1,7 @@
 //! Builders for test histories.
 
 use components::Capability;
-use drill::history::{Act, Client, Copy, Final, History, Kind, Operation, Outcome, Value};
+use drill::history::{Act, Client, DataCopy, FinalState, History, Kind, Operation, Outcome, Value};
 
 /// The indexes of the clients in [`history`].
 pub const SESSION: u16 = 0;
@@ -74,9 +74,9 @@ pub fn of(operations: Vec<Operation>) -> History {
 }
 
 /// A final state in the application's view: these values in the database, and none in etcd.
-pub fn there(values: &[(Value, u64)]) -> Final {
-    let copy = |capability, values| Copy { capability, host: None, values: Ok(values) };
-    Final { copies: vec![copy(Capability::Database, values.to_vec()), copy(Capability::Coordination, vec![])] }
+pub fn there(values: &[(Value, u64)]) -> FinalState {
+    let copy = |capability, values| DataCopy { capability, host: None, values: Ok(values) };
+    FinalState { copies: vec![copy(Capability::Database, values.to_vec()), copy(Capability::Coordination, vec![])] }
 }
 
 /// Each value of one writer once.

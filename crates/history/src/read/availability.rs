@@ -7,7 +7,7 @@ use components::{Losses, Rule};
 use model::Cluster;
 use serde::Serialize;
 use survival::diagram::{Analysis, Limits};
-use survival::{Grain, capability_tree};
+use survival::{Granularity, capability_tree};
 
 use super::Records;
 use super::consensus::{MERGE_MS, spans, sweep};
@@ -71,7 +71,7 @@ pub fn availability(records: &Records<'_>, cluster: &Cluster, period: Range<i64>
 
 /// `None` if the fault tree is too large to be calculated.
 fn predict(cluster: &Cluster, name: &str, rule: &Rule) -> Option<f64> {
-    let tree = capability_tree(cluster, name, rule, &[], Losses::AtOnce, Grain::Everything).ok()?.tree;
-    let limits = Limits { nodes: survival::survey::MOST_NODES, ..Limits::default() };
+    let tree = capability_tree(cluster, name, rule, &[], Losses::AtOnce, Granularity::Everything).ok()?.tree;
+    let limits = Limits { nodes: survival::survey::MAX_NODES, ..Limits::default() };
     Some(1.0 - Analysis::new(&tree, limits).ok()?.probability().ok()?)
 }

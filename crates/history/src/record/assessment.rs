@@ -210,7 +210,7 @@ pub(super) fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>, health: 
     let writes = |host: &&model::Host| evidence.snapshots.get(&host.name).is_some_and(|it| it.acknowledges_writes());
     let ports = components::published(cluster).into_iter();
     let results = ports
-        .filter(|port| components::behind(port.endpoint) == Capability::Database)
+        .filter(|port| components::capability_of(port.endpoint) == Capability::Database)
         .filter_map(|port| evidence.as_client.iter().find(|report| report.name == port.probe.name));
     let reachable = results.map(|report| report.ok).reduce(|a, b| a || b).unwrap_or(true);
     let has_agentless_writer = evidence.snapshots.values().any(|it| it.has_reading(FAILOVER_PAUSED))

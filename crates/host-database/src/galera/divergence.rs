@@ -108,7 +108,7 @@ impl Divergence {
         let worst = self.tables.values().max()?;
         let tables: Vec<_> = self.tables.iter().filter(|(_, o)| *o == worst).map(|(name, _)| name.as_str()).collect();
         let code = if *worst == Outcome::Outvoted { GALERA_ROWS_DIFFER } else { GALERA_ROWS_DISPUTED };
-        Some(Note::new(code).with("tables", net::tame(&tables.join(", "))))
+        Some(Note::new(code).with("tables", net::sanitize_line(&tables.join(", "))))
     }
 }
 

@@ -63,10 +63,10 @@ pub fn publish_hazard(session: &mut Session) -> Result<bool, Error> {
     let note = if has_log_failed {
         Some(failed_log::note())
     } else if let Some(filter) = find_filter(session)? {
-        Some(Note::new("galera-filtered").with("filter", net::tame(&filter)))
+        Some(Note::new("galera-filtered").with("filter", net::sanitize_line(&filter)))
     } else {
         let names: Vec<String> = session.column(&tables.statement())?;
-        tables.report(names.iter().map(|name| net::tame(name)).collect())
+        tables.report(names.iter().map(|name| net::sanitize_line(name)).collect())
     };
     json_file::publish(HAZARD, &note).map(|()| has_log_failed)
 }

@@ -249,7 +249,7 @@ pub fn position() -> GaleraPosition {
             uuid: Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_uuid(u)),
             seqno: status.value("wsrep_last_committed").parse().ok().filter(|s| *s >= 0),
             initialised: true,
-            local_state: Some(net::tame(status.value("wsrep_local_state_comment"))),
+            local_state: Some(net::sanitize_line(status.value("wsrep_local_state_comment"))),
             ..GaleraPosition::default()
         };
     }

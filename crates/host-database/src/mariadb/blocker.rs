@@ -54,8 +54,11 @@ fn oldest(session: &mut Session, code: &str, condition: &str) -> Result<Option<(
     ))?;
     Ok(found.map(|(id, user, client, state)| {
         (
-            Note::new(code).with("id", id).with("user", net::tame(&user)).with("client", net::tame(&client)),
-            net::tame(&state),
+            Note::new(code)
+                .with("id", id)
+                .with("user", net::sanitize_line(&user))
+                .with("client", net::sanitize_line(&client)),
+            net::sanitize_line(&state),
         )
     }))
 }

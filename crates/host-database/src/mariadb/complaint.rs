@@ -30,7 +30,7 @@ pub fn complaint(unit: &str) -> Option<String> {
     let journal = ["--no-pager", "-q", "-o", "cat", "-n", LINES, &start];
     let journal = command::run("journalctl", &journal, command::SHORT).map(|o| o.stdout).unwrap_or_default();
     let message = error_in(&journal).or_else(|| error_in(&log_file_tail()?)).or_else(|| {
-        let last = journal.lines().rfind(|l| !l.trim().is_empty()).map(net::tame);
+        let last = journal.lines().rfind(|l| !l.trim().is_empty()).map(net::sanitize_line);
         // The server was killed from outside, for example by the OOM killer.
         let result = property("Result").filter(|r| !matches!(*r, "" | "success" | "exit-code"));
         result.map(|r| format!("{unit}: {r}")).or(last)
@@ -65,7 +65,7 @@ pub fn is_failed_recovery(complaint: &str) -> bool {
 fn error_in(log: &str) -> Option<String> {
     let last = log.rfind(START_MARKER).map_or(log, |at| &log[at..]);
     let (_, error) = last.lines().find_map(|line| line.split_once("[ERROR]"))?;
-    Some(net::tame(error))
+    Some(net::sanitize_line(error))
 }
 
 /// The tail of the server's log file, if the operator's settings specify one (`log_error`).

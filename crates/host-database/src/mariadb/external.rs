@@ -156,7 +156,7 @@ fn io_trouble(error: &std::io::Error) -> ExternalError {
         Some(tls @ rustls::Error::InvalidCertificate(why)) => ExternalError::Certificate {
             cause: TlsFailure(tls.clone()).cause().to_owned(),
             // It quotes the names in the certificate, which the server chooses.
-            error: net::tame(&describe(why)),
+            error: net::sanitize_line(&describe(why)),
         },
         Some(tls) => ExternalError::TlsHandshake(tls.to_string()),
         None if error.kind() == std::io::ErrorKind::WouldBlock => ExternalError::Unreachable("timed out".to_owned()),
@@ -175,7 +175,9 @@ fn trouble(error: mysql::Error) -> ExternalError {
             None => ExternalError::Refused(e.to_string()),
         },
         mysql::Error::DriverError(DriverError::TlsNotSupported) => ExternalError::TlsNotOffered,
-        mysql::Error::DriverError(DriverError::UnknownAuthPlugin(name)) => ExternalError::AuthPlugin(net::tame(&name)),
+        mysql::Error::DriverError(DriverError::UnknownAuthPlugin(name)) => {
+            ExternalError::AuthPlugin(net::sanitize_line(&name))
+        }
         mysql::Error::DriverError(DriverError::CleartextPluginDisabled) => {
             ExternalError::AuthPlugin("mysql_clear_password".to_owned())
         }

@@ -49,6 +49,7 @@ pub fn restore(
 
 pub(crate) fn record(component: &'static str, variable: &str, found: &str, value: &str) {
     tracing::warn!(variable, found, value, "restored a server variable");
-    let note = Note::new("history-setting-restored").with("variable", variable).with("found", net::tame(found));
+    let note =
+        Note::new("history-setting-restored").with("variable", variable).with("found", net::sanitize_line(found));
     notice_repair(Some(component), note.with("value", value));
 }

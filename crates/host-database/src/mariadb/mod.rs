@@ -36,7 +36,7 @@ pub mod zoned;
 
 pub(crate) use complaint::{complaint, is_failed_recovery, not_started};
 pub use complaint::{failure_log, systemctl};
-pub use components::server::{DATA, OF_DATA, SOCKET, SYSTEM_SCHEMAS, UNIT};
+pub use components::server::{DATA, SOCKET, STORAGE_FORMAT_SETTINGS, SYSTEM_SCHEMAS, UNIT};
 pub use error::{ServerError, SessionError, code};
 pub(crate) use files::foreign_schemas;
 pub use files::has_come_up;

@@ -10,7 +10,7 @@ use host_system::resources::package;
 use wire::Note;
 
 use super::option_files::{OptionFiles, Set};
-use super::{DATA, OF_DATA, SOCKET, UNIT};
+use super::{DATA, SOCKET, STORAGE_FORMAT_SETTINGS, UNIT};
 
 /// A server with one of these options reads none of the host's option files.
 const OWN_FILES: [&str; 2] = ["--defaults-file", "--no-defaults"];
@@ -133,8 +133,9 @@ fn of_files(files: &[PathBuf; 2], from_image: bool) -> Option<Note> {
     let on = |set: &&Set| !matches!(set.value.to_ascii_lowercase().as_str(), "0" | "off" | "false");
     // MariaDB does not start with a MySQL-only option. Other options would store the data differently from other
     // members.
-    let left_over =
-        |set: &&Set| set.name.starts_with("mysqlx") || (OF_DATA.contains(&set.name.as_str()) && set.file == *common);
+    let left_over = |set: &&Set| {
+        set.name.starts_with("mysqlx") || (STORAGE_FORMAT_SETTINGS.contains(&set.name.as_str()) && set.file == *common)
+    };
     let has_ours = read.includes(Path::new(OPTIONS));
     let foreign = (EMPTIED.iter().filter_map(|name| elsewhere(name, DATA)))
         .chain(SKIPPED.iter().filter_map(|name| read.last(name).filter(on)))

@@ -98,6 +98,6 @@ pub(super) fn note(data: &Path, host: &str) -> Option<Note> {
     if data.join(SKIPPED_MARKER).exists() {
         return Some(Note::new(SKIPPED));
     }
-    let names = || net::tame(&Vec::from_iter(tables(data)).join(", "));
+    let names = || net::sanitize_line(&Vec::from_iter(tables(data)).join(", "));
     rows_differ(data).then(|| Note::new(ROWS_DIFFER).with("host", host).with("tables", names()))
 }

@@ -78,7 +78,7 @@ fn classify(trouble: SessionError) -> Beat {
         SessionError::Silent(_) => Beat::Failed,
         SessionError::Refused(error) if error.code == code::LOCK_WAIT_TIMEOUT => Beat::Locked,
         SessionError::Refused(error) if STORAGE_ERRORS.contains(&error.code) => Beat::Failed,
-        other => Beat::Rejected(net::tame(&other.to_string())),
+        other => Beat::Rejected(net::sanitize_line(&other.to_string())),
     }
 }
 

@@ -263,7 +263,7 @@ impl Read {
         let error = self.apply_error()?;
         // A statement may hold a password.
         let error = error.split(" Query: ").next().unwrap_or(error);
-        Some(Note::new("replication-apply-fails").with("host", &site.me).with("error", net::tame(error)))
+        Some(Note::new("replication-apply-fails").with("host", &site.me).with("error", net::sanitize_line(error)))
     }
 
     fn lag(&self, up: &Up) -> Option<Duration> {

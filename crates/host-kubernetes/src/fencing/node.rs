@@ -26,7 +26,7 @@ const RELEASE_LIMIT: Duration = Duration::from_secs(30);
 
 /// Runs on a control plane node, and can be repeated. `removed`: the node has just left the cluster.
 pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
-    let api = api::any_master().map_err(Error::Noted)?;
+    let api = api::admin_client().map_err(Error::Noted)?;
     let registered = retry_until(LIMIT, || {
         let Some(object) = api.get(&node_path(node))? else { return Ok(false) };
         if is_ready(node, Some(&object)).is_ok() {
@@ -87,7 +87,7 @@ pub(crate) fn readmit_returned() -> Result<(), Note> {
     if ControlPlaneRecord::load().is_none() {
         return Ok(());
     }
-    let api = api::any_master()?;
+    let api = api::admin_client()?;
     for node in api.list(&format!("/api/v1/nodes?labelSelector={FENCED}&resourceVersion=0"))? {
         let [_, name] = name(&node);
         if is_ready(name, Some(&node)).is_ok() {

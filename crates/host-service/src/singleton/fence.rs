@@ -95,7 +95,7 @@ pub fn watch() -> Result<(), Error> {
     let mut loaded = clock::now();
     while !binary_was_replaced() {
         link.refresh();
-        seen.error = follow(&mut link, &mut seen.refused).err().map(|error| net::tame(&error.to_string()));
+        seen.error = follow(&mut link, &mut seen.refused).err().map(|error| net::sanitize_line(&error.to_string()));
         if seen.error.is_none() {
             seen.at = clock::now();
         }

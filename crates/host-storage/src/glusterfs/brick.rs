@@ -66,7 +66,7 @@ pub(super) fn generations(data: &Path) -> BTreeMap<String, u64> {
 pub fn facts(directory: &Path) -> BrickFacts {
     let data = directory.join(DATA);
     BrickFacts {
-        place: fs::read_to_string(directory.join(PLACE)).ok().map(|place| net::tame(&place)),
+        place: fs::read_to_string(directory.join(PLACE)).ok().map(|place| net::sanitize_line(&place)),
         prepared: prepared(&data),
         filled: has_files(&data),
         generation: generation(directory),

@@ -75,7 +75,7 @@ fn recent_facts() -> Option<HealingFacts> {
 
 /// The files in what `glfsheal … split-brain-info` prints, brick by brick.
 fn split_files(printed: &str) -> BTreeSet<String> {
-    printed.lines().filter(|line| line.starts_with(['/', '<'])).map(net::tame).collect()
+    printed.lines().filter(|line| line.starts_with(['/', '<'])).map(net::sanitize_line).collect()
 }
 
 /// The file names, which only root may read.

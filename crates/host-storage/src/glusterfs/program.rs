@@ -23,7 +23,7 @@ pub(super) fn command_line(paths: &[&'static str]) -> Vec<&'static str> {
 ///
 /// # Errors
 /// When it cannot be started.
-pub fn inside(program: &str, arguments: &[String]) -> Result<Infallible, Error> {
+pub fn exec_in_image(program: &str, arguments: &[String]) -> Result<Infallible, Error> {
     // In a switch from the image back to packages, the mount's unit is updated last.
     let Some(image) = image::of(PACKAGE) else { return command::exec(program, arguments) };
     let brick = (program == BRICK_PROGRAM).then(|| read_config(BRICK_DIR)).transpose()?;

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use host_system::{Error, command, disk, json_file, systemd};
-use net::tame;
+use net::sanitize_line;
 use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, unshare};
 use wire::storage::nfs::{CONFIGURATION, Examination, Examined, Export, Found, Locks, STATD};
@@ -41,7 +41,7 @@ pub fn unless_mounted(examination: &Examination) -> Option<Examined> {
     let begun = Instant::now();
     Some(match command::run(&program, &["storage", "examine", &asked], LIMIT) {
         Ok(output) => serde_json::from_str(&output.stdout)
-            .unwrap_or_else(|_| Err(note("export-not-mounted").with("error", tame(&output.stderr)))),
+            .unwrap_or_else(|_| Err(note("export-not-mounted").with("error", sanitize_line(&output.stderr)))),
         Err(_) if begun.elapsed() >= LIMIT => Err(note("export-late").with("seconds", LIMIT.as_secs())),
         Err(error) => Err(error.note()),
     })
@@ -65,7 +65,7 @@ fn run_checks(Examination { export, host, partner }: &Examination) -> Examined {
 
     let own = place.join(format!("{FILE}{host}"));
     let unwritable = |error: io::Error| {
-        Note::new("export-unwritable").with("export", export.source()).with("error", tame(&error.to_string()))
+        Note::new("export-unwritable").with("export", export.source()).with("error", sanitize_line(&error.to_string()))
     };
     // An interrupted check may have left it.
     let _ = fs::remove_file(&own);

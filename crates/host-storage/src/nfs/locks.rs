@@ -10,7 +10,7 @@ use std::os::unix::fs::FileExt;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use net::tame;
+use net::sanitize_line;
 use wire::storage::nfs::Locks;
 
 const PAUSE: Duration = Duration::from_millis(50);
@@ -46,7 +46,7 @@ impl LockState {
 pub(super) fn check(own: &File, partner: Option<&Path>, patience: Duration) -> Locks {
     match own.try_lock() {
         Ok(()) => partner.map_or(Locks::Granted, |partner| contended(own, partner, patience)),
-        Err(error) => Locks::Refused(tame(&std::io::Error::from(error).to_string())),
+        Err(error) => Locks::Refused(sanitize_line(&std::io::Error::from(error).to_string())),
     }
 }
 

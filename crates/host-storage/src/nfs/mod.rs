@@ -11,7 +11,7 @@ use std::net::{IpAddr, SocketAddr, TcpStream};
 use std::path::Path;
 use std::time::Duration;
 
-use net::tame;
+use net::sanitize_line;
 use nix::errno::Errno;
 use nix::mount::MsFlags;
 use wire::storage::nfs::Export;
@@ -39,7 +39,7 @@ fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
     };
     connect().map_err(|error| {
         let note = Note::new("export-unreachable").with("server", &export.server).with("port", port);
-        note.with("error", tame(&error.to_string()))
+        note.with("error", sanitize_line(&error.to_string()))
     })
 }
 

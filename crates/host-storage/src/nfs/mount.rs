@@ -18,7 +18,7 @@ const DIRECTORY: &str = "/run/quorate-mount";
 const BOOT: Duration = Duration::from_secs(10);
 
 /// Runs until it is stopped.
-pub fn keep(path: &Path) -> Result<(), Error> {
+pub fn maintain(path: &Path) -> Result<(), Error> {
     let export: Export = configured(Path::new(CONFIGURATION))?;
     fs::create_dir_all(DIRECTORY).map_err(Error::file("cannot create", Path::new(DIRECTORY)))?;
     let mut last = Attempt { source: export.source(), point: None, failure: None };
@@ -39,7 +39,7 @@ pub fn keep(path: &Path) -> Result<(), Error> {
 }
 
 /// Waits for the first mount attempt, so that dependent units start after it. A failing server does not block the boot.
-pub fn tried() {
+pub fn await_first_attempt() {
     let begun = Instant::now();
     while shared_mount::mounted().is_none() && attempt().is_none_or(|it| it.failure.is_none()) && begun.elapsed() < BOOT
     {

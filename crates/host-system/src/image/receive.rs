@@ -102,7 +102,7 @@ fn free() -> Result<u64, Error> {
 
 /// Verifies the checksum, unpacks the image into a staging directory, and moves it into place.
 fn verify_and_install(store: &Store, digest: &str, checksum: &str, mut file: impl Read + Seek) -> Result<(), Error> {
-    let read = hash::all(&mut file).and_then(|(found, _)| file.rewind().map(|()| found));
+    let read = hash::digest_reader(&mut file).and_then(|(found, _)| file.rewind().map(|()| found));
     if read.map_err(Error::file("cannot read", part(digest)))?.hex() != checksum {
         return Err(Error::Noted(Note::new("engines-damaged")));
     }

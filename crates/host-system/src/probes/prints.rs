@@ -16,7 +16,7 @@ pub fn expected(run: &[String], input: Option<&Path>, prints: &str) -> ProbeResu
         }
         Ok(output) => {
             let said = if output.success { &output.stdout } else { &output.stderr };
-            ProbeResult::bad(Note::new("command-says").with("command", name).with("said", net::tame(said)))
+            ProbeResult::bad(Note::new("command-says").with("command", name).with("said", net::sanitize_line(said)))
         }
         Err(error) => ProbeResult::bad(Note::new("command-unanswered").with("command", name).with("error", error)),
     }

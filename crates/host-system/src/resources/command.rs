@@ -1,6 +1,6 @@
 //! A setting that only an engine's own tools can access: one command prints it, and another sets it.
 
-use net::tame;
+use net::sanitize_line;
 use secret::Secret;
 use wire::Difference;
 
@@ -25,7 +25,11 @@ pub fn observe(shows: &[String], wanted: &str) -> Result<Difference, Error> {
         return Ok(Difference::Missing);
     }
     let now = output.stdout.trim();
-    Ok(if now == wanted { Difference::None } else { differs(vec![change("prints", tame(now), tame(wanted))]) })
+    Ok(if now == wanted {
+        Difference::None
+    } else {
+        differs(vec![change("prints", sanitize_line(now), sanitize_line(wanted))])
+    })
 }
 
 pub fn apply(store: &Store, cluster: &str, resource: &Wanted<'_>) -> Result<(), Error> {
@@ -35,7 +39,7 @@ pub fn apply(store: &Store, cluster: &str, resource: &Wanted<'_>) -> Result<(), 
     let failed = |outcome: &str, said: &str| Error::Command {
         program: resource.sets.join(" "),
         outcome: outcome.to_owned(),
-        message: tame(said),
+        message: sanitize_line(said),
     };
     if !output.success {
         let said = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };

@@ -33,7 +33,7 @@ pub fn apply(reference: &str, archive: Option<&Path>, docker: bool) -> Result<()
     };
     let said = fetched.map_err(|error| failed(Note::new("container-image-failed").with("error", error)))?.stdout;
     if observe(reference, docker).is_change() {
-        return Err(failed(Note::new("container-image-other").with("said", net::tame(&said))));
+        return Err(failed(Note::new("container-image-other").with("said", net::sanitize_line(&said))));
     }
     Ok(())
 }

@@ -29,7 +29,7 @@ pub fn discard_staged(store: &Store) {
 
 /// The digest and size of a regular file. Anything else is an error, because opening a FIFO would block.
 fn hash(path: &Path) -> Result<(Digest, u64), Error> {
-    open(path).and_then(|mut file| net::hash::all(&mut file)).map_err(Error::file("cannot read", path))
+    open(path).and_then(|mut file| net::hash::digest_reader(&mut file)).map_err(Error::file("cannot read", path))
 }
 
 fn open(path: &Path) -> io::Result<File> {

@@ -73,7 +73,7 @@ pub fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result
     let current = || output(&[]).inspect_err(|why| failure = Some(why.clone())).ok();
     let Some(errors) = rejection(validator.acceptance, &new, current) else { return Ok(failure.map(skipped)) };
     let file = offending_file(&errors, files).unwrap_or(changed);
-    let reason: Vec<_> = errors.iter().take(REPORTED_LINES).map(|line| net::tame(line)).collect();
+    let reason: Vec<_> = errors.iter().take(REPORTED_LINES).map(|line| net::sanitize_line(line)).collect();
     let note = Note::new(code::CONFIG_REJECTED).with("program", program).with("file", file.display());
     Err(Error::Noted(note.with("reason", reason.join("; "))))
 }

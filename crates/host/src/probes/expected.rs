@@ -19,7 +19,7 @@ pub(super) fn is_gateway(page: &ProbeKind) -> bool {
 
 pub(super) fn listens(address: SocketAddr, seen: &Path, notes: bool, is_ours: impl Fn() -> bool) -> ProbeResult {
     // A completed connection would add a line to that server's log each time.
-    let open = || net::knock(&[address].into(), LIMIT).into_values().any(|open| open);
+    let open = || net::probe_ports(&[address].into(), LIMIT).into_values().any(|open| open);
     let known = seen.exists();
     // Check again, because Quorate's own server may have exited between the first check and `is_ours`.
     let listens = open() && (known || (!is_ours() && open()));

@@ -19,7 +19,7 @@ pub(super) fn here(agent: SocketAddr, choices: &[String], theirs: &BTreeMap<Stri
         outdated.or_else(|| {
             let (other, maintenance) = (report.yields.get(choice)?, report.maintenance.has(&report.host));
             let silent =
-                |ports: &Vec<_>| net::knock(&ports.iter().copied().collect(), LIMIT).values().any(|open| !open);
+                |ports: &Vec<_>| net::probe_ports(&ports.iter().copied().collect(), LIMIT).values().any(|open| !open);
             (maintenance || !theirs.get(choice).is_some_and(silent))
                 .then(|| wire::reach::yields(choice, other, maintenance, report.handicaps.get(choice)))
         })

@@ -27,7 +27,7 @@ pub(super) fn serves(address: &Address, sign: &ExpectedResponse) -> ProbeResult 
         return ProbeResult::bad(Note::new(UNRESOLVED).with("name", &address.host));
     };
     // Clients fall back to a name's next address.
-    let tried = (found.len() > 1).then(|| crate::knock(&found, SHORT_TIMEOUT));
+    let tried = (found.len() > 1).then(|| crate::probe_ports(&found, SHORT_TIMEOUT));
     let at = tried.into_iter().flatten().find_map(|(at, open)| open.then_some(at)).unwrap_or(first);
     match sign {
         ExpectedResponse::Connection => listens(at),
@@ -65,7 +65,7 @@ fn keeps_connection(at: SocketAddr) -> ProbeResult {
 }
 
 pub(super) fn doors(doors: &[SocketAddr]) -> ProbeResult {
-    let tried = crate::knock(&doors.iter().copied().collect(), SHORT_TIMEOUT);
+    let tried = crate::probe_ports(&doors.iter().copied().collect(), SHORT_TIMEOUT);
     let open: Vec<_> = tried.into_iter().filter(|(_, open)| *open).map(|(door, _)| door.to_string()).collect();
     ProbeResult::good().reading(OPEN, open.join(" "))
 }
@@ -136,7 +136,7 @@ impl Page<'_> {
         let url = format!("{}://{}{}", if tls { "https" } else { "http" }, self.address, self.path);
         // Only the URL is sent, so the certificate is not verified.
         let any = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
-        let config = crate::http::straight(limit).tls_config(any).build();
+        let config = crate::http::direct_config(limit).tls_config(any).build();
         let client = crate::http::client_at(self.at, config);
         let note = |code: &str| Note::new(code).with("url", &url);
         let answer = http::get_by(&client, &url);
@@ -147,7 +147,7 @@ impl Page<'_> {
         }
         match answer.map_err(|error| note("http-silent").with("error", error))? {
             (200, body) => match body.trim().split_once(' ') {
-                Some((cluster, host)) if cluster == self.cluster => Ok(Some(crate::tame(host))),
+                Some((cluster, host)) if cluster == self.cluster => Ok(Some(crate::sanitize_line(host))),
                 _ => Err(note("http-stranger").with("expected", self.cluster)),
             },
             (300..=399 | 401 | 403, _) => Ok(None),

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use wire::Note;
 
 use super::{LIMIT, ProbeResult};
-use crate::http::{client, straight};
+use crate::http::{client, direct_config};
 
 /// The maximum size of a response body.
 const MAX_BODY: u64 = 64 * 1024;
@@ -23,7 +23,7 @@ pub fn answers(address: SocketAddr, path: &str, contains: &str) -> ProbeResult {
 /// Checks that the status is below 400, and ignores the body.
 pub fn healthy(address: SocketAddr, path: &str, host: Option<&str>) -> Result<(), Note> {
     let url = format!("http://{address}{path}");
-    let status = status(&client(straight(LIMIT).build()), &url, host);
+    let status = status(&client(direct_config(LIMIT).build()), &url, host);
     check_status(&url, status.map_err(|error| Note::new("service-page-silent").with("url", &url).with("error", error))?)
 }
 
@@ -79,7 +79,7 @@ pub fn gauge(agent: SocketAddr, name: &str) -> Option<u64> {
 }
 
 pub fn get(url: &str) -> Result<(u16, String), ureq::Error> {
-    get_by(&client(straight(LIMIT).build()), url)
+    get_by(&client(direct_config(LIMIT).build()), url)
 }
 
 pub(super) fn get_by(client: &ureq::Agent, url: &str) -> Result<(u16, String), ureq::Error> {

@@ -10,7 +10,7 @@ use wire::Note;
 use wire::service::{Exchange, Tls};
 
 use super::{LIMIT, http, http2};
-use crate::http::{Fixed, straight};
+use crate::http::{Fixed, direct_config};
 use crate::web::{self, TlsFailure, TrustStore};
 
 /// How long a server gets to close its side.
@@ -34,7 +34,7 @@ pub fn passes(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Re
         (Exchange::Http { path, host }, None) => http::healthy(address, path, host.as_deref()),
         (Exchange::Http { path, host }, Some(tls)) => {
             let connector = web::connector(TrustStore::of_backend(&tls.trust));
-            let client = ureq::Agent::with_parts(straight(LIMIT).build(), connector, Fixed(address));
+            let client = ureq::Agent::with_parts(direct_config(LIMIT).build(), connector, Fixed(address));
             let authority = name.map_or_else(|| address.to_string(), |name| format!("{name}:{}", address.port()));
             let url = format!("https://{authority}{path}");
             http::status(&client, &url, host.as_deref())

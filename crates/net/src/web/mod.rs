@@ -50,13 +50,13 @@ pub(crate) fn by_name(config: ureq::config::Config) -> ureq::Agent {
 
 /// A body reader with an idle timeout, to detect a dead server. ureq only has a timeout for the whole body, which does
 /// not suit downloads.
-pub struct Flowing {
+pub struct IdleTimeoutReader {
     pieces: Receiver<io::Result<Vec<u8>>>,
     piece: io::Cursor<Vec<u8>>,
     idle_timeout: Duration,
 }
 
-impl Flowing {
+impl IdleTimeoutReader {
     pub fn new(mut body: impl Read + Send + 'static, idle_timeout: Duration) -> Self {
         let (sender, pieces) = sync_channel(16);
         std::thread::spawn(move || {
@@ -73,7 +73,7 @@ impl Flowing {
     }
 }
 
-impl Read for Flowing {
+impl Read for IdleTimeoutReader {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
         if self.piece.position() == self.piece.get_ref().len() as u64 {
             self.piece = io::Cursor::new(match self.pieces.recv_timeout(self.idle_timeout) {
@@ -102,7 +102,7 @@ pub(crate) fn trusting(pem: &[u8]) -> TlsConfig {
 /// and only the URL is sent.
 pub fn page(url: &str) -> io::Result<(u16, String)> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
-    let config = crate::http::straight(PAGE).tls_config(tls).build();
+    let config = crate::http::direct_config(PAGE).tls_config(tls).build();
     let answer = by_name(config).get(url).call().map_err(|error| match error {
         ureq::Error::Io(error) => error,
         ureq::Error::Rustls(error) => io::Error::other(error),
@@ -120,7 +120,7 @@ fn status_and_excerpt(mut answer: ureq::http::Response<ureq::Body>) -> (u16, Str
     let mut body = Vec::new();
     // Reads the body, because servers log a connection that closes during a response.
     let _ = answer.body_mut().as_reader().take(1 << 16).read_to_end(&mut body);
-    (answer.status().as_u16(), crate::tame(&String::from_utf8_lossy(&body)))
+    (answer.status().as_u16(), crate::sanitize_line(&String::from_utf8_lossy(&body)))
 }
 
 /// Like [`plain`], and names the proxy, which may be the cause.

@@ -13,7 +13,7 @@ const MAX_BODY: u64 = 4 << 20;
 pub fn exchange(request: &HttpRequest, limit: Duration) -> Result<HttpResponse, Note> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
     let agent = super::by_name(
-        crate::http::straight(limit)
+        crate::http::direct_config(limit)
             .max_response_header_size(64 << 10)
             .input_buffer_size(64 << 10)
             .output_buffer_size(64 << 10)

@@ -130,7 +130,8 @@ async fn resume_agents(session: &Session, cluster: &Cluster, fleet: &Fleet) -> R
         session.report(Level::Progress, waiting);
     }
     let took = until(cluster, fleet, FAILOVER_LIMIT, resumed).await;
-    took.map(drop).ok_or_else(|| failed(Replicas::new(cluster, &members).not_done(&primary, FAILOVER_LIMIT.as_secs())))
+    took.map(drop)
+        .ok_or_else(|| failed(Replicas::new(cluster, &members).timeout_error(&primary, FAILOVER_LIMIT.as_secs())))
 }
 
 /// Sets or clears the markers, and returns the failures.

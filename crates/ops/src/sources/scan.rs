@@ -84,7 +84,7 @@ impl Tree {
                 return Ok(SourceEntry::Directory);
             }
             // A file that is growing cannot exceed the limit. The host rejects it later.
-            let hashed = File::open(path).and_then(|file| net::hash::all(&mut file.take(metadata.len())));
+            let hashed = File::open(path).and_then(|file| net::hash::digest_reader(&mut file.take(metadata.len())));
             let (digest, size) = hashed.map_err(unreadable(path))?;
             // Only the bit that Git tracks, so that operators with different umasks get the same plan.
             let executable = metadata.permissions().mode() & 0o100 != 0;

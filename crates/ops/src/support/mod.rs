@@ -21,7 +21,7 @@ use crate::failure::Failure;
 use crate::logs::tail::Window;
 use crate::preview::Level;
 use crate::session::Session;
-use crate::status::{LIMITS, PROBES};
+use crate::status::{LIMITS, PROBE_TIMEOUT};
 use crate::{config, history, logs};
 
 /// For the logs of all hosts together, before compression.
@@ -83,7 +83,7 @@ pub async fn create(
     }
     configuration::add(&mut archive, file, revisions);
     hosts::add_facts(&mut archive, cluster, &fleet, &states, &inspections);
-    let health = runner::status::status(cluster, &mut fleet, PROBES).await;
+    let health = runner::status::status(cluster, &mut fleet, PROBE_TIMEOUT).await;
     let health = health.with_platform(runner::platform::checks(cluster, &mut fleet).await);
     archive.add_json("status.json", &health.with_placement(runner::placement::read(cluster, &fleet).await));
     // Regardless of the start of the period: the cause of a failure is often older than its logs.

@@ -12,7 +12,7 @@ use ssh::{OnUnknownKey, Target, Trust};
 use tokio::task::JoinSet;
 use wire::{Note, code};
 
-use super::Unwatched;
+use super::WatchError;
 use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::failure::{Failure, Reason};
 use crate::session::Session;
@@ -44,7 +44,12 @@ struct Attempt {
 impl Connections {
     /// Starts the connections that are due, and waits only if nothing is known about a host. A host without a pinned
     /// key is contacted only if `file` was applied: the addresses in a draft may belong to anyone.
-    pub async fn maintain(&mut self, session: &Session, file: &ClusterFile, is_applied: bool) -> Result<(), Unwatched> {
+    pub async fn maintain(
+        &mut self,
+        session: &Session,
+        file: &ClusterFile,
+        is_applied: bool,
+    ) -> Result<(), WatchError> {
         while let Some(joined) = self.pending.try_join_next() {
             self.adopt(joined.ok());
         }
@@ -71,22 +76,22 @@ impl Connections {
         file: &ClusterFile,
         due: &[HostName],
         is_applied: bool,
-    ) -> Result<(), Unwatched> {
+    ) -> Result<(), WatchError> {
         let path = file.directory.join("known_hosts");
         if !path.exists() {
-            return Err(Unwatched::NotConnected(unconfirmed(due)));
+            return Err(WatchError::NotConnected(unconfirmed(due)));
         }
         let trust = Trust::open(path, OnUnknownKey::Refuse).map_err(runner::Error::from);
-        let trust = Arc::new(trust.map_err(|error| Unwatched::Failed(error.into()))?);
+        let trust = Arc::new(trust.map_err(|error| WatchError::Failed(error.into()))?);
         let targets = match file.targets.get() {
             Some(targets) => targets,
             None => {
                 let targets = crate::secrets::ssh_targets(session, &file.cluster).await;
-                let targets = targets.map_err(|failure| Unwatched::NotConnected(without_terminal_advice(failure)))?;
+                let targets = targets.map_err(|failure| WatchError::NotConnected(without_terminal_advice(failure)))?;
                 file.targets.get_or_init(|| targets)
             }
         };
-        let binaries = session.host_binaries(&file.directory).map_err(Unwatched::Failed)?;
+        let binaries = session.host_binaries(&file.directory).map_err(WatchError::Failed)?;
         let is_pinned =
             |target: &Target| trust.has_route_for(target) || target.chain().all(|hop| trust.has_key_for(hop));
         let name = |target: &Target| HostName(target.host.clone());

@@ -24,7 +24,7 @@ use crate::cluster_file::ClusterFile;
 use crate::connect::{difference, with_logins_of};
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::status::PROBES;
+use crate::status::PROBE_TIMEOUT;
 
 const PLATFORM_INTERVAL: Duration = Duration::from_secs(30);
 /// So that the end of a platform's outage is seen soon.
@@ -37,7 +37,7 @@ const CLOCK_PRECISION_MS: u64 = 1500;
 
 /// Why a cluster cannot be observed.
 #[derive(Debug)]
-pub enum Unwatched {
+pub enum WatchError {
     /// The operator must confirm host keys or supply credentials.
     NotConnected(Failure),
     NotDeployed,
@@ -107,17 +107,22 @@ impl Watcher {
     }
 
     /// The hosts that are reachable now.
-    pub async fn hosts(&mut self) -> Result<Hosts, Unwatched> {
+    pub async fn hosts(&mut self) -> Result<Hosts, WatchError> {
         self.refresh().await?;
         Ok(self.current_hosts())
     }
 
     /// The result of `quorate status`. The checks of the platform and of the database's endpoints are repeated less often.
-    pub async fn status(&mut self) -> Result<Status, Unwatched> {
+    pub async fn status(&mut self) -> Result<Status, WatchError> {
         let kept = self.refresh().await?;
         let before = self.current_hosts();
-        let probing =
-            status_with_reports(&before.applied.cluster, &mut self.connections.fleet, kept, &mut self.round, PROBES);
+        let probing = status_with_reports(
+            &before.applied.cluster,
+            &mut self.connections.fleet,
+            kept,
+            &mut self.round,
+            PROBE_TIMEOUT,
+        );
         let ((mut health, reports), offset_ms) = tokio::join!(probing, clock_offset_ms(&before));
         if let Some(offset_ms) = offset_ms.filter(|ms| ms.abs_diff(self.clock_offset_ms) > CLOCK_PRECISION_MS) {
             self.clock_offset_ms = offset_ms;
@@ -135,27 +140,27 @@ impl Watcher {
     }
 
     /// Connects to the hosts of the applied revision, and returns their stored state.
-    async fn refresh(&mut self) -> Result<Kept, Unwatched> {
+    async fn refresh(&mut self) -> Result<Kept, WatchError> {
         let (mut kept, is_settled) = self.read_state().await?;
         if !is_settled {
             kept = self.read_state().await?.0;
         }
         if let Some(failure) = self.connections.obstacle(kept.state.is_some()) {
-            return Err(Unwatched::NotConnected(failure));
+            return Err(WatchError::NotConnected(failure));
         }
         if kept.state.is_none() && self.connections.fleet.absent.is_empty() {
             self.applied = None;
-            return Err(Unwatched::NotDeployed);
+            return Err(WatchError::NotDeployed);
         }
         Ok(kept)
     }
 
     /// Also returns `false` if there are hosts to connect to at once: those of a new revision, or those whose
     /// connection has broken, which does not prove that they are down.
-    async fn read_state(&mut self) -> Result<(Kept, bool), Unwatched> {
+    async fn read_state(&mut self) -> Result<(Kept, bool), WatchError> {
         let file = self.applied.as_ref().map_or(&self.file, |applied| &applied.file);
         self.connections.maintain(&self.session, file, self.applied.is_some()).await?;
-        let kept = stored_records(&mut self.connections.fleet, PROBES).await;
+        let kept = stored_records(&mut self.connections.fleet, PROBE_TIMEOUT).await;
         let is_known = |state: &&ClusterState| self.applied.as_ref().is_some_and(|applied| applied.text == state.file);
         let revision = kept.state.as_ref().filter(|state| !is_known(state)).map(|state| self.revision(state));
         let is_settled = revision.is_none() && !self.connections.has_broken();

@@ -35,7 +35,7 @@ pub(super) fn findings(
 ) -> Vec<Finding> {
     let note = |code: &str| Note::new(code).with("endpoint", &endpoint.name);
     let hosts = external_balancer::hosts(seen.cluster, endpoint);
-    let doors = external_balancer::doors(seen.cluster, endpoint).map(|probe| probe.name);
+    let doors = external_balancer::backend_probe(seen.cluster, endpoint).map(|probe| probe.name);
     let doors = Reports::of(seen, from_operator, &doors.unwrap_or_default());
     let mut found = BTreeSet::new();
     for Published { address, probe, .. } in all.iter().filter(|place| place.endpoint.name == endpoint.name) {

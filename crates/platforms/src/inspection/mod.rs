@@ -22,12 +22,12 @@ pub use check::{Check, Impairment};
 pub(super) use kubernetes::{ACCESS, KUBECTL};
 
 /// Whether the cluster may have anything to inspect.
-pub fn is_wanted(cluster: &Cluster) -> bool {
+pub fn applies_to(cluster: &Cluster) -> bool {
     platform(cluster).is_some() || (cluster.kubernetes.is_some() && coredns::name(cluster).is_some())
 }
 
 /// The first round of queries: what is installed.
-pub fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+pub fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     [kubernetes::present(cluster, host), grctl::present(cluster, host), tied::present(cluster, host)].concat()
 }
 

@@ -15,7 +15,7 @@ const COLUMNS: [&str; 3] = ["url", "wsurl", "tcpdomain"];
 
 /// A region record with addresses that point to a single host of this cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Tied {
+pub struct SingleHostRegion {
     region: String,
     host: HostName,
     /// Each column with its current and its desired value.
@@ -39,7 +39,7 @@ pub fn listing(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Optio
 }
 
 /// The records that point to a single host. Regions of other clusters name none of these hosts, and are skipped.
-pub fn tied(cluster: &Cluster, listed: &Rows) -> Vec<Tied> {
+pub fn single_host_regions(cluster: &Cluster, listed: &Rows) -> Vec<SingleHostRegion> {
     let (managers, gateways) = endpoints(cluster);
     let of = |row: &Vec<String>| {
         let (region, values) = row.split_first()?;
@@ -52,12 +52,12 @@ pub fn tied(cluster: &Cluster, listed: &Rows) -> Vec<Tied> {
                 changes.push((column, value.clone(), with_host(value, instead)));
             }
         }
-        Some(Tied { region: region.clone(), host: host?.name.clone(), changes })
+        Some(SingleHostRegion { region: region.clone(), host: host?.name.clone(), changes })
     };
     listed.rows.iter().filter_map(of).collect()
 }
 
-impl Tied {
+impl SingleHostRegion {
     /// The statement that updates only this record, and only if it is unchanged since it was read.
     pub fn update(&self, server: ExternalServer) -> Statement {
         let (text, values) = self.parts();
@@ -96,6 +96,8 @@ pub fn check(cluster: &Cluster, asked: &HostName, listed: Result<&Rows, &Note>) 
             );
         }
     };
-    let notes = tied(cluster, listed).into_iter().map(|tied| Some((asked.clone(), tied.note("platform-region-tied"))));
+    let notes = single_host_regions(cluster, listed)
+        .into_iter()
+        .map(|tied| Some((asked.clone(), tied.note("platform-region-tied"))));
     Check::of("regions", notes.chain(std::iter::repeat(None)).take(listed.rows.len()))
 }

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-use builder::bundles::Order;
+use builder::bundles::CreateOptions;
 use bundle::{Bundle, Difference};
 use clap::Subcommand;
 use engine_image::Key;
@@ -160,7 +160,7 @@ fn create(
         Some(config.join("containers/auth.json")),
         Some(named("HELM_REGISTRY_CONFIG").unwrap_or_else(|| helm.join("registry/config.json"))),
     ];
-    let order = Order {
+    let order = CreateOptions {
         recipe: &recipe,
         cluster: file.as_ref().map(|file| &file.cluster),
         directory: path.parent().unwrap_or(Path::new("")),

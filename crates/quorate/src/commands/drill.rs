@@ -12,7 +12,7 @@ use crate::terminal::{self, View};
 use crate::{exit, linux, render};
 
 pub async fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
-    args.html.as_deref().map_or(Ok(()), files::may_hold_page)?;
+    args.html.as_deref().map_or(Ok(()), files::check_html_destination)?;
     let (session, file) = terminal::open(&args.file, View { yes: args.yes, ..View::json(args.json) }, texts)?;
     let options = DrillOptions {
         lab: args.lab.as_deref().map(linux::open_lab).transpose()?,
@@ -25,7 +25,7 @@ pub async fn run(args: &DrillArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     };
     let Drilled { report, directory } = ops::drill::drill(&session, &file, options).await?;
     let html = args.html.clone().unwrap_or_else(|| directory.join("report.html"));
-    files::page(&html, &report::drill::page(&report, texts))?;
+    files::write_html(&html, &report::drill::page(&report, texts))?;
     if args.json {
         render::json(&report);
     } else {

@@ -2,7 +2,7 @@
 
 use std::process::ExitCode;
 
-use engine_image::Carried;
+use engine_image::ImageFile;
 use messages::Texts;
 use ops::Failure;
 
@@ -26,7 +26,7 @@ pub fn run(args: &EnginesArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-pub fn show(carried: &Carried, texts: &Texts) {
+pub fn show(carried: &ImageFile, texts: &Texts) {
     let packages = carried.image.packages.iter().filter(|(name, p)| {
         !p.units.is_empty() || p.setup != Default::default() || !components::installed::in_every_image(name)
     });

@@ -10,8 +10,8 @@ use ops::{Failure, files};
 use serde::Serialize;
 use survival::diagram::{Analysis, Limits};
 use survival::open_psa::{Options, Source};
-use survival::survey::{Question, survey};
-use survival::{CapabilityTree, Grain, capability_tree};
+use survival::survey::{SurveyOptions, survey};
+use survival::{CapabilityTree, Granularity, capability_tree};
 use wire::Note;
 
 use crate::args::SurviveArgs;
@@ -36,11 +36,12 @@ pub fn run(args: &SurviveArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         return Ok(ExitCode::SUCCESS);
     }
     let order = args.order.map(usize::from);
-    let question = Question { order: order.unwrap_or(DEFAULT_ORDER), most: MAX_CUT_SETS, without: without.clone() };
+    let question =
+        SurveyOptions { order: order.unwrap_or(DEFAULT_ORDER), most: MAX_CUT_SETS, without: without.clone() };
     let survey = survey(&cluster, &question).map_err(failed)?;
     if let Some(path) = &args.html {
         let page = report::survive::page(&cluster, &survey, &trees(&cluster, &without)?, texts);
-        files::page(path, &page)?;
+        files::write_html(path, &page)?;
     }
     if args.json {
         render::json(&survey);
@@ -85,7 +86,7 @@ fn trees(cluster: &Cluster, without: &[HostName]) -> Result<Vec<(components::Cap
             let left = |_: &str, host: &HostName| !without.contains(host);
             // As in the survey, a group that has lost its quorum cannot shrink its membership.
             let rule = if rule.holds(Losses::AtOnce, &left) { rule.as_settled(&left) } else { rule };
-            let (at_once, all) = (Losses::AtOnce, Grain::Everything);
+            let (at_once, all) = (Losses::AtOnce, Granularity::Everything);
             let tree = capability_tree(cluster, capability.id(), &rule, without, at_once, all).map_err(failed)?;
             Ok((capability, tree))
         })

@@ -94,7 +94,7 @@ pub fn run_on_host(command: HostCommand) -> Result<ExitCode, Failure> {
     match command {
         HostCommand::KubeKeeper => {
             log();
-            host_kubernetes::keep(host::delegated::run);
+            host_kubernetes::run_daemon(host::delegated::run);
             Ok(ExitCode::SUCCESS)
         }
         HostCommand::PlatformRelease => {
@@ -161,7 +161,7 @@ fn record_exec(operator: String, program: String) -> Result<ExitCode, Failure> {
 
 fn notifier(configuration: &Path) -> Result<ExitCode, Failure> {
     let failed = |error: notify::Error| Failure::failed(error.to_string());
-    let config = notify::configuration(configuration).map_err(failed)?;
+    let config = notify::read_config(configuration).map_err(failed)?;
     let texts = notification_texts(&config.cluster);
     notify::run(&config, configuration, &|note| texts.note(note), host_system::progress::unfinished_run_age)
         .map_err(failed)?;

@@ -52,7 +52,7 @@ pub fn run_service_hook(hook: &ServiceHook) -> Result<ExitCode, Failure> {
         ServiceHook::Started { name } => hooks::started(name),
         ServiceHook::Stopping { name, seconds, ports } => hooks::stopping(name, ports, Duration::from_secs(*seconds)),
         ServiceHook::Keep { name, server, seconds, vip } => {
-            keeper::keep(name, server, Duration::from_secs(*seconds), *vip)
+            keeper::run_daemon(name, server, Duration::from_secs(*seconds), *vip)
         }
         ServiceHook::KeeperStarted { name } => state::started(name),
         ServiceHook::KeeperStopping { name } => state::stopping(name),
@@ -116,7 +116,9 @@ pub fn run_storage_hook(hook: &StorageHook) -> Result<(), Failure> {
     let failed = |error: host_system::Error| Failure::failed(error.note());
     match hook {
         StorageHook::BrickStarting { directory } => admission::check_start(directory).map_err(failed)?,
-        StorageHook::Inside { program, arguments } => match program::inside(program, arguments).map_err(failed)? {},
+        StorageHook::Inside { program, arguments } => {
+            match program::exec_in_image(program, arguments).map_err(failed)? {}
+        }
         StorageHook::WatchBrick => healing::watch().map_err(failed)?,
         StorageHook::AcceptBrick => refill::accept().map_err(failed)?,
         StorageHook::RefillBrick => refill::request().map_err(failed)?,
@@ -127,8 +129,8 @@ pub fn run_storage_hook(hook: &StorageHook) -> Result<(), Failure> {
         StorageHook::MountReloading { client } => names::changed(*client).map_err(failed)?,
         StorageHook::MountStopped => point::unmount(),
         StorageHook::Examine { examination } => println!("{}", nfs::examine::answer(examination).map_err(failed)?),
-        StorageHook::KeepExport { path } => nfs::mount::keep(path).map_err(failed)?,
-        StorageHook::ExportTried => nfs::mount::tried(),
+        StorageHook::KeepExport { path } => nfs::mount::maintain(path).map_err(failed)?,
+        StorageHook::ExportTried => nfs::mount::await_first_attempt(),
         StorageHook::WatchMount => writing::watch(host_service::singleton::release::abandoned).map_err(failed)?,
         StorageHook::ServeExport { configuration, mount } => {
             host_storage::ganesha::serve(configuration, mount).map_err(failed)?
@@ -148,6 +150,6 @@ pub enum BootstrapHook {
 
 pub fn run_bootstrap_hook(BootstrapHook::Keep: &BootstrapHook) -> Result<ExitCode, Failure> {
     log();
-    host_registry::keeper::keep(agent::uploads::serve).map_err(|error| error.note())?;
+    host_registry::keeper::run_daemon(agent::uploads::serve).map_err(|error| error.note())?;
     Ok(ExitCode::SUCCESS)
 }

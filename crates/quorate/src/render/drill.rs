@@ -1,10 +1,10 @@
 //! A drill's plan, and its predictions compared with the observations.
 
-use drill::conduct::Moment;
+use drill::conduct::ProgressEvent;
 use drill::{NotTested, Outcome, Prediction, Report};
 use messages::Texts;
-use report::drill::summary::{self, promises};
-use report::drill::trial::{observed, of_capability, promised};
+use report::drill::summary::{self, predicted_outages};
+use report::drill::trial::{describe_prediction, observed, of_capability};
 use report::{numbers, words};
 
 use super::{BAD, BOLD, DIM, GOOD, WARN, table, with_symbol};
@@ -13,7 +13,7 @@ use super::{BAD, BOLD, DIM, GOOD, WARN, table, with_symbol};
 pub fn planned(predictions: &[Prediction], not_tested: &[NotTested], texts: &Texts) {
     println!("{BOLD}{}{BOLD:#}", texts.get("drill-planned", &[("count", predictions.len().to_string())]));
     for prediction in predictions {
-        println!("  {}  {DIM}{}{DIM:#}", prediction.trial.name, promises(prediction, texts));
+        println!("  {}  {DIM}{}{DIM:#}", prediction.trial.name, predicted_outages(prediction, texts));
     }
     untested(not_tested, texts);
 }
@@ -42,7 +42,7 @@ pub fn report(report: &Report, texts: &Texts) {
             let (promise, seen) = of_capability(trial, *capability);
             let gap = seen.and_then(|s| s.gap_ms).map(|ms| format!(" ({})", numbers::milliseconds(ms)));
             let seen = seen.map_or_else(|| "-".to_owned(), |s| observed(s.observed, texts));
-            row.push(format!("{} / {seen}{}", promised(promise, texts), gap.unwrap_or_default()));
+            row.push(format!("{} / {seen}{}", describe_prediction(promise, texts), gap.unwrap_or_default()));
         }
         let whole = trial.observation.as_ref().and_then(|o| o.whole_after_ms);
         row.push(whole.map_or_else(|| "-".to_owned(), |ms| numbers::milliseconds(ms as f64)));
@@ -64,7 +64,7 @@ pub fn report(report: &Report, texts: &Texts) {
 }
 
 /// The progress of a trial.
-pub fn moment(moment: &Moment, texts: &Texts) {
-    let indent = if matches!(moment, Moment::Begins { .. }) { "" } else { "  " };
-    eprintln!("{indent}{}", with_symbol(&summary::moment(moment, texts)));
+pub fn moment(moment: &ProgressEvent, texts: &Texts) {
+    let indent = if matches!(moment, ProgressEvent::Begins { .. }) { "" } else { "  " };
+    eprintln!("{indent}{}", with_symbol(&summary::progress_line(moment, texts)));
 }

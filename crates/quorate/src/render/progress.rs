@@ -157,7 +157,7 @@ impl Progress {
         let line = match outcome {
             StepOutcome::Done { took_ms, .. } => format!("✔ {step}  {took_ms} ms"),
             StepOutcome::Failed(note) => format!("✘ {step}: {}", texts.note(note)),
-            StepOutcome::Blocked(note) if !report::run::follows(note) => format!("■ {step}: {}", texts.note(note)),
+            StepOutcome::Blocked(note) if !report::run::is_run_abort(note) => format!("■ {step}: {}", texts.note(note)),
             StepOutcome::Blocked(_) | StepOutcome::Skipped { .. } => return,
         };
         if self.said.insert(line.clone()) {

@@ -31,7 +31,7 @@ pub fn outputs_are_merged() -> bool {
 /// The lines about unfinished steps.
 pub fn undone(outcomes: &BTreeMap<String, StepOutcome>, failures_shown: bool, texts: &Texts) -> Vec<String> {
     let mut lines = Vec::new();
-    for line in run::undone(outcomes, texts) {
+    for line in run::incomplete_steps(outcomes, texts) {
         match line.tone {
             Tone::Plain | Tone::Good => lines.push(format!("{DIM}-{DIM:#} {line}")),
             _ if failures_shown => {}

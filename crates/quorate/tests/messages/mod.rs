@@ -23,7 +23,7 @@ static CATALOGUE: LazyLock<BTreeMap<&str, Pattern<&str>>> = LazyLock::new(|| {
     let own = sources!("backup" "bundle" "change" "cli" "codes" "console" "console-runs" "console-views" "counted" "diagnostics" "drill" "engines" "firewall"
         "history" "instances" "keep" "login" "maintenance" "notes" "page" "problems" "reach" "restore" "survive"
         "terminal" "typed" "database-tls" "import" "import-check" "import-dump" "import-job" "import-publish" "import-rows");
-    let sources = own.into_iter().chain(components::words().map(|words| words.english));
+    let sources = own.into_iter().chain(components::messages().map(|words| words.english));
     sources
         .flat_map(|source| fluent_syntax::parser::parse(source).unwrap().body)
         .filter_map(|entry| match entry {

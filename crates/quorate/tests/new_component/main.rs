@@ -10,7 +10,7 @@ use std::fs;
 use std::path::PathBuf;
 
 use components::Capability;
-use drill::{Expected, Means, Prediction, Trial};
+use drill::{AllowedMethods, Expected, Prediction, Trial};
 use messages::Texts;
 use model::{Cluster, HostName};
 use planner::health::{ClusterReports, State, health, probes};
@@ -106,14 +106,14 @@ fn a_new_component_needs_only_its_definition_and_registration() {
     // Alerts, failure tolerance and drill trials.
     let alerts: Vec<_> = survival::alerts::alerts(&cluster).into_iter().filter(|a| a.component == "cache").collect();
     assert_eq!(alerts.len(), 3, "reduced, no margin, lost");
-    let survey = survival::survey::survey(&cluster, &survival::survey::Question::default()).unwrap();
+    let survey = survival::survey::survey(&cluster, &survival::survey::SurveyOptions::default()).unwrap();
     let ingress = survey.capabilities.iter().find(|c| c.capability == Capability::Ingress).unwrap();
     assert_eq!(ingress.margin, Some(2));
     let trial = Trial::of_component(&cluster, "cache", &cluster.hosts[0]).unwrap();
     assert_eq!(trial.name, "stop cache node1");
     let prediction = Prediction::new(&cluster, &components::capabilities(&cluster), trial);
     assert!(prediction.capabilities.iter().all(|p| p.expected == Expected::Serves));
-    let means = Means { lab: false, power: false };
+    let means = AllowedMethods { lab: false, power: false };
     assert!(drill::trials(&cluster, 1, true, means).iter().any(|t| t.name == "stop cache node2"));
 
     // Its messages, in both languages.

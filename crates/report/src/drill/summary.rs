@@ -1,16 +1,16 @@
 //! The plain-text summary of a drill.
 
 use components::Held;
-use drill::conduct::Moment;
+use drill::conduct::ProgressEvent;
 use drill::{Expected, Outcome, Prediction, Reads, Report};
 use messages::Texts;
 use model::HostName;
 
-use super::trial::words_of;
+use super::trial::describe_difference;
 use crate::{Line, Tone, numbers, words};
 
 /// The capabilities that are not predicted to stay available.
-pub fn promises(prediction: &Prediction, texts: &Texts) -> String {
+pub fn predicted_outages(prediction: &Prediction, texts: &Texts) -> String {
     let those = |expected: &Expected| -> Vec<_> {
         prediction.capabilities.iter().filter(|p| p.expected == *expected).map(|p| p.capability).collect()
     };
@@ -45,19 +45,19 @@ pub fn outcome(outcome: &Outcome, texts: &Texts) -> Line {
 }
 
 /// The progress of a trial.
-pub fn moment(moment: &Moment, texts: &Texts) -> Line {
+pub fn progress_line(moment: &ProgressEvent, texts: &Texts) -> Line {
     let plain = |id| Line::new(Tone::Plain, id, &[], texts);
     match moment {
-        Moment::Begins { number, of, name } => {
+        ProgressEvent::Begins { number, of, name } => {
             let arguments = [("number", number.to_string()), ("of", of.to_string()), ("name", name.clone())];
             Line::new(Tone::Plain, "drill-begins", &arguments, texts)
         }
-        Moment::Steady => plain("drill-steady"),
-        Moment::Broken => plain("drill-broken"),
-        Moment::Undone => plain("drill-undone"),
-        Moment::SlowedDown => plain("drill-slowed-down"),
-        Moment::Whole => plain("drill-whole"),
-        Moment::Ended { trial } => outcome(&trial.outcome, texts),
+        ProgressEvent::Steady => plain("drill-steady"),
+        ProgressEvent::Broken => plain("drill-broken"),
+        ProgressEvent::Undone => plain("drill-undone"),
+        ProgressEvent::SlowedDown => plain("drill-slowed-down"),
+        ProgressEvent::Whole => plain("drill-whole"),
+        ProgressEvent::Ended { trial } => outcome(&trial.outcome, texts),
     }
 }
 
@@ -67,7 +67,9 @@ pub fn findings(report: &Report, texts: &Texts) -> Vec<Line> {
     for trial in &report.trials {
         let name = &trial.prediction.trial.name;
         for difference in &trial.differences {
-            lines.push(Line { text: words_of(difference, texts), ..outcome(&Outcome::Failed, texts) }.about(name));
+            lines.push(
+                Line { text: describe_difference(difference, texts), ..outcome(&Outcome::Failed, texts) }.about(name),
+            );
         }
         if let Outcome::NotRun(_) = &trial.outcome {
             lines.push(outcome(&trial.outcome, texts).about(name));

@@ -5,7 +5,7 @@ use drill::{Span, Timeline, TrialReport};
 use maud::{Markup, PreEscaped, html};
 use messages::Texts;
 
-use super::trial::{observed, of_capability, promised};
+use super::trial::{describe_prediction, observed, of_capability};
 use crate::svg::{self, at, fit, path, text, width};
 use crate::{numbers, words};
 
@@ -67,8 +67,8 @@ fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64
     let (promise, seen) = of_capability(trial, capability);
     let name = fit(&words::capability(texts, capability), LEFT - 14.0, 13.0);
     let said = match seen {
-        Some(seen) => format!("{} → {}", promised(promise, texts), observed(seen.observed, texts)),
-        None => promised(promise, texts),
+        Some(seen) => format!("{} → {}", describe_prediction(promise, texts), observed(seen.observed, texts)),
+        None => describe_prediction(promise, texts),
     };
     let middle = y + LANE / 2.0;
     html! {
@@ -151,7 +151,7 @@ fn describe_lane(trial: &TrialReport, capability: Capability, spans: &[Span], te
     let (promise, seen) = of_capability(trial, capability);
     let arguments = [
         ("capability", words::capability(texts, capability)),
-        ("predicted", promised(promise, texts)),
+        ("predicted", describe_prediction(promise, texts)),
         ("observed", seen.map_or("–".to_owned(), |s| observed(s.observed, texts))),
         ("gap", longest(spans).map_or("0 ms".to_owned(), |s| numbers::milliseconds(s.to_ms - s.from_ms))),
     ];

@@ -60,8 +60,8 @@ fn outcome(trial: &TrialReport, texts: &Texts) -> Markup {
     }
 }
 
-/// The text for a result of [`TrialReport::promised`].
-pub fn promised(promise: Option<Option<bool>>, texts: &Texts) -> String {
+/// The text for a result of [`TrialReport::describe_prediction`].
+pub fn describe_prediction(promise: Option<Option<bool>>, texts: &Texts) -> String {
     texts.plain(match promise {
         Some(Some(true)) => "page-serves",
         Some(Some(false)) => "page-is-lost",
@@ -97,7 +97,7 @@ pub fn of_capability(
 fn tone(trial: &TrialReport, promise: Option<Option<bool>>, how: Observed) -> Tone {
     match promise {
         _ if how == Observed::NotAsked => Tone::Plain,
-        Some(serves) if drill::as_promised(serves, how) => Tone::Good,
+        Some(serves) if drill::matches_prediction(serves, how) => Tone::Good,
         Some(None) if trial.prediction.trial.is_partial() => Tone::Warning,
         _ => Tone::Bad,
     }
@@ -106,7 +106,7 @@ fn tone(trial: &TrialReport, promise: Option<Option<bool>>, how: Observed) -> To
 fn capability_cell(trial: &TrialReport, capability: Capability, texts: &Texts) -> Markup {
     let (promise, seen) = of_capability(trial, capability);
     html! {
-        small { (predicted(promised(promise, texts), texts)) }
+        small { (predicted(describe_prediction(promise, texts), texts)) }
         @if let Some(seen) = seen {
             (badge(tone(trial, promise, seen.observed), &observed(seen.observed, texts)))
             @if let Some(gap) = seen.gap_ms {
@@ -199,7 +199,7 @@ pub fn trial(place: usize, trial: &TrialReport, texts: &Texts) -> Markup {
             @if !trial.differences.is_empty() {
                 ul {
                     @for difference in &trial.differences {
-                        li { (badge(Tone::Bad, "")) " " (words_of(difference, texts)) }
+                        li { (badge(Tone::Bad, "")) " " (describe_difference(difference, texts)) }
                     }
                 }
             }
@@ -227,14 +227,14 @@ fn evidence(seen: &Observation, texts: &Texts) -> Markup {
 }
 
 /// Describes a deviation from the prediction.
-pub fn words_of(difference: &Difference, texts: &Texts) -> String {
+pub fn describe_difference(difference: &Difference, texts: &Texts) -> String {
     let name = |c: &Capability| words::capability(texts, *c);
     let counted = |id: &str, count: &usize| texts.get(id, &[("count", count.to_string())]);
     match difference {
         Difference::Capability { capability, predicted_to_serve, observed: how } => {
             let arguments = [
                 ("capability", name(capability)),
-                ("predicted", promised(Some(Some(*predicted_to_serve)), texts)),
+                ("predicted", describe_prediction(Some(Some(*predicted_to_serve)), texts)),
                 ("observed", observed(*how, texts)),
             ];
             texts.get("page-differs-capability", &arguments)

@@ -127,7 +127,7 @@ struct Conditions {
 /// `scope` is the cluster without the services and endpoints that the capability does not use.
 fn conditions(queries: &Queries<'_>, rule: &Rule, scope: &Cluster, foundation: &BTreeSet<Capability>) -> Conditions {
     let mut found = Conditions::default();
-    let in_front = |endpoint: &model::Endpoint| foundation.contains(&components::behind(endpoint));
+    let in_front = |endpoint: &model::Endpoint| foundation.contains(&components::capability_of(endpoint));
     for port in components::published(scope) {
         if in_front(port.endpoint) && port.endpoint.ports_by == Owner::Quorate {
             let (component, name) = (&port.probe.component, &port.probe.name);

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use components::registry::{SOURCES, by_name, fetches, remarks, service, whole};
+use components::registry::{SOURCES, fetch_by_name_probe, fetch_probe, integrity_probe, remarks, service};
 use model::{Cluster, Host, HostName};
 use serde::Serialize;
 use wire::registry::{ANSWERED_BY, Generation, ON_STANDBY};
@@ -68,9 +68,11 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     let pair = pair(cluster)?;
     let is_member = |name: &HostName| pair.iter().any(|host| host.name == *name);
     let probes = |name: &HostName| {
-        let direct =
-            pair.iter().filter(|host| fleet.links.contains_key(&host.name)).filter_map(|host| fetches(cluster, host));
-        Some(call::probe(direct.chain(by_name(cluster)).chain(is_member(name).then(whole)).collect()))
+        let direct = pair
+            .iter()
+            .filter(|host| fleet.links.contains_key(&host.name))
+            .filter_map(|host| fetch_probe(cluster, host));
+        Some(call::probe(direct.chain(fetch_by_name_probe(cluster)).chain(is_member(name).then(whole)).collect()))
     };
     let state_request = |name: &HostName| is_member(name).then(call::registry_state);
     let (probed, mut held) = tokio::join!(
@@ -96,7 +98,7 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
     let by_dns = cluster.bootstrap.as_ref().is_some_and(|pair| pair.dns.is_some());
     let member = |(place, host): (usize, &&Host)| {
-        let names = [fetches(cluster, host), Some(whole())].map(|probe| probe.map(|probe| probe.name));
+        let names = [fetch_probe(cluster, host), Some(integrity_probe())].map(|probe| probe.map(|probe| probe.name));
         let own =
             reports.get(&host.name).map(|all| all.iter().filter(|report| names.contains(&Some(report.name.clone()))));
         let RegistryState { generation, uploaded: (uploaded, uploaded_bytes), .. } =
@@ -107,7 +109,7 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
             host: host.name.clone(),
             primary: place == 0,
             reached: own.is_some(),
-            active: by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&host.name.0)),
+            active: fetch_by_name_probe().any(|report| report.readings.get(ANSWERED_BY) == Some(&host.name.0)),
             ready: own.is_some_and(|mut own| own.all(|report| report.ok)),
             generation,
             uploaded,
@@ -117,8 +119,8 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     Ok(Survey {
         name: service(cluster).map(|service| service.to_string()).unwrap_or_default(),
         hosts: pair.iter().enumerate().map(member).collect(),
-        tried: by_name().count(),
-        served: by_name().filter(|report| report.ok).count(),
+        tried: fetch_by_name_probe().count(),
+        served: fetch_by_name_probe().filter(|report| report.ok).count(),
         faults: faults.into_iter().map(|(note, hosts)| (hosts, note)).collect(),
         remarks: remarks(cluster, &reports),
         reports,

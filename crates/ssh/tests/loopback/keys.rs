@@ -142,7 +142,7 @@ async fn the_agents_keys_log_in_also_through_a_bastion() {
     }
     fs::copy(server.path("authorized"), door.path("authorized")).unwrap();
     // No key is configured, and the default key file does not exist.
-    let usual = Auth::Keys(agent.keys().await.usual(&server.path("none"), &mut no_passphrase).unwrap());
+    let usual = Auth::Keys(agent.keys().await.default_keys(&server.path("none"), &mut no_passphrase).unwrap());
     let bastion = Target { host: "door".into(), ..door.target("root", usual.clone(), None) };
     let behind = Target { bastion: Some(Box::new(bastion)), ..server.target("root", usual, None) };
     server.connector().connect(&behind).await.unwrap();
@@ -232,7 +232,8 @@ async fn a_certificate_only_in_the_agent_logs_in_although_its_key_is_on_disk() {
     agent.add(&key);
     fs::remove_file(site.server.path("id-cert.pub")).unwrap();
     let mut keys = agent.keys().await;
-    for offered in [keys.usual(&key, &mut no_passphrase).unwrap(), keys.named(&key, &mut no_passphrase).unwrap()] {
+    for offered in [keys.default_keys(&key, &mut no_passphrase).unwrap(), keys.named(&key, &mut no_passphrase).unwrap()]
+    {
         assert_eq!(offered.len(), 2, "the key and the certificate, once each");
         site.log_in(Auth::Keys(offered)).await.unwrap();
     }

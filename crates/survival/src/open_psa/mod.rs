@@ -16,5 +16,5 @@ mod write;
 
 pub use error::{OpenPsaError, Problem};
 pub use read::{Model, Options, Top, read};
-pub use source::{MOST_BYTES, Source};
+pub use source::{MAX_BYTES, Source};
 pub use write::write;

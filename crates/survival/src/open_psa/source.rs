@@ -16,7 +16,7 @@ pub struct Source<'a> {
 }
 
 /// The maximum total size of all files.
-pub const MOST_BYTES: usize = 64 << 20;
+pub const MAX_BYTES: usize = 64 << 20;
 /// The maximum number of nodes in one file. Each takes about 100 bytes.
 const MAX_NODES: u32 = 4_000_000;
 /// Limited because a tag's attributes are compared pairwise.
@@ -48,8 +48,8 @@ impl<'a> Sources<'a> {
     pub fn parse(&self, file: usize) -> Result<Document<'a>, OpenPsaError> {
         let text = self.files[file].text;
         let bytes: usize = self.files.iter().map(|file| file.text.len()).sum();
-        if bytes > MOST_BYTES {
-            return Err(self.error(At { file, offset: 0 }, Problem::TooLarge { bytes: text.len(), limit: MOST_BYTES }));
+        if bytes > MAX_BYTES {
+            return Err(self.error(At { file, offset: 0 }, Problem::TooLarge { bytes: text.len(), limit: MAX_BYTES }));
         }
         self.check_shape(file)?;
         let options = ParsingOptions { nodes_limit: MAX_NODES, ..ParsingOptions::default() };

@@ -23,7 +23,7 @@ pub fn disclose(health: &mut Health, cluster: &Cluster, here: &HostName, contact
         health.remarks.push(Note::new("console-backends-unchecked"));
     }
     let has_status_probes = components::all().iter().any(|it| !it.monitoring().status_probes(cluster).is_empty());
-    if has_status_probes || components::inspection::is_wanted(cluster) {
+    if has_status_probes || components::inspection::applies_to(cluster) {
         health.remarks.push(Note::new("console-platform-unchecked"));
     }
 }

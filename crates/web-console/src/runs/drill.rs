@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use drill::conduct::Moment;
+use drill::conduct::ProgressEvent;
 use drill::{Expected, NotTested, Observed, Outcome, Prediction, Report, TrialReport};
 use messages::Texts;
 use report::drill::summary;
-use report::drill::trial::{observed, of_capability, promised, words_of};
+use report::drill::trial::{describe_difference, describe_prediction, observed, of_capability};
 
 use crate::api::{Block, Message, Named, StepState, TrialCapability, TrialView};
 
@@ -17,7 +17,7 @@ pub struct DrillProgress {
     not_tested: Arc<[NotTested]>,
     ended: Vec<Arc<TrialReport>>,
     /// Of the first trial that has not ended.
-    moment: Option<Moment>,
+    moment: Option<ProgressEvent>,
     is_over: bool,
 }
 
@@ -32,9 +32,9 @@ impl DrillProgress {
         }
     }
 
-    pub fn record(&mut self, moment: &Moment) {
+    pub fn record(&mut self, moment: &ProgressEvent) {
         self.moment = match moment {
-            Moment::Ended { trial } => {
+            ProgressEvent::Ended { trial } => {
                 self.ended.push(Arc::new(TrialReport { timeline: Default::default(), ..(**trial).clone() }));
                 None
             }
@@ -50,9 +50,9 @@ impl DrillProgress {
         let open = self.predictions.iter().skip(self.ended.len()).enumerate().map(|(index, prediction)| {
             let (state, detail) = match self.moment.as_ref().filter(|_| index == 0) {
                 _ if self.is_over => (StepState::Skipped, None),
-                None => (StepState::Pending, Some(summary::promises(prediction, texts))),
-                Some(Moment::Begins { .. }) => (StepState::Running, None),
-                Some(moment) => (StepState::Running, Some(summary::moment(moment, texts).text)),
+                None => (StepState::Pending, Some(summary::predicted_outages(prediction, texts))),
+                Some(ProgressEvent::Begins { .. }) => (StepState::Running, None),
+                Some(moment) => (StepState::Running, Some(summary::progress_line(moment, texts).text)),
             };
             TrialView { state, detail, ..predicted(prediction, texts) }
         });
@@ -71,7 +71,12 @@ fn predicted(prediction: &Prediction, texts: &Texts) -> TrialView {
             Expected::LostIfHeld(_) | Expected::Open => None,
         };
         let capability = Named::capability(promise.capability.id(), texts);
-        TrialCapability { capability, predicted: promised(Some(serves), texts), observed: None, gap_ms: None }
+        TrialCapability {
+            capability,
+            predicted: describe_prediction(Some(serves), texts),
+            observed: None,
+            gap_ms: None,
+        }
     });
     TrialView {
         fault: prediction.trial.name.clone(),
@@ -90,7 +95,7 @@ fn ended(trial: &TrialReport, texts: &Texts) -> TrialView {
         let (promise, seen) = of_capability(trial, it.capability);
         TrialCapability {
             capability: Named::capability(it.capability.id(), texts),
-            predicted: promised(promise, texts),
+            predicted: describe_prediction(promise, texts),
             observed: trial
                 .observation
                 .is_some()
@@ -108,7 +113,7 @@ fn ended(trial: &TrialReport, texts: &Texts) -> TrialView {
         },
         detail: Some(summary::outcome(&trial.outcome, texts).text),
         capabilities: capabilities.collect(),
-        differences: trial.differences.iter().map(|difference| words_of(difference, texts)).collect(),
+        differences: trial.differences.iter().map(|difference| describe_difference(difference, texts)).collect(),
         recovered_after_ms: observation.and_then(|it| it.whole_after_ms),
         acknowledged_writes: observation.map(|it| it.data.acknowledged),
         lost_writes: observation.map(|it| it.data.lost.len() as u64),

@@ -155,7 +155,7 @@ impl PlanProgress {
             }
             Some(Progress::Abandoned) => (StepState::Failed, None, None),
             Some(Progress::Ended(StepOutcome::Done { took_ms, .. })) => (StepState::Done, None, Some(*took_ms)),
-            Some(Progress::Ended(StepOutcome::Blocked(note))) if report::run::follows(note) => {
+            Some(Progress::Ended(StepOutcome::Blocked(note))) if report::run::is_run_abort(note) => {
                 (StepState::Skipped, Some(texts.note(note)), None)
             }
             Some(Progress::Ended(StepOutcome::Failed(note) | StepOutcome::Blocked(note))) => {
@@ -187,6 +187,6 @@ pub fn incomplete(report: &Report, announced: &[HostName]) -> impl Fn(&Texts) ->
     outcomes.retain(|_, outcome| !matches!(outcome, StepOutcome::Done { .. }));
     move |texts| {
         let hosts = absent.iter().map(|(host, note)| report::run::skipped_host(host, note, texts));
-        hosts.chain(report::run::undone(&outcomes, texts)).collect()
+        hosts.chain(report::run::incomplete_steps(&outcomes, texts)).collect()
     }
 }

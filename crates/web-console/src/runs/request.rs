@@ -96,7 +96,7 @@ impl Request {
                 Err(error) => Err(Failure::input(Failure::from(error).reason)),
             },
             Self::Drill { faults, .. } => faults.iter().try_for_each(|fault| {
-                let trial = drill::parse(fault, cluster, drill::Means::default());
+                let trial = drill::parse(fault, cluster, drill::AllowedMethods::default());
                 trial.map(drop).map_err(|error| Failure::input(error.to_string()))
             }),
         }
@@ -105,7 +105,7 @@ impl Request {
 
 /// Without a valid cluster file, only the roles are known.
 pub fn choices(cluster: Option<&Cluster>) -> OperationChoices {
-    let trials = cluster.map(|cluster| drill::trials(cluster, 1, true, drill::Means::default()));
+    let trials = cluster.map(|cluster| drill::trials(cluster, 1, true, drill::AllowedMethods::default()));
     let members = cluster.filter(|cluster| is_replicated(cluster)).map(Cluster::database_members);
     OperationChoices {
         roles: Role::ALL.map(|role| role.word().to_owned()).into(),

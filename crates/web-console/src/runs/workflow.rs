@@ -270,7 +270,7 @@ async fn drill(context: &Context, faults: Vec<String>, expect_loss: bool, texts:
         false => Outcome::Failed,
     };
     run.write(|transcript| transcript.end_drill(report));
-    ops::files::page(&path, &page)?;
+    ops::files::write_html(&path, &page)?;
     run.write(|transcript| {
         transcript.add_text(Tone::Plain, "survive-page", vec![("path", path.display().to_string())])
     });

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::io::{self, Cursor, Read};
 
 use bundle::Bundle;
-use bundle::archive::at_most;
+use bundle::archive::read_limited;
 use components::release::{self, Definition};
 use helm::fetch::Verified;
 use model::{ChartLocation, Cluster, Install, Version};
@@ -132,7 +132,7 @@ fn verify(chart: &Chart, name: &str, archive: &[u8]) -> Result<Verified, Note> {
 }
 
 fn read_blob(bundle: &Bundle, digest: &Digest) -> Result<Vec<u8>, Note> {
-    let bytes = bundle.blob(digest).and_then(|blob| at_most(MAX_BYTES, blob).ok());
+    let bytes = bundle.blob(digest).and_then(|blob| read_limited(MAX_BYTES, blob).ok());
     let names = || bundle.catalogue.needing(&[digest.clone()].into()).join(", ");
     bytes
         .and_then(|it| checked(it, Some(digest)).ok())

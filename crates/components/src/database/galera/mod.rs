@@ -34,7 +34,7 @@ declare_component!(Galera, DESCRIPTOR, [Preflight, Membership, FailureModel, Mon
 
 /// The table in which the members elect the writer.
 const WRITER_TABLE: &str = "writer";
-pub const NOT_COPIED: Tables =
+pub const UNREPLICATED_TABLES: Tables =
     Tables { engines: "engine <> 'InnoDB'", note: || Note::new("preflight-tables-not-copied") };
 /// Holds replaced data, inside the data directory. A state transfer does not delete names with this suffix.
 pub const PRESERVED: &str = ".quorate-old.sst";
@@ -48,7 +48,7 @@ pub const DONORS: &str = "/run/quorate/galera-donors.env";
 /// Whether a host's server can briefly serve stale reads after a freeze or a partition. `unit` is the frozen unit, or
 /// `None` for the whole host. A Galera member does so until it notices its eviction, because unlike a replicated
 /// database it has no port gate. `wsrep_sync_wait` makes a session's reads wait for the group.
-pub fn answers_late(cluster: &Cluster, host: &HostName, unit: Option<&str>) -> bool {
+pub fn may_serve_stale_reads(cluster: &Cluster, host: &HostName, unit: Option<&str>) -> bool {
     unit.is_none_or(|u| u == UNIT) && mode::galera_members(cluster).iter().any(|h| h.name == *host)
 }
 
@@ -159,11 +159,11 @@ impl Component for Galera {
 
 impl Preflight for Galera {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![NOT_COPIED.query().into(), FactQuery::InheritedOptions]
+        vec![UNREPLICATED_TABLES.query().into(), FactQuery::InheritedOptions]
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        NOT_COPIED.finding(at).into_iter().chain(server::inherited_options(at)).collect()
+        UNREPLICATED_TABLES.finding(at).into_iter().chain(server::inherited_options(at)).collect()
     }
 
     fn version_warning(&self, cluster: &Cluster, version: (u32, u32, u32)) -> Option<Note> {

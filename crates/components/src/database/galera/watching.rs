@@ -103,7 +103,7 @@ pub fn alert_rules(votes: usize, members: usize) -> Vec<AlertRule> {
         // A missing metric fires no other alert, so require a canary from every member.
         watch("unwatched", 30, format!("(count(quorate_canary_age_milliseconds) or vector(0)) < {members}")),
     ];
-    [own, room::disk_watches(ids::GALERA), room::connection_watches()].concat()
+    [own, room::disk_alerts(ids::GALERA), room::connection_alerts()].concat()
 }
 
 #[cfg(test)]

@@ -96,7 +96,7 @@ impl Preflight for Mariadb {
     /// Also applies to Galera and replication, which store their data the same way.
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
         let (was, now) = (&before.database.as_ref()?.settings, &after.database.as_ref()?.settings);
-        let changed = server::OF_DATA.into_iter().find(|name| was.get(*name) != now.get(*name))?;
+        let changed = server::STORAGE_FORMAT_SETTINGS.into_iter().find(|name| was.get(*name) != now.get(*name))?;
         Some(Note::new("preflight-setting-fixed").with("setting", changed))
     }
 }
@@ -150,7 +150,7 @@ impl Monitoring for Mariadb {
         if self.hosts(cluster).is_empty() {
             return vec![];
         }
-        [room::disk_watches(ID), room::connection_watches()].concat()
+        [room::disk_alerts(ID), room::connection_alerts()].concat()
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {

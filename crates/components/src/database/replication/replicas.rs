@@ -106,7 +106,7 @@ impl<'a> Replicas<'a> {
     }
 
     /// The next primary if `host` is removed together with `leaving`. `None` if `host` is not the primary.
-    pub fn heir(&self, host: &HostName, leaving: &[HostName]) -> Result<Option<HostName>, Note> {
+    pub fn successor(&self, host: &HostName, leaving: &[HostName]) -> Result<Option<HostName>, Note> {
         // If there is no primary now, the last one may have writes that no other host has.
         let last = || self.record().map(|record| HostName::from(record.primary.as_str()));
         if self.primary().cloned().or_else(last).as_ref() != Some(host) {
@@ -230,7 +230,7 @@ impl<'a> Replicas<'a> {
     }
 
     /// The error for a host that has not reached the requested state within `seconds`.
-    pub fn not_done(&self, host: &HostName, seconds: u64) -> Note {
+    pub fn timeout_error(&self, host: &HostName, seconds: u64) -> Note {
         let lag = self.statuses.get(host).and_then(|s| s.server.lag_ms).filter(|lag| *lag >= NEGLIGIBLE_LAG_MS);
         let note = match lag.zip(self.primary()) {
             Some((lag, primary)) => Note::new("db-order-lags").with("lag", lag.div_ceil(1000)).with("primary", primary),

@@ -192,10 +192,10 @@ fn failover_needs_etcds_quorum() {
 #[test]
 fn a_switchover_timeout_reports_the_lag() {
     let mut statuses = statuses(&[A, B, C], &["b"]);
-    assert_eq!(replicas(&statuses).not_done(&"b".into(), 70).code, "db-order-not-done");
+    assert_eq!(replicas(&statuses).timeout_error(&"b".into(), 70).code, "db-order-not-done");
     statuses.get_mut(&"b".into()).unwrap().server.lag_ms = Some(80_500);
     assert_eq!(
-        replicas(&statuses).not_done(&"b".into(), 70).to_string(),
+        replicas(&statuses).timeout_error(&"b".into(), 70).to_string(),
         "db-order-lags host=b lag=81 primary=a seconds=70"
     );
 }
@@ -245,7 +245,7 @@ fn the_synchronous_replica_succeeds_a_removed_primary_if_it_stays() {
     let statuses = statuses(&[A, B, C], &["c"]);
     let heir = |leaving: &[&str]| {
         let leaving: Vec<_> = leaving.iter().map(|host| HostName::from(*host)).collect();
-        replicas(&statuses).heir(&leaving[0], &leaving).map_err(|note| note.code)
+        replicas(&statuses).successor(&leaving[0], &leaving).map_err(|note| note.code)
     };
     assert_eq!([heir(&["a"]), heir(&["a", "c"]), heir(&["b"])], [Ok(Some("c".into())), Ok(Some("b".into())), Ok(None)]);
     assert_eq!(heir(&["a", "b", "c"]), Err("remove-no-heir".to_owned()));
@@ -264,8 +264,8 @@ fn planned_switchovers_avoid_hosts_in_maintenance() {
             );
         }
         assert_eq!(replicas.switchover(Some("c")), Ok(("a".into(), "c".into())));
-        assert_eq!(replicas.heir(&"a".into(), &["a".into()]), Ok(Some("c".into())));
-        assert_eq!(replicas.heir(&"a".into(), &["a".into(), "c".into()]), Ok(Some("b".into())));
+        assert_eq!(replicas.successor(&"a".into(), &["a".into()]), Ok(Some("c".into())));
+        assert_eq!(replicas.successor(&"a".into(), &["a".into(), "c".into()]), Ok(Some("b".into())));
     }
 }
 
@@ -317,7 +317,7 @@ fn planned_switchovers_avoid_hosts_without_their_service_link() {
         assert_eq!(chosen, expected.map(str::to_owned).map_err(str::to_owned), "{down:?}");
     }
     let lost = [HostName::from("b")];
-    assert_eq!(replicas(&statuses).with_lost_links(&lost).heir(&"a".into(), &["a".into()]), Ok(Some("c".into())));
+    assert_eq!(replicas(&statuses).with_lost_links(&lost).successor(&"a".into(), &["a".into()]), Ok(Some("c".into())));
 }
 
 #[test]

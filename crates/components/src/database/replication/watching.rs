@@ -45,5 +45,5 @@ pub(super) fn alert_rules(members: usize) -> Vec<AlertRule> {
             critical: false,
         },
     ];
-    [own, room::disk_watches(ids::REPLICATION), room::connection_watches()].concat()
+    [own, room::disk_alerts(ids::REPLICATION), room::connection_alerts()].concat()
 }

@@ -5,7 +5,7 @@ use std::io;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use net::tame;
+use net::sanitize_line;
 use net::web::retry::{Backoff, is_transient, retry_after};
 use net::web::{TlsFailure, explain, plain};
 
@@ -98,7 +98,7 @@ pub(super) struct Refused {
 
 impl Refused {
     pub fn read(status: u16, body: &str) -> Self {
-        let part = |tag| tame(element(body, tag).unwrap_or_default());
+        let part = |tag| sanitize_line(element(body, tag).unwrap_or_default());
         Self { status, code: part("Code"), message: part("Message"), retry_after: None }
     }
 

@@ -77,7 +77,7 @@ fn digest(file: &Path) -> io::Result<Digest> {
     // A client may have replaced it with a link or a FIFO.
     let flags = OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
     let mut file = File::from(rustix::fs::open(file, flags, Mode::empty())?);
-    let hashed = hash::all(&mut file);
+    let hashed = hash::digest_reader(&mut file);
     let _ = fadvise(&file, 0, None, Advice::DontNeed);
     match hashed {
         // A bad sector is damage to this copy, not a reason to stop.

@@ -76,7 +76,7 @@ fn add_suspect(path: &Path) -> io::Result<()> {
 }
 
 fn divergence_note(watch: &Watch, count: usize, paths: impl Iterator<Item = PathBuf>) -> Note {
-    let names: Vec<_> = paths.take(NAMED).map(|path| net::tame(&format!("/{}", path.display()))).collect();
+    let names: Vec<_> = paths.take(NAMED).map(|path| net::sanitize_line(&format!("/{}", path.display()))).collect();
     let note = refill::note("brick-divergent").with("count", count).with("files", names.join(", "));
     note.with("path", watch.directory.join(DATA).display())
 }

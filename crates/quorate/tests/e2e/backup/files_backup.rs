@@ -116,7 +116,7 @@ fn a_files_backup_has_its_own_target_without_a_database() {
     let demo = Demo::of_options(&file, lab::Options { filesystems, bare: false, ..options("e2e-files-alone", 3) });
     demo.sh("node1", "mkdir /srv/backup");
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert!(demo.run(&["status"]).expect(0).stdout.says(msg!("note-files-none-yet")));
     demo.sh("node2", CREATE_FILES);
     let before = describe_files(&demo, "/grdata");

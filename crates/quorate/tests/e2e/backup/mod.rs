@@ -30,7 +30,7 @@ impl Demo {
 }
 
 /// A value for `--until` that separates earlier writes from later ones.
-pub fn moment(demo: &Demo) -> String {
+pub fn timestamp_between_writes(demo: &Demo) -> String {
     // Binary log timestamps have a resolution of one second.
     std::thread::sleep(Duration::from_millis(1100));
     let now = demo.sh("node1", "date -u '+%F %T'").trim().to_owned();
@@ -120,7 +120,7 @@ fn a_dropped_table_is_restored_to_a_point_in_time() {
     // Make the replay long enough for the watch to see it.
     sql("INSERT INTO platform.orders SELECT seq FROM platform.orders, platform.seq_10_to_100000 WHERE id = 1");
     sql("DELETE FROM platform.orders WHERE id >= 10");
-    let before = moment(&demo);
+    let before = timestamp_between_writes(&demo);
     sql("DROP TABLE platform.orders");
     let at = ["--until", &before];
     let restored = demo.run(&[&["db", "restore", &first, "--json"], &at[..]].concat()).expect(0).json();
@@ -267,7 +267,7 @@ fn an_s3_store_keeps_backups() {
 
     let made = demo.run(&["db", "backup", "--json"]).expect(0).json();
     assert!(made["backup"]["verified"]["tables"].as_u64().unwrap() > 1, "{made}");
-    let before = moment(&demo);
+    let before = timestamp_between_writes(&demo);
     sql("DELETE FROM platform.parts WHERE id > 7");
     let load = ["db", "restore", "latest", "--schema", "platform", "--as", "rescued", "--yes"];
     demo.run(&[&load[..], &["--until", &before]].concat()).expect(0);

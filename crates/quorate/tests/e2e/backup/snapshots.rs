@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use crate::integrity::raise_alarm;
 use crate::messages::{Says, msg};
-use crate::support::cases::proof;
+use crate::support::cases::is_full_suite;
 use crate::support::writer::Writer;
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -74,7 +74,7 @@ fn a_host_that_missed_the_restore_joins_again() {
     demo.run(&["apply", "--yes", "--recover-with", "node1"]).expect(0);
     assert_eq!(demo.etcd_members("node3"), HOSTS);
     writer.write(20, LIMIT);
-    if proof() {
+    if is_full_suite() {
         restore_twice(&mut demo, path.to_str().unwrap());
         writer.write(20, LIMIT);
     }

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Instant;
 
-use crate::backup::moment;
+use crate::backup::timestamp_between_writes;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, eventually};
 
@@ -78,7 +78,7 @@ fn the_documented_commands_recover_a_lost_cluster() {
     eventually("node3 has the last row", std::time::Duration::from_secs(30), || {
         demo.sh("node3", "mariadb -NBe 'SELECT COUNT(*) FROM shop.orders'") == "5001\n"
     });
-    let before = moment(&demo);
+    let before = timestamp_between_writes(&demo);
     sql(&demo, "SET SESSION foreign_key_checks = 0; DROP TABLE shop.orders");
     // A new backup after the mistake must not prune the one that is needed.
     let careful = demo.run(&["db", "backup", "--json"]).expect(0).json();

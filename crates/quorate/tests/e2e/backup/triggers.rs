@@ -100,7 +100,7 @@ fn busy_tables_get_all_triggers_even_if_the_writer_is_lost() {
     // The backups must be on another member.
     if writer == "node3" {
         demo.sh("node3", "systemctl restart mariadb");
-        demo.is_well();
+        demo.wait_until_healthy();
     }
     let writer = demo.galera_writer();
     let count = |n| format!("CREATE TRIGGER t{n} BEFORE INSERT ON orders FOR EACH ROW SET NEW.stamp = NEW.stamp + 1;");

@@ -11,9 +11,9 @@ use net::hash;
 use serde_json::json;
 use wire::registry::{DIRECTORY, RUNTIME, STATUS};
 
-use crate::drills::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::messages::{Expected, Says, msg};
-use crate::support::cases::proof;
+use crate::support::cases::is_full_suite;
 use crate::support::{Demo, Ended, HOSTS, eventually, options};
 use crate::wares::{chart, image, noise};
 
@@ -32,13 +32,13 @@ except r.HTTPError as error: answer = error
 print(answer.status, answer.read().decode(errors='replace') if answer.status < 300 else '', end='')";
 
 #[track_caller]
-pub fn says(ended: Ended, code: i32, words: impl Into<Expected>) {
+pub fn assert_output(ended: Ended, code: i32, words: impl Into<Expected>) {
     let (ended, words) = (ended.expect(code), words.into());
     assert!(ended.stdout.says(&words) || ended.stderr.says(&words), "{words:?}: {ended:?}");
 }
 
 impl Demo {
-    pub fn stock(&self) {
+    pub fn create_bundle_sources(&self) {
         image(&self.directory().join("image"), &noise(1, 3 << 20));
         chart(self.directory(), "1.0.0");
         fs::write(self.directory().join("big"), noise(2, 5 << 20)).unwrap();
@@ -94,14 +94,14 @@ impl Demo {
     }
 
     #[track_caller]
-    pub fn pair_is_well(&self) {
+    pub fn wait_until_pair_is_healthy(&self) {
         eventually("the pair is well", LIMIT, || self.run(&["bootstrap", "status"]).code == 0);
     }
 
     /// Fails back: a primary that is busy for a second loses the endpoint, and a push needs it there.
     #[track_caller]
-    pub fn on_primary(&self) {
-        self.pair_is_well();
+    pub fn fail_back_to_primary(&self) {
+        self.wait_until_pair_is_healthy();
         self.run(&["bootstrap", "failback"]).expect(0);
     }
 
@@ -116,13 +116,13 @@ impl Demo {
 
     /// Kills the primary, and waits for the standby to serve.
     fn fails_over(&mut self, bundle: &str, within: Duration) {
-        self.on_primary();
+        self.fail_back_to_primary();
         self.lab.kill("node1").unwrap();
         let begun = Instant::now();
         eventually("the standby serves", within, || self.text_at(NAME) == format!("200 this is {bundle}"));
         println!("served again after {:?}", begun.elapsed());
         assert!(self.pulls());
-        says(self.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-on-standby", standby = "node2"));
+        assert_output(self.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-on-standby", standby = "node2"));
         eventually("it says since when", LIMIT, || {
             self.metric("node2", "quorate_bootstrap_standby_seconds") > Some(0)
                 && self.run(&["bootstrap", "status"]).stdout.says(msg!(
@@ -137,7 +137,7 @@ impl Demo {
         let faults = ["kill host node1", "kill host node2", "freeze bootstrap node1", "stop bootstrap node2"];
         let drilled = self.drill_for(hold, &faults.map(|fault| ["--fault", fault]).concat());
         let report = assert_as_predicted(&drilled, faults.len());
-        assert!(faults.iter().all(|fault| said(&report, fault, "artifacts").0));
+        assert!(faults.iter().all(|fault| prediction_and_observation(&report, fault, "artifacts").0));
         self.run(&["bootstrap", "failback"]).expect(0);
     }
 }
@@ -146,20 +146,20 @@ impl Demo {
 fn both_hosts_serve_the_same_or_nothing() {
     let filesystems = vec![format!("{DIRECTORY}=256M").parse().unwrap()];
     let mut demo = Demo::of_options(EXAMPLE, Options { filesystems, bare: false, ..options("e2e-bootstrap", 3) });
-    demo.stock();
+    demo.create_bundle_sources();
     let first = demo.bundle("first", "packages: { names: [hello] }", &[]);
     let applied = demo.run(&["apply", "--yes", "--from", &first]).expect(0);
     assert!(!applied.stdout.says(msg!("note-bootstrap-empty")), "{applied:?}");
     assert!(!applied.stderr.says(msg!("note-bootstrap-brought-back")), "{applied:?}");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     clients_are_served(&demo);
-    if proof() {
+    if is_full_suite() {
         lost_in_mid_transfer(&mut demo);
     }
     let second = upgrades(&demo, &first);
     damage_is_repaired(&demo, &second);
     failed_pushes_change_nothing(&demo);
-    if proof() {
+    if is_full_suite() {
         demo.drill_pair("10");
     }
     a_host_misses_a_generation(&mut demo);
@@ -190,7 +190,7 @@ fn clients_are_served(demo: &Demo) {
 fn lost_in_mid_transfer(demo: &mut Demo) {
     demo.install_podman("node3", &["containerd"]);
     demo.sh("node3", "systemctl start containerd");
-    demo.on_primary();
+    demo.fail_back_to_primary();
     let slow = format!("ip daddr {} tcp sport 443 limit rate over 400 kbytes/second drop", demo.address("node3"));
     demo.sh("node1", &format!("nft 'add table inet slow; add chain inet slow out {{ type filter hook output priority 0; }}; add rule inet slow out {slow}'"));
     let clients = [
@@ -218,34 +218,38 @@ fn lost_in_mid_transfer(demo: &mut Demo) {
         demo.sh("node3", &format!("test -e /run/{name}-done || {{ journalctl -u try-{name} -n 20 >&2; false; }}"));
     }
     demo.lab.start("node1").unwrap();
-    demo.on_primary();
+    demo.fail_back_to_primary();
 }
 
 fn upgrades(demo: &Demo, first: &str) -> String {
     let second = demo.bundle("second", "", &["--from", first]);
-    says(demo.run(&["bootstrap", "push", &second]), 2, msg!("note-bootstrap-declined", names = "debian/pool/*"));
+    assert_output(
+        demo.run(&["bootstrap", "push", &second]),
+        2,
+        msg!("note-bootstrap-declined", names = "debian/pool/*"),
+    );
     demo.run(&["bootstrap", "switch"]).expect(0);
     assert_eq!(demo.holders(&HOSTS, &format!("{}102", demo.prefix())), ["node2"]);
-    says(demo.run(&["bootstrap", "push", &second, "--yes"]), 1, "bootstrap failback");
+    assert_output(demo.run(&["bootstrap", "push", &second, "--yes"]), 1, "bootstrap failback");
     demo.run(&["bootstrap", "failback"]).expect(0);
-    says(
+    assert_output(
         demo.run(&["bootstrap", "push", &second, "--yes"]),
         0,
         msg!("bootstrap-lacks", host = "node1", size = "* KiB"),
     );
     demo.both_serve("second");
     demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any && ! apt-get download hello");
-    says(demo.run(&["bootstrap", "push", first]), 1, "--allow-older");
-    says(
+    assert_output(demo.run(&["bootstrap", "push", first]), 1, "--allow-older");
+    assert_output(
         demo.run(&["bootstrap", "push", &demo.bundle("foreign", "", &["--key", "other.key"])]),
         2,
         msg!("note-bundle-other-signer"),
     );
-    says(demo.run(&["bootstrap", "rollback"]), 0, msg!("bootstrap-has", number = 3, bundle = "first*"));
+    assert_output(demo.run(&["bootstrap", "rollback"]), 0, msg!("bootstrap-has", number = 3, bundle = "first*"));
     demo.both_serve("first");
     demo.sh("node3", "cd /tmp; apt-get -q update && apt-get download hello");
     let whole = demo.bundle("whole", "", &[]);
-    demo.on_primary();
+    demo.fail_back_to_primary();
     demo.run(&["bootstrap", "push", &whole, "--yes"]).expect(0);
     whole
 }
@@ -255,39 +259,39 @@ fn damage_is_repaired(demo: &Demo, bundle: &str) {
     let flip = format!("printf T | dd of={blob} conv=notrunc status=none");
     demo.sh("node2", &flip);
     eventually("it has the other's", LIMIT, || demo.try_sh("node2", &format!("cat {blob}")).1 == "this is whole");
-    demo.pair_is_well();
-    demo.on_primary();
+    demo.wait_until_pair_is_healthy();
+    demo.fail_back_to_primary();
     // Without the sync daemon, the damage is first detected by the switchover.
     demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; {flip}"));
-    says(demo.run(&["bootstrap", "switch"]), 1, "files/read me");
+    assert_output(demo.run(&["bootstrap", "switch"]), 1, "files/read me");
     demo.sh("node1", &flip);
     eventually("neither serves it", LIMIT, || demo.text_at(&demo.address("node1")) == "404 ");
     demo.sh("node2", "systemctl start quorate-bootstrap-keeper");
     eventually("it is named, and the rest is served", LIMIT, || {
         demo.run(&["bootstrap", "status"]).stdout.says(msg!("note-bootstrap-damaged")) && demo.pulls()
     });
-    says(demo.run(&["bootstrap", "push", bundle]), 0, msg!("bootstrap-lacks", host = "node1", size = "13 B"));
+    assert_output(demo.run(&["bootstrap", "push", bundle]), 0, msg!("bootstrap-lacks", host = "node1", size = "13 B"));
     demo.both_serve("whole");
 }
 
 fn failed_pushes_change_nothing(demo: &Demo) {
     fs::write(demo.directory().join("big"), noise(3, 48 << 20)).unwrap();
     let third = demo.bundle("third", "", &[]);
-    demo.on_primary();
+    demo.fail_back_to_primary();
     let (tampered, mut bytes) = (format!("{third}-tampered"), fs::read(&third).unwrap());
     let in_big = bytes.windows(16).position(|some| some == noise(3, 16)).unwrap();
     bytes[in_big] ^= 1;
     fs::write(&tampered, bytes).unwrap();
-    says(demo.run(&["bootstrap", "push", &tampered]), 1, "files/big");
+    assert_output(demo.run(&["bootstrap", "push", &tampered]), 1, "files/big");
     demo.both_serve("whole");
     demo.sh("node2", &format!("fallocate -l 160M {DIRECTORY}/theirs"));
-    says(demo.run(&["bootstrap", "push", &third]), 1, msg!("note-bootstrap-no-room"));
+    assert_output(demo.run(&["bootstrap", "push", &third]), 1, msg!("note-bootstrap-no-room"));
     demo.sh("node2", &format!("rm {DIRECTORY}/theirs"));
     let mut push = demo.spawn(&["bootstrap", "push", &third]);
     demo.sh("node2", &format!("timeout 60 sh -c 'until find {DIRECTORY}/incoming {DIRECTORY}/blobs -size +6M | grep .; do sleep 0.01; done'"));
     push.kill().and_then(|()| push.wait()).unwrap();
     assert!(["200 this is whole", "200 this is third"].contains(&demo.text_at(NAME).as_str()));
-    demo.on_primary();
+    demo.fail_back_to_primary();
     let again = demo.run(&["bootstrap", "push", &third]).expect(0).stdout;
     assert!(
         again.says(msg!("bootstrap-lacks", host = "node2"))
@@ -300,7 +304,7 @@ fn failed_pushes_change_nothing(demo: &Demo) {
 fn a_host_misses_a_generation(demo: &mut Demo) {
     let fourth = demo.bundle("fourth", "", &[]);
     demo.fails_over("third", Duration::from_secs(10));
-    says(demo.run(&["bootstrap", "push", &fourth]), 1, "--only node2");
+    assert_output(demo.run(&["bootstrap", "push", &fourth]), 1, "--only node2");
     demo.run(&["bootstrap", "push", &fourth, "--only", "node2"]).expect(3);
     eventually("the third host tells of it", LIMIT, || demo.metric("node3", wire::registry::PUSHED_METRIC) == Some(6));
     demo.lab.kill("node2").unwrap();
@@ -314,9 +318,9 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
             newest = 6
         ))
     });
-    says(demo.run(&["bootstrap", "failback"]), 1, msg!("note-bootstrap-behind", newest = 6));
+    assert_output(demo.run(&["bootstrap", "failback"]), 1, msg!("note-bootstrap-behind", newest = 6));
     demo.lab.start("node2").unwrap();
-    demo.pair_is_well();
+    demo.wait_until_pair_is_healthy();
     demo.both_serve("fourth");
     demo.run(&["bootstrap", "failback"]).expect(0);
 
@@ -326,7 +330,7 @@ fn a_host_misses_a_generation(demo: &mut Demo) {
     eventually("the standby serves it", LIMIT, || {
         demo.text_at(&demo.address("node1")) == "503 " && demo.text_at(NAME) == "200 this is fourth"
     });
-    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-unsound"));
+    assert_output(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-unsound"));
 }
 
 /// An external BIND server, with a zone and a key that may update one name in it.
@@ -343,16 +347,16 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
         .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
         .replace("    mirrors:", "    dns: {}\n    mirrors:");
     let mut demo = Demo::of_options(&file, Options { bare: false, ..options("e2e-bootstrap-dns", 3) });
-    demo.stock();
+    demo.create_bundle_sources();
     let (first, [primary, standby, third]) = (demo.bundle("first", "", &[]), HOSTS.map(|host| demo.address(host)));
     let resolvers = |demo: &Demo, host, all: &[&String]| {
         let lines: String = all.iter().map(|address| format!("nameserver {address}\n")).collect();
         demo.sh(host, &format!("echo '{lines}options timeout:1' > /etc/resolv.conf"));
     };
-    says(demo.run(&["check", "--hosts"]), 0, msg!("note-bootstrap-to-be-asked"));
+    assert_output(demo.run(&["check", "--hosts"]), 0, msg!("note-bootstrap-to-be-asked"));
     HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&primary, &standby]));
     demo.run(&["apply", "--yes", "--from", &first]).expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let answers = |demo: &Demo, question: &str| {
         [&primary, &standby].map(|server| demo.sh("node3", &format!("dig +short @{server} {question}")))
     };
@@ -376,10 +380,10 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
     )));
     demo.edit("12, roles: [control]", "12, roles: [control, bootstrap]");
     resolvers(&demo, "node3", &[&primary]);
-    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-one-resolver", missing = standby));
+    assert_output(demo.run(&["bootstrap", "status"]), 3, msg!("note-bootstrap-one-resolver", missing = standby));
     resolvers(&demo, "node3", &[&primary, &standby]);
     demo.sh("node3", &format!("echo {primary} {NAME} >> /etc/hosts"));
-    says(demo.run(&["bootstrap", "status"]), 3, msg!("note-platform-name-pinned"));
+    assert_output(demo.run(&["bootstrap", "status"]), 3, msg!("note-platform-name-pinned"));
     demo.sh("node3", "sed -i '$d' /etc/hosts");
 
     demo.fails_over("first", Duration::from_secs(15));
@@ -388,12 +392,12 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
     let first_answer =
         format!("until dig +short +tries=1 +time=1 @{primary} {NAME} | grep '^[0-9]'; do sleep 0.02; done");
     assert_eq!(demo.sh("node3", &first_answer), format!("{standby}\n"));
-    demo.pair_is_well();
+    demo.wait_until_pair_is_healthy();
     eventually("it stays with the standby", LIMIT, || answers(&demo, NAME) == [0; 2].map(|_| format!("{standby}\n")));
     demo.run(&["bootstrap", "failback"]).expect(0);
     assert_eq!(demo.sh("node3", &format!("dig +short {NAME}")), format!("{primary}\n"));
 
-    if proof() {
+    if is_full_suite() {
         changes_cause_no_outage(&demo);
         // Fail back immediately after the primary has returned.
         demo.fails_over("first", Duration::from_secs(15));
@@ -407,18 +411,18 @@ fn the_endpoint_fails_over_by_dns_without_a_virtual_ip() {
         let secret = format!("secretFrom: {{ file: {}/secret }}", demo.directory().display());
         demo.edit("dns: {}", &format!("dns: {{ server: {{ address: {third}, key: theirs, {secret} }} }}"));
         HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third]));
-        says(demo.apply(), 3, msg!("note-bootstrap-only-resolver"));
+        assert_output(demo.apply(), 3, msg!("note-bootstrap-only-resolver"));
         HOSTS.into_iter().for_each(|host| resolvers(&demo, host, &[&third, &standby]));
         demo.apply().expect(0);
         demo.run(&["bootstrap", "failback"]).expect(0);
-        says(
+        assert_output(
             demo.run(&["bootstrap", "status"]),
             0,
             msg!("note-bootstrap-nameless", hosts = "node1, node2, node3", address = primary),
         );
         demo.fails_over("first", Duration::from_secs(15));
         demo.lab.start("node1").unwrap();
-        demo.on_primary();
+        demo.fail_back_to_primary();
         dns_is_switched_manually(&demo, &primary);
     }
 }
@@ -429,7 +433,7 @@ fn changes_cause_no_outage(demo: &Demo) {
     std::thread::sleep(Duration::from_secs(8));
     demo.edit("mirrors: [", "mirrors: [more.example.com, ");
     assert!(!demo.run(&["apply", "--yes"]).stderr.says(msg!("note-bootstrap-brought-back")));
-    says(demo.run(&["bootstrap", "status"]), 0, msg!("note-bootstrap-on-standby"));
+    assert_output(demo.run(&["bootstrap", "status"]), 0, msg!("note-bootstrap-on-standby"));
     demo.run(&["bootstrap", "failback"]).expect(0);
     let file = fs::read_to_string(demo.file()).unwrap();
     let moved = file.replace("12, roles: [control, bootstrap]", "12, roles: [control]");
@@ -438,7 +442,7 @@ fn changes_cause_no_outage(demo: &Demo) {
         let ended = demo.run(&["apply", "--yes"]);
         assert!([0, 3].contains(&ended.code) && !format!("{ended:?}").says(msg!("note-guard-refused")), "{ended:?}");
     }
-    demo.on_primary();
+    demo.fail_back_to_primary();
 }
 
 /// Runs `promtool test` with the cluster's alert rules and the standby's metric.
@@ -475,17 +479,17 @@ fn dns_is_switched_manually(demo: &Demo, primary: &str) {
     fs::write(demo.file(), text.lines().filter(|line| !line.contains("theirs")).collect::<Vec<_>>().join("\n"))
         .unwrap();
     demo.apply().expect(0);
-    says(
+    assert_output(
         demo.run(&["bootstrap", "switch"]),
         1,
         msg!("note-bootstrap-switch-by-hand", name = NAME, address = demo.address("node2")),
     );
     let certificate = "/etc/quorate/bootstrap/tls/server";
     demo.sh("node2", &format!("for end in crt key; do cp /etc/quorate/pki/host.$end {certificate}.$end; done; systemctl restart quorate-bootstrap"));
-    says(demo.run(&["bootstrap", "switch"]), 1, "certificate");
+    assert_output(demo.run(&["bootstrap", "switch"]), 1, "certificate");
     demo.sh("node3", "systemctl stop named");
     let refused = demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[])]);
-    says(refused, 1, msg!("note-bootstrap-upgrade-nowhere"));
+    assert_output(refused, 1, msg!("note-bootstrap-upgrade-nowhere"));
     assert_eq!(demo.text_at(primary), "200 this is first");
 }
 
@@ -495,10 +499,10 @@ fn one_bundle_is_all_that_bare_hosts_need() {
         EXAMPLE,
         Options { bare: true, release: Release::Trixie, ..crate::support::untouched("e2e-bootstrap-bare", 3) },
     );
-    demo.stock();
+    demo.create_bundle_sources();
     let first = demo.bundle("first", &format!("engines: {}", crate::image::image().display()), &[]);
-    says(demo.run(&["apply", "--yes", "--from", &first]), 0, msg!("bootstrap-served", served = 3, tried = 3));
-    demo.nothing_to_do();
+    assert_output(demo.run(&["apply", "--yes", "--from", &first]), 0, msg!("bootstrap-served", served = 3, tried = 3));
+    demo.assert_plan_is_empty();
     demo.edit("102, names", "103, names");
     demo.apply().expect(0);
     let _ = rustls::crypto::ring::default_provider().install_default();
@@ -509,6 +513,6 @@ fn one_bundle_is_all_that_bare_hosts_need() {
     let seen = client.fetch().unwrap();
     assert_eq!((seen.status.host.as_str(), seen.generation.unwrap().content.samples.len()), ("node1", 5));
     demo.run(&["node", "drain", "node2"]).expect(0);
-    says(demo.run(&["bootstrap", "switch"]), 1, "node undrain node2");
-    says(demo.run(&["destroy", "--yes", "demo"]), 0, DIRECTORY);
+    assert_output(demo.run(&["bootstrap", "switch"]), 1, "node undrain node2");
+    assert_output(demo.run(&["destroy", "--yes", "demo"]), 0, DIRECTORY);
 }

@@ -8,9 +8,9 @@ use lab::Options;
 use net::hash;
 use wire::registry::{DIRECTORY, Revision, WITNESS_RECORD};
 
-use crate::bootstrap::{EXAMPLE, LIMIT, NAME, says};
+use crate::bootstrap::{EXAMPLE, LIMIT, NAME, assert_output};
 use crate::messages::{Says, msg};
-use crate::support::cases::{cases, proof};
+use crate::support::cases::{cases, is_full_suite};
 use crate::support::{Demo, Ended, eventually, options};
 use crate::wares::noise;
 
@@ -20,7 +20,7 @@ const PAIR: [&str; 2] = ["node1", "node2"];
 fn deployed(lab: &str, file: &str, hosts: usize, recipe: &str) -> Demo {
     let filesystems = vec![format!("{DIRECTORY}=256M").parse().unwrap()];
     let demo = Demo::of_options(file, Options { filesystems, bare: false, ..options(lab, hosts) });
-    demo.stock();
+    demo.create_bundle_sources();
     let first = demo.bundle("first", recipe, &[]);
     demo.run(&["apply", "--yes", "--from", &first]).expect(0);
     demo
@@ -122,7 +122,7 @@ impl Demo {
 fn a_restored_host_does_not_serve_an_outdated_tag() {
     let mut demo =
         deployed("e2e-pair-stale", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
-    demo.on_primary();
+    demo.fail_back_to_primary();
     demo.log_in("skopeo");
     assert_eq!(demo.upload("1", 1).0, 0);
     demo.sh("node2", &format!("cp -a {DIRECTORY} /srv/snapshot"));
@@ -138,14 +138,14 @@ fn a_restored_host_does_not_serve_an_outdated_tag() {
     eventually("the host is reported", LIMIT, || demo.status().stdout.contains("bootstrap-uploads-behind"));
     assert_eq!(demo.serve_upload("1"), [false; 2]);
     demo.sh("node2", &format!("chattr -i {DIRECTORY}/uploads"));
-    demo.pair_is_well();
+    demo.wait_until_pair_is_healthy();
     assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[false; 2], [true; 2]]);
     restored_while_the_peer_is_offline(&mut demo, &restore);
 }
 
 fn restored_while_the_peer_is_offline(demo: &mut Demo, restore: &str) {
     let node2 = demo.address("node2");
-    demo.on_primary();
+    demo.fail_back_to_primary();
     demo.wait_for_witness();
     demo.sh("node2", &format!("rm -r /srv/snapshot && cp -a {DIRECTORY} /srv/snapshot"));
     demo.sh("node3", "systemctl stop quorate-agent");
@@ -173,18 +173,18 @@ fn restored_while_the_peer_is_offline(demo: &mut Demo, restore: &str) {
     demo.sh("node3", "systemctl start quorate-agent");
 
     let accepted = demo.run(&["bootstrap", "rollback", "--only", "node2"]);
-    says(accepted, 3, msg!("note-bootstrap-without-uploads", host = "node2"));
+    assert_output(accepted, 3, msg!("note-bootstrap-without-uploads", host = "node2"));
     assert_eq!(demo.text_at(&node2), "200 this is first");
     assert_eq!(["2", "3"].map(|tag| demo.pulls_upload(&node2, tag)), [true, false]);
     demo.lab.start("node1").unwrap();
     eventually("the returning peer brings the upload back", LIMIT, || demo.serve_upload("3") == [true; 2]);
-    demo.pair_is_well();
+    demo.wait_until_pair_is_healthy();
 }
 
 #[test]
 fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     let mut demo = deployed("e2e-uploads", &EXAMPLE.replace("    mirrors:", "    uploads: true\n    mirrors:"), 3, "");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert!(demo.pulls(), "without an account");
     let (code, said) = demo.upload("1", 1);
     assert!(code != 0 && said.contains("secret show bootstrap/upload"), "{said}");
@@ -196,8 +196,8 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     demo.log_in("skopeo");
     assert_eq!((demo.upload("1", 8), demo.serve_upload("1")), ((0, String::new()), [true; 2]));
     assert!(demo.sh("node3", &format!("skopeo list-tags docker://{NAME}/team/own")).contains("\"1\""));
-    says(demo.run(&["bootstrap", "status"]), 0, msg!("bootstrap-uploaded", count = 3));
-    says(demo.run(&["bootstrap", "uploads"]), 0, "UPLOADED\nteam/own@sha256:");
+    assert_output(demo.run(&["bootstrap", "status"]), 0, msg!("bootstrap-uploaded", count = 3));
+    assert_output(demo.run(&["bootstrap", "uploads"]), 0, "UPLOADED\nteam/own@sha256:");
     let listed = demo.run(&["bootstrap", "uploads", "--json"]).expect(0).json();
     assert!(
         listed[0]["tags"][0] == "1" && listed[0]["bytes"].as_u64() > Some(8 << 20) && listed[1].is_null(),
@@ -215,15 +215,15 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
         assert!(code != 0 && is_denied(&said, &["MiB"]) && demo.serve_upload("large") == [false; 2], "{host}: {said}");
         demo.sh(host, &format!("rm {DIRECTORY}/theirs"));
     }
-    demo.on_primary();
+    demo.fail_back_to_primary();
     demo.sh("node3", &format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/charts/web:2.0.0"));
     crate::wares::chart(demo.directory(), "2.0.0");
-    says(
+    assert_output(
         demo.run(&["bootstrap", "push", &demo.bundle("second", "", &[]), "--yes"]),
         0,
         msg!("note-bootstrap-hides", names = "charts/web:2.0.0*"),
     );
-    if proof() {
+    if is_full_suite() {
         other_clients_upload(&demo);
     }
 
@@ -235,7 +235,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     let (code, said) = demo.upload("3", 1);
     assert!(code != 0 && is_denied(&said, &NODE2_DOWN) && !demo.pulls_upload(NAME, "3"), "{said}");
     demo.lab.start("node2").unwrap();
-    demo.pair_is_well();
+    demo.wait_until_pair_is_healthy();
     demo.sh("node2", &format!("systemctl stop quorate-bootstrap-keeper; find {DIRECTORY} -mindepth 1 -delete; systemctl start quorate-bootstrap-keeper"));
     eventually("it has the generation again", LIMIT, || demo.text_at(&demo.address("node2")) == "200 this is second");
     assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[true; 2]; 2]);
@@ -243,7 +243,7 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     eventually("a damaged list is the other's again", LIMIT, || {
         demo.try_sh("node1", &format!("grep -q team/own:2 {DIRECTORY}/uploads")).0 == 0
     });
-    demo.pair_is_well();
+    demo.wait_until_pair_is_healthy();
     demo.sh("node3", &format!("skopeo delete docker://{NAME}/team/own:2"));
     assert_eq!([demo.serve_upload("1"), demo.serve_upload("2")], [[true; 2], [false; 2]]);
     demo.sh(
@@ -254,9 +254,9 @@ fn an_upload_is_acknowledged_when_both_hosts_have_it() {
     );
     let catalogue = demo.ask_pair(&["GET", &format!("https://{NAME}/v2/_catalog")]);
     assert!(catalogue.contains("team/own") && !catalogue.contains("gone"), "{catalogue}");
-    if proof() {
+    if is_full_suite() {
         // The peer accepts the request but never responds.
-        demo.on_primary();
+        demo.fail_back_to_primary();
         demo.hold_lock("node2", DIRECTORY);
         let again = format!("skopeo copy -q docker://{NAME}/team/own:1 docker://{NAME}/team/own:4 2>/tmp/said");
         demo.sh("node3", &format!("systemd-run --quiet --unit again sh -c '{again}'"));
@@ -391,7 +391,7 @@ fn a_push_may_break_at_every_stage() {
     {
         println!("{disruption:?} while {stage:?}");
         let (path, name, big) = bundle(&demo, n + 1);
-        demo.on_primary();
+        demo.fail_back_to_primary();
         let mut push = demo.push_until(stage, &path, &big);
         match disruption {
             Disruption::KillPush => push.kill().unwrap(),
@@ -419,7 +419,7 @@ fn a_push_may_break_at_every_stage() {
             Disruption::Kill(host) => demo.lab.start(host).unwrap(),
             Disruption::Fill(host) => drop(demo.sh(host, &format!("rm -f {DIRECTORY}/theirs"))),
         }
-        demo.on_primary();
+        demo.fail_back_to_primary();
         let again = demo.run(&["bootstrap", "push", &path]).expect(0).stdout;
         let have_all = if stage == Stage::Sending { &PAIR[..1] } else { &PAIR };
         assert!(have_all.iter().all(|host| again.says(msg!("bootstrap-lacks", host = host, size = "0 B"))), "{again}");
@@ -437,7 +437,7 @@ fn apply_continues_when_the_active_host_dies() {
         3,
         "packages: { names: [busybox-static] }",
     );
-    demo.on_primary();
+    demo.fail_back_to_primary();
     let run = "run: { packages: [busybox-static], command: [/bin/busybox, httpd, -f, -p, '8080'] }";
     demo.edit(
         "  bootstrap:\n",
@@ -460,7 +460,7 @@ fn apply_continues_when_the_active_host_dies() {
     ended(apply).expect(3);
     assert_eq!(demo.try_sh("node3", "ss -Hltn sport 8080 | grep .").0, 0, "the first run starts the service");
     demo.lab.start("node1").unwrap();
-    demo.pair_is_well();
+    demo.wait_until_pair_is_healthy();
     demo.apply().expect(0);
 }
 
@@ -497,26 +497,26 @@ fn removing_hosts_does_not_affect_external_clients() {
     let second = root();
     assert!(second != first && served(&first) && served(&second) && demo.pulls());
     demo.sh("node3", "apt-get -q update -o APT::Update::Error-Mode=any");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     // For a lost host, the rotation depends on the keys that it held.
     demo.lab.kill("node5").unwrap();
-    says(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, msg!("note-authority-outside-stays"));
+    assert_output(demo.run(&["node", "remove", "node5", "--lost", "--yes"]), 0, msg!("note-authority-outside-stays"));
     assert!(served(&first));
     interrupt_ca_rotation(&demo);
-    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-outside-stays"));
+    assert_output(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-outside-stays"));
     assert!(served(&first));
-    says(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-hand-out"));
+    assert_output(demo.run(&["secret", "rotate", "--authorities", "--yes"]), 0, msg!("note-authority-hand-out"));
     let last = fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
     assert!(!served(&first) && !served(&second) && served(&last) && demo.pulls());
     assert_eq!(demo.sh("node3", "grep -c BEGIN /etc/quorate/pki/ca.crt"), "1\n");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 /// Interrupts a CA rotation. Every command must name the one that resumes it.
 fn interrupt_ca_rotation(demo: &Demo) {
     let rotate = demo.spawn(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]);
-    eventually("it has begun", LIMIT, || demo.steps_under_way(rotate.id()) > 0);
+    eventually("it has begun", LIMIT, || demo.pending_steps(rotate.id()) > 0);
     assert!(Command::new("kill").args(["-INT", &rotate.id().to_string()]).status().unwrap().success());
     for said in [ended(rotate).expect(130), demo.status().expect(3), demo.apply()] {
         let said = said.stdout + &said.stderr;
@@ -537,14 +537,14 @@ fn a_host_is_replaced_without_the_root_key_and_during_a_rotation() {
         |by: &str| net::registry::Client::new(&service, at.parse().unwrap(), by.as_bytes(), LIMIT).fetch().is_ok();
     let trusted = |demo: &Demo| demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
     fs::rename(&key, &away).unwrap();
-    says(demo.run(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]), 2, "root-ca.key");
+    assert_output(demo.run(&["secret", "rotate", "--authorities", "--keep-outside", "--yes"]), 2, "root-ca.key");
     let successor = format!("node4={}", demo.address("node4"));
-    says(
+    assert_output(
         demo.run(&["node", "replace", "node1", &successor, "--yes"]),
         0,
         msg!("note-authority-waits-for-key", hosts = "node1"),
     );
-    says(demo.run(&["status"]), 3, "secret rotate --authorities");
+    assert_output(demo.run(&["status"]), 3, "secret rotate --authorities");
     assert!(accepted(&first));
 
     fs::rename(&away, &key).unwrap();
@@ -556,7 +556,7 @@ fn a_host_is_replaced_without_the_root_key_and_during_a_rotation() {
     let (once, again) = removed.split_at(msg!("note-authority-once-more").position(&removed).unwrap());
     assert!(!once.says(msg!("note-authority-hand-out")) && again.says(msg!("note-authority-hand-out")), "{removed}");
     assert!(!accepted(&known) && accepted(&trusted(&demo)));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 /// The pair cannot have three hosts, so the old one leaves first. An unusable successor is refused before that.
@@ -568,7 +568,7 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
     let successor = format!("node4={}", demo.address("node4"));
     let theirs = "server { listen 443; }";
     demo.sh("node4", &format!("echo '{theirs}' > /etc/nginx/sites-enabled/default; systemctl start nginx"));
-    says(
+    assert_output(
         demo.run(&["node", "replace", "node1", &successor, "--yes"]),
         1,
         msg!("note-bootstrap-port-taken", port = 443).or(msg!("note-preflight-port-taken", port = 443)),
@@ -585,17 +585,17 @@ fn a_host_of_the_pair_is_replaced_and_no_upload_is_lost() {
         demo.try_sh("node3", &format!("{ask} </dev/null | grep -m1 '^Verification'")).1
     };
     eventually("the copy is accepted", LIMIT, || verdict("node1", 8443) == "Verification: OK\n");
-    says(
+    assert_output(
         demo.run(&["node", "replace", "node1", &successor, "--yes"]),
         0,
         msg!("note-node-had-outside-key", hosts = "node1"),
     );
     assert!(verdict("node1", 8443).starts_with("Verification error"));
     assert_eq!(verdict("node4", 443), "Verification: OK\n");
-    demo.pair_is_well();
+    demo.wait_until_pair_is_healthy();
     assert!(demo.pulls_upload(&demo.address("node4"), "1") && demo.upload("2", 1).0 == 0);
     assert!(fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap().starts_with(&root));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     // The replacement left the endpoint on the standby, and `apply` fails back only after a switchover that it caused.
     demo.run(&["bootstrap", "failback"]).expect(0);

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 
-use crate::changes::kill_walk::{Point, stand_still};
+use crate::changes::kill_walk::{Point, pause_apply};
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 /// Time limit of a run without a host. The database bootstrap gives up after 45 s and a connection after about 20 s;
@@ -64,7 +64,7 @@ fn nothing_is_bootstrapped_while_a_member_is_unreachable() {
 /// Kills a host once it has started a step, and boots it after the run has ended.
 fn lose_host_during_step(name: &str, step: &str, host: &str) {
     let mut demo = Demo::fresh(name);
-    let operator = stand_still(&demo, step, Point::BeforeAction);
+    let operator = pause_apply(&demo, step, Point::BeforeAction);
     let begun = Instant::now();
     demo.lab.kill(host).unwrap();
     let report = assert_reported(operator.wait_with_output().unwrap().into(), begun.elapsed(), host);

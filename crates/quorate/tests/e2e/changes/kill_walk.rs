@@ -56,7 +56,7 @@ fn host_of(step: &str) -> &str {
 }
 
 /// Starts `apply` and waits until it pauses at this point of the step.
-pub fn stand_still(demo: &Demo, step: &str, point: Point) -> Child {
+pub fn pause_apply(demo: &Demo, step: &str, point: Point) -> Child {
     pause_command(demo, &APPLY, step, point)
 }
 
@@ -69,7 +69,7 @@ fn pause_command(demo: &Demo, words: &[&str], step: &str, point: Point) -> Child
         eventually(&format!("{step} stands still at {point:?}"), STEP_LIMIT, || {
             over = child.try_wait().unwrap().is_some();
             over || match point {
-                Point::Operator => demo.intent_stands(child.id(), step),
+                Point::Operator => demo.is_step_pending(child.id(), step),
                 _ => demo.try_sh(host_of(step), "cat /run/quorate-held").1.ends_with(&mark),
             }
         });
@@ -107,21 +107,21 @@ pub fn kill_command_at(demo: &Demo, words: &[&str], step: &str, point: Point) {
     let pid = operator.id();
     operator.kill().unwrap();
     operator.wait().unwrap();
-    assert!(demo.intent_stands(pid, step), "{step} {point:?}: the operator's journal holds the intent alone");
+    assert!(demo.is_step_pending(pid, step), "{step} {point:?}: the operator's journal holds the intent alone");
     if point != Point::Operator {
         kill_helper(demo, host_of(step));
-        assert!(demo.intent_stands_on(host_of(step), pid, step), "{step} {point:?}: so does the host's");
+        assert!(demo.is_step_pending_on(host_of(step), pid, step), "{step} {point:?}: so does the host's");
     }
 }
 
 /// Applies the cluster file after a kill.
 fn converge(demo: &Demo) {
-    again(|| demo.apply());
+    retry_when_unlocked(|| demo.apply());
     demo.assert_converged();
 }
 
 /// Retries a command until the killed run's lock is free. The command must then succeed.
-pub fn again(command: impl Fn() -> Ended) {
+pub fn retry_when_unlocked(command: impl Fn() -> Ended) {
     let begun = Instant::now();
     loop {
         let ended = command();
@@ -174,7 +174,7 @@ fn kill_walk_of_the_helper_alone() {
     let demo = Demo::fresh("e2e-kill-helper");
     let killed = |step: &str, point: Point| {
         let begun = Instant::now();
-        let operator = stand_still(&demo, step, point);
+        let operator = pause_apply(&demo, step, point);
         kill_helper(&demo, host_of(step));
         let report = Ended::from(operator.wait_with_output().unwrap()).expect(1).json();
         assert_eq!(report["outcomes"][step]["failed"]["code"], "host-lost", "{report}");

@@ -76,7 +76,7 @@ fn a_killed_run_releases_the_lock(demo: &Demo) {
     eventually("the held run comes to rest", Duration::from_secs(60), || {
         std::thread::sleep(Duration::from_secs(2));
         let now = state_of_hosts(demo);
-        let rests = demo.steps_under_way(first.id()) == 1;
+        let rests = demo.pending_steps(first.id()) == 1;
         std::mem::replace(&mut before, now.clone()) == now && rests
     });
 
@@ -92,7 +92,7 @@ fn a_killed_run_releases_the_lock(demo: &Demo) {
     first.wait().unwrap();
     let (_, third) = apply_once_free(demo);
     third.expect(0);
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     no_steps(demo);
 }
 
@@ -227,7 +227,7 @@ fn selected_steps_are_applied_alone() {
     // Apply the rest, with a range that overlaps the completed steps.
     let rest = done(&["apply", "--yes", "--json", "-j", "3+"]);
     assert!(rest.contains(&"vip/node3/run".to_owned()) && !rest.iter().any(|s| s.starts_with("etcd/")), "{rest:?}");
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     no_steps(&demo);
 
     for host in HOSTS {
@@ -247,7 +247,7 @@ fn selected_steps_are_applied_alone() {
     assert!(ids.contains(&"gateway/node1/run") && !ids.contains(&"gateway/node1/configure"), "{ids:?}");
     assert!(ids.contains(&"gateway/node3/configure") && !ids.iter().any(|i| i.contains("node2")), "{ids:?}");
     ctrl_c_twice(&demo, "gateway/node3/configure");
-    crate::changes::kill_walk::again(|| demo.apply());
+    crate::changes::kill_walk::retry_when_unlocked(|| demo.apply());
     no_steps(&demo);
 }
 
@@ -255,7 +255,7 @@ fn selected_steps_are_applied_alone() {
 fn ctrl_c_twice(demo: &Demo, step: &str) {
     let mut run = demo.spawn(&["apply", "--yes", "--hold-at", &format!("{step}:operator")]);
     let pid = run.id();
-    eventually("the step is under way", Duration::from_secs(60), || demo.intent_stands(pid, step));
+    eventually("the step is under way", Duration::from_secs(60), || demo.is_step_pending(pid, step));
     let ctrl_c = || assert!(Command::new("kill").args(["-INT", &pid.to_string()]).status().unwrap().success());
     ctrl_c();
     let mut said = BufReader::new(run.stderr.take().unwrap()).lines();

@@ -132,7 +132,7 @@ fn galera(demo: &Demo) {
         written.assert_on(demo, host);
     }
     assert_eq!(before.1, others.map(|u| invocations(demo, u)), "nothing else was restarted");
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     no_steps(demo);
 }
 
@@ -166,7 +166,7 @@ fn etcd(demo: &Demo) {
     let order = watch.one_at_a_time();
     println!("rolled etcd over hosts {order:?}");
     assert!(before.iter().zip(invocations(demo, "etcd")).all(|(b, n)| *b != n));
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     no_steps(demo);
 }
 

@@ -75,7 +75,7 @@ fn package_upgrades_and_reboots_are_rolling() {
         assert!(versions.lines().all(|version| version.ends_with("+newer1")), "{versions}");
     }
     assert_eq!(HOSTS.map(|host| demo.invocation(host, "mariadb")), before, "what has no newer version stays");
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     assert!(demo.run(&["upgrade", "--yes"]).expect(0).stdout.says(msg!("note-upgrade-newest")));
 
     let boot = |host: &str| demo.sh(host, "cut -d' ' -f22 /proc/1/stat");

@@ -92,7 +92,7 @@ fn a_configuration_that_does_not_work_stays_on_no_host() {
     let failed = reverted(&demo);
     assert!(failed.len() == 1 && failed[0]["args"]["files"].as_str().unwrap().contains("/etc/mysql/"), "{failed:?}");
     assert_eq!(files(), working);
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     demo.edit("galera: { maxConnections: 333 }", "galera: {}");
     let plan = demo.run(&["plan", "--json"]).expect(0).json();
     // The balancers loaded their own connection limit successfully.

@@ -43,7 +43,7 @@ fn foreign_data(demo: &Demo) {
         }
     }
     assert_eq!(state_of_all(demo), before);
-    neighbour.assert_as_it_was(demo);
+    neighbour.assert_unchanged(demo);
     // Now it has its own option file, but uses a port that the cluster needs.
     demo.sh(
         "node3",

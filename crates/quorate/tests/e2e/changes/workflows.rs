@@ -164,5 +164,5 @@ fn a_colleague_recovers_without_the_secrets_and_the_engine_image() {
     let environment = "cat /proc/$(systemctl show -p MainPID --value quorate-service-job)/environ";
     assert!(demo.sh("node4", environment).contains(TOKEN));
     demo.sh("node4", "systemctl is-active etcd && test ! -e /usr/bin/etcd");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }

@@ -53,7 +53,7 @@ fn take_over(demo: &mut Demo, current: PathBuf) -> Duration {
         let named = announced.iter().any(|key| key.contains(unit));
         assert!(named || running(demo, unit) == before, "{unit} restarted, and the plan has {announced:?}");
     }
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     writer.write(20, LIMIT);
     let written = writer.stop();
     assert!(written.longest_gap < PAUSE, "{:?}", written.longest_gap);
@@ -146,13 +146,13 @@ fn replication_on_an_engine_image_of_dba2f92f_is_taken_over() {
 fn a_bootstrap_pair_and_a_bundle_of_dba2f92f_are_taken_over() {
     let mut demo = Demo::of_options(crate::bootstrap::EXAMPLE, untouched("e2e-released-pair", HOSTS.len()));
     let current = demo.use_program(released("dba2f92f"));
-    demo.stock();
+    demo.create_bundle_sources();
     let [first, second] = ["first", "second"].map(|name| demo.bundle(name, "", &[]));
     demo.run(&["apply", "--yes", "--from", &first]).expect(0);
 
     demo.use_program(current);
     demo.apply().expect(0);
-    demo.on_primary();
+    demo.fail_back_to_primary();
     demo.both_serve("first");
     demo.run(&["apply", "--yes", "--from", &second]).expect(0);
     demo.both_serve("second");

@@ -128,7 +128,7 @@ fn every_file(demo: &Demo) {
         assert_eq!(edited, "", "{host}");
     }
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], Value::Array(vec![]));
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
 }
 
 /// The other kinds of drift, spread over the hosts. Units that need no restart keep running.
@@ -229,7 +229,7 @@ fn each_part_of_a_certificate(demo: &Demo) {
     assert_eq!(planned(&plan), edits.map(|(host, edit)| format!("{host} {}", key(edit))).into());
     demo.apply().expect(0);
     assert_eq!(demo.run(&["plan", "--json"]).expect(0).json()["steps"], Value::Array(vec![]));
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
 }
 
 /// Lists everything that `apply` could leave behind: files, units, accounts, settings, addresses and listeners. It
@@ -264,7 +264,7 @@ fn destroy_reverts_exactly_what_apply_changed_and_apply_works_again() {
     demo.sh("node3", "echo '192.0.2.1 theirs' >> /etc/hosts; systemctl enable --quiet --now nginx");
     firewall::harden(&demo);
     let before = HOSTS.map(|h| everything(&demo, h));
-    firewall::is_named(&demo);
+    firewall::assert_blocked_ports_reported(&demo);
     demo.edit("  networks:\n", "  firewall: managed\n  networks:\n");
 
     demo.apply().expect(0);
@@ -293,7 +293,7 @@ fn destroy_reverts_exactly_what_apply_changed_and_apply_works_again() {
     assert!(status.stderr.says(msg!("note-cluster-taken-back", cluster = "demo")), "{}", status.stderr);
 
     demo.apply().expect(0);
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     for host in HOSTS {
         assert_eq!(demo.sh(host, "mariadb -NBe 'SELECT v FROM platform.kept'").trim(), "42", "{host}");
         for unit in UNITS {

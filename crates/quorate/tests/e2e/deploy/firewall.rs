@@ -37,7 +37,7 @@ pub fn suspected() -> Expected {
 }
 
 /// Blocked ports are reported with the commands that open them, and `apply` changes nothing.
-pub fn is_named(demo: &Demo) {
+pub fn assert_blocked_ports_reported(demo: &Demo) {
     let found = demo.run(&["check", "--hosts"]).expect(1).stdout;
     for said in [
         msg!("note-preflight-firewall", by = "nftables"),

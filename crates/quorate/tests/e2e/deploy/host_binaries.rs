@@ -99,7 +99,7 @@ fn an_arm_operator_and_an_x86_operator_agree_on_a_cluster() {
     assert!(said.says(msg!("note-ssh-host-binary", architecture = "x86_64").on("node1")), "{said}");
     fs::copy(&x86, demo.host_binaries().join("quorate-linux-x86_64")).unwrap();
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     demo.use_program(demo.host_binaries().join("quorate-linux-x86_64"));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }

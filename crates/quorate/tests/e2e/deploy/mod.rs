@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use mysql::prelude::Queryable;
 
-use crate::backup::moment;
+use crate::backup::timestamp_between_writes;
 use crate::support::writer::{self, Writer};
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -65,7 +65,7 @@ fn one_file_deploys_a_working_cluster_idempotently() {
     let demo = Demo::untouched("e2e-deploy");
     demo.edit("    schemas:\n", DECLARED);
     demo.apply().expect(0);
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     assert_declared(&demo);
     for vip in [demo.platform_vip(), demo.database_vip()] {
         assert_eq!(demo.holders(&HOSTS, &vip).len(), 1, "{vip} has exactly one holder");
@@ -154,7 +154,7 @@ fn a_table_is_restored(demo: &Demo) {
     let made = demo.run(&["db", "backup", "--json"]).expect(0).json();
     assert!(made["backup"]["record"]["gtid"].as_str().is_some_and(|gtid| !gtid.is_empty()), "{made}");
     sql("INSERT INTO orders VALUES (2)");
-    let before = moment(demo);
+    let before = timestamp_between_writes(demo);
     sql("DROP TABLE orders");
     demo.run(&["db", "restore", "latest", "--table", "platform.orders", "--until", &before, "--yes"]).expect(0);
     // The occupied destination is refused before the confirmation, whose absence would exit with 2.

@@ -62,7 +62,7 @@ fn manual_operations_lose_no_write_and_leak_no_secret() {
     demo.wait_for_recovery("the database is whole in the end");
     let testimony = witness.stop(&demo, &HOSTS);
     println!("{:?}", testimony.acknowledged());
-    testimony.assert_true();
+    testimony.assert_consistent();
     let watched = watch.stop();
     for seen in ["mariabackup", "mbstream", "--relay-log=relay", "--init-rpl-role", "helper"] {
         assert!(watched.saw(seen), "{seen} was not seen, so the watch proves nothing");

@@ -90,7 +90,7 @@ fn the_package_has_all_that_an_operator_needs() {
     demo.sh("node2", &format!("dpkg --install /root/{}", name(package)));
     demo.sh("node2", &format!("sed -i 's,keyFile:.*,keyFile: /root/{},' /root/cluster.yaml", name(&key)));
     let said = demo.sh("node2", "quorate apply --yes --accept-new-host-keys /root/cluster.yaml 2>&1");
-    assert!(demo.silent_to_clients(&demo.cluster()).is_empty(), "{said}");
+    assert!(demo.unresponsive_endpoints(&demo.cluster()).is_empty(), "{said}");
     demo.sh("node2", "quorate survive /usr/share/quorate/examples/three-node.yaml");
     // Like many minimal systems, lab hosts do not install documentation.
     let files = demo.sh("node2", "dpkg --listfiles quorate");

@@ -7,7 +7,7 @@ mod soak;
 use std::path::PathBuf;
 
 use components::{Capability, Rule};
-use drill::{Means, Prediction, Trial};
+use drill::{AllowedMethods, Prediction, Trial};
 use serde_json::Value;
 
 use crate::support::cases::cases;
@@ -73,7 +73,7 @@ pub fn assert_as_predicted(ended: &Ended, trials: usize) -> Value {
 }
 
 /// Whether a capability was predicted to serve in a trial, and what was observed.
-pub fn said<'r>(report: &'r Value, trial: &str, capability: &str) -> (bool, &'r str) {
+pub fn prediction_and_observation<'r>(report: &'r Value, trial: &str, capability: &str) -> (bool, &'r str) {
     let trials = report["trials"].as_array().unwrap();
     let trial = trials.iter().find(|t| t["prediction"]["trial"]["name"] == trial).unwrap();
     assert!(trial["observation"].is_object(), "not carried through: {}", trial["outcome"]);
@@ -87,12 +87,12 @@ pub fn said<'r>(report: &'r Value, trial: &str, capability: &str) -> (bool, &'r 
 fn three_hosts_with_galera() {
     let demo = Demo::deployed("e2e-drill-three");
     let report = assert_as_predicted(&demo.drill(&["--hosts-only"]), 3);
-    assert_eq!(said(&report, "kill host node2", "database"), (true, "served"));
+    assert_eq!(prediction_and_observation(&report, "kill host node2", "database"), (true, "served"));
     let pair = "kill host node1 + kill host node2";
     let report = assert_as_predicted(&demo.drill(&["--expect-loss", "--fault", pair]), 1);
-    assert_eq!(said(&report, pair, "database"), (false, "lost"));
-    assert_eq!(said(&report, pair, "coordination"), (false, "lost"));
-    assert_eq!(said(&report, pair, "ingress"), (true, "served"));
+    assert_eq!(prediction_and_observation(&report, pair, "database"), (false, "lost"));
+    assert_eq!(prediction_and_observation(&report, pair, "coordination"), (false, "lost"));
+    assert_eq!(prediction_and_observation(&report, pair, "ingress"), (true, "served"));
     demo.assert_converged();
 
     let refused = demo.drill(&["--fault", pair]).expect(2);
@@ -107,7 +107,7 @@ fn lying_rule(demo: &Demo) {
     let members = HOSTS.map(|h| Rule::up("galera", &h.into()));
     let rules = [(Capability::Database, Rule::Any(members.into()))];
     let pair = ["node1", "node2"].map(model::HostName::from);
-    let trial = Trial::of_hosts(&cluster, &pair, Means { lab: true, power: false });
+    let trial = Trial::of_hosts(&cluster, &pair, AllowedMethods { lab: true, power: false });
     let lie = Prediction::new(&cluster, &rules, trial);
     assert!(!lie.expects_loss(), "it promises that the database serves");
     let file: PathBuf = demo.directory().join("lie.json");
@@ -131,7 +131,11 @@ fn lying_probe(demo: &Demo) {
     let holder = demo.holders(&HOSTS, &demo.platform_vip())[0];
     let ended = demo.drill(&["--fault", &format!("stop gateway {holder}")]).expect(1);
     let report = ended.json();
-    assert_eq!(said(&report, &format!("stop gateway {holder}"), "ingress"), (true, "lost"), "{report:#}");
+    assert_eq!(
+        prediction_and_observation(&report, &format!("stop gateway {holder}"), "ingress"),
+        (true, "lost"),
+        "{report:#}"
+    );
 }
 
 /// Cloudpods on four hosts (CP-4): any control host may be lost, the database host may not.
@@ -142,11 +146,11 @@ fn cloudpods_on_four_hosts() {
     demo.apply().expect(0);
     let (hosts, report) = lose_one_by_one(&demo, "10", &["node1", "node2", "node3"], 1);
     for host in hosts {
-        assert_eq!(said(&report, &format!("kill host {host}"), "database"), (true, "served"));
+        assert_eq!(prediction_and_observation(&report, &format!("kill host {host}"), "database"), (true, "served"));
     }
     let (_, report) = lose_one_by_one(&demo, "10", &["node4"], 1);
-    assert_eq!(said(&report, "kill host node4", "database"), (false, "lost"));
-    assert_eq!(said(&report, "kill host node4", "ingress"), (true, "served"));
+    assert_eq!(prediction_and_observation(&report, "kill host node4", "database"), (false, "lost"));
+    assert_eq!(prediction_and_observation(&report, "kill host node4", "ingress"), (true, "served"));
 }
 
 /// Five hosts, with separate gateway and data roles.

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use lab::{Cut, Impairment, LabGuard, Options};
 
-use crate::drills::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(60);
@@ -52,7 +52,7 @@ fn standby_faults_are_survived(demo: &Demo, faults: &[&str]) {
             &demo.run(&["drill", "--yes", "--json", "--expect-loss", "--interval=100", "--fault", &fault]),
             1,
         );
-        assert_eq!(said(&report, &fault, "database"), (true, "served"));
+        assert_eq!(prediction_and_observation(&report, &fault, "database"), (true, "served"));
     }
 }
 

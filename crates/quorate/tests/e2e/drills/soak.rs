@@ -4,7 +4,7 @@
 use std::time::{Duration, Instant};
 
 use crate::drills::assert_as_predicted;
-use crate::support::cases::proof;
+use crate::support::cases::is_full_suite;
 use crate::support::{Demo, HOSTS, eventually};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/replication.yaml");
@@ -18,7 +18,7 @@ const SEED: &str = "20785";
 fn faults_at_random_end_as_predicted() {
     let seed = std::env::var("SOAK_SEED").unwrap_or_else(|_| SEED.to_owned());
     println!("SOAK_SEED={seed}");
-    let (minutes, trials_at_least) = LENGTHS[usize::from(!proof())];
+    let (minutes, trials_at_least) = LENGTHS[usize::from(!is_full_suite())];
     let demo = Demo::with("e2e-soak", EXAMPLE, HOSTS.len());
     demo.apply().expect(0);
     let ended = demo.drill_for(HOLD, &["--expect-loss", "--soak", minutes, "--seed", &seed]);
@@ -30,7 +30,7 @@ fn faults_at_random_end_as_predicted() {
         assert_eq!(trial["outcome"], "passed", "{name}: {:#} {:#}", trial["differences"], trial["observation"]);
     }
     assert!(ended.code == 0 && trials.len() >= trials_at_least, "{} trials: {}", trials.len(), ended.stderr);
-    if proof() {
+    if is_full_suite() {
         let behind_a_cut = "cut node2 from node1,node3 + stop vip node2";
         assert_as_predicted(&demo.drill_for(HOLD, &["--expect-loss", "--fault", behind_a_cut]), 1);
     }

@@ -14,7 +14,7 @@ impl Demo {
 
     /// Ignores size, swap and kernel requirements, because a container inherits these from this machine.
     #[track_caller]
-    pub fn assert_content(&self, installer: &str, hosts: &[&str]) {
+    pub fn assert_installer_requirements(&self, installer: &str, hosts: &[&str]) {
         for host in self.lab.hosts().iter().filter(|host| hosts.contains(&host.name.as_str())) {
             let unmet = self.unmet(installer, &host.name, &host.address.to_string());
             println!("{installer} on {}: unmet {unmet:?}", host.name);

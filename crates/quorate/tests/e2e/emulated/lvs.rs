@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use lab::Options;
 
-use crate::support::web::{HOST, WebSocket, ask, server, told};
+use crate::support::web::{HOST, WebSocket, http_request, server, server_report};
 use crate::support::{Demo, eventually, options};
 
 const DIRECTORS: [&str; 2] = ["node4", "node5"];
@@ -44,13 +44,17 @@ fn connections_survive_the_loss_of_directors_and_gateways() {
     let forwarding = demo.sh("node1", "sysctl net.ipv4.ip_forward");
     demo.apply().expect(0);
     let (vip, address) = (demo.platform_vip(), format!("{}:80", demo.platform_vip()));
-    assert_eq!(told(&address)["x-forwarded-for"], format!("{}1", demo.prefix()), "the client's own address arrives");
+    assert_eq!(
+        server_report(&address)["x-forwarded-for"],
+        format!("{}1", demo.prefix()),
+        "the client's own address arrives"
+    );
     assert_eq!(demo.sh("node1", "sysctl net.ipv4.ip_forward"), forwarding);
     let answers = demo.sh("node3", &format!("arping -b -c 2 -I host0 {vip} | grep -o '\\[.*\\]' | sort -u"));
     assert_eq!(answers.lines().count(), 1, "one director alone answers for the address: {answers}");
 
     // The client stays on one gateway until that fails.
-    let gateway = || ask(&address, "GET /.quorate/healthz", HOST).1.trim().replace("demo ", "");
+    let gateway = || http_request(&address, "GET /.quorate/healthz", HOST).1.trim().replace("demo ", "");
     let used: BTreeSet<_> = (0..10).map(|_| gateway()).collect();
     let [first] = &used.into_iter().collect::<Vec<_>>()[..] else { panic!("no persistence") };
     let other = if first == "node1" { "node2" } else { "node1" };
@@ -88,7 +92,7 @@ fn connections_survive_the_loss_of_directors_and_gateways() {
     demo.wait_for_recovery("the director is back");
     known(&demo, &mut socket, holder);
     demo.lab.kill(standby).unwrap();
-    eventually("clients are served by the other one", LIMIT, || ask(&address, "GET /", HOST).0 == 200);
+    eventually("clients are served by the other one", LIMIT, || http_request(&address, "GET /", HOST).0 == 200);
     assert!(socket.echoes());
 }
 
@@ -105,16 +109,18 @@ fn too_few_gateways(demo: &Demo, vip: &str) {
     demo.sh("node6", &sorry);
     demo.apply().expect(0);
     demo.sh("node2", "systemctl stop quorate-gateway");
-    eventually("the sorry server answers", LIMIT, || ask(&address, "GET /", HOST).1 == "sorry");
+    eventually("the sorry server answers", LIMIT, || http_request(&address, "GET /", HOST).1 == "sorry");
     demo.sh("node2", "systemctl start quorate-gateway");
-    eventually("the gateways answer again", LIMIT, || ask(&address, "GET /", HOST).1.contains("x-forwarded-for"));
+    eventually("the gateways answer again", LIMIT, || {
+        http_request(&address, "GET /", HOST).1.contains("x-forwarded-for")
+    });
 
     demo.edit(
         &format!("rr, persistenceSeconds: 3600, quorum: 2, sorryServer: {}16", demo.prefix()),
         "wrr, persistenceSeconds: 0, weights: { node1: 3 }",
     );
     demo.apply().expect(0);
-    let first = (0..40).filter(|_| ask(&address, "GET /.quorate/healthz", HOST).1.contains("node1")).count();
+    let first = (0..40).filter(|_| http_request(&address, "GET /.quorate/healthz", HOST).1.contains("node1")).count();
     assert!((25..=35).contains(&first), "three quarters of 40 go to the first gateway, not {first}");
 }
 

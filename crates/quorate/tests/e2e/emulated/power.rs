@@ -57,7 +57,7 @@ fn nothing_acknowledged_is_lost_with_a_primarys_power() {
     let testimony = witness.stop(&demo, &[OTHER, EMULATED]);
     println!("{:?}; writers waited {:?}", testimony.acknowledged(), testimony.silence(lost, served));
     assert!(testimony.acknowledged().get(EMULATED).is_some_and(|n| *n > 20), "it was under load");
-    testimony.assert_true();
+    testimony.assert_consistent();
     reset(&demo);
     lose_the_replicas_power_and_the_primary(&mut demo);
 }

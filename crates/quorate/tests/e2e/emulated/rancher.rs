@@ -6,9 +6,9 @@ use std::time::{Duration, Instant};
 use lab::Options;
 use serde_json::{Value, json};
 
-use crate::drills::{assert_as_predicted, said};
-use crate::services::comes_and_goes;
-use crate::support::web::{HOST, IDLE, WebSocket, ask, server};
+use crate::drills::{assert_as_predicted, prediction_and_observation};
+use crate::services::kill_instance_under_load;
+use crate::support::web::{HOST, IDLE, WebSocket, http_request, server};
 use crate::support::{Demo, eventually, options};
 
 const EXAMPLE: &str = include_str!("../../../../../examples/rancher-1.6.yaml");
@@ -87,9 +87,9 @@ fn its_foundation_is_deployed_on_bare_hosts() {
     demo.edit("spec:\n", &format!("spec:\n  engines: {}\n", crate::image::image().display()));
     eventually("the hosts pass their checks", LIMIT, || demo.run(&["check", "--hosts"]).code == 0);
     demo.run(&["apply", "--yes"]).expect(0);
-    demo.nothing_to_do();
-    assert_eq!(ask(&address(&demo), "GET /.quorate/healthz", HOST).0, 200);
-    assert_eq!(ask(&address(&demo), "GET /", HOST).0, 503, "nobody has started Rancher");
+    demo.assert_plan_is_empty();
+    assert_eq!(http_request(&address(&demo), "GET /.quorate/healthz", HOST).0, 200);
+    assert_eq!(http_request(&address(&demo), "GET /", HOST).0, 503, "nobody has started Rancher");
 }
 
 struct Keystone {
@@ -140,7 +140,7 @@ fn deployed(demo: &Demo) -> Keystone {
     // Uploading the binary to the emulated directors starves the other hosts of CPU.
     eventually("the hosts pass their checks", LIMIT, || demo.run(&["check", "--hosts"]).code == 0);
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let password = demo.password("service/keystone/admin");
     let keystone = Keystone { url: format!("http://{}/v3", demo.platform_vip()), password };
     keystone.with_project("before").unwrap();
@@ -155,7 +155,7 @@ fn deployed(demo: &Demo) -> Keystone {
     all_connected(demo);
     demo.edit("hosts: [node5, node6]", "hosts: [node5, node6, node9]");
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     keystone
 }
 
@@ -184,7 +184,11 @@ impl<'d> Site<'d> {
         // Keystone's development server handles about a dozen requests a second here.
         let report = assert_as_predicted(&self.demo.drill(&["--fault", &fault, "--interval", "200"]), 1);
         for capability in ["control", "ingress", "database"] {
-            assert_eq!(said(&report, &fault, capability), (true, "served"), "{fault}: {capability}");
+            assert_eq!(
+                prediction_and_observation(&report, &fault, capability),
+                (true, "served"),
+                "{fault}: {capability}"
+            );
         }
         let project = format!("after-{host}");
         self.projects.push(project.clone());
@@ -214,7 +218,7 @@ fn address(demo: &Demo) -> String {
 }
 
 fn session(demo: &Demo) -> String {
-    let (status, told) = ask(&address(demo), "GET /session", HOST);
+    let (status, told) = http_request(&address(demo), "GET /session", HOST);
     assert_eq!(status, 200, "{told}");
     serde_json::from_str::<Value>(&told).unwrap()["HOST"].as_str().unwrap().to_owned()
 }
@@ -226,7 +230,7 @@ fn each_claim_of_the_guide_holds_with_its_directors() {
     // Under emulation, `nft` starts too slowly for a probe's timeout.
     DIRECTORS.iter().for_each(|director| drop(demo.sh(director, "rm /usr/sbin/nft")));
     let (mut site, address) = (Site::of(&demo), address(&demo));
-    let gateway = || ask(&address, "GET /.quorate/healthz", HOST).1.trim().replace("rancher ", "");
+    let gateway = || http_request(&address, "GET /.quorate/healthz", HOST).1.trim().replace("rancher ", "");
     site.survives_loss_of(&gateway());
     let kept = gateway();
 
@@ -236,7 +240,7 @@ fn each_claim_of_the_guide_holds_with_its_directors() {
     site.survives_loss_of(SERVERS[0]);
     site.survives_loss_of_database_vip();
     site.survives_loss_of(demo.holders(&DIRECTORS, &demo.platform_vip())[0]);
-    let mut many = comes_and_goes(&demo, &address, &GATEWAYS, SERVERS[0], "quorate-service-agents");
+    let mut many = kill_instance_under_load(&demo, &address, &GATEWAYS, SERVERS[0], "quorate-service-agents");
     assert!(many.iter_mut().all(WebSocket::echoes));
     site.assert_untouched_agents_use_the_added_server();
 

@@ -9,7 +9,7 @@ use runner::observe::now_ms;
 
 use super::scene::{LIMIT, Scene};
 use crate::support::eventually;
-use crate::support::writer::connect_patiently;
+use crate::support::writer::connect_with_timeout;
 
 /// The timeouts of its sessions. One sees slow commits complete, and the other soon leaves a dead host, so a gap
 /// measures the database and not a timeout.
@@ -33,7 +33,7 @@ impl Client {
             move |value| {
                 // A literal, so that the client's packets are large too.
                 let insert = format!("INSERT INTO written VALUES ({value}, '{}')", "x".repeat(2048));
-                open = open.take().or_else(|| connect_patiently(&address, &password, timeout).ok());
+                open = open.take().or_else(|| connect_with_timeout(&address, &password, timeout).ok());
                 open.take_if(|connection| connection.query_drop(insert).is_err());
                 open.is_some()
             }

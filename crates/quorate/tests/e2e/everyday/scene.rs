@@ -7,7 +7,7 @@ use lab::Options;
 use mysql::Conn;
 use runner::observe::now_ms;
 
-use crate::support::writer::connect_patiently;
+use crate::support::writer::connect_with_timeout;
 use crate::support::{Demo, HOSTS, eventually, options};
 
 pub const LIMIT: Duration = Duration::from_secs(120);
@@ -156,7 +156,7 @@ impl Scene {
 
     /// A session of the application.
     pub fn connect(&self, timeout: Duration) -> mysql::Result<Conn> {
-        connect_patiently(&self.demo.database_vip(), &self.password, timeout)
+        connect_with_timeout(&self.demo.database_vip(), &self.password, timeout)
     }
 
     pub fn in_parallel(&self, hosts: &[&str], script: &str) {
@@ -196,7 +196,7 @@ impl Scene {
     }
 
     fn print(&self, words: &[&str]) {
-        let ended = self.demo.to_its_end(words);
+        let ended = self.demo.run_to_completion(words);
         println!("--- {}\n{}{}", words.join(" "), ended.stdout, ended.stderr);
     }
 

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use crate::drills::{assert_as_predicted, lose_one_by_one, said};
+use crate::drills::{assert_as_predicted, lose_one_by_one, prediction_and_observation};
 use crate::support::writer::Writer;
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -55,13 +55,17 @@ fn two_members_and_an_arbitrator_survive_any_one_host() {
 
     let (hosts, report) = lose_one_by_one(&demo, "10", &HOSTS, 1);
     for host in hosts {
-        assert_eq!(said(&report, &format!("kill host {host}"), "database"), (true, "served"), "{host}");
+        assert_eq!(
+            prediction_and_observation(&report, &format!("kill host {host}"), "database"),
+            (true, "served"),
+            "{host}"
+        );
     }
     // The remaining member has all data but no majority, so it must stop serving.
     let pair = "freeze arbitrator node3 + kill host node2";
     let report = assert_as_predicted(&demo.drill(&["--expect-loss", "--fault", pair]), 1);
-    assert_eq!(said(&report, pair, "database"), (false, "lost"));
-    assert_eq!(said(&report, pair, "coordination"), (true, "served"));
+    assert_eq!(prediction_and_observation(&report, pair, "database"), (false, "lost"));
+    assert_eq!(prediction_and_observation(&report, pair, "coordination"), (true, "served"));
     assert_eq!(demo.galera("node1").0, cluster);
 }
 

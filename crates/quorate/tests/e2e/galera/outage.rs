@@ -67,7 +67,7 @@ fn hosts_that_lose_power_one_after_another() {
     scene.demo.lab.kill_all(&["node2", "node3"]).unwrap();
     scene.demo.lab.start_all(&HOSTS).unwrap();
     scene.demo.apply().expect(0);
-    neighbour.assert_as_it_was(&scene.demo);
+    neighbour.assert_unchanged(&scene.demo);
     scene.assert_nothing_lost();
 }
 

@@ -5,7 +5,7 @@ use std::fs;
 use lab::Options;
 
 use super::{arm_image, image};
-use crate::bootstrap::{EXAMPLE, says};
+use crate::bootstrap::{EXAMPLE, assert_output};
 use crate::messages::msg;
 use crate::support::{Demo, HOSTS, options};
 
@@ -17,17 +17,21 @@ fn hosts_take_the_image_and_packages_of_their_architecture() {
     let demo = Demo::of_options(EXAMPLE, Options { bare: false, ..options("e2e-architectures", 4) });
     let [x86, arm] = [image(), arm_image()].map(|path| path.display().to_string());
     let no_image = || msg!("note-engines-no-architecture", architecture = "x86_64");
-    demo.stock();
+    demo.create_bundle_sources();
     // The recipe's container image is not built for ARM, and a bundle needs one of its platforms.
     let foreign = demo.bundle("foreign", &format!("{PACKAGES}platforms: [arm64, s390x]"), &[]);
-    says(
+    assert_output(
         demo.run(&["apply", "--yes", "--from", &foreign]),
         2,
         msg!("note-bundle-lacks-architecture", needs = "x86_64"),
     );
-    says(demo.run(&["check", "--hosts", "--engines", &arm]), 1, no_image());
-    says(demo.run(&["apply", "--yes", "--engines", &arm]), 1, no_image());
-    says(demo.run(&["check", "--engines", &arm, "--engines", &arm]), 2, msg!("note-engines-same-architecture"));
+    assert_output(demo.run(&["check", "--hosts", "--engines", &arm]), 1, no_image());
+    assert_output(demo.run(&["apply", "--yes", "--engines", &arm]), 1, no_image());
+    assert_output(
+        demo.run(&["check", "--engines", &arm, "--engines", &arm]),
+        2,
+        msg!("note-engines-same-architecture"),
+    );
     demo.sh("node1", "test ! -e /etc/quorate && test ! -e /opt/quorate");
 
     let recipe = format!("{PACKAGES}engines: [{arm}, {x86}]");
@@ -38,11 +42,15 @@ fn hosts_take_the_image_and_packages_of_their_architecture() {
     let as_arm = "apt-get -o APT::Architecture=arm64 -o Dir::State::status=/dev/null -o Dir::Cache::pkgcache=";
     let chosen = demo.sh("node3", &format!("{as_arm} --simulate install hello"));
     assert!(chosen.contains("Inst libc6") && chosen.contains("[arm64]") && !chosen.contains("[amd64]"), "{chosen}");
-    says(demo.run(&["bootstrap", "push", &foreign]), 2, msg!("note-bundle-lacks-architecture", needs = "x86_64"));
+    assert_output(
+        demo.run(&["bootstrap", "push", &foreign]),
+        2,
+        msg!("note-bundle-lacks-architecture", needs = "x86_64"),
+    );
 
     let listed = format!("spec:\n  engines: [{x86}, {arm}]\n");
     demo.edit("spec:\n", &listed);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     demo.edit(&listed, "spec:\n");
     copies_are_verified(&demo);
 }
@@ -57,7 +65,7 @@ fn copies_are_verified(demo: &Demo) {
 
     let added = format!("{CURRENT}/usr/bin/added");
     demo.sh("node1", &format!("echo text > {added}"));
-    says(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-copy-modified", host = "node1"));
+    assert_output(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-copy-modified", host = "node1"));
     demo.sh("node4", "test ! -e /opt/quorate");
     demo.sh("node1", &format!("rm {added}"));
     demo.apply().expect(0);
@@ -65,6 +73,6 @@ fn copies_are_verified(demo: &Demo) {
     for host in HOSTS {
         demo.sh(host, &format!("rm {CURRENT}/usr/share/quorate/image.json"));
     }
-    says(demo.run(&["apply", "--yes"]), 0, msg!("note-plan-engines-copied", source = "node4"));
-    demo.nothing_to_do();
+    assert_output(demo.run(&["apply", "--yes"]), 0, msg!("note-plan-engines-copied", source = "node4"));
+    demo.assert_plan_is_empty();
 }

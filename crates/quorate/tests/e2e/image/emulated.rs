@@ -7,7 +7,7 @@ use std::time::Duration;
 use lab::Options;
 
 use super::image;
-use crate::bootstrap::says;
+use crate::bootstrap::assert_output;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually, untouched};
 
@@ -39,19 +39,19 @@ fn a_block_that_has_changed_is_never_read() {
     let mut demo = Demo::of_options(EXAMPLE, options);
     let image = image().display().to_string();
     demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     demo.lab.kill(HOST).unwrap();
     demo.lab.start(HOST).unwrap();
     assert_verified(&demo);
 
     demo.sh(HOST, DAMAGE);
     assert!(demo.try_sh(HOST, &format!("cat {IDLE} 2>&1 > /dev/null")).1.contains("Input/output error"));
-    says(demo.run(&["status"]), 3, msg!("note-status-engines-unusable", hosts = "node1*"));
-    says(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-missing"));
+    assert_output(demo.run(&["status"]), 3, msg!("note-status-engines-unusable", hosts = "node1*"));
+    assert_output(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-missing"));
     let since = demo.invocation(HOST, "mariadb");
     demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
     assert_eq!(demo.invocation(HOST, "mariadb"), since, "what runs goes on");
-    says(demo.run(&["status"]), 3, msg!("note-status-engines-replaced"));
+    assert_output(demo.run(&["status"]), 3, msg!("note-status-engines-replaced"));
     demo.lab.kill(HOST).unwrap();
     demo.lab.start(HOST).unwrap();
     assert_verified(&demo);

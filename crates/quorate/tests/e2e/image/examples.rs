@@ -25,7 +25,7 @@ fn on_debian_11(name: &str, spare: usize) -> Demo {
 
 fn deploys(demo: &Demo) {
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 #[test]

@@ -5,10 +5,10 @@ use std::time::Duration;
 use lab::{Options, Release};
 
 use super::{image, image_for};
-use crate::bootstrap::says;
+use crate::bootstrap::assert_output;
 use crate::messages::msg;
-use crate::support::cases::{cases, proof};
-use crate::support::web::ask;
+use crate::support::cases::{cases, is_full_suite};
+use crate::support::web::http_request;
 use crate::support::{Demo, HOSTS, eventually, options};
 
 const SERVICES: &str = include_str!("../../../../../examples/services.yaml");
@@ -26,21 +26,25 @@ fn images(demo: &Demo) -> usize {
 #[test]
 fn a_service_gets_its_packages_and_keeps_them() {
     let [plain, own] = [image(), image_for("services", &[SERVICES])].map(|path| path.display().to_string());
-    for release in cases(std::iter::once(Release::Trixie).chain(proof().then_some(Release::Bullseye)), 1) {
+    for release in cases(std::iter::once(Release::Trixie).chain(is_full_suite().then_some(Release::Bullseye)), 1) {
         let demo = bare("e2e-bare-service", SERVICES, release);
-        says(demo.run(&["check", "--engines", &plain]), 0, msg!("engines-left-out", packages = "python3*"));
-        says(demo.run(&["check", "--hosts", "--engines", &plain]), 1, "--for");
+        assert_output(demo.run(&["check", "--engines", &plain]), 0, msg!("engines-left-out", packages = "python3*"));
+        assert_output(demo.run(&["check", "--hosts", "--engines", &plain]), 1, "--for");
         demo.run(&["check", "--hosts", "--engines", &own]).expect(0);
-        says(demo.run(&["apply", "--yes", "--engines", &plain]), 1, "--for");
+        assert_output(demo.run(&["apply", "--yes", "--engines", &plain]), 1, "--for");
         demo.run(&["apply", "--yes", "--engines", &own]).expect(0);
-        demo.nothing_to_do();
-        let (status, page) = ask(&format!("{}:80", demo.platform_vip()), "GET /", "Host: shop.example.com");
+        demo.assert_plan_is_empty();
+        let (status, page) = http_request(&format!("{}:80", demo.platform_vip()), "GET /", "Host: shop.example.com");
         assert!(status == 200 && page.contains("shop on node"), "{status} {page}");
         let inside = "nsenter -m -t $(systemctl show -p MainPID --value quorate-service-shop)";
         assert_eq!(demo.sh("node1", &format!("TZ=Asia/Shanghai {inside} date +%z")), "+0800\n");
-        says(demo.run(&["apply", "--yes", "--engines", &plain]), 1, msg!("note-engines-lack", package = "python3"));
+        assert_output(
+            demo.run(&["apply", "--yes", "--engines", &plain]),
+            1,
+            msg!("note-engines-lack", package = "python3"),
+        );
         demo.edit("[python3]", "[python3, jq]");
-        says(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-lack", package = "jq"));
+        assert_output(demo.run(&["apply", "--yes"]), 1, msg!("note-engines-lack", package = "jq"));
         assert_eq!(images(&demo), 1);
 
         let text = std::fs::read_to_string(demo.file()).unwrap();
@@ -60,7 +64,7 @@ fn the_bootstrap_endpoint_fails_over_by_dns() {
         .replace("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: bootstrap.example.com }")
         .replace("    mirrors:", "    dns: {}\n    mirrors:");
     let mut demo = bare("e2e-bare-dns", &file, Release::Trixie);
-    demo.stock();
+    demo.create_bundle_sources();
     let bundle = demo.bundle("first", &format!("engines: {}", image_for("dns", &[&file]).display()), &[]);
     let [primary, standby, _] = HOSTS.map(|host| demo.address(host));
     for host in HOSTS {
@@ -69,9 +73,9 @@ fn the_bootstrap_endpoint_fails_over_by_dns() {
             &format!("echo 'nameserver {primary}\nnameserver {standby}\noptions timeout:1' > /etc/resolv.conf"),
         );
     }
-    says(demo.run(&["plan", "--engines", image().to_str().unwrap()]), 1, "BIND");
+    assert_output(demo.run(&["plan", "--engines", image().to_str().unwrap()]), 1, "BIND");
     demo.run(&["apply", "--yes", "--from", &bundle]).expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let answer =
         |demo: &Demo| demo.try_sh("node3", &format!("/opt/quorate/bin/dig +short @{standby} bootstrap.example.com")).1;
     assert_eq!(answer(&demo).trim(), primary);
@@ -85,7 +89,7 @@ fn the_export_is_served() {
     let file = format!("{}    export: {{ vip: 10.88.0.106 }}\n", crate::storage::once::FILE);
     let demo = crate::storage::once::with_bricks("e2e-image-export", &file);
     demo.run(&["apply", "--yes", "--engines", image_for("export", &[&file]).to_str().unwrap()]).expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     demo.install("node3", &["libnfs-utils"]);
     demo.sh("node3", &format!("echo kept > /tmp/word; nfs-cp /tmp/word 'nfs://{}106//word?version=4'", demo.prefix()));
     assert_eq!(demo.sh("node1", "test ! -e /usr/bin/ganesha.nfsd && cat /shared/nfs/word"), "kept\n");

@@ -14,7 +14,7 @@ use lab::{LabGuard, Options, Release};
 
 use crate::members::PAUSE;
 use crate::messages::{Says, msg};
-use crate::support::cases::{cases, proof};
+use crate::support::cases::{cases, is_full_suite};
 use crate::support::neighbour::Neighbour;
 use crate::support::prometheus::Prometheus;
 use crate::support::saved::made_once;
@@ -116,7 +116,7 @@ fn hosts_that_install_nothing_get_everything_from_one_image() {
     demo.edit("{ name: platform, vip", "{ name: platform, tls: { redirect: false }, vip");
     demo.run(&["apply", "--yes"]).expect(0);
     assert_eq!(
-        crate::support::web::ask(&format!("{}:80", demo.platform_vip()), "GET /.quorate/healthz", "Host: a").0,
+        crate::support::web::http_request(&format!("{}:80", demo.platform_vip()), "GET /.quorate/healthz", "Host: a").0,
         200
     );
     demo.edit("tls: { redirect: false }, ", "");
@@ -192,7 +192,7 @@ fn a_live_cluster_changes_from_packages_to_an_image_and_back() {
         written.assert_on(&demo, host);
     }
     assert_eq!(neighbour.invocation(&demo), since);
-    neighbour.assert_as_it_was(&demo);
+    neighbour.assert_unchanged(&demo);
 }
 
 /// Upgrades MariaDB to the next major and etcd to the next minor version, replicas and followers first, while a client
@@ -246,7 +246,7 @@ fn a_live_database_moves_to_newer_engines() {
         let refused = demo.run(&[command, "--yes"]);
         assert!(refused.code != 0 && refused.stderr.says(msg!("note-engines-older")), "{}", refused.stderr);
     }
-    if proof() {
+    if is_full_suite() {
         drop(demo);
         galera_moves_from_packages_to(new);
     }

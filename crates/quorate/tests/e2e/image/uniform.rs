@@ -43,7 +43,7 @@ fn hosts_that_differ_run_the_same_engines_and_accounts() {
     demo.sh("node2", CUSTOMIZE);
     demo.sh("node3", "cp --remove-destination /usr/share/zoneinfo/Asia/Shanghai /etc/localtime");
     demo.run(&["apply", "--yes", "--engines", image().to_str().unwrap()]).expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_eq!(offsets(&demo), ["8"; 3]);
     let read = format!("nsenter -m -r -S $(id -u mysql) -t {SERVER} cat /etc/resolv.conf /etc/ssl/certs/[ab].pem");
     assert_eq!(demo.sh("node2", &read), "nameserver 127.0.0.1\na\nb\n");
@@ -73,7 +73,7 @@ fn hosts_that_differ_run_the_same_engines_and_accounts() {
     demo.edit("    schemas:", "    timeZone: Asia/Shanghai\n    schemas:");
     demo.edit("      run:\n", "      run:\n        uid: 61000\n");
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_eq!(offsets(&demo), ["8"; 3]);
     for host in HOSTS {
         let owners = demo.sh(host, "stat -c %u:%g /var/lib/quorate-services/web/state /etc/web.key");

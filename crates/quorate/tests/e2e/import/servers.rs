@@ -63,7 +63,7 @@ fn mysql_5_7_is_imported_and_then_replaced_by_mysql_8_0() {
     cluster.assert_application_works();
     replaced_tables_are_kept(&cluster, previous, &status);
     cluster.demo.wait_for_recovery("the cluster is healthy");
-    cluster.demo.nothing_to_do();
+    cluster.demo.assert_plan_is_empty();
 }
 
 fn nothing_changes_before_the_cutover(cluster: &Cluster, source: &Source) {

@@ -246,7 +246,7 @@ fn galera_deploys_on_empty_disks_and_is_destroyed_while_a_member_joins() {
         demo.sh(host, "mkdir -p /var/lib/mysql && find /var/lib/mysql -mindepth 1 -delete");
     }
     demo.apply().expect(0);
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     assert_eq!(demo.sh("node1", "systemctl show -p NRestarts --value quorate-service-client"), "0\n");
 
     // With its transfer port blocked, the member stays in the middle of an incremental state transfer.

@@ -112,7 +112,7 @@ fn a_host_restored_from_a_snapshot_is_kept_out_and_refilled() {
     demo.sh("node1", "cd /var/lib/quorate && test -e brick-signed-1 && test -e brick-signed-2");
     with_disks(&mut demo, "node1", "mkdir snapshot; cp -a upper fs0.img snapshot");
     demo.lab.start("node1").unwrap();
-    demo.healed(COPIES);
+    demo.await_healed(COPIES);
     write_files(&demo, 24, "new");
     let_counts_advance(&demo, "node1");
 
@@ -128,7 +128,7 @@ fn a_host_restored_from_a_snapshot_is_kept_out_and_refilled() {
     assert_ne!(demo.run(&["node", "ok-to-stop", "node2"]).code, 0);
 
     demo.sh("node3", "systemctl start quorate-brick-watch");
-    demo.healed(COPIES);
+    demo.await_healed(COPIES);
     eventually("the stale copy is deleted", LIMIT, || {
         demo.try_sh("node1", "ls -d /srv/glusterfs/quorate-stale-*").0 != 0
     });
@@ -137,9 +137,9 @@ fn a_host_restored_from_a_snapshot_is_kept_out_and_refilled() {
     demo.sh("node2", "systemctl stop quorate-brick");
     demo.sh("node3", "set -e; for f in /grdata/f*; do echo more >> $f; sync $f; done");
     demo.sh("node2", "systemctl start --no-block quorate-brick");
-    demo.healed(COPIES);
+    demo.await_healed(COPIES);
     assert_files(&demo, 24, "new\nmore");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 #[test]
@@ -159,12 +159,12 @@ fn a_whole_replica_set_returns_after_a_power_cut_and_after_a_rollback() {
     demo.lab.start("node3").unwrap();
     eventually("a quorum serves", LIMIT, || demo.try_sh("node3", "cat /grdata/f1").1 == "third\n");
     demo.lab.start("node2").unwrap();
-    demo.healed(COPIES);
+    demo.await_healed(COPIES);
     HOSTS.iter().for_each(|host| drop(demo.sh(host, &format!("! grep '\"refills\":1' {LEDGER}"))));
 
     // The arbiter has the newest snapshot, and node2 the newest data.
     restore_bricks(&demo, &HOSTS);
-    demo.healed(COPIES);
+    demo.await_healed(COPIES);
     assert_files(&demo, 3, "second");
     assert_eq!(demo.sh("node1", "cat /srv/glusterfs/quorate-kept-*/f1"), "first\n");
 
@@ -175,7 +175,7 @@ fn a_whole_replica_set_returns_after_a_power_cut_and_after_a_rollback() {
     assert_eq!(demo.storage().0, "lost");
     demo.sh("node3", &format!("! {PROGRAM} storage accept-brick"));
     demo.sh("node2", &format!("! {PROGRAM} storage refill-brick && {PROGRAM} storage accept-brick"));
-    demo.healed(COPIES);
+    demo.await_healed(COPIES);
     assert_files(&demo, 3, "second");
 }
 
@@ -187,7 +187,7 @@ fn stale_bricks_do_not_outvote_a_current_one_or_keep_running() {
     HOSTS.iter().for_each(|host| snapshot_brick(&demo, host));
     write_files(&demo, 6, "new");
     restore_bricks(&demo, &COPIES);
-    demo.healed(["node1", "node3"]);
+    demo.await_healed(["node1", "node3"]);
     assert_files(&demo, 6, "new");
 
     // As after a snapshot with memory, the disk changes under running processes.
@@ -198,7 +198,7 @@ fn stale_bricks_do_not_outvote_a_current_one_or_keep_running() {
         &format!("cd {BRICK}.snapshot; cp f* {BRICK}; flock {LEDGER} cp .glusterfs/quorate-ledger {LEDGER}"),
     );
     eventually("the brick is stopped", LIMIT, || demo.invocation("node3", "quorate-brick") != running);
-    demo.healed(["node2", "node3"]);
+    demo.await_healed(["node2", "node3"]);
     assert_files(&demo, 6, "new");
 }
 
@@ -224,7 +224,7 @@ fn files_changed_directly_on_a_brick_are_repaired_or_reported() {
     assert_eq!(COPIES.map(|host| demo.sh(host, &format!("cat {BRICK}/f6"))), ["g00d\n", "good\n"]);
     let keep = format!("{PROGRAM} storage keep-copy /f6");
     eventually("the operator's choice is accepted", LIMIT, || demo.try_sh("node2", &keep).0 == 0);
-    demo.healed(COPIES);
+    demo.await_healed(COPIES);
     assert_files(&demo, 6, "good");
     eventually("all copies are equal again", LIMIT, || verifies("node1"));
 }
@@ -240,7 +240,7 @@ fn a_process_that_lost_its_lock_cannot_write() {
     demo.sh("node1", "! flock -n /grdata/f1 true");
     for host in HOSTS {
         demo.sh(host, "systemctl restart quorate-brick");
-        demo.healed(COPIES);
+        demo.await_healed(COPIES);
     }
     demo.sh("node1", "flock -n /grdata/f1 true");
     eventually("status reports the lost lock", LIMIT, || {

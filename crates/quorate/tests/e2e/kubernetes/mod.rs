@@ -13,9 +13,9 @@ use std::time::Duration;
 
 use lab::{Cut, Release};
 
-use crate::drills::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::messages::{Says, msg};
-use crate::support::cases::{cases, proof};
+use crate::support::cases::{cases, is_full_suite};
 use crate::support::prometheus::Prometheus;
 use crate::support::{Demo, ETCDCTL, eventually};
 use site::{EXAMPLE, LIMIT, MASTERS, Requests, web};
@@ -37,7 +37,7 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
     let file =
         example.replace(version, &format!("{version}, backup: {{ to: {{ directory: {{ path: /srv/backup }} }} }}"));
     let mut demo = Demo::with_kubernetes(lab, (&file, "node4"), 5, &[version], Release::Bookworm);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     eventually("the first snapshot comes unasked", Duration::from_secs(30), || {
         demo.try_sh("node3", "ls /srv/backup/demo/kubernetes/*.pki").0 == 0
     });
@@ -69,12 +69,12 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
     status_schedules_a_pod(&demo, &alerts);
     stopped_components_fire_alerts(&demo, &alerts);
 
-    let rounds = if proof() { 10 } else { 1 };
+    let rounds = if is_full_suite() { 10 } else { 1 };
     for fault in cases(FAULTS, 1).into_iter().cycle().take(rounds) {
         let holder = demo.api_holder();
         lose_control_plane_node(&mut demo, &alerts, fault, holder);
     }
-    for fault in FAULTS.into_iter().filter(|_| proof()) {
+    for fault in FAULTS.into_iter().filter(|_| is_full_suite()) {
         let other = another_than(demo.api_holder());
         move_etcd_leader_to(&demo, other);
         lose_control_plane_node(&mut demo, &alerts, fault, other);
@@ -85,16 +85,16 @@ fn survives_its_masters(lab: &str, example: &str, version: &str) {
         let holder = demo.api_holder();
         let fault = format!("{fault} {}", if at_holder { holder } else { another_than(holder) });
         let report = assert_as_predicted(&demo.drill_for("15", &["--fault", &fault]), 1);
-        assert_eq!(said(&report, &fault, "control"), (true, "served"));
-        assert_eq!(said(&report, &fault, "workloads"), (true, "served"));
+        assert_eq!(prediction_and_observation(&report, &fault, "control"), (true, "served"));
+        assert_eq!(prediction_and_observation(&report, &fault, "workloads"), (true, "served"));
     }
 
     demo.lab.kill_all(&NODES).unwrap();
     alerts.fires("Kube(rnetes|let|Etcd)Lost", &["KubernetesLost", "KubeletLost", "KubeEtcdLost"]);
     demo.lab.start_all(&NODES).unwrap();
-    demo.is_well();
+    demo.wait_until_healthy();
     demo.pods_answer("node3", &NODES);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     alerts.fires(MEMBERS, &[]);
 }
 
@@ -126,7 +126,7 @@ fn stopped_components_fire_alerts(demo: &Demo, alerts: &Prometheus) {
     demo.sh("node2", "pkill -CONT -x kube-scheduler || true");
     alerts.fires(MEMBERS, &[]);
     alerts.fires("KubeAddons.*|NamesMissing", &[]);
-    demo.is_well();
+    demo.wait_until_healthy();
 }
 
 fn a_wrong_repository_changes_nothing(demo: &Demo, version: &str) {
@@ -180,7 +180,7 @@ fn status_schedules_a_pod(demo: &Demo, alerts: &Prometheus) {
         "node1",
         &format!("-n kube-system patch deployment coredns -p '{}'", nowhere.replace(r#""where""#, "null")),
     );
-    demo.is_well();
+    demo.wait_until_healthy();
     assert_eq!(demo.kubectl("node1", "-n kube-system get pods -o name -l quorate.dev/probe"), "");
 }
 
@@ -219,5 +219,5 @@ fn lose_control_plane_node(demo: &mut Demo, alerts: &Prometheus, fault: &str, ma
         _ => demo.lab.resume(master),
     }
     .unwrap();
-    demo.is_well();
+    demo.wait_until_healthy();
 }

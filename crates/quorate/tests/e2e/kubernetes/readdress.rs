@@ -31,7 +31,7 @@ fn a_cluster_keeps_its_objects_in_another_subnet() {
     assert_eq!(objects(&demo), before);
     demo.pods_answer("node1", &NODES);
     demo.api_answer()().unwrap();
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     eventually("no object has a former address", LIMIT, || {
         !demo.kubectl("node1", "get nodes,endpoints,configmaps,pods -A -o yaml").contains(&former)
     });

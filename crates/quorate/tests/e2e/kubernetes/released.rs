@@ -68,7 +68,7 @@ fn kubernetes_of_dba2f92f_is_taken_over() {
     let printed = format!("{}{}", checked.stdout, checked.stderr);
     assert!(printed.contains("lock.json"), "{printed}");
     demo.use_program(current);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_encrypted(&demo, &secret, "migrated");
     demo.pods_answer("node1", &["node1"]);
     assert_eq!(identities(&demo), before);

@@ -126,12 +126,12 @@ impl Demo {
             .chain(ended.stderr.lines())
             .filter(|line| line.contains("/run ") || line.says(msg!("apply-done")))
             .for_each(|line| println!("    {line}"));
-        self.is_well();
+        self.wait_until_healthy();
         ended
     }
 
     #[track_caller]
-    pub fn is_well(&self) {
+    pub fn wait_until_healthy(&self) {
         // Polling without a pause would starve the control plane.
         eventually("the cluster is healthy", LIMIT, || {
             thread::sleep(Duration::from_secs(2));

@@ -46,7 +46,7 @@ fn a_cluster_moves_from_packages_to_upstream_releases() {
     assert!(applied.stdout.says(msg!("note-plan-kubernetes-etcd-version")), "{applied:?}");
     assert_in_use(&demo, &MASTERS);
     assert_eq!(containers(), before);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     demo.kubectl("node1", "delete pods --all --now");
     demo.start_pods();
     demo.pods_answer("node1", &MASTERS);

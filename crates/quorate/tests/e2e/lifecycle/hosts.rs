@@ -5,7 +5,7 @@ use std::net::Ipv4Addr;
 use super::site::Site;
 use crate::everyday::scene::LIMIT;
 use crate::support::prometheus::Prometheus;
-use crate::support::web::told;
+use crate::support::web::server_report;
 use crate::support::{HOSTS, eventually};
 
 /// What the manual asks for before a former member is added again.
@@ -15,7 +15,7 @@ pub fn add_and_remove(site: &mut Site) {
     let spare = site.spare;
     site.run(&format!("node add {} --roles gateway", site.new_host(spare)));
     site.demo.apply().expect(0);
-    told(&format!("{}:80", site.address(spare)));
+    server_report(&format!("{}:80", site.address(spare)));
     site.run(&format!("node remove {spare} --yes --keep-authorities"));
     assert_uninstalled(site, spare);
 }

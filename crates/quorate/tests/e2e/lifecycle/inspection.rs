@@ -9,7 +9,7 @@ pub fn inspect(site: &mut Site) {
     for line in ["check --hosts", "status", "node ok-to-stop node2", "db verify", "config diff", "config revisions"] {
         site.run(line);
     }
-    site.demo.nothing_to_do();
+    site.demo.assert_plan_is_empty();
     for (line, expected) in [
         ("node list", site.service_host),
         ("service list", "standby"),

@@ -11,7 +11,7 @@ pub fn operate_during_a_stuck_run(site: &mut Site) {
     site.release();
     let demo = &site.demo;
     let mut stuck = demo.spawn(&["apply", "--yes", "--hold-at", &format!("{STEP}:operator")]);
-    eventually("the run is stuck", LIMIT, || demo.intent_stands(stuck.id(), STEP));
+    eventually("the run is stuck", LIMIT, || demo.is_step_pending(stuck.id(), STEP));
 
     // A newer token would make this host reject the run's remaining steps.
     let token = || demo.sh(site.service_host, "cat /var/lib/quorate/lock.json");

@@ -79,7 +79,7 @@ impl Site {
         }
         let mut problems = Vec::from_iter(attempt(|| self.run("status")).err());
         clients.iter().for_each(Client::await_writes);
-        self.demo.nothing_to_do();
+        self.demo.assert_plan_is_empty();
         assert_eq!(self.responses("HOST"), ["node1", self.service_host]);
         self.await_no_alert();
 

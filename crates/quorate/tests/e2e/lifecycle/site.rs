@@ -13,7 +13,7 @@ use crate::everyday::scene::{Mode, Scene};
 use crate::monitoring::notify::{Inbox, TOKEN, http};
 use crate::networks::FIREWALL;
 use crate::support::prometheus::Prometheus;
-use crate::support::web::told;
+use crate::support::web::server_report;
 use crate::support::{CALLABLE, Demo, Ended, options};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -109,7 +109,7 @@ impl Site {
         let cluster = self.demo.cluster();
         let has = |name: &str| cluster.host(&name.into()).is_some();
         let has_same_hosts = self.demo.lab.hosts().iter().all(|host| has(&host.name) != (host.name == self.spare));
-        has_same_hosts && attempt(|| (self.run("status"), self.demo.nothing_to_do())).is_ok()
+        has_same_hosts && attempt(|| (self.run("status"), self.demo.assert_plan_is_empty())).is_ok()
     }
 
     /// For unique names, because the soak repeats stages.
@@ -157,7 +157,8 @@ impl Site {
     /// The values of a field in the responses of all instances that the gateway uses.
     #[track_caller]
     pub fn responses(&self, field: &str) -> Vec<String> {
-        let values: BTreeSet<_> = (0..16).map(|_| told(&self.gateway())[field].as_str().unwrap().to_owned()).collect();
+        let values: BTreeSet<_> =
+            (0..16).map(|_| server_report(&self.gateway())[field].as_str().unwrap().to_owned()).collect();
         values.into_iter().collect()
     }
 

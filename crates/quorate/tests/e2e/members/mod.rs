@@ -6,10 +6,10 @@ pub mod readdress;
 
 use std::time::{Duration, Instant};
 
-use crate::changes::kill_walk::{Point, again, stand_still};
+use crate::changes::kill_walk::{Point, pause_apply, retry_when_unlocked};
 use crate::drills::assert_as_predicted;
 use crate::messages::{Says, msg};
-use crate::support::cases::{cases, proof};
+use crate::support::cases::{cases, is_full_suite};
 use crate::support::writer::Writer;
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -104,7 +104,7 @@ fn replace_by_editing_the_file() {
     eventually("it has booted", Duration::from_secs(60), || {
         demo.try_sh("node4", "systemctl is-system-running").1 != "starting\n"
     });
-    again(|| demo.run(&words));
+    retry_when_unlocked(|| demo.run(&words));
     let either = format!("promote member|removed member {former}");
     let changes = demo.sh("node2", &format!("journalctl -u etcd -o cat | grep -oE '{either}'"));
     assert!(changes.starts_with("promote") && changes.contains("removed"), "{changes}");
@@ -112,7 +112,7 @@ fn replace_by_editing_the_file() {
     assert_eq!(demo.galera("node4").1, "3");
     assert!(!opens(&demo), "its certificate is accepted");
     demo.wait_for_recovery("all is healthy");
-    if proof() {
+    if is_full_suite() {
         // Replace a majority of the members at once.
         swap(&demo, 2, 5);
         swap(&demo, 3, 6);
@@ -152,7 +152,7 @@ fn replace_after_a_failed_successor() {
         let refused = demo.run(words);
         assert!(refused.code != 0 && refused.stderr.contains("quorate node remove node4"), "{refused:?}");
     }
-    again(|| demo.run(&["node", "remove", "node4", "--lost", "--yes", "--keep-authorities"]));
+    retry_when_unlocked(|| demo.run(&["node", "remove", "node4", "--lost", "--yes", "--keep-authorities"]));
     assert_eq!(demo.etcd_members("node1"), HOSTS);
 
     assert!(demo.run(&replace).expect(0).stdout.says(msg!("note-plan-backups-elsewhere", to = "node5", stays = "no")));
@@ -215,7 +215,7 @@ fn grows_and_shrinks() {
 /// Verifies with a drill that the cluster tolerates losing these hosts, as `survive` predicts. It is slow, so only full
 /// suites run it.
 pub fn assert_tolerates_loss(demo: &Demo, hosts: &str) {
-    if proof() {
+    if is_full_suite() {
         let faults: Vec<_> = hosts.split(',').map(|host| format!("kill host {host}")).collect();
         assert_as_predicted(&demo.drill_for("20", &["--expect-loss", "--fault", &faults.join(" + ")]), 1);
         eventually("all is healthy", Duration::from_secs(90), || demo.status().code == 0);
@@ -271,7 +271,7 @@ fn a_single_host_becomes_three() {
     demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
     demo.edit("single: {}", "galera: {}");
     // The run is interrupted while the server is the only member. It still serves, and `status` reports that.
-    let mut operator = stand_still(&demo, "galera/node2/run", Point::Operator);
+    let mut operator = pause_apply(&demo, "galera/node2/run", Point::Operator);
     // keepalived is reloaded, so a new host may get the virtual IP at any time.
     eventually("a new host has the address", Duration::from_secs(120), || {
         let has = |host: &&str| demo.sh(host, "ip -o address").contains(&format!("{}101/", demo.prefix()));
@@ -290,8 +290,8 @@ fn a_single_host_becomes_three() {
     operator.kill().unwrap();
     operator.wait().unwrap();
     writer.write(20, Duration::from_secs(20));
-    again(|| demo.apply());
-    demo.assert_one_of_each();
+    retry_when_unlocked(|| demo.apply());
+    demo.assert_single_etcd_and_galera();
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
     // The conversion also restarts the only server.
@@ -313,12 +313,12 @@ fn the_database_recovers_when_a_joiner_dies_during_state_transfer() {
     };
     demo.edit("  endpoints:\n", &format!("{}{}  endpoints:\n", host(2), host(3)));
     demo.edit("single: {}", "galera: {}");
-    let mut operator = stand_still(&demo, "galera/node2/run", Point::Operator);
+    let mut operator = pause_apply(&demo, "galera/node2/run", Point::Operator);
     let runs = |host: &&str| {
         demo.try_sh(host, "systemctl is-active --quiet etcd && systemctl is-active quorate-galera-recover").0 == 0
     };
     eventually("all else is done", Duration::from_secs(120), || {
-        HOSTS.iter().all(runs) && demo.steps_under_way(operator.id()) == 1
+        HOSTS.iter().all(runs) && demo.pending_steps(operator.id()) == 1
     });
     operator.kill().unwrap();
     operator.wait().unwrap();
@@ -329,8 +329,8 @@ fn the_database_recovers_when_a_joiner_dies_during_state_transfer() {
         || demo.try_sh("node1", "mariadb -NBe \"show status like 'wsrep_cluster_status'\" | cut -f2").1 == "Primary\n";
     eventually("the quorum is lost", Duration::from_secs(30), || !primary());
     eventually("it comes back by itself", Duration::from_secs(180), primary);
-    again(|| demo.apply());
-    demo.assert_one_of_each();
+    retry_when_unlocked(|| demo.apply());
+    demo.assert_single_etcd_and_galera();
     writer.write(20, Duration::from_secs(20));
     let written = writer.stop();
     HOSTS.into_iter().for_each(|host| written.assert_on(&demo, host));

@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use lab::Cut;
 
-use crate::changes::kill_walk::{Point, again, kill_at, stand_still};
+use crate::changes::kill_walk::{Point, kill_at, pause_apply, retry_when_unlocked};
 use crate::members::{PAUSE, assert_tolerates_loss};
 use crate::messages::{Says, msg};
-use crate::support::cases::{cases, proof};
+use crate::support::cases::{cases, is_full_suite};
 use crate::support::writer::{Writer, Written, connect};
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -40,7 +40,7 @@ fn remove_with_a_kill(demo: &Demo, hosts: &str, witness: &str) {
     eventually("the helper has ended", LIMIT, || {
         demo.try_sh(first, "pgrep -f '^/var/lib/quorate/bin/.* helper'").0 != 0
     });
-    again(|| demo.run(&words));
+    retry_when_unlocked(|| demo.run(&words));
 }
 
 /// Asserts that the cluster is healthy, etcd has exactly these members and the plan is empty.
@@ -73,14 +73,14 @@ fn galera_grows_and_shrinks_although_a_host_is_lost_on_the_way() {
         let mut demo = Demo::deployed_as("e2e-moves-galera", GALERA, FIVE.len());
         let (writer, group) = (Writer::start(&demo), demo.galera("node3").0);
         add_two(&demo, "control,gateway,database");
-        let mut operator = stand_still(&demo, step, Point::BeforeResult);
+        let mut operator = pause_apply(&demo, step, Point::BeforeResult);
         demo.lab.kill(lost).unwrap();
         operator.kill().unwrap();
         operator.wait().unwrap();
         writer.write(20, LIMIT);
         demo.lab.start(lost).unwrap();
         eventually("it has booted", LIMIT, || demo.try_sh(lost, "systemctl is-system-running").1 != "starting\n");
-        again(|| demo.apply());
+        retry_when_unlocked(|| demo.apply());
         assert_members(&demo, &FIVE);
 
         remove_with_a_kill(&demo, "node1,node2", "node3");
@@ -97,7 +97,7 @@ fn replication_grows_from_one_host_to_five_and_shrinks_to_three() {
     let demo = Demo::deployed_as("e2e-moves-replication", &SINGLE.replace("name: solo", "name: demo"), FIVE.len());
     let sql = |host: &str, text: &str| demo.sh(host, &format!("mariadb -NBe \"{text}\" mysql"));
     sql("node1", "CREATE DATABASE legacy; CREATE USER old IDENTIFIED BY 'old'; GRANT ALL ON legacy.* TO old");
-    let rows = if proof() { 16_384 } else { 160 };
+    let rows = if is_full_suite() { 16_384 } else { 160 };
     let fill = format!("SELECT seq id, REPEAT(RANDOM_BYTES(1024), 64) v FROM seq_1_to_{rows}");
     sql("node1", &format!("CREATE TABLE legacy.t (id INT PRIMARY KEY, v LONGBLOB) {fill}"));
     let legacy = |host: &str| sql(host, "CHECKSUM TABLE legacy.t; SHOW GRANTS FOR old");
@@ -115,14 +115,14 @@ fn replication_grows_from_one_host_to_five_and_shrinks_to_three() {
         demo.run(&["status"]).stdout.says(msg!("note-etcd-members-differ", state = "incomplete", joined = 2, of = 3))
     });
     writer.write(20, LIMIT);
-    again(|| demo.apply());
+    retry_when_unlocked(|| demo.apply());
     assert_members(&demo, &HOSTS);
     assert_eq!(legacy("node2"), before);
     assert_tolerates_loss(&demo, "node3");
 
     add(host(4, "control, gateway, database"), host(5, "control, gateway"));
     kill_at(&demo, "etcd/node4/run", Point::BeforeResult);
-    again(|| demo.apply());
+    retry_when_unlocked(|| demo.apply());
     assert_members(&demo, &FIVE);
     assert_tolerates_loss(&demo, "node3,node4");
 
@@ -202,7 +202,7 @@ fn removed_lost_hosts_are_rejected_when_they_return() {
     assert_ne!(demo.try_sh("node1", "mariadb -e 'INSERT INTO platform.written VALUES (987654321)'").0, 0);
     assert_equal_copies(&demo, writer, stay);
 
-    if proof() {
+    if is_full_suite() {
         // The removed hosts also had the passwords.
         let former = demo.password("platform");
         demo.run(&["secret", "rotate", "--all", "--yes"]).expect(0);
@@ -229,7 +229,7 @@ fn a_lost_host_is_reported_until_the_cas_are_rotated() {
     eventually("it has left", LIMIT, || file(&demo) != written);
     replacing.kill().unwrap();
     replacing.wait().unwrap();
-    again(|| demo.apply());
+    retry_when_unlocked(|| demo.apply());
     assert!(demo.run(&["status"]).expect(3).stdout.contains("secret rotate --authorities"));
 
     demo.lab.start("node3").unwrap();

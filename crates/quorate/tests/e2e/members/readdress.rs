@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::changes::kill_walk::{Point, again, kill_command_at};
+use crate::changes::kill_walk::{Point, kill_command_at, retry_when_unlocked};
 use crate::messages::{Says, msg};
 use crate::support::cases::cases;
 use crate::support::writer::{self, Writer};
@@ -96,11 +96,11 @@ fn an_interrupted_move_to_another_subnet_is_finished_from_another_machine() {
         }
     }
     std::fs::remove_dir_all(demo.state()).unwrap();
-    again(|| demo.run(&READDRESS));
+    retry_when_unlocked(|| demo.run(&READDRESS));
 
     assert_complete(&demo, &before);
     assert_no_file_has(&demo, &former);
-    demo.assert_one_of_each();
+    demo.assert_single_etcd_and_galera();
     assert_eq!(demo.galera("node1"), cluster);
     demo.run(&["db", "backup"]).expect(0);
 }
@@ -150,7 +150,7 @@ fn one_host_at_a_time(name: &str, example: &str, active: fn(&Demo) -> String) {
     let renamed = active(&demo);
     let rename = ["node", "rename", &renamed, "db1", "--yes"];
     kill_command_at(&demo, &rename, "etcd/db1/reconnect", Point::Operator);
-    again(|| demo.run(&rename));
+    retry_when_unlocked(|| demo.run(&rename));
     writer.write(20, LIMIT);
 
     let written = writer.stop();

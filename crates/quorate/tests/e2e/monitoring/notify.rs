@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use serde_json::Value;
 
 use crate::messages::{Says, msg};
-use crate::support::cases::proof;
+use crate::support::cases::is_full_suite;
 use crate::support::{Demo, HOSTS, eventually};
 
 const MINUTE: Duration = Duration::from_secs(60);
@@ -130,7 +130,7 @@ fn each_event_is_sent_once_by_a_surviving_host() {
     demo.lab.kill("node3").unwrap();
     told(5);
     let (so_far, letters) = (events(), mail.taken());
-    if proof() {
+    if is_full_suite() {
         // All hosts of a healthy site fail at once.
         demo.lab.start_all(&HOSTS).unwrap();
         demo.wait_for_recovery("all is back");

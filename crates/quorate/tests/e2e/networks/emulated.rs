@@ -3,7 +3,7 @@
 use lab::Options;
 
 use super::LIMIT;
-use crate::support::web::{HOST, ask};
+use crate::support::web::{HOST, http_request};
 use crate::support::{Demo, eventually, options};
 
 const DIRECTORS: [&str; 2] = ["node1", "node2"];
@@ -99,7 +99,7 @@ fn a_vlan_over_a_bond_and_lvs_lose_their_links() {
     demo.sh(former, &connect);
 
     let vip = demo.platform_vip();
-    let is_served = || ask(&format!("{vip}:80"), "GET /.quorate/healthz", HOST).0 == 200;
+    let is_served = || http_request(&format!("{vip}:80"), "GET /.quorate/healthz", HOST).0 == 200;
     eventually("clients are served through a director", LIMIT, is_served);
     let cut = |demo: &mut Demo, holder: &str| demo.cut_link(holder, "service", false);
     fails_over_and_stays(&mut demo, &vip, cut, |demo, _| {

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant};
 use lab::{Cut, OPERATOR, Options};
 
 use crate::drills::assert_as_predicted;
-use crate::support::web::{HOST, ask};
+use crate::support::web::{HOST, http_request};
 use crate::support::writer::Writer;
 use crate::support::{Demo, HOSTS, eventually, options};
 
@@ -100,7 +100,7 @@ impl Demo {
         eventually("the virtual IPs leave the host", LIMIT, || self.placement().iter().all(is_elsewhere));
         let [gateway, _, service] = self.vips();
         for address in [format!("{gateway}:80"), format!("{service}:8080")] {
-            eventually(&format!("{address} answers"), LIMIT, || ask(&address, "GET /", HOST).0 == 200);
+            eventually(&format!("{address} answers"), LIMIT, || http_request(&address, "GET /", HOST).0 == 200);
         }
         writer.write(20, LIMIT);
         println!("other hosts served {:?} after the link of {lost} was cut", begun.elapsed());

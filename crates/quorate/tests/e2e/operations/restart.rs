@@ -84,7 +84,7 @@ fn a_service_restarts_without_a_failed_request_and_stops_at_the_first_failure() 
     demo.sh("node2", "rm /etc/web/client.cnf");
     demo.run(&["service", "restart", "web", "--host", "node2", "--yes"]).expect(0);
     load.assert_none_failed();
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     let before = demo.invocation("node3", SOLO);
     let declined = demo.run(&["service", "restart", "solo"]).expect(2);
@@ -138,7 +138,7 @@ fn a_singleton_restarts_on_its_active_host() {
     let after = starts();
     assert!(after.0 != before.0 && after.1 == before.1, "{before:?} {after:?}");
     assert_eq!(roles(), ["active", "standby"]);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 #[test]
@@ -148,7 +148,7 @@ fn the_only_host_enters_maintenance_with_force_and_leaves_it() {
     assert!(demo.run(&["maintenance", "enter", "node1"]).expect(1).stderr.says(msg!("note-maintenance-needs-force")));
     let forced = demo.run(&["maintenance", "enter", "node1", "--force", "--yes"]).expect(0).stdout;
     assert!(forced.says(msg!("note-maintenance-only-copy")) && forced.says(msg!("maintenance-forced")), "{forced}");
-    eventually("it serves until it is stopped", LIMIT, || demo.silent_to_clients(&demo.cluster()).is_empty());
+    eventually("it serves until it is stopped", LIMIT, || demo.unresponsive_endpoints(&demo.cluster()).is_empty());
     demo.run(&["maintenance", "exit", "node1"]).expect(0);
     eventually("the cluster is healthy", LIMIT, || demo.status().code == 0);
 }

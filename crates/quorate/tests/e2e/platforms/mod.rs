@@ -9,7 +9,7 @@ use std::time::Duration;
 use mysql::prelude::Queryable;
 
 use crate::messages::{Says, msg};
-use crate::support::cases::proof;
+use crate::support::cases::is_full_suite;
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 const CLOUDPODS: &str = include_str!("../../../../../examples/cloudpods-3.yaml");
@@ -52,8 +52,8 @@ fn cloudpods_installer_finds_its_ports_its_address_and_its_database() {
         assert_eq!(demo.sh(host, "ls -A /var/lib/etcd"), "", "kubeadm wants it empty");
     }
     assert_eq!(demo.holders(&HOSTS, &demo.platform_vip()), [""; 0]);
-    demo.assert_content("ocboot", &HOSTS);
-    if proof() {
+    demo.assert_installer_requirements("ocboot", &HOSTS);
+    if is_full_suite() {
         demo.assert_kubeadm_preflight_passes("node1");
     }
 
@@ -203,7 +203,7 @@ fn the_dce_standby_takes_over_the_bootstrap_endpoint() {
     const PORTS: [u16; 3] = [443, 8081, 9000];
     let mut demo = Demo::with("e2e-dce", DCE, 4);
     demo.apply().expect(0);
-    demo.assert_content("kubespray", &HOSTS);
+    demo.assert_installer_requirements("kubespray", &HOSTS);
     demo.wait_for_recovery("all is healthy");
     let output = demo.directory().join("handover");
     let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
@@ -246,7 +246,7 @@ fn single_host_addresses_in_rainbond_are_reported_and_its_region_is_repaired() {
         .replace("  endpoints:\n", "  endpoints:\n    - { name: database, host: node2 }\n");
     let demo = Demo::with("e2e-region", &example.replace("  platform:", database), HOSTS.len());
     demo.apply().expect(0);
-    if proof() {
+    if is_full_suite() {
         assert_rke_requirements_met(&demo);
     }
     demo.wait_for_recovery("all is healthy");

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lab::Profile;
 
-use crate::bootstrap::says;
+use crate::bootstrap::assert_output;
 use crate::drills::assert_as_predicted;
 use crate::image::image;
 use crate::messages::{Says, msg};
@@ -19,7 +19,7 @@ const LIMIT: Duration = Duration::from_secs(120);
 /// Preflight names the firewall. The cluster file then lets Quorate manage it.
 fn manage_firewall(demo: &Demo, firewall: &str, options: &[&str]) {
     let check = [&["check", "--hosts"], options].concat();
-    says(demo.run(&check), 1, msg!("note-preflight-firewall", by = firewall));
+    assert_output(demo.run(&check), 1, msg!("note-preflight-firewall", by = firewall));
     demo.edit("  networks:\n", "  firewall: managed\n  networks:\n");
 }
 
@@ -66,7 +66,7 @@ fn three_rocky_like_hosts_pass_a_drill() {
         assert_eq!(demo.sh(host, state), "running\nhost0\n100 (connected)\nactive\n27\n", "{host}");
     }
     virtual_ips_outlast(&demo, "nmcli connection up host0");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 /// The three-node example with a bootstrap pair that serves its own name on port 53.
@@ -88,10 +88,10 @@ fn set_name_servers(demo: &Demo, host: &str, servers: &[&str]) {
 #[test]
 fn ubuntu_like_hosts_serve_a_name_next_to_the_stub_resolver() {
     let mut demo = Demo::with_profile(Profile::Ubuntu, "e2e-profile-ubuntu", &with_name_servers(), HOSTS.len());
-    demo.stock();
+    demo.create_bundle_sources();
     let bundle = demo.bundle("first", "", &[]);
     manage_firewall(&demo, "ufw", &[]);
-    says(demo.run(&["check", "--hosts"]), 0, msg!("note-bootstrap-to-be-asked"));
+    assert_output(demo.run(&["check", "--hosts"]), 0, msg!("note-bootstrap-to-be-asked"));
     for host in HOSTS {
         set_name_servers(&demo, host, &["node1", "node2"]);
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use lab::Profile;
 
-use crate::bootstrap::says;
+use crate::bootstrap::assert_output;
 use crate::image::image;
 use crate::messages::{Says, msg};
 use crate::support::{Demo, HOSTS, eventually};
@@ -40,11 +40,11 @@ fn a_cluster_fits_into_rocky_like_hosts_and_leaves_them_as_they_were() {
     demo.sh("node2", &format!("rm {LEFTOVER}"));
     follow_firewall_advice(&demo);
 
-    says(demo.run(&["apply", "--yes"]), 1, msg!("note-preflight-installs-nothing"));
+    assert_output(demo.run(&["apply", "--yes"]), 1, msg!("note-preflight-installs-nothing"));
     demo.sh("node1", "test ! -e /etc/quorate && test ! -e /var/lib/quorate/state.json");
     demo.run(&["apply", "--yes", "--engines", &image]).expect(0);
     demo.wait_for_recovery("the new cluster is healthy");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     opening_a_port_moves_no_virtual_ip(&demo);
     nftables_is_managed_in_the_file_of_its_unit(&demo, "node3");
@@ -104,8 +104,8 @@ fn nftables_is_managed_in_the_file_of_its_unit(demo: &Demo, host: &str) {
     demo.edit("  networks:\n", "  firewall: managed\n  networks:\n");
     let state = || demo.sh("node1", "sha256sum /var/lib/quorate/state.json");
     let before = state();
-    says(demo.run(&["check", "--hosts"]), 1, msg!("note-preflight-firewall-unmanaged", by = "nftables"));
-    says(demo.run(&["apply", "--yes"]), 1, msg!("note-firewall-unmanaged", by = "nftables"));
+    assert_output(demo.run(&["check", "--hosts"]), 1, msg!("note-preflight-firewall-unmanaged", by = "nftables"));
+    assert_output(demo.run(&["apply", "--yes"]), 1, msg!("note-firewall-unmanaged", by = "nftables"));
     assert_eq!(state(), before);
 
     demo.sh(host, &format!("rm {unit} && systemctl daemon-reload"));
@@ -114,7 +114,7 @@ fn nftables_is_managed_in_the_file_of_its_unit(demo: &Demo, host: &str) {
     assert!([0, 3].contains(&applied.code), "{applied:?}");
     demo.sh(host, "systemctl reload nftables && nft list ruleset | grep 2379 && test ! -e /etc/nftables.conf");
     demo.wait_for_recovery("the host is reachable again");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 /// That version ignores `WatchdogSignal=`, and sends SIGABRT.

@@ -127,7 +127,7 @@ fn writes_wait_for_a_replica_in_block_mode() {
     }
     let testimony = witness.stop(&demo, &HOSTS);
     println!("{:?}; writers waited {:?} for a new primary", testimony.acknowledged(), testimony.silence(lost, back));
-    testimony.assert_true();
+    testimony.assert_consistent();
     let silence = testimony.silence(lost_one, confirmed);
     println!("writers waited {silence:?} for the third host");
     // The window lasts 8 s. A shorter gap is the only evidence that the third host released the waiting commits.

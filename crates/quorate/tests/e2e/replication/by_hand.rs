@@ -144,7 +144,7 @@ fn the_primarys_port_is_blocked(demo: &Demo) {
     let old = demo.primary();
     let shut = |host| drop_incoming(demo, host, "tcp dport 3306");
     shut(old);
-    eventually("clients are served by another host", LIMIT, || demo.silent_to_clients(&demo.cluster()).is_empty());
+    eventually("clients are served by another host", LIMIT, || demo.unresponsive_endpoints(&demo.cluster()).is_empty());
     assert_ne!(demo.primary(), old);
     HOSTS.into_iter().for_each(shut);
     eventually("a primary that serves nobody is no success", LIMIT, || {

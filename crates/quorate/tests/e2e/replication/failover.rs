@@ -5,11 +5,11 @@ use std::net::IpAddr;
 use std::time::Duration;
 
 use components::Capability;
-use drill::{Expected, How, Prediction, Strike, Trial};
+use drill::{Expected, InjectionMethod, Prediction, Strike, Trial};
 use wire::Fault;
 use wire::fault::{Cut, Direction};
 
-use crate::drills::{assert_as_predicted, lose_one_by_one, said, with_gateway};
+use crate::drills::{assert_as_predicted, lose_one_by_one, prediction_and_observation, with_gateway};
 use crate::messages::{Says, msg};
 use crate::support::cases::cases;
 use crate::support::room;
@@ -47,7 +47,7 @@ impl Demo {
     fn cut_from(&self, what: &str, host: &str, from: Vec<IpAddr>, serves: bool) {
         let cluster = self.cluster();
         let cut = Cut { from, direction: Direction::Both, except_ssh_of: None };
-        let strikes = vec![Strike { host: host.into(), how: How::Fault(Fault::Cut(cut)) }];
+        let strikes = vec![Strike { host: host.into(), how: InjectionMethod::Fault(Fault::Cut(cut)) }];
         let trial = Trial { name: format!("{host} from {what}"), strikes, losses: vec![], partition: None };
         let mut prediction = Prediction::new(&cluster, &components::capabilities(&cluster), trial);
         for promise in prediction.capabilities.iter_mut().filter(|p| p.capability == Capability::Database) {
@@ -71,10 +71,10 @@ fn cloudpods_on_three_hosts() {
     demo.apply().expect(0);
     let (hosts, report) = lose_one_by_one(&demo, HOLD, &HOSTS, 1);
     for host in hosts.into_iter().filter(|h| *h != "node3") {
-        assert_eq!(said(&report, &format!("kill host {host}"), "database"), (true, "served"));
+        assert_eq!(prediction_and_observation(&report, &format!("kill host {host}"), "database"), (true, "served"));
     }
     let both = "kill host node1 + kill host node2";
-    assert_eq!(said(&demo.drill_fault(both), both, "database"), (false, "lost"));
+    assert_eq!(prediction_and_observation(&demo.drill_fault(both), both, "database"), (false, "lost"));
 
     let faults = [
         "pause host PRIMARY",
@@ -115,7 +115,7 @@ fn the_database_survives_one_way_partitions() {
     for replica in cases([false, true], 1) {
         let (primary, other) = demo.pair();
         let fault = format!("cut host {} in", if replica { other } else { primary });
-        assert_eq!(said(&demo.drill_fault(&fault), &fault, "database"), (true, "served"));
+        assert_eq!(prediction_and_observation(&demo.drill_fault(&fault), &fault, "database"), (true, "served"));
     }
     // The third host reaches both. Either may end up as the primary, but no write may be lost.
     let (primary, replica) = demo.pair();
@@ -132,7 +132,7 @@ fn cloudpods_on_five_hosts() {
     for (control, database) in cases([("node1", "node4"), ("node2", "node5")], 1) {
         let fault = format!("kill host {control} + kill host {database}");
         let report = assert_as_predicted(&demo.drill_for(HOLD, &["--fault", &fault]), 1);
-        assert_eq!(said(&report, &fault, "database"), (true, "served"));
+        assert_eq!(prediction_and_observation(&report, &fault, "database"), (true, "served"));
     }
     let etcd = || -> Vec<IpAddr> { [11, 12, 13].map(|n| format!("{}{n}", demo.prefix()).parse().unwrap()).into() };
     let primary = || demo.pair().0;

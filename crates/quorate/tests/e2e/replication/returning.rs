@@ -63,5 +63,5 @@ fn the_old_primary_returns_at_every_moment_of_the_failover() {
         println!("{absence:?} for {away:?}: {old} → {new}, writers waited {silence:.1?}, whole after {whole:.1?}");
     }
     println!("{:?}", testimony.acknowledged());
-    testimony.assert_true();
+    testimony.assert_consistent();
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use crate::messages::{Says, msg};
-use crate::support::web::{HOST, Load, ask, server, told};
+use crate::support::web::{HOST, Load, http_request, server, server_report};
 use crate::support::{Demo, eventually};
 
 const LIMIT: Duration = Duration::from_secs(30);
@@ -60,7 +60,7 @@ fn the_only_server_is_replaced_without_a_failed_request() {
     assert!(demo.run(&["plan"]).stdout.says(msg!("note-plan-service-spare")));
     demo.edit("VERSION: early", "VERSION: one");
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     demo.edit("VERSION: one", "VERSION: broken");
     let failed = demo.apply().expect(1);
@@ -82,24 +82,24 @@ fn the_only_server_is_replaced_without_a_failed_request() {
         assert!(!ended.stdout.contains('✘') && !ended.stdout.says(msg!("note-plan-tolerance-stops")), "{ended:?}");
         ended.code == 0
     });
-    assert_eq!((told(&address)["VERSION"].as_str(), listening(&demo).as_str()), (Some("two"), ":8080\n"));
+    assert_eq!((server_report(&address)["VERSION"].as_str(), listening(&demo).as_str()), (Some("two"), ":8080\n"));
 
     // The state that an interrupted run leaves.
     demo.sh("node2", &format!("systemctl start {SPARE_UNIT}"));
     demo.apply().expect(0);
     load.assert_none_failed();
     assert_eq!(listening(&demo), ":8080\n");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     // The new version works on the spare port, but then neither version starts on the main port.
     let drop_in = format!("/run/systemd/system/{UNIT}.service.d");
     demo.sh("node2", &format!("mkdir {drop_in}; printf '[Service]\\nExecStartPre=/bin/false' > {drop_in}/fails.conf; systemctl daemon-reload"));
     demo.edit("VERSION: two", "VERSION: three");
     assert!(demo.apply().expect(1).stdout.says(msg!("note-rollback-stands-in")));
-    assert_eq!(told(&address)["VERSION"], "three");
+    assert_eq!(server_report(&address)["VERSION"], "three");
     demo.sh("node2", &format!("rm -r {drop_in}; systemctl daemon-reload"));
     demo.apply().expect(0);
-    assert_eq!((told(&address)["VERSION"].as_str(), listening(&demo).as_str()), (Some("three"), ":8080\n"));
+    assert_eq!((server_report(&address)["VERSION"].as_str(), listening(&demo).as_str()), (Some("three"), ":8080\n"));
 
     demo.edit("\n        sparePort: 8081", "");
     demo.apply().expect(0);
@@ -134,7 +134,7 @@ fn the_hosts_own_docker_runs_a_container() {
     let made = "id=$(tar -C / -c bin/busybox | docker import - box); docker save -o /srv/box.tar box; docker rmi box >&2; echo $id";
     demo.edit(&format!("sha256:{none}"), demo.sh("node2", made).trim());
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let token = demo.password("service/box/token");
     assert_eq!(demo.sh("node2", "cat /srv/box/token; ! command -v podman").trim(), token);
     assert!(
@@ -153,7 +153,7 @@ fn the_hosts_own_docker_runs_a_container() {
     demo.edit("index.html: one", "index.html: two");
     demo.apply().expect(0);
     load.assert_none_failed();
-    let serves = || ask(&address, "GET /", HOST) == (200, "two".to_owned());
+    let serves = || http_request(&address, "GET /", HOST) == (200, "two".to_owned());
     assert!(serves());
     for disruption in ["systemctl restart docker", "systemctl kill --signal=KILL quorate-service-box"] {
         let before = demo.sh("node2", "docker ps --quiet");

@@ -13,8 +13,8 @@ use std::time::Duration;
 use serde_json::json;
 
 use crate::messages::{Says, msg};
-use crate::support::cases::proof;
-use crate::support::web::{HOST, IDLE, Load, WebSocket, ask, server, told};
+use crate::support::cases::is_full_suite;
+use crate::support::web::{HOST, IDLE, Load, WebSocket, http_request, server, server_report};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(30);
@@ -46,14 +46,14 @@ impl Demo {
     }
 
     #[track_caller]
-    pub fn nothing_to_do(&self) {
+    pub fn assert_plan_is_empty(&self) {
         assert_eq!(self.run(&["plan", "--json"]).expect(0).json()["steps"], json!([]));
     }
 }
 
 /// The distinct values of a field in nine responses.
 fn distinct_values(address: &str, what: &str) -> BTreeSet<String> {
-    (0..9).map(|_| told(address)[what].as_str().unwrap().to_owned()).collect()
+    (0..9).map(|_| server_report(address)[what].as_str().unwrap().to_owned()).collect()
 }
 
 #[test]
@@ -62,7 +62,7 @@ fn a_service_is_published_and_replaced_without_a_failed_request() {
     let address = format!("{}:80", demo.platform_vip());
     demo.append(&(WEB.to_owned() + &server()));
     let said = demo.apply().expect(0).stdout;
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     published(&demo, &address);
     let password = demo.password("platform");
     let readable = "cat /proc/[0-9]*/cmdline; systemctl show 'quorate-*'; find /etc /run /opt -type f -perm -o=r -size -99k | xargs cat";
@@ -85,7 +85,9 @@ fn a_service_is_published_and_replaced_without_a_failed_request() {
     assert_eq!(*promised, json!({ "capability": "control", "expected": "serves" }));
 
     HOSTS.iter().for_each(|host| drop(demo.sh(host, &format!("systemctl stop --no-block {UNIT}"))));
-    eventually("the maintenance page is shown", LIMIT, || ask(&address, "GET /", HOST).1.contains("服务暂时不可用"));
+    eventually("the maintenance page is shown", LIMIT, || {
+        http_request(&address, "GET /", HOST).1.contains("服务暂时不可用")
+    });
     assert!(demo.run(&["status"]).expect(4).stdout.says(msg!("note-service-unwell", service = "web")));
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     assert_eq!(demo.sh("node1", "ls /etc/systemd/system | grep quorate; ss -Hltn sport 80 or sport 8080"), "");
@@ -93,12 +95,12 @@ fn a_service_is_published_and_replaced_without_a_failed_request() {
 
 fn published(demo: &Demo, address: &str) {
     assert_eq!(distinct_values(address, "HOST"), HOSTS.map(str::to_owned).into());
-    let seen = told(address);
+    let seen = server_report(address);
     assert_eq!(seen["argv"][0], format!("100% $HOME; \"{}\"", seen["HOST"].as_str().unwrap()));
     assert_eq!([&seen["ODD"], &seen["TZ"]], [r#"a\ "$b" 你好"#, "Asia/Shanghai"]);
     assert_eq!([&seen["x-forwarded-for"], &seen["x-forwarded-proto"]], [&format!("{}1", demo.prefix()), "http"]);
-    assert_eq!(ask(address, "GET /", "Host: other.example.com").0, 404);
-    assert_eq!(ask(address, "POST /", &format!("{HOST}\r\nContent-Length: 2000000")).0, 413);
+    assert_eq!(http_request(address, "GET /", "Host: other.example.com").0, 404);
+    assert_eq!(http_request(address, "POST /", &format!("{HOST}\r\nContent-Length: 2000000")).0, 413);
     assert_eq!(demo.sh("node1", "mariadb -NBe 'SELECT COUNT(*) FROM platform.starts'").trim(), "3");
 }
 
@@ -141,21 +143,27 @@ fn slow_servers(demo: &Demo, address: &str) {
 }
 
 fn servers_come_and_go(demo: &Demo, address: &str) {
-    let mut sockets = comes_and_goes(demo, address, &HOSTS, "node1", UNIT);
+    let mut sockets = kill_instance_under_load(demo, address, &HOSTS, "node1", UNIT);
     // A gateway reload also interrupts no WebSocket and no request.
     let load = Load::start(address, "POST");
     demo.edit("maxBodyMib: 1", "maxBodyMib: 2");
     demo.apply().expect(0);
     load.assert_none_failed();
     assert!(sockets.iter_mut().all(WebSocket::echoes));
-    if proof() {
+    if is_full_suite() {
         std::thread::sleep(IDLE);
         assert!(sockets.iter_mut().all(WebSocket::echoes));
     }
 }
 
 /// Repeatedly kills one of three instances under load. Returns the WebSockets opened earlier to the other two.
-pub fn comes_and_goes(demo: &Demo, address: &str, gateways: &[&str], host: &str, unit: &str) -> Vec<WebSocket> {
+pub fn kill_instance_under_load(
+    demo: &Demo,
+    address: &str,
+    gateways: &[&str],
+    host: &str,
+    unit: &str,
+) -> Vec<WebSocket> {
     // A server with fewer connections than the others gets more of the new ones.
     let mut sockets: Vec<WebSocket> = Vec::new();
     while sockets.iter().filter(|socket| socket.host != host).count() < 500 {
@@ -170,7 +178,7 @@ pub fn comes_and_goes(demo: &Demo, address: &str, gateways: &[&str], host: &str,
         kib.iter().map(|kib| kib.trim().parse::<u64>().unwrap() / 1024).max().unwrap()
     };
     let at_first = mib();
-    for _ in 0..if proof() { 20 } else { 2 } {
+    for _ in 0..if is_full_suite() { 20 } else { 2 } {
         let killed = demo.invocation(host, unit);
         demo.sh(host, &format!("systemctl kill --signal=KILL {unit}"));
         eventually("it is back", LIMIT, || {
@@ -249,10 +257,10 @@ fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
     demo.sh("node3", "echo 'server { listen 8082; }' > /etc/nginx/conf.d/site.conf; systemctl start nginx");
     let apply = || demo.run(&["apply", "--yes"]);
     assert!(apply().expect(0).stdout.says(msg!("note-service-awaited", service = "api")));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let address = format!("{}:80", demo.platform_vip());
-    assert_eq!(ask(&address, "GET /box/", HOST), (200, "标题：“48” it's\n".to_owned()));
-    assert_eq!(ask(&address, "GET /boxes", HOST).1, "site http");
+    assert_eq!(http_request(&address, "GET /box/", HOST), (200, "标题：“48” it's\n".to_owned()));
+    assert_eq!(http_request(&address, "GET /boxes", HOST).1, "site http");
     assert_eq!(demo.sh("node3", "cat /srv/box/token").trim(), demo.password("service/box/token"));
     demo.sh("node3", "grep -q quorate-service-box /proc/$(pgrep -f '^/bin/busybox httpd')/cgroup");
 
@@ -289,7 +297,9 @@ fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
     demo.edit("unit: nginx", "unit: nginx\n        startSeconds: 2");
     demo.edit("port: 8082", "port: 8084");
     assert!(apply().expect(1).stdout.says(msg!("note-plan-service-port", service = "site")));
-    assert!(ask(&address, "GET /box/", HOST).1.contains("96") && ask(&address, "GET /", HOST).0 == 200);
+    assert!(
+        http_request(&address, "GET /box/", HOST).1.contains("96") && http_request(&address, "GET /", HOST).0 == 200
+    );
     demo.edit("\n        startSeconds: 2", "");
     demo.edit("port: 8084", "port: 8082");
     apply().expect(0);
@@ -300,22 +310,22 @@ fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
     eventually("status says so", LIMIT, || {
         let seen = demo.run(&["status"]);
         seen.stdout.says(msg!("note-service-not-reached", service = "site"))
-            && (seen.code == 4) == (ask(&address, "GET /", HOST).0 == 503)
+            && (seen.code == 4) == (http_request(&address, "GET /", HOST).0 == 503)
     });
     // No gateway reaches the instance, not even one on the same host.
     demo.sh("node3", "nft add rule inet shut input tcp dport 8082 drop");
     eventually("the service is down", LIMIT, || {
         demo.run(&["status"]).stdout.says(msg!("note-service-cut-off", service = "site"))
     });
-    assert_eq!((demo.status().code, ask(&address, "GET /", HOST).0), (4, 503));
+    assert_eq!((demo.status().code, http_request(&address, "GET /", HOST).0), (4, 503));
     demo.sh("node3", "nft delete table inet shut");
 
-    if proof() {
+    if is_full_suite() {
         from_a_registry(&demo, image.trim());
     }
     unmanaged_servers(&demo);
     tls(&demo);
-    if proof() {
+    if is_full_suite() {
         names_and_owners(&demo);
     }
 
@@ -330,7 +340,7 @@ fn containers_units_and_unmanaged_servers_are_published_over_tls_and_tcp() {
     )
     .unwrap();
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_eq!(
         demo.sh(
             "node3",
@@ -400,7 +410,7 @@ fn tls(demo: &Demo) {
     let authority = "-CAfile /etc/quorate/agent/ca.crt";
     assert!(client(authority).contains("site https"), "{}", client(authority));
     assert!(client(&format!("{authority} -alpn h2")).contains("ALPN protocol: h2"));
-    if proof() {
+    if is_full_suite() {
         demo.install("node1", &["curl"]);
         let curl =
             "curl -sS --http2 --cacert /etc/quorate/agent/ca.crt -w ' %{http_version}' https://platform.example.com/";
@@ -421,6 +431,6 @@ fn tls(demo: &Demo) {
         "its subject alone names it"
     );
     assert!(client("-CAfile /etc/quorate/gateway/platform-public.pem").contains("site https"));
-    assert_eq!(ask(&format!("{}:80", demo.platform_vip()), "POST /", HOST).0, 308);
+    assert_eq!(http_request(&format!("{}:80", demo.platform_vip()), "POST /", HOST).0, 308);
     assert!(demo.run(&["status"]).stdout.says(msg!("note-tls-ends")));
 }

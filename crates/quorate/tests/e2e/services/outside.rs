@@ -5,7 +5,7 @@ use std::process::Command;
 use std::time::Duration;
 
 use crate::messages::{Expected, Says, msg};
-use crate::support::web::{HOST, ask, server, told};
+use crate::support::web::{HOST, http_request, server, server_report};
 use crate::support::{Demo, Ended, eventually};
 
 const LIMIT: Duration = Duration::from_secs(30);
@@ -43,10 +43,10 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
     assert_eq!(demo.lab.exec_with_stdin("node3", &take, exported.as_bytes()).unwrap().code, 0, "{exported}");
     demo.apply().expect(0);
     let address = format!("{}13:7070", demo.prefix());
-    assert_eq!(told(&address)["HOST"], "node1");
+    assert_eq!(server_report(&address)["HOST"], "node1");
     let mut gateways = BTreeSet::new();
     eventually("both gateways are used", LIMIT, || {
-        gateways.insert(ask(&address, "GET /.quorate/healthz", HOST).1);
+        gateways.insert(http_request(&address, "GET /.quorate/healthz", HOST).1);
         gateways.len() == 2
     });
 
@@ -59,7 +59,7 @@ fn an_existing_balancer_works_as_exported_and_is_watched() {
     demo.sh("node3", "nft delete table inet shut");
     demo.sh("node2", "systemctl stop quorate-gateway");
     eventually("one gateway is left", LIMIT, || demo.status().code == 3);
-    assert_eq!(told(&address)["HOST"], "node1");
+    assert_eq!(server_report(&address)["HOST"], "node1");
 
     // The same in front of a platform's own ports, once they have been seen open (R517-2).
     let text = std::fs::read_to_string(demo.file()).unwrap();
@@ -119,7 +119,7 @@ fn by_its_name(demo: &Demo) {
         let line =
             format!("quorate_probe_ok{{component=\"endpoint\",name=\"reach-platform-7070\",cluster=\"demo\"}} {ok}");
         let agent = format!("{}11:{}", demo.prefix(), wire::AGENT_PORT);
-        eventually(&line, LIMIT, || ask(&agent, "GET /metrics", HOST).1.contains(&line));
+        eventually(&line, LIMIT, || http_request(&agent, "GET /metrics", HOST).1.contains(&line));
     };
     exports(1);
     set(demo, "disable", &["node1", "node2"]);

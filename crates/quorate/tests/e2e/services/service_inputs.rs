@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::time::Duration;
 
 use crate::messages::{Says, msg};
-use crate::support::web::{HOST, Load, ask, told};
+use crate::support::web::{HOST, Load, http_request, server_report};
 use crate::support::{Demo, HOSTS, eventually};
 
 const LIMIT: Duration = Duration::from_secs(30);
@@ -49,7 +49,7 @@ fn a_directory_is_uploaded_updated_rolled_back_and_not_needed_afterwards() {
     write("plugins/one", b"");
     write("docs/old/page", b"{{ not a variable }}");
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let has_blob = |host| demo.sh(host, "sha256sum '/opt/web/data/a blob'").starts_with(net::hash::of(&blob).hex());
     assert!(has_blob("node1") && has_blob("node2"));
     assert_eq!(demo.sh("node2", "stat -c %a /opt/web/run /opt/web/server.py"), "755\n644\n");
@@ -60,8 +60,8 @@ fn a_directory_is_uploaded_updated_rolled_back_and_not_needed_afterwards() {
     fs::remove_dir_all(dist.join("docs")).unwrap();
     demo.sh("node1", "touch /opt/web/foreign");
     demo.apply().expect(0);
-    demo.nothing_to_do();
-    assert!((0..4).all(|_| told(&address)["VERSION"] == "two"));
+    demo.assert_plan_is_empty();
+    assert!((0..4).all(|_| server_report(&address)["VERSION"] == "two"));
     assert_eq!(demo.sh("node1", "ls /opt/web | xargs"), "data foreign plugins run server.py\n");
 
     // A version that exits, and that has lost a directory.
@@ -129,7 +129,7 @@ fn grpc_and_https_reach_servers_whose_certificates_are_verified() {
     demo.edit("names: [platform.example.com]", "names: [platform.example.com], tls: { redirect: false }");
     demo.append(&KV.replace("@CA@", &format!("{:?}", root.certificate)));
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_eq!(demo.sh("node2", "stat -c '%a %G' /etc/kv/tls.key"), "640 svc-kv\n");
 
     // gRPC with and without TLS, and HTTP, at the same ports. `alarm list` uses the route without `backendTls`.
@@ -138,7 +138,7 @@ fn grpc_and_https_reach_servers_whose_certificates_are_verified() {
     for client in [&plain, &etcdctl(&format!("https://{vip}:443 --cacert /etc/quorate/etcd/ca.crt"))] {
         assert!(demo.sh("node1", &format!("{client} put key value && {client} alarm list")).starts_with("OK"));
     }
-    assert!(ask(&format!("{vip}:80"), "GET /version", HOST).1.contains("etcdserver"));
+    assert!(http_request(&format!("{vip}:80"), "GET /version", HOST).1.contains("etcdserver"));
 
     // A stream delivers messages while it is open. Its instance is not known, so both are written to.
     demo.sh("node1", &format!("systemd-run --quiet --unit watch sh -c '{plain} watch late > /run/watched'"));

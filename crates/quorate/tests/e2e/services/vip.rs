@@ -87,7 +87,7 @@ fn moved(demo: &Demo) {
 fn interrupted(demo: &Demo, (old, new): (&str, &str)) {
     let run = demo.spawn(&["apply", "--yes"]);
     let pid = run.id();
-    eventually("a step is under way", Duration::from_secs(60), || demo.steps_under_way(pid) > 0);
+    eventually("a step is under way", Duration::from_secs(60), || demo.pending_steps(pid) > 0);
     assert!(Command::new("kill").args(["-INT", &pid.to_string()]).status().unwrap().success());
     assert_ne!(Ended::from(run.wait_with_output().unwrap()).code, 0);
     let moved = || !demo.holders(&HOSTS, new).is_empty();
@@ -153,7 +153,7 @@ fn filtered_while_it_serves(demo: &Demo) {
         demo.sh(holder, FILTER);
         let begun = Instant::now();
         eventually("clients are served elsewhere", MOVE_TIMEOUT, || {
-            demo.silent_to_clients(&demo.cluster()).is_empty() && !demo.holders(&HOSTS, vip).contains(&holder)
+            demo.unresponsive_endpoints(&demo.cluster()).is_empty() && !demo.holders(&HOSTS, vip).contains(&holder)
         });
         println!("{vip} left {holder} {:?} after the filter came", begun.elapsed());
         demo.assert_both_vips_answer();
@@ -220,7 +220,8 @@ fn keepalived_killed(demo: &Demo) {
 fn moved_under_a_query(demo: &Demo) {
     let vip = demo.database_vip();
     let holder = demo.holders(&HOSTS, &vip)[0];
-    let mut client = crate::support::writer::connect_patiently(&vip, &demo.password("platform"), MOVE_TIMEOUT).unwrap();
+    let mut client =
+        crate::support::writer::connect_with_timeout(&vip, &demo.password("platform"), MOVE_TIMEOUT).unwrap();
     let writer = demo.galera_writer();
     let sql = |statement: &str| demo.sh(&writer, &format!("mariadb -NBe \"{statement}\""));
     let session = client.connection_id();
@@ -245,7 +246,7 @@ pub fn moved_under_a_reconnecting_client(demo: &Demo) {
         let client = scope.spawn(|| {
             let mut longest = Duration::ZERO;
             while !done.load(Ordering::SeqCst) {
-                let Ok(mut client) = crate::support::writer::connect_patiently(&old, &password, MOVE_TIMEOUT) else {
+                let Ok(mut client) = crate::support::writer::connect_with_timeout(&old, &password, MOVE_TIMEOUT) else {
                     continue;
                 };
                 let mut asked = Instant::now();

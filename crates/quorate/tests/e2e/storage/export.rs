@@ -22,7 +22,7 @@ fn deployed(demo: Demo) -> Demo {
 #[test]
 fn the_export_admits_only_its_clients_and_fails_over_with_their_files() {
     let mut demo = deployed(with_bricks("e2e-export", &format!("{FILE}{EXPORT}")));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     ["node3", "node4"].into_iter().for_each(|host| demo.install(host, &["libnfs-utils"]));
     let url = format!("'nfs://{}106//word?version=4'", demo.prefix());
     let read = format!("timeout 10 nfs-cat {url}");

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 use crate::drills::assert_as_predicted;
 use crate::messages::{Expected, Says, msg};
-use crate::support::cases::{cases, proof};
+use crate::support::cases::{cases, is_full_suite};
 use crate::support::{Demo, eventually, options, untouched};
 
 pub const FILE: &str = "\
@@ -130,7 +130,7 @@ impl Demo {
     }
 
     #[track_caller]
-    pub fn healed(&self, copies: [&str; 2]) {
+    pub fn await_healed(&self, copies: [&str; 2]) {
         eventually("all is healed", HEALING, || self.status().code == 0);
         let sums = format!("cd {BRICK} && find * -type f -exec sha256sum {{}} + | sort");
         let [one, other] = copies.map(|host| self.sh(host, &sums));
@@ -155,7 +155,7 @@ fn flushed_data_survives_any_host_and_stale_data_is_not_served() {
     demo.edit(" directory: /srv/other,", "");
     assert_eq!(demo.try_sh("node1", "ls -d /etc/quorate /grdata").1, "", "something was begun");
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_eq!(demo.sh("node4", "findmnt -no PROPAGATION /grdata").trim(), "shared", "RA16-23");
 
     bricks_are_lost(&mut demo, ["node1", "node2"]);
@@ -171,7 +171,7 @@ fn three_copies_survive_the_loss_of_any_host() {
     let mut demo = fresh("e2e-three-copies", &file, ALL.len());
     demo.apply().expect(0);
     bricks_are_lost(&mut demo, ["node2", "node3"]);
-    demo.healed(["node1", "node2"]);
+    demo.await_healed(["node1", "node2"]);
 
     // The only remaining copy is stale.
     demo.sh("node4", "echo old > /grdata/late; sync /grdata/late");
@@ -184,7 +184,7 @@ fn three_copies_survive_the_loss_of_any_host() {
         assert_ne!(demo.try_sh(host, "dd if=/grdata/late iflag=direct bs=1M count=1").1, "old\n", "{host}");
     }
     demo.lab.start_all(&["node2", "node3"]).unwrap();
-    demo.healed(["node1", "node2"]);
+    demo.await_healed(["node1", "node2"]);
     assert_eq!(demo.sh("node1", "cat /grdata/late"), "new\n");
 }
 
@@ -211,7 +211,7 @@ fn bricks_are_lost(demo: &mut Demo, copies: [&str; 2]) {
         }
         users.await_writes(demo, host);
         users.stop(demo, if fault == "fill" { "" } else { host });
-        demo.healed(copies);
+        demo.await_healed(copies);
     }
 }
 
@@ -222,7 +222,7 @@ fn a_partly_created_file_is_healed(demo: &Demo) {
     demo.sh("node4", "mv /grdata/half /grdata/whole");
     demo.sh("node1", "systemctl start quorate-brick");
     eventually("it has its new name", HEALING, || demo.try_sh("node1", &format!("test ! -e {BRICK}/half")).0 == 0);
-    demo.healed(["node1", "node2"]);
+    demo.await_healed(["node1", "node2"]);
 }
 
 /// A brick has returned but is not healed yet, and a client removes directories that are empty only on some bricks.
@@ -241,7 +241,7 @@ fn removals_that_some_bricks_refused_are_healed(demo: &Demo, mount: &str) {
     assert!(names("node1").starts_with("a/emptied a/emptied/file c/left"), "{}", names("node1"));
     healers("start");
     eventually("all agree", HEALING, || BRICKS.iter().all(|host| names(host) == "b/filled b/filled/file c/moved\n"));
-    demo.healed(["node1", "node2"]);
+    demo.await_healed(["node1", "node2"]);
 }
 
 /// node1 misses a large write, and node2 is lost before it has healed node1.
@@ -250,7 +250,7 @@ fn a_stale_copy_is_not_served(demo: &mut Demo) {
     demo.lab.kill("node1").unwrap();
     let write = format!(
         "head -c {}M /dev/urandom | tee /grdata/big | sha256sum; sync /grdata/big",
-        if proof() { 1024 } else { 64 }
+        if is_full_suite() { 1024 } else { 64 }
     );
     let sum = demo.sh("node4", &write);
     // Stop the healers, so that healing cannot finish even on a fast machine.
@@ -270,7 +270,7 @@ fn a_stale_copy_is_not_served(demo: &mut Demo) {
     assert_eq!(demo.storage().0, "lost");
     demo.lab.start("node2").unwrap();
     demo.run(&["apply", "--yes"]);
-    demo.healed(["node1", "node2"]);
+    demo.await_healed(["node1", "node2"]);
     assert_eq!(demo.sh("node1", "sha256sum < /grdata/big"), sum);
 }
 
@@ -382,8 +382,8 @@ fn replaced_under_open_files(from_image: bool) {
                 .for_each(|host| drop(demo.sh(host, "systemctl stop files; sed -i /lock/d /srv/log")));
         }
         users.stop(&demo, "");
-        demo.healed(copies);
-        demo.nothing_to_do();
+        demo.await_healed(copies);
+        demo.assert_plan_is_empty();
     }
 
     // The client hosts start first, and still finish booting.
@@ -397,7 +397,7 @@ fn replaced_under_open_files(from_image: bool) {
     );
     assert_eq!(demo.storage().0, "lost");
     demo.lab.start_all(&copies).unwrap();
-    demo.healed(copies);
+    demo.await_healed(copies);
     assert_eq!(demo.sh("node4", "cat /var/lib/quorate-services/notes/read"), "kept\n");
 
     assert!(demo.run(&["destroy", "--yes", "demo"]).expect(0).stdout.contains(BRICK), "what stays is named");
@@ -442,7 +442,7 @@ fn split_brain_needs_two_copies_without_an_arbiter() {
             let repair = said.split('`').find(|part| part.contains("source-brick")).unwrap();
             demo.sh("node1", &repair.replace("FILE", "/file").replace("ADDRESS", &format!("{}11", demo.prefix())));
         }
-        demo.healed(["node1", "node2"]);
+        demo.await_healed(["node1", "node2"]);
         assert!(demo.sh("node4", "cat /grdata/file").starts_with(if parts { "node1" } else { "node2" }));
     }
 }
@@ -460,7 +460,7 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
     let mounts = |demo: &Demo| demo.sh("node1", "findmnt -rno TARGET | grep -v '^/run/' | sort");
     let before = mounts(&demo);
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let now = mounts(&demo);
     assert_eq!(now.replacen("/mnt/data/shared\n", "", 1), before, "nothing else has come to the host");
     assert_eq!(demo.sh("node4", "findmnt -no PROPAGATION /mnt/data/shared").trim(), "shared");
@@ -478,8 +478,8 @@ fn bare_hosts_mount_it_in_their_own_namespace() {
     demo.lab.kill("node1").unwrap();
     demo.sh("node4", "echo kept | dd of=/var/data/shared/note conv=fsync");
     demo.lab.start("node1").unwrap();
-    demo.healed(["node1", "node2"]);
-    if proof() {
+    demo.await_healed(["node1", "node2"]);
+    if is_full_suite() {
         removals_that_some_bricks_refused_are_healed(&demo, "/var/data/shared");
     }
     assert_eq!(demo.sh("node1", "cat /var/data/shared/note"), "kept\n");
@@ -513,12 +513,12 @@ fn the_rainbond_examples_are_deployed_and_drilled() {
                      systemctl start mariadb; mariadb -e \"GRANT ALL ON *.* TO rainbond IDENTIFIED BY 'of-the-keeper'\"";
         demo.sh(&format!("node{keeper}"), serve);
         demo.apply().expect(0);
-        demo.nothing_to_do();
+        demo.assert_plan_is_empty();
 
         let cluster = demo.cluster();
         let volume = cluster.glusterfs().unwrap();
         let mounted: Vec<_> = volume.mounts[0].hosts.iter().map(model::HostName::as_str).collect();
-        demo.assert_content("grctl", &mounted);
+        demo.assert_installer_requirements("grctl", &mounted);
         demo.sh("node1", "test ! -e /etc/systemd/system/etcd.service.d && ! pgrep etcd");
         let output = demo.directory().join("handover");
         eventually("grctl is given the example as it stands", Duration::from_secs(30), || {

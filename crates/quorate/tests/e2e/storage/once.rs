@@ -8,7 +8,7 @@ use lab::{Cut, Health, Options};
 use crate::drills::assert_as_predicted;
 use crate::messages::{Says, msg};
 use crate::services::{IMAGE, PODMAN};
-use crate::support::cases::{cases, proof};
+use crate::support::cases::{cases, is_full_suite};
 use crate::support::{Demo, eventually, options};
 
 pub const FILE: &str = "\
@@ -102,7 +102,7 @@ fn a_singleton_moves_with_its_address_and_its_former_host_is_fenced() {
             .unwrap();
     }
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let [first, standby] = demo.active_and_standby("store");
     demo.serves(first, "v1");
     demo.sh(standby, "systemctl start quorate-service-store; ! pgrep -f '^/usr/bin/python3 /srv/once.py'");
@@ -152,7 +152,7 @@ fn a_singleton_moves_with_its_address_and_its_former_host_is_fenced() {
     demo.serves(standby, "v2");
     demo.run(&["node", "undrain", holder]).expect(0);
 
-    if proof() {
+    if is_full_suite() {
         let faults = ["kill host node1", "kill host node2", "stop service/store node1", "stop service/store node2"];
         let words: Vec<_> = faults.iter().flat_map(|fault| ["--fault", fault]).collect();
         assert_as_predicted(&demo.drill_for("25", &words), faults.len());

@@ -53,5 +53,5 @@ fn isolate_and_rejoin(demo: &mut Demo, blamed: &str, file: &str, changes: &str) 
     let read =
         format!("for i in $(seq 80); do dd if=/grdata/{file} iflag=direct bs=1M status=none 2>&1; sleep 0.1; done");
     assert_eq!(demo.sh("node4", &format!("{read} | uniq")), "acknowledged\n");
-    demo.healed(["node1", "node2"]);
+    demo.await_healed(["node1", "node2"]);
 }

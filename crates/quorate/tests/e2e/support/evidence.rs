@@ -32,7 +32,7 @@ impl Drop for Demo {
 impl Demo {
     /// Runs a command. If `apply` hangs, fails the test with its output and the hosts' pending jobs. The test runner's
     /// own timeout would show neither.
-    pub fn to_its_end(&self, words: &[&str]) -> Ended {
+    pub fn run_to_completion(&self, words: &[&str]) -> Ended {
         let child = self.spawn(words);
         if words[0] != "apply" {
             return child.wait_with_output().unwrap().into();

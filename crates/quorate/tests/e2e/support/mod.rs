@@ -239,7 +239,7 @@ impl Demo {
     #[track_caller]
     pub fn run(&self, words: &[&str]) -> Ended {
         let line = words.join(" ");
-        let ended: Ended = timed(&line, || self.to_its_end(words));
+        let ended: Ended = timed(&line, || self.run_to_completion(words));
         *self.last.lock().unwrap() = format!("quorate {line}: exit {}\n{}{}", ended.code, ended.stdout, ended.stderr);
         if words[0] == "status" && ended.code == 0 {
             // `status` evaluates the file that was applied last. Upgrade tests also run earlier releases, which have
@@ -287,7 +287,7 @@ impl Demo {
 
     #[track_caller]
     fn assert_served(&self, cluster: &model::Cluster, ended: &Ended) {
-        let silent = self.silent_to_clients(cluster);
+        let silent = self.unresponsive_endpoints(cluster);
         assert!(
             silent.is_empty(),
             "called healthy, and no answer from {silent:?}:
@@ -298,7 +298,7 @@ impl Demo {
 
     /// The endpoints that do not respond to clients. This machine expects a page from the gateway and a handshake from
     /// the database. `etcdctl` on a host tries a quorum read.
-    pub fn silent_to_clients(&self, cluster: &model::Cluster) -> Vec<String> {
+    pub fn unresponsive_endpoints(&self, cluster: &model::Cluster) -> Vec<String> {
         let reads = |member: &&model::Host| {
             let read = format!(
                 "PATH=$PATH:/opt/quorate/bin; {} get any",
@@ -374,7 +374,7 @@ impl Demo {
 
     /// Asserts that the engines report one Galera cluster and one etcd cluster, each with three members.
     #[track_caller]
-    pub fn assert_one_of_each(&self) {
+    pub fn assert_single_etcd_and_galera(&self) {
         let galera: Vec<_> = HOSTS.iter().map(|h| self.galera(h)).collect();
         assert!(galera.iter().all(|g| *g == galera[0] && g.1 == "3" && g.0.len() == 36), "{galera:?}");
         let etcd: Vec<_> = HOSTS
@@ -406,13 +406,13 @@ impl Demo {
     }
 
     /// Whether the operator's journal of this run has a step's intent but no result.
-    pub fn intent_stands(&self, pid: u32, step: &str) -> bool {
+    pub fn is_step_pending(&self, pid: u32, step: &str) -> bool {
         let Some(directory) = self.run_directory(pid) else { return false };
         is_pending(&std::fs::read_to_string(directory.join("journal.jsonl")).unwrap_or_default(), step)
     }
 
     /// The number of steps that have started but not finished, according to the operator's journal of this run.
-    pub fn steps_under_way(&self, pid: u32) -> usize {
+    pub fn pending_steps(&self, pid: u32) -> usize {
         let journal =
             self.run_directory(pid).map(|d| std::fs::read_to_string(d.join("journal.jsonl")).unwrap_or_default());
         let mut last = std::collections::BTreeMap::new();
@@ -425,7 +425,7 @@ impl Demo {
     }
 
     /// Whether a host's journal of this run has a step's intent but no result.
-    pub fn intent_stands_on(&self, host: &str, pid: u32, step: &str) -> bool {
+    pub fn is_step_pending_on(&self, host: &str, pid: u32, step: &str) -> bool {
         is_pending(&self.try_sh(host, &format!("grep -e '-{pid}\"' /var/lib/quorate/journal.jsonl")).1, step)
     }
 
@@ -447,7 +447,7 @@ impl Demo {
     /// Asserts that etcd and Galera have all members, both virtual IPs respond and the plan is empty.
     #[track_caller]
     pub fn assert_converged(&self) {
-        self.assert_one_of_each();
+        self.assert_single_etcd_and_galera();
         self.assert_both_vips_answer();
         let steps = self.run(&["plan", "--json"]).expect(0).json()["steps"].clone();
         assert_eq!(steps.as_array().map(Vec::len), Some(0), "{steps}");

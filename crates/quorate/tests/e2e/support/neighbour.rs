@@ -31,7 +31,7 @@ impl Neighbour {
 
     /// Asserts that after a restart the server has its data and none of the cluster's settings.
     #[track_caller]
-    pub fn assert_as_it_was(&self, demo: &Demo) {
+    pub fn assert_unchanged(&self, demo: &Demo) {
         let ask = "mariadb --no-defaults --socket=/srv/shop/socket -NBe 'SELECT @@port, @@extra_port, @@datadir' shop";
         assert_eq!(demo.sh(self.0, &format!("systemctl restart {UNIT} && {ask}")), "3310\t0\t/srv/shop/\n");
     }

@@ -42,7 +42,7 @@ impl Demo {
         }
     }
 
-    fn wait_until_healthy(self) -> Self {
+    fn once_healthy(self) -> Self {
         eventually("all is well after the hosts have booted", LIMIT, || self.status().code == 0);
         self
     }
@@ -63,7 +63,7 @@ fn boot_snapshot(name: &str, example: &str, place: &Path) -> Option<Demo> {
     };
     let demo = Demo::on_lab(lab, example, &key_file(place));
     copy(&place.join(OPERATOR), &demo.state());
-    Some(demo.wait_until_healthy())
+    Some(demo.once_healthy())
 }
 
 fn deploy_and_save(lab: LabGuard, example: &str, place: &Path) -> Demo {
@@ -81,7 +81,7 @@ fn deploy_and_save(lab: LabGuard, example: &str, place: &Path) -> Demo {
     let unfinished = place.join("unfinished");
     copy(&demo.state(), &unfinished);
     fs::rename(unfinished, place.join(OPERATOR)).unwrap();
-    demo.wait_until_healthy()
+    demo.once_healthy()
 }
 
 /// Removes the snapshots of other builds, unless a lab uses them.

@@ -23,7 +23,7 @@ fn send(address: &str, head: &str) -> io::Result<TcpStream> {
 }
 
 /// Returns the status and body, or 0 and the error if there is no response. `more` has additional header lines.
-pub fn ask(address: &str, request: &str, more: &str) -> (u16, String) {
+pub fn http_request(address: &str, request: &str, more: &str) -> (u16, String) {
     let mut page = String::new();
     let head = format!("{request} HTTP/1.1\r\nConnection: close\r\n{more}\r\n\r\n");
     match send(address, &head).and_then(|mut stream| stream.read_to_string(&mut page)) {
@@ -36,8 +36,8 @@ pub const HOST: &str = "Host: platform.example.com";
 
 /// The server's JSON report about itself and the request.
 #[track_caller]
-pub fn told(address: &str) -> serde_json::Value {
-    let (status, body) = ask(address, "GET /", &format!("{HOST}\r\nX-Forwarded-For: 192.0.2.1"));
+pub fn server_report(address: &str) -> serde_json::Value {
+    let (status, body) = http_request(address, "GET /", &format!("{HOST}\r\nX-Forwarded-For: 192.0.2.1"));
     assert_eq!(status, 200, "{body}");
     serde_json::from_str(&body).unwrap()
 }
@@ -62,7 +62,7 @@ impl Load {
             std::thread::spawn(move || {
                 let (begun, mut asked, mut failed) = (Instant::now(), 0, Vec::new());
                 while !stop.load(Ordering::Relaxed) {
-                    let (status, body) = ask(&address, &request, HOST);
+                    let (status, body) = http_request(&address, &request, HOST);
                     failed.extend((status != 200).then(|| format!("{:?} {request}: {status} {body}", begun.elapsed())));
                     asked += 1;
                     std::thread::sleep((Duration::from_millis(20) * asked).saturating_sub(begun.elapsed()));

@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use components::Capability;
 use drill::checker::{Findings, check};
-use drill::history::{Act, Client, Copy, Final, History, Kind, Operation, Outcome, Value};
+use drill::history::{Act, Client, DataCopy, FinalState, History, Kind, Operation, Outcome, Value};
 use mysql::prelude::Queryable;
 use mysql::{Conn, OptsBuilder};
 
@@ -96,8 +96,8 @@ impl Witness {
         // All copies are equal, so any host stands in for the endpoint.
         let places = std::iter::once((None, hosts[0])).chain(hosts.iter().map(|h| (Some((*h).to_owned()), *h)));
         let copies =
-            places.map(|(host, at)| Copy { capability: Capability::Database, host, values: Ok(rows(demo, at)) });
-        let findings = check(&history, Some(&Final { copies: copies.collect() }));
+            places.map(|(host, at)| DataCopy { capability: Capability::Database, host, values: Ok(rows(demo, at)) });
+        let findings = check(&history, Some(&FinalState { copies: copies.collect() }));
         WitnessReport { history, findings }
     }
 }
@@ -132,7 +132,7 @@ impl WitnessReport {
 
     /// Asserts that the checker found no violation and read every copy, and that over 100 writes were acknowledged.
     #[track_caller]
-    pub fn assert_true(&self) {
+    pub fn assert_consistent(&self) {
         assert!(self.findings.faults().is_empty(), "{:#?}", self.findings);
         assert!(self.findings.unread.is_empty(), "{:#?}", self.findings.unread);
         assert!(self.acknowledged().values().sum::<usize>() > 100, "hardly anything was written");

@@ -35,11 +35,11 @@ pub struct Written {
 
 /// Connects with the application's account.
 pub fn connect(address: &str, password: &str) -> Result<Conn, mysql::Error> {
-    connect_patiently(address, password, Duration::from_secs(5))
+    connect_with_timeout(address, password, Duration::from_secs(5))
 }
 
 /// Like [`connect`], with `patience` as the read timeout.
-pub fn connect_patiently(address: &str, password: &str, patience: Duration) -> Result<Conn, mysql::Error> {
+pub fn connect_with_timeout(address: &str, password: &str, patience: Duration) -> Result<Conn, mysql::Error> {
     Conn::new(
         OptsBuilder::new()
             .ip_or_hostname(Some(address))

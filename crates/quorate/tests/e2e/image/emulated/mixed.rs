@@ -85,7 +85,7 @@ fn an_arm_host_joins_becomes_primary_and_its_backup_restores_on_x86() {
 
     // From here on, the operator has neither the image files nor the first operator's state.
     fs::remove_dir_all(demo.state()).unwrap();
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let status = demo.status().stdout;
     for architecture in ["x86_64", "aarch64"] {
         assert!(status.says(msg!("note-status-engines-of", architecture = architecture)), "{status}");
@@ -122,5 +122,5 @@ fn an_arm_host_joins_galera_by_state_transfer() {
     join(&demo);
     insert(&demo, ARM, 2);
     wait_for_rows(&demo, "node1", "platform", 2);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }

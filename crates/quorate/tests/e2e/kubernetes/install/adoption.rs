@@ -62,5 +62,5 @@ pub fn a_release_from_the_handover_is_adopted(demo: &Demo) {
     assert!(objects.split(' ').all(|uid| kept.contains(uid)), "{objects}\n{kept}");
     assert_state(demo, "adopted");
     await_login(demo, &administrator(demo));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }

@@ -11,7 +11,7 @@ use crate::support::Demo;
 
 pub fn unchanged_input_runs_nothing(demo: &mut Demo) {
     let before = (revisions(demo), hook_runs(demo));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let applied = demo.run(&["apply", "--yes"]).expect(0);
     assert!(!output(&applied).says(msg!("note-platform-ready")), "{applied:?}");
     assert_eq!((revisions(demo), hook_runs(demo)), before);
@@ -43,7 +43,7 @@ pub fn a_changed_value_is_shown_and_applied_in_place(demo: &mut Demo) {
     let fields = [".spec.region", ".spec.keystone.bootstrapPassword", ".spec.generated"];
     assert_eq!(fields.map(|path| field(demo, CLUSTER, path)), ["north", "second-secret", "kept"]);
     assert_eq!((identities(demo), revisions(demo).len(), hook_runs(demo)), (objects, count + 1, runs + 1));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 pub fn dropping_a_value_that_locates_data_is_refused(demo: &mut Demo) {
@@ -65,7 +65,7 @@ pub fn removing_the_key_deletes_nothing(demo: &mut Demo) {
     let (account, before) = (administrator(demo), (identities(demo), revisions(demo)));
     let install = edit_platform(demo, |platform| platform.as_object_mut().unwrap().remove("install").unwrap());
     demo.settles(&["apply", "--yes"]);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_eq!((identities(demo), revisions(demo)), before);
     assert_state(demo, "unmanaged");
     await_login(demo, &account);

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use super::fixture::*;
-use crate::drills::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::kubernetes::site::LIMIT;
 use crate::support::{Demo, HOSTS, eventually};
 
@@ -16,14 +16,14 @@ pub fn status_needs_a_login(demo: &mut Demo) {
     let ready = field(demo, WEB, ".status.readyReplicas");
     query(demo, "RENAME TABLE hidden TO users");
     assert_eq!(ready, "3");
-    demo.is_well();
+    demo.wait_until_healthy();
 }
 
 pub fn busy_pods_cause_no_failover(demo: &mut Demo) {
     demo.sh("node1", &format!("rm {}/etcd.service.d/* && systemctl daemon-reload", wire::LOCAL_UNITS));
     demo.sh("node2", "systemctl set-property keepalived.service CPUWeight=3000");
     demo.settles(&["apply", "--yes"]);
-    demo.is_well();
+    demo.wait_until_healthy();
     let each_host = |command: &str| HOSTS.map(|host| demo.sh(host, command).trim().to_owned());
     let weights = |unit: &str| each_host(&format!("systemctl show --property=CPUWeight --value {unit}"));
     for (unit, weight) in [("etcd.service", "2000"), ("system.slice", "400"), ("user.slice", "200")] {
@@ -41,7 +41,7 @@ pub fn busy_pods_cause_no_failover(demo: &mut Demo) {
     demo.sh(OBSERVER, &format!("{}wait", pods.split_whitespace().map(start).collect::<String>()));
     assert!(started.elapsed().as_secs() >= 40, "the pods must stay busy");
     assert_eq!((servers(), holders()), before);
-    demo.is_well();
+    demo.wait_until_healthy();
 }
 
 pub fn a_drill_uses_the_platform(demo: &mut Demo) {
@@ -51,7 +51,7 @@ pub fn a_drill_uses_the_platform(demo: &mut Demo) {
     let (before, fault) = (written(demo), format!("kill host {host}"));
     // At the default rate, the clients and a starting host overload two cores.
     let report = assert_as_predicted(&demo.drill_for("40", &["--fault", &fault, "--interval", "200"]), 1);
-    assert_eq!(said(&report, &fault, "platform"), (true, "served"));
-    demo.is_well();
+    assert_eq!(prediction_and_observation(&report, &fault, "platform"), (true, "served"));
+    demo.wait_until_healthy();
     assert_ne!(written(demo), before, "the drill must write through the platform");
 }

@@ -31,7 +31,7 @@ pub fn a_release_outlives_the_cli(demo: &mut Demo) {
     eventually("the release finishes", LIMIT, || demo.run(&["plan", "--json"]).json()["steps"] == json!([]));
     assert_eq!(revisions(demo)[count..], ["deployed"]);
     assert_eq!((field(demo, CLUSTER, ".spec.region").as_str(), hook_runs(demo)), ("killed", runs + 1));
-    demo.is_well();
+    demo.wait_until_healthy();
 }
 
 pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
@@ -60,7 +60,7 @@ pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
     demo.lab.start("node1").unwrap();
     // node1 reports its interrupted step until a run reaches it.
     eventually("a run includes node1", LIMIT, || demo.run(&["apply", "--yes"]).code == 0);
-    demo.is_well();
+    demo.wait_until_healthy();
     assert_eq!((revisions(demo).len(), identities(demo)), (count + 2, objects));
     assert_state(demo, "resumed");
     // The release has placed all replicas on the other nodes.
@@ -70,5 +70,5 @@ pub fn another_host_resumes_a_pending_release(demo: &mut Demo) {
         ["coredns", "default-cloudpods-web"].iter().all(|name| pods.contains(name))
     });
     kubectl(demo, &format!("rollout status {WEB} --timeout=120s"));
-    demo.is_well();
+    demo.wait_until_healthy();
 }

@@ -40,7 +40,7 @@ pub fn a_missing_image_and_a_downgrade_change_nothing(demo: &mut Demo) {
         refused(demo, &["apply", "--yes"], &because);
         fs::write(demo.file(), &file).unwrap();
         assert_eq!(observe(), before);
-        demo.nothing_to_do();
+        demo.assert_plan_is_empty();
     };
 
     use_version(demo, "4.0.9");
@@ -76,7 +76,7 @@ pub fn an_upgrade_takes_a_backup_and_upgrades_crds(demo: &mut Demo) {
     assert!(is_migrated_to(demo, to));
     assert_eq!(identities(demo), objects);
     assert_state(demo, "upgraded");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 pub fn a_failed_upgrade_stays_until_it_is_restored(demo: &mut Demo) {
@@ -99,11 +99,11 @@ pub fn a_failed_upgrade_stays_until_it_is_restored(demo: &mut Demo) {
     refused(demo, &["apply", "--yes"], msg!("note-platform-downgrade", from = to, to = from));
     let restored = demo.run(&["platform", "restore", "--yes", "--json"]).expect(0).json();
     assert_eq!(restored["set"]["version"], from, "{restored:#}");
-    demo.is_well();
+    demo.wait_until_healthy();
     assert_eq!(deployed(demo), [from; 3]);
     assert!(!is_migrated_to(demo, to));
     assert_state(demo, "before");
     assert_eq!((revisions(demo), identities(demo)), (history, objects));
     await_login(demo, &account);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }

@@ -74,7 +74,7 @@ fn run_without_outage(demo: &Demo, words: &[&str]) -> String {
     println!("{words:?}: no answer of the API, and no page, for {gaps:.2?}");
     assert!(gaps.iter().all(|gap| *gap <= FAILOVER));
     assert!(former().is_err_and(is_refused) && demo.api_write()());
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     said
 }
 

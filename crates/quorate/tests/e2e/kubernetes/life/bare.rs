@@ -19,7 +19,7 @@ fn deployed(lab: &str, example: &str, nodes: &[&str], release: Release) -> Demo 
     let file = example.replace("spec:\n", &format!("spec:\n  engines: {}\n", image()));
     let hosts = Options { bare: true, release, ..options(lab, nodes.len()) };
     let demo = Demo::with_kubernetes_on(hosts, (&file, nodes.last().unwrap()), &[VERSION]);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     demo.start_pods();
     demo.pods_answer("node1", nodes);
     demo
@@ -56,7 +56,7 @@ fn pods_keep_running_while_the_runtime_changes_to_the_image_and_back() {
         eventually("both servers run", LIMIT, || processes().lines().count() == 2);
         let before = processes();
         demo.settles(&["apply", "--yes", "--engines", source]);
-        demo.nothing_to_do();
+        demo.assert_plan_is_empty();
         assert!(
             demo.sh("node1", "readlink /proc/$(systemctl show -p MainPID --value containerd)/exe").starts_with(place)
         );

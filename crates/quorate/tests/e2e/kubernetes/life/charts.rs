@@ -25,7 +25,7 @@ spec:
 /// Deploys the file and runs `handover`. Returns the cluster and the printed steps.
 fn handed_over(name: &str, file: &str) -> (Demo, String) {
     let demo = Demo::with_kubernetes(name, (file, "node1"), 1, &[VERSION], Release::Trixie);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let output = demo.directory().join("handover");
     let steps = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
     assert!(!checks_console(&demo), "the platform is not installed yet");
@@ -103,5 +103,5 @@ fn rainbond_6_gets_its_ports_its_runtime_and_its_database() {
         .replace("port: 80", "port: 7070");
     demo.create("node1", &pods);
     eventually("status checks the console", LIMIT, || checks_console(&demo));
-    demo.is_well();
+    demo.wait_until_healthy();
 }

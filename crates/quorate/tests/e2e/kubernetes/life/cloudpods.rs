@@ -14,7 +14,7 @@ const EXAMPLE: &str = include_str!("../../../../../../examples/cloudpods-kuberne
 fn its_console_is_at_the_virtual_ip() {
     let file = EXAMPLE.replace("1.24.17", "1.29.4");
     let mut demo = Demo::with_kubernetes("e2e-kube-cloudpods", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let output = demo.directory().join("handover");
     let said = demo.run(&["handover", "--output", output.to_str().unwrap()]).expect(0).stdout;
     assert!(said.contains("helm install default") && !said.contains("ocboot.") && !said.contains("ssh-"), "{said}");
@@ -51,7 +51,7 @@ fn its_console_is_at_the_virtual_ip() {
     let console = format!("{}:443", demo.platform_vip()).parse().unwrap();
     eventually("the console answers", LIMIT, || web(console));
     assert!(pages(&demo));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     let (holder, requests) = (demo.holders(&MASTERS, &demo.platform_vip())[0], Requests::start(move || web(console)));
     std::thread::sleep(Duration::from_secs(1));

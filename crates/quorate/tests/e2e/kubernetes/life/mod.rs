@@ -97,7 +97,7 @@ fn control_plane_nodes_and_workers_are_added_replaced_and_removed() {
     let left = ["node3", "node4", "node6", "node7", "node8"];
     assert_eq!(demo.nodes("node7"), left.map(|node| format!("{node} Ready v1.30.3")));
     demo.pods_answer("node7", &left);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     demo.run(&["destroy", "--yes", "demo"]).expect(0);
     for host in ["node2", "node3", "node5"] {
@@ -135,7 +135,7 @@ fn versions_and_certificates_change_under_requests() {
     let api_servers = Watch::with_interval(&demo, 6443, Duration::from_millis(100));
     for step in ["kubernetes/node2/run", "kubelet/node4/run"] {
         let run = demo.spawn(&["apply", "--yes"]);
-        eventually(step, 2 * LIMIT, || demo.intent_stands(run.id(), step));
+        eventually(step, 2 * LIMIT, || demo.is_step_pending(run.id(), step));
         std::thread::sleep(Duration::from_secs(2));
         demo.kill_run(run);
     }
@@ -148,7 +148,7 @@ fn versions_and_certificates_change_under_requests() {
     eventually("all pods are new", LIMIT, || {
         !demo.kubectl("node1", "-n kube-system get pods -o yaml").contains(":v1.29.4")
     });
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert!(demo.run(&["status"]).stdout.says(msg!(
         "note-kubernetes-kubelets",
         version = "v1.30.3",
@@ -243,7 +243,7 @@ fn certificates_are_renewed(demo: &Demo) {
         });
         eventually("none ends soon", LIMIT, || demo.sh(master, EXPIRING).is_empty());
     }
-    demo.is_well();
+    demo.wait_until_healthy();
     let gap = writes.longest_gap();
     println!("renewal: no write for {gap:.2?}");
     assert!(gap <= FAILOVER);
@@ -256,7 +256,7 @@ fn certificates_are_renewed(demo: &Demo) {
 fn apply_renews_before_the_node_daemon(demo: &Demo) {
     demo.sh("node2", &AGE.replace("358d", "265d").replace("700000", "9000000"));
     assert!(demo.sh("node2", EXPIRING).contains("apiserver.crt"));
-    demo.is_well();
+    demo.wait_until_healthy();
     demo.settles(&["apply", "--yes"]);
     // A kubelet renews its certificate on its own schedule.
     assert!(demo.sh("node2", EXPIRING).lines().all(|file| file.starts_with("/var/lib/kubelet/")));
@@ -268,7 +268,7 @@ fn a_full_etcd_of_kubernetes_does_not_keep_the_database_from_failing_over() {
     let mut demo = Demo::with_kubernetes("e2e-kube-full", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);
     demo.start_pods();
     demo.pods_answer("node1", &MASTERS);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     a_snapshot_is_restored(&demo);
     let alerts = Prometheus::watch(&demo);
     alerts.fires("KubernetesQuota", &[]);
@@ -307,7 +307,7 @@ fn a_snapshot_is_restored(demo: &Demo) {
     demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     assert!(!demo.kubectl("node2", "get configmaps").contains("later"));
     demo.pods_answer("node2", &MASTERS);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 #[test]
@@ -321,7 +321,7 @@ fn the_newest_config_format_runs_on_debian_13_with_a_custom_network_plugin() {
         demo.kubectl("node1", "get node node1 -o jsonpath={.spec.podCIDR}; ls /etc/cni/net.d"),
         "10.244.0.0/24own.conflist\n"
     );
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     a_snapshot_is_restored_under_new_cas(&mut demo);
 }
 
@@ -346,9 +346,9 @@ fn a_snapshot_is_restored_under_new_cas(demo: &mut Demo) {
     let published = || demo.kubectl("node1", "-n kube-system get configmap kube-root-ca.crt -o 'jsonpath={.data.*}'");
     eventually("pods are given the new authority", LIMIT, || published() == authority());
     demo.lab.kill("node1").and_then(|()| demo.lab.start("node1")).unwrap();
-    demo.is_well();
+    demo.wait_until_healthy();
     demo.pods_answer("node1", &["node1"]);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 #[test]
@@ -392,5 +392,5 @@ fn the_backups_restore_pods_and_cas_after_a_total_loss() {
     demo.pods_answer("node2", &MASTERS);
     assert!(former() && !since());
     assert_eq!(demo.secret_value("node2", "survivor"), secret);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }

@@ -27,5 +27,5 @@ fn an_address_pinned_in_coredns_is_reported() {
     edit(&format!("s/^\\( *\\)errors/&\\n\\1hosts {{\\n\\1  {address} {NAME}\\n\\1  fallthrough\\n\\1}}/"));
     eventually("it is named", LIMIT, || demo.run(&["status"]).stdout.says(msg!("note-platform-name-in-coredns")));
     edit(&format!("/{NAME}/d"));
-    demo.is_well();
+    demo.wait_until_healthy();
 }

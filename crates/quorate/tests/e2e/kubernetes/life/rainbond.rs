@@ -10,7 +10,7 @@ use base64::engine::general_purpose::STANDARD;
 use lab::Release;
 use serde_json::json;
 
-use crate::bootstrap::says;
+use crate::bootstrap::assert_output;
 use crate::kubernetes::site::{LIMIT, MASTERS};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, eventually};
@@ -39,7 +39,7 @@ fn the_charts_prerequisites_are_met() {
     let storage = "glusterfs: { systemDisk: true }\n    export: { vip: 10.88.0.106 }";
     let file = EXAMPLE.replace("1.27.16", "1.20.3, etcdProxy: true").replace("glusterfs: {}", storage);
     let demo = Demo::with_kubernetes("e2e-kube-rainbond", (&file, "node3"), 3, &["1.20.3"], Release::Bookworm);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let output = demo.directory().join("handover");
     // These hosts saturate two cores, so a probe of the single health check in `handover` can time out.
     let mut said = String::new();
@@ -72,7 +72,7 @@ fn the_charts_prerequisites_are_met() {
     workers_reach_etcd_while_a_member_hangs(&demo);
     demo.edit("etcdProxy: true", "etcdProxy: grpc");
     demo.settles(&["apply", "--yes"]);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert!(demo.sh("node2", "ss -Hltnp 'sport = 2379'").contains("\"etcd\""));
     workers_reach_etcd_while_a_member_hangs(&demo);
     demo.edit("etcdProxy: grpc", "etcdProxy: false");
@@ -88,7 +88,7 @@ fn the_charts_prerequisites_are_met() {
         "node1",
         &format!("-n rbd-system delete secret {name}; kubectl -n rbd-system create secret generic {name}"),
     );
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     images_come_through_the_proxy(&demo);
     the_node_daemon_restarts_with_a_new_binary(&demo);
 }
@@ -118,7 +118,7 @@ fn pods_that_mount_the_etcd_secret_get_the_rotated_ca() {
     let bare = r#"-n kube-system run bare --image registry.k8s.io/pause:3.9 --overrides '{"spec":{"serviceAccountName":"coredns"}}'"#;
     demo.kubectl("node1", bare);
     let rotate = ["secret", "rotate", "--authorities", "--yes"];
-    says(demo.run(&rotate), 1, msg!("note-kubernetes-restart-kept", pods = "kube-system/bare"));
+    assert_output(demo.run(&rotate), 1, msg!("note-kubernetes-restart-kept", pods = "kube-system/bare"));
     demo.kubectl("node1", "-n kube-system delete pod bare --now");
     let killed = demo.spawn(&rotate);
     eventually("the second step signs it again", 3 * LIMIT, || {
@@ -133,13 +133,13 @@ fn pods_that_mount_the_etcd_secret_get_the_rotated_ca() {
     assert!(before.lines().all(|pod| !now.contains(pod)), "{before}{now}");
     let has = demo.kubectl("node1", "-n rbd-system exec deployment/api -- busybox cat /etcd/ca-file");
     assert_eq!(has, demo.sh("node1", "cat /etc/kubernetes/pki/etcd-ca.crt"));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     let restored = demo.settles(&["snapshot", "restore", "--replace", "--yes", "--kubernetes", &snapshot]);
     assert!(restored.stdout.says(msg!("note-kubernetes-authorities-replaced")) && !opens(&former) && opens(&token()));
     demo.start_pods();
     demo.pods_answer("node1", &["node1"]);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 /// R51-21, with the Secret's files in /root.
@@ -156,7 +156,7 @@ fn workers_reach_etcd_while_a_member_hangs(demo: &Demo) {
         (0..6).all(|_| puts("--cert cert --key key"))
     });
     demo.sh("node1", "systemctl kill --signal CONT quorate-kube-etcd");
-    demo.is_well();
+    demo.wait_until_healthy();
 }
 
 fn images_come_through_the_proxy(demo: &Demo) {

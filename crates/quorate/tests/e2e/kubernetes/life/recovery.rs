@@ -24,7 +24,7 @@ fn the_cluster_recovers_from_one_node_and_from_s3() {
         demo.settles(&["apply", "--yes", "--recover-with", "node2"]).stdout.says(msg!("note-plan-etcd-recovers-nodes"))
     );
     demo.pods_answer("node1", &MASTERS);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     let secret = demo.create_secret("survivor");
     let store = Store::start(demo.lab.operator());
@@ -46,7 +46,7 @@ fn the_cluster_recovers_from_one_node_and_from_s3() {
     assert_eq!(demo.secret_value("node2", "survivor"), secret);
     demo.pods_answer("node2", &MASTERS);
     assert!(former());
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 fn send_snapshots_to(demo: &Demo, store: &Store) {

@@ -3,7 +3,7 @@
 use lab::Release;
 
 use super::{refused, with_database};
-use crate::drills::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::kubernetes::site::{LIMIT, MASTERS};
 use crate::messages::{Says, msg};
 use crate::support::writer::Writer;
@@ -14,18 +14,18 @@ fn one_etcd_serves_kubernetes_and_the_database() {
     let file = with_database(&["node4", "node5"]).replace("1.20.3", "1.29.4, etcd: shared");
     let demo = Demo::with_kubernetes("e2e-kube-shared", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
     demo.start_pods();
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_eq!(demo.sh("node1", "pgrep -cx etcd"), "1\n");
     let holder = demo.api_holder();
     let faults = ["kill host", "stop etcd"].map(|fault| format!("{fault} {holder}"));
     let report = assert_as_predicted(&demo.drill_for("15", &["--fault", &faults[0], "--fault", &faults[1]]), 2);
-    assert!(faults.iter().all(|fault| said(&report, fault, "control") == (true, "served")));
-    demo.is_well();
+    assert!(faults.iter().all(|fault| prediction_and_observation(&report, fault, "control") == (true, "served")));
+    demo.wait_until_healthy();
 
     // An API server that trusted only the old root CA could not reconnect to etcd.
     let rotated = demo.settles(&["secret", "rotate", "--authorities", "--yes"]);
     assert!(rotated.stdout.says(msg!("note-kubernetes-kubeconfigs-ended")), "{rotated:?}");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     the_clusters_snapshot_restores_kubernetes(&demo);
     a_nearly_full_quota_is_reported(&demo);
 }
@@ -43,7 +43,7 @@ fn the_clusters_snapshot_restores_kubernetes(demo: &Demo) {
     demo.pods_answer("node2", &MASTERS);
     writer.write(20, LIMIT);
     writer.stop().assert_on(demo, demo.holders(&MASTERS, &demo.database_vip())[0]);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 fn a_nearly_full_quota_is_reported(demo: &Demo) {

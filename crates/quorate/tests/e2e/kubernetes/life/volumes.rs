@@ -38,7 +38,7 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
         .replace("1.29.4", "1.29.4, storageClass: shared, backup: { to: { directory: { path: /srv/backup } } }")
         + "  storage: { glusterfs: { systemDisk: true }, backup: true }\n";
     let mut demo = Demo::with_kubernetes("e2e-kube-volumes", (&file, "node3"), 3, &["1.29.4"], Release::Bookworm);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     claim(&demo, "node1", "raw", json!({ "volumeMode": "Block" }));
     binds(&demo, "node1", "data", None);
     await_output(&demo, "node1", "describe pvc raw", "`volumeMode: Block`");
@@ -68,7 +68,7 @@ fn a_claim_binds_and_its_data_follow_the_pod() {
     reads(&demo, other);
     binds(&demo, other, "later", Some("shared"));
     demo.lab.start(&node).unwrap();
-    demo.is_well();
+    demo.wait_until_healthy();
 
     demo.kubectl("node1", "delete deployment/keeps pvc/data storageclass/shared");
     assert!(demo.run(&["status", "--json"]).expect(3).stdout.contains("kubernetes-no-class"));

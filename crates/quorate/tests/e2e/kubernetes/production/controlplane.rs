@@ -119,7 +119,7 @@ pub(super) fn a_snapshot_from_before_a_key_rotation_is_restored(demo: &mut Demo)
         assert_eq!(demo.secret_value(master, "rotated"), value);
         assert!(!demo.etcd_database_contains(master, &old_prefix), "{master}");
     }
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 /// Leaves the settings in the cluster file, because removing them would cost another rolling restart.
@@ -151,7 +151,7 @@ pub(super) fn flags_files_and_oidc_take_effect(demo: &mut Demo) {
     assert!(denied.contains("Forbidden") && denied.contains("oidc:alice"), "{denied}");
     let forged = as_user(&format!("{}.AAAA", token.rsplit_once('.').unwrap().0), "get --raw /api").1;
     assert!(forged.contains("logged in"), "{forged}");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 pub(super) fn a_wrong_flag_is_rolled_back(demo: &mut Demo) {
@@ -171,6 +171,6 @@ pub(super) fn a_wrong_flag_is_rolled_back(demo: &mut Demo) {
     eventually("it is rolled back", LIMIT, || !has_wrong_flag());
     demo.unset_platform("scheduler");
     demo.settles(&["apply", "--yes"]);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_eq!(others(), before);
 }

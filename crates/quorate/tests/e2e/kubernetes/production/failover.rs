@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use lab::{Cut, Release};
 use serde_json::Value;
 
-use crate::drills::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::kubernetes::NODES;
 use crate::kubernetes::site::{EXAMPLE, LIMIT, MASTERS};
 use crate::messages::{Says, msg};
@@ -69,7 +69,7 @@ fn assert_replaced_in_time(demo: &mut Demo, node: &str, master: &str) {
 fn recover(demo: &mut Demo, node: &str, master: &str) {
     demo.kubectl(master, "delete deployment moves");
     demo.lab.start(node).unwrap();
-    demo.is_well();
+    demo.wait_until_healthy();
 }
 
 pub(super) fn pods_leave_a_lost_worker(demo: &mut Demo) {
@@ -95,7 +95,7 @@ pub(super) fn eviction_resumes_after_all_nodes_were_not_ready(demo: &mut Demo) {
     for node in NODES {
         demo.sh(node, "systemctl start kubelet");
     }
-    demo.is_well();
+    demo.wait_until_healthy();
     pods_leave_a_lost_worker(demo);
 }
 
@@ -125,7 +125,10 @@ pub(super) fn losing_the_leader_evicts_only_its_own_pods(demo: &mut Demo) {
 pub(super) fn a_drill_covers_workloads(demo: &mut Demo) {
     let (one, both) = ("cut host node5", "cut host node4 + cut host node5");
     let report = assert_as_predicted(&demo.drill(&["--fault", one, "--fault", both, "--expect-loss"]), 2);
-    assert_eq!([one, both].map(|trial| said(&report, trial, "workloads")), [(true, "served"), (false, "lost")]);
+    assert_eq!(
+        [one, both].map(|trial| prediction_and_observation(&report, trial, "workloads")),
+        [(true, "served"), (false, "lost")]
+    );
     eventually("the drill's workload is gone", LIMIT, || {
         !demo
             .kubectl("node1", "-n kube-system get daemonsets,services,configmaps,pods -o name")
@@ -197,7 +200,7 @@ fn a_volume_never_has_writers_on_two_nodes() {
     // The node stops its pods when it returns, and releases the volumes itself.
     demo.sh(&first, "nft delete table ip wall");
     let second = running(&demo, witness, &first);
-    demo.is_well();
+    demo.wait_until_healthy();
     assert_still_writing(&demo, witness);
     assert_eq!(writers(&demo, witness), [first.as_str(), &second]);
 
@@ -219,7 +222,7 @@ fn a_volume_never_has_writers_on_two_nodes() {
     assert!(taints(&demo).contains("out-of-service"));
 
     demo.lab.start(&second).unwrap();
-    demo.is_well();
+    demo.wait_until_healthy();
     eventually("the fence is lifted", LIMIT, || !taints(&demo).contains("out-of-service"));
     assert_still_writing(&demo, witness);
     assert_eq!(writers(&demo, witness), [first, second, third]);

@@ -72,7 +72,7 @@ pub(super) fn a_firewall_between_pods_is_named_and_opened(demo: &mut Demo) {
     for node in ["node1", NODE] {
         eventually(&format!("the NodePort answers at {node}"), LIMIT, || (0..8).all(|_| web(demo.web_at(node))));
     }
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     demo.edit("  firewall: managed\n", "");
     demo.sh(NODE, "nft delete table inet hardened && mv /root/nftables.conf /etc/");
@@ -90,5 +90,5 @@ pub(super) fn forwarding_survives_sysctl_conf(demo: &mut Demo) {
     assert!(preflight.says(msg!("note-kubernetes-forwarding-overridden")), "{preflight}");
     demo.sh(NODE, preflight.lines().map(str::trim).find(|line| line.starts_with("sed -i")).unwrap());
     assert_eq!(demo.try_sh(NODE, "grep ^net.ipv4.ip_forward /etc/sysctl.conf").1, "");
-    demo.is_well();
+    demo.wait_until_healthy();
 }

@@ -75,7 +75,7 @@ pub(super) fn settings_and_manifests_follow_the_file(demo: &mut Demo) {
     assert!(labels["disk"] == "ssd" && labels["topology.kubernetes.io/zone"] == "a", "{labels}");
     assert_eq!((taints(&node(demo)).as_str(), size(demo)), ("foreign dedicated", 1.into()));
     assert_eq!(demo.kubectl("node1", "-n site get secret login -o jsonpath={.data.password} | base64 -d"), PASSWORD);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     // A rejected object changes nothing, and the error does not quote a Secret.
     let resized = MANIFESTS.replace("size: 1", "size: 2");
@@ -96,7 +96,7 @@ pub(super) fn settings_and_manifests_follow_the_file(demo: &mut Demo) {
     assert!(labels["disk"].is_null() && labels["foreign"] == "yes", "{labels}");
     assert_eq!((taints(&node(demo)).as_str(), size(demo)), ("foreign", 2.into()));
     demo.kubectl("node1", "label node node5 foreign- && kubectl taint node node5 foreign-");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 pub(super) fn a_wrong_kubelet_setting_is_rolled_back(demo: &mut Demo) {

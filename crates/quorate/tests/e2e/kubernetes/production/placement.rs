@@ -15,7 +15,7 @@ pub(super) fn status_and_ok_to_stop_report_pods(demo: &mut Demo) {
     demo.create("node1", include_str!("placement.yaml"));
     demo.kubectl("node1", "-n placement wait --for=condition=Available deployment --all --timeout=120s");
     demo.kubectl("node1", "-n kube-system rollout status statefulset/minio --timeout=120s");
-    demo.is_well();
+    demo.wait_until_healthy();
 
     let status = demo.run(&["status", "--json"]).expect(0).json();
     for (name, effect, constraints) in [

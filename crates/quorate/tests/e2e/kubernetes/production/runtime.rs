@@ -48,7 +48,7 @@ pub(super) fn pods_use_private_registries(demo: &mut Demo) {
     let secret = PASSWORD.split(' ').next().unwrap();
     let shown = format!("{:?}{:?}", demo.run(&["plan", "--json"]), demo.settles(&["apply", "--yes"]));
     assert!(shown.contains("config.json") && !shown.contains(secret), "{shown}");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     start_pods();
     let (code, _) = demo.try_sh("node1", "kubectl wait --for=condition=Ready pods -l app=private --timeout=120s");
     assert_eq!(code, 0, "{}", demo.kubectl("node1", "describe pods -l app=private"));

@@ -22,5 +22,5 @@ pub(super) fn a_minor_upgrade_serves_requests(demo: &mut Demo) {
     let events = demo.kubectl("node1", "get events --field-selector reason=NodeNotReady,source=node-controller");
     assert!(!events.contains("NodeNotReady"), "{events}");
     demo.kubectl("node1", "delete pdb web");
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }

@@ -65,7 +65,7 @@ fn the_hosts_refuse_a_former_gateway_and_browsers_keep_their_root() {
     let root = std::fs::read_to_string(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
     demo.sh("node1", &format!("echo '{root}' > /root/browser.crt"));
     assert!(!accepts("/root/browser.crt", &copy) && accepts("/root/browser.crt", &gateways));
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 }
 
 /// Interrupts a CA rotation in its last step. Returns false if it finished before the signal arrived.

@@ -44,7 +44,7 @@ fn grows(cut_off: bool) {
     let begun = Instant::now();
     demo.apply().expect(0);
     assert!(begun.elapsed() < 2 * LIMIT);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     assert_eq!(demo.storage(), (json!("healthy"), json!(1)));
     for host in ["node1", "node4", "node6", "node1", "node4", "node6"] {
         std::thread::sleep(Duration::from_millis(400));
@@ -82,8 +82,8 @@ fn grows(cut_off: bool) {
     users.await_writes(&demo, "");
     demo.lab.start_all(&["node1", "node5"]).unwrap();
     users.stop(&demo, "");
-    demo.healed(["node1", "node2"]);
-    demo.healed(["node5", "node6"]);
+    demo.await_healed(["node1", "node2"]);
+    demo.await_healed(["node5", "node6"]);
 
     let both = ["--fault", "stop glusterfs node5 + stop glusterfs node6", "--expect-loss"];
     assert_as_predicted(&demo.drill_for("8", &both), 1);

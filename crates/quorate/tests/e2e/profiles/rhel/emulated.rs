@@ -51,7 +51,7 @@ fn an_enforcing_host_is_healthy_after_apply_a_relabel_and_a_reboot() {
     demo.lab.kill(HOST).unwrap();
     demo.lab.start(HOST).unwrap();
     assert_healthy(&demo, &baseline);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
 
     demo.run(&["destroy", "--yes", "solo"]).expect(0);
     assert_eq!(demo.sh(HOST, POLICY), policy);

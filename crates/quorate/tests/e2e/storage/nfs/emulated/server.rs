@@ -3,7 +3,7 @@
 use serde_json::json;
 
 use super::*;
-use crate::drills::{assert_as_predicted, said};
+use crate::drills::{assert_as_predicted, prediction_and_observation};
 use crate::image::image_for;
 use crate::storage::export::emulated::{LOCK, WRITER};
 
@@ -54,7 +54,7 @@ fn it_serves_only_its_clients_survives_restarts_and_keeps_its_files() {
     let mut demo = lab("e2e-nfs-server", FILE, &[SERVER, CLIENT]);
     install_server(&demo, SERVER);
     demo.apply().expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     demo.sh(SERVER, "echo kept > /mnt/word && sync /mnt/word");
     assert_eq!(demo.sh(CLIENT, "cat /mnt/word"), "kept\n");
     demo.install("node1", &["libnfs-utils"]);
@@ -103,7 +103,7 @@ fn it_is_a_single_point_of_failure(demo: &Demo) {
     fails(demo, &["node", "reboot", SERVER, "--yes"], msg!("note-stop-loses"));
     let fault = "stop nfs node2";
     let report = assert_as_predicted(&demo.drill_for("20", &["--expect-loss", "--fault", fault]), 1);
-    assert_eq!(said(&report, fault, "storage"), (false, "lost"));
+    assert_eq!(prediction_and_observation(&report, fault, "storage"), (false, "lost"));
 }
 
 fn a_missing_directory_is_not_recreated(demo: &Demo) {
@@ -143,7 +143,7 @@ fn it_runs_from_the_engine_image() {
     let image = image_for("nfs-server", &[&file]);
     let demo = lab("e2e-nfs-image", &file, &[SERVER]);
     demo.run(&["apply", "--yes", "--engines", image.to_str().unwrap()]).expect(0);
-    demo.nothing_to_do();
+    demo.assert_plan_is_empty();
     let check =
         format!("test ! -e /usr/bin/ganesha.nfsd && echo kept > /mnt/word && sync /mnt/word && cat {FILES}/word");
     assert_eq!(demo.sh(SERVER, &check), "kept\n");
