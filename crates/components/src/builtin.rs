@@ -7,7 +7,7 @@ use crate::component::Component;
 use crate::database::{arbitrator, balancer, external, galera, mariadb, maxscale, replication};
 use crate::etcd::EtcdCluster;
 use crate::etcd::instance::Etcd;
-use crate::kubernetes::{self, addons, grpc_proxy, kubelet, masters, runtime};
+use crate::kubernetes::{self, addons, control_plane_nodes, grpc_proxy, kubelet, runtime};
 use crate::platform::{self, listeners};
 use crate::shared::Catalog;
 use crate::singleton::fence;
@@ -54,7 +54,7 @@ const OWN: &[&dyn Component] = &[
     &registry::Sources,
     &runtime::Runtime,
     &kubernetes::balancer::Balancer,
-    &masters::Masters,
+    &control_plane_nodes::Masters,
     &kubelet::Kubelet,
     &addons::Addons(CATALOG),
     &EtcdCluster { etcd: Etcd::OfKubernetes, catalog: CATALOG },

@@ -12,8 +12,8 @@ use crate::database::replication::replicas::Replicas;
 use crate::platform::site::{Handover, Site};
 use crate::reach::export::Balancer;
 use crate::reach::{self, Published};
+use crate::shared::capacity;
 use crate::shared::ids::{self, MOUNT, VIP};
-use crate::shared::room;
 use crate::vip::{self, Held};
 use crate::{console, firewall, outside, platform, service};
 
@@ -35,7 +35,7 @@ pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
 
 /// The messages of all components, including shared ones.
 pub fn messages() -> impl Iterator<Item = Messages> {
-    std::iter::once(room::MESSAGES).chain(all().iter().map(|c| c.descriptor().messages))
+    std::iter::once(capacity::MESSAGES).chain(all().iter().map(|c| c.descriptor().messages))
 }
 
 /// The components that run on a host.
@@ -218,7 +218,7 @@ pub mod external_balancer {
 
     with_catalog! {
         hosts<'c>(cluster: &'c Cluster, endpoint: &Endpoint) -> Vec<&'c Host> = reach::external_balancer::hosts;
-        doors(cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> = reach::external_balancer::backend_probe;
+        backend_probe(cluster: &Cluster, endpoint: &Endpoint) -> Option<Probe> = reach::external_balancer::backend_probe;
         backend_probes_from(cluster: &Cluster, host: Option<&Host>) -> Vec<Probe> = reach::external_balancer::backend_probes_from;
     }
 }

@@ -14,7 +14,7 @@ use wire::Note;
 use wire::kubernetes::{ADMINS, Addons, ApiFacts, Master, Roles};
 
 use super::api::{kubelet_version, node_path, readiness};
-use super::master::ControlPlaneRecord;
+use super::control_plane::ControlPlaneRecord;
 use super::network_plugin::require_ready;
 use super::{
     api, authorities, credentials, etcd_secret, locality, release, retry_until, state_file, tokens, volumes,

@@ -16,7 +16,7 @@ use wire::Note;
 use wire::encryption::{KEYRING, Keyring, WriteKey};
 use wire::kubernetes::{ENCRYPTION_CONFIG, PKI};
 
-use super::master::ControlPlaneRecord;
+use super::control_plane::ControlPlaneRecord;
 use super::{addons, api, retry_until, write_if_changed};
 
 /// The ConfigMap that names the key of all Secrets. A restore resets it together with the Secrets.

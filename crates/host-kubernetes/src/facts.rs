@@ -8,7 +8,7 @@ use host_system::upstream::in_use;
 use wire::kubernetes::{KUBELET, NodeFacts};
 use wire::upstream::Project;
 
-use super::master::{self, ControlPlaneRecord};
+use super::control_plane::{self, ControlPlaneRecord};
 use super::node::{CordonReason, is_enrolled};
 use super::{addons, api, authorities, release, tokens};
 
@@ -21,7 +21,7 @@ fn foreign() -> Option<String> {
     let marks =
         [wire::kubernetes::KUBELET_CONFIG, "/etc/kubernetes/pki/ca.crt", "/etc/rancher/k3s", "/etc/rancher/rke2"];
     let mark = marks.into_iter().find(|path| Path::new(path).exists() && !ours(path)).map(str::to_owned);
-    let manifest = master::manifest(master::PODS[0]);
+    let manifest = control_plane::manifest(control_plane::PODS[0]);
     mark.or_else(|| {
         (manifest.exists() && release::current().is_none() && ControlPlaneRecord::load().is_none())
             .then(|| manifest.display().to_string())

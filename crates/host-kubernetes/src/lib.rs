@@ -4,8 +4,10 @@ mod addons;
 mod api;
 mod api_connections;
 mod authorities;
+mod control_plane;
 mod credentials;
 mod ctr;
+mod daemon;
 mod drain;
 mod encryption;
 mod etcd_secret;
@@ -15,12 +17,11 @@ mod fencing;
 mod heartbeat;
 mod host_network;
 mod images;
-mod keeper;
 mod kubeconfigs;
 mod labels;
+mod lease;
 mod locality;
 mod manifests;
-mod master;
 mod network_plugin;
 mod node;
 mod placement;
@@ -39,7 +40,6 @@ mod stale;
 mod static_pod;
 mod suspension;
 mod tokens;
-mod turn;
 pub mod upstream;
 mod volumes;
 
@@ -55,21 +55,21 @@ use wire::Note;
 use wire::kubernetes::{Node, SETTINGS, Work};
 
 pub use api::admin_client;
+pub use control_plane::validate_configuration;
+pub use daemon::run_daemon;
 pub use drain::evict_pod;
 pub use encryption::PurgeHistory;
 pub use facts::facts;
 pub use fencing::node::fence;
 pub use images::pull_all as pull_images;
-pub use keeper::run_daemon;
 pub use kubeconfigs::answer as answer_kubeconfig;
+pub use lease::Lease;
 pub use locality::localize;
-pub use master::validate_configuration;
 pub use node::{drain_for_maintenance, end_maintenance};
 pub use placement::read as read_placement;
 pub use probe::probe;
 pub use release::{kubectl, open as download};
 pub use reset::reset;
-pub use turn::Lease;
 
 /// State that persists between runs.
 const STATE_FILES: &str = "/var/lib/quorate/kubernetes";
@@ -86,11 +86,11 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::Register { node, endpoint, roles, taints } => node::register(node, endpoint, *roles, taints),
         Work::Labels { node, wanted } => labels::apply(node, wanted),
         Work::Manifests { forget, update, .. } => manifests::apply(update.as_ref(), forget),
-        Work::Master { master, write_key, .. } => master::apply(master, write_key),
+        Work::Master { master, write_key, .. } => control_plane::apply(master, write_key),
         Work::EncryptSecrets { key } => encryption::encrypt_secrets(key, purge_history),
-        Work::Join { master } => master::join(master),
-        Work::Joined => master::joined(),
-        Work::AwaitControlPlane => master::await_after_runtime_change(),
+        Work::Join { master } => control_plane::join(master),
+        Work::Joined => control_plane::joined(),
+        Work::AwaitControlPlane => control_plane::await_after_runtime_change(),
         Work::Kubelet { version, drain } => node::switch(version, *drain),
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
         Work::NetworkProbe { image } => probe_pods::install(image),

@@ -17,8 +17,8 @@ use wire::kubernetes::{CA, CLIENT_CA, KUBELET, KUBELET_IDENTITY, Node, Roles, Ta
 use wire::resource::IssuedCertificate;
 
 use super::api::{is_ready, kubelet_version, node_path};
+use super::control_plane::{self, ControlPlaneRecord};
 use super::drain::{API_WAIT, cordon, evict};
-use super::master::{self, ControlPlaneRecord};
 use super::{
     addons, api, authorities, link, read, release, reset, retry_until, serving, settings, state_file, write,
     write_if_changed,
@@ -175,7 +175,7 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
 /// A kubelet of another version may consider the containers changed, and kill them seconds after it starts. So the API
 /// server is stopped gracefully first, and the step waits until the new kubelet has restarted it.
 fn restart_on_master(node: &Node, written: &ControlPlaneRecord) -> Result<(), Error> {
-    let _lock = master::lock_control_plane()?;
+    let _lock = control_plane::lock_control_plane()?;
     let ready = |address: &SocketAddr| api::anonymous(*address, Duration::from_secs(5)).ready();
     retry_until(START, || node.other_masters.iter().map(ready).reduce(Result::or).unwrap_or(Ok(())))?;
     crate::heartbeat::stop_kubelet()?;

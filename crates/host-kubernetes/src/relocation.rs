@@ -8,7 +8,7 @@ use net::kubernetes::Api;
 use wire::Note;
 use wire::kubernetes::{Addons, BRIDGE, KEEPER, Master};
 
-use super::{master, node, reset};
+use super::{control_plane, node, reset};
 
 /// Stops all pods, which the kubelet starts again with addresses of the new network. Their volumes stay.
 pub(super) fn readdress(master: Option<&Master>) -> Result<(), Error> {
@@ -24,7 +24,7 @@ pub(super) fn readdress(master: Option<&Master>) -> Result<(), Error> {
     }
     // The serving certificate names the address. The next run issues both of the kubelet's certificates.
     node::unenrol()?;
-    master.map_or(Ok(()), master::replace_stopped)
+    master.map_or(Ok(()), control_plane::replace_stopped)
 }
 
 /// kube-proxy reads the endpoint from its ConfigMap only when it starts. `before` is the record of the previous add-ons.

@@ -9,7 +9,7 @@ use host_system::{Error, command, mounts};
 use wire::Note;
 use wire::kubernetes::{BRIDGE, GENERATED_FILES, KEEPER, KUBELET_IDENTITY, OPERATOR_FILES, RELEASES};
 
-use super::{PROTOCOL, STATE_FILES, TABLE, credentials, ctr, master, release, retry_until};
+use super::{PROTOCOL, STATE_FILES, TABLE, control_plane, credentials, ctr, release, retry_until};
 
 /// Releases before 1.27 would wait a minute for their watches.
 const GRACE: Duration = Duration::from_secs(12);
@@ -44,12 +44,14 @@ pub(super) fn halt() -> Result<(), Error> {
     if release::current().is_none() {
         return Ok(());
     }
-    let _lock = master::lock_control_plane()?;
-    master::ControlPlaneRecord::load().map(master::ControlPlaneRecord::stopped).transpose()?;
+    let _lock = control_plane::lock_control_plane()?;
+    control_plane::ControlPlaneRecord::load().map(control_plane::ControlPlaneRecord::stopped).transpose()?;
     crate::heartbeat::stop_kubelet()?;
     // The next run writes them again. An API server that started without the snapshot's encryption key would never become
     // ready, and a kubelet that has not reached the API cannot replace a pod.
-    master::PODS.into_iter().try_for_each(|pod| host_system::store::remove_if_present(&master::manifest(pod)))?;
+    control_plane::PODS
+        .into_iter()
+        .try_for_each(|pod| host_system::store::remove_if_present(&control_plane::manifest(pod)))?;
     crate::fencing::restore::stop_writers()?;
     let own = r#"labels."io.kubernetes.pod.namespace"==kube-system,labels."io.cri-containerd.kind"==container"#;
     for id in ctr::best_effort(&["containers", "list", "--quiet", own]).split_whitespace() {
@@ -128,13 +130,13 @@ pub fn reset() -> Result<(), Error> {
     for mount in mounts::all().iter().rev().filter(|mount| of_pods(&mount.point)) {
         run_best_effort("umount", &["--lazy", &mount.point.to_string_lossy()]);
     }
-    for link in [master::KUBECTL, master::ROOT_KUBECONFIG] {
+    for link in [control_plane::KUBECTL, control_plane::ROOT_KUBECONFIG] {
         if fs::read_link(link).is_ok_and(|to| to.starts_with(RELEASES) || to == Path::new(credentials::ADMIN)) {
             let _ = fs::remove_file(link);
         }
     }
     super::encryption::keep_keys_with_data()?;
-    for file in credentials::files().into_iter().chain(master::PODS.map(master::manifest)) {
+    for file in credentials::files().into_iter().chain(control_plane::PODS.map(control_plane::manifest)) {
         let _ = fs::remove_file(file);
     }
     let _ = fs::remove_dir(crate::MANIFESTS);

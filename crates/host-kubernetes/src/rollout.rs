@@ -7,7 +7,7 @@ use components::kubernetes::HEALTH_PORTS;
 use host_system::Error;
 use wire::Note;
 
-use super::master::PODS;
+use super::control_plane::PODS;
 use super::static_pod::StaticPod;
 use super::{api, probe, retry_until};
 

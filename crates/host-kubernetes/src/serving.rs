@@ -11,7 +11,7 @@ use wire::kubernetes::{KUBELET_IDENTITY, Node};
 use wire::resource::IssuedCertificate;
 
 use super::api::{items, name};
-use super::master::ControlPlaneRecord;
+use super::control_plane::ControlPlaneRecord;
 use super::{api, link, write_if_changed};
 
 /// The kubelet points this link to each certificate that it receives.

@@ -20,9 +20,9 @@ use wire::kubernetes::{Node, PROVISIONER, VOLUMES};
 use wire::registry::abbreviated_list;
 
 use super::api::name;
+use super::control_plane::ControlPlaneRecord;
 use super::fencing::{gate, lock};
-use super::master::ControlPlaneRecord;
-use super::turn::Lease;
+use super::lease::Lease;
 use super::{api, retry_until};
 
 const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";

@@ -1,8 +1,8 @@
 //! Drives a host of the bootstrap pair: its blobs and generations, the daemon that syncs it with its peer, and probes.
 
 mod blobs;
+pub mod daemon;
 mod generations;
-pub mod keeper;
 mod name;
 mod probe;
 mod repair;

@@ -5,9 +5,9 @@
 
 pub mod ganesha;
 pub mod glusterfs;
+pub mod mount_point;
+pub mod mount_watcher;
 pub mod nfs;
-pub mod point;
-pub mod writing;
 
 use std::path::Path;
 

@@ -57,7 +57,7 @@ fn answer(query: &FactQuery) -> Fact {
         }
         FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::lacks(*oldest, modules)),
         FactQuery::Brick(directory) => Fact::Brick(glusterfs::brick::facts(directory)),
-        FactQuery::MountPoint(path) => Fact::Obstacle(host_storage::point::obstacle(path)),
+        FactQuery::MountPoint(path) => Fact::Obstacle(host_storage::mount_point::obstacle(path)),
         FactQuery::Export(examination) => Fact::Export(host_storage::nfs::examine::unless_mounted(examination)),
         FactQuery::TrustedPage(url) => Fact::Page(net::web::trusted_page(url).map_err(|error| error.to_string())),
         FactQuery::Page(url) => Fact::Page(net::web::page(url).map_err(|error| error.to_string())),

@@ -45,7 +45,7 @@ pub fn observe(resource: &Resource, store: &Store) -> Difference {
         Resource::Sysctl { key, value } => kernel::observe(key, value),
         Resource::Certificate(certificate) => certificate::observe(certificate),
         Resource::Program { .. } => program::observe(),
-        Resource::MountPoint { path } => Ok(host_storage::point::observe(path)),
+        Resource::MountPoint { path } => Ok(host_storage::mount_point::observe(path)),
         Resource::Unit { name, enabled, active } => unit::compare(store, name, &systemd::unit(name), *enabled, *active),
         Resource::Piloted { unit, .. } => piloted::observe(store, unit),
         Resource::Flag { .. }
@@ -221,7 +221,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
         Resource::Sysctl { key, value } => kernel::apply(store, cluster, key, value),
         Resource::Certificate(certificate) => certificate::apply(store, cluster, certificate),
         Resource::Program { .. } => program::apply(store, cluster),
-        Resource::MountPoint { path } => host_storage::point::apply(store, cluster, path),
+        Resource::MountPoint { path } => host_storage::mount_point::apply(store, cluster, path),
         Resource::Unit { name, enabled, active } => {
             units::apply(store, cluster, (name, shown.take()), *enabled, *active)
         }

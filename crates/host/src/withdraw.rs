@@ -172,7 +172,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             }
             Ok(true)
         }
-        ("mountPoint", before) => Ok(host_storage::point::revert(Path::new(name), *before == Before::Nothing)),
+        ("mountPoint", before) => Ok(host_storage::mount_point::revert(Path::new(name), *before == Before::Nothing)),
         (wire::upstream::KIND, _) => host_kubernetes::upstream::remove(name),
         ("openings", _) => host_system::firewall::take_back(store),
         // Without the agent, the client port would stay closed.

@@ -6,15 +6,15 @@ pub mod dns;
 pub mod framed;
 pub mod hash;
 pub mod http;
-mod knock;
 pub mod kubernetes;
 pub mod mtls;
 pub mod oci;
+mod port_probe;
 pub mod probes;
 pub mod registry;
 pub mod rpc;
 mod text;
 pub mod web;
 
-pub use knock::{Handshake, handshakes, probe_ports};
+pub use port_probe::{Handshake, handshakes, probe_ports};
 pub use text::{LONGEST_LINE, sanitize_line};

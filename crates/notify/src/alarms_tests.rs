@@ -1,5 +1,5 @@
 use super::*;
-use crate::patience::Debouncer;
+use crate::debounce::Debouncer;
 
 const STORAGE: &str = "  storage: { glusterfs: {} }\n";
 

@@ -16,9 +16,9 @@ use serde::Serialize;
 use wire::{AGENT_PORT, Note};
 
 use crate::alarms::{Alarms, Evaluator, Severity, lines};
+use crate::debounce::Debouncer;
 use crate::ledger::{Event, Ledger, State, TURN_S, has_turn};
 use crate::message::Translator;
-use crate::patience::Debouncer;
 use crate::peers::{self, parallel_map};
 use crate::promql::Metrics;
 use crate::send::Sender;

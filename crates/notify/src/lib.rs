@@ -6,10 +6,10 @@
 
 mod alarms;
 mod daemon;
+mod debounce;
 mod feedback;
 mod ledger;
 mod message;
-mod patience;
 mod peers;
 pub mod promql;
 mod send;

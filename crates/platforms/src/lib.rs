@@ -8,7 +8,7 @@
 //!
 //! 1. Add a variant to [`PlatformKind`] and to its `ALL`.
 //! 2. Add a module and a template for the installer's configuration here, and call it from `handover.rs`.
-//! 3. Extend `installer.rs` (installer host and nodes), `ports.rs` (ports), `demands.rs` (other prerequisites), `ranges.rs`
+//! 3. Extend `installer.rs` (installer host and nodes), `ports.rs` (ports), `prerequisites.rs` (other prerequisites), `ranges.rs`
 //!    (default networks), `inspection/pages.rs` (health checks), `placement/scope.rs` (namespaces) and
 //!    `components/src/database/external/version.rs` (accepted databases).
 //! 4. Add cases to `components/tests/handover.rs`.
@@ -17,14 +17,14 @@
 mod cloudpods;
 mod cloudpods_chart;
 mod dce;
-mod demands;
 pub mod handover;
 pub mod inspection;
 pub mod installer;
 pub mod listeners;
-pub mod needs;
 pub mod placement;
 mod ports;
+pub mod preflight;
+mod prerequisites;
 mod rainbond;
 mod rainbond6;
 pub mod rancher;
@@ -95,11 +95,11 @@ impl Component for Platform {
 
 impl Preflight for Platform {
     fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        needs::queries(cluster)
+        preflight::queries(cluster)
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        needs::findings(self.0, at)
+        preflight::findings(self.0, at)
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {
@@ -151,11 +151,11 @@ impl Component for Compute {
 
 impl Preflight for Compute {
     fn extra_queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        needs::queries(cluster)
+        preflight::queries(cluster)
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        if at.host.roles.contains(&Role::Control) { vec![] } else { needs::findings(self.0, at) }
+        if at.host.roles.contains(&Role::Control) { vec![] } else { preflight::findings(self.0, at) }
     }
 }
 

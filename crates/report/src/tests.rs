@@ -57,7 +57,7 @@ fn large(hosts: usize) -> Cluster {
 }
 
 fn survive_page(cluster: &Cluster, without: &[HostName], language: &str) -> String {
-    let question = SurveyOptions { without: without.to_vec(), ..Question::default() };
+    let question = SurveyOptions { without: without.to_vec(), ..SurveyOptions::default() };
     let survey = survey(cluster, &question).unwrap();
     let trees: Vec<_> = components::capabilities(cluster)
         .into_iter()

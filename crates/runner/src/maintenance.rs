@@ -147,11 +147,11 @@ pub async fn wait_for_handover(
         theirs
     };
     let all = |led: &ActiveRoles| led.values().flatten().cloned().collect::<BTreeSet<String>>();
-    let wanted = all(&has_unmanaged(before));
+    let wanted = all(&theirs(before));
     let begun = Instant::now();
     loop {
         let now = led(cluster, fleet).await;
-        let left = has_unmanaged(&now);
+        let left = theirs(&now);
         let moved = left.is_empty() && all(&now).is_superset(&wanted);
         if begun.elapsed() >= limit
             || (moved && (begun.elapsed() >= SYNC_HANDOVER_TIMEOUT || relieved(cluster, fleet, hosts).await))

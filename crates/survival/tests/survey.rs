@@ -43,7 +43,7 @@ fn names(hosts: &[&str]) -> Vec<HostName> {
 }
 
 fn without(cluster: &Cluster, lost: &[&str]) -> Survey {
-    survey(cluster, &SurveyOptions { without: names(lost), ..Question::default() }).unwrap()
+    survey(cluster, &SurveyOptions { without: names(lost), ..SurveyOptions::default() }).unwrap()
 }
 
 fn of(survey: &Survey, capability: Capability) -> &CapabilitySurvey {
@@ -84,7 +84,7 @@ fn margins_for_simultaneous_and_sequential_failures() {
     assert_eq!(margins(&five, Coordination), (Some(2), Some(2)));
     // Margins of four and more are reported only if a higher order is requested.
     assert_eq!(margins(&five, Ingress), (None, None));
-    let five = survey(&alike(5), &SurveyOptions { order: 5, ..Question::default() }).unwrap();
+    let five = survey(&alike(5), &SurveyOptions { order: 5, ..SurveyOptions::default() }).unwrap();
     assert_eq!(margins(&five, Ingress), (Some(4), Some(4)));
     let three = without(&example("three-node"), &[]);
     assert_eq!(

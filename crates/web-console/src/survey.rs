@@ -91,7 +91,7 @@ async fn planned_topology(State(calculator): State<Arc<Calculator>>, Language(te
 
 pub fn view(cluster: &Cluster, without: Vec<HostName>, texts: &Texts) -> Result<SurveyView, Failure> {
     texts.name_services_of(cluster);
-    let survey = survey(cluster, &SurveyOptions { without, ..Question::default() });
+    let survey = survey(cluster, &SurveyOptions { without, ..SurveyOptions::default() });
     let survey = survey.map_err(|error| Failure::failed(error.to_string()))?;
     let loss_view = |loss: &Loss| LossView { title: words::loss(texts, loss), hosts: affected_hosts(cluster, loss) };
     let outlook = |of: &CapabilitySurvey| CapabilityOutlook {

@@ -14,7 +14,7 @@ use wire::registry::{Digest, is_path};
 use crate::bundles::client::Client;
 use crate::bundles::download::{self, Request};
 use crate::bundles::mirror::Mirror;
-use crate::bundles::order::CreateOptions;
+use crate::bundles::options::CreateOptions;
 use crate::bundles::reference::Reference;
 use crate::bundles::registry::Repository;
 use crate::bundles::unwritable;

@@ -16,7 +16,7 @@ use crate::bundles::client::Client;
 use crate::bundles::collector::Collector;
 use crate::bundles::download::redact_url;
 use crate::bundles::mirror::Mirror;
-use crate::bundles::order::CreateOptions;
+use crate::bundles::options::CreateOptions;
 use crate::bundles::packages::{self, Apt, Stanza};
 use crate::bundles::recipe::{Packages, PlatformSources};
 use crate::bundles::release::{self, Platform};

@@ -11,7 +11,7 @@ mod helm;
 mod images;
 mod kubernetes;
 mod mirror;
-mod order;
+mod options;
 mod packages;
 mod platforms;
 mod recipe;
@@ -26,7 +26,7 @@ mod writer;
 use wire::{Note, code};
 
 pub use create::create;
-pub use order::CreateOptions;
+pub use options::CreateOptions;
 pub use recipe::Recipe;
 pub use release::{check_platform, dropped_platform};
 

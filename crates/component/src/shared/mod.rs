@@ -2,6 +2,7 @@
 
 pub mod addresses;
 pub mod agent_config;
+pub mod capacity;
 mod catalog;
 pub mod cgroups;
 pub mod credentials;
@@ -18,7 +19,6 @@ pub mod packages;
 pub mod placement;
 mod probes;
 mod render;
-pub mod room;
 pub mod services;
 pub mod site_certificate;
 pub mod units;

@@ -4,8 +4,8 @@ use model::{Host, HostName};
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note, Resource};
 
-use super::apart::{self, MemberList};
 use super::instance::Etcd;
+use super::split::{self, MemberList};
 use crate::component::ClusterFacts;
 
 pub(super) struct Group<'a> {
@@ -47,14 +47,14 @@ impl<'a> Group<'a> {
         let members = etcd.members(view.cluster);
         let listed = |host: &Host| view.fact(&host.name, &etcd.members_query(view.cluster, host))?.as_deref().ok();
         let lists: Vec<_> = members.iter().filter_map(|h| Some((*h, listed(h)?))).collect();
-        let working = apart::with_quorum(&lists);
+        let working = split::with_quorum(&lists);
         let chosen = working.iter().find(|(host, _)| Some(&host.name) == view.recover_with);
         let goes_on = chosen.or(working.first());
         let known = goes_on.or(lists.first()).map(|(_, known)| *known);
-        let of_another = |(_, own): &&MemberList<'_>| goes_on.is_some_and(|(_, known)| !apart::same(own, known));
+        let of_another = |(_, own): &&MemberList<'_>| goes_on.is_some_and(|(_, known)| !split::same(own, known));
         let rival = working.iter().find(of_another).filter(|_| chosen.is_none());
         let split =
-            working.first().zip(rival).map(|((one, _), (other, _))| apart::two_clusters(&one.name, &other.name));
+            working.first().zip(rival).map(|((one, _), (other, _))| split::two_clusters(&one.name, &other.name));
         let astray: Vec<_> = lists.iter().filter(of_another).map(|(host, _)| &host.name).collect();
         let has_data = |h: &&Host| {
             view.fact(&h.name, &etcd.data_query(view.cluster)) == Some(&true)

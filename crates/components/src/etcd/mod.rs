@@ -1,12 +1,12 @@
 //! etcd, with mutual TLS for clients and peers: the cluster's own, for coordination, and a second one for Kubernetes.
 
 pub(crate) mod alarms;
-mod apart;
 mod group;
 pub(crate) mod instance;
 pub(crate) mod integrity;
 mod membership;
 pub(crate) mod relocation;
+mod split;
 mod version;
 
 use std::net::{Ipv4Addr, SocketAddr};
@@ -22,7 +22,7 @@ use wire::{EtcdChange, FactQuery, Fault, Note, Probe, ProbeKind, Resource, Touch
 use crate::component::*;
 use crate::shared::agent_config::Access;
 use crate::shared::ids::{self, ETCD as ID};
-use crate::shared::{Catalog, credentials, deferred_file, directory, images, plain_file, probe, render, room};
+use crate::shared::{Catalog, capacity, credentials, deferred_file, directory, images, plain_file, probe, render};
 use instance::{CLIENT, ETCD_MEMBERS, Etcd, KUBERNETES_UNIT, LOCAL_ONLY, PACKAGE, PACKAGES};
 use membership::FORCE_NEW_CLUSTER;
 
@@ -282,7 +282,7 @@ impl Monitoring for EtcdCluster {
             members: self.etcd.members(cluster).iter().map(|h| h.name.to_string()).collect(),
         };
         let member = probe(self.etcd.id(), "member", kind);
-        vec![member, room::disk(self.etcd.id(), self.etcd.data_dir(cluster))]
+        vec![member, capacity::disk(self.etcd.id(), self.etcd.data_dir(cluster))]
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
@@ -319,7 +319,7 @@ impl Monitoring for EtcdCluster {
             return vec![];
         }
         let alarms = alarms::alert_rules().into_iter().filter(|_| self.etcd.is_own());
-        room::disk_alerts(self.etcd.id()).into_iter().chain(alarms).collect()
+        capacity::disk_alerts(self.etcd.id()).into_iter().chain(alarms).collect()
     }
 
     fn plan_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
@@ -332,7 +332,7 @@ impl Monitoring for EtcdCluster {
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let named = |(host, note)| (host, if self.etcd.is_own() { note } else { Note::of_kube_etcd(&note) });
-        apart::detect_split(self.etcd.id(), reports).map(named).into_iter().collect()
+        split::detect_split(self.etcd.id(), reports).map(named).into_iter().collect()
     }
 }
 

@@ -10,7 +10,7 @@ use wire::{FactQuery, Note, Opening, Probe, ProbeKind};
 use super::nodes::{act, delegated, roles, seen};
 use super::{configuration, encryption, joining, labels, manifests, pod_network, volumes};
 use crate::component::*;
-use crate::platform::{installer, needs, registry};
+use crate::platform::{installer, preflight, registry};
 use crate::shared::ids::{self, KUBE_ADDONS as ID};
 use crate::shared::{Catalog, probe};
 
@@ -38,7 +38,7 @@ impl Preflight for Addons {
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        if installer::on_our_kubernetes(at.cluster) { needs::findings(self.0, at) } else { vec![] }
+        if installer::on_our_kubernetes(at.cluster) { preflight::findings(self.0, at) } else { vec![] }
     }
 }
 

@@ -9,6 +9,7 @@ pub(crate) mod balancer;
 mod bundle_images;
 mod configuration;
 mod control_plane;
+pub(crate) mod control_plane_nodes;
 mod cpu_weights;
 pub mod encryption;
 mod failover;
@@ -21,7 +22,6 @@ mod kubelet_certificates;
 mod kubelet_settings;
 mod labels;
 pub(crate) mod manifests;
-pub(crate) mod masters;
 mod nodes;
 mod pod_network;
 mod registries;
@@ -38,9 +38,9 @@ pub use crate::shared::ids::{KUBE_ETCD as ETCD, KUBERNETES as ID};
 pub use balancer::BALANCER;
 pub use bundle_images::unmirrored_registries;
 pub use configuration::{endpoint, kubeconfig};
+pub use control_plane_nodes::HEALTH_PORTS;
 pub use host_network::NETWORK_MANAGER_CONFIG;
 pub use kubelet::{HEALTH_ADDRESS as KUBELET_HEALTH, PORT as KUBELET_PORT};
-pub use masters::HEALTH_PORTS;
 
 /// All of its components.
 pub const COMPONENTS: [&str; 8] = [

@@ -18,7 +18,7 @@ pub(super) use crate::shared::addresses::proxy;
 use crate::shared::ids::{self, CONTAINERD as ID};
 use crate::shared::units::CONTAINERD as UNIT;
 use crate::shared::{
-    cgroups, directory, forwarding, images, packages, plain_file, probe, render, room, running, touch,
+    capacity, cgroups, directory, forwarding, images, packages, plain_file, probe, render, running, touch,
 };
 
 pub struct Runtime;
@@ -324,7 +324,7 @@ fn plan_containerd_version(at: At<'_>, kubernetes_changes: bool, membership: &mu
 impl Monitoring for Runtime {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let unit = |name, unit: &str| probe(ID, name, ProbeKind::Unit { unit: unit.to_owned() });
-        vec![unit("runs", UNIT), unit("keeper", KEEPER), room::disk(ID, DATA)]
+        vec![unit("runs", UNIT), unit("keeper", KEEPER), capacity::disk(ID, DATA)]
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {

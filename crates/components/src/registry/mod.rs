@@ -63,7 +63,7 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
     let spread = cluster.pair_endpoint().is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::External { .. }));
     if let [primary, standby] = cluster.pair()[..]
         && !spread
-        && fetch_by_name_probe().any(|report| report.readings.get(ANSWERED_BY) == Some(&standby.name.0))
+        && by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&standby.name.0))
     {
         let seconds = reading(ON_STANDBY).filter_map(|seconds| seconds.parse::<u64>().ok()).max().filter(|s| *s > 0);
         let minutes = seconds.map_or_else(|| "none".to_owned(), |seconds| (seconds / 60).to_string());

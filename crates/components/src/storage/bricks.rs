@@ -15,7 +15,7 @@ use super::membership;
 use super::volume::{self, Client};
 use crate::component::*;
 use crate::shared::ids::{self, GLUSTERFS as ID, MOUNT};
-use crate::shared::{placement, plain_file, probe, render, room};
+use crate::shared::{capacity, placement, plain_file, probe, render};
 
 pub struct Bricks;
 declare_component!(Bricks, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -183,7 +183,7 @@ impl FailureModel for Bricks {
 
 impl Monitoring for Bricks {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        let disk = cluster.glusterfs().map(|volume| room::disk(ID, &volume.directory));
+        let disk = cluster.glusterfs().map(|volume| capacity::disk(ID, &volume.directory));
         std::iter::once(probe(ID, "brick", ProbeKind::Brick)).chain(disk).collect()
     }
 
@@ -203,7 +203,7 @@ impl Monitoring for Bricks {
             AlertRule { name: "divergent", expression: any(&METRICS[2]), hold_s: 5, critical: true },
             AlertRule { name: "stale", expression: any(&METRICS[3]), hold_s: 60, critical: true },
         ];
-        room::disk_alerts(ID).into_iter().chain(own).collect()
+        capacity::disk_alerts(ID).into_iter().chain(own).collect()
     }
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {

@@ -11,7 +11,7 @@ use super::{export, growth, watcher};
 use crate::component::*;
 use crate::shared::addresses::HOSTS_FILE;
 use crate::shared::ids::{self, MOUNT as ID};
-use crate::shared::{placement, plain_file, render, room, running, touch};
+use crate::shared::{capacity, placement, plain_file, render, running, touch};
 use crate::singleton::site;
 
 pub struct Mounts;
@@ -180,7 +180,7 @@ impl Monitoring for Mounts {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         if cluster.export().is_some() {
-            return room::disk_alerts(ID);
+            return capacity::disk_alerts(ID);
         }
         let expression = format!("{} > 0", UNREACHED.name);
         cluster

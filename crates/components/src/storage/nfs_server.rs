@@ -16,7 +16,7 @@ use wire::{DirectoryFacts, FactQuery, Fault, Note, Probe, ProbeKind, Resource, U
 use super::ganesha::{self, VFS};
 use crate::component::*;
 use crate::shared::ids::{self, NFS as ID};
-use crate::shared::{agent_config, directory, images, own_unit, plain_file, probe, render, room, touch};
+use crate::shared::{agent_config, capacity, directory, images, own_unit, plain_file, probe, render, touch};
 
 pub struct Nfs;
 declare_component!(Nfs, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -173,7 +173,7 @@ impl FailureModel for Nfs {
 
 impl Monitoring for Nfs {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let disk = cluster.nfs_server().map(|server| room::disk(ID, &server.directory));
+        let disk = cluster.nfs_server().map(|server| capacity::disk(ID, &server.directory));
         std::iter::once(answers(host)).chain(disk).collect()
     }
 
@@ -182,7 +182,7 @@ impl Monitoring for Nfs {
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        cluster.nfs_server().map(|_| room::disk_alerts(ID)).unwrap_or_default()
+        cluster.nfs_server().map(|_| capacity::disk_alerts(ID)).unwrap_or_default()
     }
 }
 

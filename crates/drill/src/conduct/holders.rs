@@ -12,7 +12,7 @@ use runner::link::Link;
 use tokio::runtime::Handle;
 use wire::{Probe, ProbeKind};
 
-use super::seen::TrialTimes;
+use super::observe::TrialTimes;
 use crate::prediction::Holding;
 use crate::verdict::HolderObservation;
 

@@ -6,8 +6,8 @@
 
 mod holders;
 mod inject;
+mod observe;
 mod recovery;
-mod seen;
 mod unreachable;
 
 use std::collections::BTreeMap;
@@ -285,16 +285,16 @@ impl Conductor<'_> {
         self.save(&format!("{number}-history.jsonl"), &saved)?;
         let findings = checker::check(&history, Some(&copies));
         self.save(&format!("{number}-findings.json"), &serde_json::to_vec_pretty(&findings).unwrap_or_default())?;
-        let span = seen::TrialTimes { injected, judged, undone };
+        let span = observe::TrialTimes { injected, judged, undone };
         let observation = Observation {
-            capabilities: seen::capabilities(&history, &findings, &asked, &span),
-            data: seen::data(&history, &findings),
+            capabilities: observe::capabilities(&history, &findings, &asked, &span),
+            data: observe::data(&history, &findings),
             holders: sampled.observation(&span),
             whole_after_ms: whole.as_ref().ok().map(|w| u64::try_from(w.as_millis()).unwrap_or(u64::MAX)),
             not_well: whole.err().unwrap_or_default(),
             residue: left,
         };
-        Ok((observation, seen::timeline(&history, &asked)))
+        Ok((observation, observe::timeline(&history, &asked)))
     }
 
     /// Retries until all hosts are connected or the time is up. Otherwise, a briefly busy host would stay missing.
@@ -364,7 +364,7 @@ impl Conductor<'_> {
             if now >= end && !self.stopped() && !worse && once_more {
                 once_more = false;
                 let history = workload.snapshot();
-                if asked.iter().any(|c| promised(c) && seen::faltered(&history, *c, since, judged..end)) {
+                if asked.iter().any(|c| promised(c) && observe::faltered(&history, *c, since, judged..end)) {
                     judged = end;
                     end += self.settings.judged_ms * 1000;
                     continue;

@@ -6,6 +6,7 @@
 //! miss their schedule are recorded as late or unsent.
 
 mod coordination;
+mod data;
 mod database;
 mod error;
 mod pace;
@@ -14,20 +15,19 @@ mod pods;
 mod probes;
 mod recorder;
 mod targets;
-mod traces;
 
 use std::sync::Arc;
 use std::thread::JoinHandle;
 use std::time::Duration;
 
 use components::Capability;
+pub use data::WorkloadData;
 pub use error::Error;
 pub use pace::Pace;
 pub use platform::Platform;
 use recorder::Recorder;
 pub use targets::{Bootstrap, Coordination, Database, Discovery, Ingress, Kubernetes, Targets};
 pub(crate) use targets::{api, bootstrap, service, storage, workers};
-pub use traces::WorkloadData;
 
 use crate::history::History;
 

@@ -11,8 +11,8 @@ use super::lock::{self, Lock};
 use super::waiting::{blocking_lock, pending_pods};
 use super::{claims, is_terminating, pods_on};
 use crate::api::{self, is_ready, items, name, node_path};
+use crate::control_plane::ControlPlaneRecord;
 use crate::drain::{controller, has_ended, is_evictable};
-use crate::master::ControlPlaneRecord;
 use crate::retry_until;
 
 /// From 1.26 on, it also makes Kubernetes detach the volumes of CSI drivers.

@@ -12,8 +12,8 @@ use wire::Note;
 use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID, Watch};
 
 use super::OWN;
-use super::aside::TemporaryMount;
 use super::ledger::{self, LedgerFile};
+use super::temporary_mount::TemporaryMount;
 
 const ID: &str = "trusted.glusterfs.volume-id";
 /// An attribute of the volume's root, followed by a subvolume: the generation of the latest brick at that place.

@@ -9,13 +9,13 @@ use nix::mount::{MntFlags, umount2};
 use wire::storage::subvolume;
 
 use super::{client_state, connected, names};
-use crate::point::{self, PAUSE};
+use crate::mount_point::{self, PAUSE};
 
 /// Before each start of the client.
 pub fn starting(path: &Path) -> Result<(), Error> {
-    point::unmount();
+    mount_point::unmount();
     release_subpaths();
-    point::make(path)?;
+    mount_point::make(path)?;
     if let Some(note) = shared_mount::held() {
         return Err(Error::Noted(note));
     }

@@ -1,7 +1,6 @@
 //! GlusterFS on a host: its brick and its client.
 
 pub mod admission;
-mod aside;
 pub mod brick;
 mod changelog;
 pub mod client;
@@ -16,6 +15,7 @@ pub mod program;
 pub mod refill;
 mod removals;
 pub mod scrub;
+mod temporary_mount;
 mod withdrawal;
 
 use std::fs;

@@ -19,8 +19,8 @@ use rustix::io::Errno;
 use wire::storage::{BRICK_DIR, DATA, subvolume};
 
 use super::OWN;
-use super::aside::TemporaryMount;
 use super::changelog::{INDEX, waiting};
+use super::temporary_mount::TemporaryMount;
 use crate::read_config;
 
 const POINTS: &str = "/run/quorate-brick/compared";

@@ -17,7 +17,7 @@ use wire::storage::nfs::{CONFIGURATION, Examination, Examined, Export, Found, Lo
 use wire::{Note, code};
 
 use super::{attach, locks};
-use crate::writing::OWN;
+use crate::mount_watcher::OWN;
 
 /// Shorter than the timeout for all of a host's facts.
 const LIMIT: Duration = Duration::from_secs(25);

@@ -11,7 +11,7 @@ use host_system::shared_mount::{ATTEMPT, Attempt, ROUND, attempt};
 use host_system::{Error, shared_mount};
 use wire::storage::nfs::{CONFIGURATION, Export};
 
-use crate::point::{self, PAUSE};
+use crate::mount_point::{self, PAUSE};
 
 const DIRECTORY: &str = "/run/quorate-mount";
 /// How long dependent units wait for a server that accepts connections but does not respond.
@@ -24,8 +24,8 @@ pub fn maintain(path: &Path) -> Result<(), Error> {
     let mut last = Attempt { source: export.source(), point: None, failure: None };
     loop {
         if shared_mount::mounted().is_none() {
-            let made = point::make(path).map_err(|error| error.note());
-            last.point = made.is_ok().then(|| point::resolved(path));
+            let made = mount_point::make(path).map_err(|error| error.note());
+            last.point = made.is_ok().then(|| mount_point::resolved(path));
             publish(ATTEMPT, &last)?;
             let failure = made.and_then(|()| super::attach(&export, path, &[])).err();
             if let Some(failure) = failure.as_ref().filter(|_| failure != last.failure) {

@@ -8,7 +8,7 @@ use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
 use super::check::{Check, is, reached, run};
-use super::{coredns, tied};
+use super::{coredns, single_host};
 use crate::component::ClusterFacts;
 
 fn name(cluster: &Cluster) -> Option<&str> {
@@ -30,7 +30,7 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
         let found = view.fact(&host.name, &query(name))?.as_ref().ok();
         let found = found.and_then(|text| text.split_whitespace().next()?.parse::<IpAddr>().ok());
         let note = match found {
-            _ if tied::in_hosts_file(view, host, name).is_some() => Note::new("platform-name-pinned"),
+            _ if single_host::in_hosts_file(view, host, name).is_some() => Note::new("platform-name-pinned"),
             Some(address) if address == primary.address => return Some(None),
             Some(address) if pair.iter().any(|standby| standby.address == address) => {
                 Note::new("platform-name-standby")

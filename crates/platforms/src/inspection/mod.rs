@@ -10,7 +10,7 @@ mod grctl;
 mod kubernetes;
 mod pages;
 pub mod region;
-mod tied;
+mod single_host;
 
 use model::{Cluster, Host};
 use wire::FactQuery;
@@ -28,13 +28,19 @@ pub fn applies_to(cluster: &Cluster) -> bool {
 
 /// The first round of queries: what is installed.
 pub fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    [kubernetes::present(cluster, host), grctl::present(cluster, host), tied::present(cluster, host)].concat()
+    [kubernetes::present(cluster, host), grctl::present(cluster, host), single_host::present(cluster, host)].concat()
 }
 
 /// The second round of queries, based on all hosts' answers to the first.
 pub fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    let asked =
-        [kubernetes::queries, grctl::queries, tied::queries, pages::queries, bootstrap::queries, coredns::queries];
+    let asked = [
+        kubernetes::queries,
+        grctl::queries,
+        single_host::queries,
+        pages::queries,
+        bootstrap::queries,
+        coredns::queries,
+    ];
     asked.iter().flat_map(|queries| queries(view, host)).collect()
 }
 
@@ -52,7 +58,7 @@ pub fn checks(view: ClusterFacts<'_>) -> Vec<Check> {
         name,
         coredns::check(view),
     ];
-    checks.into_iter().chain([tied::check(view).filter(|_| installed)]).flatten().collect()
+    checks.into_iter().chain([single_host::check(view).filter(|_| installed)]).flatten().collect()
 }
 
 /// Whether the installer has deployed its own Kubernetes, or a console on Quorate's.

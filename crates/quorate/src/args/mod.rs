@@ -3,8 +3,8 @@
 mod deploy;
 mod diagnostics;
 mod examples;
-mod keep;
-mod prove;
+mod monitor;
+mod operate;
 pub mod time;
 
 use std::path::PathBuf;
@@ -12,8 +12,8 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand, ValueEnum};
 pub use deploy::*;
 pub use diagnostics::*;
-pub use keep::*;
-pub use prove::*;
+pub use monitor::*;
+pub use operate::*;
 
 use crate::commands::db::DbArgs;
 use crate::commands::export::Export;

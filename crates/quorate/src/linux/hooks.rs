@@ -9,7 +9,7 @@ use host_etcd::integrity;
 use host_service::hooks;
 use host_service::singleton::{fence, keeper, state};
 use host_storage::glusterfs::{admission, client, healing, names, program, refill, scrub};
-use host_storage::{nfs, point, writing};
+use host_storage::{mount_point, mount_watcher, nfs};
 use ipnet::IpNet;
 use ops::Failure;
 
@@ -52,7 +52,7 @@ pub fn run_service_hook(hook: &ServiceHook) -> Result<ExitCode, Failure> {
         ServiceHook::Started { name } => hooks::started(name),
         ServiceHook::Stopping { name, seconds, ports } => hooks::stopping(name, ports, Duration::from_secs(*seconds)),
         ServiceHook::Keep { name, server, seconds, vip } => {
-            keeper::run_daemon(name, server, Duration::from_secs(*seconds), *vip)
+            keeper::keep(name, server, Duration::from_secs(*seconds), *vip)
         }
         ServiceHook::KeeperStarted { name } => state::started(name),
         ServiceHook::KeeperStopping { name } => state::stopping(name),
@@ -127,16 +127,16 @@ pub fn run_storage_hook(hook: &StorageHook) -> Result<(), Failure> {
         StorageHook::MountStarting { path } => client::starting(path).map_err(failed)?,
         StorageHook::MountStarted => client::started(),
         StorageHook::MountReloading { client } => names::changed(*client).map_err(failed)?,
-        StorageHook::MountStopped => point::unmount(),
+        StorageHook::MountStopped => mount_point::unmount(),
         StorageHook::Examine { examination } => println!("{}", nfs::examine::answer(examination).map_err(failed)?),
         StorageHook::KeepExport { path } => nfs::mount::maintain(path).map_err(failed)?,
         StorageHook::ExportTried => nfs::mount::await_first_attempt(),
-        StorageHook::WatchMount => writing::watch(host_service::singleton::release::abandoned).map_err(failed)?,
+        StorageHook::WatchMount => mount_watcher::watch(host_service::singleton::release::abandoned).map_err(failed)?,
         StorageHook::ServeExport { configuration, mount } => {
             host_storage::ganesha::serve(configuration, mount).map_err(failed)?
         }
         StorageHook::ServeNfs => host_storage::ganesha::server::serve().map_err(failed)?,
-        StorageHook::Wait => writing::wait(),
+        StorageHook::Wait => mount_watcher::wait(),
     }
     Ok(())
 }
@@ -150,6 +150,6 @@ pub enum BootstrapHook {
 
 pub fn run_bootstrap_hook(BootstrapHook::Keep: &BootstrapHook) -> Result<ExitCode, Failure> {
     log();
-    host_registry::keeper::run_daemon(agent::uploads::serve).map_err(|error| error.note())?;
+    host_registry::daemon::run_daemon(agent::uploads::serve).map_err(|error| error.note())?;
     Ok(ExitCode::SUCCESS)
 }

@@ -72,7 +72,9 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
             .iter()
             .filter(|host| fleet.links.contains_key(&host.name))
             .filter_map(|host| fetch_probe(cluster, host));
-        Some(call::probe(direct.chain(fetch_by_name_probe(cluster)).chain(is_member(name).then(whole)).collect()))
+        Some(call::probe(
+            direct.chain(fetch_by_name_probe(cluster)).chain(is_member(name).then(integrity_probe)).collect(),
+        ))
     };
     let state_request = |name: &HostName| is_member(name).then(call::registry_state);
     let (probed, mut held) = tokio::join!(
@@ -109,7 +111,7 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
             host: host.name.clone(),
             primary: place == 0,
             reached: own.is_some(),
-            active: fetch_by_name_probe().any(|report| report.readings.get(ANSWERED_BY) == Some(&host.name.0)),
+            active: by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&host.name.0)),
             ready: own.is_some_and(|mut own| own.all(|report| report.ok)),
             generation,
             uploaded,
@@ -119,8 +121,8 @@ pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
     Ok(Survey {
         name: service(cluster).map(|service| service.to_string()).unwrap_or_default(),
         hosts: pair.iter().enumerate().map(member).collect(),
-        tried: fetch_by_name_probe().count(),
-        served: fetch_by_name_probe().filter(|report| report.ok).count(),
+        tried: by_name().count(),
+        served: by_name().filter(|report| report.ok).count(),
         faults: faults.into_iter().map(|(note, hosts)| (hosts, note)).collect(),
         remarks: remarks(cluster, &reports),
         reports,

@@ -5,14 +5,14 @@ pub mod advice;
 mod gauges;
 pub(crate) mod group;
 mod membership;
-mod watching;
+mod monitoring;
 
 use std::net::IpAddr;
 
 use group::{FLAG, LEAD, settings_path};
 use minijinja::context;
 use model::{Charset, Cluster, Host, HostName, OWN_SCHEMA};
-use watching::MEMBER;
+use monitoring::MEMBER;
 use wire::query::{self, Query};
 use wire::reach::Choice;
 use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource, Touch, UnitEffect};
@@ -27,7 +27,7 @@ use crate::backup::placement;
 use crate::component::*;
 use crate::shared::addresses::candidates;
 use crate::shared::ids::{self, GALERA as ID};
-use crate::shared::{deferred_file, directory, plain_file, probe, render, room};
+use crate::shared::{capacity, deferred_file, directory, plain_file, probe, render};
 
 pub struct Galera;
 declare_component!(Galera, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -221,7 +221,7 @@ impl Monitoring for Galera {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let _ = host;
         let member = probe(ID, MEMBER, ProbeKind::Galera { members: group::votes(cluster).len() });
-        let left = [room::disk(ID, DATA), room::connections(ID)];
+        let left = [capacity::disk(ID, DATA), capacity::connections(ID)];
         std::iter::once(member).chain(left).chain(server::content_probes(ID, cluster)).collect()
     }
 
@@ -231,11 +231,11 @@ impl Monitoring for Galera {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let members = self.hosts(cluster).len();
-        if members == 0 { vec![] } else { watching::alert_rules(group::votes(cluster).len(), members) }
+        if members == 0 { vec![] } else { monitoring::alert_rules(group::votes(cluster).len(), members) }
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        watching::compare(&self.hosts(cluster), reports)
+        monitoring::compare(&self.hosts(cluster), reports)
     }
 
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {

@@ -9,7 +9,7 @@ use super::{settings, time_zone};
 use crate::backup::placement;
 use crate::component::*;
 use crate::shared::ids::{self, MARIADB as ID};
-use crate::shared::{directory, plain_file, render, room};
+use crate::shared::{capacity, directory, plain_file, render};
 
 pub struct Mariadb;
 declare_component!(Mariadb, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -138,7 +138,7 @@ impl FailureModel for Mariadb {
 impl Monitoring for Mariadb {
     fn probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         let server = Probe { component: ID.to_owned(), name: "server".to_owned(), kind: ProbeKind::Mariadb };
-        let left = [room::disk(ID, server::DATA), room::connections(ID)];
+        let left = [capacity::disk(ID, server::DATA), capacity::connections(ID)];
         std::iter::once(server).chain(left).chain(server::content_probes(ID, cluster)).collect()
     }
 
@@ -150,7 +150,7 @@ impl Monitoring for Mariadb {
         if self.hosts(cluster).is_empty() {
             return vec![];
         }
-        [room::disk_alerts(ID), room::connection_alerts()].concat()
+        [capacity::disk_alerts(ID), capacity::connection_alerts()].concat()
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {

@@ -5,8 +5,8 @@
 
 mod gauges;
 pub(crate) mod membership;
+mod monitoring;
 pub(crate) mod replicas;
-mod watching;
 
 use std::path::Path;
 
@@ -26,8 +26,8 @@ use crate::etcd::relocation::rename_in_keys;
 use crate::shared::addresses::candidates;
 use crate::shared::credentials::etcd_access;
 use crate::shared::ids::{self, ENDPOINT, REPLICATION as ID};
-use crate::shared::{agent_config, directory, links, plain_file, probe, render, room};
-use watching::MEMBER;
+use crate::shared::{agent_config, capacity, directory, links, plain_file, probe, render};
+use monitoring::MEMBER;
 
 pub struct Replication;
 declare_component!(Replication, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
@@ -236,7 +236,7 @@ impl FailureModel for Replication {
 impl Monitoring for Replication {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let mut probes = self.readiness_probes(cluster, host);
-        probes.extend([room::disk(ID, DATA), room::connections(ID)]);
+        probes.extend([capacity::disk(ID, DATA), capacity::connections(ID)]);
         probes.extend(server::content_probes(ID, cluster));
         // While the virtual IP changes, probe the former one too: clients use it until DNS points to the new one.
         probes.extend(mode::primary_vips(cluster).map(|(endpoint, vip)| {
@@ -251,11 +251,11 @@ impl Monitoring for Replication {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let members = self.hosts(cluster).len();
-        if members == 0 { vec![] } else { watching::alert_rules(members) }
+        if members == 0 { vec![] } else { monitoring::alert_rules(members) }
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        watching::compare(&self.hosts(cluster), reports)
+        monitoring::compare(&self.hosts(cluster), reports)
     }
 
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {

@@ -15,8 +15,8 @@ use wire::storage::{DATA, Watch, subvolume};
 
 use super::verdict::{Replica, Replicas, Verdict, judge, unreadable};
 use crate::glusterfs::OWN;
-use crate::glusterfs::aside::TemporaryMount;
 use crate::glusterfs::handles;
+use crate::glusterfs::temporary_mount::TemporaryMount;
 
 #[derive(PartialEq)]
 pub(super) enum Comparison {

@@ -12,9 +12,9 @@ use wire::storage::{DATA, Watch, subvolume};
 
 use super::compare::{MountedSet, has_pending, own_handle};
 use crate::glusterfs::OWN;
-use crate::glusterfs::aside::TemporaryMount;
 use crate::glusterfs::changelog::{INDEX, waiting};
 use crate::glusterfs::refill::KEPT;
+use crate::glusterfs::temporary_mount::TemporaryMount;
 
 /// GlusterFS's own index entries are empty.
 const INDEX_MARK: &str = "quorate";

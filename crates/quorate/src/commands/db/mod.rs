@@ -2,8 +2,8 @@
 
 mod backup;
 mod import;
-mod orders;
 mod restore;
+mod roles;
 mod search;
 mod status;
 mod verify;
@@ -25,15 +25,15 @@ pub enum DbAction {
     /// Show each server's role and position, and which host to recover Galera from
     Status(status::DbStatusArgs),
     /// Change the primary without data loss; clients must reconnect
-    Switchover(orders::SwitchoverArgs),
+    Switchover(roles::SwitchoverArgs),
     /// Promote a host that may be missing acknowledged writes; requires --force
-    Failover(orders::FailoverArgs),
+    Failover(roles::FailoverArgs),
     /// Pause automatic failover, to work on a server or stop the agents
     Pause(crate::args::FileArgs),
     /// Resume automatic failover
-    Resume(orders::ResumeArgs),
+    Resume(roles::ResumeArgs),
     /// Reinitialize a replica with a copy of the primary's data
-    Reinit(orders::ReinitArgs),
+    Reinit(roles::ReinitArgs),
     /// Compare the tables of all replicas or Galera members, and check for damage
     Verify(status::DbStatusArgs),
     /// Create a backup and verify it with a test restore, or list backups
@@ -52,11 +52,11 @@ pub enum DbAction {
 pub async fn run(args: DbArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
         DbAction::Status(args) => status::run(&args, texts).await,
-        DbAction::Switchover(args) => orders::switchover(&args, texts).await,
-        DbAction::Failover(args) => orders::failover(&args, texts).await,
-        DbAction::Pause(args) => orders::pause(&args, texts).await,
-        DbAction::Resume(args) => orders::resume(&args, texts).await,
-        DbAction::Reinit(args) => orders::reinit(&args, texts).await,
+        DbAction::Switchover(args) => roles::switchover(&args, texts).await,
+        DbAction::Failover(args) => roles::failover(&args, texts).await,
+        DbAction::Pause(args) => roles::pause(&args, texts).await,
+        DbAction::Resume(args) => roles::resume(&args, texts).await,
+        DbAction::Reinit(args) => roles::reinit(&args, texts).await,
         DbAction::Verify(args) => verify::run(&args, texts).await,
         DbAction::Backup(args) => backup::run(&args, texts).await,
         DbAction::Search(args) => search::run(&args, texts).await,

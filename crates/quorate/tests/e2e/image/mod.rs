@@ -3,7 +3,7 @@
 mod architectures;
 mod emulated;
 mod examples;
-mod further;
+mod extra_packages;
 mod uniform;
 
 use std::path::PathBuf;

@@ -10,7 +10,7 @@ use serde_json::Value;
 use survival::alerts::{Alert, Level, alerts};
 
 use crate::messages::{Says, msg};
-use crate::support::room;
+use crate::support::exhaustion;
 use crate::support::{Demo, Ended, HOSTS, eventually};
 
 #[test]
@@ -22,8 +22,8 @@ fn preflight_and_status_report_each_fault() {
     healthy(&demo);
     changed_host_key(&demo);
     wrong_name_resolution(&demo);
-    room::a_large_table_is_changed(&demo);
-    room::connections_run_out(&demo);
+    exhaustion::a_large_table_is_changed(&demo);
+    exhaustion::connections_run_out(&demo);
     dropped_schema(&demo);
     full_etcd(&demo);
     dead_host(&mut demo);

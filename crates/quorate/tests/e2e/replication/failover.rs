@@ -12,7 +12,7 @@ use wire::fault::{Cut, Direction};
 use crate::drills::{assert_as_predicted, lose_one_by_one, prediction_and_observation, with_gateway};
 use crate::messages::{Says, msg};
 use crate::support::cases::cases;
-use crate::support::room;
+use crate::support::exhaustion;
 use crate::support::{Demo, HOSTS, eventually};
 
 const CP3: &str = include_str!("../../../../../examples/cloudpods-3.yaml");
@@ -171,5 +171,5 @@ fn full_disks() {
         let report = demo.drill_fault(&fault.replace("PRIMARY", &primary).replace("REPLICA", &replica));
         println!("{fault}: {}", report["trials"][0]["observation"]["capabilities"]);
     }
-    room::disks_run_full(&demo, &["node1", "node2"]);
+    exhaustion::disks_run_full(&demo, &["node1", "node2"]);
 }

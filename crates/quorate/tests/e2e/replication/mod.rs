@@ -1,12 +1,12 @@
 //! A replicated database: deployment, automatic failover without losing acknowledged writes, and automatic recovery.
 
 mod block;
-mod by_hand;
-mod comes_back;
 mod durability;
 mod failover;
 mod guarantee;
+mod manual_changes;
 mod proxy;
+mod recovery;
 mod returning;
 mod takeover;
 

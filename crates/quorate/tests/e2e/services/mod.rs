@@ -1,8 +1,8 @@
 //! Services behind the gateways: running, publishing, updating under load, and rolling back a failed version.
 
-mod beside;
-mod outside;
+mod external_balancer;
 mod service_inputs;
+mod spare_port;
 pub mod vip;
 mod watchdog;
 

@@ -3,10 +3,10 @@
 pub mod cases;
 mod debian;
 mod evidence;
+pub mod exhaustion;
 mod kubeadm;
 pub mod neighbour;
 pub mod prometheus;
-pub mod room;
 pub mod s3_store;
 pub mod saved;
 pub mod sql_server;

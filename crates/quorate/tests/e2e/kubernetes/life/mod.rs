@@ -1,7 +1,7 @@
 //! The Kubernetes lifecycle: adding and removing hosts, upgrades and certificate expiry. Only for proof runs.
 
-mod authorities;
 mod bare;
+mod ca_rotation;
 mod charts;
 mod cloudpods;
 mod grown;

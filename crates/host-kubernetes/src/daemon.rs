@@ -13,11 +13,11 @@ use wire::Note;
 use wire::kubernetes::{KUBELET, Node};
 
 use super::api_connections::{self, ApiConnections};
+use super::control_plane::{ControlPlaneRecord, lock_control_plane};
 use super::fencing::attach::Attacher;
 use super::fencing::node::readmit_returned;
-use super::master::{ControlPlaneRecord, lock_control_plane};
+use super::lease::Lease;
 use super::node::uncordon_after_maintenance;
-use super::turn::Lease;
 use super::{PROTOCOL, TABLE, api, credentials, settings, stale, volumes};
 
 const ROUND: Duration = Duration::from_secs(5);

@@ -4,7 +4,7 @@ use model::{Host, HostName};
 use wire::Note;
 
 use crate::component::{AlertRule, Reports};
-use crate::shared::{ids, room};
+use crate::shared::{capacity, ids};
 
 /// The name of the probe that reports a member's state.
 pub(super) const MEMBER: &str = "member";
@@ -45,5 +45,5 @@ pub(super) fn alert_rules(members: usize) -> Vec<AlertRule> {
             critical: false,
         },
     ];
-    [own, room::disk_alerts(ids::REPLICATION), room::connection_alerts()].concat()
+    [own, capacity::disk_alerts(ids::REPLICATION), capacity::connection_alerts()].concat()
 }

@@ -11,7 +11,7 @@ use model::{Host, HostName};
 use wire::{Note, ProbeReport};
 
 use crate::component::AlertRule;
-use crate::shared::{ids, room};
+use crate::shared::{capacity, ids};
 
 /// How many heartbeats a member may lag behind the most advanced one. There is one per second, and the hosts are not
 /// probed simultaneously.
@@ -103,7 +103,7 @@ pub fn alert_rules(votes: usize, members: usize) -> Vec<AlertRule> {
         // A missing metric fires no other alert, so require a canary from every member.
         watch("unwatched", 30, format!("(count(quorate_canary_age_milliseconds) or vector(0)) < {members}")),
     ];
-    [own, room::disk_alerts(ids::GALERA), room::connection_alerts()].concat()
+    [own, capacity::disk_alerts(ids::GALERA), capacity::connection_alerts()].concat()
 }
 
 #[cfg(test)]

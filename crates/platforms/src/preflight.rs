@@ -8,7 +8,7 @@ use wire::{FactQuery, Note};
 
 use super::installer::platform;
 use super::ports::{KUBELET, RAINBOND, overlaps, ports, shared};
-use super::{demands, registry, versions};
+use super::{prerequisites, registry, versions};
 use crate::component::{At, Finding, Severity};
 use crate::shared::Catalog;
 use crate::shared::forwarding::{finding as forwarding_override, sysctl_conf};
@@ -34,7 +34,7 @@ pub(super) fn queries(cluster: &Cluster) -> Vec<FactQuery> {
         .kind
         .uses_etcd()
         .then(|| [swaps().into(), forwarding().into(), sysctl_conf().into(), modules().into()]);
-    kubernetes.into_iter().flatten().chain(demands::queries(platform)).chain(registry::query(cluster)).collect()
+    kubernetes.into_iter().flatten().chain(prerequisites::queries(platform)).chain(registry::query(cluster)).collect()
 }
 
 pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
@@ -51,7 +51,7 @@ pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
     if at.fact(&modules()).is_some_and(Option::is_some) {
         notes.push(Note::new("platform-kernel").with("release", &at.facts.kernel).with("modules", MODULES.join(", ")));
     }
-    notes.extend(demands::unmet_prerequisites(at));
+    notes.extend(prerequisites::unmet_prerequisites(at));
     notes.extend(registry::problem(at));
     notes.extend(ports_in_use(catalog, at));
     let mut found: Vec<_> =
@@ -61,7 +61,7 @@ pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
     if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
         let of_file = super::handover::missing_setting(catalog, at.cluster)
             .into_iter()
-            .chain(demands::of_file(at.cluster))
+            .chain(prerequisites::of_file(at.cluster))
             .chain(super::rainbond6::exposed_ports(at.cluster))
             .chain(versions::unsupported_kubernetes(at.cluster));
         found.extend(overlaps(catalog, at.cluster).into_iter().chain(of_file).map(|note| Finding {
