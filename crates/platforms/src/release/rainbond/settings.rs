@@ -90,9 +90,10 @@ pub(super) fn of_6(site: Site<'_>, version: Version) -> Result<Configuration, No
         environment.push(variable("RBD_HUB_PASSWORD", &format!("hub{}", &password[..32])));
     }
     if is_air_gapped(cluster) {
-        // The operator's reports to the vendor, and the console's requests to the public market, would wait for timeouts.
+        // Reports to the vendor, and the console's requests to the public market, would wait for timeouts.
         environment.push(variable("DISABLE_LOG", "true"));
-        values["Component"]["rbd_app_ui"]["env"] = json!([variable("DISABLE_DEFAULT_APP_MARKET", "true")]);
+        let switches = ["DISABLE_DEFAULT_APP_MARKET", "RAINBOND_TELEMETRY_DISABLED"];
+        values["Component"]["rbd_app_ui"]["env"] = json!(switches.map(|name| variable(name, "true")));
     }
     if let Some(list) = values["operator"]["env"].as_array_mut() {
         list.extend(environment);

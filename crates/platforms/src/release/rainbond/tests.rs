@@ -73,6 +73,24 @@ fn the_built_in_registry_is_on_the_virtual_ip_and_on_a_shared_volume() {
 }
 
 #[test]
+fn an_air_gapped_console_does_not_contact_the_vendor() {
+    let pair = [
+        ("10.88.0.11, roles: [", "10.88.0.11, roles: [bootstrap, "),
+        (
+            "  endpoints:",
+            "  endpoints:\n    - { name: bootstrap, host: node1, ports: [5443], names: [pair.example.com] }",
+        ),
+        ("  storage:", "  bootstrap: { signer: pending }\n  storage:"),
+    ];
+    let switches = |changes| {
+        let environment = release(changes).unwrap().values["Component"]["rbd_app_ui"]["env"].clone();
+        Vec::from_iter(items(&environment).filter(|it| it["value"] == "true").map(|it| it["name"].clone()))
+    };
+    assert_eq!(switches(&pair), ["DISABLE_DEFAULT_APP_MARKET", "RAINBOND_TELEMETRY_DISABLED"]);
+    assert!(switches(&[]).is_empty());
+}
+
+#[test]
 fn files_that_cannot_work_are_refused() {
     let own_class =
         ("install: {}", "install: { values: { Cluster: { RWX: { config: { storageClassName: ceph } } } } }");
