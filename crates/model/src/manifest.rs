@@ -103,6 +103,14 @@ mod tests {
         assert_eq!(objects[0].text, secret);
     }
 
+    /// YAML 1.2 forbids it, but Helm and kubectl accept it, and Rainbond's CRDs have it.
+    #[test]
+    fn a_quoted_text_may_continue_without_indentation() {
+        let text = "apiVersion: v1\nkind: A\nspec:\n  description: 'one\n  two'\n";
+        let objects = ManifestObject::split("a.yaml", text).unwrap();
+        assert_eq!(crate::parse_foreign_yaml(&objects[0].text).unwrap()["spec"]["description"], "one two");
+    }
+
     #[test]
     fn templates_kustomizations_and_unnamed_objects_cannot_be_applied() {
         for (text, expected) in [
