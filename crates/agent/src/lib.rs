@@ -17,6 +17,7 @@ mod grants;
 mod history;
 mod links;
 mod maintenance;
+mod maxscale;
 mod metrics;
 mod network;
 mod port;
@@ -76,6 +77,7 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
     network::start(&config, &board)?;
     reach::start(&config, &board)?;
     witness::start(&config)?;
+    maxscale::start(&config)?;
     let history = history::start(&config, &board, repairs);
     // The server replies from memory, so one thread is enough. Nothing that could hang runs on it.
     let runtime = tokio::runtime::Builder::new_current_thread()

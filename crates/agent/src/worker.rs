@@ -1,6 +1,8 @@
 //! Background threads that run for the lifetime of the agent.
 
+use std::fmt::Display;
 use std::thread;
+use std::time::Duration;
 
 use crate::Error;
 
@@ -23,4 +25,24 @@ pub fn start(name: &'static str, work: impl FnOnce() + Send + 'static) -> Result
         })
         .map(drop)
         .map_err(|source| Error::Start { what: name, source })
+}
+
+/// Starts a thread that runs `round` with pauses of `interval`. Only the first of consecutive errors is logged.
+pub fn repeat<E: Display>(
+    name: &'static str,
+    interval: Duration,
+    failure: &'static str,
+    round: impl Fn() -> Result<(), E> + Send + 'static,
+) -> Result<(), Error> {
+    start(name, move || {
+        let mut was_failing = false;
+        loop {
+            let error = round().err();
+            if let Some(error) = error.as_ref().filter(|_| !was_failing) {
+                tracing::warn!(%error, "{failure}");
+            }
+            was_failing = error.is_some();
+            thread::sleep(interval);
+        }
+    })
 }

@@ -247,7 +247,7 @@ fn galera_with_an_arbitrator() {
     snapshots(&model::parse(text).unwrap(), "galera-arbitrator");
 }
 
-/// Debian has no MaxScale package, so it is not run. This checks the file against its documentation.
+/// Debian has no MaxScale package, so the suites cannot run it.
 #[test]
 fn maxscale_is_described_in_full() {
     let text = include_str!("../../../examples/rancher-1.6.yaml");
@@ -262,24 +262,33 @@ fn maxscale_is_described_in_full() {
             |kind: &str| sections.values().filter(|s| s.get("type").is_some_and(|t| *t == kind)).collect::<Vec<_>>();
         assert_eq!(sections["maxscale"]["admin_host"], "127.0.0.1", "its administration is for this host alone");
         for (place, name) in ["db1", "db2", "db3"].into_iter().enumerate() {
-            let server = &sections[name];
+            let server = &sections[&*format!("member-{name}")];
             assert_eq!(
                 (server["type"], server["address"], server["port"]),
                 ("server", &*format!("10.88.0.4{}", place + 1), "3306")
             );
-            assert_eq!(server["priority"], (place + 1).to_string(), "all instances come to the same writer");
+            assert_eq!(server["priority"], (place + 2).to_string(), "the elected writer gets 1");
         }
         let [monitor] = of_type("monitor")[..] else { panic!("one monitor") };
         let [service] = of_type("service")[..] else { panic!("one service") };
         let [listener] = of_type("listener")[..] else { panic!("one listener") };
         assert_eq!((monitor["module"], service["router"]), ("galeramon", "readwritesplit"));
         for part in [monitor, service] {
-            assert_eq!(part["servers"], "db1,db2,db3");
+            assert_eq!(part["servers"], "member-db1,member-db2,member-db3");
             assert_eq!((part["user"], part["password"]), ("quorate-maxscale", wire::resource::SECRET));
         }
         assert_eq!((listener["address"], listener["port"]), (listens, "4105"));
         assert_eq!(sections[listener["service"]]["type"], "service");
-        assert!(of("agent.json").contains("maxscale.service"), "a virtual IP leaves a host where it does not run");
+        assert_eq!(
+            (monitor["available_when_donor"], sections["maxscale"]["load_persisted_configs"]),
+            ("true", "false")
+        );
+        assert!(of("maxscale.service.d/quorate.conf").contains("Restart=always"));
+        let agent: serde_json::Value = serde_json::from_str(of("agent.json")).unwrap();
+        let checks = agent["balancer"].as_array().unwrap().iter().map(|probe| probe["name"].as_str().unwrap());
+        assert_eq!(Vec::from_iter(checks), ["alive", "routes"], "a virtual IP leaves a host where it does not work");
+        let member = serde_json::json!({ "server": "member-db2", "agent": "10.88.0.42:9346", "priority": 3 });
+        assert_eq!(agent["maxscale"]["members"][1], member);
     }
 }
 

@@ -5,5 +5,6 @@ pub mod binlogs;
 pub mod copy;
 pub mod galera;
 pub mod mariadb;
+pub mod maxscale;
 pub mod replication;
 pub mod swap;

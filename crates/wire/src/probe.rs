@@ -143,6 +143,10 @@ pub enum ProbeKind {
         server: ExternalServer,
         password_file: PathBuf,
     },
+    /// The local MaxScale responds, and can use the writer.
+    Maxscale {
+        settings: crate::database::maxscale::MaxscaleSettings,
+    },
     /// A MariaDB server greets at this address.
     SqlGreeting {
         address: SocketAddr,

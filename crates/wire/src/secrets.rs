@@ -142,6 +142,7 @@ impl Probe {
             | ProbeKind::HaproxyBackends { socket: _ }
             | ProbeKind::HaproxyWriter { socket: _, backend: _ }
             | ProbeKind::HaproxyReader { socket: _, backend: _ }
+            | ProbeKind::Maxscale { settings: _ }
             | ProbeKind::SqlGreeting { address: _ }
             | ProbeKind::Backup { status: _, interval_s: _, directory: _, binlogs_every_s: _ }
             | ProbeKind::Snapshots { directory: _ }

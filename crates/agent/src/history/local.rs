@@ -4,7 +4,6 @@ use std::fs;
 
 use history::record::Snapshot;
 
-use crate::Config;
 use crate::board::{Board, DATABASE};
 use crate::metrics::STALE_MS;
 
@@ -19,21 +18,15 @@ pub fn is_warming_up(running_ms: i64, has_resumed_commits: bool) -> bool {
     running_ms < if has_resumed_commits { SHORT_WARM_UP_MS } else { WARM_UP_MS }
 }
 
-/// Behind MaxScale, no client follows the Galera agents' election.
-pub fn has_writer(config: &Config) -> bool {
-    let mut choices = config.reach.iter().flat_map(|reach| &reach.choices);
-    config.writers.len() < 2 || choices.any(|choice| choice.name == history::WRITER)
-}
-
 /// `None` until the probes have run. `stalled` says whether the heartbeat is overdue.
-pub fn snapshot(config: &Config, board: &Board, stalled: bool) -> Option<Snapshot> {
+pub fn snapshot(board: &Board, stalled: bool) -> Option<Snapshot> {
     let all = board.all();
     if all.iter().all(|(name, ..)| *name != "others") {
         return None;
     }
     let mut snapshot = Snapshot::default();
     for (name, verdict, answer) in all {
-        let is_writer = name == DATABASE && verdict.ok && has_writer(config);
+        let is_writer = name == DATABASE && verdict.ok;
         snapshot.writer |= is_writer;
         for mut report in answer.reports {
             report.ok &= verdict.age_ms <= STALE_MS;

@@ -114,12 +114,13 @@ async fn run(
         let uptime_ms = uptime_ms();
         let now_ms = shared.lock().time_at(uptime_ms);
         let mut events = match now_ms {
-            Some(now_ms) if local::has_writer(config) => writes::poll(&mut heartbeats, board, now_ms - uptime_ms),
+            // MaxScale also serves while no writer sends heartbeats.
+            Some(now_ms) if !config.behind_maxscale => writes::poll(&mut heartbeats, board, now_ms - uptime_ms),
             _ => vec![],
         };
         let has_resumed_commits = !was_committing && heartbeats.latest_ms().is_some();
         let is_ready = !local::is_warming_up(uptime_ms - started_ms, has_resumed_commits);
-        let snapshot = is_ready.then(|| local::snapshot(config, board, heartbeats.is_stalled())).flatten();
+        let snapshot = is_ready.then(|| local::snapshot(board, heartbeats.is_stalled())).flatten();
         let snapshot = snapshot.map(|snapshot| shared.lock().publish(snapshot));
         let Some(now_ms) = now_ms else { continue };
         let (correction_ms, offset_ms) = (now_ms - clock::now_ms(), now_ms - uptime_ms);

@@ -45,6 +45,12 @@ pub struct Config {
     /// The bootstrap pair whose uploads this host records.
     #[serde(default, rename = "bootstrapWitness", skip_serializing_if = "Option::is_none")]
     pub bootstrap_witness: Option<WitnessSettings>,
+    /// Whether the database's clients connect through MaxScale.
+    #[serde(default, rename = "behindMaxscale", skip_serializing_if = "std::ops::Not::not")]
+    pub behind_maxscale: bool,
+    /// Set if this host runs MaxScale.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub maxscale: Option<wire::database::maxscale::MaxscaleSettings>,
     /// All other health checks, by name.
     #[serde(flatten, deserialize_with = "lists_of_probes")]
     pub verdicts: BTreeMap<String, Vec<Probe>>,

@@ -14,7 +14,7 @@ use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
 use crate::component::*;
 use crate::database::galera::group;
 use crate::database::replication::{self, membership};
-use crate::database::{external, mode, server};
+use crate::database::{external, maxscale, mode, server};
 use crate::platform::installer;
 use crate::reach::{self, external_balancer, published};
 use crate::registry::servers;
@@ -95,6 +95,7 @@ impl Component for Agent {
         ];
         // The files are given to the agent's account, so they follow that account in this list.
         resources.extend(external::probe_files(at.cluster, at.host));
+        resources.extend(maxscale::password_file(at.cluster, at.host));
         resources.push(Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true });
         if recovers {
             resources.extend(recovery::desired(at));
@@ -248,6 +249,8 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
         network_peers: network::peers(catalog, at.cluster, at.host),
         reserve,
         bootstrap_witness: servers::witness_settings(at),
+        behind_maxscale: mode::uses_maxscale(at.cluster),
+        maxscale: maxscale::settings(at.cluster, at.host),
         verdicts: asked
             .into_iter()
             .filter(|verdict| *verdict != model::DATABASE)

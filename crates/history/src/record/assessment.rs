@@ -216,7 +216,7 @@ pub(super) fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>, health: 
     let has_agentless_writer = evidence.snapshots.values().any(|it| it.has_reading(FAILOVER_PAUSED))
         && evidence.snapshots.values().all(|it| !it.writer)
         && members.iter().any(|host| evidence.agentless.contains(&host.name));
-    // MaxScale chooses a writer by itself, and ignores the agents' election.
+    // MaxScale also serves while the agents have elected no writer.
     let has_writer = match components::uses_maxscale(cluster) {
         true => health.capabilities.iter().any(|it| it.capability == Capability::Database && it.state != State::Lost),
         false => members.iter().any(writes) || has_agentless_writer,

@@ -12,7 +12,7 @@ mod reached;
 
 use host_backup::probe;
 use host_database::mariadb::{connections, external_probe, schemas};
-use host_database::{galera, mariadb, replication};
+use host_database::{galera, mariadb, maxscale, replication};
 use host_storage::glusterfs;
 use host_system::probes::{clock, expiry, holds, names, prints, unit};
 use net::probes::{NETWORK, ProbeResult, Prober, Rounds};
@@ -62,6 +62,7 @@ fn perform(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::HaproxyBackends { socket } => haproxy::empty(socket),
         ProbeKind::HaproxyWriter { socket, backend } => haproxy::writer(socket, backend),
         ProbeKind::HaproxyReader { socket, backend } => haproxy::reader(socket, backend),
+        ProbeKind::Maxscale { settings } => maxscale::probe(settings),
         ProbeKind::External { server, password_file } => external_probe::writable(server, password_file),
         ProbeKind::Backup { status, interval_s, directory, binlogs_every_s } => {
             probe::fresh(status, *interval_s, directory.as_deref(), *binlogs_every_s)

@@ -32,10 +32,7 @@ pub(super) fn section(layout: &mut Layout<'_>, queries: &Queries<'_>, texts: &Te
         None | Some(DatabaseMode::External { .. }) => return,
         Some(DatabaseMode::Single) => tiles.push(holder("dashboard-writer", &takes_writes, texts)),
         Some(DatabaseMode::Galera(_)) => {
-            // MaxScale chooses its own writer, which the agents do not export.
-            if !components::uses_maxscale(cluster) {
-                tiles.push(holder("dashboard-writer", &takes_writes, texts));
-            }
+            tiles.push(holder("dashboard-writer", &takes_writes, texts));
             let states = [
                 state(0, Tone::Bad, "not-primary"),
                 state(1, Tone::Warning, "joining"),

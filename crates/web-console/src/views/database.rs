@@ -25,11 +25,7 @@ pub(super) fn view(observation: &Observation, states: &[ComponentStatus], texts:
         let mut own = reports.get(host)?.iter().filter(|report| report.component == engine);
         own.find_map(|report| report.readings.get(name)).map(String::as_str)
     };
-    // MaxScale chooses a writer by itself, and ignores the agents' election.
-    let writes = |host: &HostName| {
-        !components::uses_maxscale(cluster)
-            && health.hosts.iter().any(|it| it.host == *host && it.leads.contains(history::WRITER))
-    };
+    let writes = |host: &HostName| health.hosts.iter().any(|it| it.host == *host && it.leads.contains(history::WRITER));
     let role = |host: &HostName| match (configured, reading(host, "role")) {
         (DatabaseMode::Replication(_), Some(PRIMARY)) => PRIMARY,
         (DatabaseMode::Replication(_), Some("replica")) => "replica",

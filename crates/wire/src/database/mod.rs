@@ -2,6 +2,7 @@
 
 pub mod external;
 pub mod import;
+pub mod maxscale;
 pub mod pause;
 pub mod replication;
 pub mod time_zone;

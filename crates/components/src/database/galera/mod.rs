@@ -199,7 +199,7 @@ impl FailureModel for Galera {
         let mut of: Vec<Rule> = members.iter().map(|h| Rule::up(ID, &h.name)).collect();
         of.extend(cluster.arbitrator().map(|h| Rule::up(ids::ARBITRATOR, &h.name)));
         let quorum = Rule::Quorum { recounts: true, of };
-        // MaxScale monitors the members itself, and any member in the quorum accepts writes.
+        // Without the agents, MaxScale chooses any member in the quorum.
         if mode::uses_maxscale(cluster) {
             return vec![(Capability::Database, quorum)];
         }
@@ -239,9 +239,8 @@ impl Monitoring for Galera {
     }
 
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
-        // MaxScale monitors the members itself. HAProxy on other hosts connects to both the agent and the server.
-        let members = if mode::uses_maxscale(cluster) { vec![] } else { self.hosts(cluster) };
-        writer(candidates(members, &[PORT, AGENT_PORT])).into_iter().collect()
+        // A proxy's host connects to both the agent and the server.
+        writer(candidates(self.hosts(cluster), &[PORT, AGENT_PORT])).into_iter().collect()
     }
 }
 

@@ -1,20 +1,22 @@
 //! MaxScale in front of Galera (RA16-7, RA16-8). One instance alone is a single point of failure; two share a virtual IP.
 //!
-//! No distribution ships the package, so the operator supplies it. The configuration follows MaxScale's documentation
-//! and has never been tested.
+//! No distribution ships the package, so the operator supplies it. The agent on the same host makes it follow the
+//! writer election (`host_database::maxscale`).
 
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use minijinja::context;
 use model::{Cluster, Endpoint, EndpointKind, Host};
+use wire::database::maxscale::{MaxscaleMember, MaxscaleSettings};
 use wire::resource::SECRET;
-use wire::{Fault, Probe, ProbeKind, Resource, Touch, UnitEffect};
+use wire::{AGENT_PORT, Fault, Probe, ProbeKind, Resource, UnitEffect};
 
 use super::accounts::MAXSCALE as ACCOUNT;
 use super::{mode, server};
 use crate::component::*;
+use crate::shared::credentials::AGENT_ACCOUNT;
 use crate::shared::ids::{self, MAXSCALE as ID};
-use crate::shared::{probe, render};
+use crate::shared::{directory, plain_file, probe, render, secret_resource, touch};
 
 pub struct Maxscale;
 declare_component!(Maxscale, DESCRIPTOR, [FailureModel, Monitoring]);
@@ -22,6 +24,10 @@ declare_component!(Maxscale, DESCRIPTOR, [FailureModel, Monitoring]);
 const UNIT: &str = "maxscale.service";
 /// The system group, created by the package.
 const GROUP: &str = "maxscale";
+const DROP_IN_DIR: &str = "/etc/systemd/system/maxscale.service.d";
+const ADMIN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8989);
+/// The password of MaxScale's administrator, which is also that of its database account.
+const PASSWORD_FILE: &str = "/etc/quorate/maxscale.password";
 
 /// Where an instance listens; the same on every host that runs one behind a virtual IP.
 fn address(cluster: &Cluster, endpoint: &Endpoint) -> Option<IpAddr> {
@@ -32,11 +38,36 @@ fn address(cluster: &Cluster, endpoint: &Endpoint) -> Option<IpAddr> {
     }
 }
 
-/// The liveness probe for the virtual IP's health check.
-pub(crate) fn alive(cluster: &Cluster, host: &Host) -> Vec<Probe> {
-    let here = Maxscale.hosts(cluster).iter().any(|h| h.name == host.name);
-    let kind = ProbeKind::Unit { unit: UNIT.to_owned() };
-    here.then(|| Probe { component: ID.to_owned(), name: "alive".to_owned(), kind }).into_iter().collect()
+fn members(cluster: &Cluster) -> Vec<MaxscaleMember> {
+    let member = |(host, priority): (&Host, u64)| MaxscaleMember {
+        // A host's name alone could be that of another section.
+        server: format!("member-{}", host.name),
+        agent: SocketAddr::new(host.address, AGENT_PORT),
+        priority,
+    };
+    // The priority 1 is reserved for the writer.
+    cluster.database_members().into_iter().zip(2..).map(member).collect()
+}
+
+/// `None` unless the host runs MaxScale.
+pub(crate) fn settings(cluster: &Cluster, host: &Host) -> Option<MaxscaleSettings> {
+    let settings = || MaxscaleSettings { admin: ADMIN, password_file: PASSWORD_FILE.into(), members: members(cluster) };
+    Maxscale.hosts(cluster).iter().any(|h| h.name == host.name).then(settings)
+}
+
+/// Readable by the agent and root.
+pub(crate) fn password_file(cluster: &Cluster, host: &Host) -> Option<Resource> {
+    settings(cluster, host).map(|_| secret_resource(PASSWORD_FILE, AGENT_ACCOUNT, 0o640, ACCOUNT, vec![], vec![]))
+}
+
+fn alive() -> Probe {
+    probe(ID, "alive", ProbeKind::Unit { unit: UNIT.to_owned() })
+}
+
+/// The probes that decide whether this host may hold the virtual IP.
+fn health_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
+    let routes = |settings| [alive(), probe(ID, "routes", ProbeKind::Maxscale { settings })];
+    settings(cluster, host).into_iter().flat_map(routes).collect()
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -64,9 +95,10 @@ impl Component for Maxscale {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(endpoint) = mode::maxscale_endpoint(at.cluster) else { return vec![] };
-        let members = at.cluster.database_members();
-        let server = |h: &&Host| context! { name => h.name.as_str(), address => h.address.to_string() };
-        let servers: Vec<_> = members.iter().map(server).collect();
+        let server = |member: MaxscaleMember| {
+            context! { name => member.server, address => member.agent.ip().to_string(), priority => member.priority }
+        };
+        let servers: Vec<_> = members(at.cluster).into_iter().map(server).collect();
         let address = address(at.cluster, endpoint);
         let bind = |port: &u16| address.map(|a| context! { address => a.to_string(), port });
         let binds: Vec<_> = endpoint.ports.iter().filter_map(bind).collect();
@@ -74,10 +106,14 @@ impl Component for Maxscale {
             include_str!("maxscale.cnf.j2"),
             context! {
                 servers, binds, port => server::PORT, account => ACCOUNT, secret => SECRET, service => model::DATABASE,
+                admin_host => ADMIN.ip().to_string(), admin_port => ADMIN.port(),
             },
         );
+        let restart = || touch(UNIT, UnitEffect::Restart);
         vec![
             Resource::package("maxscale"),
+            directory(DROP_IN_DIR, "root", "root", 0o755),
+            plain_file(&format!("{DROP_IN_DIR}/quorate.conf"), include_str!("maxscale.conf").to_owned(), restart()),
             Resource::SecretFile {
                 path: "/etc/maxscale.cnf".into(),
                 owner: "root".to_owned(),
@@ -86,7 +122,7 @@ impl Component for Maxscale {
                 secret: ACCOUNT.to_owned(),
                 pieces: vec![],
                 around: Some(content),
-                touches: vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }],
+                touches: restart(),
                 value: None,
             },
             Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
@@ -119,7 +155,7 @@ impl FailureModel for Maxscale {
 
 impl Monitoring for Maxscale {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let mut probes = alive(cluster, host);
+        let mut probes = health_probes(cluster, host);
         // Only the holder answers at a virtual IP, and the endpoint's own probe covers that.
         if let Some(endpoint) = mode::maxscale_endpoint(cluster).filter(|e| matches!(e.kind, EndpointKind::Host { .. }))
         {
@@ -131,11 +167,12 @@ impl Monitoring for Maxscale {
         probes
     }
 
-    fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        alive(cluster, host)
+    /// Its database account may not exist yet.
+    fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
+        vec![alive()]
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        alive(cluster, host).into_iter().map(|probe| (Some(ids::BALANCER), probe)).collect()
+        health_probes(cluster, host).into_iter().map(|probe| (Some(ids::BALANCER), probe)).collect()
     }
 }
