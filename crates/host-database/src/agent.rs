@@ -41,6 +41,10 @@ pub fn galera_members() -> Vec<Writer> {
     writers
 }
 
+pub(crate) fn is_behind_maxscale() -> bool {
+    json_file::read(components::AGENT_CONFIGURATION).is_some_and(|config: Config| config.behind_maxscale)
+}
+
 /// Sends a request to the agent, and waits for the reply.
 pub fn ask(ask: &AgentRequest) -> Result<AgentReply, Silent> {
     let answer = || -> std::io::Result<AgentReply> {

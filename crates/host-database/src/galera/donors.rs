@@ -13,36 +13,57 @@ use wire::AGENT_PORT;
 
 use crate::agent;
 
+/// Why a member is a worse donor than others, in ascending order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Drawback {
+    None,
+    /// A donor is briefly not synced at the end of a transfer. MaxScale then moves its clients away, and back again.
+    MaxscaleWriter,
+    Diverged,
+}
+
 /// Runs before each start of the member.
 pub(super) fn choose_donors() -> Result<(), Error> {
-    let members = agent::galera_members();
+    let (members, behind_maxscale) = (agent::galera_members(), agent::is_behind_maxscale());
     let node_name = |host| galera_node_name(host, members.iter().map(|member| member.name.as_str()));
     let peers: Vec<_> = thread::scope(|scope| {
         let requests: Vec<_> = (members.iter().skip(1))
-            .map(|peer| (peer, scope.spawn(|| is_diverged(SocketAddr::new(peer.address, AGENT_PORT)))))
+            .map(|peer| (peer, scope.spawn(|| drawback(SocketAddr::new(peer.address, AGENT_PORT), behind_maxscale))))
             .collect();
-        requests.into_iter().map(|(peer, request)| (node_name(&peer.name), request.join().unwrap_or(false))).collect()
+        requests
+            .into_iter()
+            .map(|(peer, request)| (node_name(&peer.name), request.join().unwrap_or(Drawback::None)))
+            .collect()
     });
     write_flag(Path::new(GALERA_DONORS), &format!("QUORATE_DONORS={}\n", donor_option(&peers)))
 }
 
-fn is_diverged(agent: SocketAddr) -> bool {
+fn drawback(agent: SocketAddr, behind_maxscale: bool) -> Drawback {
     // `quorate_galera_diverged` would include an intact member that cannot outvote its peer while this one is down.
-    http::gauge(agent, "quorate_galera_avoided") == Some(1)
+    match http::gauge(agent, "quorate_galera_avoided") {
+        Some(1) => Drawback::Diverged,
+        Some(_) if behind_maxscale && http::gauge(agent, "quorate_writer_here") == Some(1) => Drawback::MaxscaleWriter,
+        _ => Drawback::None,
+    }
 }
 
-/// `peers` are the other members, each with whether it has diverged. The trailing comma allows any donor as a last resort.
-/// Without it, the server would abort whenever it rejoins without the listed members, even long after the repair.
-fn donor_option(peers: &[(impl AsRef<str>, bool)]) -> String {
-    let intact: Vec<_> = peers.iter().filter(|(_, diverged)| !diverged).map(|(name, _)| name.as_ref()).collect();
-    if intact.is_empty() || intact.len() == peers.len() {
+/// Prefers the best of the other members. The trailing comma allows any donor as a last resort. Without it, the server
+/// would abort whenever it rejoins without the listed members, even long after the repair.
+fn donor_option(peers: &[(impl AsRef<str>, Drawback)]) -> String {
+    // If the other intact members are down, the last resort could be a diverged one instead of the writer.
+    let has_diverged = peers.iter().any(|(_, drawback)| *drawback == Drawback::Diverged);
+    let worst = if has_diverged { Drawback::MaxscaleWriter } else { Drawback::None };
+    let preferred: Vec<_> =
+        peers.iter().filter(|(_, drawback)| *drawback <= worst).map(|(name, _)| name.as_ref()).collect();
+    if preferred.is_empty() || preferred.len() == peers.len() {
         return String::new();
     }
-    format!("--wsrep-sst-donor={},", intact.join(","))
+    format!("--wsrep-sst-donor={},", preferred.join(","))
 }
 
 #[cfg(test)]
 mod tests {
+    use super::Drawback::{Diverged, MaxscaleWriter, None};
     use super::*;
 
     #[test]
@@ -52,9 +73,18 @@ mod tests {
     }
 
     #[test]
-    fn intact_members_are_preferred_only_over_diverged_ones() {
-        assert_eq!(donor_option(&[("a", true), ("b", false), ("c", false)]), "--wsrep-sst-donor=b,c,");
-        assert_eq!(donor_option(&[("a", false), ("b", false)]), "");
-        assert_eq!(donor_option(&[("a", true), ("b", true)]), "");
+    fn members_are_preferred_only_over_worse_ones() {
+        let cases: [(&[_], _); 7] = [
+            (&[("a", None), ("b", None)], ""),
+            (&[("a", Diverged), ("b", Diverged)], ""),
+            (&[("a", Diverged), ("b", None)], "--wsrep-sst-donor=b,"),
+            (&[("a", None), ("b", Diverged), ("c", None)], "--wsrep-sst-donor=a,c,"),
+            (&[("a", MaxscaleWriter), ("b", None)], "--wsrep-sst-donor=b,"),
+            (&[("a", MaxscaleWriter), ("b", Diverged), ("c", None)], "--wsrep-sst-donor=a,c,"),
+            (&[("a", MaxscaleWriter)], ""),
+        ];
+        for (peers, expected) in cases {
+            assert_eq!(donor_option(peers), expected, "{peers:?}");
+        }
     }
 }
