@@ -156,6 +156,9 @@ impl Definition for Rainbond {
     }
 
     fn prepare(&self, release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
+        if *self == Self::V6 {
+            rollout::create_enterprise_id(kubernetes)?;
+        }
         rollout::create_claims(release, kubernetes)
     }
 

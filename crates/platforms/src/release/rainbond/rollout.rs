@@ -9,10 +9,16 @@ use super::{COMPONENT, CONSOLE, Kubernetes, NAMESPACE, component_images, items};
 
 /// The components that always have a workload of the same name.
 const CORE: [&str; 6] = ["rbd-gateway", "rbd-mq", "rbd-api", "rbd-worker", "rbd-chaos", CONSOLE];
+/// The ConfigMap from which the operators of version 6 read the installation's ID.
+pub(super) const ENTERPRISE_ID: &str = "quorate-enterprise-id";
 const SEEN_GENERATION: &str = "quorate.dev/cluster-generation";
 
 fn path(api: &str, resource: &str) -> String {
     format!("/{api}/namespaces/{NAMESPACE}/{resource}")
+}
+
+fn cluster_path() -> String {
+    path("apis/rainbond.io/v1alpha1", "rainbondclusters/rainbondcluster")
 }
 
 fn component_path(name: &str) -> String {
@@ -38,6 +44,19 @@ pub(super) fn create_claims(release: &Release, kubernetes: &dyn Kubernetes) -> R
     claims(release).try_for_each(|(_, claim)| kubernetes.create(&path("api/v1", "persistentvolumeclaims"), claim))
 }
 
+/// An operator that generates the ID lists it twice in the console's Deployment, and its successor only once. Every console
+/// pod would then be replaced just after the first operator's host has failed. An existing installation keeps its own ID.
+pub(super) fn create_enterprise_id(kubernetes: &dyn Kubernetes) -> Result<(), Note> {
+    if kubernetes.get(&cluster_path())?.is_some() {
+        return Ok(());
+    }
+    let namespace = kubernetes.get(&format!("/api/v1/namespaces/{NAMESPACE}"))?.unwrap_or_default();
+    let id = namespace["metadata"]["uid"].as_str().ok_or_else(|| pending(NAMESPACE))?.replace('-', "");
+    let object =
+        json!({ "apiVersion": "v1", "kind": "ConfigMap", "metadata": { "name": ENTERPRISE_ID }, "data": { "id": id } });
+    kubernetes.create(&path("api/v1", "configmaps"), &object)
+}
+
 /// The console's own upgrade replaces the components' images without Helm.
 pub(super) fn running_version(kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note> {
     let version = |component: Value| {
@@ -49,7 +68,7 @@ pub(super) fn running_version(kubernetes: &dyn Kubernetes) -> Result<Option<Vers
 }
 
 pub(super) fn converge(release: &Release, kubernetes: &dyn Kubernetes) -> Result<(), Note> {
-    let cluster = kubernetes.get(&path("apis/rainbond.io/v1alpha1", "rainbondclusters/rainbondcluster"))?;
+    let cluster = kubernetes.get(&cluster_path())?;
     let generation = cluster.ok_or_else(|| pending("rainbondcluster"))?["metadata"]["generation"].to_string();
     let mut waiting = None;
     for name in CORE {

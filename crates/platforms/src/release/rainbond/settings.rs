@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::platform::Patch;
 
+use super::rollout::ENTERPRISE_ID;
 use super::{CLUSTER, COMPONENT, CONSOLE, Configuration, NAMESPACE, PROFILE_6, REGISTRY};
 use crate::rainbond::{self, has_built_in_registry, storage_class};
 use crate::rainbond6;
@@ -78,7 +79,9 @@ pub(super) fn of_6(site: Site<'_>, version: Version) -> Result<Configuration, No
     let (cluster, class) = (site.cluster, storage_class(site.cluster));
     let mut values = parse(&rainbond6::values(site, class)?)?;
     let variable = |name: &str, value: &str| json!({ "name": name, "value": value });
-    let mut environment = vec![];
+    let id = json!({ "configMapKeyRef": { "name": ENTERPRISE_ID, "key": "id", "optional": true } });
+    // An operator that has the ID sends its components' errors to the vendor, unless that is disabled.
+    let mut environment = vec![json!({ "name": "ENTERPRISE_ID", "valueFrom": id }), variable("DISABLE_LOG", "true")];
     let mut shared = vec![(CONSOLE, ("rbd-app-ui-data", rainbond6::CONSOLE_GIB))];
     if has_built_in_registry(cluster) {
         shared.push((REGISTRY, rainbond6::REGISTRY_CLAIM));
@@ -90,8 +93,7 @@ pub(super) fn of_6(site: Site<'_>, version: Version) -> Result<Configuration, No
         environment.push(variable("RBD_HUB_PASSWORD", &format!("hub{}", &password[..32])));
     }
     if is_air_gapped(cluster) {
-        // Reports to the vendor, and the console's requests to the public market, would wait for timeouts.
-        environment.push(variable("DISABLE_LOG", "true"));
+        // The console's telemetry and its requests to the public market would wait for timeouts.
         let switches = ["DISABLE_DEFAULT_APP_MARKET", "RAINBOND_TELEMETRY_DISABLED"];
         values["Component"]["rbd_app_ui"]["env"] = json!(switches.map(|name| variable(name, "true")));
     }

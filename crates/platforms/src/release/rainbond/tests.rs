@@ -1,4 +1,4 @@
-//! The responses and objects follow the source of Rainbond 5.17.3 and 6.9.3. They were not captured from a running one.
+//! The responses and objects follow the source of Rainbond 5.17.3 and 6.9.3.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -61,15 +61,28 @@ fn the_built_in_registry_is_on_the_virtual_ip_and_on_a_shared_volume() {
         assert_eq!(first["internalIP"], if is_built_in { "10.88.0.100" } else { "10.88.0.11" }, "{changes:?}");
         assert_eq!(cluster.endpoint(model::PLATFORM).unwrap().names == ["goodrain.me"], is_built_in);
         assert_eq!(cluster.kubernetes.unwrap().mirrors.contains_key("goodrain.me"), is_built_in);
-        let kubernetes = Mock::default();
+        let kubernetes = Mock { objects: [("rainbondclusters", json!({}))].into(), ..Mock::default() };
         V6.prepare(&release, &kubernetes).unwrap();
         let created = kubernetes.sent.take();
         assert_eq!(Vec::from_iter(created.iter().map(|it| it["metadata"]["name"].as_str().unwrap())), claims);
         assert!(created.iter().all(|claim| claim["spec"]["accessModes"] == json!(["ReadWriteMany"])));
         assert_eq!((release.url.as_str(), release.objects.len()), (URL, routes));
     }
-    assert_eq!(release(&[]).unwrap().values["operator"]["env"][2]["name"], "RBD_HUB_PASSWORD");
+    assert_eq!(release(&[]).unwrap().values["operator"]["env"][4]["name"], "RBD_HUB_PASSWORD");
     assert!(cluster(&[(", install: {}", "")]).kubernetes.unwrap().mirrors.is_empty());
+}
+
+#[test]
+fn all_operators_of_a_new_installation_get_the_same_id() {
+    let release = release(&[NO_CLASS]).unwrap();
+    let namespace = json!({ "metadata": { "uid": "0a-1b" } });
+    let kubernetes = Mock { objects: [("namespaces", namespace)].into(), ..Mock::default() };
+    V6.prepare(&release, &kubernetes).unwrap();
+    let [created] = &kubernetes.sent.take()[..] else { panic!("one ConfigMap") };
+    let variable = items(&release.values["operator"]["env"]).find(|it| it["name"] == "ENTERPRISE_ID").unwrap();
+    let source = &variable["valueFrom"]["configMapKeyRef"];
+    assert_eq!((&source["name"], &source["optional"]), (&created["metadata"]["name"], &json!(true)));
+    assert_eq!(created["data"][source["key"].as_str().unwrap()], "0a1b");
 }
 
 #[test]
