@@ -84,6 +84,13 @@ fn unless(name: &str, path: &str, run: &[&str]) -> Resource {
     }
 }
 
+/// The idle time before a pod's TCP keepalive probes start. A client that waits for a lost database host sends nothing, so
+/// the next holder of the address cannot reset its connection. Rainbond's console has no read timeout, and would wait for
+/// the kernel's default of two hours.
+fn pod_keepalive_s(cluster: &Cluster) -> Option<u32> {
+    (cluster.install().is_some() && !cluster.database_members().is_empty()).then_some(10)
+}
+
 /// `plugins` is the directory of the standard CNI plugins in these packages.
 fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
@@ -94,7 +101,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let repository = pulled_from(at.facts).unwrap_or(&kubernetes.image_repository);
     let values = context! {
         pause => format!("{repository}/{PAUSE}"), program => wire::PROGRAM, bridge => BRIDGE, plugins,
-        mtu => host_network::pod_mtu(at),
+        mtu => host_network::pod_mtu(at), keepalive_s => pod_keepalive_s(at.cluster),
         subnet => subnet.map(|subnet| subnet.to_string()), upstream => upstream::unit_settings(at.cluster),
         environment => proxy(at.cluster, kubernetes).iter().flat_map(Proxy::environment).collect::<Vec<_>>(),
     };
@@ -369,6 +376,17 @@ mod tests {
             let network: serde_json::Value = serde_json::from_str(&network(own, uplink)).unwrap();
             assert_eq!(network["plugins"][0]["mtu"], expected);
         }
+    }
+
+    #[test]
+    fn the_pods_of_a_platform_with_a_database_notice_a_lost_server() {
+        let tuning = |preset| {
+            let cluster = model::parse(model::preset(preset)).unwrap();
+            let text = conflist(At { cluster: &cluster, host: &cluster.hosts[0], facts: &Facts::default() });
+            serde_json::from_str::<serde_json::Value>(&text).unwrap()["plugins"][1]["sysctl"].clone()
+        };
+        assert_eq!(tuning(model::Preset::Rainbond6)["net.ipv4.tcp_keepalive_time"], "10");
+        assert!(tuning(model::Preset::Kubernetes).is_null() && tuning(model::Preset::Rancher2).is_null());
     }
 
     fn conflist(at: At<'_>) -> String {
