@@ -173,6 +173,15 @@ fn rainbond_6_gets_shared_volumes_and_two_consoles() {
 }
 
 #[test]
+fn only_rainbond_5_gets_a_warning_about_mariadb() {
+    let warns = |name| {
+        let handover = prepared(name, &[("install: {}", "")]).unwrap();
+        handover.steps.iter().any(|step| step.code == "handover-rainbond-mariadb")
+    };
+    assert_eq!(["install/rainbond-5.17", "install/rainbond-6"].map(warns), [true, false]);
+}
+
+#[test]
 fn rainbond_6_reports_why_its_console_or_volumes_are_not_redundant() {
     type Case<'a> = (&'a [(&'a str, &'a str)], Option<&'a str>, &'a str);
     let no_class = (", storageClass: shared", "");

@@ -212,7 +212,10 @@ pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
 pub(super) fn cautions(site: Site<'_>) -> impl Iterator<Item = Note> + use<> {
     let anonymous = super::registry::of(site.cluster).filter(|_| registry_account(site).is_none());
     let registry = anonymous.map(|(_, address)| Note::new("handover-rainbond-registry").with("registry", address));
-    let mariadb = (!site.cluster.database_members().is_empty()).then(|| Note::new("handover-rainbond-mariadb"));
+    // Version 6 has been run on MariaDB.
+    let is_untested = !site.cluster.platform.is_some_and(model::Platform::is_rainbond_6);
+    let mariadb =
+        (is_untested && !site.cluster.database_members().is_empty()).then(|| Note::new("handover-rainbond-mariadb"));
     registry.into_iter().chain(mariadb)
 }
 

@@ -100,6 +100,8 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
                 _ => Refused("MySQL 5.6, 5.7, 8.0"),
             }
         }
+        // The vendor does not list it, but it has been run.
+        (_, MariaDb) if platform.is_some_and(Platform::is_rainbond_6) && version == (10, 11) => Allowed,
         (Some(PlatformKind::Rainbond), MariaDb | Lookalike(_)) => {
             Unnamed(if profile == Some((5, 1)) { OLD } else { NEW })
         }
@@ -183,7 +185,7 @@ mod tests {
             (Some((Rainbond, None)), "refused depends allowed depends refused unnamed unnamed unnamed unnamed"),
             (Some((Rainbond, Some((5, 8)))), "refused depends allowed depends refused unnamed unnamed unnamed unnamed"),
             (Some((Rancher, Some((1, 6)))), "refused allowed allowed refused refused unnamed allowed unnamed unnamed"),
-            (Some((Rainbond, Some((6, 9)))), "refused refused allowed allowed unnamed unnamed unnamed unnamed unnamed"),
+            (Some((Rainbond, Some((6, 9)))), "refused refused allowed allowed unnamed unnamed allowed unnamed unnamed"),
             (Some((Rancher, Some((2, 15)))), "refused allowed allowed allowed allowed refused allowed allowed unnamed"),
             (Some((Cloudpods, None)), "unnamed unnamed allowed allowed unnamed allowed allowed allowed unnamed"),
             (Some((Kubernetes, None)), "refused allowed allowed allowed allowed refused allowed allowed unnamed"),
