@@ -167,6 +167,13 @@ fn run(program: &str, words: &[&str]) -> Result<(), Error> {
     retry_until(LIMIT / 4, || command::succeed(program, &words, LIMIT).map(drop).map_err(|error| error.note()))
 }
 
+/// kubeadm fails on a CoreDNS that it does not know: one that the operator has upgraded, or from a snapshot of a later
+/// release. That CoreDNS works, and the failure would block every later run.
+fn is_newer_coredns(failure: &Note) -> bool {
+    let text = failure.to_string();
+    text.contains("start version '") || text.contains("cannot migrate up to '")
+}
+
 fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
     let (mut text, file) = (Vec::new(), state_file("network.yaml"));
     release::open(from)
@@ -216,7 +223,12 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
         // kubeadm replaces the Service.
         let distribution =
             retry_until(LIMIT, || api.get(locality::DNS))?.unwrap_or_default()["spec"]["trafficDistribution"].clone();
-        phase(&["addon", "coredns"])?;
+        match phase(&["addon", "coredns"]) {
+            Err(error) if is_newer_coredns(&error.note()) => {
+                tracing::warn!("keeping a CoreDNS that is newer than kubeadm's")
+            }
+            result => result?,
+        }
         if !distribution.is_null() {
             retry_until(LIMIT, || {
                 api.merge(locality::DNS, &json!({ "spec": { "trafficDistribution": distribution } }))
@@ -237,6 +249,15 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_an_unknown_coredns_version_is_ignored() {
+        let is_ignored = |output| is_newer_coredns(&Note::new(wire::code::HOST_ERROR).with("error", output));
+        assert!(is_ignored(
+            "unable to get list of changes to the configuration.: start version '1.14.7' not supported"
+        ));
+        assert!(!is_ignored("unable to fetch CoreDNS current installed version and ConfigMap.: connection refused"));
+    }
 
     #[test]
     fn dns_passes_only_with_a_ready_pod() {
