@@ -23,7 +23,7 @@ spec:
   endpoints:
     - { name: control, vip: 10.88.0.100, names: [api.example.com] }
 
-  platform: { kind: kubernetes, version: 1.34.3, upstream: { etcd: 3.5.33, containerd: 2.1.9, runc: 1.4.3, cniPlugins: 1.9.1 } }
+  platform: { kind: kubernetes, version: 1.36.4, upstream: { etcd: 3.6.14, containerd: 2.3.4, runc: 1.4.3, cniPlugins: 1.9.1 } }
   # `upstream` installs these releases instead of the distribution's packages, which are often too old.
   # For hourly snapshots on a disk that is mounted on the last control host, add to `platform`:
   # backup: { to: { directory: { path: /mnt/backup } } }

@@ -33,7 +33,7 @@ spec:
     glusterfs: {}                           # needs a dedicated filesystem at /srv/glusterfs
 
   # `upstream` installs these releases instead of the distribution's packages, which are often too old.
-  platform: { kind: rainbond, version: 6.9.3, kubernetes: 1.34.3, storageClass: shared, upstream: { etcd: 3.5.33, containerd: 2.1.9, runc: 1.4.3, cniPlugins: 1.9.1 } }
+  platform: { kind: rainbond, version: 6.9.3, kubernetes: 1.36.4, storageClass: shared, upstream: { etcd: 3.6.14, containerd: 2.3.4, runc: 1.4.3, cniPlugins: 1.9.1 } }
 
   services:
     - { name: registry, external: { address: registry.example.com }, capability: artifacts }

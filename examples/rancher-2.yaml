@@ -24,4 +24,4 @@ spec:
     - { name: control, vip: 10.88.0.100, names: [rancher.example.com] }
 
   # `upstream` installs these releases instead of the distribution's packages, which are often too old.
-  platform: { kind: rancher, version: 2.15.0, kubernetes: 1.34.3, upstream: { etcd: 3.5.33, containerd: 2.1.9, runc: 1.4.3, cniPlugins: 1.9.1 } }
+  platform: { kind: rancher, version: 2.15.0, kubernetes: 1.36.4, upstream: { etcd: 3.6.14, containerd: 2.3.4, runc: 1.4.3, cniPlugins: 1.9.1 } }

@@ -36,6 +36,6 @@ spec:
     version: 4.0.3
     kubernetes: 1.34.3
     # These releases replace the distribution's packages, which are often too old.
-    upstream: { etcd: 3.5.33, containerd: 2.1.9, runc: 1.4.3, cniPlugins: 1.9.1 }
+    upstream: { etcd: 3.5.33, containerd: 2.3.4, runc: 1.4.3, cniPlugins: 1.9.1 }
     storageClass: shared
     install: {}                             # put your own Helm values under `values`

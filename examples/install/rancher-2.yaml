@@ -24,9 +24,9 @@ spec:
   platform:
     kind: rancher
     version: 2.15.0
-    kubernetes: 1.34.3
+    kubernetes: 1.36.4
     # These releases replace the distribution's packages, which are often too old.
-    upstream: { etcd: 3.5.33, containerd: 2.1.9, runc: 1.4.3, cniPlugins: 1.9.1 }
+    upstream: { etcd: 3.6.14, containerd: 2.3.4, runc: 1.4.3, cniPlugins: 1.9.1 }
     # Backs up etcd, which has all of Rancher's data, so that an upgrade can be undone. Mount a separate disk here on node3.
     backup: { to: { directory: { host: node3, path: /mnt/backup } } }
     install: {}                             # put your own Helm values under `values`

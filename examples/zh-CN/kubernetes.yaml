@@ -23,7 +23,7 @@ spec:
   endpoints:
     - { name: control, vip: 10.88.0.100, names: [api.example.com] }
 
-  platform: { kind: kubernetes, version: 1.34.3, upstream: { etcd: 3.5.33, containerd: 2.1.9, runc: 1.4.3, cniPlugins: 1.9.1 } }
+  platform: { kind: kubernetes, version: 1.36.4, upstream: { etcd: 3.6.14, containerd: 2.3.4, runc: 1.4.3, cniPlugins: 1.9.1 } }
   # `upstream` 安装这些上游版本，而不使用往往过旧的发行版软件包。
   # 如需每小时把快照保存到挂载在最后一台控制平面节点的磁盘上，请在 `platform` 中加入：
   # backup: { to: { directory: { path: /mnt/backup } } }

@@ -216,10 +216,10 @@ mod tests {
         let few = RANCHER.replace("galera: {}", "galera: { maxConnections: 150 }");
         let newer = CHART.replace("1.24.17", "1.25.0");
         let (later, four) = (CLOUDPODS.replace("3.11.9", "3.11.12"), CLOUDPODS.replace("3.11.9", "4.0.3"));
-        let (rancher_12, on_23) = (RANCHER_2.replace("2.15.0", "2.12.3"), RAINBOND_6.replace("1.34.3", "1.23.17"));
+        let (rancher_12, on_23) = (RANCHER_2.replace("2.15.0", "2.12.3"), RAINBOND_6.replace("1.36.4", "1.23.17"));
         let cases: [Case<'_>; 35] = [
             (RANCHER_2, |f| f.memory_mib = 4096, ""),
-            (&rancher_12, |_| (), "platform-rancher2-kubernetes newest=1.33 version=v1.34.3"),
+            (&rancher_12, |_| (), "platform-rancher2-kubernetes newest=1.33 version=v1.36.4"),
             (RAINBOND_6, |_| (), ""),
             (&on_23, |_| (), "platform-rainbond6-kubernetes version=v1.23.17"),
             (CLOUDPODS, |f| answer(f, command_line(), "ro quiet\n"), "platform-cloudpods-reboot host=node1"),

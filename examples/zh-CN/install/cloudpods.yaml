@@ -36,6 +36,6 @@ spec:
     version: 4.0.3
     kubernetes: 1.34.3
     # 用这些版本代替发行版的软件包，后者往往过旧。
-    upstream: { etcd: 3.5.33, containerd: 2.1.9, runc: 1.4.3, cniPlugins: 1.9.1 }
+    upstream: { etcd: 3.5.33, containerd: 2.3.4, runc: 1.4.3, cniPlugins: 1.9.1 }
     storageClass: shared
     install: {}                             # 自定义的 Helm 配置写在 `values` 下

@@ -24,9 +24,9 @@ spec:
   platform:
     kind: rancher
     version: 2.15.0
-    kubernetes: 1.34.3
+    kubernetes: 1.36.4
     # 用这些版本代替发行版的软件包，后者往往过旧。
-    upstream: { etcd: 3.5.33, containerd: 2.1.9, runc: 1.4.3, cniPlugins: 1.9.1 }
+    upstream: { etcd: 3.6.14, containerd: 2.3.4, runc: 1.4.3, cniPlugins: 1.9.1 }
     # 备份存放 Rancher 全部数据的 etcd，以便撤销升级。请在 node3 的此路径挂载独立的磁盘。
     backup: { to: { directory: { host: node3, path: /mnt/backup } } }
     install: {}                             # 自定义的 Helm 配置写在 `values` 下

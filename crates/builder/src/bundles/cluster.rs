@@ -119,13 +119,13 @@ mod tests {
     fn a_recipe_overrides_sources_and_adds_releases() {
         let derived = completed("name: a", Preset::Rancher2);
         assert_eq!(derived.engines, ["/site/e.img"]);
-        assert_eq!((derived.kubernetes[0].version.as_str(), &derived.kubernetes[0].programs), ("v1.34.3", &None));
+        assert_eq!((derived.kubernetes[0].version.as_str(), &derived.kubernetes[0].programs), ("v1.36.4", &None));
 
-        let recipe = "{ name: a, engines: own.img, kubernetes: [{ version: 1.33.4 }, { version: 1.34.3, upstream: { from: u } }] }";
+        let recipe = "{ name: a, engines: own.img, kubernetes: [{ version: 1.33.4 }, { version: 1.36.4, upstream: { from: u } }] }";
         let Recipe { engines, kubernetes, .. } = completed(recipe, Preset::Rancher2);
         let upstream: Vec<_> =
             kubernetes.iter().map(|it| (it.upstream.from.as_deref(), it.upstream.containerd.as_deref())).collect();
-        assert_eq!(upstream, [(None, None), (Some("u"), Some("2.1.9"))]);
+        assert_eq!(upstream, [(None, None), (Some("u"), Some("2.3.4"))]);
         assert_eq!(engines, ["own.img"]);
     }
 }

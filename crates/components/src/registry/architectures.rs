@@ -85,7 +85,7 @@ mod tests {
         assert_eq!(gaps(&debs, "web:1", &["linux/amd64", "linux/arm64/v8"]), "");
         assert_eq!(gaps(&debs[..1], "web:1", &[]), "packages node2");
         assert_eq!(gaps(&debs[1..], "web:1", &x86), "packages node1; images node2");
-        assert_eq!(gaps(&["files/kubernetes/v1.34.3/bin/linux/amd64/kubelet"], chart, &x86), "kubernetes node2");
+        assert_eq!(gaps(&["files/kubernetes/v1.36.4/bin/linux/amd64/kubelet"], chart, &x86), "kubernetes node2");
     }
 
     #[test]

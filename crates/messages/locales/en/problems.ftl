@@ -789,7 +789,7 @@ problem-kubernetes-lacks = Kubernetes cannot be deployed as configured.
     .hint = In the file, { kubernetes-needs }.
 
 kubernetes-needs = { $why ->
-    [version] set a full version from 1.20 to 1.37, such as 1.34.3
+    [version] set a full version from 1.20 to 1.37, such as 1.36.4
     [endpoint] add a dedicated API endpoint, with one port that is not etcd's or the kubelet's, and without `tls`, such as `{"{"} name: control, vip: 10.88.0.100 {"}"}`
     [even] give the control role to an odd number of hosts: each runs a Kubernetes etcd member, and two tolerate no more failures than one
     [members] give every control host the etcd role too, because each API server uses its local member; or remove `etcd: shared`
@@ -856,7 +856,7 @@ problem-platform-version = Unsupported or malformed { $kind } version `{ $versio
     .hint = { $kind ->
         [rancher] Use Rancher 1.6, or 2.9 or later, such as 2.15.0.
         [dce] Only DCE 5 is supported. Write a version such as 5.0.
-        [kubernetes] Use an upstream release without a suffix, such as 1.34.3.
+        [kubernetes] Use an upstream release without a suffix, such as 1.36.4.
        *[other] Use a supported release series, in digits and dots, such as { $expected }.
     }
 
@@ -866,7 +866,7 @@ problem-platform-database-alone = The database of { $kind } { $version } would b
 
 problem-platform-without-kubernetes = No Kubernetes version is configured for this platform.
     .reason = Rancher 2, and Rainbond 6 with Kubernetes settings, run on a Kubernetes cluster that Quorate deploys.
-    .hint = Add `kubernetes` under `platform`, such as `kubernetes: 1.34.3`.
+    .hint = Add `kubernetes` under `platform`, such as `kubernetes: 1.36.4`.
 
 problem-platform-without-database = No database is configured for { $kind }.
     .reason = Its control plane depends on a database, which is needed to calculate the failure tolerance.

@@ -789,7 +789,7 @@ problem-kubernetes-lacks = 无法按当前配置部署 Kubernetes。
     .hint = 在文件中，{ kubernetes-needs }。
 
 kubernetes-needs = { $why ->
-    [version] 请写 1.20 到 1.37 之间、带完整三段数字的版本，例如 1.34.3
+    [version] 请写 1.20 到 1.37 之间、带完整三段数字的版本，例如 1.36.4
     [endpoint] 请添加一个专供其 API 使用、只有一个端口（不能是 etcd 或 kubelet 的端口）且不带 `tls` 的端点，例如 `{"{"} name: control, vip: 10.88.0.100 {"}"}`
     [even] 请让具有 control 角色的主机数为奇数：每台都有 Kubernetes 的一个 etcd 成员，而两个成员能容忍的故障并不比一个多
     [members] 请让每台 control 主机也具有 etcd 角色，因为 API 服务器只连接本机的成员；或删除 `etcd: shared`
@@ -856,7 +856,7 @@ problem-platform-version = { $kind } 版本 `{ $version }` 不受支持或格式
     .hint = { $kind ->
         [rancher] 请使用 Rancher 1.6，或 2.9 及更高版本，例如 2.15.0。
         [dce] 只支持 DCE 5。请写 5.0 这样的版本。
-        [kubernetes] 请写不带后缀的上游版本号，例如 1.34.3。
+        [kubernetes] 请写不带后缀的上游版本号，例如 1.36.4。
        *[other] 请只用数字写版本号，例如 { $expected }。
     }
 
@@ -866,7 +866,7 @@ problem-platform-database-alone = { $kind } { $version } 的数据库存在单�
 
 problem-platform-without-kubernetes = 未给此平台配置 Kubernetes 版本。
     .reason = Rancher 2 以及带有 Kubernetes 设置的 Rainbond 6 运行在由 Quorate 部署的 Kubernetes 集群上。
-    .hint = 请在 `platform` 下添加 `kubernetes`，例如 `kubernetes: 1.34.3`。
+    .hint = 请在 `platform` 下添加 `kubernetes`，例如 `kubernetes: 1.36.4`。
 
 problem-platform-without-database = 未给 { $kind } 配置数据库。
     .reason = 它的控制平面依赖数据库；不知道数据库在哪里，就无法计算可容忍故障数。

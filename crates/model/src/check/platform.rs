@@ -81,7 +81,7 @@ fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<
             PlatformKind::Rancher => "1.6, 2.15",
             PlatformKind::Rainbond => "5.1, 5.17, 6.9",
             PlatformKind::Cloudpods => "3.11",
-            PlatformKind::Kubernetes => "1.34.3",
+            PlatformKind::Kubernetes => "1.36.4",
             PlatformKind::Dce => "5.0",
         };
         let finding = codes::PLATFORM_VERSION.at(at.span).arg("kind", kind.word());

@@ -191,13 +191,13 @@ fn rainbond_6_and_rancher_2_have_their_own_requirements() {
     let rainbond = include_str!("../../../../examples/rainbond-6.yaml");
     assert_eq!(model::parse(rainbond).unwrap().etcd.client_port, 2379, "its gateway listens on 12379");
     assert_eq!(found(rainbond, "etcdProxy: true"), "kubernetes-lacks why=secret");
-    assert_eq!(found(&rainbond.replace("etcd: 3.5.33, ", ""), "etcd: shared"), "");
+    assert_eq!(found(&rainbond.replace("etcd: 3.6.14, ", ""), "etcd: shared"), "");
     let rancher = include_str!("../../../../examples/rancher-2.yaml");
     assert_eq!(found(rancher, "drainSeconds: 9"), "", "it needs no database");
     let unversioned = found(&rancher.replace("version: 2.15.0, ", ""), "drainSeconds: 9");
     assert!(unversioned.contains("kubernetes-beneath kind=rancher"), "{unversioned}");
     for text in [rainbond, rancher] {
-        let found = found(&text.replace("kubernetes: 1.34.3, ", ""), "drainSeconds: 9");
+        let found = found(&text.replace("kubernetes: 1.36.4, ", ""), "drainSeconds: 9");
         assert_eq!(found.trim(), "platform-without-kubernetes");
     }
     let old = found(&rancher.replace("2.15.0", "2.8.5"), "drainSeconds: 9");

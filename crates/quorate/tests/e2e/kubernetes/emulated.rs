@@ -8,7 +8,7 @@ use crate::support::{Demo, eventually, options};
 
 #[test]
 fn a_worker_with_cgroup_v2_joins_and_runs_pods() {
-    let file = remove_hosts(EXAMPLE, &["node2", "node3", "node4", "node5"])
+    let file = remove_hosts(&EXAMPLE, &["node2", "node3", "node4", "node5"])
         .replace("\n  endpoints:", "    - { name: node2, address: 10.88.0.12, roles: [compute] }\n\n  endpoints:");
     let (vms, vm_size) = (vec!["node2".to_owned()], Size { processors: 2, mib: 2048 });
     let hosts = Options { vms, vm_size, bare: false, ..options("e2e-kube-cgroup2", 2) };

@@ -30,7 +30,7 @@ const MEMBERS: &str = "Kube(rnetes|let|Etcd)(Reduced|NoMargin|Lost)";
 
 #[test]
 fn the_control_plane_survives_node_failures() {
-    survives_its_masters("e2e-kubernetes", EXAMPLE, "1.34.3");
+    survives_its_masters("e2e-kubernetes", &EXAMPLE, "1.34.3");
 }
 
 fn survives_its_masters(lab: &str, example: &str, version: &str) {

@@ -17,7 +17,9 @@ use serde_json::{Value, json};
 use crate::messages::{Says, msg};
 use crate::support::{Demo, Ended, StopSignal, eventually, options, timed};
 
-pub const EXAMPLE: &str = include_str!("../../../../../examples/kubernetes.yaml");
+/// The preset, with the newest Kubernetes that conda-forge has.
+pub static EXAMPLE: std::sync::LazyLock<String> =
+    std::sync::LazyLock::new(|| include_str!("../../../../../examples/kubernetes.yaml").replace("1.36.4", "1.34.3"));
 /// The same hosts with Kubernetes 1.29.4, and with etcd and containerd from the distribution.
 pub const PACKAGED: &str = include_str!("../../../../model/tests/fixtures/kubernetes-packages.yaml");
 pub const MASTERS: [&str; 3] = ["node1", "node2", "node3"];
