@@ -131,6 +131,7 @@ impl Definition for Rainbond {
             Self::V5 => &[(CONSOLE, true), ("rbd-eventlog", true), ("rbd-monitor", true), ("rbd-resource-proxy", true)],
             // The queue of version 6 is in its pod's memory.
             Self::V6 => &[
+                ("local-path-provisioner", true),
                 ("minio", true),
                 ("rbd-monitor", true),
                 ("rbd-mq", true),

@@ -122,8 +122,8 @@ fn files_that_cannot_work_are_refused() {
 
 #[test]
 fn local_volumes_leave_more_parts_single() {
-    assert_eq!(V6.single_parts(&cluster(&[])), ["minio", "rbd-monitor", "rbd-mq"]);
-    assert_eq!(V6.single_parts(&cluster(&[NO_CLASS]))[3..], [CONSOLE, REGISTRY]);
+    assert_eq!(V6.single_parts(&cluster(&[])), ["local-path-provisioner", "minio", "rbd-monitor", "rbd-mq"]);
+    assert_eq!(V6.single_parts(&cluster(&[NO_CLASS]))[4..], [CONSOLE, REGISTRY]);
 }
 
 #[test]
