@@ -50,11 +50,7 @@ pub fn assert_blocked_ports_reported(demo: &Demo) {
     let refused = demo.apply().expect(1);
     assert!(refused.stderr.contains("nft 'insert rule inet filter input"), "{refused:?}");
     for host in HOSTS {
-        assert_eq!(
-            demo.sh(host, "ls /etc/quorate 2>&1 || true").trim().lines().count(),
-            1,
-            "{host}: something was begun"
-        );
+        assert_eq!(demo.sh(host, "ls /etc/quorate 2>/dev/null || true").trim(), "", "{host} was changed");
     }
 }
 
