@@ -27,7 +27,6 @@ void i18next.use(initReactI18next).init({
   fallbackLng: 'en',
   defaultNS: 'common',
   initAsync: false,
-  showSupportNotice: false,
   // React escapes all text.
   interpolation: { escapeValue: false },
 });
