@@ -12,7 +12,7 @@ use crate::support::eventually;
 
 /// The PyPI packages that moto needs for S3.
 const PACKAGES: [&str; 5] =
-    ["moto==5.2.5", "flask==3.1.3", "flask-cors==6.0.5", "py-partiql-parser==0.6.3", "PyYAML==6.0.4"];
+    ["moto==5.2.7", "flask==3.1.3", "flask-cors==6.1.0", "py-partiql-parser==0.6.3", "PyYAML==6.0.5"];
 const PORT: u16 = 9000;
 pub const BUCKET: &str = "db-backups";
 
