@@ -11,7 +11,7 @@
 use std::io::{self, Read, Write};
 
 use age::secrecy::ExposeSecret;
-use hmac::{Hmac, Mac};
+use hmac::{Hmac, KeyInit, Mac};
 use secret::Secret;
 use sha2::Sha256;
 
@@ -83,7 +83,7 @@ pub fn seal(identity: &Secret) -> Result<Secret, Broken> {
 
 fn keyed(key: &[u8]) -> Hash {
     // HMAC accepts keys of any length, so this cannot fail.
-    <Hash as Mac>::new_from_slice(key).unwrap_or_else(|_| <Hash as Mac>::new(&Default::default()))
+    Hash::new_from_slice(key).unwrap_or_else(|_| Hash::new(&Default::default()))
 }
 
 fn start_mac(seal: &Secret, name: &str) -> Hash {
@@ -297,7 +297,8 @@ mod tests {
         let key = Secret::new(include_str!("../fixtures/dba2f92f.key").to_owned());
         let name = "files/20261231T195013Z-node3-b7d208f95a418c05.age";
         let archive = opened(include_bytes!("../fixtures/dba2f92f.age"), name, &key).unwrap();
-        let digest = format!("{:x}", <Sha256 as sha2::Digest>::digest(archive));
+        let digest =
+            <Sha256 as sha2::Digest>::digest(archive).iter().map(|byte| format!("{byte:02x}")).collect::<String>();
         assert_eq!(digest, "6c02b89cceb590978ecc5025ef7491b45e8ef4bc1e2a403d1cae67fac0beb61a");
     }
 

@@ -11,7 +11,6 @@ use base64::engine::general_purpose::STANDARD;
 use ring::rand::SystemRandom;
 use ring::signature::{ECDSA_P256_SHA256_ASN1, ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, UnparsedPublicKey};
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use serde::de::DeserializeOwned;
@@ -83,7 +82,7 @@ impl Challenge {
         // volume without TLS from starting. The nonce proves freshness, and a CA rotation revokes keys.
         let expiry = u64::try_from(fields.validity().not_after.timestamp()).ok()?;
         let time = UnixTime::since_unix_epoch(Duration::from_secs(expiry.saturating_sub(1)));
-        let algorithms = default_provider().signature_verification_algorithms.all;
+        let algorithms = net::crypto::provider().signature_verification_algorithms.all;
         verify_server_cert_signed_by_trust_anchor(&parsed, &trust.roots().ok()?, intermediates, time, algorithms)
             .ok()?;
         verify_server_name(&parsed, &ServerName::from(peer)).ok()?;

@@ -6,7 +6,6 @@ use std::sync::Arc;
 
 use net::agent_tls::PlausibleTime;
 use rustls::client::verify_server_name;
-use rustls::crypto::ring::default_provider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
 use rustls::server::{ParsedCertificate, WebPkiClientVerifier};
@@ -25,7 +24,7 @@ pub struct Trust {
 impl Trust {
     /// The server side, for the sending agent. The files are read on every call, because certificates are renewed.
     pub fn server_connection(&self) -> Result<ServerConnection, Error> {
-        let provider = Arc::new(default_provider());
+        let provider = net::crypto::provider();
         let verifier = WebPkiClientVerifier::builder_with_provider(
             Arc::new(self.roots().map_err(damaged)?),
             Arc::clone(&provider),
@@ -43,7 +42,7 @@ impl Trust {
     /// The client side, for the agent that receives from this address.
     pub fn receiver(&self, from: IpAddr) -> Result<ClientConnection, Error> {
         let (chain, key) = self.own()?;
-        let config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
+        let config = ClientConfig::builder_with_provider(net::crypto::provider())
             .with_safe_default_protocol_versions()
             .and_then(|c| c.with_root_certificates(self.roots()?).with_client_auth_cert(chain, key))
             .map_err(damaged)?;
@@ -52,7 +51,7 @@ impl Trust {
 
     /// The server side of connections that must also work on a host whose clock is wrong.
     pub fn server_despite_clock(&self) -> Result<ServerConfig, Error> {
-        let (provider, (chain, key)) = (Arc::new(default_provider()), self.own()?);
+        let (provider, (chain, key)) = (net::crypto::provider(), self.own()?);
         let roots = Arc::new(self.roots().map_err(damaged)?);
         let verifier = WebPkiClientVerifier::builder_with_provider(roots, Arc::clone(&provider)).build();
         let builder = ServerConfig::builder_with_details(provider, PlausibleTime::of(&chain).map_err(damaged)?);
@@ -69,7 +68,7 @@ impl Trust {
     /// The client side of [`Self::server_despite_clock`].
     pub fn client_despite_clock(&self) -> Result<ClientConfig, Error> {
         let (chain, key) = self.own()?;
-        ClientConfig::builder_with_details(Arc::new(default_provider()), PlausibleTime::of(&chain).map_err(damaged)?)
+        ClientConfig::builder_with_details(net::crypto::provider(), PlausibleTime::of(&chain).map_err(damaged)?)
             .with_safe_default_protocol_versions()
             .and_then(|c| c.with_root_certificates(self.roots()?).with_client_auth_cert(chain, key))
             .map_err(damaged)

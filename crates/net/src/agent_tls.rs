@@ -9,7 +9,6 @@ use std::time::Duration;
 
 use rustls::client::danger::HandshakeSignatureValid;
 use rustls::client::verify_server_cert_signed_by_trust_anchor;
-use rustls::crypto::ring::default_provider;
 use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, UnixTime};
 use rustls::server::ParsedCertificate;
@@ -49,7 +48,7 @@ pub fn console_client(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 ) -> Result<ClientConfig, Error> {
-    let builder = ClientConfig::builder_with_details(Arc::new(default_provider()), PlausibleTime::of(&chain)?);
+    let builder = ClientConfig::builder_with_details(crate::crypto::provider(), PlausibleTime::of(&chain)?);
     let builder = builder.with_safe_default_protocol_versions()?.with_root_certificates(roots);
     let mut config = builder.with_client_auth_cert(chain, key)?;
     config.alpn_protocols = vec![CONSOLE_PROTOCOL.to_vec()];
@@ -63,7 +62,7 @@ pub fn server_for_consoles(
     chain: Vec<CertificateDer<'static>>,
     key: PrivateKeyDer<'static>,
 ) -> Result<ServerConfig, Error> {
-    let provider = Arc::new(default_provider());
+    let provider = crate::crypto::provider();
     let verifier = Arc::new(ConsoleVerifier { roots, prefix, algorithms: provider.signature_verification_algorithms });
     let builder = ServerConfig::builder_with_details(provider, PlausibleTime::of(&chain)?);
     let builder = builder.with_safe_default_protocol_versions()?.with_client_cert_verifier(verifier);

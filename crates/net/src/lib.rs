@@ -1,6 +1,7 @@
 //! Network clients and probes, for hosts and for the operator's machine. Nothing here reads or changes a host's state.
 
 pub mod agent_tls;
+pub mod crypto;
 pub mod descriptors;
 pub mod dns;
 pub mod framed;

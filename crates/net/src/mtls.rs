@@ -1,6 +1,5 @@
 //! Mutual TLS to exactly the given address, for etcd and the Kubernetes API.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use ureq::config::AutoHeaderValue;
@@ -27,7 +26,7 @@ pub(crate) fn settings(
 ) -> ureq::config::Config {
     let tls = TlsConfig::builder()
         .provider(TlsProvider::Rustls)
-        .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()))
+        .unversioned_rustls_crypto_provider(crate::crypto::provider())
         .root_certs(RootCerts::new_with_certs(roots))
         .client_cert(Some(ClientCert::new_with_certs(chain, key)))
         .build();

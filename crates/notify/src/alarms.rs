@@ -264,7 +264,7 @@ impl Round<'_> {
         let deploying = severity == Severity::Outage && self.track(alert.name(), !firing.is_empty());
         let hold_s = watch.hold_s.max(if watch.critical || severity == Severity::Outage { OUTAGE_S } else { REBOOT_S });
         // A daemon that leaves a host can stop long before the agent there stops probing it.
-        let hold_s = Some(hold_s).filter(|_| !(self.changing && AUXILIARY.contains(&id.as_str())));
+        let hold_s = (!(self.changing && AUXILIARY.contains(&id.as_str()))).then_some(hold_s);
         let quiet = Alarm { severity, hold_s: None, note: None, listed: None };
         for labels in firing.keys() {
             self.raise(alert.name(), quiet.clone(), deploying);

@@ -52,7 +52,7 @@ mod tests {
     }
 
     fn serve(tls: MailTls, certificate: &rcgen::Certificate, key: &rcgen::KeyPair) -> Email {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let provider = net::crypto::provider();
         let key = provider.key_provider.load_private_key(key.serialize_der().try_into().unwrap()).unwrap();
         let identity = SingleCertAndKey::from(CertifiedKey::new(vec![certificate.der().clone()], key));
         let config = rustls::ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions();

@@ -85,7 +85,7 @@ impl Session {
     /// Cancelling the token stops the workflow at its next safe point; see [`Phase`].
     pub fn new(settings: Settings, frontend: Arc<dyn Frontend>, cancellation: CancellationToken) -> Self {
         // For probes from this machine. It is no error if the front end has installed a provider already.
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        net::crypto::install_provider();
         Self {
             settings: Arc::new(settings),
             frontend,

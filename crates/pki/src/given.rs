@@ -27,7 +27,9 @@ pub fn given(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(S
     }
     let private = PrivateKeyDer::from_pem_slice(key.expose().as_bytes()).map_err(|_| Note::new("tls-no-key"))?;
     let public = CertificateDer::pem_slice_iter(chain.as_bytes()).flatten().collect();
-    match CertifiedKey::from_der(public, private, &rustls::crypto::ring::default_provider()) {
+    #[expect(deprecated, reason = "the key must load in the provider that serves it")]
+    let provider = rustls::crypto::ring::default_provider();
+    match CertifiedKey::from_der(public, private, &provider) {
         Ok(_) => Ok((chain, key)),
         Err(rustls::Error::InconsistentKeys(_)) => Err(Note::new("tls-other-key")),
         Err(error) => Err(Note::new("tls-unusable").with("error", error)),

@@ -196,6 +196,7 @@ fn handshake(
     client: &IssuedCertificate,
     name: &str,
 ) -> Result<(), Box<dyn std::error::Error>> {
+    #[expect(deprecated, reason = "the provider that the hosts use")]
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_slice(trusted.certificate.as_bytes())?)?;

@@ -31,7 +31,7 @@ fn main() -> ExitCode {
         return code;
     }
     // This is the only provider compiled in. Installing it twice is harmless.
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    net::crypto::install_provider();
     if let Some(code) = linux::serve_helper(&words) {
         return code;
     }

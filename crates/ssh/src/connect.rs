@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use russh::client::{self, Handle};
 use russh::keys::Algorithm;
-use russh::{Preferred, cipher};
+use russh::{Preferred, cipher, kex};
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpStream;
 use wire::{Note, code};
@@ -155,22 +155,33 @@ impl Connector {
     fn config(&self, target: &Target) -> client::Config {
         let mut ciphers = vec![cipher::AES_256_GCM];
         ciphers.extend(Preferred::DEFAULT.cipher.iter().filter(|c| **c != cipher::AES_256_GCM));
-        client::Config {
-            window_size: 16 * 1024 * 1024,
-            channel_buffer_size: 512,
-            keepalive_interval: Some(self.limits.keepalive),
-            keepalive_max: self.limits.keepalive_max,
-            nodelay: true,
-            preferred: Preferred {
-                // With AES in hardware, which every server has, it costs half of ChaCha20.
-                cipher: ciphers.into(),
-                key: host_key_order(&self.trust.algorithms(target)).into(),
-                ..Preferred::DEFAULT
-            },
-            ..client::Config::default()
-        }
+        let mut config = client::Config::default();
+        config.window_size = 16 * 1024 * 1024;
+        config.channel_buffer_size = 512;
+        config.keepalive_interval = Some(self.limits.keepalive);
+        config.keepalive_max = self.limits.keepalive_max;
+        config.nodelay = true;
+        config.preferred = Preferred {
+            // With AES in hardware, which every server has, it costs half of ChaCha20.
+            cipher: ciphers.into(),
+            kex: [&Preferred::DEFAULT.kex, FALLBACK_KEY_EXCHANGES].concat().into(),
+            key: host_key_order(&self.trust.algorithms(target)).into(),
+            ..Preferred::DEFAULT
+        };
+        config
     }
 }
+
+/// Offered after the library's defaults, for hardened servers that allow none of those.
+const FALLBACK_KEY_EXCHANGES: &[kex::Name] = &[
+    kex::ECDH_SHA2_NISTP256,
+    kex::ECDH_SHA2_NISTP384,
+    kex::ECDH_SHA2_NISTP521,
+    kex::DH_G16_SHA512,
+    kex::DH_G18_SHA512,
+    kex::DH_G17_SHA512,
+    kex::DH_G15_SHA512,
+];
 
 /// Prefers the algorithms of the pinned keys, and excludes SHA-1 signatures.
 fn host_key_order(pinned: &[Algorithm]) -> Vec<Algorithm> {

@@ -93,7 +93,7 @@ impl Poller {
         let peer = state.peers.entry(self.name.clone()).or_default();
         let counts = precise || peer.time.is_none();
         peer.log = status.log;
-        peer.time = Some((status.time_ms, middle_ms)).filter(|_| counts).or(peer.time);
+        peer.time = counts.then_some((status.time_ms, middle_ms)).or(peer.time);
         // The last snapshot stands in for a starting agent, whose host may have become the writer since.
         if status.writer
             && status.fingerprint.is_none()

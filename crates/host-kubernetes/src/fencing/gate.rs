@@ -35,7 +35,7 @@ pub(crate) fn of_volume(volume: &Value) -> Option<(&str, &str)> {
     let path = volume["spec"]["hostPath"]["path"].as_str()?;
     let (id, _) = path.strip_prefix(GATES)?.strip_prefix('/')?.split_once('/')?;
     let is_uid = id.len() == 36 && id.bytes().all(|byte| byte.is_ascii_hexdigit() || byte == b'-');
-    Some((id, volume["metadata"]["annotations"][STORAGE].as_str()?)).filter(|_| is_uid)
+    is_uid.then_some((id, volume["metadata"]["annotations"][STORAGE].as_str()?))
 }
 
 pub(super) fn open(id: &str, storage: &str) -> Result<(), Error> {

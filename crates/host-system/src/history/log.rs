@@ -77,7 +77,7 @@ impl Log {
     pub fn append(&self, day: i64, lines: &str) -> io::Result<()> {
         let mut file = open(&self.path(day), OpenOptions::new().read(true).append(true).create(true))?;
         file.lock()?;
-        let (length, mut last) = (file.metadata()?.len(), [b'\n']);
+        let (length, mut last) = (file.metadata()?.len(), *b"\n");
         match length {
             MAX_DAY_BYTES.. => return Err(io::ErrorKind::FileTooLarge.into()),
             // Independent of the umask: the directory's mode controls access.
@@ -85,7 +85,7 @@ impl Log {
             _ => file.read_exact_at(&mut last, length - 1)?,
         }
         // A line that a crash cut off must not spoil the next one.
-        let separator = if last == [b'\n'] { "" } else { "\n" };
+        let separator = if last == *b"\n" { "" } else { "\n" };
         let written = file.write_all(format!("{separator}{lines}").as_bytes());
         if written.is_err() {
             let _ = file.set_len(length);

@@ -61,8 +61,8 @@ pub(super) fn registries(written: &[raw::ImageRegistry], found: &mut Findings) -
             user.value.trim().is_empty() || user.value.contains(|c: char| c == ':' || c.is_control())
         };
         let problems = [
-            ("address", Some(&raw.address).filter(|_| !is_repository(&address) || address.contains('/'))),
-            ("twice", Some(&raw.address).filter(|_| registries.iter().any(|other| other.address == address))),
+            ("address", (!is_repository(&address) || address.contains('/')).then_some(&raw.address)),
+            ("twice", registries.iter().any(|other| other.address == address).then_some(&raw.address)),
             ("transport", raw.ca_file.as_ref().filter(|_| raw.plain_http)),
             ("user", user.filter(is_invalid)),
         ];

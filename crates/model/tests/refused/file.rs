@@ -110,3 +110,10 @@ fn engine_images() {
         assert!(matches!(&found[..], [only] if only.contains(code)), "{engines}: {found:?}");
     }
 }
+
+#[test]
+fn a_quoted_number_is_a_number() {
+    let with_port = |port| model::parse(&BASE.replace("user: root", &format!("user: root, port: {port}"))).unwrap();
+    assert_eq!(with_port("\"2222\""), with_port("2222"));
+    assert_ne!(with_port("\"2222\""), with_port("22"));
+}

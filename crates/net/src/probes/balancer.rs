@@ -186,7 +186,7 @@ mod tests {
                 let _ = stream.write_all(answer.as_bytes());
             }
         });
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        crate::crypto::install_provider();
         let page = ExpectedResponse::Page {
             site: "a".to_owned(),
             path: "/".to_owned(),
@@ -200,7 +200,7 @@ mod tests {
 
     #[test]
     fn a_balancer_may_refuse_the_client_but_not_the_name() {
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        crate::crypto::install_provider();
         // "Handshake failure" and "unrecognized name".
         for (alert, ok) in [(40, true), (112, false)] {
             let listener = TcpListener::bind("127.0.0.1:0").unwrap();

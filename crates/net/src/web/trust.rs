@@ -4,7 +4,7 @@ use std::sync::{Arc, OnceLock};
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{verify_server_cert_signed_by_trust_anchor, verify_server_name};
-use rustls::crypto::{CryptoProvider, ring, verify_tls12_signature, verify_tls13_signature};
+use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
@@ -33,7 +33,7 @@ pub struct TrustStore {
 impl TrustStore {
     /// `additional` is PEM.
     pub fn new(additional: &[u8]) -> Self {
-        let provider = Arc::new(ring::default_provider());
+        let provider = crate::crypto::provider();
         let (additional, certificates) = (additional.to_vec(), OnceLock::new());
         Self { additional, certificates, provider, accepts_any: false, checks_name: true }
     }

@@ -52,7 +52,7 @@ impl<'a> CaRotation<'a> {
     pub async fn inspect(session: &'a Session, file: &'a ClusterFile, cause: Cause) -> Result<Self, Failure> {
         let keep_outside = cause == Cause::Request { keep_outside: true };
         let state = runner::status::stored_state(&mut session.connect(file).await?).await?;
-        let phase = Some(Phase::of(&state.secrets)).filter(|_| !(state.secrets.forgetting && state.lost.is_empty()));
+        let phase = (!(state.secrets.forgetting && state.lost.is_empty())).then(|| Phase::of(&state.secrets));
         let (due, trusted) = (outside::pending_rotation_keeps_root(&state), file.cluster.has_external_ca_clients());
         if keep_outside && trusted && due == Some(false) {
             return Err(Failure::input(Note::new("authority-outside-due")));

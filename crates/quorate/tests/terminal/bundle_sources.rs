@@ -50,7 +50,8 @@ impl Server {
         params.is_ca = rcgen::IsCa::Ca(rcgen::BasicConstraints::Unconstrained);
         let certificate = params.self_signed(&key).unwrap();
         write(place, "server.crt", &certificate.pem());
-        let config = rustls::ServerConfig::builder().with_no_client_auth();
+        let config = rustls::ServerConfig::builder_with_provider(net::crypto::provider());
+        let config = config.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
         let config = config.with_single_cert(vec![certificate.der().clone()], key.serialize_der().try_into().unwrap());
         let config = Arc::new(config.unwrap());
         let tls =

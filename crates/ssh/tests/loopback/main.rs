@@ -79,6 +79,19 @@ async fn every_kind_of_key_logs_in(#[case] key: &str) {
     assert_eq!((text.as_str(), exec.wait().await, exec.stderr().as_str()), ("hello", Exit::Status(7), "grumble\n"));
 }
 
+#[rstest]
+#[case("KexAlgorithms diffie-hellman-group16-sha512")]
+#[case("KexAlgorithms diffie-hellman-group14-sha256")]
+#[case("KexAlgorithms ecdh-sha2-nistp384")]
+#[case("Ciphers aes256-ctr")]
+#[case("Ciphers chacha20-poly1305@openssh.com")]
+#[tokio::test]
+async fn a_server_that_allows_one_algorithm_is_reachable(#[case] option: &str) {
+    let server = Server::with(&format!("UsePAM no\n{option}\n"), None);
+    let session = server.connector().connect(&server.root()).await.unwrap();
+    assert_eq!(session.exec("exit 7").await.unwrap().wait().await, Exit::Status(7));
+}
+
 #[tokio::test]
 async fn logins_that_cannot_work_say_why() {
     let server = Server::start();

@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use components::console::{CERTIFICATE, KEY, SITE_CERTIFICATE, trusted_roots};
 use ops::Failure;
-use tokio_rustls::rustls::crypto::ring::default_provider;
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use tokio_rustls::rustls::{RootCertStore, ServerConfig};
@@ -18,7 +17,7 @@ pub fn load(has_site_certificate: bool) -> Result<(TlsAcceptor, Connector), Fail
     let (certificate, key) =
         if has_site_certificate { (SITE_CERTIFICATE, SITE_CERTIFICATE) } else { (CERTIFICATE, KEY) };
     let (chain, key) = (certificates(Path::new(certificate))?, private_key(key)?);
-    let server = ServerConfig::builder_with_provider(Arc::new(default_provider()))
+    let server = ServerConfig::builder_with_provider(net::crypto::provider())
         .with_safe_default_protocol_versions()
         .and_then(|builder| builder.with_no_client_auth().with_single_cert(chain, key))
         .map_err(|error| unusable(certificate, error))?;

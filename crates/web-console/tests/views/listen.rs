@@ -5,14 +5,14 @@ use std::sync::Arc;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
-use tokio_rustls::rustls::{ServerConfig, crypto, server::ResolvesServerCertUsingSni};
+use tokio_rustls::rustls::{ServerConfig, server::ResolvesServerCertUsingSni};
 use web_console::listen::serve;
 
 #[tokio::test]
 async fn plain_http_on_a_tls_port_is_told_to_use_https() {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
     let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
-    let builder = ServerConfig::builder_with_provider(Arc::new(crypto::ring::default_provider()));
+    let builder = ServerConfig::builder_with_provider(net::crypto::provider());
     let builder = builder.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
     let tls = Arc::new(builder.with_cert_resolver(Arc::new(ResolvesServerCertUsingSni::new()))).into();
     tokio::spawn(serve(listener, axum::Router::new(), Some(tls)));

@@ -69,7 +69,7 @@ impl<'a> Upload<'a> {
         let store = self.store;
         let tags = self.tags.iter().map(String::as_str);
         let action = CompleteMultipartUpload::new(store.bucket(), Some(&store.credentials), &self.key, upload, tags);
-        let (url, body) = (action.sign(SIGNED_FOR), action.body());
+        let (url, body) = (action.sign(SIGNED_FOR), action.body().map_err(io::Error::other)?);
         let mut attempts = 0;
         store.retry(|| {
             attempts += 1;

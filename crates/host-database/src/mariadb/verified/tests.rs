@@ -34,7 +34,7 @@ fn server_config(ca: &Ca, name: &str, until: i32) -> ServerConfig {
 }
 
 fn config_with(certificate: CertificateDer<'static>, key: &KeyPair) -> ServerConfig {
-    let builder = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::ring::default_provider()));
+    let builder = ServerConfig::builder_with_provider(net::crypto::provider());
     let builder = builder.with_safe_default_protocol_versions().unwrap().with_no_client_auth();
     builder.with_single_cert(vec![certificate], PrivateKeyDer::Pkcs8(key.serialize_der().into())).unwrap()
 }

@@ -8,14 +8,13 @@ use std::path::Path;
 use ops::Failure;
 use runner::journal::write_private;
 use secret::Secret;
-use sha2::{Digest, Sha256};
 use wire::Note;
 
 /// The checksums of all files written to the directory, in `sha256sum` format.
 const WRITTEN: &str = ".written";
 
 fn line(name: &str, content: &[u8]) -> String {
-    format!("{:x}  {name}\n", Sha256::digest(content))
+    format!("{}  {name}\n", net::hash::of(content).hex())
 }
 
 fn failed(path: &Path, error: impl Display) -> Failure {

@@ -505,7 +505,7 @@ fn one_bundle_is_all_that_bare_hosts_need() {
     demo.assert_plan_is_empty();
     demo.edit("102, names", "103, names");
     demo.apply().expect(0);
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    net::crypto::install_provider();
     let ca = demo.sh("node3", "cat /etc/quorate/pki/ca.crt");
     let service = components::registry::service(&demo.cluster()).unwrap();
     let client =

@@ -477,7 +477,7 @@ fn removing_hosts_does_not_affect_external_clients() {
     );
     let root = || fs::read(demo.state().join("quorate/demo/root-ca.crt")).unwrap();
     let (service, vip) = (components::registry::service(&demo.cluster()).unwrap(), format!("{}102", demo.prefix()));
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    net::crypto::install_provider();
     let served = |root: &[u8]| {
         net::registry::Client::new(&service, vip.parse().unwrap(), root, Duration::from_secs(5)).fetch().is_ok()
     };
@@ -531,7 +531,7 @@ fn a_host_is_replaced_without_the_root_key_and_during_a_rotation() {
     let mut demo = deployed("e2e-pair-bad-time", EXAMPLE, 5, "");
     let (key, away) = (demo.state().join("quorate/demo/root-ca.key"), demo.directory().join("away"));
     let first = fs::read_to_string(key.with_extension("crt")).unwrap();
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    net::crypto::install_provider();
     let (service, at) = (components::registry::service(&demo.cluster()).unwrap(), demo.address("node4"));
     let accepted =
         |by: &str| net::registry::Client::new(&service, at.parse().unwrap(), by.as_bytes(), LIMIT).fetch().is_ok();

@@ -47,7 +47,7 @@ impl Client {
     }
 
     fn trusting(root: &str, resolver: impl Resolver) -> Self {
-        let _ = rustls::crypto::ring::default_provider().install_default();
+        net::crypto::install_provider();
         let roots = RootCerts::new_with_certs(&net::mtls::certificates(root.as_bytes()).unwrap());
         let config = ureq::Agent::config_builder()
             .tls_config(TlsConfig::builder().root_certs(roots).build())

@@ -158,7 +158,7 @@ pub fn identities(demo: &Demo) -> String {
 }
 
 pub fn logs_in(demo: &Demo, user: &str, password: &str) -> bool {
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    net::crypto::install_provider();
     let body = json!({ "username": user, "password": base64::engine::general_purpose::STANDARD.encode(password) });
     let request = HttpRequest::new("POST", format!("{}/api/v1/auth/login", url(demo))).json(&body);
     net::web::exchange(&request, Duration::from_secs(5)).is_ok_and(|response| response.status == 200)

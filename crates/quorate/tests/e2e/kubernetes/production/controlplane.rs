@@ -73,7 +73,7 @@ pub(super) fn requests_are_audited_and_debug_endpoints_are_closed(demo: &mut Dem
 
     let ca = demo.sh("node1", "cat /etc/kubernetes/pki/ca.crt");
     let address = format!("{}:6443", demo.platform_vip()).parse().unwrap();
-    let _ = rustls::crypto::ring::default_provider().install_default();
+    net::crypto::install_provider();
     let anonymous = Api::anonymous(address, ca.as_bytes(), Duration::from_secs(10));
     let status = |path| anonymous.send("GET", path, None).unwrap().0;
     assert_eq!(["/readyz", "/livez", "/version", "/api"].map(status), [200, 200, 401, 401]);
