@@ -127,18 +127,19 @@ test('what-if is operated by keyboard, and the page notices that the console has
   const database = capability(page, 'database');
   await expect(database).toHaveAttribute('data-tolerance', '1');
 
+  const toggle = (name: string) => page.getByRole('button', { name: new RegExp(`^${name} `) });
   const press = async (...keys: string[]) => {
     for (const key of keys) await page.keyboard.press(key);
   };
   await press('Tab');
-  await expect(button(page, 'rack a')).toBeFocused();
+  await expect(toggle('rack a')).toBeFocused();
   await press('Tab', 'Space');
-  await expect(button(page, 'node1')).toHaveAttribute('aria-pressed', 'true');
+  await expect(toggle('node1')).toHaveAttribute('aria-pressed', 'true');
   await expect(page.getByText('Without node1, all capabilities would still work')).toBeVisible();
   await expect(database).toHaveAttribute('data-tolerance', '0');
 
   await press('Shift+Tab', 'Enter');
-  await expect(button(page, 'node2')).toHaveAttribute('aria-pressed', 'true');
+  await expect(toggle('node2')).toHaveAttribute('aria-pressed', 'true');
   await expect(database).toHaveAttribute('data-state', 'down');
   await expect(capability(page, 'ingress')).toHaveAttribute('data-state', 'works');
   await expect(page.getByText('quorate survive --without node1,node2')).toBeVisible();

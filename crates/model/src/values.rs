@@ -31,12 +31,10 @@ pub fn values_mistakes(text: &str, root: &[&str]) -> Vec<(&'static str, usize)> 
     let mut mistakes = Vec::new();
     for (event, span) in Parser::new_from_str(text).map_while(Result::ok) {
         let (scalar, is_plain, tag) = match &event {
-            Event::Scalar { value, style, tag, .. } => {
-                (&**value, matches!(style, ScalarStyle::Plain { .. }), tag.as_deref())
-            }
-            Event::MappingStart { tag, .. } | Event::SequenceStart { tag, .. } => ("", false, tag.as_deref()),
-            Event::Alias { .. } => ("", false, None),
-            Event::MappingEnd { .. } | Event::SequenceEnd { .. } => {
+            Event::Scalar(value, style, _, tag) => (&**value, matches!(style, ScalarStyle::Plain), tag.as_deref()),
+            Event::MappingStart(_, _, tag) | Event::SequenceStart(_, _, tag) => ("", false, tag.as_deref()),
+            Event::Alias(_) => ("", false, None),
+            Event::MappingEnd | Event::SequenceEnd => {
                 open.pop();
                 continue;
             }
@@ -62,8 +60,8 @@ pub fn values_mistakes(text: &str, root: &[&str]) -> Vec<(&'static str, usize)> 
             }
         }
         match event {
-            Event::MappingStart { .. } => open.push(Some((String::new(), false))),
-            Event::SequenceStart { .. } => open.push(None),
+            Event::MappingStart(..) => open.push(Some((String::new(), false))),
+            Event::SequenceStart(..) => open.push(None),
             _ => {}
         }
     }

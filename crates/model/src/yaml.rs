@@ -109,10 +109,8 @@ pub(crate) fn read_foreign_documents<'de, T: Deserialize<'de>>(text: &'de str) -
 fn foreign_options(duplicates: DuplicateKeyPolicy) -> serde_saphyr::Options {
     serde_saphyr::options! {
         budget: serde_saphyr::budget! { max_depth: 128, max_events: 4_000_000, max_nodes: 2_000_000 },
-        coerce_quoted_scalars: true,
         duplicate_keys: duplicates,
         legacy_octal_numbers: true,
-        reject_tagged_field_names: false,
         non_finite_float_policy: serde_saphyr::options::NonFiniteFloatPolicy::AsString,
         with_snippet: false,
     }
@@ -146,9 +144,6 @@ fn options() -> serde_saphyr::Options {
             max_replay_stack_depth: 16,
         },
         merge_keys: MergeKeyPolicy::Merge,
-        // Released cluster files may contain `port: "22"` and tagged keys.
-        coerce_quoted_scalars: true,
-        reject_tagged_field_names: false,
         // A commit hash such as 12e4567 looks like an overflowing number.
         non_finite_float_policy: serde_saphyr::options::NonFiniteFloatPolicy::AsString,
         with_snippet: false,

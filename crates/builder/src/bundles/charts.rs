@@ -76,7 +76,7 @@ fn no_chart(error: impl ToString) -> Note {
 fn yaml<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Note> {
     // The largest public repositories have indexes of millions of values.
     let budget = serde_saphyr::budget! { max_events: 20_000_000, max_nodes: 10_000_000, };
-    let options = serde_saphyr::options! { budget: budget, coerce_quoted_scalars: true, with_snippet: false, };
+    let options = serde_saphyr::options! { budget: budget, with_snippet: false, };
     serde_saphyr::from_str_with_options(&String::from_utf8_lossy(bytes), options).map_err(no_chart)
 }
 

@@ -23,7 +23,7 @@ const HostSwitch = memo(function HostSwitch({ host: { name, roles }, isOff, word
     <button
       type="button"
       className={className}
-      aria-label={name}
+      aria-label={word ? undefined : name}
       aria-pressed={isOff}
       title={`${name}: ${roles.join(', ')}`}
       data-host={name}
@@ -66,13 +66,7 @@ export const HostPicker = memo(function HostPicker({ hosts, off, onToggle }: Hos
         return (
           <div key={title} role="group" aria-label={title ?? t('topology.noDomain')} className={classes.group}>
             {title && (
-              <button
-                type="button"
-                className={classes.domain}
-                aria-label={title}
-                aria-pressed={isOff}
-                onClick={() => onToggle(names)}
-              >
+              <button type="button" className={classes.domain} aria-pressed={isOff} onClick={() => onToggle(names)}>
                 <b>{title}</b>
                 <span>{isOff ? allOn : allOff}</span>
               </button>
