@@ -117,3 +117,14 @@ fn a_quoted_number_is_a_number() {
     assert_eq!(with_port("\"2222\""), with_port("2222"));
     assert_ne!(with_port("\"2222\""), with_port("22"));
 }
+
+#[test]
+fn a_key_without_a_value_is_an_empty_collection() {
+    let with_env = |env| {
+        let service = format!("    - name: a\n      role: control\n      run:\n        unit: a\n        env: {env}\n");
+        model::parse(&format!("{BASE}  services:\n{service}")).unwrap()
+    };
+    for empty in ["", "~", "null"] {
+        assert_eq!(with_env(empty), with_env("{}"), "{empty}");
+    }
+}
