@@ -127,7 +127,7 @@ fn upload(store: &Store) -> std::io::Result<()> {
 /// The responses that all stores give before an upload is completed.
 fn in_parts(request: &Request) -> Answer {
     match request.method.as_str() {
-        "POST" if request.target.contains("uploads") => said(
+        "POST" if request.target.split(['?', '&']).any(|pair| pair == "uploads=") => said(
             200,
             &format!(
                 "<InitiateMultipartUploadResult xmlns=\"{AMAZON}\"><Bucket>db</Bucket><Key>k</Key><UploadId>u1</UploadId>\

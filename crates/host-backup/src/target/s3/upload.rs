@@ -1,12 +1,14 @@
 //! Uploads an object, and aborts interrupted uploads.
 
 use std::io::{self, Write};
+use std::iter;
+use std::time::SystemTime;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use md5::{Digest, Md5};
-use rusty_s3::S3Action;
 use rusty_s3::actions::{CompleteMultipartUpload, CreateMultipartUpload};
+use rusty_s3::{Method, S3Action};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
@@ -47,8 +49,7 @@ impl<'a> Upload<'a> {
         let upload = match &self.upload {
             Some(upload) => upload.clone(),
             None => {
-                let url = CreateMultipartUpload::new(store.bucket(), credentials, &self.key).sign(SIGNED_FOR);
-                let body = store.answer(|| store.agent.post(url.as_str()).send_empty())?;
+                let body = store.start_upload(&self.key)?;
                 let answer = CreateMultipartUpload::parse_response(&in_one_namespace(&body))
                     .map_err(|e| io::Error::other(format!("cannot parse the response: {e}")))?;
                 self.upload.insert(answer.upload_id().to_owned()).clone()
@@ -139,6 +140,24 @@ impl Store {
         action.headers_mut().insert("content-md5", sum.clone());
         let url = action.sign(SIGNED_FOR);
         self.attempt(|| self.agent.put(url.as_str()).header("content-md5", &sum).send(bytes))
+    }
+
+    /// Sends `?uploads` without a value, as S3 specifies. The library's action sends `?uploads=1`, which some stores reject.
+    fn start_upload(&self, key: &str) -> io::Result<String> {
+        let (bucket, credentials) = (self.bucket(), &self.credentials);
+        let url = rusty_s3::signing::sign(
+            &SystemTime::now().try_into().map_err(io::Error::other)?,
+            Method::Post,
+            bucket.object_url(key),
+            credentials.key(),
+            credentials.secret(),
+            credentials.token(),
+            bucket.region(),
+            SIGNED_FOR.as_secs(),
+            iter::once(("uploads", "")),
+            iter::empty(),
+        );
+        self.answer(|| self.agent.post(url.as_str()).send_empty())
     }
 
     fn abort(&self, key: &str, upload: &str) -> io::Result<()> {
