@@ -100,7 +100,7 @@ test('a backup is restored under a new name', async ({ page }) => {
   const id = await backup.getAttribute('data-backup');
   await button(page, `Restore ${id}`).click();
   await page.getByRole('radio', { name: 'Restore under a new name' }).check();
-  const schema = page.getByRole('textbox', { name: 'Schema', exact: true });
+  const schema = page.getByRole('combobox', { name: 'Schema', exact: true });
   await schema.fill('platform');
   await schema.press('Enter');
   await page.getByLabel('New schema name').fill('copy');
