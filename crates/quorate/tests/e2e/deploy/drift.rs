@@ -1,12 +1,13 @@
 //! Drift is shown and reverted, and nothing else is touched. `destroy` removes only what Quorate created.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use serde_json::Value;
 
 use crate::deploy::firewall;
 use crate::messages::{Says, msg};
-use crate::support::{Demo, Ended, HOSTS};
+use crate::support::{Demo, Ended, HOSTS, eventually};
 
 const MARK: &str = "# edited by hand";
 const UNITS: [&str; 6] = ["etcd", "mariadb", "quorate-agent", "haproxy", "nginx", "keepalived"];
@@ -270,6 +271,9 @@ fn destroy_reverts_exactly_what_apply_changed_and_apply_works_again() {
     demo.apply().expect(0);
     firewall::stays_open(&demo);
     demo.sh("node1", "mariadb platform -e 'CREATE TABLE kept (v INT); INSERT INTO kept VALUES (42)'");
+    eventually("every agent has published its first scan of the database", Duration::from_secs(60), || {
+        HOSTS.iter().all(|host| demo.sh(host, "ls /run/quorate").contains("galera-hazard.json"))
+    });
     let running = HOSTS.map(|h| everything(&demo, h));
     for words in [&["destroy", "--yes", "another"][..], &["destroy"]] {
         let refused = demo.run(words).expect(2);
