@@ -290,6 +290,7 @@ fn grctl_adds_managers_before_the_others() {
 #[test]
 fn rancher_gets_its_database_by_name_and_its_password_from_a_file() {
     let handover = prepared("rancher-1.6", &[]).unwrap();
+    assert!(handover.files[0].1.expose().contains("\nCATTLE_GLOBAL_POOL_TESTONBORROW=true\n"));
     assert!(handover.files[0].1.expose().ends_with(&format!("CATTLE_DB_CATTLE_PASSWORD={PASSWORD}\n")));
     insta::assert_snapshot!(commands(&handover));
 }

@@ -55,7 +55,9 @@ fn migration() -> Note {
         )
     };
     let changes = [("environment", 1), ("instance", 2), ("service", 3)].map(change);
-    Note::new("handover-rancher-migration").with("lines", changes.join("\n"))
+    // Docker keeps restarting the failing container, so it is often stopped while it holds the migration lock.
+    let unlock = format!("UPDATE {SCHEMA}.DATABASECHANGELOGLOCK SET LOCKED = 0, LOCKGRANTED = NULL, LOCKEDBY = NULL;");
+    Note::new("handover-rancher-migration").with("lines", format!("{}\n{unlock}", changes.join("\n")))
 }
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
@@ -93,8 +95,11 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         ];
         Note::new("handover-rancher").with("host", &host.name).with("lines", lines.join(" \\\n"))
     };
-    let environment =
-        format!("JAVA_OPTS=-Xms4096m -Xmx4096m\nCATTLE_DB_CATTLE_PASSWORD={}\n", database.password.expose());
+    // A server exits when one statement of its cluster check-in fails, also on a pooled connection that was closed long ago.
+    let environment = format!(
+        "JAVA_OPTS=-Xms4096m -Xmx4096m\nCATTLE_GLOBAL_POOL_TESTONBORROW=true\nCATTLE_DB_CATTLE_PASSWORD={}\n",
+        database.password.expose()
+    );
     let mut steps = cluster.with_role(Role::Control).into_iter().enumerate().map(step);
     let first = steps.next().into_iter().chain((!cluster.database_members().is_empty()).then(migration));
     let steps = unquoted(&database)
