@@ -253,7 +253,7 @@ fn maxscale_is_described_in_full() {
     let text = include_str!("../../../examples/rancher-1.6.yaml");
     let pair =
         text.replacen("host: db1, through: maxscale", "vip: 10.88.0.101, candidates: [db1, db2], through: maxscale", 1);
-    for (text, host, listens) in [(text, 6, "10.88.0.41"), (&pair, 7, "10.88.0.101")] {
+    for (text, host, listens) in [(text, 6, &["10.88.0.41"][..]), (&pair, 7, &["10.88.0.101", "10.88.0.42"])] {
         let cluster = model::parse(text).unwrap();
         let found = desired(&cluster, &cluster.hosts[host]);
         let of = |path: &str| found.iter().filter_map(|(_, r)| content(r)).find(|(p, _)| p.ends_with(path)).unwrap().1;
@@ -271,14 +271,21 @@ fn maxscale_is_described_in_full() {
         }
         let [monitor] = of_type("monitor")[..] else { panic!("one monitor") };
         let [service] = of_type("service")[..] else { panic!("one service") };
-        let [listener] = of_type("listener")[..] else { panic!("one listener") };
         assert_eq!((monitor["module"], service["router"]), ("galeramon", "readwritesplit"));
         for part in [monitor, service] {
             assert_eq!(part["servers"], "member-db1,member-db2,member-db3");
             assert_eq!((part["user"], part["password"]), ("quorate-maxscale", wire::resource::SECRET));
         }
-        assert_eq!((listener["address"], listener["port"]), (listens, "4105"));
-        assert_eq!(sections[listener["service"]]["type"], "service");
+        let listeners = of_type("listener");
+        let addresses: Vec<_> = listeners.iter().map(|listener| listener["address"]).collect();
+        assert_eq!(addresses, listens, "other hosts probe a standby at its own address");
+        for listener in listeners {
+            assert_eq!(listener["port"], "4105");
+            assert_eq!(sections[listener["service"]]["type"], "service");
+            assert_eq!(of(listener["connection_init_sql_file"]), "SET SESSION wsrep_sync_wait = 1\n");
+        }
+        assert!(service["max_sescmd_history"].parse::<u32>().unwrap() > 517, "Rancher caches 517 prepared statements");
+        assert_eq!(sections["maxscale"]["syslog"], "true", "its errors are in the journal");
         assert_eq!(
             (monitor["available_when_donor"], sections["maxscale"]["load_persisted_configs"]),
             ("true", "false")

@@ -129,8 +129,7 @@ impl Prediction {
         let late = trial
             .resuming_with_stale_state()
             .any(|(host, unit)| components::may_serve_stale_reads(cluster, host, unit));
-        // MaxScale sends reads to all members, which apply writes asynchronously.
-        let reads = if late || components::uses_maxscale(cluster) { Reads::MayBeLate } else { Reads::Current };
+        let reads = if late { Reads::MayBeLate } else { Reads::Current };
         let prediction = Self { trial, capabilities, holders, reads, serve_if_standby: vec![] };
         if prediction.trial.is_partial() { prediction.of_partial_fault(cluster, rules) } else { prediction }
     }

@@ -214,6 +214,7 @@ fn only_galera_may_serve_stale_reads() {
         let replicated = predicted(&example("replication"), &fault.replace("galera", "replication"));
         assert_eq!(replicated.reads, Reads::Current, "{fault}");
     }
+    assert_eq!(predicted(&example("rancher-1.6"), "kill host db2").reads, Reads::Current, "behind MaxScale");
 }
 
 #[test]

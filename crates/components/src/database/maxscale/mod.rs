@@ -28,14 +28,19 @@ const DROP_IN_DIR: &str = "/etc/systemd/system/maxscale.service.d";
 const ADMIN: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 8989);
 /// The password of MaxScale's administrator, which is also that of its database account.
 const PASSWORD_FILE: &str = "/etc/quorate/maxscale.password";
+const SESSION_FILE: &str = "/etc/maxscale-session.sql";
+/// Members apply writes asynchronously, so a client that reads from another member could miss its own write. MaxScale runs
+/// every line as a statement, which rules out a comment.
+const SESSION: &str = "SET SESSION wsrep_sync_wait = 1\n";
 
-/// Where an instance listens; the same on every host that runs one behind a virtual IP.
-fn address(cluster: &Cluster, endpoint: &Endpoint) -> Option<IpAddr> {
-    match &endpoint.kind {
-        EndpointKind::Vip(vip) => Some(vip.address),
-        EndpointKind::Host { host } => cluster.host(host).map(|h| h.address),
-        EndpointKind::External { .. } | EndpointKind::Dns { .. } => None,
-    }
+/// Where an instance listens. Behind a virtual IP it also listens on its host's address, which the other agents probe: a
+/// holder yields the address only to a candidate that they reach.
+fn binds(cluster: &Cluster, host: &Host, endpoint: &Endpoint) -> Vec<SocketAddr> {
+    let at = |address: IpAddr| endpoint.ports.iter().map(move |port| SocketAddr::new(address, *port));
+    let EndpointKind::Vip(vip) = &endpoint.kind else { return at(host.address).collect() };
+    let is_member = cluster.database_members().iter().any(|member| member.name == host.name);
+    let own = at(host.address).filter(|own| !(is_member && own.port() == server::PORT));
+    at(vip.address).chain(own).collect()
 }
 
 fn members(cluster: &Cluster) -> Vec<MaxscaleMember> {
@@ -99,14 +104,13 @@ impl Component for Maxscale {
             context! { name => member.server, address => member.agent.ip().to_string(), priority => member.priority }
         };
         let servers: Vec<_> = members(at.cluster).into_iter().map(server).collect();
-        let address = address(at.cluster, endpoint);
-        let bind = |port: &u16| address.map(|a| context! { address => a.to_string(), port });
-        let binds: Vec<_> = endpoint.ports.iter().filter_map(bind).collect();
+        let bind = |at: SocketAddr| context! { address => at.ip().to_string(), port => at.port() };
+        let binds: Vec<_> = binds(at.cluster, at.host, endpoint).into_iter().map(bind).collect();
         let content = render(
             include_str!("maxscale.cnf.j2"),
             context! {
                 servers, binds, port => server::PORT, account => ACCOUNT, secret => SECRET, service => model::DATABASE,
-                admin_host => ADMIN.ip().to_string(), admin_port => ADMIN.port(),
+                admin_host => ADMIN.ip().to_string(), admin_port => ADMIN.port(), session_file => SESSION_FILE,
             },
         );
         let restart = || touch(UNIT, UnitEffect::Restart);
@@ -114,6 +118,7 @@ impl Component for Maxscale {
             Resource::package("maxscale"),
             directory(DROP_IN_DIR, "root", "root", 0o755),
             plain_file(&format!("{DROP_IN_DIR}/quorate.conf"), include_str!("maxscale.conf").to_owned(), restart()),
+            plain_file(SESSION_FILE, SESSION.to_owned(), restart()),
             Resource::SecretFile {
                 path: "/etc/maxscale.cnf".into(),
                 owner: "root".to_owned(),
