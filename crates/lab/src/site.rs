@@ -4,8 +4,6 @@ use std::fs::{self, File};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
-use fs2::FileExt;
-
 use crate::Result;
 use crate::error::IoContext;
 
@@ -41,7 +39,7 @@ impl Site {
         make_dir(&self.state, 0o755)?;
         let machine = Path::new(MACHINE_LOCK);
         let file = File::create(machine).doing("cannot create", machine)?;
-        FileExt::lock_exclusive(&file).doing("cannot lock", machine)?;
+        file.lock().doing("cannot lock", machine)?;
         Ok([file, lock_dir(&self.state)?])
     }
 
@@ -85,7 +83,7 @@ pub(crate) fn make_dir(path: &Path, mode: u32) -> Result<()> {
 pub(crate) fn lock_dir(path: &Path) -> Result<File> {
     loop {
         let file = File::open(path).doing("cannot open", path)?;
-        FileExt::lock_exclusive(&file).doing("cannot lock", path)?;
+        file.lock().doing("cannot lock", path)?;
         let held = file.metadata().doing("cannot inspect", path)?;
         // Another process may have removed and recreated the directory during the wait.
         match fs::metadata(path) {

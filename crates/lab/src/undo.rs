@@ -5,14 +5,13 @@
 //! delay, it executes its undo order, unless that was cancelled. The order is a file in the lab's directory. The
 //! supervisor locks it while it is alive, so no PID is needed.
 
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use fs2::FileExt;
 use serde::{Deserialize, Serialize};
 
 use crate::command::{program, tail};
@@ -73,7 +72,7 @@ impl Armed {
     pub fn disarm(self) -> Result<()> {
         remove(&self.path)?;
         // The supervisor holds the lock for as long as it lives.
-        FileExt::lock_exclusive(&self.order).doing("cannot lock", &self.path)?;
+        self.order.lock().doing("cannot lock", &self.path)?;
         remove(&log_of(&self.path))
     }
 }
@@ -130,10 +129,10 @@ impl Lab {
         let status = command.status().map_err(|e| Error::NotArmed { lab: self.name().to_owned(), said: e.to_string() });
         let start = Instant::now();
         while status.as_ref().is_ok_and(std::process::ExitStatus::success) && start.elapsed() < STARTUP {
-            match FileExt::try_lock_shared(&armed.order) {
-                Err(e) if e.kind() == ErrorKind::WouldBlock => return Ok(()),
-                Err(e) => return Err(e).doing("cannot lock", &armed.path),
-                Ok(()) => FileExt::unlock(&armed.order).doing("cannot unlock", &armed.path)?,
+            match armed.order.try_lock_shared() {
+                Err(TryLockError::WouldBlock) => return Ok(()),
+                Err(TryLockError::Error(e)) => return Err(e).doing("cannot lock", &armed.path),
+                Ok(()) => armed.order.unlock().doing("cannot unlock", &armed.path)?,
             }
             thread::sleep(STEP / 4);
         }
@@ -185,7 +184,7 @@ pub fn supervise(site: &Site) -> Result<()> {
     let (lab, id) = named.split_once('/').unwrap_or((&named, ""));
     let path = path_of(&site.lab_dir(lab), id);
     let file = File::open(&path).doing("cannot open the fault's undo record", &path)?;
-    FileExt::lock_exclusive(&file).doing("cannot lock", &path)?;
+    file.lock().doing("cannot lock", &path)?;
     let start = Instant::now();
     let order: Order = serde_json::from_reader(&file).map_err(std::io::Error::from).doing("cannot read", &path)?;
     while start.elapsed() < Duration::from_millis(order.after_ms) {
