@@ -7,7 +7,7 @@ use std::fs;
 
 /// A crate may depend only on crates in earlier rows.
 const LAYERS: &[&[&str]] = &[
-    &["atomic-file", "model", "secret", "signer", "textfile", "without-lab"],
+    &["atomic-file", "model", "retry", "secret", "signer", "textfile", "without-lab"],
     &["wire"],
     &["backup", "engine-image", "failover", "import", "net", "pki", "ssh"],
     &["component", "helm"],
