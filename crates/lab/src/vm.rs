@@ -184,7 +184,7 @@ pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostSta
 fn remote(argv: &[&str]) -> String {
     let clean = "env -i --chdir=/ PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
                  HOME=/root USER=root LOGNAME=root LANG=C.UTF-8";
-    let words = argv.iter().map(|word| format!(" '{}'", word.replace('\'', r"'\''")));
+    let words = argv.iter().map(|word| format!(" {}", wire::shell::quote_always(word)));
     std::iter::once(clean.to_owned()).chain(words).collect()
 }
 

@@ -5,11 +5,11 @@ use std::net::IpAddr;
 use minijinja::context;
 use model::{Cluster, EndpointKind, Host, Role};
 use secret::Secret;
-use wire::Note;
+use wire::{Note, shell};
 
 use super::installer::{first, is_node};
 use super::ranges;
-use super::site::{Handover, Site, text, word};
+use super::site::{Handover, Site, text};
 use crate::shared::{addresses, render};
 
 const FILE: &str = "clusterConfig.yaml";
@@ -60,7 +60,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
     };
     let name = addresses::known_as(cluster, endpoint);
     let mut files = vec![(FILE, file(primary, name.clone(), primary.address.to_string()))];
-    let directory = word(&offline.directory);
+    let directory = shell::quote(&offline.directory);
     let install =
         |file: &str| format!("{directory}/dce5-installer cluster-create -c {file} -m {directory}/sample/manifest.yaml");
     let mut steps = Vec::new();
@@ -71,7 +71,7 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
     let mut upgrades = format!("{} -u tinder", install(FILE));
     if let Some(standby) = pair.get(1) {
         files.push((STANDBY_FILE, file(standby, standby.address.to_string(), name.clone())));
-        let (iso, packages) = (word(&offline.iso), word(&offline.packages));
+        let (iso, packages) = (shell::quote(&offline.iso), shell::quote(&offline.packages));
         let sum = format!(
             "find {directory} {iso} {packages} -type f -print0 | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum"
         );

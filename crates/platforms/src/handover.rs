@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use model::{Cluster, Firewall, Host, PlatformKind};
 use secret::Secret;
 use wire::query::{self, Output, Query};
+use wire::shell;
 use wire::{FactQuery, Note};
 
 use super::installer::{self, first};
-use super::site::{Handover, KEY, Site, word};
+use super::site::{Handover, KEY, Site};
 use super::{cloudpods, dce, ports, rainbond, rainbond6, rancher, rancher2};
 use crate::shared::{Catalog, placement};
 
@@ -85,12 +86,12 @@ fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
     let first = first(site.cluster).ok()?;
     let refused =
         |host: &&Host| site.at(first).is_some_and(|at| at.fact(&login(site.cluster, host)).is_some_and(Result::is_err));
-    let on = |host: &Host| format!("quorate exec -f {} {} --", word(file), host.name);
+    let on = |host: &Host| format!("quorate exec -f {} {} --", shell::quote(file), host.name);
     let there = on(first);
     // Uses `quorate exec`, because the hosts may refuse passwords and Quorate has pinned their host keys. Without
     // `/dev/null`, a command would consume the lines pasted after it.
     let admit = |host: &Host| {
-        let (here, user) = (on(host), word(&host.ssh.user));
+        let (here, user) = (on(host), shell::quote(&host.ssh.user));
         let known = if host.ssh.port == 22 {
             host.address.to_string()
         } else {

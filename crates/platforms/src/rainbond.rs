@@ -5,12 +5,12 @@ use std::net::{IpAddr, SocketAddr};
 use minijinja::{Value, context};
 use model::{Cluster, DatabaseMode, Host, Platform, PlatformKind, Role, Storage};
 use secret::Secret;
-use wire::Note;
+use wire::{Note, shell};
 use wire::storage::nfs::Export;
 
 use super::installer::{first, is_node};
 use super::ranges;
-use super::site::{Handover, KEY, Login, Site, text, unquoted, word};
+use super::site::{Handover, KEY, Login, Site, text, unquoted};
 use crate::shared::{addresses, nfs, render};
 
 const GRDATA: &str = "/grdata";
@@ -106,14 +106,19 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
             .join(",")
     };
     let init = [
-        format!("./grctl init --role {} --iip {} --eip {2} --vip {2}", roles(first), first.address, word(&gateway)),
+        format!(
+            "./grctl init --role {} --iip {} --eip {2} --vip {2}",
+            roles(first),
+            first.address,
+            shell::quote(&gateway)
+        ),
         format!(
             "  --enable-exdb true --exdb-host {} --exdb-port {} --exdb-user {} --exdb-passwd \"$(cat {PASSWORD})\"",
-            word(&database.host),
+            shell::quote(&database.host),
             database.port,
-            word(database.user)
+            shell::quote(database.user)
         ),
-        format!("  --storage nas --storage-args {}", word(&fstab)),
+        format!("  --storage nas --storage-args {}", shell::quote(&fstab)),
     ];
     // Managers first, so that etcd never rests at two members. The guide names the public key for them by mistake.
     let mut others: Vec<_> =
@@ -145,9 +150,9 @@ pub(super) fn provisioner(site: Site<'_>) -> Result<Note, Note> {
     let lines = format!(
         "helm repo add {PROVISIONER} https://kubernetes-sigs.github.io/{PROVISIONER}\n\
          helm install nfs {PROVISIONER}/{PROVISIONER} -n kube-system \\\n  --set-literal {} --set-literal {} --set {}",
-        word(&format!("nfs.server={}", storage.server)),
-        word(&format!("nfs.path={}", storage.path)),
-        word(&format!("nfs.mountOptions={{{}}}", options(&storage))),
+        shell::quote(&format!("nfs.server={}", storage.server)),
+        shell::quote(&format!("nfs.path={}", storage.path)),
+        shell::quote(&format!("nfs.mountOptions={{{}}}", options(&storage))),
     );
     Ok(Note::new("handover-rainbond-storage").with("path", path(site)).with("lines", lines))
 }

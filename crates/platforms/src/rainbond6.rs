@@ -4,12 +4,12 @@ use minijinja::context;
 use model::{Cluster, Platform};
 use secret::Secret;
 use serde_json::{Value, json};
-use wire::Note;
+use wire::{Note, shell};
 
 use super::installer::{chart_version, first};
 use super::rainbond::{self, NAMESPACE, has_built_in_registry};
 use super::replicas;
-use super::site::{Handover, Site, text, word};
+use super::site::{Handover, Site, text};
 use crate::shared::render;
 
 const VALUES: &str = "rainbond-values.yaml";
@@ -110,7 +110,7 @@ fn lacks_mirror(cluster: &Cluster) -> bool {
 fn replicate_console(nodes: usize) -> String {
     let kubectl = format!("kubectl -n {NAMESPACE}");
     let patch = |spec| {
-        let patch = word(&json!({ "spec": spec }).to_string());
+        let patch = shell::quote(&json!({ "spec": spec }).to_string());
         format!("{kubectl} patch rbdcomponent {CONSOLE} --type merge -p {patch}")
     };
     // The operator's own claim is ReadWriteOnce. A volume of the same name takes precedence.

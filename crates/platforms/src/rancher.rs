@@ -4,10 +4,10 @@ use std::net::IpAddr;
 
 use model::{Cluster, Platform, PlatformKind, Program, Role, Service};
 use secret::Secret;
-use wire::Note;
+use wire::{Note, shell};
 
 use super::installer::RANCHER;
-use super::site::{Handover, Site, unquoted, word};
+use super::site::{Handover, Site, unquoted};
 
 const IMAGE: &str = "rancher/server";
 const FILE: &str = "rancher.env";
@@ -71,7 +71,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     // A container does not read its host's /etc/hosts.
     let (name, known) = match database.host.parse::<IpAddr>() {
         Ok(address) => (NAME.to_owned(), format!(" --add-host {NAME}:{address}")),
-        Err(_) => (word(&database.host), String::new()),
+        Err(_) => (shell::quote(&database.host), String::new()),
     };
     let [web, peers, metrics] = RANCHER;
     let step = |(place, host): (usize, &model::Host)| {
@@ -89,7 +89,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
             format!(
                 "  --db-host {name} --db-port {} --db-user {} --db-name {SCHEMA}{}",
                 database.port,
-                word(database.user),
+                shell::quote(database.user),
                 if galera { " --db-strict-enforcing" } else { "" }
             ),
         ];

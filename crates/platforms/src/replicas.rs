@@ -1,10 +1,9 @@
 //! Console replicas on different nodes, for platforms whose installers have no setting for them (R51-26, R517-13).
 
 use serde_json::{Value, json};
-use wire::Note;
+use wire::{Note, shell};
 
 use super::cloudpods_chart::NAMESPACE;
-use super::site::word;
 
 /// Keeps two pods with this label apart, on a cluster with this many schedulable nodes.
 pub(super) fn anti_affinity(label: &str, value: &str, nodes: usize) -> Value {
@@ -31,7 +30,10 @@ pub(super) fn of_cloudpods(name: &str, nodes: usize) -> Note {
     }
     let patch = |(key, app): (&str, &str)| {
         let spec = json!({ "spec": { key: { "affinity": anti_affinity("app", app, nodes), "replicas": 2 } } });
-        format!("kubectl -n {NAMESPACE} patch onecloudcluster {name} --type merge -p {}", word(&spec.to_string()))
+        format!(
+            "kubectl -n {NAMESPACE} patch onecloudcluster {name} --type merge -p {}",
+            shell::quote(&spec.to_string())
+        )
     };
     let lines = [("web", "web"), ("apiGateway", "apigateway")].map(patch).join("\n");
     Note::new("handover-cloudpods-console").with("lines", lines)

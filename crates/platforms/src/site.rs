@@ -87,9 +87,3 @@ pub(super) fn unquoted(login: &Login<'_>) -> Option<Note> {
 pub(super) fn text(value: impl ToString) -> String {
     serde_json::Value::String(value.to_string()).to_string()
 }
-
-/// Quotes text as one shell word.
-pub(super) fn word(value: &str) -> String {
-    let plain = !value.is_empty() && value.chars().all(|c| c.is_ascii_alphanumeric() || "._-/:,@=".contains(c));
-    if plain { value.to_owned() } else { format!("'{}'", value.replace('\'', r"'\''")) }
-}

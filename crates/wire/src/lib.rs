@@ -36,6 +36,7 @@ pub mod relocation;
 pub mod resource;
 mod secrets;
 pub mod service;
+pub mod shell;
 pub mod singleton;
 pub mod sql;
 pub mod state;

@@ -64,7 +64,7 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
 
 /// The command line for root's shell, with quoted arguments and the engine binaries on `PATH`.
 fn command(cluster: &model::Cluster, sudo: Option<&Sudo>, operator: &str, words: &[String]) -> String {
-    let quoted = |word: &str| format!("'{}'", word.replace('\'', r"'\''"));
+    let quoted = wire::shell::quote_always;
     // The binary is missing before the first deployment, and that of an earlier release rejects the command.
     let record = format!(
         "timeout 2 {} record-exec -- {} {} </dev/null >/dev/null 2>&1",
