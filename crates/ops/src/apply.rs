@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use runner::Report;
-use runner::registry::{PushRequest, Survey};
+use runner::actions::registry::{PushRequest, Survey};
 use serde::Serialize;
 
 use crate::cluster_file::ClusterFile;

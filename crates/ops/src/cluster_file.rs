@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, OnceLock};
 
 use model::{Cluster, HostName};
-pub use runner::fleet::comma_separated;
+pub use runner::connection::fleet::comma_separated;
 use wire::{Note, code};
 
 use crate::failure::{Failure, InvalidFile, Reason};

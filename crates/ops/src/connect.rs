@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use model::Cluster;
 use runner::Fleet;
-use runner::fleet::Connected;
+use runner::connection::fleet::Connected;
 use ssh::{HostBinaries, Limits, OnUnknownKey, Program, Trust};
 use wire::{ClusterState, Note};
 
@@ -89,7 +89,7 @@ impl Session {
         loop {
             let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy).map_err(runner::Error::from)?);
             trust.remarks().iter().for_each(|note| self.warn_once(note.clone()));
-            match runner::fleet::connect(targets.to_vec(), Arc::clone(&trust), limits, &binaries).await {
+            match runner::connection::fleet::connect(targets.to_vec(), Arc::clone(&trust), limits, &binaries).await {
                 Connected::Fleet(fleet) => return Ok(self.tracked(fleet)),
                 Connected::Refused(fleet, _)
                     if required == Required::AnyHost && !fleet.links.is_empty() && !fleet.lacks_host_binary() =>
@@ -169,7 +169,9 @@ impl Session {
     /// Refuses a file that was not applied last: conclusions from it would not hold for the running cluster.
     pub async fn require_applied(&self, file: &ClusterFile) -> Result<(), Failure> {
         match differing_version(file, &mut self.connect(file).await?).await {
-            Some((_, state)) if !runner::state::is_equivalent(&file.text, &state.file) => Err(not_applied(&state)),
+            Some((_, state)) if !runner::state::revision::is_equivalent(&file.text, &state.file) => {
+                Err(not_applied(&state))
+            }
             _ => Ok(()),
         }
     }
@@ -192,7 +194,7 @@ pub(crate) fn difference(text: &str, base: Option<u64>, applied: &str, generatio
         _ => "unknown",
     };
     let note = Note::new("file-differs").with("generation", generation).with("base", base);
-    (!runner::state::is_equivalent(text, applied)).then_some(note)
+    (!runner::state::revision::is_equivalent(text, applied)).then_some(note)
 }
 
 /// Hosts that respond at a new address would otherwise be reported only as unreachable at the applied one.
@@ -208,7 +210,7 @@ fn not_applied(state: &ClusterState) -> Failure {
 
 /// The cluster as it was applied last, if the file describes another one.
 async fn differing_version(file: &ClusterFile, fleet: &mut Fleet) -> Option<(Cluster, ClusterState)> {
-    let state = runner::status::kept(fleet, STATE_LIMIT).await.0;
+    let state = runner::observe::health::kept(fleet, STATE_LIMIT).await.0;
     runner::remember_if_current(&file.directory, &file.text, state.as_ref());
     let state = state.filter(|state| state.file != file.text)?;
     let applied = model::parse(&state.file).ok()?;

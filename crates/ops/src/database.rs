@@ -12,8 +12,8 @@ use std::time::{Duration, Instant};
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use runner::Fleet;
-use runner::database::{order, statuses};
-use runner::transfers::{self, Reporter};
+use runner::actions::database::{order, statuses};
+use runner::observe::transfers::{self, Reporter};
 use serde::Serialize;
 use ssh::Limits;
 use wire::Note;
@@ -84,7 +84,7 @@ async fn switch_primary(
     to: Option<&str>,
 ) -> Result<RoleChange, Failure> {
     session.checkpoint()?;
-    let (from, to) = session.cancellable(runner::database::successor(cluster, fleet, to)).await??;
+    let (from, to) = session.cancellable(runner::actions::database::successor(cluster, fleet, to)).await??;
     order(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
     let note = Note::new("db-switching").with("host", &to).with("primary", from);
     session.report(Level::Progress, note.with("seconds", SWITCHOVER_LIMIT.as_secs()));
@@ -133,7 +133,7 @@ async fn require_lost_primary(cluster: &Cluster, fleet: &Fleet) -> Result<(), No
             record.paused && members.iter().any(|(host, it)| replicas.follows(host) && it.server.lag_ms.is_some());
         (has_lease || is_followed).then(|| Note::new("db-force-primary-alive").with("host", &record.primary))
     };
-    match runner::database::until(cluster, fleet, DETECTION_LIMIT, |members| alive(members).is_none()).await {
+    match runner::actions::database::until(cluster, fleet, DETECTION_LIMIT, |members| alive(members).is_none()).await {
         Some(_) => Ok(()),
         None => alive(&statuses(cluster, fleet).await.0).map_or(Ok(()), Err),
     }
@@ -146,7 +146,7 @@ pub async fn reinitialize(session: &Session, file: &ClusterFile, host: &str) -> 
     let host = Replicas::new(&cluster, &before).reinit(host)?;
     confirm(session, Note::new("db-reinit-warning").with("host", &host)).await?;
     // Writes would wait for a synchronous replica while it restarts. The clone is safe even if the role cannot move.
-    let _ = session.cancellable(runner::database::move_sync_replica(&cluster, &fleet, &host)).await?;
+    let _ = session.cancellable(runner::actions::database::move_sync_replica(&cluster, &fleet, &host)).await?;
     order(&fleet, &host, AgentRequest::Rebuild {}).await?;
     let instance = |members: &Statuses| members.get(&host).map(|status| status.server.instance.clone());
     let copied = |now: &Statuses| Replicas::new(&cluster, now).receives(&host) && instance(now) != instance(&before);
@@ -194,7 +194,7 @@ pub(crate) async fn order_switchover(
     fleet: &Fleet,
     to: Option<&str>,
 ) -> Result<(HostName, HostName), Note> {
-    let (from, to) = runner::database::successor(cluster, fleet, to).await?;
+    let (from, to) = runner::actions::database::successor(cluster, fleet, to).await?;
     order(fleet, &from, AgentRequest::Switchover { to: Some(to.0.clone()) }).await?;
     Ok((from, to))
 }
@@ -216,7 +216,7 @@ async fn await_role(
     limit: Duration,
     reached: impl Fn(&Statuses) -> bool + Send + Sync,
 ) -> Result<RoleChange, Note> {
-    if let Some(took) = runner::database::until(cluster, fleet, limit, reached).await {
+    if let Some(took) = runner::actions::database::until(cluster, fleet, limit, reached).await {
         return Ok(RoleChange { host: host.clone(), took });
     }
     let (members, _) = statuses(cluster, fleet).await;
@@ -224,7 +224,7 @@ async fn await_role(
 }
 
 pub(crate) async fn warn_unless_synchronous(session: &Session, cluster: &Cluster, fleet: &Fleet, primary: &HostName) {
-    if !runner::database::until_synchronous(cluster, fleet).await {
+    if !runner::actions::database::until_synchronous(cluster, fleet).await {
         session.report(Level::Progress, Note::new("db-switched-alone").with("host", primary));
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, Host, HostName};
 use runner::Fleet;
-use runner::destroy::Withdrawn;
+use runner::actions::destroy::Withdrawn;
 use serde::Serialize;
 use ssh::Limits;
 use wire::Note;
@@ -64,7 +64,7 @@ pub async fn clean(
     let (applied, fleet) = session.connect_applied(file, Required::AnyHost, Limits::default()).await?;
     refuse_member(&applied.cluster, host)?;
     // A single control host may have missed that the host was added.
-    let control = runner::state::keepers(&applied.cluster);
+    let control = runner::state::revision::keepers(&applied.cluster);
     if control.iter().filter(|host| fleet.links.contains_key(host)).count() * 2 <= control.len() {
         return Err(Failure::failed(fleet.explain(Note::new("clean-nobody-tells").with("host", name))));
     }
@@ -98,7 +98,7 @@ async fn uninstall(
     delete_data: bool,
 ) -> Result<Withdrawn, Failure> {
     let (holder, run) = (session.settings.lock_holder(), runner::unique::name(verb));
-    Ok(runner::destroy::destroy(cluster, fleet, &holder, &run, delete_data).await?)
+    Ok(runner::actions::destroy::destroy(cluster, fleet, &holder, &run, delete_data).await?)
 }
 
 fn refuse_member(cluster: &Cluster, former: &NewHost) -> Result<(), Failure> {

@@ -8,7 +8,7 @@ use drill::workload::Pace;
 use drill::{AllowedMethods, NotTested, Prediction, Report, Settings, Trial};
 use model::Cluster;
 use runner::Fleet;
-use runner::journal::write_private;
+use runner::state::journal::write_private;
 use serde::Serialize;
 use time::OffsetDateTime;
 use tokio::runtime::Handle;
@@ -94,7 +94,7 @@ pub async fn drill(session: &Session, file: &ClusterFile, options: DrillOptions)
     }
     session.confirm(&preview, Question::InjectFaults, Note::new("drill-declined")).await?;
     session.require_applied(file).await?;
-    runner::pause::require_failover(&file.cluster, &session.connect(file).await?).await?;
+    runner::actions::pause::require_failover(&file.cluster, &session.connect(file).await?).await?;
 
     let directory = file.directory.join("drills").join(OffsetDateTime::now_utc().unix_timestamp().to_string());
     write_private(&directory.join("predictions.json"), &serde_json::to_vec_pretty(&predictions).unwrap_or_default())?;

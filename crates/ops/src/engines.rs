@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use engine_image::ImageFile;
 use model::{Cluster, Engines};
 use planner::preflight::{distrusted, incompatible_images};
-use runner::engines::Source;
-use runner::targets::expand;
+use runner::connection::targets::expand;
+use runner::images::engines::Source;
 use wire::Note;
 use wire::engines::ImageSet;
 

@@ -8,7 +8,7 @@ use planner::health::{Health, State};
 use planner::preflight::{Finding, Severity, preflight};
 use planner::slow::SlowHosts;
 use runner::Fleet;
-use runner::platform::Regions;
+use runner::actions::platform::Regions;
 use wire::Note;
 
 use crate::cluster_file::ClusterFile;
@@ -40,7 +40,7 @@ pub fn require_platform(cluster: &Cluster) -> Result<(), Failure> {
 /// Generates the installer's files and the operator's steps. Changes and writes nothing.
 pub async fn prepare(session: &Session, file: &ClusterFile) -> Result<Prepared, Failure> {
     let (cluster, mut fleet) = (&file.cluster, connect_healthy(session, file).await?);
-    let passwords = runner::status::stored_secrets(&mut fleet).await?.passwords;
+    let passwords = runner::observe::health::stored_secrets(&mut fleet).await?.passwords;
     let changed = secrets::changed_passwords(session, cluster, &passwords);
     if !changed.is_empty() {
         return Err(Failure::failed(Note::new("handover-password-changed").with("names", changed.join(", "))));
@@ -97,9 +97,9 @@ async fn connect_healthy(session: &Session, file: &ClusterFile) -> Result<Fleet,
 async fn steady_health(cluster: &Cluster, fleet: &mut Fleet) -> Health {
     let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SLOW_PROBE_GRACE));
     loop {
-        let kept = runner::status::stored_records(fleet, status::PROBE_TIMEOUT).await;
+        let kept = runner::observe::health::stored_records(fleet, status::PROBE_TIMEOUT).await;
         let (health, reports) =
-            runner::status::status_with_reports(cluster, fleet, kept, &mut None, status::PROBE_TIMEOUT).await;
+            runner::observe::health::status_with_reports(cluster, fleet, kept, &mut None, status::PROBE_TIMEOUT).await;
         let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && fleet.absent.is_empty();
         if health.state == State::Healthy || !is_slow {
             return health;

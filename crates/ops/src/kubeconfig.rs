@@ -7,7 +7,8 @@ use base64::engine::general_purpose::STANDARD;
 use components::kubernetes::{authorities, endpoint, kubeconfig};
 use model::{Cluster, HostName};
 use pki::kubernetes::Holder;
-use runner::{Fleet, call};
+use runner::Fleet;
+use runner::connection::call;
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::Note;
@@ -61,7 +62,7 @@ async fn issue(
     group: &str,
     days: i64,
 ) -> Result<(Secret, String), Failure> {
-    let (secrets, user) = (runner::status::stored_secrets(fleet).await?, format!("quorate:{user}"));
+    let (secrets, user) = (runner::observe::health::stored_secrets(fleet).await?, format!("quorate:{user}"));
     let holder = Holder { days, ..Holder::client(&user, Some(group)) };
     let (issued, ca) = authorities::client(&secrets, holder, OffsetDateTime::now_utc()).map_err(Failure::failed)?;
     let data = [ca.as_str(), &issued.chain, issued.key.expose()].map(|pem| STANDARD.encode(pem));
@@ -98,7 +99,7 @@ pub async fn create(
     access.validate().map_err(Failure::input)?;
     let (mut fleet, Access { user, role, namespace }) = (connect(session, file).await?, access);
     let (id, expires_ms) =
-        (format!("{:016x}", rand::random::<u64>()), runner::observe::now_ms() + days * wire::history::DAY_MS);
+        (format!("{:016x}", rand::random::<u64>()), runner::observe::facts::now_ms() + days * wire::history::DAY_MS);
     let grant = AccessGrant { id, user, role, namespace, expires_ms };
     let (text, certificate) = issue(&file.cluster, &mut fleet, &grant.user, &grant.group(), days).await?;
     ask_any(&file.cluster, &fleet, AccessRequest::Grant { grant: grant.clone(), certificate }).await?;
@@ -121,7 +122,7 @@ pub async fn revoke(session: &Session, file: &ClusterFile, id: &str) -> Result<A
         let is_control_plane = file.cluster.masters().iter().any(|host| host.name == *name);
         is_control_plane.then(|| call::access(AccessRequest::Revoke { id: id.to_owned() }))
     };
-    let answer = runner::fleet::ask(&fleet.links, LIMIT, request).await.into_values().reduce(Result::or);
+    let answer = runner::connection::fleet::ask(&fleet.links, LIMIT, request).await.into_values().reduce(Result::or);
     answer.unwrap_or_else(|| Err(Note::new("kubeconfig-no-control-plane"))).map(|_| grant).map_err(Failure::failed)
 }
 

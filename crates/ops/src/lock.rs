@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use model::{Cluster, HostName};
 use runner::Fleet;
-use runner::lock::{RunLockGuard, require_reachable_majority};
+use runner::state::lock::{RunLockGuard, require_reachable_majority};
 use wire::{Note, code};
 
 use crate::failure::Failure;
@@ -56,15 +56,15 @@ impl Session {
         name: &'static str,
     ) -> Result<Option<RunLockGuard>, Failure> {
         let mut answering = fleet.clone();
-        let mut facts = runner::observe::facts(cluster, &mut answering, FACTS_LIMIT, |_| vec![]).await.facts;
+        let mut facts = runner::observe::facts::facts(cluster, &mut answering, FACTS_LIMIT, |_| vec![]).await.facts;
         let needs_slow_hosts = require_reachable_majority(cluster, &answering).is_err()
             && require_reachable_majority(cluster, &fleet).is_ok();
         if needs_slow_hosts && self.if_locked != IfLocked::Proceed {
             self.checkpoint()?;
-            let limit = runner::observe::FACTS_LIMIT;
+            let limit = runner::observe::facts::FACTS_LIMIT;
             self.report(Level::Progress, Note::new("lock-waiting").with("seconds", limit.as_secs()));
             answering = fleet;
-            facts = runner::observe::facts(cluster, &mut answering, limit, |_| vec![]).await.facts;
+            facts = runner::observe::facts::facts(cluster, &mut answering, limit, |_| vec![]).await.facts;
         }
         self.checkpoint()?;
         match RunLockGuard::take(cluster, &answering, &facts, self.settings.lock_holder(), runner::unique::name(name))
@@ -86,7 +86,7 @@ fn bypass(
     refusal: Note,
     if_locked: IfLocked,
 ) -> Result<Note, Failure> {
-    let keepers = runner::state::keepers(cluster);
+    let keepers = runner::state::revision::keepers(cluster);
     let online = keepers.iter().filter(|host| absent.get(*host).is_none_or(is_slow)).count();
     let is_held = refusal.code == code::LOCK_HELD;
     let argument = |name: &str| refusal.args.get(name).map_or("-", String::as_str);

@@ -5,7 +5,8 @@ use std::time::Duration;
 use components::placement::Impact;
 use model::{BackupTo, Cluster, HostName, Service};
 use planner::outage::{Cause, Outage, Refusal, describe};
-use runner::{Fleet, maintenance};
+use runner::Fleet;
+use runner::actions::maintenance;
 use serde::Serialize;
 use ssh::Limits;
 use wire::Note;
@@ -59,7 +60,7 @@ async fn check_and_hand_over(
             warn_of_pods(session, cluster, hosts, fleet).await;
         }
         Purpose::Drain => {
-            runner::remove::drainable(cluster, hosts, fleet).await?;
+            runner::actions::removal::drainable(cluster, hosts, fleet).await?;
             pod_network::warn(session, cluster, hosts, fleet).await;
         }
     }
@@ -167,7 +168,7 @@ async fn hand_over(
 ) -> Result<(), Failure> {
     let quiet = purpose == Purpose::Stop;
     let former = maintenance::listed(fleet).await;
-    let (mut list, since_ms) = (without(&former, hosts), runner::observe::now_ms());
+    let (mut list, since_ms) = (without(&former, hosts), runner::observe::facts::now_ms());
     let by = &session.settings.operator;
     list.extend(hosts.iter().map(|host| Maintained { host: host.to_string(), since_ms, by: by.clone(), quiet }));
     if !quiet && cluster.hosts.iter().all(|host| is_listed(&list, &host.name)) {
@@ -269,7 +270,7 @@ pub async fn ok_to_stop(session: &Session, file: &ClusterFile, hosts: &[HostName
 /// Maintenance only warns of a quorum loss: a set with two members on one host would otherwise block that host's reboots
 /// permanently.
 async fn warn_of_pods(session: &Session, cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Impact {
-    let impact = runner::placement::impact(cluster, hosts, fleet).await;
+    let impact = runner::observe::placement::impact(cluster, hosts, fleet).await;
     for note in &impact.notes {
         session.report(Level::Notice, note.clone());
     }

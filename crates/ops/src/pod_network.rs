@@ -23,7 +23,7 @@ pub(crate) async fn check(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fle
     if !cluster.nodes().iter().any(|node| hosts.contains(&node.name)) {
         return None;
     }
-    let impairments = boxed(|| runner::platform::impairments(cluster, fleet)).await;
+    let impairments = boxed(|| runner::actions::platform::impairments(cluster, fleet)).await;
     impairments.into_iter().find(|it| it.capability == Capability::Workloads)
 }
 
@@ -37,7 +37,7 @@ pub(crate) fn warning(network: &Impairment, hosts: &[HostName], cordoned: &[Host
 /// Warns if the pods of `hosts` may move to a worker that fails the check. Returns whether any worker fails it.
 pub(crate) async fn warn(session: &Session, cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> bool {
     let Some(network) = check(cluster, hosts, fleet).await.filter(|it| !it.failed.is_empty()) else { return false };
-    let listed = runner::maintenance::listed(fleet).await;
+    let listed = runner::actions::maintenance::listed(fleet).await;
     let cordoned: Vec<_> = listed.into_iter().map(|entry| HostName(entry.host)).collect();
     if let Some(note) = warning(&network, hosts, &cordoned) {
         session.warn_once(note);
@@ -56,7 +56,7 @@ pub(crate) async fn stop_refusal(
     if !warn(session, cluster, hosts, fleet).await {
         return None;
     }
-    boxed(|| runner::platform::stop_refusal(cluster, hosts, fleet)).await
+    boxed(|| runner::actions::platform::stop_refusal(cluster, hosts, fleet)).await
 }
 
 /// Adds the result of [`stop_refusal`] to the quorum guard's verdict, as an outage that the operator may accept.
@@ -80,7 +80,7 @@ pub(crate) async fn await_recovery(session: &Session, file: &ClusterFile, next: 
     let (hosts, begun) = (std::slice::from_ref(next), Instant::now());
     while begun.elapsed() < RECOVERY_LIMIT
         && !session.is_cancelled()
-        && boxed(|| runner::platform::stop_refusal(&applied.cluster, hosts, &mut fleet)).await.is_some()
+        && boxed(|| runner::actions::platform::stop_refusal(&applied.cluster, hosts, &mut fleet)).await.is_some()
     {
         tokio::time::sleep(PAUSE).await;
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use model::{Cluster, Host, HostName};
 use planner::preflight::{self, Finding, ImageSpace, Severity};
-use runner::engines::{self, Source};
+use runner::images::engines::{self, Source};
 use runner::{ApplyOptions, Fleet};
 use secret::Secret;
 use wire::{FactQuery, Facts};
@@ -32,7 +32,8 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
         architecture: it.image.architecture,
     });
     let rooms: Vec<_> = rooms.collect();
-    if source.is_none() && runner::status::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
+    if source.is_none()
+        && runner::observe::health::kept(&mut fleet, LIMIT).await.0.is_some_and(|state| state.engines.is_some())
     {
         // The cluster state records an image, so the hosts' packages are not checked.
         cluster.engines = Some(model::Engines::Image { paths: vec![], signer: None });
@@ -47,7 +48,7 @@ pub async fn check_hosts(session: &Session, file: &ClusterFile, images: &[PathBu
         findings.push(Finding { severity, host: None, note: note.clone() });
     }
     findings.extend(rooms.iter().flat_map(|room| room.findings(&facts)));
-    let state = runner::state::newest(&facts);
+    let state = runner::state::revision::newest(&facts);
     runner::remember_if_current(&file.directory, &file.text, state);
     let remembered =
         state.and_then(|state| state.engines.as_ref()).filter(|_| !matches!(source, Some(Source::Packages)));
@@ -70,10 +71,10 @@ pub async fn ask_hosts(
     besides: impl Fn(&Host) -> Vec<FactQuery>,
 ) -> (BTreeMap<HostName, Facts>, BTreeMap<HostName, i64>) {
     // Measure the clocks first: the slow queries of the second round would distort the result.
-    let clocks = runner::observe::facts(cluster, fleet, LIMIT, |_| vec![]).await.skew_ms;
+    let clocks = runner::observe::facts::facts(cluster, fleet, LIMIT, |_| vec![]).await.skew_ms;
     let queries = |host: &Host| {
         let queries = preflight::queries(cluster, host).into_iter().chain(besides(host));
-        queries.map(|query| runner::secrets::fill_query(query, passwords)).collect()
+        queries.map(|query| runner::credentials::secrets::fill_query(query, passwords)).collect()
     };
-    (runner::observe::facts(cluster, fleet, LIMIT, queries).await.facts, clocks)
+    (runner::observe::facts::facts(cluster, fleet, LIMIT, queries).await.facts, clocks)
 }

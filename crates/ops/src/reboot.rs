@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use model::HostName;
 use planner::health::{Health, State};
-use runner::transfers::{self, Reporter};
+use runner::observe::transfers::{self, Reporter};
 use tokio::time::sleep;
 use wire::Note;
 
@@ -43,7 +43,7 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
     if hosts.len() > 1 && !fleet.absent.is_empty() {
         return Err(fleet.explain(Note::new("reboot-needs-all")).into());
     }
-    let listed = runner::maintenance::listed(&mut fleet).await;
+    let listed = runner::actions::maintenance::listed(&mut fleet).await;
     let mut stoppable: Vec<_> = listed.iter().filter(|m| m.quiet).map(|m| HostName::from(m.host.as_str())).collect();
     let network = pod_network::check(&applied.cluster, hosts, &mut fleet).await;
     // A failed worker that is rebooted earlier may be repaired by that. The check is repeated before each host.
@@ -52,7 +52,8 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
         // A reboot ends the maintenance of its host.
         stoppable.retain(|other| other != host);
         let host = std::slice::from_ref(host);
-        runner::maintenance::require_stoppable_with(&applied.cluster, host, stoppable.clone(), &mut fleet).await?;
+        runner::actions::maintenance::require_stoppable_with(&applied.cluster, host, stoppable.clone(), &mut fleet)
+            .await?;
         if let Some(network) = network.as_ref().filter(|_| !may_recover) {
             if let Some(refusal) = network.refusal(host, &stoppable) {
                 return Err(Failure::failed(Note::new("reboot-pod-network").with_note("why", &refusal)));
@@ -65,7 +66,7 @@ pub(crate) async fn check(session: &Session, file: &ClusterFile, hosts: &[HostNa
     preview.add_cautions(ending.map(|entry| Note::new("reboot-ends-maintenance").with("host", &entry.host)));
     let cordoned: Vec<_> = listed.iter().map(|entry| HostName::from(entry.host.as_str())).collect();
     preview.add_cautions(network.and_then(|network| pod_network::warning(&network, hosts, &cordoned)));
-    if let Some(placement) = runner::placement::read(&applied.cluster, &fleet).await {
+    if let Some(placement) = runner::observe::placement::read(&applied.cluster, &fleet).await {
         let refusals = hosts.iter().filter_map(|host| placement.impact(std::slice::from_ref(host), &stoppable).refusal);
         preview.add_cautions(refusals);
     }
@@ -127,10 +128,10 @@ async fn restart(session: &Session, file: &ClusterFile, host: &HostName) -> Resu
             }
         };
         failing_since = None;
-        let mut seen = runner::observe::facts(&applied.cluster, &mut fleet, REPLY_LIMIT, |_| vec![]).await.facts;
+        let mut seen = runner::observe::facts::facts(&applied.cluster, &mut fleet, REPLY_LIMIT, |_| vec![]).await.facts;
         match (&former_boot, seen.remove(host).map(|facts| facts.boot_id).zip(fleet.links.get(host))) {
             (None, Some((boot, link))) => {
-                link.call(runner::call::reboot(), REPLY_LIMIT).await.map_err(Failure::failed)?;
+                link.call(runner::connection::call::reboot(), REPLY_LIMIT).await.map_err(Failure::failed)?;
                 former_boot = Some(boot);
                 session.report(Level::Info, Note::new("reboot-begun").with("host", host));
             }

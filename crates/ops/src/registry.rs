@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use bundle::Bundle;
 use model::Cluster;
 use runner::Fleet;
-use runner::registry::{self as pair, Prepared, PushRequest, Step, Survey};
+use runner::actions::registry::{self as pair, Prepared, PushRequest, Step, Survey};
 use ssh::Limits;
 use wire::registry::{abbreviated_list, engine_image};
 use wire::{Architecture, Note};

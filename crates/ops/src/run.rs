@@ -7,9 +7,9 @@ use components::kubernetes::authorities::Authorities;
 use model::{Cluster, HostName};
 use planner::Plan;
 use planner::select::{Selection, parse_numbers};
-use runner::apply::Planned;
-use runner::execute::HoldAt;
-use runner::renew::Renew;
+use runner::credentials::rotation::Renew;
+use runner::execution::apply::Planned;
+use runner::execution::steps::HoldAt;
 use runner::{ApplyOptions, Fleet, Report};
 use ssh::Limits;
 use tokio::sync::mpsc::{UnboundedReceiver, unbounded_channel};
@@ -180,7 +180,7 @@ async fn run_locked(
 ) -> Result<Report, Failure> {
     let failure = |error| file.failure(error);
     let upgrade = platform::Upgrade::of(&inputs.cluster);
-    let prepared = boxed(|| runner::apply::prepare(inputs, fleet)).await.map_err(failure)?;
+    let prepared = boxed(|| runner::execution::apply::prepare(inputs, fleet)).await.map_err(failure)?;
     let plan = prepared.plan();
     if plan.is_empty() {
         return boxed(|| prepared.execute()).await.map_err(failure);
@@ -281,7 +281,7 @@ async fn fail_back_registry(session: &Session, file: &ClusterFile, report: &mut 
         && !report.outcomes.is_empty()
         && report.health.remarks.iter().any(moved_in_run)
         && let Ok(mut fleet) = session.connect_with(file, Required::AnyHost, Limits::default()).await
-        && runner::registry::bring_back(&file.cluster, &mut fleet).await
+        && runner::actions::registry::bring_back(&file.cluster, &mut fleet).await
     {
         report.health.remarks.retain(|note| note.code != code::BOOTSTRAP_ON_STANDBY);
         // Before the first push, the move is part of the deployment and affects no client.
@@ -319,7 +319,8 @@ pub(crate) async fn plan(
     mode: &Mode,
 ) -> Result<Planned, Failure> {
     let (inputs, mut fleet) = inputs::load(session, file, options, mode).await?;
-    let mut planned = runner::apply::plan_only(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
+    let mut planned =
+        runner::execution::apply::plan_only(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
     if let Some(upgrade) =
         platform::Upgrade::of(&inputs.cluster).filter(|_| !options.no_backup && platform::releases(&planned.plan))
     {

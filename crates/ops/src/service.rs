@@ -7,7 +7,7 @@ use model::{Cluster, HostName, Service};
 use planner::health::ClusterReports;
 use planner::instances::Instance;
 use planner::restart::{self, Restart};
-use runner::service::{LockedRun, observe};
+use runner::actions::service::{LockedRun, observe};
 use runner::{FACTS_LIMIT, Fleet, StepOutcome};
 use serde::Serialize;
 use ssh::Limits;
@@ -143,7 +143,7 @@ impl Request<'_> {
     async fn plan(&self, fleet: &mut Fleet) -> Result<Planned, Failure> {
         let cluster = &self.applied.cluster;
         let observed = observe(cluster, fleet, FACTS_LIMIT).await;
-        let state = runner::state::newest(&observed.facts).ok_or_else(|| fleet.no_state())?;
+        let state = runner::state::revision::newest(&observed.facts).ok_or_else(|| fleet.no_state())?;
         // Another run may have ended between the connection and the lock.
         if state.file != self.applied.text && !model::parse(&state.file).is_ok_and(|it| it.services == cluster.services)
         {

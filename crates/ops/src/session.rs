@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use model::SecretSource;
-use runner::changes::Changes;
+use runner::connection::changes::Changes;
 use secret::Secret;
 use tokio_util::sync::CancellationToken;
 use wire::Note;

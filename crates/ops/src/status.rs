@@ -39,13 +39,13 @@ pub(crate) async fn connect_quietly(session: &Session, file: &ClusterFile) -> Re
 /// The health of everything that Quorate deploys.
 pub async fn health(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
-    Ok(runner::status::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await)
+    Ok(runner::observe::health::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await)
 }
 
 /// The same, with the slower checks of an installed platform.
 pub async fn health_with_platform(session: &Session, file: &ClusterFile) -> Result<Health, Failure> {
     let (applied, mut fleet) = connect(session, file).await?;
-    let health = runner::status::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await;
-    let health = health.with_platform(runner::platform::checks(&applied.cluster, &mut fleet).await);
-    Ok(health.with_placement(runner::placement::read(&applied.cluster, &fleet).await))
+    let health = runner::observe::health::status(&applied.cluster, &mut fleet, PROBE_TIMEOUT).await;
+    let health = health.with_platform(runner::actions::platform::checks(&applied.cluster, &mut fleet).await);
+    Ok(health.with_placement(runner::observe::placement::read(&applied.cluster, &fleet).await))
 }

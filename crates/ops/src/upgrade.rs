@@ -103,7 +103,7 @@ async fn check(session: &Session, file: &ClusterFile, options: &UpgradeOptions) 
     }
     if image_named && !options.reboot && options.engines.is_empty() {
         let source = engines::source(session, &[], &file.path, &mut file.cluster.clone())?;
-        if let Some(note) = runner::engines::missing(source.as_ref()).first() {
+        if let Some(note) = runner::images::engines::missing(source.as_ref()).first() {
             return Err(note.clone().into());
         }
     }
@@ -148,7 +148,7 @@ async fn survey(
     excluded: &[HostName],
 ) -> Result<Survey, Failure> {
     let mut fleet = session.connect(file).await?;
-    let state = runner::status::kept(&mut fleet, LISTS_LIMIT).await.0.ok_or_else(|| fleet.no_state())?;
+    let state = runner::observe::health::kept(&mut fleet, LISTS_LIMIT).await.0.ok_or_else(|| fleet.no_state())?;
     fleet.links.retain(|host, _| !excluded.contains(host));
     fleet.absent.retain(|host, _| !excluded.contains(host));
     let from_image = image_named || state.engines.is_some();
@@ -157,7 +157,7 @@ async fn survey(
         session.report(Level::Progress, Note::new("upgrade-looking"));
         queries.insert(0, query::package_lists().into());
     }
-    let seen = runner::observe::facts(&file.cluster, &mut fleet, LISTS_LIMIT, |_| queries.clone()).await.facts;
+    let seen = runner::observe::facts::facts(&file.cluster, &mut fleet, LISTS_LIMIT, |_| queries.clone()).await.facts;
     let mut outdated = Vec::new();
     for host in fleet.links.keys() {
         let answer = |query| seen.get(host)?.get(&query);
@@ -186,7 +186,8 @@ async fn plan_engines(
     preview: &mut Preview,
 ) -> Result<bool, Failure> {
     let (inputs, mut fleet) = crate::inputs::load(session, file, run, mode).await?;
-    let plan = runner::forecast::complete_run(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
+    let plan =
+        runner::execution::forecast::complete_run(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
     if plan.is_empty() {
         preview
             .add(Level::Info, if mode.upgrade { Note::new("upgrade-newest") } else { Note::new("upgrade-image-same") });

@@ -5,8 +5,8 @@ use std::net::{IpAddr, SocketAddr};
 use minijinja::{Value, context};
 use model::{Cluster, DatabaseMode, Host, Platform, PlatformKind, Role, Storage};
 use secret::Secret;
-use wire::{Note, shell};
 use wire::storage::nfs::Export;
+use wire::{Note, shell};
 
 use super::installer::{first, is_node};
 use super::ranges;

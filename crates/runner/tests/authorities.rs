@@ -8,7 +8,7 @@ use components::kubernetes::authorities::replace::under_way;
 use components::kubernetes::authorities::{Authorities, authority, complete, former_marks};
 use components::kubernetes::encryption::keyring;
 use pki::kubernetes::{Holder, issue, public_half, valid_until};
-use runner::renew::{Renew, incomplete_key_rotation, renew};
+use runner::credentials::rotation::{Renew, incomplete_key_rotation, renew};
 use secret::Secret;
 use time::OffsetDateTime;
 use wire::encryption::{KEYRING, Keyring};
@@ -29,7 +29,7 @@ fn takes_tokens(by: &ClusterSecrets, of: &ClusterSecrets) -> bool {
 #[test]
 fn a_rotation_distrusts_exposed_cas_without_breaking_trust_between_phases() {
     let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
-    let mut first = runner::secrets::generate(&cluster, now).unwrap().0;
+    let mut first = runner::credentials::secrets::generate(&cluster, now).unwrap().0;
     complete(&cluster, &mut first, &BTreeMap::new(), now).unwrap();
     for (host, gone) in [("node1", &AUTHORITIES[..]), ("node5", &[CLIENT_CA]), ("no-node", &[])] {
         let mut secrets = first.clone();
@@ -58,7 +58,7 @@ fn a_rotation_distrusts_exposed_cas_without_breaking_trust_between_phases() {
 #[test]
 fn encryption_keys_are_retired_only_for_the_current_one_and_return_with_a_snapshot() {
     let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
-    let mut secrets = runner::secrets::generate(&cluster, now).unwrap().0;
+    let mut secrets = runner::credentials::secrets::generate(&cluster, now).unwrap().0;
     complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
     let first = keyring(&secrets);
     renew(&cluster, &mut secrets, &Renew::EncryptionKey, |_| None, now).unwrap();
@@ -80,7 +80,7 @@ fn encryption_keys_are_retired_only_for_the_current_one_and_return_with_a_snapsh
 fn the_cas_of_a_snapshot_are_imported_completely_or_not_at_all() {
     let (cluster, now) = (model::parse(model::preset(model::Preset::Kubernetes)).unwrap(), OffsetDateTime::now_utc());
     let fresh = || {
-        let mut secrets = runner::secrets::generate(&cluster, now).unwrap().0;
+        let mut secrets = runner::credentials::secrets::generate(&cluster, now).unwrap().0;
         complete(&cluster, &mut secrets, &BTreeMap::new(), now).unwrap();
         (Authorities::of(&secrets).unwrap(), secrets)
     };

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
 use runner::Fleet;
-use runner::link::Link;
+use runner::connection::link::Link;
 use tokio::runtime::Handle;
 use wire::{Probe, ProbeKind};
 
@@ -127,9 +127,9 @@ async fn sample(
     begun: Instant,
 ) -> Sample {
     let at = zero + u64::try_from(begun.elapsed().as_micros()).unwrap_or(u64::MAX);
-    let answers = runner::fleet::ask(links, TIMEOUT, |host| {
+    let answers = runner::connection::fleet::ask(links, TIMEOUT, |host| {
         let probes = probes.get(host).filter(|p| !p.is_empty())?.clone();
-        Some(runner::call::probe(probes))
+        Some(runner::connection::call::probe(probes))
     })
     .await;
     let mut holders = Holding::new();

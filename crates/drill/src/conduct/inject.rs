@@ -120,7 +120,7 @@ impl Conductor<'_> {
                 // A host that is reset cannot respond.
                 let silent = matches!(injection.fault, Fault::Reset);
                 tasks.spawn(async move {
-                    let answer = link.call(runner::call::inject(injection), LIMIT).await;
+                    let answer = link.call(runner::connection::call::inject(injection), LIMIT).await;
                     if silent { Ok(()) } else { answer }
                 });
             }
@@ -173,7 +173,7 @@ impl Conductor<'_> {
             for (host, id) in broken.injected {
                 let Some(link) = fleet.links.get(&host).cloned() else { continue };
                 tasks.spawn(async move {
-                    let answer = link.call(runner::call::undo(id), UNDO_LIMIT).await;
+                    let answer = link.call(runner::connection::call::undo(id), UNDO_LIMIT).await;
                     // A lost host reverts the fault itself. The residue check verifies that at the end.
                     answer.err().filter(|n| n.code != code::HOST_LOST).map(|n| format!("{host}: {n}"))
                 });

@@ -152,7 +152,8 @@ impl Conductor<'_> {
 
     fn versions(&self) -> BTreeMap<String, Vec<String>> {
         let Ok(mut fleet) = self.hosts.connect() else { return Default::default() };
-        let seen = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
+        let seen =
+            self.runtime.block_on(runner::observe::facts::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
         // The engines are the packages that the plan would install.
         let mut engines: BTreeMap<HostName, Vec<String>> = BTreeMap::new();
         for part in planner::desired::parts(self.cluster, &seen, None, planner::desired::Supply::Packages) {
@@ -164,7 +165,7 @@ impl Conductor<'_> {
         }
         let look =
             |host: &model::Host| engines.get(&host.name).cloned().map(wire::FactQuery::Packages).into_iter().collect();
-        let seen = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, look)).facts;
+        let seen = self.runtime.block_on(runner::observe::facts::facts(self.cluster, &mut fleet, LIMIT, look)).facts;
         seen.iter().map(|(host, facts)| (host.to_string(), versions_of(facts))).collect()
     }
 
@@ -204,10 +205,16 @@ impl Conductor<'_> {
         not_tested: &mut Vec<NotTested>,
     ) -> Result<(Observation, crate::report::Timeline), Note> {
         let mut fleet = self.connect_all()?;
-        let facts = self.runtime.block_on(runner::observe::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
+        let facts =
+            self.runtime.block_on(runner::observe::facts::facts(self.cluster, &mut fleet, LIMIT, |_| vec![])).facts;
         let (holder, run) = (self.holder.clone(), format!("drill-{}-{number}", std::process::id()));
-        let held =
-            self.runtime.block_on(runner::lock::RunLockGuard::take(self.cluster, &fleet, &facts, holder, run))?;
+        let held = self.runtime.block_on(runner::state::lock::RunLockGuard::take(
+            self.cluster,
+            &fleet,
+            &facts,
+            holder,
+            run,
+        ))?;
         let hosts = self.await_healthy(&mut fleet)?.hosts;
         prediction
             .narrow(self.cluster, |host, role| hosts.iter().any(|it| it.host == *host && it.leads.contains(role)));
@@ -216,7 +223,7 @@ impl Conductor<'_> {
 
         let secrets = self
             .runtime
-            .block_on(runner::status::stored_secrets(&mut fleet))
+            .block_on(runner::observe::health::stored_secrets(&mut fleet))
             .map_err(|e| Note::new("drill-no-clients").with("error", e))?;
         let no_clients = |e: crate::workload::Error| Note::new("drill-no-clients").with("error", e);
         let resolve = |name: &str| net::web::resolve(name, 0).first().map(|found| found.ip());
@@ -313,7 +320,7 @@ impl Conductor<'_> {
     fn await_healthy(&self, fleet: &mut Fleet) -> Result<Health, Note> {
         let deadline = Instant::now() + STEADY_LIMIT;
         loop {
-            let health = self.runtime.block_on(runner::status::status(self.cluster, fleet, LIMIT));
+            let health = self.runtime.block_on(runner::observe::health::status(self.cluster, fleet, LIMIT));
             if health.state == State::Healthy {
                 return Ok(health);
             }
@@ -396,7 +403,7 @@ impl Conductor<'_> {
             holders.sample_once(&self.runtime, self.cluster, &fleet);
             let started = begun.elapsed();
             if is_last || (fleet.absent.is_empty() && checks.is_due(started)) {
-                let health = self.runtime.block_on(runner::status::status(self.cluster, &mut fleet, LIMIT));
+                let health = self.runtime.block_on(runner::observe::health::status(self.cluster, &mut fleet, LIMIT));
                 if health.state == State::Healthy {
                     return Ok(begun.elapsed());
                 }
@@ -419,7 +426,8 @@ impl Conductor<'_> {
         let mut left = traces.clean_up_and_verify(LATE_WRITE_LIMIT);
         match self.hosts.connect() {
             Ok(mut fleet) => {
-                let answers = self.runtime.block_on(fleet.ask_all(LIMIT, |_| Some(runner::call::residue())));
+                let answers =
+                    self.runtime.block_on(fleet.ask_all(LIMIT, |_| Some(runner::connection::call::residue())));
                 for (host, answer) in answers {
                     match answer {
                         Ok(notes) => left.extend(notes.iter().map(|n| format!("{host}: {n}"))),
@@ -436,7 +444,7 @@ impl Conductor<'_> {
 
     fn save(&self, name: &str, bytes: &[u8]) -> Result<(), Note> {
         let path: &Path = &self.directory.join(name);
-        runner::journal::write_private(path, bytes)
+        runner::state::journal::write_private(path, bytes)
             .map_err(|e| Note::new("file-unwritable").with("path", path.display()).with("error", e))
     }
 }

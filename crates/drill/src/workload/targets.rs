@@ -144,7 +144,7 @@ impl Targets {
             bootstrap: bootstrap(cluster).map(|(service, found)| Bootstrap {
                 service,
                 found,
-                ca: runner::outside::roots(secrets),
+                ca: runner::credentials::external_ca::roots(secrets),
             }),
         })
     }

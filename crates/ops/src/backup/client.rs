@@ -3,9 +3,10 @@
 use std::path::Path;
 
 use model::HostName;
-use runner::backup::{HostPurpose, host_for};
-use runner::link::Link;
-use runner::{Fleet, keyring};
+use runner::Fleet;
+use runner::actions::backup::{HostPurpose, host_for};
+use runner::connection::link::Link;
+use runner::credentials::keyring;
 use secret::Secret;
 use serde::Serialize;
 use wire::Note;
@@ -40,25 +41,25 @@ pub(crate) struct Client<'a> {
 impl<'a> Client<'a> {
     /// Fails before connecting unless the file configures database backups.
     pub async fn for_database(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
-        runner::backup::makers(&file.cluster).map_err(not_configured)?;
+        runner::actions::backup::makers(&file.cluster).map_err(not_configured)?;
         Self::for_snapshots(session, file).await
     }
 
     /// The same for any backups, which may be etcd snapshots alone.
     pub async fn for_snapshots(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
-        runner::backup::readers(&file.cluster).map_err(not_configured)?;
+        runner::actions::backup::readers(&file.cluster).map_err(not_configured)?;
         Ok(Self { session, file, fleet: session.connect(file).await? })
     }
 
     /// The same for backups of the shared storage.
     pub async fn for_files(session: &'a Session, file: &'a ClusterFile) -> Result<Self, Failure> {
-        runner::backup::file_backup_hosts(&file.cluster).map_err(not_configured)?;
+        runner::actions::backup::file_backup_hosts(&file.cluster).map_err(not_configured)?;
         Ok(Self { session, file, fleet: session.connect(file).await? })
     }
 
     /// The cluster's backup key, from the control hosts.
     pub async fn key(&mut self) -> Result<Secret, Failure> {
-        let secrets = runner::status::stored_secrets(&mut self.fleet).await?;
+        let secrets = runner::observe::health::stored_secrets(&mut self.fleet).await?;
         secrets.backup.map(|backup| backup.identity).ok_or_else(|| Note::new("backup-no-key").into())
     }
 
@@ -103,7 +104,7 @@ impl<'a> Client<'a> {
         };
         let progress =
             |stage: &str, bytes, total| session.emit(Event::BackupProgress { host: &link.host, stage, bytes, total });
-        let reply = session.phase(phase, runner::backup::ask(&link, request, progress)).await?;
+        let reply = session.phase(phase, runner::actions::backup::ask(&link, request, progress)).await?;
         Ok((link.host, reply))
     }
 

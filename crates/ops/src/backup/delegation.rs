@@ -6,7 +6,7 @@ use std::time::Duration;
 use futures_util::FutureExt;
 use futures_util::future::join_all;
 use model::HostName;
-use runner::link::Link;
+use runner::connection::link::Link;
 use tokio::sync::watch;
 use wire::backup::{AWAITS_WRITER, BackupReply, BackupRequest};
 
@@ -28,7 +28,7 @@ pub(super) async fn restore_on_member(
             offers.send_replace(stage == AWAITS_WRITER);
             client.session.emit(Event::BackupProgress { host, stage, bytes, total });
         };
-        runner::backup::ask(link, request, progress).await
+        runner::actions::backup::ask(link, request, progress).await
     };
     let members = client.file.cluster.database_members();
     let links = members.iter().filter_map(|member| client.fleet.links.get(&member.name));
@@ -45,7 +45,7 @@ pub(super) async fn restore_on_member(
 /// Only the writer acts, and that role can move. The restoring member reports the result, or that no writer has acted.
 async fn keep_publishing(link: &Link, mut offered: watch::Receiver<bool>) {
     while offered.wait_for(|offered| *offered).await.is_ok() {
-        drop(runner::backup::ask(link, BackupRequest::Publish, |_, _, _| ()).await);
+        drop(runner::actions::backup::ask(link, BackupRequest::Publish, |_, _, _| ()).await);
         tokio::time::sleep(PAUSE).await;
     }
 }

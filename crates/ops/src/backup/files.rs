@@ -3,7 +3,7 @@
 use std::path::{Component, Path, PathBuf};
 
 use model::{HostName, Storage};
-use runner::backup::HostPurpose;
+use runner::actions::backup::HostPurpose;
 use serde::Serialize;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedFiles};
@@ -51,7 +51,7 @@ pub async fn list(session: &Session, file: &ClusterFile) -> Result<Vec<ListedFil
 
 /// Restores a backup into a new directory. No existing file is changed.
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
-    runner::backup::file_backup_hosts(&file.cluster).map_err(not_configured)?;
+    runner::actions::backup::file_backup_hosts(&file.cluster).map_err(not_configured)?;
     let mounts: Vec<_> =
         file.cluster.storage.iter().flat_map(Storage::mounts).map(|mount| mount.path.as_str()).collect();
     let relative = |typed: &String| {

@@ -8,7 +8,7 @@ mod restore;
 mod search;
 mod selection;
 
-use runner::backup::HostPurpose;
+use runner::actions::backup::HostPurpose;
 use serde::Serialize;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, ListedBackup};

@@ -4,7 +4,7 @@
 use std::time::{Duration, Instant};
 
 use model::HostName;
-use runner::backup::HostPurpose;
+use runner::actions::backup::HostPurpose;
 use tokio::sync::watch;
 use wire::backup::{BackupReply, BackupRequest};
 use wire::{Note, code};
@@ -26,7 +26,7 @@ pub(super) async fn candidate(client: &mut Client<'_>) -> Result<Option<HostName
         Err(runner::Error::Noted(note)) if note.code == code::BACKUP_LOAD_ELSEWHERE => note.args.get("host").cloned(),
         Err(error) => return Err(error.into()),
     };
-    let able = runner::database::successor(&client.file.cluster, &client.fleet, host.as_deref()).await;
+    let able = runner::actions::database::successor(&client.file.cluster, &client.fleet, host.as_deref()).await;
     able.map(|(_, to)| Some(to)).map_err(|why| cannot_promote(client, why))
 }
 
@@ -51,7 +51,7 @@ pub(super) async fn restore_as_primary(
             }
             client.session.emit(Event::BackupProgress { host, stage, bytes, total });
         };
-        runner::backup::ask(link, request, progress).await
+        runner::actions::backup::ask(link, request, progress).await
     };
     // A started promotion is awaited even if the restore fails, because only a primary can hand its role back.
     let promote = async {
@@ -85,7 +85,7 @@ async fn switch_back(client: &Client<'_>, promoted: &HostName, former: &HostName
     let Client { session, file, fleet } = client;
     let deadline = Instant::now() + SWITCHOVER_LIMIT;
     while let Err(why) = switch_to(client, former).await {
-        if !runner::database::statuses(&file.cluster, fleet).await.0.contains_key(promoted) {
+        if !runner::actions::database::statuses(&file.cluster, fleet).await.0.contains_key(promoted) {
             return;
         }
         if Instant::now() >= deadline

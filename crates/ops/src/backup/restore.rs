@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use model::HostName;
-use runner::backup::HostPurpose;
+use runner::actions::backup::HostPurpose;
 use secret::Secret;
 use ssh::Limits;
 use wire::Note;
@@ -30,7 +30,7 @@ pub struct RestoreOptions {
 
 pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOptions) -> Result<Restored, Failure> {
     let (load, until) = (selection::validate(&options.load).map_err(Failure::input)?, options.until.clone());
-    runner::backup::makers(&file.cluster).map_err(not_configured)?;
+    runner::actions::backup::makers(&file.cluster).map_err(not_configured)?;
     // A promotion names a host to the agents, which know only the applied names.
     let (applied, fleet) = boxed(|| session.connect_applied(file, Required::AllHosts, Limits::default())).await?;
     let mut client = Client { session, file: &applied, fleet };
@@ -84,7 +84,7 @@ impl Source {
         let (backup, until, identity) = (self.backup.clone(), self.until.clone(), self.identity.clone());
         let request =
             BackupRequest::CheckRestore { backup, until, identity, load: load.clone(), lead: promoted.is_some() };
-        match runner::backup::ask(&link, request, |_, _, _| ()).await? {
+        match runner::actions::backup::ask(&link, request, |_, _, _| ()).await? {
             BackupReply::RestoreChecked => Ok(promoted),
             _ => Err(unexpected_reply(&link.host)),
         }
@@ -124,7 +124,7 @@ fn restored(answer: Result<(HostName, BackupReply), Failure>, if_disconnected: N
 /// Tables reject writes during an interrupted swap, so that must not wait until the backups are reachable again.
 async fn settle(client: &Client<'_>) {
     for link in client.file.cluster.database_members().iter().filter_map(|host| client.fleet.links.get(&host.name)) {
-        match runner::backup::ask(link, BackupRequest::Settle, |_, _, _| ()).await.map_err(Failure::from) {
+        match runner::actions::backup::ask(link, BackupRequest::Settle, |_, _, _| ()).await.map_err(Failure::from) {
             Ok(BackupReply::Settled { notes }) => {
                 notes.into_iter().for_each(|note| client.session.report(Level::Warning, note));
             }

@@ -8,7 +8,8 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 use model::{Host, HostName, Ssh};
-use runner::{Fleet, call};
+use runner::Fleet;
+use runner::connection::call;
 use ssh::{OnUnknownKey, Target, Trust};
 use wire::{ClusterState, Note, query};
 
@@ -61,7 +62,7 @@ async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure
     let Some(cluster) = newest(&states).and_then(|state| model::parse(&state.file).ok()) else {
         return collect(&mut fleet, &states).await;
     };
-    let keepers = runner::state::keepers(&cluster);
+    let keepers = runner::state::revision::keepers(&cluster);
     let targets = cluster.hosts.iter().filter(|host| keepers.contains(&host.name)).map(|host| {
         let is_entry = [host.address, host.ssh_address()].contains(&entry.address);
         let (address, port) = if is_entry { (entry.address, entry.port) } else { (host.ssh_address(), host.ssh.port) };

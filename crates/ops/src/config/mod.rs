@@ -10,7 +10,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use model::{Cluster, HostName};
-use runner::{Fleet, call};
+use runner::Fleet;
+use runner::connection::call;
 use serde::Serialize;
 use wire::state::{Author, Revision};
 use wire::{ClusterState, Note, code};
@@ -110,7 +111,7 @@ pub(crate) async fn collect(
         }
     }
     if let Ok(cluster) = model::parse(&state.file) {
-        let keepers = runner::state::keepers(&cluster);
+        let keepers = runner::state::revision::keepers(&cluster);
         unreachable.retain(|host, _| keepers.contains(host));
     }
     let earlier = earlier(found, state.generation);
@@ -129,7 +130,9 @@ fn earlier(mut found: Vec<Revision>, current: u64) -> Vec<Revision> {
 pub fn missing_key(session: &Session, revision: &Revision) -> Option<Note> {
     let Cluster { hosts, .. } = model::parse(&revision.file).ok()?;
     hosts.iter().find_map(|host| match &host.ssh.auth {
-        model::SshAuth::KeyFile(path) if !runner::targets::expand(path, &session.settings.home).exists() => {
+        model::SshAuth::KeyFile(path)
+            if !runner::connection::targets::expand(path, &session.settings.home).exists() =>
+        {
             Some(Note::new("config-key-missing").with("path", wire::text::printable(&path.to_string_lossy())))
         }
         _ => None,

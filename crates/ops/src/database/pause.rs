@@ -9,8 +9,9 @@ use std::time::{Duration, Instant};
 
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
-use runner::database::{order, statuses, until};
-use runner::{Fleet, call, fleet};
+use runner::Fleet;
+use runner::actions::database::{order, statuses, until};
+use runner::connection::{call, fleet};
 use wire::database::pause::{METRIC, Pause};
 use wire::database::replication::{AgentRequest, Status};
 use wire::{AGENT_PORT, Note};
@@ -36,7 +37,7 @@ pub async fn pause(session: &Session, file: &ClusterFile) -> Result<HostName, Fa
 }
 
 async fn begin(session: &Session, cluster: &Cluster, fleet: &Fleet) -> Result<HostName, Note> {
-    let was_paused = runner::pause::is_paused(cluster, fleet).await;
+    let was_paused = runner::actions::pause::is_paused(cluster, fleet).await;
     if !was_paused {
         require_participants(cluster, &fleet.absent)?;
     }
@@ -84,7 +85,7 @@ pub async fn resume(session: &Session, file: &ClusterFile, force: bool) -> Resul
     if !cluster.database_members().iter().any(|host| fleet.links.contains_key(&host.name)) {
         return Err(Note::new("no-host-reached").into());
     }
-    if !force && runner::pause::is_paused(&cluster, &fleet).await {
+    if !force && runner::actions::pause::is_paused(&cluster, &fleet).await {
         // A restarted agent needs a moment to confirm its writer, but a lost writer must not delay the failover.
         let lacks_member = cluster.database_members().iter().any(|host| fleet.absent.contains_key(&host.name));
         let ready = |it: &Agents| it.stopped().is_empty() && (lacks_member || it.writer().is_some());

@@ -9,7 +9,7 @@ use components::{ClusterFacts, Replicas, galera_advice};
 use model::{Cluster, DatabaseMode, HostName};
 use planner::health::{ComponentHealth, State};
 use runner::Fleet;
-use runner::database::DatabaseHealth;
+use runner::actions::database::DatabaseHealth;
 use serde::Serialize;
 use wire::database::pause;
 use wire::database::replication::{RecordSummary, Status};
@@ -144,8 +144,10 @@ fn predates(problems: &[(HostName, Note)], record: Option<&RecordSummary>) -> bo
 async fn observe(session: &Session, cluster: &Cluster, fleet: &mut Fleet) -> Result<DatabaseStatus, Failure> {
     let mode = &cluster.database.as_ref().ok_or_else(|| Failure::input(Note::new("db-not-configured")))?.mode;
     let connections = fleet.clone();
-    let (health, import) =
-        tokio::join!(runner::database::health(cluster, fleet), crate::import::unfinished(cluster, &connections));
+    let (health, import) = tokio::join!(
+        runner::actions::database::health(cluster, fleet),
+        crate::import::unfinished(cluster, &connections)
+    );
     let DatabaseHealth { capability, components, transfers } = health;
     let (state, margin, notes) = capability.map_or((State::Lost, None, vec![]), |it| (it.state, it.margin, it.notes));
     let (topology, unreachable) = match mode {
@@ -188,7 +190,7 @@ async fn replication(
     needed: &[ComponentHealth],
     notes: &[Note],
 ) -> (Topology, BTreeMap<HostName, Note>) {
-    let (statuses, silent) = runner::database::statuses(cluster, fleet).await;
+    let (statuses, silent) = runner::actions::database::statuses(cluster, fleet).await;
     let replicas = Replicas::new(cluster, &statuses);
     let record = replicas.record();
     let no_failover = notes.iter().any(|note| note.code == wire::NO_FAILOVER);
@@ -226,7 +228,7 @@ async fn servers(
     fleet: &Fleet,
     galera: bool,
 ) -> (Topology, BTreeMap<HostName, Note>) {
-    let mut positions = std::pin::pin!(runner::database::positions(cluster, fleet, query::galera().into()));
+    let mut positions = std::pin::pin!(runner::actions::database::positions(cluster, fleet, query::galera().into()));
     let (facts, silent) = match tokio::time::timeout(QUIET, &mut positions).await {
         Ok(answers) => answers,
         Err(_) => {

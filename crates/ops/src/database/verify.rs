@@ -7,7 +7,7 @@ use std::time::Duration;
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
 use runner::Fleet;
-use runner::database::{order, statuses, verify_members};
+use runner::actions::database::{order, statuses, verify_members};
 use serde::Serialize;
 use wire::Note;
 use wire::database::replication::{AgentRequest, GALERA_ROWS_DIFFER, GALERA_ROWS_DISPUTED, ROWS_DIFFER, Verification};

@@ -4,9 +4,10 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use model::Cluster;
-use runner::fleet::Connected;
-use runner::history::{Audit, LIMIT};
-use runner::{Fleet, call};
+use runner::Fleet;
+use runner::connection::audit::{Audit, LIMIT};
+use runner::connection::call;
+use runner::connection::fleet::Connected;
 use ssh::{HostBinaries, OnUnknownKey, Target, Trust};
 use wire::history::{Event, Outcome};
 
@@ -58,7 +59,8 @@ impl Action {
         let event = Event::ActionEnded { action: self.audit.action.clone(), outcome };
         for host in self.audit.hosts_for_result() {
             let target = targets.iter().filter(|target| target.host == host.as_str()).cloned().collect();
-            if let Connected::Fleet(fleet) = runner::fleet::connect(target, Arc::clone(&trust), LIMITS, &binaries).await
+            if let Connected::Fleet(fleet) =
+                runner::connection::fleet::connect(target, Arc::clone(&trust), LIMITS, &binaries).await
                 && let Some(link) = fleet.links.get(&host)
                 && link.call(call::history_append(event.clone()), LIMIT).await.is_ok()
             {

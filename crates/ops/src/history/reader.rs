@@ -9,7 +9,8 @@ use base64::engine::general_purpose::STANDARD;
 use futures_util::future::join_all;
 use history::read::{Records, parse};
 use model::{Cluster, HostName};
-use runner::{Fleet, call};
+use runner::Fleet;
+use runner::connection::call;
 use wire::Note;
 use wire::history::{Digest, Index, Record};
 
@@ -82,7 +83,7 @@ impl Reader {
         times.sort_unstable();
         let now_ms = times.get(times.len() / 2).ok_or_else(|| self.fleet.explain(Note::new("history-no-host")))?;
         if std::mem::replace(&mut self.now_ms, *now_ms) == 0
-            && now_ms.abs_diff(runner::observe::now_ms()) > NOTABLE_SKEW_MS
+            && now_ms.abs_diff(runner::observe::facts::now_ms()) > NOTABLE_SKEW_MS
         {
             session.warn_once(Note::new("history-clock-differs").with("at_ms", now_ms));
         }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use futures_util::future::join_all;
 use model::{Cluster, DatabaseMode, HostName};
 use runner::Fleet;
-use runner::fleet::ask_hosts;
+use runner::connection::fleet::ask_hosts;
 use ssh::Limits;
 use wire::database::import::{ImportReply, ImportRequest, Order, Status};
 use wire::{ExternalServer, Note};
@@ -36,7 +36,7 @@ pub(crate) async fn call(fleet: &Fleet, host: &HostName, request: ImportRequest)
     };
     let absent = || fleet.absent.get(host).cloned().unwrap_or_else(|| Note::new("db-host-silent").with("host", host));
     let link = fleet.links.get(host).ok_or_else(absent)?;
-    Ok(link.call(runner::call::import(request), limit).await?)
+    Ok(link.call(runner::connection::call::import(request), limit).await?)
 }
 
 /// The unfinished import, if any member reports one quickly.
@@ -57,8 +57,9 @@ struct Survey {
 impl Survey {
     async fn take(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Self {
         let members = members(cluster);
-        let request =
-            |host: &model::Host| members.contains(&host.name).then(|| runner::call::import(ImportRequest::Status));
+        let request = |host: &model::Host| {
+            members.contains(&host.name).then(|| runner::connection::call::import(ImportRequest::Status))
+        };
         let replies = ask_hosts(cluster, &fleet.links, limit, request).await;
         fleet.mark_disconnected(&replies);
         let mut survey = Self::default();

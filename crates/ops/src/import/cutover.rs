@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
-use runner::transfers::Reporter;
+use runner::observe::transfers::Reporter;
 use wire::Note;
 use wire::database::import::{Order, Phase, Status};
 use wire::database::replication;
@@ -176,7 +176,7 @@ async fn await_replica(client: &Client<'_>) -> bool {
     }
     let mut progress = Reporter::new(None, |event| session.emit(Event::Step(event)));
     loop {
-        let (members, _) = runner::database::statuses(cluster, &client.fleet).await;
+        let (members, _) = runner::actions::database::statuses(cluster, &client.fleet).await;
         let lag_ms = synchronous_lag_ms(cluster, &members);
         if lag_ms.is_some_and(|lag| lag < CAUGHT_UP_MS) {
             return true;

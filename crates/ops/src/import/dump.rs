@@ -12,7 +12,7 @@ use futures_util::{StreamExt, TryStreamExt, stream};
 use import::dump::{DumpError, Selection, Summary};
 use model::HostName;
 use runner::Fleet;
-use runner::transfers::Reporter;
+use runner::observe::transfers::Reporter;
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
 use wire::Note;

@@ -65,7 +65,7 @@ impl Imported {
             address: components::endpoint_address(cluster, endpoint),
             port: endpoint.ports.first().copied().unwrap_or(model::DATABASE_PORT),
         });
-        Self { status, endpoint, has_backups: runner::backup::makers(cluster).is_ok() }
+        Self { status, endpoint, has_backups: runner::actions::backup::makers(cluster).is_ok() }
     }
 }
 

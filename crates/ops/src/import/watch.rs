@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use runner::transfers::Reporter;
+use runner::observe::transfers::Reporter;
 use wire::Note;
 use wire::database::import::{Phase, Status};
 

@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use model::HostName;
-use runner::call;
-use runner::link::Link;
+use runner::connection::call;
+use runner::connection::link::Link;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, Interval, MissedTickBehavior, interval_at, sleep};
 use wire::Note;
@@ -51,7 +51,7 @@ pub async fn follow(
     mut sink: impl FnMut(Update) -> ControlFlow<()>,
 ) -> Result<(), Failure> {
     let filter = LogFilter { until_ms: None, ..filter.clone() };
-    let started_ms = runner::observe::now_ms();
+    let started_ms = runner::observe::facts::now_ms();
     let (applied, mut fleet, units) = super::connect(session, file, &filter).await?;
     let (logs, mut cursors) = super::newest(&fleet, &units, &filter).await;
     if logs.truncated {

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use runner::call;
-use runner::link::Link;
+use runner::connection::call;
+use runner::connection::link::Link;
 use wire::Note;
 use wire::logs::{Direction, LogEntry, LogRequest, PAGE_SECONDS};
 

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use model::{Cluster, HostName};
-use runner::{Fleet, call};
+use runner::Fleet;
+use runner::connection::call;
 use wire::Note;
 
 use crate::cluster_file::ClusterFile;

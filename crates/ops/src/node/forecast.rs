@@ -2,7 +2,7 @@
 
 use model::Host;
 use planner::Plan;
-use runner::renew::Renew;
+use runner::credentials::rotation::Renew;
 
 use super::request::{Removal, RemovalRequest};
 use crate::failure::Failure;
@@ -50,13 +50,15 @@ async fn after_removal(removal: &Removal<'_>, leaving: &[Host], renew: Renew) ->
     let RemovalRequest { session, next, options, .. } = &removal.request;
     let mode = Mode::confirmed(renew);
     let (inputs, mut fleet) = inputs::load_ahead(session, next, &options.run, &mode, &removal.fleet).await?;
-    runner::forecast::after_removal(&inputs, &mut fleet, leaving).await.map_err(|error| next.failure(error))
+    runner::execution::forecast::after_removal(&inputs, &mut fleet, leaving).await.map_err(|error| next.failure(error))
 }
 
 /// Checks the next file against the leaving hosts' state, as far as that is possible before their successors join.
 async fn before_join(removal: &Removal<'_>, leaving: &[Host]) -> Result<(), Failure> {
     let RemovalRequest { session, next, options, .. } = &removal.request;
-    let Some(state) = runner::state::newest(&removal.facts) else { return Ok(()) };
+    let Some(state) = runner::state::revision::newest(&removal.facts) else { return Ok(()) };
     let (inputs, mut fleet) = inputs::load_ahead(session, next, &options.run, &Mode::default(), &removal.fleet).await?;
-    runner::forecast::before_join(&inputs, &mut fleet, leaving, state).await.map_err(|error| next.failure(error))
+    runner::execution::forecast::before_join(&inputs, &mut fleet, leaving, state)
+        .await
+        .map_err(|error| next.failure(error))
 }

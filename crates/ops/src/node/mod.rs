@@ -80,7 +80,8 @@ pub async fn remove(
     let next = file.edited(model::edit::without_hosts(&file.text, &names));
     if matches!(next, Err(Failure { reason: Reason::InvalidFile(_), .. })) {
         let staying = file.cluster.database_members().into_iter().filter(|host| !hosts.contains(&host.name));
-        runner::remove::refuse_single_database_member(&file.cluster, staying.count()).map_err(Failure::input)?;
+        runner::actions::removal::refuse_single_database_member(&file.cluster, staying.count())
+            .map_err(Failure::input)?;
         session.report(Level::Notice, Note::new("node-remove-refused").with("hosts", as_argument(hosts)));
     }
     let request = RemovalRequest { session, saved: file, next: next?, options };

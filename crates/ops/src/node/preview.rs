@@ -1,7 +1,7 @@
 //! The preview of a removal.
 
 use planner::leave::{groups, joining, lacking};
-use runner::outside;
+use runner::credentials::external_ca;
 use wire::Note;
 
 use super::forecast;
@@ -86,7 +86,7 @@ fn describe_membership(removal: &Removal<'_>, preview: &mut Preview) {
 fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
     let Removal { request, applied, hosts, facts, fleet, .. } = removal;
     let (before, lost) = (&applied.cluster, request.options.lost);
-    let state = runner::state::newest(facts);
+    let state = runner::state::revision::newest(facts);
     preview.add(Level::Info, Note::new("node-then-authorities"));
     let absent = comma_separated(fleet.absent.keys().filter(|host| !hosts.contains(host)));
     if !absent.is_empty() {
@@ -94,12 +94,12 @@ fn describe_rotation(removal: &Removal<'_>, preview: &mut Preview) {
     }
     let (mut missing_key, mut external_root_stays) = (None, false);
     if let Some(mut state) = state.cloned() {
-        outside::shut_out(&mut state, before, hosts, lost);
-        missing_key = outside::required_missing_key(&state.secrets, &applied.directory);
-        external_root_stays = outside::pending_rotation_keeps_root(&state) == Some(true) && missing_key.is_none();
+        external_ca::shut_out(&mut state, before, hosts, lost);
+        missing_key = external_ca::required_missing_key(&state.secrets, &applied.directory);
+        external_root_stays = external_ca::pending_rotation_keeps_root(&state) == Some(true) && missing_key.is_none();
     }
     rotate::describe_impact(preview, &request.next.cluster, missing_key.as_deref(), external_root_stays);
-    let had_keys = comma_separated(outside::trusted_with_keys(before, hosts));
+    let had_keys = comma_separated(external_ca::trusted_with_keys(before, hosts));
     if external_root_stays && !had_keys.is_empty() {
         preview.add(Level::Caution, Note::new("node-had-outside-key").with("hosts", &had_keys));
     }

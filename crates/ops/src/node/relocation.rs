@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use model::HostName;
-use runner::relocate::{self, Relocation, Request};
+use runner::actions::relocation::{self, Relocation, Request};
 use runner::{Report, StepOutcome};
 use ssh::{Limits, OnUnknownKey, Trust};
 use tokio::sync::mpsc::unbounded_channel;
@@ -108,7 +108,7 @@ async fn prepare_hosts(
     inputs.events = sender;
     let forwarding = tokio::spawn(run::forward(session.clone(), receiver, false));
     let request = Request { base: (&saved.cluster, &saved.text), without: &options.without, force: options.force };
-    let prepared = boxed(|| relocate::prepare(inputs, fleet, request)).await.map_err(|error| saved.failure(error))?;
+    let prepared = boxed(|| relocation::prepare(inputs, fleet, request)).await.map_err(|error| saved.failure(error))?;
     let Some(relocation) = prepared else { return save().map(|()| false) };
 
     let approved = session.confirm_workflow(&preview(next, &relocation)).await;

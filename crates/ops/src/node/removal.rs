@@ -76,8 +76,14 @@ async fn copy_image(removal: &Removal<'_>) -> Result<(), Failure> {
     }
     let source = engines::source(session, &options.run.engines, &next.path, &mut next.cluster.clone())?;
     let mut fleet = session.connect(next).await?;
-    Ok(runner::engines::provide_images(&mut fleet, &new, source.as_ref(), next.cluster.signer(), &next.directory)
-        .await?)
+    Ok(runner::images::engines::provide_images(
+        &mut fleet,
+        &new,
+        source.as_ref(),
+        next.cluster.signer(),
+        &next.directory,
+    )
+    .await?)
 }
 
 /// Deploys the successors, then repeats the checks of the removal.
@@ -94,8 +100,8 @@ async fn join(removal: &mut Removal<'_>, transition: &ClusterFile, checked_ahead
     }
     (removal.applied, removal.fleet) = removal.request.connect(transition).await?;
     let checked = removal.request.for_runner(&removal.applied, &removal.hosts);
-    removal.facts = runner::remove::possible(&checked, &mut removal.fleet).await?;
-    removal.request.session.cancellable(runner::remove::succeeded(&checked, &mut removal.fleet)).await??;
+    removal.facts = runner::actions::removal::possible(&checked, &mut removal.fleet).await?;
+    removal.request.session.cancellable(runner::actions::removal::succeeded(&checked, &mut removal.fleet)).await??;
     if checked_ahead { Ok(()) } else { forecast::after_join(removal).await }
 }
 
@@ -104,7 +110,7 @@ async fn remove_hosts(removal: &mut Removal<'_>) -> Result<(), Failure> {
     let session = request.session;
     let (holder, report) = (session.settings.lock_holder(), |note| session.report(Level::Info, note));
     let removal = request.for_runner(applied, hosts);
-    runner::remove::remove(&removal, fleet, facts, holder, &session.cancellation, report).await?;
+    runner::actions::removal::remove(&removal, fleet, facts, holder, &session.cancellation, report).await?;
     fence::release_removed(session, &applied.cluster, &request.next.cluster, fleet, hosts).await;
     Ok(())
 }

@@ -42,10 +42,14 @@ impl RemovalRequest<'_> {
         self.session.connect_applied_quietly(file, required).await
     }
 
-    pub fn for_runner<'a>(&'a self, applied: &'a ClusterFile, hosts: &'a [HostName]) -> runner::remove::Removal<'a> {
+    pub fn for_runner<'a>(
+        &'a self,
+        applied: &'a ClusterFile,
+        hosts: &'a [HostName],
+    ) -> runner::actions::removal::Removal<'a> {
         let RemoveOptions { lost, delete_data, keep_authorities, .. } = self.options;
         let (before, after) = (&applied.cluster, &self.next.cluster);
-        runner::remove::Removal { before, after, hosts, lost, distrusted: !keep_authorities, delete_data }
+        runner::actions::removal::Removal { before, after, hosts, lost, distrusted: !keep_authorities, delete_data }
     }
 
     /// The file with both the hosts and their successors. That of an interrupted replacement is applied again.
@@ -83,7 +87,7 @@ impl<'a> Removal<'a> {
         if let Some((_, note)) = fleet.absent.iter().find(refuses) {
             return Err(Failure::failed(note.clone()));
         }
-        let facts = runner::remove::possible(&request.for_runner(&applied, &hosts), &mut fleet).await?;
+        let facts = runner::actions::removal::possible(&request.for_runner(&applied, &hosts), &mut fleet).await?;
         let (saved, generation) = (request.saved, &mut request.options.run.from_generation);
         *generation = runner::based_on((&saved.cluster, &saved.text), &saved.directory, &facts, *generation)
             .map_err(|error| saved.failure(error))?;
@@ -95,7 +99,7 @@ impl<'a> Removal<'a> {
             covers(cluster, &request.next.cluster) && hosts.iter().all(|host| lacking(cluster, host).is_empty())
         });
         if !fully_succeeded {
-            runner::remove::harmless(&request.for_runner(&applied, &hosts), &mut fleet).await?;
+            runner::actions::removal::harmless(&request.for_runner(&applied, &hosts), &mut fleet).await?;
         }
         Ok(Self { request, applied, fleet, hosts, facts, transition })
     }

@@ -3,7 +3,8 @@
 use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName, Install};
-use runner::{FACTS_LIMIT, call};
+use runner::FACTS_LIMIT;
+use runner::connection::call;
 use secret::Secret;
 use wire::platform::Check;
 use wire::{Note, Probe, ProbeKind};
@@ -26,7 +27,8 @@ pub async fn administrator(session: &Session, file: &ClusterFile) -> Result<Admi
     let (definition, _) = super::managed(&file.cluster)?;
     let (profile, url) = (definition.profile(), definition.url(&file.cluster).map_err(Failure::input)?);
     let mut fleet = session.connect_with(file, Required::AnyHost, ssh::Limits::default()).await?;
-    let password = runner::status::stored_secrets(&mut fleet).await?.passwords.remove(profile.administrator_secret);
+    let password =
+        runner::observe::health::stored_secrets(&mut fleet).await?.passwords.remove(profile.administrator_secret);
     let password = password.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
     Ok(Administrator { user: profile.administrator, url, password })
 }
@@ -45,7 +47,9 @@ pub(super) async fn await_login(session: &Session, file: &ClusterFile) -> Result
     loop {
         let request = |host: &HostName| probe(&file.cluster, host).map(|probe| call::probe(vec![probe]));
         let mut why = Note::new("platform-no-control-host");
-        for answer in session.cancellable(runner::fleet::ask(&fleet.links, FACTS_LIMIT, request)).await?.into_values() {
+        for answer in
+            session.cancellable(runner::connection::fleet::ask(&fleet.links, FACTS_LIMIT, request)).await?.into_values()
+        {
             match answer.map(|mut reports| reports.pop()) {
                 // With a note, the probe only tolerates a failed or pending login.
                 Ok(Some(report)) if report.ok && report.note.is_none() => return Ok(()),

@@ -13,7 +13,8 @@ mod upgrade;
 use components::release::{self, Definition};
 use model::{Cluster, HostName, Version};
 use planner::Plan;
-use runner::{FACTS_LIMIT, Fleet, Report, call};
+use runner::connection::call;
+use runner::{FACTS_LIMIT, Fleet, Report};
 use wire::platform::Installed;
 use wire::{Note, query};
 
@@ -47,7 +48,7 @@ pub(crate) async fn installed(cluster: &Cluster, fleet: &Fleet) -> Result<Instal
     let mut failure = None;
     for host in cluster.masters() {
         let request = |name: &HostName| (*name == host.name).then(|| call::facts(vec![query().into()]));
-        let answer = runner::fleet::ask(&fleet.links, FACTS_LIMIT, request).await.remove(&host.name);
+        let answer = runner::connection::fleet::ask(&fleet.links, FACTS_LIMIT, request).await.remove(&host.name);
         match answer.and_then(|facts| facts.map_or_else(|why| Some(Err(why)), |facts| facts.get(&query()).cloned())) {
             Some(Ok(installed)) => return Ok(installed),
             Some(Err(why)) => failure = failure.or(Some(why)),

@@ -6,8 +6,8 @@ use std::fs;
 use std::path::PathBuf;
 
 use model::{Cluster, HostName};
-use runner::backup::HostPurpose;
-use runner::lock::RunLockGuard;
+use runner::actions::backup::HostPurpose;
+use runner::state::lock::RunLockGuard;
 use runner::{FACTS_LIMIT, Report};
 use secret::Secret;
 use serde::Serialize;
@@ -65,7 +65,7 @@ pub async fn restore(session: &Session, file: &ClusterFile, options: &RestoreOpt
         choose(&sets::listed(&mut client).await?, name.as_deref(), definition.profile().id).map_err(Failure::input)?;
 
     // The snapshot has the passwords of its time. Only a release of the set's version can replace them.
-    let passwords = runner::status::stored_secrets(&mut client.fleet).await?.passwords;
+    let passwords = runner::observe::health::stored_secrets(&mut client.fleet).await?.passwords;
     let needs_release = set.credentials.is_none() || set.credentials != parts::credentials(cluster, &passwords);
     let file_version = version.to_string();
     if needs_release && file_version != set.version {
@@ -197,7 +197,7 @@ impl Data<'_> {
     /// Holds the run lock from the confirmation until the data is replaced, so that no release can start.
     async fn restore(&mut self, cautions: Vec<Note>) -> Result<(), Failure> {
         let (session, cluster) = (self.client.session, &self.client.file.cluster);
-        let facts = runner::observe::facts(cluster, &mut self.client.fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+        let facts = runner::observe::facts::facts(cluster, &mut self.client.fleet, FACTS_LIMIT, |_| vec![]).await.facts;
         let run = runner::unique::name("platform-restore");
         let held = RunLockGuard::take(cluster, &self.client.fleet, &facts, session.settings.lock_holder(), run.clone())
             .await?;

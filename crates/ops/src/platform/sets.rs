@@ -3,7 +3,7 @@
 //! The platform keeps running, so the parts are from different moments. Their order follows the references: etcd names
 //! schemas, accounts and volumes, and rows name files. Each part is older than those that it refers to.
 
-use runner::backup::HostPurpose;
+use runner::actions::backup::HostPurpose;
 use wire::Note;
 use wire::backup::{BackupReply, BackupRequest, BackupSet, ListedSnapshot, SchemaUsers, SetDatabase, SetReason};
 
@@ -55,7 +55,7 @@ pub(crate) async fn take_for(session: &Session, file: &ClusterFile, reason: SetR
     super::require_idle(&installed)?;
     let version = installed.version.ok_or_else(|| Failure::input(Note::new("platform-set-not-installed")))?;
     let credentials =
-        parts::credentials(&applied.cluster, &runner::status::stored_secrets(&mut fleet).await?.passwords);
+        parts::credentials(&applied.cluster, &runner::observe::health::stored_secrets(&mut fleet).await?.passwords);
     let client = &mut Client { session, file: &applied, fleet };
 
     session.report(Level::Progress, Note::new("platform-set-taking").with_note("parts", &parts.note()));

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use model::{Cluster, HostName};
-use runner::snapshot::Steps;
-use runner::{FACTS_LIMIT, Fleet, call};
+use runner::actions::snapshot::Steps;
+use runner::connection::call;
+use runner::{FACTS_LIMIT, Fleet};
 use wire::kubernetes::{SUSPENSION, Suspension, Work};
 use wire::{Note, Resource, query};
 
@@ -33,7 +34,7 @@ pub(super) fn require_all_nodes(cluster: &Cluster, fleet: &Fleet) -> Result<(), 
 pub(super) async fn read(cluster: &Cluster, fleet: &Fleet) -> Vec<Option<Suspension>> {
     let nodes = nodes(cluster);
     let request = |host: &HostName| nodes.contains(&host).then(|| call::facts(vec![query::file(SUSPENSION).into()]));
-    let answers = runner::fleet::ask(&fleet.links, FACTS_LIMIT, request).await;
+    let answers = runner::connection::fleet::ask(&fleet.links, FACTS_LIMIT, request).await;
     let of = |node: &&HostName| {
         Suspension::parse(answers.get(*node)?.as_ref().ok()?.get(&query::file(SUSPENSION))?.as_ref()?)
     };

@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use components::kubernetes::authorities::replace;
 use model::Cluster;
-use runner::keyring::{self, ROOT_CERTIFICATE};
-use runner::outside;
-use runner::renew::{Phase, Renew};
+use runner::credentials::external_ca;
+use runner::credentials::keyring::{self, ROOT_CERTIFICATE};
+use runner::credentials::rotation::{Phase, Renew};
 use wire::Note;
 use wire::kubernetes::{CA, ETCD_CA};
 
@@ -51,19 +51,19 @@ impl<'a> CaRotation<'a> {
     /// A pending rotation keeps the scope with which it was announced.
     pub async fn inspect(session: &'a Session, file: &'a ClusterFile, cause: Cause) -> Result<Self, Failure> {
         let keep_outside = cause == Cause::Request { keep_outside: true };
-        let state = runner::status::stored_state(&mut session.connect(file).await?).await?;
+        let state = runner::observe::health::stored_state(&mut session.connect(file).await?).await?;
         let phase = (!(state.secrets.forgetting && state.lost.is_empty())).then(|| Phase::of(&state.secrets));
-        let (due, trusted) = (outside::pending_rotation_keeps_root(&state), file.cluster.has_external_ca_clients());
+        let (due, trusted) = (external_ca::pending_rotation_keeps_root(&state), file.cluster.has_external_ca_clients());
         if keep_outside && trusted && due == Some(false) {
             return Err(Failure::input(Note::new("authority-outside-due")));
         }
         let begins = phase == Some(Phase::Settled);
         if let Some(path) =
-            outside::missing_key(&state.secrets, &file.directory).filter(|_| keep_outside && trusted && begins)
+            external_ca::missing_key(&state.secrets, &file.directory).filter(|_| keep_outside && trusted && begins)
         {
             return Err(Failure::input(Note::new("authority-outside-needs-key").with("path", path.display())));
         }
-        let missing_key = outside::required_missing_key(&state.secrets, &file.directory).filter(|_| begins);
+        let missing_key = external_ca::required_missing_key(&state.secrets, &file.directory).filter(|_| begins);
         let stays = match begins {
             true => due.unwrap_or(keep_outside) && missing_key.is_none(),
             false => state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends),
@@ -74,7 +74,7 @@ impl<'a> CaRotation<'a> {
             cause,
             phase,
             external_root_stays: trusted && stays,
-            external_root: outside::root(&state.secrets).to_owned(),
+            external_root: external_ca::root(&state.secrets).to_owned(),
             missing_key,
             root_to_distribute: (trusted && !stays).then(|| file.directory.join(ROOT_CERTIFICATE)),
             kubernetes_cas: replace::due(&state.secrets, begins && cause != Cause::Removal),

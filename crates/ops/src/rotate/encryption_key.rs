@@ -6,8 +6,8 @@ use components::ClusterFacts;
 use components::kubernetes::encryption;
 use model::HostName;
 use runner::Fleet;
-use runner::observe::{self, FACTS_LIMIT};
-use runner::renew::Renew;
+use runner::credentials::rotation::Renew;
+use runner::observe::facts::{self, FACTS_LIMIT};
 use wire::{Facts, Note};
 
 use crate::cluster_file::ClusterFile;
@@ -19,7 +19,7 @@ use crate::session::Session;
 /// The connections to all hosts, and their facts.
 async fn observe_all(session: &Session, file: &ClusterFile) -> Result<(Fleet, BTreeMap<HostName, Facts>), Failure> {
     let mut fleet = session.connect(file).await?;
-    let facts = observe::facts(&file.cluster, &mut fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+    let facts = facts::facts(&file.cluster, &mut fleet, FACTS_LIMIT, |_| vec![]).await.facts;
     if !fleet.absent.is_empty() {
         return Err(fleet.explain(Note::new("kubernetes-key-needs-all")).into());
     }
@@ -39,7 +39,7 @@ pub(super) async fn check(session: &Session, file: &ClusterFile) -> Result<bool,
         return Err(Failure::input(Note::new("kubernetes-none")));
     }
     let (mut fleet, facts) = observe_all(session, file).await?;
-    let (state, _) = runner::status::kept(&mut fleet, FACTS_LIMIT).await;
+    let (state, _) = runner::observe::health::kept(&mut fleet, FACTS_LIMIT).await;
     let view = ClusterFacts { cluster: &file.cluster, facts: &facts, recover_with: None };
     Ok(state.is_some_and(|state| encryption::is_rotating(view, &state.secrets)))
 }

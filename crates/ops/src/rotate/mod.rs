@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use components::release;
 use model::{Cluster, Console, HostName, Role};
-use runner::renew::Renew;
+use runner::credentials::rotation::Renew;
 use serde::Serialize;
 use wire::Note;
 
@@ -55,7 +55,11 @@ pub async fn rotate(session: &Session, file: &ClusterFile, options: &RotateOptio
     }
     let all = options.all;
     let scope = Rotated {
-        accounts: if all { runner::renew::generated(&file.cluster, &supplied) } else { options.accounts.clone() },
+        accounts: if all {
+            runner::credentials::rotation::generated(&file.cluster, &supplied)
+        } else {
+            options.accounts.clone()
+        },
         backup_key: options.backup_key || (all && file.cluster.backup_destination().is_some()),
         encryption_key: options.encryption_key || (all && file.cluster.kubernetes.is_some()),
         authorities: all || options.authorities,
@@ -121,7 +125,9 @@ async fn confirm(
         if several && !fleet.absent.is_empty() {
             return Err(fleet.explain(Note::new("rotate-needs-all")).into());
         }
-        let plan = runner::forecast::complete_run(&inputs, &mut fleet).await.map_err(|error| file.failure(error))?;
+        let plan = runner::execution::forecast::complete_run(&inputs, &mut fleet)
+            .await
+            .map_err(|error| file.failure(error))?;
         has_steps |= !plan.is_empty();
         preview.sections.push(Section::Title(title));
         preview.add_plan(&file.cluster, plan);

@@ -12,7 +12,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use model::{BackupTo, Bootstrap, Channel, Cluster, DatabaseMode, DatabaseTls, SecretSource};
 use runner::Fleet;
-use runner::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY, deployed};
+use runner::credentials::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY, deployed};
 use secret::Secret;
 use wire::note::FILE_KEY;
 use wire::{ClusterState, Note, code};
@@ -196,7 +196,7 @@ fn is_invalid(failure: &Failure) -> bool {
 }
 
 fn read_pem(session: &Session, path: &Path) -> Result<String, Failure> {
-    files::pem(&runner::targets::expand(path, &session.settings.home), "tls-unreadable")
+    files::pem(&runner::connection::targets::expand(path, &session.settings.home), "tls-unreadable")
 }
 
 fn read_tls(session: &Session, certificate: &Path, key: &Path) -> Result<Vec<Secret>, Failure> {
@@ -223,7 +223,7 @@ pub(crate) fn read_database_ca(session: &Session, path: &Path) -> Result<String,
 
 /// Only the certificates: the file may also contain a key, and hosts get a copy that every user can read.
 fn read_ca(session: &Session, path: &Path, invalid: &str) -> Result<String, Failure> {
-    let text = files::pem(&runner::targets::expand(path, &session.settings.home), CA_UNREADABLE)?;
+    let text = files::pem(&runner::connection::targets::expand(path, &session.settings.home), CA_UNREADABLE)?;
     let blocks =
         text.split("-----BEGIN ").filter_map(|block| block.split_inclusive("-----END CERTIFICATE-----").next());
     let blocks = blocks.filter(|block| block.starts_with("CERTIFICATE-----"));
@@ -309,9 +309,9 @@ impl<'c> LocalSecrets<'c> {
         if self.unresolved.is_empty() {
             return Ok(self.values);
         }
-        let state = runner::status::kept(fleet, runner::FACTS_LIMIT).await.0;
+        let state = runner::observe::health::kept(fleet, runner::FACTS_LIMIT).await.0;
         // Only a majority of the control hosts can show that there is no deployed value.
-        if state.is_none() && runner::lock::require_reachable_majority(self.cluster, fleet).is_err() {
+        if state.is_none() && runner::state::lock::require_reachable_majority(self.cluster, fleet).is_err() {
             return Err(fleet.no_state().into());
         }
         self.complete_from(state.as_ref())
@@ -385,8 +385,9 @@ spec:
     fn applied(file: &str) -> ClusterState {
         let cluster = model::parse(file).unwrap();
         let given = names(&cluster).into_iter().map(|name| (name.clone(), Secret::new(name))).collect();
-        let (mut secrets, _) = runner::secrets::generate(&cluster, time::OffsetDateTime::now_utc()).unwrap();
-        runner::secrets::complete(&cluster, &mut secrets, &given);
+        let (mut secrets, _) =
+            runner::credentials::secrets::generate(&cluster, time::OffsetDateTime::now_utc()).unwrap();
+        runner::credentials::secrets::complete(&cluster, &mut secrets, &given);
         serde_json::from_value(
             serde_json::json!({ "cluster": "demo", "generation": 1, "file": file, "secrets": secrets }),
         )

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use model::{Cluster, Host, SecretSource, SshAuth};
-use runner::targets::Operator;
+use runner::connection::targets::Operator;
 use secret::Secret;
 use ssh::{Keys, Target};
 use wire::{Note, code};
@@ -32,8 +32,8 @@ async fn targets_of(session: &Session, cluster: &str, hosts: &[Host]) -> Result<
     let mut login = Login { session: session.clone(), cluster: cluster.into(), hosts: hosts.to_vec(), asked: vec![] };
     // The action keeps the targets, which keep this session: that would be a cycle.
     login.session.action = None;
-    let targets = runner::targets::targets(hosts, home, &mut keys, &mut login)?;
-    Ok(boxed(|| runner::ssh_config::attach(targets, hosts, home, keys, Box::new(login))).await?)
+    let targets = runner::connection::targets::targets(hosts, home, &mut keys, &mut login)?;
+    Ok(boxed(|| runner::connection::ssh_config::attach(targets, hosts, home, keys, Box::new(login))).await?)
 }
 
 struct Login {
@@ -88,7 +88,7 @@ pub fn read_secret(session: &Session, source: &SecretSource, origin: SecretOrigi
             Err(_) => Err(Note::new(code::SECRET_ENV_MISSING).with("name", name)),
         },
         SecretSource::File(path) => {
-            let path = runner::targets::expand(path, &session.settings.home);
+            let path = runner::connection::targets::expand(path, &session.settings.home);
             let bytes = std::fs::read(&path)
                 .map_err(|e| Note::new(code::SECRET_FILE_UNREADABLE).with("path", path.display()).with("error", e))?;
             first_line(&bytes).map_err(|note| note.with("path", path.display()))

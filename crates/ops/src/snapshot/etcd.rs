@@ -1,7 +1,7 @@
 //! Selects the etcd that a snapshot belongs to.
 
 use model::Cluster;
-use runner::snapshot::ComponentChoice;
+use runner::actions::snapshot::ComponentChoice;
 use wire::Note;
 use wire::etcd::snapshot::EtcdInstance;
 

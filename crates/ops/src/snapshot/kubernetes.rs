@@ -57,7 +57,7 @@ pub(super) fn pki_path(snapshot: &Path) -> PathBuf {
 
 /// The cluster's CAs with the marks of its former ones, and its encryption keys.
 pub(super) async fn current_pki(fleet: &mut Fleet) -> Result<((Authorities, Vec<String>), Keyring), runner::Error> {
-    let secrets = runner::status::stored_secrets(fleet).await?;
+    let secrets = runner::observe::health::stored_secrets(fleet).await?;
     let authorities = Authorities::of(&secrets).ok_or_else(|| Note::new("kubernetes-none"))?;
     Ok(((authorities, former_marks(&secrets)), components::kubernetes::encryption::keyring(&secrets)))
 }

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use components::kubernetes::authorities::unenrol;
-use runner::snapshot::{self, Members, Steps};
+use runner::actions::snapshot::{self, Members, Steps};
 use runner::{Fleet, Report};
 use wire::Note;
 use wire::etcd::snapshot::EtcdInstance;
@@ -70,7 +70,7 @@ impl Prepared {
         let (cluster, from) = (&file.cluster, options.snapshot.as_path());
         let mut fleet = session.connect(file).await?;
         let members = snapshot::members(etcd.component(), cluster, &mut fleet).await?;
-        runner::lock::require_reachable_majority(cluster, &fleet)?;
+        runner::state::lock::require_reachable_majority(cluster, &fleet)?;
         if members.facts.values().all(|facts| facts.state.is_none()) {
             return Err(Failure::input(Note::new("snapshot-nothing-there")));
         }
@@ -145,7 +145,7 @@ fn check_snapshot(file: &ClusterFile, options: &RestoreOptions) -> Result<Etcd, 
 /// No data is replaced unless the run that follows is possible.
 async fn check_rejoin(session: &Session, file: &ClusterFile, mode: &Mode) -> Result<(), Failure> {
     let (inputs, mut fleet) = crate::inputs::load(session, file, &RunOptions::default(), mode).await?;
-    runner::forecast::after_restore(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
+    runner::execution::forecast::after_restore(&inputs, &mut fleet).await.map_err(|error| file.failure(error))
 }
 
 fn preview(file: &ClusterFile, prepared: &Prepared) -> Preview {

@@ -4,9 +4,9 @@ use std::fs::{File, OpenOptions};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 
-use runner::backup::HostPurpose;
-use runner::link::Link;
-use runner::snapshot::{self, Download};
+use runner::actions::backup::HostPurpose;
+use runner::actions::snapshot::{self, Download};
+use runner::connection::link::Link;
 use secret::Secret;
 use serde::Serialize;
 use ssh::Limits;

@@ -68,7 +68,7 @@ fn contents(root: &Path, bytes: &mut usize) -> Result<ManifestContents, Failure>
 pub(super) fn read(directory: &Path, home: &Path, cluster: &mut Cluster) -> Result<Vec<Missing>, Failure> {
     let (mut missing, mut bytes) = (Vec::new(), 0);
     for Manifest { path: written, contents: read } in cluster.kubernetes.iter_mut().flat_map(|it| &mut it.manifests) {
-        let path = directory.join(runner::targets::expand(written, home));
+        let path = directory.join(runner::connection::targets::expand(written, home));
         if path.try_exists().is_ok_and(|exists| !exists) {
             missing.push(Missing { written: written.clone(), path });
         } else {

@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 
 use components::uploads;
 use model::{Cluster, HostName, Service, SourceContents};
-use runner::{FACTS_LIMIT, Fleet, call};
+use runner::connection::call;
+use runner::{FACTS_LIMIT, Fleet};
 use wire::Note;
 use wire::note::FILE_KEY;
 
@@ -53,7 +54,7 @@ impl LocalSources {
             // Only root can enter the directory with a container's files.
             let (on_host, mut usage) = (run.runtime().is_none(), scan::Usage::default());
             for (target, source) in &mut run.sources {
-                let root = directory.join(runner::targets::expand(&source.path, &session.settings.home));
+                let root = directory.join(runner::connection::targets::expand(&source.path, &session.settings.home));
                 if root.try_exists().is_ok_and(|exists| !exists) {
                     missing.push(Missing { service: name.clone(), target: target.clone(), path: root });
                     continue;
@@ -93,13 +94,13 @@ impl LocalSources {
             Some(call::facts(services.map(|service| uploads::index_query(&service.name).into()).collect()))
         };
         // The run itself reports the hosts that do not answer.
-        let answers = runner::fleet::ask(&fleet.links, FACTS_LIMIT, indexes).await;
+        let answers = runner::connection::fleet::ask(&fleet.links, FACTS_LIMIT, indexes).await;
         let facts = answers.into_iter().filter_map(|(host, facts)| Some((host, facts.ok()?))).collect();
-        let state = runner::state::newest(&facts).filter(|state| state.cluster == cluster.name);
+        let state = runner::state::revision::newest(&facts).filter(|state| state.cluster == cluster.name);
         // Only a majority of the control hosts can show that a source was never deployed.
         if self.missing().next().is_some()
             && state.is_none()
-            && runner::lock::require_reachable_majority(cluster, fleet).is_err()
+            && runner::state::lock::require_reachable_majority(cluster, fleet).is_err()
         {
             return Err(fleet.no_state().into());
         }

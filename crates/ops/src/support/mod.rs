@@ -61,7 +61,7 @@ pub async fn create(
     describe: &(dyn Fn(&Note) -> String + Sync),
 ) -> Result<Bundle, Failure> {
     logs::check_limits(Some(options.since_ms), options.until_ms, Some(options.lines))?;
-    let now_ms = runner::observe::now_ms();
+    let now_ms = runner::observe::facts::now_ms();
     let stamp = backup::written(now_ms / 1000).replace(['-', ':'], "").replace(' ', "T");
     let name = format!("quorate-support-{}-{stamp}Z", file.cluster.name);
     let path = options.output.clone().unwrap_or_else(|| format!("{name}.tar.gz").into());
@@ -83,9 +83,9 @@ pub async fn create(
     }
     configuration::add(&mut archive, file, revisions);
     hosts::add_facts(&mut archive, cluster, &fleet, &states, &inspections);
-    let health = runner::status::status(cluster, &mut fleet, PROBE_TIMEOUT).await;
-    let health = health.with_platform(runner::platform::checks(cluster, &mut fleet).await);
-    archive.add_json("status.json", &health.with_placement(runner::placement::read(cluster, &fleet).await));
+    let health = runner::observe::health::status(cluster, &mut fleet, PROBE_TIMEOUT).await;
+    let health = health.with_platform(runner::actions::platform::checks(cluster, &mut fleet).await);
+    archive.add_json("status.json", &health.with_placement(runner::observe::placement::read(cluster, &fleet).await));
     // Regardless of the start of the period: the cause of a failure is often older than its logs.
     let filter = history::Filter { until_ms: options.until_ms, limit: Some(HISTORY_EVENTS), ..Default::default() };
     let events = history::read(session, file, &filter).await.map(|report| report.content.events);

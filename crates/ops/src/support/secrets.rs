@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use model::{Health, HostName, Part, Program, Template};
-use runner::redact::Collector;
+use runner::credentials::redact::Collector;
 use secret::Redactor;
 use ssh::{Auth, Sudo};
 use wire::ClusterState;

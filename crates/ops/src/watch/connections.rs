@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use model::{Cluster, HostName};
 use runner::Fleet;
-use runner::fleet::Connected;
+use runner::connection::fleet::Connected;
 use ssh::{OnUnknownKey, Target, Trust};
 use tokio::task::JoinSet;
 use wire::{Note, code};
@@ -113,7 +113,9 @@ impl Connections {
                 }
             }
             let (hosts, trust, binaries) = (batch.iter().map(name).collect(), Arc::clone(&trust), binaries.clone());
-            self.pending.spawn(async move { (hosts, runner::fleet::connect(batch, trust, LIMITS, &binaries).await) });
+            self.pending.spawn(async move {
+                (hosts, runner::connection::fleet::connect(batch, trust, LIMITS, &binaries).await)
+            });
         }
         Ok(())
     }

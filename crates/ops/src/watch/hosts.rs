@@ -5,7 +5,8 @@ use std::net::SocketAddr;
 use std::time::Duration;
 
 use model::{Cluster, HostName};
-use runner::{Fleet, call};
+use runner::Fleet;
+use runner::connection::call;
 use wire::AGENT_PORT;
 use wire::backup::BackupRequest;
 
@@ -37,7 +38,7 @@ impl Hosts {
         let cluster = self.cluster();
         let request =
             |name: &HostName| Some(call::agent_metrics(SocketAddr::new(cluster.host(name)?.address, AGENT_PORT)));
-        let replies = runner::fleet::ask(&self.fleet.links, METRICS_LIMIT, request).await;
+        let replies = runner::connection::fleet::ask(&self.fleet.links, METRICS_LIMIT, request).await;
         replies.into_iter().filter_map(|(host, reply)| Some((host, reply.ok()??))).collect()
     }
 

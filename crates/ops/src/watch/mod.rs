@@ -12,9 +12,9 @@ use components::inspection::Check;
 use components::placement::Placement;
 use model::HostName;
 use planner::health::{Health, State};
-use runner::call;
-use runner::observe::now_ms;
-use runner::status::{Kept, status_with_reports, stored_records};
+use runner::connection::call;
+use runner::observe::facts::now_ms;
+use runner::observe::health::{Kept, status_with_reports, stored_records};
 use tokio::task::JoinSet;
 use wire::{ClusterState, Note, ProbeReport};
 
@@ -63,7 +63,7 @@ pub struct Watcher {
     applied: Option<Applied>,
     connections: Connections,
     platform: Platform,
-    round: Option<runner::status::Round>,
+    round: Option<runner::observe::health::Round>,
     clock_offset_ms: i64,
 }
 
@@ -195,8 +195,8 @@ impl Platform {
             self.started = Some(Instant::now());
             let Hosts { applied, mut fleet, .. } = hosts.clone();
             self.running.spawn(async move {
-                let checks = runner::platform::checks(&applied.cluster, &mut fleet).await;
-                (checks, runner::placement::read(&applied.cluster, &fleet).await)
+                let checks = runner::actions::platform::checks(&applied.cluster, &mut fleet).await;
+                (checks, runner::observe::placement::read(&applied.cluster, &fleet).await)
             });
         }
         let finished = match is_first {

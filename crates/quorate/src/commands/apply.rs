@@ -10,7 +10,7 @@ use ops::node::RemoveOptions;
 use ops::run::RunOptions;
 use ops::{ClusterFile, Failure, files};
 use runner::Report;
-use runner::execute::{HoldAt, HoldPoint};
+use runner::execution::steps::{HoldAt, HoldPoint};
 use wire::code;
 use wire::message::Hold;
 

@@ -96,11 +96,11 @@ async fn status(args: &FileArgs, verify: bool, json: bool, texts: &Texts) -> Res
     let (cluster, fleet) = registry::connect(&session, &file, ops::status::LIMITS).await?;
     let mut found = Vec::new();
     for host in cluster.pair().into_iter().filter(|host| verify && fleet.links.contains_key(&host.name)) {
-        let names = runner::registry::verify(&fleet, host).await?;
+        let names = runner::actions::registry::verify(&fleet, host).await?;
         let note = Note::new("bootstrap-damaged").with("count", names.len()).with("names", abbreviated_list(&names));
         found.extend((!names.is_empty()).then(|| (vec![host.name.clone()], note)));
     }
-    let mut seen = runner::registry::survey(&cluster, &fleet).await?;
+    let mut seen = runner::actions::registry::survey(&cluster, &fleet).await?;
     found.retain(|fault| !seen.faults.contains(fault));
     seen.faults.extend(found);
     if !json {

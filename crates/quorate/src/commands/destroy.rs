@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use ops::Failure;
-use runner::destroy::Withdrawn;
+use runner::actions::destroy::Withdrawn;
 use wire::Note;
 
 use crate::args::{CleanArgs, DestroyArgs};

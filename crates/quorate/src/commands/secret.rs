@@ -14,7 +14,8 @@ pub async fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
         SecretAction::Show { name, file } => {
             let (session, file) = terminal::open(&file, View::default(), texts)?;
-            let passwords = runner::status::stored_secrets(&mut session.connect(&file).await?).await?.passwords;
+            let passwords =
+                runner::observe::health::stored_secrets(&mut session.connect(&file).await?).await?.passwords;
             let Some(password) = passwords.get(&name) else {
                 let known = passwords.keys().cloned().collect::<Vec<_>>().join(", ");
                 return Err(Failure::input(Note::new(code::SECRET_UNKNOWN).with("name", name).with("known", known)));

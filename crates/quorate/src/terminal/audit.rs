@@ -7,7 +7,7 @@ use std::sync::{LazyLock, OnceLock};
 
 use ops::Session;
 use ops::history::Action;
-use runner::changes::Changes;
+use runner::connection::changes::Changes;
 use wire::history::Outcome;
 
 use crate::exit;

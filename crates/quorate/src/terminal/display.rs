@@ -6,7 +6,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use indicatif::{ProgressBar, ProgressStyle};
 use messages::Texts;
 use ops::{Event, Phase};
-use runner::registry::Step;
+use runner::actions::registry::Step;
 
 use crate::render::progress::{LineTimer, Progress};
 use crate::render::report::{AlreadyShown, outputs_are_merged};

@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use messages::Texts;
 use model::Cluster;
 use ops::{Phase, Question};
-use runner::observe::now_ms;
+use runner::observe::facts::now_ms;
 use secret::Secret;
 use tokio::sync::{oneshot, watch};
 use tokio_util::sync::CancellationToken;

@@ -14,7 +14,7 @@ use ops::node::RemoveOptions;
 use ops::{ClusterFile, Failure, Kind, Required, Session, Settings, Tolerance, UnknownHostKeys, comma_separated};
 use planner::health::State;
 use report::{Line, Tone};
-use runner::changes::Changes;
+use runner::connection::changes::Changes;
 use wire::Note;
 use wire::history::Outcome;
 

@@ -11,7 +11,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use lab::{Health, Lab, LabGuard, Options, Site, Supervisor, Undo};
 use runner::Fleet;
-use runner::fleet::Connected;
+use runner::connection::fleet::Connected;
 use ssh::{Auth, Limits, OnUnknownKey, Program, Target, Trust};
 use wire::fault::{Cut, Direction};
 use wire::{Fault, Injection, LockRequest, Note, Reply, Request};
@@ -53,7 +53,7 @@ impl Operator {
         let trust = Arc::new(Trust::open(known, OnUnknownKey::AcceptNew).unwrap());
         let program = Program::new(std::fs::read(env!("CARGO_BIN_EXE_quorate")).unwrap());
         let binaries = ssh::HostBinaries::from(&program);
-        let connecting = runner::fleet::connect(vec![target], trust, Limits::default(), &binaries);
+        let connecting = runner::connection::fleet::connect(vec![target], trust, Limits::default(), &binaries);
         let Connected::Fleet(fleet) = runtime.block_on(connecting) else { panic!("an unknown key") };
         assert!(fleet.absent.is_empty(), "{:?}", fleet.absent);
         let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap().as_millis();

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use mysql::prelude::Queryable;
-use runner::observe::now_ms;
+use runner::observe::facts::now_ms;
 
 use super::scene::{LIMIT, Scene};
 use crate::support::eventually;

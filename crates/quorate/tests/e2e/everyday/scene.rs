@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use lab::Options;
 use mysql::Conn;
-use runner::observe::now_ms;
+use runner::observe::facts::now_ms;
 
 use crate::support::writer::connect_with_timeout;
 use crate::support::{Demo, HOSTS, eventually, options};

@@ -18,7 +18,7 @@ const LIMIT: Duration = Duration::from_secs(90);
 const DIRECTORY: &str = wire::history::DIRECTORY;
 
 fn now_ms() -> i64 {
-    runner::observe::now_ms()
+    runner::observe::facts::now_ms()
 }
 
 fn since(ms: i64) -> String {

@@ -1,0 +1,148 @@
+//! Backup operations that an operator requests: selects the host, sends the request and follows its progress.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use ::backup::{Maker, choose};
+use model::{Cluster, HostName};
+use wire::backup::{BackupReply, BackupRequest};
+use wire::{Note, code};
+
+use crate::Error;
+use crate::connection::call;
+use crate::connection::fleet::{Fleet, comma_separated};
+use crate::connection::link::Link;
+
+/// For requests that only read state.
+const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
+/// For work on a whole database.
+const WORK_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
+const PROGRESS_INTERVAL: Duration = Duration::from_millis(500);
+
+/// The hosts that can create, list and restore this cluster's backups, in order of preference.
+pub fn makers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
+    let hosts = components::by_id("backup").map(|c| c.hosts(cluster)).unwrap_or_default();
+    if hosts.is_empty() {
+        return Err(Note::new("backup-not-asked-for").into());
+    }
+    Ok(hosts.into_iter().map(|h| h.name.clone()).collect())
+}
+
+/// The hosts that can read the backup target, which may hold only etcd snapshots.
+pub fn readers(cluster: &Cluster) -> Result<Vec<HostName>, Error> {
+    let hosts: Vec<_> = components::backup_keepers(cluster).into_iter().map(|host| host.name.clone()).collect();
+    if hosts.is_empty() { Err(components::without_backups(cluster).into()) } else { Ok(hosts) }
+}
+
+/// The hosts that can back up the shared files.
+pub fn file_backup_hosts(cluster: &Cluster) -> Result<&[HostName], Error> {
+    Some(cluster.files_backup_hosts())
+        .filter(|hosts| !hosts.is_empty())
+        .ok_or_else(|| Note::new("files-not-asked-for").into())
+}
+
+/// The kind of work for which [`host_for`] selects a host.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HostPurpose {
+    /// Any reachable backup host.
+    Reading,
+    /// A host that has the data, preferably not the one that clients write to.
+    Copying,
+    /// The host that clients write to. If it cannot reach the backups, another host that replicates writes to it.
+    Writing,
+    /// A host that has the shared files.
+    Files,
+    /// A Kubernetes control plane node, if those take snapshots.
+    Snapshots,
+}
+
+/// The host for a piece of work.
+pub async fn host_for(cluster: &Cluster, fleet: &mut Fleet, work: HostPurpose) -> Result<Link, Error> {
+    if work == HostPurpose::Files {
+        let makers = file_backup_hosts(cluster)?;
+        let hosts = comma_separated(makers.iter());
+        let reached = makers.iter().find_map(|maker| fleet.links.get(maker));
+        return reached
+            .cloned()
+            .ok_or_else(|| fleet.explain(Note::new("files-hosts-down").with("hosts", hosts)).into());
+    }
+    let masters = components::backup_masters(cluster);
+    let makers = match work {
+        HostPurpose::Reading => readers(cluster)?,
+        HostPurpose::Snapshots if !masters.is_empty() => masters.iter().map(|host| host.name.clone()).collect(),
+        _ => makers(cluster)?,
+    };
+    let absent = |fleet: &Fleet| Error::from(no_backup_host_error(cluster, &makers, fleet));
+    if matches!(work, HostPurpose::Reading | HostPurpose::Snapshots) {
+        return makers.iter().find_map(|m| fleet.links.get(m)).cloned().ok_or_else(|| absent(fleet));
+    }
+    let answers = fleet.ask_all(QUERY_TIMEOUT, |h| makers.contains(h).then(call::backup_maker)).await;
+    let mut seen = BTreeMap::new();
+    for (host, answer) in answers {
+        match answer {
+            Ok(maker) => {
+                seen.insert(host.to_string(), maker);
+            }
+            // For example, backups are not deployed there yet, or a file is damaged. Unlike a disconnect, this is
+            // reported.
+            Err(note) if !note.is_disconnect() => return Err(note.into()),
+            _ => {}
+        }
+    }
+    let names: Vec<String> = makers.iter().map(ToString::to_string).collect();
+    let served = choose(&names, &seen);
+    let any_member = cluster.database.as_ref().is_some_and(|d| d.mode.is_multi_primary());
+    let chosen = match work {
+        HostPurpose::Writing => writable_host(&names, &seen).or_else(|| served.clone().filter(|_| any_member)),
+        _ => served.clone(),
+    };
+    match (chosen.and_then(|c| fleet.links.get(&HostName(c))), served) {
+        (Some(link), _) => Ok(link.clone()),
+        // A replica accepts no writes, and the primary cannot read the backups.
+        (None, Some(host)) if work == HostPurpose::Writing => {
+            Err(Note::new(code::BACKUP_LOAD_ELSEWHERE).with("host", host).into())
+        }
+        _ => Err(absent(fleet)),
+    }
+}
+
+/// The error when no backup host is usable: either all are down, or the reachable ones do not serve.
+fn no_backup_host_error(cluster: &Cluster, makers: &[HostName], fleet: &Fleet) -> Note {
+    let down: Vec<_> = makers.iter().filter_map(|m| Some((m, fleet.absent.get(m)?))).collect();
+    let Some((_, error)) = down.first().filter(|_| down.len() == makers.len()) else {
+        let silent = comma_separated(makers.iter().filter(|m| !fleet.absent.contains_key(*m)));
+        return Note::new("backup-none-serves").with("hosts", silent);
+    };
+    let hosts = comma_separated(down.iter().map(|(h, _)| *h));
+    components::backup_keepers_down(cluster, &hosts).with_note("error", error)
+}
+
+/// The host that clients write to, if it reaches the backups.
+fn writable_host(names: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
+    names.iter().find(|n| seen.get(*n).is_some_and(|s| s.serves && s.writes)).cloned()
+}
+
+/// Sends a long-running request to one host. Meanwhile, `seen` receives the stage, the bytes so far and the estimated
+/// total.
+pub async fn ask(
+    link: &Link,
+    request: BackupRequest,
+    seen: impl Fn(&str, u64, Option<u64>),
+) -> Result<BackupReply, Error> {
+    let work = link.call(call::backup(request), WORK_TIMEOUT);
+    tokio::pin!(work);
+    // Poll quickly at first, so that short operations also report their stage.
+    let mut pause = PROGRESS_INTERVAL / 8;
+    loop {
+        tokio::select! {
+            answer = &mut work => return answer.map_err(|note| link.attribute(note)),
+            () = tokio::time::sleep(pause) => {
+                pause = PROGRESS_INTERVAL.min(pause * 2);
+                let progress = link.call(call::backup(BackupRequest::Progress), QUERY_TIMEOUT).await;
+                if let Ok(BackupReply::Progress { stage, bytes, total }) = progress {
+                    seen(&stage, bytes, total);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,15 @@
+//! Operations on the hosts that are not steps of a plan, one module per subject.
+//!
+//! They neither ask the operator nor decide the order of a workflow. The module of the same name in `ops` does that.
+
+pub mod backup;
+pub mod database;
+pub mod destroy;
+pub mod maintenance;
+pub mod pause;
+pub mod platform;
+pub mod registry;
+pub mod relocation;
+pub mod removal;
+pub mod service;
+pub mod snapshot;

@@ -1,0 +1,108 @@
+//! Inspects a platform that another installer has deployed, and updates its records.
+
+use std::time::Duration;
+
+use components::ClusterFacts;
+use components::inspection::region::{self, SingleHostRegion};
+use components::inspection::{self, Check};
+use model::{Cluster, HostName, Role};
+use wire::Note;
+use wire::database::external::{ExternalServer, Rows, Statement};
+
+use crate::Error;
+use crate::actions::maintenance;
+use crate::connection::call;
+use crate::connection::fleet::Fleet;
+use crate::observe::facts;
+use crate::observe::health::stored_secrets;
+
+/// The platform's commands have a limit of three seconds, and so does each wait for its database.
+const LIMIT: Duration = Duration::from_secs(8);
+
+/// The components' checks, followed by those of the platform if one is installed.
+pub async fn checks(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
+    crate::observe::checks::of_components(cluster, fleet)
+        .await
+        .into_iter()
+        .chain(installed(cluster, fleet).await)
+        .collect()
+}
+
+/// The capabilities that the components' checks find impaired on some hosts.
+pub async fn impairments(cluster: &Cluster, fleet: &Fleet) -> Vec<inspection::Impairment> {
+    crate::observe::checks::of_components(cluster, fleet)
+        .await
+        .into_iter()
+        .filter_map(|check| check.impairment)
+        .collect()
+}
+
+/// Refuses to stop hosts if a capability would be left to hosts that fail one of the components' checks.
+pub async fn stop_refusal(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Option<Note> {
+    let impairments = impairments(cluster, fleet).await;
+    let in_maintenance = maintenance::stoppable(maintenance::listed(fleet).await);
+    impairments.iter().find_map(|impairment| impairment.refusal(hosts, &in_maintenance))
+}
+
+async fn installed(cluster: &Cluster, fleet: &mut Fleet) -> Vec<Check> {
+    if !inspection::applies_to(cluster) {
+        return vec![];
+    }
+    let mut facts =
+        facts::facts(cluster, fleet, LIMIT, |host| inspection::discovery_queries(cluster, host)).await.facts;
+    let first = ClusterFacts { cluster, facts: &facts, recover_with: None };
+    for (host, more) in facts::facts(cluster, fleet, LIMIT, |host| inspection::queries(first, host)).await.facts {
+        facts.entry(host).or_default().answers.extend(more.answers);
+    }
+    let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
+    let mut checks = inspection::checks(view);
+    if inspection::is_installed(view)
+        && let Some((Regions { through, .. }, listed)) = Regions::read(cluster, fleet).await
+        && let Some(listed) = listed.transpose()
+    {
+        checks.extend(region::check(cluster, &through, listed.as_ref()));
+    }
+    checks
+}
+
+/// Access to Rainbond's region records.
+pub struct Regions {
+    /// A host from which the platform's account may log in to the database.
+    through: HostName,
+    server: ExternalServer,
+}
+
+impl Regions {
+    async fn read(cluster: &Cluster, fleet: &mut Fleet) -> Option<(Self, Result<Option<Rows>, Note>)> {
+        let listing = region::listing(cluster, &stored_secrets(fleet).await.ok()?.passwords)?;
+        let through = cluster.with_role(Role::Control).into_iter().find(|host| fleet.links.contains_key(&host.name))?;
+        let regions = Self { through: through.name.clone(), server: listing.server.clone() };
+        let listed = regions.ask(fleet, listing).await;
+        Some((regions, listed))
+    }
+
+    /// The region addresses that point to a single host.
+    pub async fn tied(cluster: &Cluster, fleet: &mut Fleet) -> Result<(Self, Vec<SingleHostRegion>), Error> {
+        let none = || Note::new("region-none");
+        let (regions, listed) = Self::read(cluster, fleet).await.ok_or_else(none)?;
+        Ok((regions, region::single_host_regions(cluster, &listed?.ok_or_else(none)?)))
+    }
+
+    /// Points one such address at the cluster's endpoints.
+    pub async fn update(&self, fleet: &mut Fleet, tied: &SingleHostRegion) -> Result<(), Error> {
+        match self.ask(fleet, tied.update(self.server.clone())).await? {
+            Some(Rows { changed: 1.., .. }) => Ok(()),
+            _ => {
+                let mut note = tied.note("region-changed");
+                note.args.remove("lines");
+                Err(note.into())
+            }
+        }
+    }
+
+    async fn ask(&self, fleet: &mut Fleet, statement: Statement) -> Result<Option<Rows>, Note> {
+        let request = |host: &HostName| (*host == self.through).then(|| call::sql(statement.clone()));
+        let answer = fleet.ask_all(LIMIT, request).await.remove(&self.through);
+        answer.unwrap_or_else(|| Err(Note::new("host-absent").with("host", &self.through)))
+    }
+}

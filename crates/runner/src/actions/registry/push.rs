@@ -1,0 +1,280 @@
+//! Pushes a bundle. Both hosts receive their missing blobs in parallel, verify every digest and stage the generation.
+//! Only then do they activate (flip) it. A push is safe to interrupt: received data is kept, and a host that has not
+//! flipped follows the other one by itself.
+
+use bundle::{Bundle, Difference};
+use futures_util::future::try_join_all;
+use futures_util::{StreamExt, TryStreamExt, stream};
+use model::{Cluster, EndpointKind, HostName};
+use wire::registry::{Catalogue, Content, Digest, Generation, abbreviated_list};
+use wire::{Note, code};
+
+use super::decide::{self, PushRequest};
+use super::hosts::{BULK_TIMEOUT, QUERY_TIMEOUT, absent, ask, member, pair, uploads};
+use super::survey::{Member, Survey, survey, survey_until};
+use super::switch;
+use crate::connection::call::{self, RegistryState};
+use crate::connection::fleet;
+use crate::connection::link::Link;
+use crate::observe::facts::now_ms;
+use crate::{Error, Fleet};
+
+/// Several blobs are sent in parallel, so that a host hashes and syncs some while others are in transit.
+const CHUNK_SIZE: u64 = 1 << 20;
+const PARALLEL_BLOBS: usize = 8;
+
+/// A planned push.
+pub struct Prepared<'b> {
+    pub generation: Generation,
+    /// Whether the generation differs from the served one.
+    pub is_new: bool,
+    pub difference: Difference,
+    /// Tags of uploaded images that will resolve to the bundle's images instead.
+    pub hides: Vec<String>,
+    /// Hosts that the new generation returns to service although they lack uploads.
+    pub without_uploads: Vec<String>,
+    bundle: Option<&'b Bundle>,
+    catalogue: Catalogue,
+    links: Vec<Link>,
+}
+
+/// A progress event of a push.
+#[derive(Clone, Copy, Debug, serde::Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Step<'a> {
+    Lacks { host: &'a str, bytes: u64 },
+    Sent(u64),
+    Flipped,
+}
+
+/// Plans a push or a rollback. `only` restricts it to one host of the pair.
+///
+/// # Errors
+/// If the push is refused. Nothing was changed.
+pub async fn prepare<'b>(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    wish: PushRequest<'b, Bundle>,
+    only: Option<&str>,
+) -> Result<Prepared<'b>, Error> {
+    let hosts = only.map_or_else(|| pair(cluster), |name| member(cluster, name).map(|host| vec![host]))?;
+    let link = |host: &&model::Host| {
+        let other = hosts
+            .iter()
+            .find(|other| fleet.links.contains_key(&other.name))
+            .map_or("none", |other| other.name.as_str());
+        let not_connected = || {
+            Note::new("bootstrap-away")
+                .with("host", &host.name)
+                .with("other", other)
+                .with_note("why", &absent(fleet, host))
+        };
+        fleet.links.get(&host.name).cloned().ok_or_else(not_connected)
+    };
+    let links = hosts.iter().map(link).collect::<Result<Vec<_>, _>>()?;
+    let (mut served, mut newest) = (None::<Generation>, 0);
+    let mut without_uploads = Vec::new();
+    for (host, answer) in fleet::ask(&fleet.links, QUERY_TIMEOUT, |_| Some(call::registry_state())).await {
+        match answer {
+            Ok(RegistryState { generation, newest: known, misses_uploads, .. }) => {
+                let held = generation.filter(|_| cluster.pair().iter().any(|member| member.name == host));
+                served = served.into_iter().chain(held).max_by_key(Generation::rank);
+                newest = newest.max(known);
+                if misses_uploads && links.iter().any(|link| link.host == host) {
+                    without_uploads.push(host.to_string());
+                }
+            }
+            Err(note) if links.iter().any(|link| link.host == host) => return Err(Error::AtHost { host, note }),
+            _ => {}
+        }
+    }
+    let misses_uploads = without_uploads.len() == links.len();
+    let next = |wish: PushRequest<'_, Content>| decide::next(served.as_ref(), newest, misses_uploads, wish, now_ms());
+    let (bundle, generation) = match wish {
+        PushRequest::Bundle { bundle, older } => {
+            (Some(bundle), next(PushRequest::Bundle { bundle: &bundle.content().0, older })?)
+        }
+        PushRequest::Back => (None, next(PushRequest::Back)?),
+    };
+    let is_new = served.as_ref() != Some(&generation);
+    without_uploads.retain(|_| is_new);
+    if is_new && served.is_some() && bundle.is_some() && only.is_none() {
+        require_failback(cluster, fleet).await?;
+    }
+    let catalogue = match bundle {
+        Some(bundle) => bundle.catalogue.clone(),
+        None => catalogue_of(cluster, fleet, &generation).await.ok_or_else(|| Note::new("bootstrap-no-way-back"))?,
+    };
+    let before = match &served {
+        Some(served) => catalogue_of(cluster, fleet, served).await,
+        None => None,
+    };
+    let difference = Difference::between(&before.unwrap_or_default(), &catalogue);
+    let uploads = uploads(cluster, fleet).await.unwrap_or_default();
+    let other = |name: &String, digest| catalogue.images.get(name).is_some_and(|image| image.manifest != digest);
+    let hidden = uploads.live().filter(|(name, is)| other(name, is.image.manifest.clone()));
+    let hides = hidden.map(|(name, _)| name.clone()).collect();
+    Ok(Prepared { generation, is_new, difference, hides, without_uploads, bundle, catalogue, links })
+}
+
+fn is_switched(cluster: &Cluster) -> bool {
+    cluster
+        .pair_endpoint()
+        .is_some_and(|endpoint| matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Dns { .. }))
+}
+
+/// Requires a failback to the primary before an upgrade (DCE-12).
+async fn require_failback(cluster: &Cluster, fleet: &Fleet) -> Result<(), Note> {
+    let seen = survey(cluster, fleet).await?;
+    match (seen.hosts.iter().find(|host| host.active && !host.primary), seen.hosts.first()) {
+        (Some(standby), _) if is_switched(cluster) => {
+            Err(Note::new("bootstrap-upgrade-on-standby").with("standby", &standby.host))
+        }
+        // A primary that does not serve may need this very push.
+        (None, Some(primary)) if primary.ready && !primary.active => {
+            Err(Note::new("bootstrap-upgrade-nowhere").with("name", &seen.name).with("primary", &primary.host))
+        }
+        _ => Ok(()),
+    }
+}
+
+pub(super) async fn catalogue_of(cluster: &Cluster, fleet: &Fleet, generation: &Generation) -> Option<Catalogue> {
+    for link in cluster.pair().iter().filter_map(|host| fleet.links.get(&host.name)) {
+        if let Ok(catalogue) =
+            ask(link, call::registry_catalogue(generation.content.catalogue.clone()), QUERY_TIMEOUT).await
+        {
+            return Some(catalogue);
+        }
+    }
+    None
+}
+
+/// Executes the push, and then probes the pair from every host (DCE-13, DCE-14).
+///
+/// # Errors
+/// If the push fails. The previous generation is still served, unless [`Step::Flipped`] was reported.
+pub async fn carry_out(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    push: &Prepared<'_>,
+    tell: &(dyn Fn(Step<'_>) + Sync),
+) -> Result<Survey, Error> {
+    let Prepared { generation, links, .. } = push;
+    wire::frame::reuse_memory();
+    let mut blobs = push.catalogue.sizes.clone();
+    blobs.insert(generation.content.catalogue.clone(), generation.content.catalogue_size);
+    let lacking =
+        try_join_all(links.iter().map(|link| ask(link, call::registry_lacks(blobs.clone()), BULK_TIMEOUT))).await?;
+    let source = Source { bundle: push.bundle, catalogue: push.bundle.map(|bundle| bundle.content().1), generation };
+    // Blobs that the bundle omits must exist on one of the hosts, possibly a reachable one that is not pushed to.
+    let nowhere = blobs.keys().filter(|digest| !source.has(digest) && lacking.iter().all(|of| of.contains_key(digest)));
+    let nowhere = push.catalogue.needing(&nowhere.cloned().collect());
+    if !nowhere.is_empty()
+        && cluster.pair().iter().filter(|host| fleet.links.contains_key(&host.name)).count() == links.len()
+    {
+        return Err(Note::new("bootstrap-left-out").with("names", abbreviated_list(&nowhere)).into());
+    }
+    // A loop, because the compiler cannot prove that the future is `Send` if a closure returns these.
+    let mut transfers = Vec::new();
+    for (link, lacking) in links.iter().zip(&lacking) {
+        let wanted: Vec<_> =
+            lacking.iter().filter(|(digest, _)| source.has(digest)).map(|(d, at)| (d.clone(), blobs[d], *at)).collect();
+        tell(Step::Lacks { host: link.host.as_str(), bytes: wanted.iter().map(|(_, size, at)| size - at).sum() });
+        transfers.push(source.send_all(link, wanted, tell));
+    }
+    try_join_all(transfers).await?;
+    let borrowing = links.iter().zip(&lacking).filter(|(_, lacking)| lacking.keys().any(|digest| !source.has(digest)));
+    try_join_all(borrowing.map(|(link, _)| ask(link, call::registry_borrow(blobs.clone()), BULK_TIMEOUT))).await?;
+    try_join_all(links.iter().map(|link| ask(link, call::registry_stage(generation.clone()), BULK_TIMEOUT))).await?;
+    // Always in the same order, so that of two pushes at once one is refused before it has flipped anywhere.
+    let flip = |link| ask(link, call::registry_flip(generation.clone()), BULK_TIMEOUT);
+    let (first, second) = links.split_at(links.len().min(1));
+    try_join_all(first.iter().map(flip)).await?;
+    tell(Step::Flipped);
+    // A host of the pair would stop serving if it learned the new number before its own flip. All other hosts are
+    // notified at once, because the second host may be lost.
+    let note = |later: bool| {
+        let now = move |host: &HostName| second.iter().any(|link| link.host == *host) == later;
+        fleet::ask(&fleet.links, QUERY_TIMEOUT, move |host| {
+            now(host).then_some(call::registry_pushed(generation.number))
+        })
+    };
+    let (flipped, _) = tokio::join!(try_join_all(second.iter().map(flip)), note(false));
+    note(true).await;
+    flipped?;
+    let is_pushed = |host: &&Member| links.iter().any(|link| link.host == host.host);
+    let serves = |host: &Member| host.ready && host.generation.as_ref() == Some(generation);
+    let seen =
+        survey_until(cluster, fleet, |seen| seen.hosts.iter().filter(is_pushed).all(serves) && !seen.is_lost()).await?;
+    // After the first push, either host may hold the endpoint, so it is moved to the primary.
+    let by_chance = generation.previous.is_none()
+        && push.is_new
+        && seen.hosts.iter().all(serves)
+        && switch::manages_endpoint(cluster);
+    match pair(cluster)?[..] {
+        [primary, _] if by_chance && seen.hosts.iter().any(|host| host.active && !host.primary) => {
+            switch::order_switch(cluster, fleet, primary).await
+        }
+        _ => Ok(seen),
+    }
+}
+
+/// What this machine can send.
+struct Source<'a> {
+    bundle: Option<&'a Bundle>,
+    catalogue: Option<Vec<u8>>,
+    generation: &'a Generation,
+}
+
+impl Source<'_> {
+    fn has(&self, digest: &Digest) -> bool {
+        self.bundle.is_some_and(|bundle| bundle.carries(digest) || *digest == self.generation.content.catalogue)
+    }
+
+    fn piece(&self, digest: &Digest, at: u64) -> Result<Vec<u8>, Note> {
+        match (self.bundle, &self.catalogue) {
+            (Some(bundle), _) if bundle.carries(digest) => bundle.piece(digest, at, CHUNK_SIZE),
+            (_, bytes) => Ok(bytes.iter().flatten().skip(at as usize).take(CHUNK_SIZE as usize).copied().collect()),
+        }
+    }
+
+    async fn send_all(
+        &self,
+        link: &Link,
+        blobs: Vec<(Digest, u64, u64)>,
+        tell: &(dyn Fn(Step<'_>) + Sync),
+    ) -> Result<(), Error> {
+        stream::iter(blobs).map(Ok).try_for_each_concurrent(PARALLEL_BLOBS, |blob| self.send(link, blob, tell)).await
+    }
+
+    async fn send(
+        &self,
+        link: &Link,
+        (digest, size, mut at): (Digest, u64, u64),
+        tell: &(dyn Fn(Step<'_>) + Sync),
+    ) -> Result<(), Error> {
+        let mut resumed = at > 0;
+        loop {
+            let put = call::registry_put(digest.clone(), size, at, self.piece(&digest, at)?);
+            match ask(link, put, BULK_TIMEOUT).await {
+                Ok((bytes, whole)) => {
+                    tell(Step::Sent(bytes.saturating_sub(at)));
+                    if whole {
+                        return Ok(());
+                    }
+                    at = bytes;
+                }
+                // The partial data on the host may have been corrupt, so start over. If that fails too, check the
+                // bundle.
+                Err(Error::AtHost { note, .. }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS && resumed => {
+                    (at, resumed) = (0, false)
+                }
+                Err(Error::AtHost { host, note }) if note.code == code::BOOTSTRAP_BLOB_DIFFERS => {
+                    self.bundle.map_or(Ok(()), |bundle| bundle.damaged(&[digest].into()))?;
+                    return Err(Error::AtHost { host, note });
+                }
+                Err(error) => return Err(error),
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+//! One probe round of the pair: every host fetches through the endpoint's name, and from both hosts directly (DCE-11,
+//! DCE-14).
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use components::registry::{SOURCES, fetch_by_name_probe, fetch_probe, integrity_probe, remarks, service};
+use model::{Cluster, Host, HostName};
+use serde::Serialize;
+use wire::registry::{ANSWERED_BY, Generation, ON_STANDBY};
+use wire::{Note, ProbeReport};
+
+use super::hosts::{QUERY_TIMEOUT, absent, pair};
+use crate::Fleet;
+use crate::connection::call::{self, RegistryState};
+use crate::connection::fleet;
+
+/// For the bootstrap daemons to detect a change, and for an address to move.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(12);
+
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Member {
+    pub host: HostName,
+    pub primary: bool,
+    pub reached: bool,
+    /// Whether it answered any host's request to the endpoint's name.
+    pub active: bool,
+    /// It is the standby, and its bootstrap daemon points the DNS name at it.
+    #[serde(skip)]
+    pub pointed_at: bool,
+    /// Whether it serves, and knows of no damage.
+    pub ready: bool,
+    pub generation: Option<Generation>,
+    /// The number of manifests that clients have uploaded. `uploaded_bytes` includes all blobs that they need.
+    pub uploaded: usize,
+    pub uploaded_bytes: u64,
+}
+
+#[derive(Clone, Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Survey {
+    /// The endpoint's name, as it appears in URLs.
+    pub name: String,
+    pub hosts: Vec<Member>,
+    /// How many hosts have tried the name, and how many were served by it.
+    pub tried: usize,
+    pub served: usize,
+    /// Each fault, with the hosts that observed it.
+    pub faults: Vec<(Vec<HostName>, Note)>,
+    pub remarks: Vec<Note>,
+    #[serde(skip)]
+    pub(super) reports: BTreeMap<HostName, Vec<ProbeReport>>,
+}
+
+impl Survey {
+    pub(super) fn is_ready(&self, host: &Host) -> bool {
+        self.hosts.iter().any(|member| member.host == host.name && member.ready)
+    }
+
+    pub fn is_lost(&self) -> bool {
+        self.served == 0
+    }
+}
+
+/// # Errors
+/// If the cluster has no bootstrap pair.
+pub async fn survey(cluster: &Cluster, fleet: &Fleet) -> Result<Survey, Note> {
+    let pair = pair(cluster)?;
+    let is_member = |name: &HostName| pair.iter().any(|host| host.name == *name);
+    let probes = |name: &HostName| {
+        let direct = pair
+            .iter()
+            .filter(|host| fleet.links.contains_key(&host.name))
+            .filter_map(|host| fetch_probe(cluster, host));
+        Some(call::probe(
+            direct.chain(fetch_by_name_probe(cluster)).chain(is_member(name).then(integrity_probe)).collect(),
+        ))
+    };
+    let state_request = |name: &HostName| is_member(name).then(call::registry_state);
+    let (probed, mut held) = tokio::join!(
+        fleet::ask(&fleet.links, QUERY_TIMEOUT, probes),
+        fleet::ask(&fleet.links, QUERY_TIMEOUT, state_request)
+    );
+    let mut faults: BTreeMap<Note, Vec<HostName>> = BTreeMap::new();
+    let mut reports: BTreeMap<HostName, Vec<ProbeReport>> = BTreeMap::new();
+    for host in &cluster.hosts {
+        let notes = match probed.get(&host.name) {
+            Some(Ok(seen)) => {
+                reports.insert(host.name.clone(), seen.clone());
+                seen.iter().filter_map(|report| report.note.clone()).collect()
+            }
+            Some(Err(note)) => vec![note.clone()],
+            None => vec![Note::new("bootstrap-unseen").with_note("why", &absent(fleet, host))],
+        };
+        for note in notes {
+            let hosts = faults.entry(note).or_default();
+            hosts.extend((!hosts.contains(&host.name)).then(|| host.name.clone()));
+        }
+    }
+    let by_name = || reports.values().flatten().filter(|report| report.component == SOURCES);
+    let by_dns = cluster.bootstrap.as_ref().is_some_and(|pair| pair.dns.is_some());
+    let member = |(place, host): (usize, &&Host)| {
+        let names = [fetch_probe(cluster, host), Some(integrity_probe())].map(|probe| probe.map(|probe| probe.name));
+        let own =
+            reports.get(&host.name).map(|all| all.iter().filter(|report| names.contains(&Some(report.name.clone()))));
+        let RegistryState { generation, uploaded: (uploaded, uploaded_bytes), .. } =
+            held.remove(&host.name).and_then(Result::ok).unwrap_or_default();
+        let on_standby = |report: &ProbeReport| report.readings.get(ON_STANDBY).is_some_and(|seconds| seconds != "0");
+        Member {
+            pointed_at: by_dns && reports.get(&host.name).is_some_and(|all| all.iter().any(on_standby)),
+            host: host.name.clone(),
+            primary: place == 0,
+            reached: own.is_some(),
+            active: by_name().any(|report| report.readings.get(ANSWERED_BY) == Some(&host.name.0)),
+            ready: own.is_some_and(|mut own| own.all(|report| report.ok)),
+            generation,
+            uploaded,
+            uploaded_bytes,
+        }
+    };
+    Ok(Survey {
+        name: service(cluster).map(|service| service.to_string()).unwrap_or_default(),
+        hosts: pair.iter().enumerate().map(member).collect(),
+        tried: by_name().count(),
+        served: by_name().filter(|report| report.ok).count(),
+        faults: faults.into_iter().map(|(note, hosts)| (hosts, note)).collect(),
+        remarks: remarks(cluster, &reports),
+        reports,
+    })
+}
+
+/// Repeats the survey until it is `done` and every host is served, or until the timeout. Returns the last one.
+pub(super) async fn survey_until(
+    cluster: &Cluster,
+    fleet: &Fleet,
+    done: impl Fn(&Survey) -> bool,
+) -> Result<Survey, Note> {
+    let ttl_s = cluster.bootstrap.as_ref().and_then(|pair| pair.dns.as_ref()).map_or(0, |dns| dns.ttl_s);
+    let (begun, limit) = (Instant::now(), SETTLE_TIMEOUT + Duration::from_secs(ttl_s.into()));
+    loop {
+        let seen = survey(cluster, fleet).await?;
+        if (done(&seen) && seen.served == seen.tried) || begun.elapsed() > limit {
+            return Ok(seen);
+        }
+        tokio::time::sleep(Duration::from_millis(200)).await;
+    }
+}

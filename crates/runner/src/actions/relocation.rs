@@ -1,0 +1,253 @@
+//! Prepares hosts for their new names and addresses, after which an ordinary run can start them.
+//!
+//! The new file is committed first, together with the hosts' former identities. They stay in the cluster state until the
+//! steps are done, so any machine can repeat the steps, and other runs are refused meanwhile.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use components::ClusterFacts;
+use model::{Cluster, Host, HostName};
+use planner::{Plan, preflight, relocation};
+use time::OffsetDateTime;
+use wire::relocation::{HostMove, names};
+use wire::{ClusterState, Facts, Note};
+
+use crate::Error;
+use crate::actions::database;
+use crate::actions::removal::{self, Removal};
+use crate::connection::fleet::Fleet;
+use crate::credentials::secrets;
+use crate::execution::admission::{checked, not_ready};
+use crate::execution::options::{ApplyOptions, tell};
+use crate::execution::steps::{Run, StepOutcome, execute};
+use crate::observe::facts::{self, FACTS_LIMIT, FleetFacts};
+use crate::state::commit::{Intended, based_on, commit, intended};
+use crate::state::journal::Journal;
+use crate::state::lock::{self, RunLockGuard};
+use crate::state::maintenance_list;
+use crate::state::revision::{is_equivalent, keepers};
+
+/// The operator's decisions.
+pub struct Request<'a> {
+    /// The operator's file before the command edited it, with its text.
+    pub base: (&'a Cluster, &'a str),
+    /// Hosts that may be skipped if they are unreachable or blank.
+    pub without: &'a [HostName],
+    /// Stop hosts that still serve, even if that causes an outage.
+    pub force: bool,
+}
+
+/// A checked move under the run lock. No host has been changed yet.
+pub struct Relocation {
+    options: ApplyOptions,
+    fleet: Fleet,
+    seen: FleetFacts,
+    state: ClusterState,
+    /// The cluster before the move, unless an earlier attempt has committed the new file.
+    before: Option<Cluster>,
+    journal: Arc<Journal>,
+    held: RunLockGuard,
+    plan: Plan,
+}
+
+/// Checks the move, takes the run lock and plans. `None`: the file is committed, and only the ordinary run is left.
+pub async fn prepare(
+    mut options: ApplyOptions,
+    mut fleet: Fleet,
+    request: Request<'_>,
+) -> Result<Option<Relocation>, Error> {
+    // Recovery would treat the hosts at former addresses as lost.
+    options.recover_with = None;
+    let queries = |host: &Host| {
+        let queries = preflight::relocation_queries(&options.cluster, host).into_iter();
+        queries.map(|query| secrets::fill_query(query, &options.passwords)).collect()
+    };
+    let seen = facts::facts(&options.cluster, &mut fleet, FACTS_LIMIT, queries).await;
+    lock::require_reachable_majority(&options.cluster, &fleet)?;
+    // An interrupted update leaves copies of one version with and without the moves.
+    let states = seen.facts.values().filter_map(|facts| facts.state.as_ref());
+    let stored = states.max_by_key(|state| (state.version(), state.moves.len())).ok_or_else(|| fleet.no_state())?;
+    let (before, moves) = if stored.file == options.text || is_equivalent(&options.text, &stored.file) {
+        (None, stored.moves.clone())
+    } else {
+        let before = new_move(stored, &options.cluster)?;
+        options.from_generation = based_on(request.base, &options.directory, &seen.facts, options.from_generation)?;
+        let moves = relocation::moves(&before, &options.cluster);
+        (Some(before), moves)
+    };
+    if moves.is_empty() {
+        return Ok(None);
+    }
+    let mut refusals = preflight::relocation_refusals(&options.cluster, &seen.facts, &moves, request.without);
+    refusals.extend(preflight::external_refusals(&options.cluster, &seen.facts, before.is_none()));
+    if !refusals.is_empty() {
+        return Err(not_ready(refusals, &fleet));
+    }
+    let outage = match &before {
+        Some(before) => outage(before, &fleet, &seen.facts, &moves).await,
+        None => None,
+    };
+    if let Some(why) = outage.as_ref().filter(|_| !request.force) {
+        return Err(Note::new("relocation-outage").with_note("why", why).into());
+    }
+
+    let Intended { state, notes, .. } = intended(&options, &seen.facts)?;
+    // The previous file names addresses that no longer exist, so virtual IPs get no transition from it.
+    let state = ClusterState { previous: None, moves, ..state };
+    let wanted = options.wanted(&state);
+    let (full, _) = facts::compare(&options.cluster, &mut fleet, &seen.facts, &state, wanted, None).await;
+    let view = ClusterFacts { cluster: &options.cluster, facts: &seen.facts, recover_with: None };
+    let mut plan = relocation::plan(view, &state.moves, wanted.1, full)?;
+    checked(&plan)?;
+    crate::execution::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
+    plan.remarks.extend(notes);
+    plan.remarks.extend(outage.map(|_| Note::new("relocation-outage-accepted")));
+
+    let journal = Arc::new(Journal::begin(&options.directory, OffsetDateTime::now_utc())?);
+    journal.keep("plan.json", &plan)?;
+    let held =
+        RunLockGuard::take(&options.cluster, &fleet, &seen.facts, options.holder.clone(), journal.run.clone()).await?;
+    Ok(Some(Relocation { options, fleet, seen, state, before, journal, held, plan }))
+}
+
+/// The applied cluster, if it can begin to move to `after`.
+fn new_move(stored: &ClusterState, after: &Cluster) -> Result<Cluster, Note> {
+    if !stored.moves.is_empty() {
+        return Err(Note::new("relocation-other-file").with("hosts", names(&stored.moves)));
+    }
+    let unreadable = |_| Note::new("file-not-applied").with("generation", stored.generation);
+    let before = model::parse(&stored.file).map_err(unreadable)?;
+    relocation::refusal((&before, &stored.file), after).map_or(Ok(before), Err)
+}
+
+/// The former names of the moved hosts that still have their former address, and so may still be serving.
+fn serving(facts: &BTreeMap<HostName, Facts>, moves: &[HostMove]) -> Vec<HostName> {
+    let serves = |host: &&HostMove| {
+        let interfaces = facts.get(&HostName::from(host.name.as_str())).into_iter().flat_map(|it| &it.interfaces);
+        interfaces.flat_map(|interface| &interface.addresses).any(|(address, _)| *address == host.former_address)
+    };
+    moves.iter().filter(serves).map(|host| HostName::from(host.former_name.as_str())).collect()
+}
+
+/// The same connections under the hosts' former names.
+fn with_former_names(fleet: &Fleet, moves: &[HostMove]) -> Fleet {
+    let mut former = fleet.clone();
+    for host in moves {
+        if let Some(mut link) = former.links.remove(&HostName::from(host.name.as_str())) {
+            link.host = host.former_name.as_str().into();
+            former.links.insert(link.host.clone(), link);
+        }
+    }
+    former
+}
+
+/// The guard's refusal to stop the hosts that still serve.
+async fn outage(
+    before: &Cluster,
+    fleet: &Fleet,
+    facts: &BTreeMap<HostName, Facts>,
+    moves: &[HostMove],
+) -> Option<Note> {
+    let hosts = serving(facts, moves);
+    if hosts.is_empty() {
+        return None;
+    }
+    let mut fleet = with_former_names(fleet, moves);
+    removal::confirmed_verdict(before, &mut fleet, |seen| {
+        planner::guard::no_restore(seen, &hosts).and_then(|()| planner::guard::without(seen, &hosts))
+    })
+    .await
+    .err()
+}
+
+impl Relocation {
+    pub fn plan(&self) -> &Plan {
+        &self.plan
+    }
+
+    pub fn moves(&self) -> &[HostMove] {
+        &self.state.moves
+    }
+
+    /// The moved hosts that are unreachable. Their moves stay in the cluster state.
+    pub fn postponed(&self) -> Vec<HostMove> {
+        let is_absent = |host: &&HostMove| !self.seen.facts.contains_key(&HostName::from(host.name.as_str()));
+        self.moves().iter().filter(is_absent).cloned().collect()
+    }
+
+    /// Releases the lock without changing anything.
+    pub async fn decline(self) {
+        self.held.release().await;
+    }
+
+    /// Commits the file, executes the steps and releases the lock. Returns the steps that were not done.
+    pub async fn execute(self) -> Result<BTreeMap<String, StepOutcome>, Error> {
+        let postponed = self.postponed();
+        let Self { options, mut fleet, seen, mut state, before, journal, held, plan } = self;
+        let (token, keepers) = (held.token, keepers(&options.cluster));
+        let run = Arc::new(Run {
+            cluster: options.cluster.clone(),
+            links: fleet.links.clone(),
+            absent: fleet.absent.clone(),
+            secrets: state.secrets.clone(),
+            token,
+            journal,
+            keeper: held.into_renewer(),
+            hold: options.hold.clone(),
+            events: options.events.clone(),
+            stop: options.stop.clone(),
+        });
+        let outcome: Result<_, Error> = async {
+            if let Some(before) = &before {
+                hand_over(
+                    &options,
+                    before,
+                    &with_former_names(&fleet, &state.moves),
+                    &serving(&seen.facts, &state.moves),
+                )
+                .await;
+            }
+            commit(&options, &mut fleet, &seen, &state, None, &keepers, token).await?;
+            let mut open = execute(Arc::clone(&run), &plan).await;
+            open.retain(|_, outcome| !matches!(outcome, StepOutcome::Done { .. }));
+            if open.is_empty() {
+                end_maintenance(&mut fleet, &state.moves, &postponed).await?;
+                state.moves = postponed;
+                facts::store(&mut fleet, &keepers, token, &state).await?;
+            }
+            Ok(open)
+        }
+        .await;
+        drop(run);
+        lock::release(&fleet.links, token).await;
+        outcome
+    }
+}
+
+/// Moves the database's roles off these hosts. Without that, stopping them causes a failover, which loses no write either.
+async fn hand_over(options: &ApplyOptions, before: &Cluster, fleet: &Fleet, hosts: &[HostName]) {
+    let removal =
+        Removal { before, after: &options.cluster, hosts, lost: false, distrusted: false, delete_data: false };
+    for host in hosts {
+        if removal::hand_over(&removal, fleet, host, |note| tell(options, vec![note])).await.is_ok() {
+            let _ = database::move_sync_replica(before, fleet, host).await;
+        }
+    }
+}
+
+/// The maintenance list has the former names, and would keep the next run from restarting the other hosts.
+async fn end_maintenance(fleet: &mut Fleet, moves: &[HostMove], postponed: &[HostMove]) -> Result<(), Error> {
+    let mut listed = maintenance_list::listed(fleet).await;
+    let count = listed.len();
+    listed.retain(|entry| moves.iter().all(|host| host.former_name != entry.host || postponed.contains(host)));
+    if listed.len() == count { Ok(()) } else { maintenance_list::note(fleet, &listed).await }
+}
+
+/// Forgets the incomplete moves of hosts that have since been removed or reinstalled.
+pub(crate) fn forget_replaced(state: &mut ClusterState, cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) {
+    state.moves.retain(|moved| {
+        let host = cluster.host(&moved.name.as_str().into()).filter(|host| host.address == moved.address);
+        host.is_some_and(|host| facts.get(&host.name).is_none_or(|facts| facts.cluster.is_some()))
+    });
+}

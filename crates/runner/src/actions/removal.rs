@@ -1,0 +1,304 @@
+//! Removes hosts from a running cluster: they hand over their active roles, leave their groups, stop, and are cleaned
+//! up. The run that follows reconfigures the remaining hosts.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use components::Replicas;
+use model::{Cluster, Host, HostName};
+use planner::confirmation::{Confirmation, TIMEOUT_PATIENCE};
+use planner::guard;
+use planner::health::{ClusterReports, probes};
+use planner::leave::{Move, joined, moves};
+use planner::slow::SlowHosts;
+use tokio_util::sync::CancellationToken;
+use wire::database::replication::AgentRequest;
+use wire::{Facts, Note, ProbeReport, Resource};
+
+use crate::Error;
+use crate::actions::database;
+use crate::connection::call;
+use crate::connection::fleet::{Fleet, comma_separated, successes};
+use crate::credentials::external_ca;
+use crate::execution::settle::SLOW_ROUND_INTERVAL;
+use crate::observe::facts;
+use crate::observe::facts::FACTS_LIMIT;
+use crate::state::lock::RunLockGuard;
+use crate::state::maintenance_list;
+use crate::state::revision::{keepers, newest};
+
+const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
+const MEMBER_REMOVAL_TIMEOUT: Duration = Duration::from_secs(90);
+/// For pods to leave a node. The limit in the cluster file expires first.
+pub(crate) const DRAIN_TIMEOUT: Duration = Duration::from_secs(1200);
+/// For a host to stop all units, which includes a database flushing its memory to disk.
+const STOP_TIMEOUT: Duration = Duration::from_secs(600);
+/// For a slow successor to pass its probes.
+const SUCCESSOR_TIMEOUT: Duration = Duration::from_secs(45);
+const PROBE_TIMEOUT: Duration = Duration::from_secs(4);
+
+/// The hosts to remove, and the options of the removal.
+pub struct Removal<'a> {
+    /// The running cluster.
+    pub before: &'a Cluster,
+    /// The cluster without these hosts.
+    pub after: &'a Cluster,
+    pub hosts: &'a [HostName],
+    /// The unreachable ones among the hosts are permanently lost.
+    pub lost: bool,
+    /// The CAs must be rotated afterwards, even if this command does not get that far.
+    pub distrusted: bool,
+    /// Whether their etcd data is deleted too.
+    pub delete_data: bool,
+}
+
+/// Refuses a removal that is impossible regardless of the cluster's health. Changes nothing. Returns the hosts' facts.
+pub async fn possible(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<BTreeMap<HostName, Facts>, Error> {
+    let Removal { before, after, hosts, lost, .. } = removal;
+    let facts = facts::facts(before, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
+    crate::state::lock::require_reachable_majority(before, fleet)?;
+    let unreachable: Vec<_> = hosts.iter().filter(|host| !fleet.links.contains_key(host)).collect();
+    match unreachable.first() {
+        Some(host) if !lost => return Err(fleet.explain(Note::new("remove-host-silent").with("host", host)).into()),
+        None if *lost => {
+            return Err(Note::new("remove-host-answers").with("host", comma_separated(hosts.iter())).into());
+        }
+        _ => {}
+    }
+    for host in unreachable.into_iter().filter_map(|host| before.host(host)) {
+        require_down_for_peers(before, host, fleet).await?;
+    }
+    let stays = components::capabilities(after);
+    let gone = |(capability, _): &(_, _)| !stays.iter().any(|(stays, _)| stays == capability);
+    if let Some((capability, _)) = components::capabilities(before).into_iter().find(gone) {
+        return Err(Note::new("remove-last").with("capability", capability.id()).into());
+    }
+    // The run that follows would refuse it too, when the hosts are gone.
+    if let Some(note) =
+        components::all().iter().find_map(|component| component.preflight().change_refusal(before, after))
+    {
+        return Err(note.into());
+    }
+    refuse_single_database_member(before, after.database_members().len())?;
+    drainable(before, hosts, fleet).await?;
+    Ok(facts)
+}
+
+/// Refuses a removal that would make an available capability unavailable.
+pub async fn harmless(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
+    // The probes of a leaving host would otherwise count for a successor of the same name, which does not serve yet.
+    if !removal.lost && removal.hosts.iter().any(|host| removal.after.host(host).is_some()) {
+        spare(removal.before, removal.hosts, fleet).await?;
+    }
+    Ok(confirmed_verdict(removal.before, fleet, |seen| guard::check_shrink(seen, removal.after)).await?)
+}
+
+/// Like [`harmless`], and also refuses while a successor is unhealthy.
+pub async fn succeeded(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
+    let judge =
+        |seen: ClusterReports<'_>| joined(seen, removal.hosts).and_then(|()| guard::check_shrink(seen, removal.after));
+    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(SUCCESSOR_TIMEOUT));
+    // As in `confirmed_verdict`, a refusal needs two rounds.
+    let mut is_first = true;
+    loop {
+        let seen = reports(removal.before, fleet).await;
+        let verdict =
+            judge(ClusterReports { cluster: removal.before, reports: &seen, absent: &fleet.absent, moving: None });
+        let is_slow = slow_hosts.observe(begun.elapsed(), &seen).is_some() && fleet.absent.is_empty();
+        match verdict {
+            Err(_) if is_first || is_slow => tokio::time::sleep(SLOW_ROUND_INTERVAL).await,
+            verdict => return Ok(verdict?),
+        }
+        is_first = false;
+    }
+}
+
+/// Refuses to shrink a database of several servers to one, which would not serve by itself.
+pub fn refuse_single_database_member(before: &Cluster, stay: usize) -> Result<(), Note> {
+    if before.database_members().len() > 1 && stay == 1 { Err(Note::new("remove-to-single")) } else { Ok(()) }
+}
+
+/// Refuses if another host can still reach the lost host's services. A failed login from this machine is no proof.
+async fn require_down_for_peers(cluster: &Cluster, lost: &Host, fleet: &mut Fleet) -> Result<(), Note> {
+    let probes: Vec<_> =
+        components::on(cluster, lost).filter_map(|it| it.membership().liveness_probe(cluster, lost)).collect();
+    if probes.is_empty() {
+        return Ok(());
+    }
+    let (mut failure, mut witnessed) = (None, false);
+    for (witness, answer) in fleet.ask_all(PROBE_TIMEOUT, |_| Some(call::probe(probes.clone()))).await {
+        match answer {
+            Ok(reports) => {
+                if let Some(ProbeReport { component, .. }) = reports.iter().find(|report| report.ok) {
+                    let note = Note::new("remove-host-serves").with("host", &lost.name);
+                    return Err(note.with("component", component).with("witness", witness));
+                }
+                witnessed = true;
+            }
+            Err(note) => failure = Some(note),
+        }
+    }
+    failure.filter(|_| !witnessed).map_or(Ok(()), Err)
+}
+
+/// Refuses if an available capability would be lost when these hosts are powered off.
+pub async fn spare(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
+    Ok(confirmed_verdict(cluster, fleet, |seen| {
+        guard::no_restore(seen, hosts).and_then(|()| guard::without(seen, hosts))
+    })
+    .await?)
+}
+
+/// Refuses if moving the active roles off these hosts would interrupt a restore, or needs the paused failover.
+pub async fn drainable(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Result<(), Error> {
+    if cluster.database_members().iter().any(|member| hosts.contains(&member.name)) {
+        crate::actions::pause::require_failover(cluster, fleet).await?;
+    }
+    if cluster.backup_destination().is_none() {
+        return Ok(());
+    }
+    Ok(confirmed_verdict(cluster, fleet, |seen| guard::no_restore(seen, hosts)).await?)
+}
+
+/// Probes the cluster until the verdict of `judge` is reliable; see [`Confirmation`].
+pub(crate) async fn confirmed_verdict<E>(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    judge: impl Fn(ClusterReports<'_>) -> Result<(), E>,
+) -> Result<(), E> {
+    let (begun, mut confirmation) = (Instant::now(), Confirmation::default());
+    loop {
+        // A host that misses the deadline counts as down and is not asked again, so it gets as long as a slow probe.
+        let reports = reports_within(cluster, fleet, TIMEOUT_PATIENCE).await;
+        let seen = ClusterReports { cluster, reports: &reports, absent: &fleet.absent, moving: None };
+        if let Some(verdict) = confirmation.decide(begun.elapsed(), seen, &judge) {
+            return verdict;
+        }
+        tokio::time::sleep(SLOW_ROUND_INTERVAL).await;
+    }
+}
+
+pub(crate) async fn reports(cluster: &Cluster, fleet: &mut Fleet) -> BTreeMap<HostName, Vec<ProbeReport>> {
+    reports_within(cluster, fleet, PROBE_TIMEOUT).await
+}
+
+async fn reports_within(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> BTreeMap<HostName, Vec<ProbeReport>> {
+    successes(fleet.ask_all(limit, |name| Some(call::probe(probes(cluster, cluster.host(name)?)))).await)
+}
+
+/// Removes the hosts one at a time. Safe to repeat after an interruption.
+pub async fn remove(
+    removal: &Removal<'_>,
+    fleet: &mut Fleet,
+    facts: &BTreeMap<HostName, Facts>,
+    holder: String,
+    stop: &CancellationToken,
+    tell: impl Fn(Note),
+) -> Result<(), Error> {
+    let run = crate::unique::name("remove");
+    let held = RunLockGuard::take(removal.before, fleet, facts, holder, run.clone()).await?;
+    let outcome = remove_locked(removal, fleet, facts, (held.token, &run), stop, tell).await;
+    held.release().await;
+    outcome?;
+    // Nothing more may be written to the removed hosts.
+    fleet.links.retain(|host, _| !removal.hosts.contains(host));
+    end_maintenance(removal, fleet).await
+}
+
+async fn remove_locked(
+    removal: &Removal<'_>,
+    fleet: &mut Fleet,
+    facts: &BTreeMap<HostName, Facts>,
+    (token, run): (u64, &str),
+    stop: &CancellationToken,
+    tell: impl Fn(Note),
+) -> Result<(), Error> {
+    let stay = keepers(removal.after);
+    let Some(mut state) = newest(facts).cloned() else { return Err(fleet.no_state().into()) };
+    let names = || removal.hosts.iter().map(HostName::to_string);
+    state.leaving = names().collect();
+    facts::store(fleet, &stay, token, &state).await?;
+    for host in removal.hosts {
+        if stop.is_cancelled() {
+            return Err(Note::new("remove-stopped").with("hosts", names().collect::<Vec<_>>().join(",")).into());
+        }
+        tell(Note::new("remove-begins").with("host", host));
+        for step in moves(removal.before, host) {
+            match step {
+                Move::RemoveMember { component, resources } => {
+                    remove_member(removal, fleet, host, (token, run), component, resources).await?;
+                }
+                Move::HandOver => {
+                    hand_over(removal, fleet, host, &tell).await?;
+                    database::move_sync_replica(removal.before, fleet, host).await?;
+                }
+                Move::Withdraw => {
+                    let Some(link) = fleet.links.get(host) else { continue };
+                    let (cluster, delete_data) = (removal.before.name.clone(), removal.delete_data);
+                    link.call(call::withdraw(token, cluster, delete_data), STOP_TIMEOUT).await?;
+                }
+            }
+        }
+    }
+    state.left.extend(std::mem::take(&mut state.leaving));
+    if removal.distrusted {
+        external_ca::shut_out(&mut state, removal.before, removal.hosts, removal.lost);
+    }
+    facts::store(fleet, &stay, token, &state).await
+}
+
+/// Takes the removed hosts off the maintenance list. Otherwise, alerts would wait for hosts that never return.
+async fn end_maintenance(removal: &Removal<'_>, fleet: &mut Fleet) -> Result<(), Error> {
+    let listed = maintenance_list::listed(fleet).await;
+    let others: Vec<_> = listed.iter().filter(|m| !removal.hosts.contains(&m.host.as_str().into())).cloned().collect();
+    if others.len() == listed.len() { Ok(()) } else { maintenance_list::note(fleet, &others).await }
+}
+
+/// If `host` is the primary of a replicated database, performs a switchover.
+pub(crate) async fn hand_over(
+    removal: &Removal<'_>,
+    fleet: &Fleet,
+    host: &HostName,
+    tell: impl Fn(Note),
+) -> Result<(), Error> {
+    let maintained = maintenance_list::peek(fleet).await;
+    let (replies, _) = database::statuses(removal.before, fleet).await;
+    let lost = database::lost_links(removal.before, fleet).await;
+    let replicas = Replicas::new(removal.before, &replies).with_maintenance(&maintained).with_lost_links(&lost);
+    let heir = replicas.successor(host, removal.hosts)?;
+    let Some(heir) = heir else { return Ok(()) };
+    tell(Note::new("remove-hands-over").with("host", host).with("to", &heir));
+    database::order(fleet, host, AgentRequest::Switchover { to: Some(heir.to_string()) }).await?;
+    let led = |replies: &BTreeMap<_, _>| Replicas::new(removal.before, replies).primary() == Some(&heir);
+    match database::until(removal.before, fleet, SWITCHOVER_TIMEOUT, led).await {
+        Some(_) => Ok(()),
+        None => Err(Note::new("remove-no-heir").with("host", host).into()),
+    }
+}
+
+/// Has another member of the component's group remove the host.
+async fn remove_member(
+    removal: &Removal<'_>,
+    fleet: &Fleet,
+    host: &HostName,
+    (token, run): (u64, &str),
+    component: &str,
+    resources: Vec<Resource>,
+) -> Result<(), Error> {
+    let members = components::by_id(component).map(|c| c.hosts(removal.before)).unwrap_or_default();
+    let others: Vec<_> = members.iter().map(|h| &h.name).filter(|name| !removal.hosts.contains(name)).collect();
+    let names = || comma_separated(others.iter().copied());
+    if let Some(definition) = components::by_id(component).filter(|_| !fleet.links.contains_key(host)) {
+        let resources = definition.membership().disconnect_member(removal.before, host);
+        for link in others.iter().filter(|_| !resources.is_empty()).filter_map(|name| fleet.links.get(*name)) {
+            let step = format!("{component}/{host}/disconnect");
+            // This only avoids a pause, so a failure must not prevent the removal.
+            drop(link.act(removal.before, (token, run), step, resources.clone(), MEMBER_REMOVAL_TIMEOUT).await);
+        }
+    }
+    let link = others.iter().find_map(|h| fleet.links.get(*h));
+    let link = link.ok_or_else(|| Note::new("host-absent").with("host", names()))?;
+    let limit = if resources.iter().any(Resource::takes_long) { DRAIN_TIMEOUT } else { MEMBER_REMOVAL_TIMEOUT };
+    link.act(removal.before, (token, run), format!("{component}/{host}/leave"), resources, limit).await?;
+    Ok(())
+}

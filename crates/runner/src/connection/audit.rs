@@ -1,0 +1,96 @@
+//! What a run contributes to the history: the operator's action, and the configuration of the recorders.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use components::history::{Config, recorders};
+use futures_util::future::join_all;
+use model::{Cluster, HostName};
+use tokio::sync::OnceCell;
+use wire::history::{Action, Event, checksum};
+use wire::{ClusterState, Facts, Note, Request};
+
+use crate::connection::call;
+use crate::connection::fleet::{Fleet, ask};
+use crate::connection::link::{Link, WeakLink};
+
+/// Recording never fails a command, and delays it by this time at most.
+pub const LIMIT: Duration = Duration::from_secs(2);
+/// The start is written to this many hosts, because their agents may be down, or the command may stop one of them.
+const COPIES: usize = 3;
+
+/// Records an action just before its first change, so that commands that change nothing leave no trace.
+pub struct Audit {
+    pub action: Action,
+    started: OnceCell<()>,
+    /// A few links of each connection, recorders first. A workflow can have several connections at a time.
+    links: Mutex<Vec<Vec<WeakLink>>>,
+    withdrawn: Mutex<BTreeSet<HostName>>,
+}
+
+impl Audit {
+    pub fn new(action: Action) -> Arc<Self> {
+        Arc::new(Self { action, started: OnceCell::new(), links: Mutex::default(), withdrawn: Mutex::default() })
+    }
+
+    pub fn attach(self: &Arc<Self>, cluster: &Cluster, fleet: &Fleet) {
+        fleet.links.values().for_each(|link| link.audit(self));
+        let recorders = recorders(cluster);
+        let mut links: Vec<_> = fleet.links.values().map(|link| link.downgrade()).collect();
+        links.sort_by_key(|link| recorders.iter().all(|host| host.name != link.host));
+        links.truncate(COPIES);
+        let mut connections = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        connections.retain(|links| links.iter().any(|link| link.upgrade().is_some()));
+        connections.push(links);
+    }
+
+    /// The hosts on which to record the result; none if nothing was changed.
+    pub fn hosts_for_result(&self) -> Vec<HostName> {
+        let withdrawn = self.withdrawn.lock().unwrap_or_else(PoisonError::into_inner);
+        let links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        let hosts = links.last().into_iter().flatten().map(|link| &link.host).filter(|host| !withdrawn.contains(*host));
+        hosts.filter(|_| self.started.initialized()).cloned().collect()
+    }
+
+    fn open_links(&self) -> Vec<Link> {
+        let connections = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut open = connections.iter().rev().map(|links| Vec::from_iter(links.iter().filter_map(WeakLink::upgrade)));
+        open.find(|links| !links.is_empty()).unwrap_or_default()
+    }
+
+    pub(crate) async fn before_change(&self, host: &HostName, request: &Request) {
+        if matches!(request, Request::Withdraw { .. }) {
+            self.withdrawn.lock().unwrap_or_else(PoisonError::into_inner).insert(host.clone());
+        }
+        let record = async || {
+            let links = self.open_links();
+            let request = call::history_append(Event::ActionStarted(self.action.clone())).request;
+            join_all(links.iter().map(|link| link.send(request.clone(), LIMIT))).await;
+        };
+        self.started.get_or_init(record).await;
+    }
+}
+
+/// Updates the hosts whose recorder configuration is outdated. Returns a warning for each that could not store it.
+pub(crate) async fn configure(
+    cluster: &Cluster,
+    state: &ClusterState,
+    fleet: &Fleet,
+    facts: &BTreeMap<HostName, Facts>,
+    token: u64,
+) -> Vec<Note> {
+    let previous = state.previous.as_deref().and_then(|text| model::parse(text).ok());
+    let text = serde_json::to_string(&Config::new(state.generation, cluster, previous.as_ref())).ok();
+    let recorders = recorders(cluster);
+    let configure = |host: &HostName| {
+        let wanted = text.clone().filter(|_| recorders.iter().any(|recorder| recorder.name == *host));
+        let is_current = facts.get(host)?.recorder_checksum == wanted.as_ref().map(|text| checksum(text.as_bytes()));
+        (!is_current).then(|| call::history_configure(token, wanted))
+    };
+    let replies = ask(&fleet.links, crate::observe::facts::FACTS_LIMIT, configure).await.into_iter();
+    let failures = replies.filter_map(|(host, reply)| Some((host, reply.err().filter(|note| !note.is_disconnect())?)));
+    failures
+        .map(|(host, error)| Note::new("history-not-configured").with("host", host).with_note("error", &error))
+        .collect()
+}

@@ -1,0 +1,214 @@
+//! The connection to one host's helper, which multiplexes concurrent requests over one pipe.
+
+use std::collections::HashMap;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
+use std::time::Duration;
+
+use model::{Cluster, HostName};
+use ssh::{HelperPipe, HelperSender, Session};
+use tokio::sync::oneshot;
+use wire::{Act, Envelope, Note, Reply, Request, Resource, code, frame};
+
+use crate::Error;
+use crate::connection::audit::Audit;
+use crate::connection::call::{self, Call};
+use crate::connection::changes::{self, Changes};
+
+/// Time for the reply to arrive after the host's own limit has expired.
+const REPLY_GRACE: Duration = Duration::from_secs(5);
+
+/// A connected host.
+#[derive(Clone)]
+pub struct Link {
+    pub host: HostName,
+    inner: Arc<Inner>,
+}
+
+/// Does not keep the connection, and with it the run lock, alive.
+pub(crate) struct WeakLink {
+    pub host: HostName,
+    inner: Weak<Inner>,
+}
+
+impl WeakLink {
+    pub fn upgrade(&self) -> Option<Link> {
+        Some(Link { host: self.host.clone(), inner: self.inner.upgrade()? })
+    }
+}
+
+struct Inner {
+    audit: OnceLock<Arc<Audit>>,
+    changes: OnceLock<Changes>,
+    sender: tokio::sync::Mutex<HelperSender>,
+    waiting: Arc<Mutex<Waiting>>,
+    next: AtomicU64,
+    trips: AtomicU64,
+    /// Bytes of the binary that had to be uploaded first.
+    uploaded: Option<u64>,
+    // Keeps the connection open.
+    _session: Session,
+    reader: tokio::task::JoinHandle<()>,
+}
+
+impl Drop for Inner {
+    /// The reader shares the connection, and would otherwise keep it and the helper alive for the life of the runtime.
+    fn drop(&mut self) {
+        self.reader.abort();
+    }
+}
+
+#[derive(Default)]
+struct Waiting {
+    replies: HashMap<u64, oneshot::Sender<Reply>>,
+    /// Why the link is gone.
+    ended: Option<Note>,
+}
+
+impl Link {
+    /// Takes over a freshly started helper.
+    pub fn new(host: HostName, session: Session, pipe: HelperPipe) -> Self {
+        let uploaded = pipe.uploaded();
+        let (sender, mut receiver) = pipe.split();
+        let waiting: Arc<Mutex<Waiting>> = Arc::default();
+        let for_reader = Arc::clone(&waiting);
+        let reader = tokio::spawn(async move {
+            let why = loop {
+                match receiver.recv().await {
+                    Ok(Some(bytes)) => match frame::decode::<Envelope<Reply>>(&bytes) {
+                        Ok(envelope) => {
+                            let mut waiting = for_reader.lock().unwrap_or_else(PoisonError::into_inner);
+                            if let Some(sender) = waiting.replies.remove(&envelope.id) {
+                                let _ = sender.send(envelope.body);
+                            }
+                        }
+                        Err(error) => break frame_error(error),
+                    },
+                    Ok(None) => break Note::new("ssh-helper-done"),
+                    Err(error) => break error.note(),
+                }
+            };
+            let mut waiting = for_reader.lock().unwrap_or_else(PoisonError::into_inner);
+            waiting.ended = Some(why);
+            waiting.replies.clear();
+        });
+        let inner = Inner {
+            audit: OnceLock::new(),
+            changes: OnceLock::new(),
+            sender: tokio::sync::Mutex::new(sender),
+            waiting,
+            next: AtomicU64::new(1),
+            trips: AtomicU64::new(0),
+            uploaded,
+            reader,
+            _session: session,
+        };
+        Self { host, inner: Arc::new(inner) }
+    }
+
+    /// Requests sent so far.
+    pub fn round_trips(&self) -> u64 {
+        self.inner.trips.load(Ordering::Relaxed)
+    }
+
+    /// Bytes of the binary that had to be uploaded before the first request. `None` if the host already had it.
+    pub fn uploaded(&self) -> Option<u64> {
+        self.inner.uploaded
+    }
+
+    /// Sends a call and waits for its result. A refusal, a lost host, a timeout or an unexpected reply is the error.
+    pub async fn call<R>(&self, call: Call<R>, limit: Duration) -> Result<R, Note> {
+        call.reader.read(&self.host, self.request(call.request, limit).await?)
+    }
+
+    /// Like [`Self::call`], but accepts a reply of any type.
+    pub async fn request(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
+        if !changes::is_read_only(&request) {
+            if let Some(changes) = self.inner.changes.get() {
+                changes.record();
+            }
+            if let Some(audit) = self.inner.audit.get() {
+                Box::pin(audit.before_change(&self.host, &request)).await;
+            }
+        }
+        self.send(request, limit).await
+    }
+
+    /// Changes over this link are recorded in `changes` from now on.
+    pub fn track(&self, changes: &Changes) {
+        let _ = self.inner.changes.set(changes.clone());
+    }
+
+    /// Changes over this link are recorded in the history from now on.
+    pub(crate) fn audit(&self, audit: &Arc<Audit>) {
+        let _ = self.inner.audit.set(Arc::clone(audit));
+    }
+
+    pub(crate) fn downgrade(&self) -> WeakLink {
+        WeakLink { host: self.host.clone(), inner: Arc::downgrade(&self.inner) }
+    }
+
+    pub(crate) async fn send(&self, request: Request, limit: Duration) -> Result<Reply, Note> {
+        let id = self.inner.next.fetch_add(1, Ordering::Relaxed);
+        let lost = |why: &Note| Note::new(code::HOST_LOST).with("host", &self.host).with_note("error", why);
+        let (head, tail) = frame::encode_request(Envelope { id, body: request }).map_err(|e| lost(&frame_error(e)))?;
+        let (sender, receiver) = oneshot::channel();
+        {
+            let mut waiting = self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner);
+            if let Some(why) = &waiting.ended {
+                return Err(lost(why));
+            }
+            waiting.replies.insert(id, sender);
+        }
+        self.inner.trips.fetch_add(1, Ordering::Relaxed);
+        let exchange = async {
+            self.inner.sender.lock().await.send_parts(head, tail).await.map_err(|e| lost(&e.note()))?;
+            receiver.await.map_err(|_| {
+                let waiting = self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner);
+                lost(waiting.ended.as_ref().unwrap_or(&Note::new("ssh-helper-done")))
+            })
+        };
+        match tokio::time::timeout(limit, exchange).await {
+            Ok(Ok(Reply::Refused(note))) => Err(note),
+            Ok(outcome) => outcome,
+            Err(_) => {
+                self.inner.waiting.lock().unwrap_or_else(PoisonError::into_inner).replies.remove(&id);
+                Err(Note::new(code::HOST_SILENT).with("host", &self.host).with("seconds", limit.as_secs_f32()))
+            }
+        }
+    }
+
+    /// Has the host carry out one step that belongs to no plan.
+    pub async fn act(
+        &self,
+        cluster: &Cluster,
+        (token, run): (u64, &str),
+        step: String,
+        resources: Vec<Resource>,
+        limit: Duration,
+    ) -> Result<(), Error> {
+        let act = Act {
+            cluster: cluster.name.clone(),
+            run: run.to_owned(),
+            step,
+            token,
+            resources,
+            awaits: vec![],
+            rolls_back: false,
+            timeout_ms: u64::try_from(limit.as_millis()).unwrap_or(u64::MAX),
+            hold: None,
+        };
+        let result = self.call(call::act(act), limit + REPLY_GRACE).await?;
+        result.failure.map_or(Ok(()), |note| Err(Error::AtHost { host: self.host.clone(), note }))
+    }
+
+    /// Adds this host's name to an error that does not name a host.
+    pub(crate) fn attribute(&self, note: Note) -> Error {
+        if note.args.contains_key("host") { note.into() } else { Error::AtHost { host: self.host.clone(), note } }
+    }
+}
+
+/// Wraps an error from encoding or decoding a frame.
+fn frame_error(error: impl ToString) -> Note {
+    Note::new("ssh-said").with("text", error)
+}

@@ -1,0 +1,11 @@
+//! Connections to the hosts' helpers, and typed requests over them.
+
+pub mod audit;
+pub mod call;
+pub mod changes;
+pub mod fleet;
+pub mod link;
+pub(crate) mod pacing;
+pub mod ssh_config;
+pub mod targets;
+pub(crate) mod timeouts;

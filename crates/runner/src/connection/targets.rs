@@ -1,0 +1,130 @@
+//! Converts the cluster file's SSH settings into transport targets, and reads the secrets that they refer to.
+
+use std::net::IpAddr;
+use std::path::{Path, PathBuf};
+
+use model::{DEFAULT_SSH_KEY, Host, SecretSource, SshAuth};
+use secret::Secret;
+use ssh::{Auth, Keys, Routing, Sudo, Target};
+use wire::{Note, code};
+
+use crate::Error;
+
+/// Supplies secrets from the operator's machine, or by prompting the operator.
+pub trait Operator {
+    /// Reads a secret from its source. Called once for each distinct source.
+    fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note>;
+
+    /// The passphrase of a key for which the file names no source; `wrong` counts the answers that did not open it.
+    /// `None`: there is no further answer.
+    fn passphrase(&mut self, key: &Path, wrong: usize) -> Result<Option<Secret>, Note>;
+}
+
+/// The targets of these hosts, in their order. Each key is read and decrypted once.
+///
+/// [`crate::connection::ssh_config::attach`] completes them, and reports an unusable default key.
+pub fn targets(
+    hosts: &[Host],
+    home: &Path,
+    keys: &mut Keys,
+    operator: &mut dyn Operator,
+) -> Result<Vec<Target>, Error> {
+    let mut reading = Reading { home, keys, operator, known: Vec::new() };
+    hosts.iter().map(|host| reading.target(host)).collect()
+}
+
+struct Reading<'a> {
+    home: &'a Path,
+    keys: &'a mut Keys,
+    operator: &'a mut dyn Operator,
+    known: Vec<(SecretSource, Secret)>,
+}
+
+impl Reading<'_> {
+    fn target(&mut self, host: &Host) -> Result<Target, Error> {
+        let sudo = match &host.ssh.sudo {
+            None => None,
+            Some(sudo) => Some(match &sudo.password {
+                None => Sudo::NoPassword,
+                Some(source) => Sudo::Password(self.secret(source)?),
+            }),
+        };
+        let bastion = match &host.ssh.bastion {
+            None => None,
+            Some(bastion) => {
+                let address: IpAddr = bastion.address.parse().map_err(|_| {
+                    Note::new(code::BASTION_ADDRESS).with("host", &host.name).with("address", &bastion.address)
+                })?;
+                Some(Box::new(Target {
+                    host: bastion.address.clone(),
+                    address,
+                    port: bastion.port,
+                    user: bastion.user.clone(),
+                    auth: self.auth(&bastion.auth, bastion.passphrase.as_ref())?,
+                    sudo: None,
+                    bastion: None,
+                    routing: Routing::default(),
+                }))
+            }
+        };
+        let auth = match self.auth(&host.ssh.auth, host.ssh.passphrase.as_ref()) {
+            Err(Error::Ssh(error @ ssh::Error::KeyFile { .. })) if host.ssh.auth == SshAuth::UsualKeys => {
+                Auth::Unavailable(Box::new(error))
+            }
+            other => other?,
+        };
+        Ok(Target {
+            host: host.name.to_string(),
+            address: host.ssh_address(),
+            port: host.ssh.port,
+            user: host.ssh.user.clone(),
+            auth,
+            sudo,
+            bastion,
+            routing: Routing::default(),
+        })
+    }
+
+    fn secret(&mut self, source: &SecretSource) -> Result<Secret, Note> {
+        if let Some((_, secret)) = self.known.iter().find(|(s, _)| s == source) {
+            return Ok(secret.clone());
+        }
+        let secret = self.operator.secret(source)?;
+        self.known.push((source.clone(), secret.clone()));
+        Ok(secret)
+    }
+
+    fn auth(&mut self, auth: &SshAuth, source: Option<&SecretSource>) -> Result<Auth, Error> {
+        if let SshAuth::Password(source) = auth {
+            return Ok(Auth::Password(self.secret(source)?));
+        }
+        let operator = &mut *self.operator;
+        let mut ask_passphrase = |key: &Path, wrong: usize| passphrase(operator, source, key, wrong);
+        Ok(Auth::Keys(match auth {
+            SshAuth::KeyFile(path) => self.keys.named(&expand(path, self.home), &mut ask_passphrase)?,
+            _ => self.keys.default_keys(&expand(Path::new(DEFAULT_SSH_KEY), self.home), &mut ask_passphrase)?,
+        }))
+    }
+}
+
+/// The next passphrase to try, from the cluster file's `source` or else from the operator.
+pub(crate) fn passphrase(
+    operator: &mut dyn Operator,
+    source: Option<&SecretSource>,
+    key: &Path,
+    wrong: usize,
+) -> Result<Option<Secret>, Note> {
+    match source {
+        // Only a prompt is retried: a variable or a file would return the same value.
+        Some(source) if wrong == 0 || (wrong < 3 && matches!(source, SecretSource::Prompt(_))) => {
+            operator.secret(source).map(Some)
+        }
+        Some(_) => Ok(None),
+        None => operator.passphrase(key, wrong),
+    }
+}
+
+/// `~/` at the beginning of a path means the operator's home directory.
+pub fn expand(path: &Path, home: &Path) -> PathBuf {
+    path.strip_prefix("~").map_or_else(|_| path.to_owned(), |rest| home.join(rest))
+}

@@ -1,0 +1,260 @@
+//! The root CA that external clients trust: browsers at a gateway, Helm at the bootstrap pair.
+//!
+//! Removing a host rotates the cluster CAs, but Quorate cannot give those clients a new root. The former root therefore
+//! stays in use for the client-facing servers, with a new intermediate. The cluster's own hosts trust that intermediate
+//! and not the root, so they reject the removed host's certificates. No engine trusts either CA.
+
+use std::path::{Path, PathBuf};
+
+use components::At;
+use components::authorities::Phase;
+use model::{Cluster, HostName};
+use time::OffsetDateTime;
+use wire::state::{Authority, ClusterSecrets, Outside};
+use wire::{ClusterState, Facts, Resource};
+
+use crate::Error;
+use crate::credentials::keyring;
+use crate::state::revision::keepers;
+
+/// The CAs of the client-facing servers, if they differ from the cluster's.
+pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&Outside> {
+    secrets.outside.as_ref().filter(|outside| !(outside.ends && Phase::of(secrets) == Phase::Replaced))
+}
+
+/// The certificates that a client must trust to reach any server of the cluster.
+pub fn roots(secrets: &ClusterSecrets) -> String {
+    let further = secrets.outside.iter().flat_map(|outside| pki::each(&outside.accepted));
+    let further = further.filter(|root| !secrets.root_certificate.contains(root.trim_end()));
+    std::iter::once(secrets.root_certificate.as_str()).chain(further).collect()
+}
+
+/// Records whether the next CA rotation keeps the external root (`stays`) or replaces it.
+pub(crate) fn decide(secrets: &mut ClusterSecrets, stays: bool) {
+    if stays && secrets.outside.is_none() {
+        let (certificate, key) = (secrets.intermediate_certificate.clone(), secrets.intermediate_key.clone());
+        let (root, intermediate) = (secrets.root_certificate.clone(), Authority { certificate, key });
+        let accepted = root.clone();
+        secrets.outside =
+            Some(Outside { root, intermediate, next: None, accepted, exposed: false, lost: false, ends: false });
+    }
+    match (Phase::of(secrets), &mut secrets.outside) {
+        (Phase::Settled, Some(outside)) => outside.ends = !stays,
+        // The rotation's first phase is over, so it is too late to give clients another root during this rotation.
+        (_, Some(outside)) => outside.lost |= !stays,
+        (_, None) => {}
+    }
+}
+
+/// Advances the external CA to the phase after `phase`. A new intermediate is introduced in the same phases as a new
+/// root. Signing it requires the root's key.
+pub(crate) fn advance(
+    cluster: &str,
+    outside: &mut Outside,
+    phase: Phase,
+    root: impl Fn(&str) -> Option<pki::Root>,
+    now: OffsetDateTime,
+) -> Result<(), Error> {
+    let first = pki::first(&outside.accepted).to_owned();
+    match phase {
+        Phase::Settled => {
+            let Some(root) = root(&outside.root).filter(|_| !outside.ends) else { return Ok(()) };
+            let next = pki::new_intermediate(cluster, &root, now)?;
+            outside.accepted = first + &pki::anchor(cluster, &next, now)?;
+            outside.next = Some(Authority { certificate: next.certificate, key: next.key });
+            outside.exposed = false;
+        }
+        Phase::Announced => {
+            let Some(next) = outside.next.take() else { return Ok(()) };
+            outside.accepted = pki::each(&outside.accepted).skip(1).collect::<String>() + &first;
+            outside.intermediate = next;
+        }
+        Phase::Replaced => outside.accepted = first,
+    }
+    Ok(())
+}
+
+/// Completes a CA rotation: drops the external CA if it was replaced, or schedules that if a host was lost meanwhile.
+pub(crate) fn settle(outside: &mut Option<Outside>) {
+    outside.take_if(|outside| outside.ends);
+    if let Some(outside) = outside {
+        outside.ends = std::mem::take(&mut outside.lost);
+    }
+}
+
+/// The root that external clients currently trust.
+pub fn root(secrets: &ClusterSecrets) -> &str {
+    secrets.outside.as_ref().map_or(pki::first(&secrets.root_certificate), |outside| &outside.root)
+}
+
+/// The expected path of the external root's key, if that key is not in `directory`.
+pub fn missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
+    keyring::root(directory, root(secrets)).is_none().then(|| keyring::root_key_file(directory, root(secrets)))
+}
+
+/// Like [`missing_key`], but only if the key is required: the root stays, and its intermediate must be replaced.
+pub fn required_missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
+    secrets.outside.as_ref().filter(|outside| outside.exposed && !outside.ends)?;
+    missing_key(secrets, directory)
+}
+
+fn is_due(state: &ClusterState) -> bool {
+    Phase::of(&state.secrets) != Phase::Settled || !state.lost.is_empty()
+}
+
+/// Whether the pending or running CA rotation keeps the external root. `None` if there is no such rotation.
+pub fn pending_rotation_keeps_root(state: &ClusterState) -> Option<bool> {
+    is_due(state).then(|| state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends && !outside.lost))
+}
+
+/// The `hosts` that store keys with which an attacker could impersonate a client-facing server.
+pub fn trusted_with_keys<'h>(cluster: &Cluster, hosts: &'h [HostName]) -> Vec<&'h HostName> {
+    let (keepers, facts) = (keepers(cluster), Facts::default());
+    let serves = |host| {
+        let mut desired = components::on(cluster, host).flat_map(|c| c.desired(At { cluster, host, facts: &facts }));
+        desired.any(|resource| matches!(resource, Resource::Certificate(certificate) if certificate.serves_only))
+    };
+    hosts.iter().filter(|name| keepers.contains(name) || cluster.host(name).is_some_and(serves)).collect()
+}
+
+/// Records that removed hosts must be distrusted. A host that is removed cleanly deletes its keys. A lost host still
+/// has them, so external clients must not trust it either.
+pub fn shut_out(state: &mut ClusterState, before: &Cluster, hosts: &[HostName], lost: bool) {
+    let had_keys = !trusted_with_keys(before, hosts).is_empty();
+    let stays =
+        before.has_external_ca_clients() && pending_rotation_keeps_root(state) != Some(false) && !(lost && had_keys);
+    decide(&mut state.secrets, stays);
+    if let Some(outside) = &mut state.secrets.outside {
+        outside.exposed |= had_keys;
+    }
+    components::authorities::expose(&mut state.secrets, |own| (own.known_to)(before, hosts));
+    state.lost.retain(|name| !hosts.iter().any(|host| host.as_str() == name));
+    state.lost.extend(hosts.iter().map(HostName::to_string));
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::resource::Certificate;
+
+    use super::*;
+    use crate::credentials::rotation::{Renew, renew};
+    use crate::credentials::secrets::{Identities, fill, fill_and_issue, generate};
+
+    fn cluster() -> Cluster {
+        let offline = include_str!("../../../../examples/offline.yaml");
+        let with_worker = "    - { name: worker, address: 10.88.0.19, roles: [build] }\n  endpoints:";
+        model::parse(&offline.replace("  endpoints:", with_worker)).unwrap()
+    }
+
+    fn state() -> (ClusterState, pki::Root) {
+        let (secrets, root) = generate(&cluster(), OffsetDateTime::now_utc()).unwrap();
+        let state = serde_json::json!({ "cluster": "demo", "generation": 1, "file": "", "secrets": secrets });
+        (serde_json::from_value(state).unwrap(), root)
+    }
+
+    /// The certificate resource of this name on the primary of the bootstrap pair.
+    fn certificate(name: &str) -> Resource {
+        let (cluster, facts) = (&cluster(), &Facts::default());
+        let host = &cluster.hosts[0];
+        let mut all = components::on(cluster, host).flat_map(|c| c.desired(At { cluster, host, facts }));
+        all.find(|resource| matches!(resource, Resource::Certificate(c) if c.name == name)).unwrap()
+    }
+
+    /// Whether the holder of certificate `name` accepts certificate `shown`. Each side has its own version of the
+    /// secrets.
+    fn accepts((name, by): (&str, &ClusterSecrets), (shown, of): (&str, &ClusterSecrets)) -> bool {
+        let now = OffsetDateTime::now_utc();
+        let shown = fill_and_issue(&certificate(shown), of, &Identities::default(), now).unwrap();
+        let (Resource::Certificate(Certificate { root, .. }), Resource::Certificate(shown)) =
+            (fill(&certificate(name), by), shown)
+        else {
+            unreachable!()
+        };
+        let chain = shown.issued.unwrap().chain;
+        pki::each(&root)
+            .any(|root| pki::needs_renewal(&chain, true, root, &shown.common_name, &shown.subjects, now).is_none())
+    }
+
+    /// The secrets before a CA rotation and after each phase. Asserts that hosts trust the bootstrap pair throughout.
+    fn steps(first: &ClusterSecrets, outside: bool, root: Option<&pki::Root>) -> Vec<ClusterSecrets> {
+        let mut steps = vec![first.clone()];
+        for _ in 0..3 {
+            let (before, mut next) = (steps.last().unwrap(), steps.last().unwrap().clone());
+            let wanted = Renew::Authorities { outside, of_engines: false };
+            renew(&cluster(), &mut next, &wanted, |_| root.cloned(), OffsetDateTime::now_utc()).unwrap();
+            for (client, server) in [(before, &next), (&next, before), (&next, &next)] {
+                assert!(accepts(("host", client), ("server", server)));
+            }
+            steps.push(next);
+        }
+        steps
+    }
+
+    #[test]
+    fn external_clients_keep_their_root_until_it_is_rotated_too() {
+        let (ClusterState { secrets: first, .. }, root) = state();
+        for root in [None, Some(&root)] {
+            let once = steps(&first, false, root);
+            let twice = steps(&once[3], false, root);
+            assert!(once.iter().chain(&twice).all(|secrets| accepts(("host", &first), ("server", secrets))));
+            for (after, before) in [(&once[3], &first), (&twice[3], &once[3]), (&twice[3], &first)] {
+                assert!(!accepts(("agent", after), ("agent", before)));
+                assert_eq!(accepts(("host", after), ("server", before)), root.is_none());
+            }
+            assert!(!accepts(("agent", &twice[3]), ("server", &twice[3])));
+
+            let last = &steps(&twice[3], true, root)[3];
+            assert!(last.outside.is_none() && !accepts(("host", last), ("server", &twice[3])));
+        }
+    }
+
+    #[test]
+    fn only_a_lost_host_with_server_keys_rotates_the_external_root() {
+        let stays = |state: &ClusterState, host: &str, lost| {
+            let mut state = state.clone();
+            shut_out(&mut state, &cluster(), &[host.into()], lost);
+            pending_rotation_keeps_root(&state).unwrap()
+        };
+        let mut state = state().0;
+        for (host, when_lost) in [("node1", false), ("node2", false), ("worker", true)] {
+            assert_eq!((stays(&state, host, false), stays(&state, host, true)), (true, when_lost), "{host}");
+        }
+        // A clean removal does not cancel the root replacement that an earlier loss requires.
+        state.lost.push("node2".to_owned());
+        for earlier in [false, true, false] {
+            decide(&mut state.secrets, earlier);
+            assert_eq!(stays(&state, "worker", false), earlier);
+        }
+    }
+
+    #[test]
+    fn a_host_lost_during_a_rotation_rotates_the_external_root_in_the_next_one() {
+        let (mut state, root) = state();
+        let first = state.secrets.clone();
+        for (done, secrets) in steps(&first, false, Some(&root)).into_iter().enumerate().take(3).skip(1) {
+            (state.secrets, state.lost) = (secrets, vec![]);
+            shut_out(&mut state, &cluster(), &["node1".into()], true);
+            for _ in done..3 {
+                assert_eq!(pending_rotation_keeps_root(&state), Some(false));
+                let (wanted, now) =
+                    (Renew::Authorities { outside: true, of_engines: false }, OffsetDateTime::now_utc());
+                renew(&cluster(), &mut state.secrets, &wanted, |_| None, now).unwrap();
+                assert!(accepts(("host", &first), ("server", &state.secrets)));
+            }
+            assert_eq!((Phase::of(&state.secrets), pending_rotation_keeps_root(&state)), (Phase::Settled, Some(false)));
+        }
+    }
+
+    #[test]
+    fn keeping_the_external_root_needs_its_key_after_a_host_with_server_keys_leaves() {
+        let (directory, (mut state, root)) = (tempfile::tempdir().unwrap(), state());
+        for (host, lacks) in [("worker", false), ("node1", true), ("worker", true)] {
+            shut_out(&mut state, &cluster(), &[host.into()], false);
+            assert_eq!(required_missing_key(&state.secrets, directory.path()).is_some(), lacks, "{host}");
+        }
+        let replaced = &steps(&state.secrets, false, Some(&root))[3];
+        assert_eq!(required_missing_key(replaced, directory.path()), None);
+        keyring::save_root(directory.path(), &root, None, OffsetDateTime::now_utc()).unwrap();
+        assert_eq!(required_missing_key(&state.secrets, directory.path()), None);
+    }
+}

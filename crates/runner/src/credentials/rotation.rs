@@ -1,0 +1,311 @@
+//! Rotates secrets while the cluster runs: passwords in one run, CAs in three phases.
+//!
+//! Members authenticate each other with the root CA that they trust, and cannot all switch at the same moment. Every
+//! host therefore first trusts the new root alongside the old one. Then all certificates are reissued under the new
+//! root. Finally the old root is removed, which invalidates every certificate under it. Each phase is a separate
+//! `apply`.
+
+use std::collections::BTreeSet;
+
+use components::authorities;
+pub use components::authorities::Phase;
+use model::{Cluster, DatabaseMode};
+use secret::Secret;
+use time::OffsetDateTime;
+use wire::state::{Authority, ClusterSecrets, Outside};
+use wire::{ClusterState, Note, code};
+
+use crate::Error;
+use crate::credentials::external_ca;
+
+/// The secrets that a run rotates.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum Renew {
+    #[default]
+    Nothing,
+    /// The passwords of these accounts.
+    Passwords(Vec<String>),
+    /// The key that backups are encrypted to.
+    BackupKey,
+    /// The key that a component encrypts its data at rest with.
+    EncryptionKey,
+    /// Drops the other keys, after all data has been rewritten with the one `in_use`.
+    RetireEncryptionKeys { in_use: String },
+    /// The next phase of a CA rotation. The options apply in the first phase: `outside` also replaces the root for
+    /// external clients, and `of_engines` replaces all of the engines' CAs instead of only those that a removed host
+    /// knew.
+    Authorities { outside: bool, of_engines: bool },
+    /// Repeats the current phase on the hosts that have not completed it.
+    AsBegun,
+}
+
+impl Renew {
+    /// Whether the run is one of the three phases of a CA rotation.
+    pub fn is_ca_rotation(&self) -> bool {
+        matches!(self, Self::Authorities { .. } | Self::AsBegun)
+    }
+}
+
+/// The reminder of a CA rotation that is pending or in progress.
+pub fn owed(state: &ClusterState) -> Option<Note> {
+    let outside = match external_ca::pending_rotation_keeps_root(state)? {
+        true => "stays",
+        false if model::parse(&state.file).is_ok_and(|cluster| cluster.has_external_ca_clients()) => "goes",
+        false => "other",
+    };
+    let note = match Phase::of(&state.secrets) {
+        Phase::Settled => Note::new(code::AUTHORITY_OWED).with("hosts", state.lost.join(", ")),
+        Phase::Announced | Phase::Replaced => Note::new("authority-under-way"),
+    };
+    Some(note.with("outside", outside))
+}
+
+/// The advice to finish a rotation of an encryption key, which `apply` does not do.
+pub fn incomplete_key_rotation(cluster: &Cluster, secrets: &ClusterSecrets) -> Option<Note> {
+    authorities::all().find_map(|own| (own.incomplete_key_rotation)(cluster, secrets))
+}
+
+/// The names of the passwords that can be recreated: the file asks for them, and the operator does not give them.
+pub fn generated(cluster: &Cluster, given: &BTreeSet<String>) -> Vec<String> {
+    let own = cluster.database.iter().filter(|d| !matches!(d.mode, DatabaseMode::External { .. }));
+    let accounts = own.flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(cluster));
+    let names = accounts.map(str::to_owned).chain(cluster.service_secrets().map(|(name, _)| name));
+    let names = names.filter(|name| !components::release::is_administrator_secret(cluster, name));
+    names.filter(|name| !given.contains(name)).collect::<BTreeSet<_>>().into_iter().collect()
+}
+
+/// Rotates the `wanted` secrets. `root` looks up the key for a root certificate. Returns any new root, whose key must
+/// be saved before a host trusts it.
+pub fn renew(
+    cluster: &Cluster,
+    secrets: &mut ClusterSecrets,
+    wanted: &Renew,
+    root: impl Fn(&str) -> Option<pki::Root>,
+    now: OffsetDateTime,
+) -> Result<Option<pki::Root>, Error> {
+    match wanted {
+        Renew::Nothing | Renew::AsBegun => Ok(None),
+        Renew::Passwords(accounts) => {
+            if let Some(unknown) = accounts.iter().find(|account| !secrets.passwords.contains_key(*account)) {
+                let known = secrets.passwords.keys().cloned().collect::<Vec<_>>().join(", ");
+                return Err(Note::new(code::SECRET_UNKNOWN).with("name", unknown).with("known", known).into());
+            }
+            if let Some(why) =
+                accounts.iter().find_map(|name| authorities::all().find_map(|own| (own.no_password)(name)))
+            {
+                return Err(why.into());
+            }
+            secrets.passwords.retain(|account, _| !accounts.contains(account));
+            Ok(None)
+        }
+        Renew::BackupKey => {
+            let backup = secrets.backup.as_mut().ok_or_else(|| Note::new("backup-not-asked-for"))?;
+            // New backups are encrypted to the first key. The older keys stay to decrypt existing backups.
+            let keys = format!("{}\n{}\n", backup::seal::new_identity().expose(), backup.identity.expose().trim_end());
+            backup.identity = Secret::new(keys);
+            Ok(None)
+        }
+        Renew::EncryptionKey => {
+            for own in authorities::all() {
+                (own.add_encryption_key)(secrets);
+            }
+            Ok(None)
+        }
+        Renew::RetireEncryptionKeys { in_use } => {
+            authorities::all().try_for_each(|own| (own.retire_encryption_keys)(secrets, in_use))?;
+            Ok(None)
+        }
+        Renew::Authorities { outside, of_engines } => {
+            let phase = Phase::of(secrets);
+            if phase == Phase::Settled {
+                external_ca::decide(secrets, !outside && cluster.has_external_ca_clients());
+                authorities::expose(secrets, |own| if *of_engines { own.names } else { &[] });
+            }
+            if let Some(outside) = &mut secrets.outside {
+                external_ca::advance(&cluster.name, outside, phase, root, now)?;
+            }
+            authorities::all().try_for_each(|own| (own.advance)(&cluster.name, secrets, phase, now))?;
+            advance(&cluster.name, secrets, now)
+        }
+    }
+}
+
+fn advance(cluster: &str, secrets: &mut ClusterSecrets, now: OffsetDateTime) -> Result<Option<pki::Root>, Error> {
+    let ended = |text: &str| format!("{}\n", text.trim_end());
+    let first = ended(pki::first(&secrets.root_certificate));
+    secrets.forgetting = Phase::of(secrets) == Phase::Replaced;
+    match Phase::of(secrets) {
+        Phase::Settled => {
+            let root = pki::new_root(cluster, now)?;
+            let next = pki::new_intermediate(cluster, &root, now)?;
+            secrets.root_certificate = first + &ended(&root.certificate);
+            secrets.next_authority = Some(Authority { certificate: next.certificate, key: next.key });
+            return Ok(Some(root));
+        }
+        Phase::Announced => {
+            let new = secrets.root_certificate.get(first.len()..).unwrap_or_default();
+            secrets.root_certificate = ended(new) + &first;
+            if let Some(next) = secrets.next_authority.take() {
+                secrets.intermediate_certificate = next.certificate;
+                secrets.intermediate_key = next.key;
+            }
+        }
+        Phase::Replaced => {
+            secrets.root_certificate = first;
+            external_ca::settle(&mut secrets.outside);
+        }
+    }
+    Ok(None)
+}
+
+/// Renews expiring intermediate CAs if `root` finds the key of their root. The hosts' trust needs no change. Returns a
+/// warning for an intermediate that cannot be renewed.
+pub fn renew_intermediates(
+    cluster: &str,
+    secrets: &mut ClusterSecrets,
+    root: impl Fn(&str) -> Option<pki::Root>,
+    now: OffsetDateTime,
+) -> Option<Note> {
+    if Phase::of(secrets) != Phase::Settled {
+        return None;
+    }
+    let lasts = |above: &str, certificate: &mut String, key: &mut Secret, keeps_key: bool| {
+        let present = pki::Intermediate { certificate: certificate.clone(), key: key.clone() };
+        if pki::intermediate_needs_renewal(&present, above, now) != Some(pki::Reason::Expiring) {
+            return true;
+        }
+        let next = root(above).and_then(|root| match keeps_key {
+            true => pki::renew_intermediate(cluster, key, &root, now).ok(),
+            false => pki::new_intermediate(cluster, &root, now).ok(),
+        });
+        // Renewal does not help if the root expires just as soon.
+        let next = next.filter(|next| pki::intermediate_needs_renewal(next, above, now).is_none());
+        next.map(|next| (*certificate, *key) = (next.certificate, next.key)).is_some()
+    };
+    if !lasts(&secrets.root_certificate, &mut secrets.intermediate_certificate, &mut secrets.intermediate_key, false) {
+        return Some(Note::new("authority-expiring"));
+    }
+    let Outside { root: above, intermediate, .. } = secrets.outside.as_mut()?;
+    // Hosts trust this intermediate by its key, so the key is kept.
+    (!lasts(above, &mut intermediate.certificate, &mut intermediate.key, true))
+        .then(|| Note::new("authority-outside-expiring"))
+}
+
+#[cfg(test)]
+mod tests {
+    use time::Duration;
+
+    use super::*;
+    use crate::credentials::secrets::generate;
+
+    #[test]
+    fn provided_passwords_are_not_generated() {
+        assert_eq!(generated(&cluster(), &BTreeSet::new()), ["platform"]);
+        let given = BTreeSet::from(["platform".to_owned()]);
+        assert_eq!(generated(&cluster(), &given), [""; 0]);
+    }
+
+    fn cluster() -> Cluster {
+        model::parse(model::preset(model::Preset::ThreeNode)).unwrap()
+    }
+
+    /// Whether a host with the secrets `by` accepts a certificate that was issued with the secrets `of`.
+    fn accepts(by: &ClusterSecrets, of: &ClusterSecrets, now: OffsetDateTime) -> bool {
+        let intermediate =
+            pki::Intermediate { certificate: of.intermediate_certificate.clone(), key: of.intermediate_key.clone() };
+        let subjects = ["node1".to_owned()];
+        let issued = pki::issue(&intermediate, "node1.demo", &subjects, now).unwrap();
+        pki::each(&by.root_certificate)
+            .any(|root| pki::needs_renewal(&issued.chain, true, root, "node1.demo", &subjects, now).is_none())
+    }
+
+    /// Hosts switch one at a time, so each must accept hosts in the previous and in the next phase.
+    #[test]
+    fn neighbouring_steps_accept_each_other_and_the_last_refuses_the_first() {
+        let (cluster, now) = (cluster(), OffsetDateTime::now_utc());
+        let (first, old_root) = generate(&cluster, now).unwrap();
+        let mut steps = vec![first];
+        let mut made = Vec::new();
+        for expected in [Phase::Announced, Phase::Replaced, Phase::Settled] {
+            let mut next = steps.last().unwrap().clone();
+            made.extend(
+                renew(&cluster, &mut next, &Renew::Authorities { outside: true, of_engines: false }, |_| None, now)
+                    .unwrap(),
+            );
+            assert_eq!(Phase::of(&next), expected);
+            steps.push(next);
+        }
+        for pair in steps.windows(2) {
+            assert!(accepts(&pair[0], &pair[1], now) && accepts(&pair[1], &pair[0], now));
+        }
+        let (first, last) = (&steps[0], &steps[3]);
+        assert!(accepts(last, last, now) && !accepts(last, first, now) && !accepts(first, last, now));
+        assert_eq!(made.len(), 1, "one new root, made at the first step");
+        assert_eq!(last.root_certificate.trim_end(), made[0].certificate.trim_end());
+        assert_ne!(last.root_certificate, old_root.certificate);
+    }
+
+    #[test]
+    fn an_expiring_intermediate_is_renewed_if_the_root_key_is_available() {
+        let (cluster, begun) = (cluster(), OffsetDateTime::now_utc());
+        let (secrets, root) = generate(&cluster, begun).unwrap();
+        let after = |years: i64, root: Option<pki::Root>| {
+            let mut later = secrets.clone();
+            let told = renew_intermediates("demo", &mut later, |_| root.clone(), begun + Duration::days(365 * years));
+            (told.map(|note| note.code), later.intermediate_certificate != secrets.intermediate_certificate)
+        };
+        assert_eq!(after(3, Some(root.clone())), (None, false));
+        assert_eq!(after(4, Some(root.clone())), (None, true));
+        assert_eq!(after(4, None), (Some("authority-expiring".to_owned()), false));
+        assert_eq!(after(11, Some(root)), (Some("authority-expiring".to_owned()), false));
+    }
+
+    #[test]
+    fn an_expiring_external_intermediate_is_renewed_with_the_same_key() {
+        let (cluster, begun) = (cluster(), OffsetDateTime::now_utc());
+        let (mut former, root) = generate(&cluster, begun).unwrap();
+        external_ca::decide(&mut former, true);
+        let later = begun + Duration::days(365 * 4);
+        let mut secrets = ClusterSecrets { outside: former.outside.clone(), ..generate(&cluster, later).unwrap().0 };
+        assert_eq!(
+            renew_intermediates("demo", &mut secrets, |_| None, later).unwrap().code,
+            "authority-outside-expiring"
+        );
+        let find_root = |certificate: &str| (certificate == root.certificate).then(|| root.clone());
+        assert_eq!(renew_intermediates("demo", &mut secrets, find_root, later), None);
+        let [before, after] = [former, secrets].map(|secrets| secrets.outside.unwrap().intermediate);
+        assert!(before.certificate != after.certificate && pki::fits(&after.certificate, &before.key));
+    }
+
+    #[test]
+    fn a_backup_key_rotation_keeps_the_old_keys() {
+        let file = model::preset(model::Preset::Single);
+        let backup = "single: {}\n    backup: { to: { directory: { path: /mnt/backup } } }\n#";
+        let with_backups = model::parse(&file.replace("single: {}", backup)).unwrap();
+        let now = OffsetDateTime::now_utc();
+        let (mut secrets, _) = generate(&with_backups, now).unwrap();
+        assert!(renew(&with_backups, &mut secrets, &Renew::BackupKey, |_| None, now).is_err(), "there are none yet");
+        crate::credentials::secrets::complete(&with_backups, &mut secrets, &Default::default());
+        let mut recipients = vec![];
+        for _ in 0..3 {
+            let keys = secrets.backup.as_ref().unwrap().identity.clone();
+            recipients.insert(0, backup::seal::recipient(&keys).unwrap());
+            let each = keys.expose().lines().map(|key| backup::seal::recipient(&Secret::new(key.to_owned())).unwrap());
+            assert_eq!(each.collect::<Vec<_>>(), recipients);
+            renew(&with_backups, &mut secrets, &Renew::BackupKey, |_| None, now).unwrap();
+        }
+    }
+
+    #[test]
+    fn only_passwords_of_existing_accounts_are_rotated() {
+        let (cluster, now) = (cluster(), OffsetDateTime::now_utc());
+        let (mut secrets, _) = generate(&cluster, now).unwrap();
+        crate::credentials::secrets::complete(&cluster, &mut secrets, &Default::default());
+        let before = secrets.passwords["platform"].clone();
+        let wanted = |name: &str| Renew::Passwords(vec![name.to_owned()]);
+        assert!(renew(&cluster, &mut secrets, &wanted("nobody"), |_| None, now).is_err());
+        renew(&cluster, &mut secrets, &wanted("platform"), |_| None, now).unwrap();
+        crate::credentials::secrets::complete(&cluster, &mut secrets, &Default::default());
+        assert_ne!(secrets.passwords["platform"].expose(), before.expose());
+    }
+}

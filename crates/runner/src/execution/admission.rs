@@ -1,0 +1,303 @@
+//! Admission checks before a run writes anything: refuses hosts that are not ready, and files that cannot be applied.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use components::ClusterFacts;
+use futures_util::future::join_all;
+use model::{Cluster, HostName};
+use planner::preflight::{self, Finding};
+use planner::select::Selection;
+use planner::{Plan, check};
+use secret::Secret;
+use tokio::task::JoinSet;
+use wire::{FactQuery, Facts, Note, query};
+
+use crate::Error;
+use crate::connection::call;
+use crate::connection::fleet::{Fleet, ask_hosts, comma_separated, successes};
+use crate::connection::link::Link;
+use crate::credentials::secrets;
+use crate::execution::options::ApplyOptions;
+use crate::images::engines::Source;
+use crate::observe::facts;
+use crate::observe::facts::{Answers, FACTS_LIMIT};
+
+/// The delay before the hosts are observed a second time to confirm a refusal.
+const RECHECK_DELAY: Duration = Duration::from_secs(3);
+
+/// Refuses to bootstrap a cluster on hosts that are not ready: a virtual IP or port is in use, or clocks disagree. An
+/// unreachable host is not an error, because the others can start without it.
+pub async fn require_ready(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    clocks: &facts::FleetFacts,
+    passwords: &BTreeMap<String, Secret>,
+    mut early_preflight: EarlyPreflight,
+) -> Result<(), Error> {
+    let answers = match early_preflight.join_next().await {
+        Some(Ok(answers)) => answers,
+        _ => ask_preflight(cluster, &fleet.links, passwords, &all_hosts(cluster)).await,
+    };
+    match preflight_errors(cluster, &facts::told(fleet, answers).facts, clocks) {
+        none if none.is_empty() => Ok(()),
+        findings => Err(Error::NotReady(findings)),
+    }
+}
+
+/// Preflight queries that were sent before it is known whether the run bootstraps a cluster.
+/// Holds at most one task. Dropping it aborts the task, which would otherwise keep the connections open.
+pub type EarlyPreflight = JoinSet<Answers>;
+
+/// Detecting a virtual IP conflict takes a second. Hosts that needed an upload of the binary are most likely new, so
+/// their preflight runs in parallel with the other queries.
+pub fn start_early_preflight(cluster: &Cluster, fleet: &Fleet, passwords: &BTreeMap<String, Secret>) -> EarlyPreflight {
+    let new = !fleet.links.is_empty() && fleet.links.values().all(|link| link.uploaded().is_some());
+    let (cluster, links, passwords) = (cluster.clone(), fleet.links.clone(), passwords.clone());
+    new.then_some(async move { ask_preflight(&cluster, &links, &passwords, &all_hosts(&cluster)).await })
+        .into_iter()
+        .collect()
+}
+
+fn all_hosts(cluster: &Cluster) -> Vec<HostName> {
+    cluster.hosts.iter().map(|h| h.name.clone()).collect()
+}
+
+/// Checks the engine versions when the cluster switches from an image to packages, or from packages to an image.
+pub async fn check_engine_source(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    facts: &BTreeMap<HostName, Facts>,
+) -> Result<BTreeSet<Note>, Error> {
+    let cluster = &options.cluster;
+    let newest = crate::state::revision::newest(facts);
+    let given = wire::engines::ImageSet::new(
+        crate::images::engines::files(options.engines.as_ref()).iter().map(|it| &it.image),
+    );
+    let (images, to_packages) = match (&options.engines, &given, newest.map(|state| &state.engines)) {
+        (Some(Source::Packages), _, Some(Some(stored))) => (stored, true),
+        (_, Some(given), Some(None)) => (given, false),
+        _ => return Ok(BTreeSet::new()),
+    };
+    let queries = |host: &model::Host| preflight::offer(cluster, host).into_iter().collect();
+    let found = facts::facts(cluster, fleet, FACTS_LIMIT, queries).await;
+    let mut notes = BTreeSet::new();
+    let hosts = cluster.hosts.iter().filter_map(|h| Some((h, found.facts.get(&h.name)?)));
+    // The packages of a new host have opened no data.
+    for (host, facts) in hosts.filter(|(_, facts)| to_packages || facts.cluster.is_some()) {
+        let (offered, image) = (preflight::offered(cluster, host, facts), images.nearest(facts.architecture));
+        let (packaged, imaged) = (|name: &str| offered?.get(name).cloned(), |name: &str| image.version(name));
+        let judged = match to_packages {
+            true => preflight::upgrade(cluster, &imaged, &packaged),
+            false => preflight::upgrade(cluster, &packaged, &imaged),
+        };
+        notes.extend(judged.map_err(|note| Error::AtHost { host: host.name.clone(), note })?);
+    }
+    Ok(notes)
+}
+
+/// Sends the preflight queries to `hosts`.
+async fn ask_preflight(
+    cluster: &Cluster,
+    links: &BTreeMap<HostName, Link>,
+    passwords: &BTreeMap<String, Secret>,
+    hosts: &[HostName],
+) -> Answers {
+    let queries = |host: &model::Host| {
+        // The other hosts report only their versions, because new hosts must not be older.
+        let versions = || preflight::offer(cluster, host).into_iter().collect();
+        let asked = if hosts.contains(&host.name) { preflight::queries(cluster, host) } else { versions() };
+        asked.into_iter().map(|l| secrets::fill_query(l, passwords)).collect::<Vec<_>>()
+    };
+    facts::ask_facts(cluster, links, FACTS_LIMIT, queries).await
+}
+
+fn preflight_errors(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, clocks: &facts::FleetFacts) -> Vec<Finding> {
+    let mut findings = preflight::preflight(cluster, facts, &BTreeMap::new(), &clocks.skew_ms);
+    findings.retain(|f| f.severity == preflight::Severity::Error);
+    findings
+}
+
+/// The preflight errors of these new hosts, for use before another host is removed in their favour. It does not matter
+/// that their engines' groups would refuse them now: the old member has yet to leave.
+pub async fn keeps_out(options: &ApplyOptions, fleet: &mut Fleet, hosts: &[HostName]) -> Vec<Finding> {
+    let cluster = &options.cluster;
+    let seen = facts::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
+    let answers = ask_preflight(cluster, &fleet.links, &BTreeMap::new(), hosts).await;
+    let view = ClusterFacts { cluster, facts: &facts::told(fleet, answers).facts, recover_with: None };
+    let mut findings = new_host_findings(hosts, view, &seen, &Selection::default());
+    let gap = crate::actions::registry::served_gaps(cluster, fleet, &seen.facts, hosts).await.binaries;
+    findings.extend(gap.map(|note| Finding { severity: preflight::Severity::Error, host: None, note }));
+    findings
+}
+
+/// The errors that concern the new hosts themselves, not the groups that they join.
+fn new_host_findings(
+    hosts: &[HostName],
+    view: ClusterFacts<'_>,
+    clocks: &facts::FleetFacts,
+    of: &Selection,
+) -> Vec<Finding> {
+    let mut findings = preflight_errors(view.cluster, view.facts, clocks);
+    findings.retain(|f| {
+        f.host.as_ref().is_some_and(|host| hosts.contains(host))
+            && f.note.code.starts_with(wire::code::PREFLIGHT_PREFIX)
+    });
+    if findings.is_empty() { preflight::refused_on(view, hosts, of) } else { findings }
+}
+
+/// Fails if the run cannot start because hosts are unreachable. This precedes the checks of the components, which would
+/// report the consequences instead, and advise recovery.
+pub fn require_reachable(options: &ApplyOptions, fleet: &Fleet, facts: &BTreeMap<HostName, Facts>) -> Result<(), Note> {
+    if matches!(options.renew, crate::credentials::rotation::Renew::Authorities { .. }) && !fleet.absent.is_empty() {
+        let hosts = comma_separated(fleet.absent.keys());
+        return Err(fleet.explain(Note::new("authority-needs-all").with("hosts", hosts)));
+    }
+    // An unreachable new host has an error of its own: its address is probably mistyped.
+    let adds_absent_host = || {
+        let added = preflight::applied(facts.values()).map(|applied| planner::leave::added(&applied, &options.cluster));
+        added.into_iter().flatten().any(|host| fleet.absent.contains_key(&host.name))
+    };
+    crate::state::lock::require_reachable_majority(&options.cluster, fleet)
+        .or_else(|note| if adds_absent_host() { Ok(()) } else { Err(note) })
+}
+
+/// Warnings about faults that no step repairs. A run needs no round trip for them: its final probes report them.
+pub async fn fault_warnings(cluster: &Cluster, fleet: &Fleet) -> Vec<Note> {
+    let request = |host: &model::Host| {
+        let probes: Vec<_> =
+            components::on(cluster, host).flat_map(|c| c.monitoring().plan_probes(cluster, host)).collect();
+        (!probes.is_empty()).then(|| call::probe(probes))
+    };
+    let reports = successes(ask_hosts(cluster, &fleet.links, FACTS_LIMIT, request).await);
+    components::all().iter().filter_map(|c| c.monitoring().plan_warning(&reports)).collect()
+}
+
+/// Preflight warnings about the operator's own programs, on the hosts where the plan changes one.
+pub async fn rollout_warnings(cluster: &Cluster, fleet: &Fleet, plan: &Plan) -> Vec<Note> {
+    let of_step = async |step: &planner::Step| {
+        let (component, host) = (components::by_id(&step.component)?, cluster.host(&step.host)?);
+        let mut queries = component.preflight().extra_queries(cluster, host);
+        // The package sources say nothing about packages that come from an image.
+        let mut resources =
+            plan.steps.iter().filter(|other| other.host == step.host).flat_map(|other| &other.resources);
+        if resources.any(|resource| matches!(resource, wire::Resource::Package { image: Some(_), .. })) {
+            queries.retain(|query| !matches!(query, FactQuery::Offered(_)));
+        }
+        let link = fleet.links.get(&step.host).filter(|_| !queries.is_empty())?;
+        let facts = link.call(call::facts(queries), FACTS_LIMIT).await.ok()?;
+        let findings = component.preflight().host_findings(components::At { cluster, host, facts: &facts }).into_iter();
+        let notes =
+            findings.map(|found| Note::new("plan-on-host").with("host", &host.name).with_note("warning", &found.note));
+        Some(notes.collect::<Vec<_>>())
+    };
+    let steps =
+        plan.steps.iter().filter(|step| components::by_id(&step.component).is_some_and(|c| c.descriptor().rolls_back));
+    let one_per_host: BTreeMap<_, _> = steps.map(|step| ((&step.host, &step.component), step)).collect();
+    join_all(one_per_host.into_values().map(of_step)).await.into_iter().flatten().flatten().collect()
+}
+
+/// Refuses recovery from one survivor while a host that was removed from the file still answers on its network. That
+/// host would keep running alongside this cluster, with the same data and addresses.
+async fn require_removed_hosts_down(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    survivor: &HostName,
+    facts: &BTreeMap<HostName, Facts>,
+) -> Result<(), Error> {
+    let left = preflight::left(cluster, facts);
+    if left.is_empty() {
+        return Ok(());
+    }
+    let asks = || left.iter().map(|host| query::answers(host.address).into()).collect();
+    let queries = |host: &model::Host| if host.name == *survivor { asks() } else { vec![] };
+    let found = facts::facts(cluster, fleet, FACTS_LIMIT, queries).await;
+    let answers = |host: &model::Host| found.facts.get(survivor)?.get(&query::answers(host.address))?.as_ref();
+    match left.iter().find(|host| answers(host).is_some()) {
+        Some(host) => {
+            Err(Note::new("recover-host-answers").with("host", &host.name).with("address", host.address).into())
+        }
+        None => Ok(()),
+    }
+}
+
+/// Refuses a file that cannot be applied completely, before anything is written on any host.
+///
+/// Hosts are not observed atomically: a member that is starting may appear to have no data, while another member
+/// already lists it. A refusal must therefore be observed twice.
+///
+/// Returns the warnings to show before the plan is confirmed.
+pub async fn check_feasible(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    fleet_facts: &mut facts::FleetFacts,
+) -> Result<Vec<Note>, Error> {
+    let refusals = |facts: &BTreeMap<HostName, Facts>| {
+        preflight::refusals(&options.cluster, facts, options.recover_with.as_ref(), &options.selection)
+    };
+    let of_new = preflight::of_new(&options.cluster, &fleet_facts.facts);
+    if !of_new.is_empty() {
+        let queries = |host: &model::Host| of_new.get(&host.name).cloned().unwrap_or_default();
+        let mut asked = fleet.links.clone();
+        asked.retain(|host, _| of_new.contains_key(host));
+        let answers = facts::ask_facts(&options.cluster, &asked, FACTS_LIMIT, queries).await;
+        let mut facts = fleet_facts.facts.clone();
+        facts.extend(facts::told(fleet, answers).facts);
+        let mut taken = preflight::taken(&options.cluster, &facts);
+        if taken.is_empty() {
+            let view =
+                ClusterFacts { cluster: &options.cluster, facts: &facts, recover_with: options.recover_with.as_ref() };
+            taken = preflight::refused_on(view, &Vec::from_iter(of_new.into_keys()), &options.selection);
+        }
+        if !taken.is_empty() {
+            return Err(Error::NotReady(taken));
+        }
+    }
+    if let Some(survivor) = &options.recover_with {
+        require_removed_hosts_down(&options.cluster, fleet, survivor, &fleet_facts.facts).await?;
+    }
+    let mut notes = Vec::from_iter(check_engine_source(options, fleet, &fleet_facts.facts).await?);
+    let newcomers = preflight::newcomers(&options.cluster, &fleet_facts.facts);
+    if !newcomers.is_empty() {
+        let answers = ask_preflight(&options.cluster, &fleet.links, &options.passwords, &newcomers).await;
+        let facts = &facts::told(fleet, answers).facts;
+        let view = ClusterFacts { cluster: &options.cluster, facts, recover_with: options.recover_with.as_ref() };
+        let findings = new_host_findings(&newcomers, view, fleet_facts, &options.selection);
+        if !findings.is_empty() {
+            return Err(Error::NotReady(findings));
+        }
+        let gaps = crate::actions::registry::served_gaps(&options.cluster, fleet, &fleet_facts.facts, &newcomers).await;
+        gaps.binaries.map_or(Ok(()), Err)?;
+        // The new host may have another package source, or need no package.
+        notes.extend(gaps.packages);
+    }
+    if refusals(&fleet_facts.facts).is_empty() {
+        return Ok(notes);
+    }
+    tokio::time::sleep(RECHECK_DELAY).await;
+    *fleet_facts = facts::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
+    match refusals(&fleet_facts.facts) {
+        none if none.is_empty() => Ok(notes),
+        refusals => Err(not_ready(refusals, fleet)),
+    }
+}
+
+/// Refuses a run, and adds the root cause to the first finding that follows from an unreachable host.
+pub fn not_ready(mut findings: Vec<Finding>, fleet: &Fleet) -> Error {
+    let follows = |finding: &&mut Finding| {
+        finding.note.args.contains_key("absent")
+            || finding.host.as_ref().is_some_and(|host| fleet.absent.contains_key(host))
+    };
+    if let Some(finding) = findings.iter_mut().find(follows) {
+        finding.note = fleet.explain(finding.note.clone());
+    }
+    Error::NotReady(findings)
+}
+
+pub fn checked(plan: &Plan) -> Result<(), Error> {
+    let flaws = check::check(plan);
+    if flaws.is_empty() {
+        return Ok(());
+    }
+    Err(Error::Flawed(flaws.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")))
+}

@@ -1,0 +1,461 @@
+//! A run in two halves: [`prepare`] observes, locks and plans; [`PreparedRun::execute`] commits the file, executes the
+//! plan and verifies the cluster.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use model::HostName;
+use planner::health::{Health, State};
+use planner::select::{Selection, select};
+use planner::slow::SlowHosts;
+use planner::{Plan, preflight, tolerance};
+use serde::Serialize;
+use time::OffsetDateTime;
+use wire::state::ClusterSecrets;
+use wire::{ClusterState, Facts, LockRequest, Note, code};
+
+use crate::Error;
+use crate::actions::maintenance;
+use crate::connection::fleet::Fleet;
+use crate::credentials::rotation::{Phase, owed};
+use crate::credentials::secrets;
+pub use crate::execution::admission::checked;
+use crate::execution::admission::{
+    check_feasible, fault_warnings, require_reachable, require_ready, rollout_warnings, start_early_preflight,
+};
+pub use crate::execution::options::{ApplyOptions, tell};
+use crate::execution::passes::{Passes, selected};
+use crate::execution::settle::{Settle, settle};
+use crate::execution::steps::{Event, Run, StepOutcome};
+use crate::execution::vip_transition::transition_cluster;
+use crate::images::copy::ImageCopy;
+use crate::images::engines::{assign, plan_image_copies, upload_during, upload_images};
+use crate::observe::facts;
+use crate::observe::facts::FACTS_LIMIT;
+use crate::observe::health::status;
+use crate::state::commit::{Intended, commit, intended};
+use crate::state::journal::Journal;
+use crate::state::lock::{Renewer, explain, fence, granted, next_token, release, release_partial_grants, require_free};
+use crate::state::progress::{RunProgress, addressed, ends, take_untouched};
+use crate::state::revision::keepers;
+
+/// How long the cluster may take to settle after the last step.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(45);
+/// The same after a run that changed nothing or is incomplete: waiting would not bring up the missing parts.
+const SHORT_SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
+/// For the probes after a run that was stopped.
+const FINAL_PROBE_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// What a run did and how it left the cluster.
+#[derive(Debug, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Report {
+    pub run: String,
+    pub directory: PathBuf,
+    pub generation: u64,
+    pub outcomes: BTreeMap<String, StepOutcome>,
+    pub absent: BTreeMap<HostName, Note>,
+    pub leftovers: BTreeMap<HostName, Vec<String>>,
+    pub health: Health,
+    pub round_trips: BTreeMap<HostName, u64>,
+    /// For hosts without a step: the round trips that were repeated while the cluster settled.
+    pub settling_retries: BTreeMap<HostName, u64>,
+    pub elapsed_ms: u64,
+    /// The operator declined the plan: nothing was done.
+    pub declined: bool,
+    /// The operator requested a stop, even if all steps completed.
+    #[serde(skip)]
+    pub stopped: bool,
+    /// The stop request came before the last pass had ended, so another pass may have had more to do.
+    #[serde(skip)]
+    pub cut_short: bool,
+}
+
+impl Report {
+    /// Whether every step got done.
+    pub fn complete(&self) -> bool {
+        self.outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }))
+    }
+}
+
+/// The result of [`plan_only`].
+pub struct Planned {
+    pub plan: Plan,
+    pub generation: u64,
+    pub facts: BTreeMap<HostName, Facts>,
+}
+
+/// Observes and plans without changing anything.
+pub async fn plan_only(options: &ApplyOptions, fleet: &mut Fleet) -> Result<Planned, Error> {
+    let mut fleet_facts = facts::facts(&options.cluster, fleet, FACTS_LIMIT, |_| vec![]).await;
+    let Intended { state, notes, .. } = intended(options, &fleet_facts.facts).map_err(|error| match error {
+        Error::Noted(note) if note.code == code::STATE_MISSING => fleet.explain(note).into(),
+        other => other,
+    })?;
+    let notes = [notes, check_feasible(options, fleet, &mut fleet_facts).await?].concat();
+    let (plan, _) =
+        facts::compare(&options.cluster, fleet, &fleet_facts.facts, &state, options.wanted(&state), None).await;
+    checked(&plan)?;
+    require_installable(options, &plan, &state, &fleet_facts)?;
+    let mut plan = select(plan, &options.selection);
+    plan.remarks.extend(notes);
+    plan.remarks.extend(fault_warnings(&options.cluster, fleet).await);
+    add_tolerance_remarks(options, &mut plan, &fleet_facts);
+    review(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
+    crate::execution::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
+    validate_transition(options, fleet, &mut plan, &fleet_facts.facts, &state).await?;
+    Ok(Planned { plan, generation: state.generation, facts: fleet_facts.facts })
+}
+
+/// Validates the temporary files with which changing virtual IPs are served at both addresses, and announces the steps
+/// that this adds to the plan.
+async fn validate_transition(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    plan: &mut Plan,
+    facts: &BTreeMap<HostName, Facts>,
+    state: &ClusterState,
+) -> Result<(), Error> {
+    if plan.is_empty() || options.selection != Selection::default() {
+        return Ok(());
+    }
+    let Some(between) = transition_cluster(&options.cluster, state, facts.values().map(|f| &f.progress)) else {
+        return Ok(());
+    };
+    let (full, _) = facts::compare(&between, fleet, facts, state, options.wanted(state), None).await;
+    let mut transition = select(full, &planner::moving::first(&between));
+    crate::execution::validate::plan(&between, &fleet.links, &mut transition, &state.secrets).await?;
+    let additional = transition.steps.iter().filter(|step| plan.step(&step.id).is_none()).count();
+    if additional > 0 {
+        plan.remarks.push(Note::new("plan-address-steps").with("steps", additional));
+    }
+    Ok(())
+}
+
+/// Checks the selected steps against the hosts and adds warnings. Returns the image copies that must precede the steps.
+pub(crate) async fn review(
+    options: &ApplyOptions,
+    fleet: &Fleet,
+    plan: &mut Plan,
+    facts: &BTreeMap<HostName, Facts>,
+    state: &ClusterState,
+) -> Result<Vec<ImageCopy>, Error> {
+    let (source, signer) = (options.engines.as_ref(), options.cluster.signer());
+    let image_copies = plan_image_copies(&fleet.links, plan, state.engines.as_ref(), source, signer).await?;
+    crate::actions::pause::check_plan(plan, fleet, facts).await?;
+    maintenance::check_plan(&options.cluster, plan, facts)?;
+    let warnings = rollout_warnings(&options.cluster, fleet, plan).await;
+    plan.remarks.extend(image_copies.iter().map(ImageCopy::note).chain(warnings));
+    Ok(image_copies)
+}
+
+/// Adds remarks on the failure tolerance that is lost while the selected steps run.
+fn add_tolerance_remarks(options: &ApplyOptions, plan: &mut Plan, seen: &facts::FleetFacts) {
+    if !plan.is_empty()
+        && let Some(before) = preflight::applied(seen.facts.values())
+    {
+        let notes = tolerance::of_plan(&before, &options.cluster, plan);
+        plan.remarks.extend(notes);
+    }
+}
+
+/// Refuses a plan that hosts cannot carry out, before anything is written.
+pub(crate) fn require_installable(
+    options: &ApplyOptions,
+    plan: &Plan,
+    state: &ClusterState,
+    seen: &facts::FleetFacts,
+) -> Result<(), Error> {
+    let known = |kept: &ClusterState| {
+        (&kept.secrets.intermediate_certificate, &kept.secrets.next_authority)
+            == (&state.secrets.intermediate_certificate, &state.secrets.next_authority)
+    };
+    let mut clocks = preflight::certificate_clock_errors(&options.cluster, plan, &seen.skew_ms);
+    if clocks.is_empty() && !seen.facts.values().filter_map(|f| f.state.as_ref()).any(known) {
+        clocks = preflight::outvoted(&options.cluster, &seen.skew_ms);
+    }
+    match [preflight::uninstallable(plan, &seen.facts), preflight::unterminated_blocks(plan), clocks].concat() {
+        none if none.is_empty() => Ok(()),
+        refusals => Err(Error::NotReady(refusals)),
+    }
+}
+
+/// A validated plan under the run lock. No host has been changed yet, so the caller can have the plan confirmed.
+///
+/// Dropping it closes its connections, upon which the hosts release the lock.
+pub struct PreparedRun {
+    options: ApplyOptions,
+    fleet: Fleet,
+    fleet_facts: facts::FleetFacts,
+    journal: Arc<Journal>,
+    locked: Locked,
+    reviewed: Reviewed,
+    /// The duration of [`prepare`]. The time until confirmation does not count towards the run's.
+    took: Duration,
+}
+
+/// Observes the hosts, takes the run lock and validates the plan.
+pub async fn prepare(options: ApplyOptions, mut fleet: Fleet) -> Result<PreparedRun, Error> {
+    let begun = Instant::now();
+    let journal = Arc::new(Journal::begin(&options.directory, OffsetDateTime::now_utc())?);
+    let keepers = keepers(&options.cluster);
+    let passwords = &options.passwords;
+    let early_preflight = start_early_preflight(&options.cluster, &fleet, passwords);
+    let mut fleet_facts = facts::facts(&options.cluster, &mut fleet, FACTS_LIMIT, |host| {
+        components::external_query(&options.cluster, host)
+            .map(|l| secrets::fill_query(l, passwords))
+            .into_iter()
+            .collect()
+    })
+    .await;
+    require_reachable(&options, &fleet, &fleet_facts.facts)?;
+    let Intended { state, new, root, notes } = intended(&options, &fleet_facts.facts)?;
+    tell(&options, notes);
+    let known = fleet_facts.facts.values().filter_map(|f| f.state.as_ref()).map(|s| s.generation).max();
+    let refusals = preflight::external_refusals(&options.cluster, &fleet_facts.facts, known == Some(state.generation));
+    if new {
+        let assigned = assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref());
+        let preflight = require_ready(&options.cluster, &mut fleet, &fleet_facts, passwords, early_preflight);
+        upload_during(assigned, preflight).await?;
+    } else if !refusals.is_empty() {
+        return Err(Error::NotReady(refusals));
+    }
+    tell(&options, check_feasible(&options, &mut fleet, &mut fleet_facts).await?);
+    require_free(&keepers, &fleet.links, &fleet_facts.facts).await?;
+    let token = next_token(&fleet_facts.facts);
+
+    let acquire = |host: &HostName| LockRequest::Acquire {
+        token,
+        holder: options.holder.clone(),
+        run: journal.run.clone(),
+        control: keepers.contains(host),
+    };
+    let (full, granted_by) = facts::compare(
+        &options.cluster,
+        &mut fleet,
+        &fleet_facts.facts,
+        &state,
+        options.wanted(&state),
+        Some(&acquire),
+    )
+    .await;
+    if let Err(note) = granted(&keepers, &granted_by) {
+        release_partial_grants(&fleet.links, &granted_by, token).await;
+        return Err(explain(&fleet, note).into());
+    }
+    // Only now: without the lock, an unfinished step could belong to a run that is still active.
+    for entry in fleet_facts.facts.values().flat_map(|f| f.unfinished.clone()) {
+        journal.log(&format!("{} was interrupted in run {}", entry.step, entry.run));
+        let _ = options.events.send(Event::Resumed { entry });
+    }
+    fence(&fleet.links, &granted_by, token).await;
+    let renewer = Renewer::start(fleet.links.clone(), keepers.clone(), token);
+    match review_locked(&options, &mut fleet, &fleet_facts, &state, full, &journal).await {
+        Ok(reviewed) => {
+            let locked = Locked { state, root, token, keepers, renewer };
+            Ok(PreparedRun { options, fleet, fleet_facts, journal, locked, reviewed, took: begun.elapsed() })
+        }
+        Err(error) => {
+            drop(renewer);
+            release(&fleet.links, token).await;
+            Err(error)
+        }
+    }
+}
+
+impl PreparedRun {
+    /// The steps that [`Self::execute`] starts with.
+    pub fn plan(&self) -> &Plan {
+        &self.reviewed.plan
+    }
+
+    /// Commits the file, executes the plan, verifies the cluster and releases the lock.
+    pub async fn execute(self) -> Result<Report, Error> {
+        self.finish(false).await
+    }
+
+    /// Releases the lock without changing anything, and records that in the journal.
+    pub async fn decline(self) -> Result<Report, Error> {
+        self.finish(true).await
+    }
+
+    async fn finish(self, declined: bool) -> Result<Report, Error> {
+        let Self { options, mut fleet, mut fleet_facts, journal, locked, reviewed, took } = self;
+        let (resumed, token) = (Instant::now(), locked.token);
+        match run_locked(&options, &mut fleet, &mut fleet_facts, locked, reviewed, &journal, declined).await {
+            Ok(mut report) => {
+                report.elapsed_ms = u64::try_from((took + resumed.elapsed()).as_millis()).unwrap_or(u64::MAX);
+                journal.keep("report.json", &report)?;
+                Ok(report)
+            }
+            Err(error) => {
+                release(&fleet.links, token).await;
+                Err(error)
+            }
+        }
+    }
+}
+
+/// What a run holds once it has the lock.
+struct Locked {
+    state: ClusterState,
+    root: Option<pki::Root>,
+    token: u64,
+    keepers: Vec<HostName>,
+    renewer: Renewer,
+}
+
+/// The selected part of a plan, after all checks.
+struct Reviewed {
+    plan: Plan,
+    /// Hosts with steps that the selection left out.
+    partly: BTreeSet<HostName>,
+    leftovers: BTreeMap<HostName, Vec<String>>,
+    image_copies: Vec<ImageCopy>,
+}
+
+async fn review_locked(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    fleet_facts: &facts::FleetFacts,
+    state: &ClusterState,
+    full: Plan,
+    journal: &Journal,
+) -> Result<Reviewed, Error> {
+    checked(&full)?;
+    require_installable(options, &full, state, fleet_facts)?;
+    let leftovers = full.leftovers.clone();
+    let (mut plan, partly) = selected(full, &options.selection);
+    add_tolerance_remarks(options, &mut plan, fleet_facts);
+    // The `plan` command shows this in a table instead.
+    if let Some(before) = preflight::applied(fleet_facts.facts.values()).filter(|_| !plan.is_empty()) {
+        plan.remarks.extend(tolerance::permanent_losses(&before, &options.cluster));
+    }
+    let image_copies = review(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
+    crate::execution::validate::plan(&options.cluster, &fleet.links, &mut plan, &state.secrets).await?;
+    validate_transition(options, fleet, &mut plan, &fleet_facts.facts, state).await?;
+    if let Some(saved) = &options.saved
+        && saved.steps != plan.steps
+    {
+        return Err(Note::new(code::PLAN_OUTDATED).into());
+    }
+    journal.keep("plan.json", &plan)?;
+    Ok(Reviewed { plan, partly, leftovers, image_copies })
+}
+
+async fn run_locked(
+    options: &ApplyOptions,
+    fleet: &mut Fleet,
+    fleet_facts: &mut facts::FleetFacts,
+    Locked { state, root, token, keepers, renewer }: Locked,
+    Reviewed { plan, partly, leftovers, image_copies }: Reviewed,
+    journal: &Arc<Journal>,
+    declined: bool,
+) -> Result<Report, Error> {
+    let run_progress = RunProgress {
+        token,
+        run: journal.run.clone(),
+        holder: options.holder.clone(),
+        generation: state.generation,
+        at_ms: facts::now_ms(),
+        keepers: keepers.clone(),
+    };
+    // A partial run executes exactly its selection, without a virtual IP transition.
+    let whole_file = options.selection == Selection::default();
+    let progress = fleet_facts.facts.values().map(|f| &f.progress);
+    let between = transition_cluster(&options.cluster, &state, progress).filter(|_| whole_file);
+    let unchanged = plan.is_empty();
+    if !declined {
+        if !unchanged {
+            let begins = |bytes: u64| tell(options, vec![Note::new("engines-bringing").with("mib", bytes >> 20)]);
+            upload_images(&assign(&fleet.links, &fleet_facts.facts, options.engines.as_ref()), &options.stop, begins)
+                .await?;
+        }
+        for copy in image_copies {
+            copy.run(&options.directory, &options.stop).await?;
+        }
+        // Also with an empty plan: the file may have changed in a way that affects no host.
+        commit(options, fleet, fleet_facts, &state, root, &keepers, token).await?;
+        tell(
+            options,
+            crate::connection::audit::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await,
+        );
+    }
+    let slow_hosts = SlowHosts::new(SETTLE_TIMEOUT).after(&plan.steps);
+    let mut passes = Passes { options, state: &state, fleet, fleet_facts, plan, partly, outcomes: BTreeMap::new() };
+    if !unchanged && !declined {
+        let run = Arc::new(Run {
+            cluster: options.cluster.clone(),
+            links: passes.fleet.links.clone(),
+            absent: passes.fleet.absent.clone(),
+            secrets: state.secrets.clone(),
+            token,
+            journal: Arc::clone(journal),
+            keeper: renewer,
+            hold: options.hold.clone(),
+            events: options.events.clone(),
+            stop: options.stop.clone(),
+        });
+        passes.execute_all(&run, &run_progress, between.as_ref()).await?;
+    }
+    let Passes { fleet, fleet_facts, partly, outcomes, .. } = passes;
+    let all_done = outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }));
+    let cut_short = options.stop.is_cancelled();
+    let everywhere = all_done && whole_file && fleet.absent.is_empty() && !declined && !cut_short;
+    if state.secrets.forgetting && everywhere {
+        let secrets = ClusterSecrets { forgetting: false, ..state.secrets.clone() };
+        facts::store(fleet, &keepers, token, &ClusterState { secrets, ..state.clone() }).await?;
+    }
+    // A stopped run stays recorded as unfinished, even on hosts with no steps left: until the other hosts catch up, a
+    // moved virtual IP may still be served at its former address.
+    let mut untouched = BTreeMap::new();
+    if !declined && !cut_short {
+        let mut ends = ends(&fleet_facts.facts, &outcomes, &partly, state.generation);
+        untouched = take_untouched(&mut ends, &outcomes, &keepers);
+        run_progress.end(&fleet.links, &ends).await;
+        run_progress
+            .addressed(&fleet.links, &addressed(&options.cluster, &fleet_facts.facts, &outcomes, &partly))
+            .await;
+    }
+    // An unreachable host also shortens the wait.
+    let whole = all_done && !outcomes.is_empty() && fleet.absent.is_empty();
+    let timeout = match (declined, whole) {
+        (true, _) => Duration::ZERO,
+        (false, true) => SETTLE_TIMEOUT,
+        (false, false) => SHORT_SETTLE_TIMEOUT,
+    };
+    // After a partial run, only the components that it changed are waited for.
+    let part = options.selection != Selection::default();
+    let touched = part.then(|| outcomes.keys().filter_map(|id| id.split('/').next().map(str::to_owned)).collect());
+    // After a complete run, the former addresses are no longer served.
+    let moving = between.filter(|_| !all_done);
+    let slow_hosts = whole.then_some(slow_hosts);
+    let wanted = Settle { unchanged: outcomes.is_empty(), timeout, slow_hosts, touched, moving, untouched };
+    let (mut health, settling_retries) = settle(options, fleet, token, wanted).await;
+    // If this run is part of a CA rotation, the calling command continues the rotation, so it needs no reminder.
+    if Phase::of(&state.secrets) != Phase::Settled && !options.renew.is_ca_rotation() {
+        health.remarks.extend(owed(&state));
+    }
+    if health.state == State::Lost && options.stop.is_cancelled() {
+        // Clients may still be served according to the previous file, which `status` takes into account.
+        let seen = status(&options.cluster, fleet, FINAL_PROBE_TIMEOUT).await;
+        (health.state, health.capabilities) = (seen.state, seen.capabilities);
+    }
+    Ok(Report {
+        run: journal.run.clone(),
+        directory: journal.directory.clone(),
+        generation: state.generation,
+        outcomes,
+        absent: fleet.absent.clone(),
+        leftovers,
+        health,
+        round_trips: fleet.round_trips(),
+        settling_retries,
+        elapsed_ms: 0,
+        declined,
+        stopped: options.stop.is_cancelled(),
+        cut_short,
+    })
+}

@@ -1,0 +1,62 @@
+//! The inputs of a run, shared by all of its phases.
+
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+use model::{Cluster, HostName};
+use planner::Plan;
+use planner::desired::Supply;
+use planner::select::Selection;
+use secret::Secret;
+use tokio::sync::mpsc;
+use tokio_util::sync::CancellationToken;
+use wire::{ClusterState, Note};
+
+use crate::connection::changes::Changes;
+use crate::credentials::rotation::Renew;
+use crate::execution::steps::{Event, HoldAt};
+use crate::images::engines::Source;
+
+/// What a run is asked to do.
+pub struct ApplyOptions {
+    pub cluster: Cluster,
+    /// The file's text, as it is committed to the control hosts.
+    pub text: String,
+    /// This machine's directory for the cluster.
+    pub directory: PathBuf,
+    pub selection: Selection,
+    /// A saved plan. It is executed only if it still matches the hosts' state.
+    pub saved: Option<Plan>,
+    pub from_generation: Option<u64>,
+    /// The database member whose data is authoritative after a full outage.
+    pub recover_with: Option<HostName>,
+    /// The source of the engines. `None` keeps the current one.
+    pub engines: Option<Source>,
+    /// Whether engines from packages are to be the newest that the hosts' package sources offer.
+    pub upgrade: bool,
+    /// The secrets to rotate.
+    pub renew: Renew,
+    /// Passwords of database accounts that the operator gives.
+    pub passwords: BTreeMap<String, Secret>,
+    /// The operator's identity, shown to others who find the lock held.
+    pub holder: String,
+    /// For changes on this machine. The links record those on the hosts.
+    pub changes: Changes,
+    pub hold: Option<HoldAt>,
+    pub events: mpsc::UnboundedSender<Event>,
+    pub stop: CancellationToken,
+}
+
+impl ApplyOptions {
+    pub fn wanted<'a>(&'a self, state: &'a ClusterState) -> (Option<&'a HostName>, Supply<'a>) {
+        let supply = if self.upgrade { Supply::Newest } else { Supply::of(state.engines.as_ref()) };
+        (self.recover_with.as_ref(), supply)
+    }
+}
+
+/// Sends notes to the front end.
+pub fn tell(options: &ApplyOptions, notes: Vec<Note>) {
+    for note in notes {
+        let _ = options.events.send(Event::Noted { note });
+    }
+}

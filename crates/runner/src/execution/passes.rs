@@ -1,0 +1,155 @@
+//! Executes a plan in passes. Each further pass is planned from a new observation of the hosts.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use model::{Cluster, HostName};
+use planner::select::{Selection, select};
+use planner::{Plan, Step};
+use wire::{ClusterState, Note, code};
+
+use crate::Error;
+use crate::connection::fleet::Fleet;
+use crate::execution::admission::checked;
+use crate::execution::options::{ApplyOptions, tell};
+use crate::execution::steps::{Run, StepOutcome, execute};
+use crate::execution::vip_transition::{leave_former_addresses, serve_both};
+use crate::observe::facts::{self, FACTS_LIMIT, FleetFacts};
+use crate::state::progress::RunProgress;
+
+/// Enough for steps that depend on the result of an earlier pass, and a bound on endless loops.
+const MAX_PASSES: usize = 4;
+/// Time for another host to become the primary, before a step that only the primary can execute is retried.
+const NEW_PRIMARY_DELAY: Duration = Duration::from_secs(4);
+
+/// What is left to do, and what has been done.
+pub struct Passes<'a> {
+    pub options: &'a ApplyOptions,
+    pub state: &'a ClusterState,
+    pub fleet: &'a mut Fleet,
+    pub fleet_facts: &'a mut FleetFacts,
+    pub plan: Plan,
+    /// The hosts on which the selection leaves something undone.
+    pub partly: BTreeSet<HostName>,
+    pub outcomes: BTreeMap<String, StepOutcome>,
+}
+
+impl Passes<'_> {
+    /// Executes all passes, after the transition of any virtual IPs that change.
+    pub async fn execute_all(
+        &mut self,
+        run: &Arc<Run>,
+        run_progress: &RunProgress,
+        between: Option<&Cluster>,
+    ) -> Result<(), Error> {
+        if let Some(between) = between
+            && !self.move_addresses(run, run_progress, between).await?
+        {
+            return Ok(());
+        }
+        // Keep the failures of hosts that have become unreachable, although later plans have no steps for them.
+        let mut gone = BTreeSet::new();
+        for pass in 1..=MAX_PASSES + 1 {
+            run_progress.begin(&self.fleet.links, &self.plan).await;
+            let done = execute(Arc::clone(run), &self.plan).await;
+            let progress = done.values().any(is_done);
+            // Work also remains if a step only prepared for a decision that needs a new observation.
+            let open = !done.values().all(is_done) || self.plan.steps.iter().any(Step::needs_replanning);
+            let half = self.plan.steps.iter().any(|s| s.requires_next_pass() && done.get(&s.id).is_some_and(is_done));
+            self.outcomes.extend(done);
+            let passes_on = self.failed(&Note::is_elsewhere);
+            let waited = self.failed(&|note| note.code == code::STEP_TIMEOUT) || passes_on;
+            let open = open && !self.failed(&Note::is_final);
+            let last = pass >= MAX_PASSES + usize::from(half);
+            if last || !(progress || waited) || !open || self.options.stop.is_cancelled() {
+                break;
+            }
+            if pass < MAX_PASSES && self.failed(&|_| true) {
+                tell(
+                    self.options,
+                    vec![Note::new("run-tries-again").with("pass", pass + 1).with("passes", MAX_PASSES)],
+                );
+            }
+            if passes_on {
+                tokio::time::sleep(NEW_PRIMARY_DELAY).await;
+            }
+            // The completed steps may have unblocked others.
+            let before = std::mem::take(&mut self.plan.steps);
+            self.plan_again().await?;
+            gone.extend(before.into_iter().filter(|s| self.fleet.absent.contains_key(&s.host)).map(|s| s.id));
+            let plan = &self.plan;
+            self.outcomes.retain(|id, o| is_done(o) || gone.contains(id) || plan.step(id).is_some());
+            if self.plan.is_empty() {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// Serves both the old and the new virtual IPs, then switches to the new ones. Returns `false` if the first part
+    /// failed.
+    async fn move_addresses(
+        &mut self,
+        run: &Arc<Run>,
+        run_progress: &RunProgress,
+        between: &Cluster,
+    ) -> Result<bool, Error> {
+        run_progress.begin(&self.fleet.links, &self.plan).await;
+        tell(self.options, vec![Note::new("address-moves").with("endpoints", moving_endpoints(between))]);
+        let to_both = self.plan_for(between).await;
+        let done = serve_both(run, between, to_both).await;
+        if let Some(needs) = done.iter().find(|(_, o)| !is_done(o)).map(|(id, _)| id.clone()) {
+            let skipped = self.plan.steps.iter().filter(|s| !done.contains_key(&s.id)).map(|s| s.id.clone());
+            self.outcomes.extend(skipped.map(|id| (id, StepOutcome::Skipped { needs: needs.clone() })));
+            self.outcomes.extend(done);
+            return Ok(false);
+        }
+        self.outcomes.extend(done);
+        self.refresh_facts().await;
+        let rest = self.plan_for(&self.options.cluster).await;
+        self.outcomes.extend(leave_former_addresses(run, between, rest).await);
+        self.plan_again().await?;
+        Ok(true)
+    }
+
+    fn failed(&self, of: &dyn Fn(&Note) -> bool) -> bool {
+        self.outcomes.values().any(|o| matches!(o, StepOutcome::Failed(note) if of(note)))
+    }
+
+    async fn refresh_facts(&mut self) {
+        *self.fleet_facts = facts::facts(&self.options.cluster, self.fleet, FACTS_LIMIT, |_| vec![]).await;
+    }
+
+    async fn plan_again(&mut self) -> Result<(), Error> {
+        self.refresh_facts().await;
+        let again = self.plan_for(&self.options.cluster).await;
+        checked(&again)?;
+        (self.plan, self.partly) = selected(again, &self.options.selection);
+        Ok(())
+    }
+
+    /// The plan that brings the hosts from their last observed state to `cluster`.
+    async fn plan_for(&mut self, cluster: &Cluster) -> Plan {
+        let wanted = self.options.wanted(self.state);
+        facts::compare(cluster, self.fleet, &self.fleet_facts.facts, self.state, wanted, None).await.0
+    }
+}
+
+fn is_done(outcome: &StepOutcome) -> bool {
+    matches!(outcome, StepOutcome::Done { .. })
+}
+
+/// The endpoints whose address moves.
+fn moving_endpoints(between: &Cluster) -> String {
+    between.endpoints.iter().filter(|e| e.former).map(|e| e.name.as_str()).collect::<Vec<_>>().join(", ")
+}
+
+/// The part of a plan that was asked for, and the hosts on which that leaves something undone.
+pub fn selected(full: Plan, selection: &Selection) -> (Plan, BTreeSet<HostName>) {
+    let all: Vec<_> = full.steps.iter().map(|s| (s.id.clone(), s.host.clone())).collect();
+    let plan = select(full, selection);
+    let kept: BTreeSet<&String> = plan.steps.iter().map(|step| &step.id).collect();
+    let partly = all.into_iter().filter(|(id, _)| !kept.contains(id)).map(|(_, host)| host).collect();
+    (plan, partly)
+}

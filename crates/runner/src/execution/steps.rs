@@ -1,0 +1,445 @@
+//! Executes the steps of a plan. Each starts as soon as its dependencies are done. Disruptive steps run one at a time,
+//! and only if the quorum guard allows them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use model::{Cluster, HostName};
+use planner::guard::{clears_by_itself, doubts, guard, while_waiting, witnesses};
+use planner::health::{ClusterReports, probes};
+use planner::slow::SlowHosts;
+use planner::{Plan, Step};
+use time::OffsetDateTime;
+use tokio::sync::{Mutex, mpsc, watch};
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+use wire::message::Hold;
+use wire::state::ClusterSecrets;
+use wire::transfer::Transfer;
+use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Resource, code};
+
+use crate::connection::call;
+use crate::connection::fleet::{ask, ask_hosts, partition};
+use crate::connection::link::Link;
+use crate::connection::pacing::Window;
+use crate::credentials::redact;
+use crate::credentials::secrets::{self, Identities};
+use crate::execution::{uploads, validate};
+use crate::observe::transfers::{self, Reporter};
+use crate::state::journal::Journal;
+use crate::state::lock::Renewer;
+
+/// How long the guard waits for a cluster that is still settling before it refuses.
+const GUARD_TIMEOUT: Duration = Duration::from_secs(45);
+/// How long a quorum must appear lost before a member is restarted regardless of it.
+const QUORUM_LOSS_DELAY: Duration = Duration::from_secs(6);
+const GUARD_INTERVAL: Duration = Duration::from_millis(500);
+/// The interval at which a running step reports what it waits for.
+const WAIT_REPORT_INTERVAL: Duration = Duration::from_secs(3);
+/// Probes are expected to fail for this long during a normal start.
+const NORMAL_START: Duration = Duration::from_secs(20);
+/// Time beyond a step's own limit, in which the helper can report the timeout.
+const GRACE: Duration = Duration::from_secs(5);
+
+/// The hosts that the guard probes, by the components that a step disturbs. Finding them visits every host.
+type Witnesses = BTreeMap<String, BTreeSet<HostName>>;
+
+/// How a step ended.
+#[derive(Clone, Debug, PartialEq, serde::Serialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum StepOutcome {
+    /// What was changed, and how long it took in milliseconds.
+    Done {
+        changed: Vec<String>,
+        took_ms: u64,
+    },
+    Failed(Note),
+    /// The plan or the guard refused it.
+    Blocked(Note),
+    /// One of its dependencies did not complete.
+    Skipped {
+        needs: String,
+    },
+}
+
+/// A progress event for the front end.
+#[derive(Clone, Debug, serde::Serialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Event {
+    /// An earlier run was interrupted during this step.
+    Resumed {
+        entry: JournalEntry,
+    },
+    /// A note for the operator, independent of the outcome of the steps.
+    Noted {
+        note: Note,
+    },
+    /// Why a step waits: the guard's reason, or the failure of an awaited probe. Repeated only when its code changes.
+    Waiting {
+        step: String,
+        note: Note,
+    },
+    /// The counts of the healing and the transfers that a step waits for; without a step, the command itself waits. They
+    /// replace the previous ones of the same wait, and are empty when it ends.
+    Transfers {
+        step: Option<String>,
+        notes: Vec<Note>,
+    },
+    Started {
+        step: String,
+    },
+    Ended {
+        step: String,
+        outcome: StepOutcome,
+    },
+}
+
+/// The point at which a run pauses, so that a test can kill it there.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HoldAt {
+    pub step: String,
+    pub point: HoldPoint,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HoldPoint {
+    /// In the CLI, after the step's intent was written to the journal.
+    Operator,
+    Helper(Hold),
+}
+
+/// The context that all steps of a run share.
+pub struct Run {
+    pub cluster: Cluster,
+    pub links: BTreeMap<HostName, Link>,
+    pub absent: BTreeMap<HostName, Note>,
+    pub secrets: ClusterSecrets,
+    pub token: u64,
+    pub journal: Arc<Journal>,
+    pub keeper: Renewer,
+    pub hold: Option<HoldAt>,
+    pub events: mpsc::UnboundedSender<Event>,
+    /// After cancellation, running steps finish and no new step starts.
+    pub stop: CancellationToken,
+}
+
+impl Run {
+    /// Sends an event to the front end, and writes it to the run's log.
+    fn emit(&self, event: Event) {
+        self.journal.log(&match &event {
+            Event::Resumed { entry } => format!("{} was interrupted in run {}", entry.step, entry.run),
+            Event::Noted { note } => note.to_string(),
+            Event::Waiting { step, note } => format!("{step} waits: {note}"),
+            Event::Transfers { step, notes } => {
+                let counts: Vec<_> = notes.iter().map(Note::to_string).collect();
+                format!("{} transfers: [{}]", step.as_deref().unwrap_or("run"), counts.join(", "))
+            }
+            Event::Started { step } => format!("{step} begins"),
+            Event::Ended { step, outcome } => match outcome {
+                StepOutcome::Done { changed, took_ms } => {
+                    format!("{step} done in {took_ms} ms, changed: {}", changed.join(", "))
+                }
+                StepOutcome::Failed(note) => format!("{step} failed: {note}"),
+                StepOutcome::Blocked(note) => format!("{step} blocked: {note}"),
+                StepOutcome::Skipped { needs } => format!("{step} skipped: {needs} did not complete"),
+            },
+        });
+        let _ = self.events.send(event);
+    }
+
+    /// Reports why a step waits, unless the last reported reason had the same code.
+    fn report_waiting(&self, step: &Step, note: Note, last_reason: &mut Option<Note>) {
+        if last_reason.as_ref().map(|s| &s.code) != Some(&note.code) {
+            *last_reason = Some(note.clone());
+            self.emit(Event::Waiting { step: step.id.clone(), note });
+        }
+    }
+}
+
+/// Executes the plan, and returns the outcome of every step.
+pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome> {
+    let mut senders: BTreeMap<String, watch::Sender<Option<StepOutcome>>> = BTreeMap::new();
+    let mut receivers: BTreeMap<String, watch::Receiver<Option<StepOutcome>>> = BTreeMap::new();
+    for step in &plan.steps {
+        let (sender, receiver) = watch::channel(None);
+        senders.insert(step.id.clone(), sender);
+        receivers.insert(step.id.clone(), receiver);
+    }
+    let disruption_lock = Arc::new(Mutex::new(Witnesses::new()));
+    let identities = Arc::new(Identities::default());
+    let mut windows: BTreeMap<&str, Arc<Window>> = BTreeMap::new();
+    let mut tasks = JoinSet::new();
+    for step in &plan.steps {
+        let needs: Vec<_> = step.needs.iter().filter_map(|n| Some((n.clone(), receivers.get(n)?.clone()))).collect();
+        let Some(sender) = senders.remove(&step.id) else { continue };
+        let window = windows.entry(&step.component).or_insert_with(|| Arc::new(Window::for_steps(run.links.len())));
+        let window = Arc::clone(window);
+        let (run, disruption_lock, step) = (Arc::clone(&run), Arc::clone(&disruption_lock), step.clone());
+        let identities = Arc::clone(&identities);
+        tasks.spawn(async move {
+            let outcome = run_when_ready(&run, &step, needs, &disruption_lock, &window, &identities).await;
+            run.emit(Event::Ended { step: step.id.clone(), outcome: outcome.clone() });
+            let _ = sender.send(Some(outcome.clone()));
+            (step.id, outcome)
+        });
+    }
+    let mut outcomes = BTreeMap::new();
+    while let Some(joined) = tasks.join_next().await {
+        if let Ok((id, outcome)) = joined {
+            outcomes.insert(id, outcome);
+        }
+    }
+    for note in revert_pending(&run, plan, &outcomes).await {
+        run.emit(Event::Noted { note });
+    }
+    outcomes
+}
+
+/// After one host has reverted a component's files, reverts them on the hosts whose turn did not come. They would
+/// otherwise load them at their next reboot. Returns the failures.
+async fn revert_pending(run: &Run, plan: &Plan, outcomes: &BTreeMap<String, StepOutcome>) -> Vec<Note> {
+    let reverted =
+        |step: &&Step| matches!(outcomes.get(&step.id), Some(StepOutcome::Failed(note)) if note.is_rollback());
+    let components: BTreeSet<_> = plan.steps.iter().filter(reverted).map(|step| &step.component).collect();
+    let pending = |step: &&Step| {
+        components.contains(&step.component)
+            && matches!(outcomes.get(&step.id), Some(StepOutcome::Skipped { .. } | StepOutcome::Blocked(_)))
+    };
+    let request = |host: &HostName| {
+        let resources = plan.steps.iter().filter(pending).filter(|step| step.host == *host).flat_map(|s| &s.resources);
+        let units: Vec<_> = resources.filter_map(Resource::running_unit).map(str::to_owned).collect();
+        (!units.is_empty()).then(|| call::revert(run.token, run.cluster.name.clone(), units))
+    };
+    let answers = ask(&run.links, validate::LIMIT, request).await.into_iter();
+    answers
+        .filter_map(|(host, answer)| {
+            Some(Note::new("config-not-reverted").with("host", host).with_note("error", &answer.err()?))
+        })
+        .collect()
+}
+
+async fn run_when_ready(
+    run: &Run,
+    step: &Step,
+    needs: Vec<(String, watch::Receiver<Option<StepOutcome>>)>,
+    disruption_lock: &Mutex<Witnesses>,
+    window: &Window,
+    identities: &Identities,
+) -> StepOutcome {
+    for (id, mut receiver) in needs {
+        let done = match receiver.wait_for(Option::is_some).await {
+            Ok(outcome) => matches!(*outcome, Some(StepOutcome::Done { .. })),
+            Err(_) => false,
+        };
+        if !done {
+            return StepOutcome::Skipped { needs: id };
+        }
+    }
+    if let Some(note) = &step.blocked {
+        return StepOutcome::Blocked(note.clone());
+    }
+    // Before the guard, whose answer would be stale after a long transfer.
+    match run.stop.run_until_cancelled(uploads::stage(run, step)).await {
+        Some(Ok(())) => {}
+        Some(Err(note)) => return StepOutcome::Failed(note),
+        None => return StepOutcome::Blocked(Note::new(code::RUN_STOPPED)),
+    }
+    // One disruptive step at a time in the cluster: the guard's verdict holds only while nothing else goes down.
+    let mut disruption_lock = if step.disturbs { Some(disruption_lock.lock().await) } else { None };
+    if let Some(known) = &mut disruption_lock
+        && let Err(note) = wait_for_guard(run, step, known).await
+    {
+        return StepOutcome::Blocked(note);
+    }
+    let outcome = Box::pin(execute_step(run, step, identities));
+    // A disruptive step skips the queue, in which the guard's verdict would become stale.
+    if step.disturbs { outcome.await } else { window.run(outcome).await }
+}
+
+/// Evaluates the guard with fresh probes until it allows the step or the wait times out.
+async fn wait_for_guard(run: &Run, step: &Step, known: &mut Witnesses) -> Result<(), Note> {
+    let (begun, mut slow_hosts) = (Instant::now(), SlowHosts::new(GUARD_TIMEOUT));
+    let (mut last_reason, mut doubted) = (None, None);
+    let disturbed = step.disturbed(&run.cluster);
+    let mut asked = known.entry(disturbed.join(" ")).or_insert_with(|| witnesses(&run.cluster, &disturbed)).clone();
+    asked.insert(step.host.clone());
+    let mut progress = Reporter::new(Some(&step.id), |event| run.emit(event));
+    loop {
+        if run.stop.is_cancelled() {
+            return Err(Note::new(code::RUN_STOPPED));
+        }
+        let (reports, absent) = probe(run, &asked).await;
+        let seen = ClusterReports { cluster: &run.cluster, reports: &reports, absent: &absent, moving: None };
+        let is_slow = slow_hosts.observe(begun.elapsed(), &reports).is_some() && absent.is_empty();
+        let overdue = begun.elapsed() >= GUARD_TIMEOUT && !is_slow;
+        let doubt = doubts(seen, &step.component, &step.host);
+        doubted = doubt.as_ref().map(|_| doubted.unwrap_or_else(Instant::now));
+        match step.disturbed_parts(&run.cluster).iter().try_for_each(|component| guard(seen, component, &step.host)) {
+            Ok(()) => match doubt.zip(doubted) {
+                Some((note, since)) if since.elapsed() < QUORUM_LOSS_DELAY => {
+                    run.report_waiting(step, note, &mut last_reason)
+                }
+                _ => return Ok(()),
+            },
+            Err(note) if !clears_by_itself(&note) && (overdue || is_due_to_absent_hosts(&note, &absent)) => {
+                return Err(note);
+            }
+            Err(note) => run.report_waiting(step, while_waiting(note), &mut last_reason),
+        }
+        progress.update(transfers::of_reports(&run.cluster, &reports));
+        tokio::time::sleep(GUARD_INTERVAL).await;
+    }
+}
+
+/// Whether all hosts that the refusal lists as down are unreachable. Waiting does not bring those back, unlike a
+/// component that has just been restarted.
+pub(crate) fn is_due_to_absent_hosts(refusal: &Note, absent: &BTreeMap<HostName, Note>) -> bool {
+    let down = refusal.args.get("down").map_or("", String::as_str);
+    !absent.is_empty() && down.split(", ").all(|host| absent.contains_key(&HostName::from(host)))
+}
+
+async fn probe(
+    run: &Run,
+    hosts: &BTreeSet<HostName>,
+) -> (BTreeMap<HostName, Vec<ProbeReport>>, BTreeMap<HostName, Note>) {
+    let answers = ask_hosts(&run.cluster, &run.links, Duration::from_secs(4), |host| {
+        hosts.contains(&host.name).then(|| call::probe(probes(&run.cluster, host)))
+    })
+    .await;
+    let mut absent = run.absent.clone();
+    (partition(answers, &mut absent), absent)
+}
+
+async fn execute_step(run: &Run, step: &Step, identities: &Identities) -> StepOutcome {
+    if run.stop.is_cancelled() {
+        return StepOutcome::Blocked(Note::new(code::RUN_STOPPED));
+    }
+    if run.keeper.is_lost() {
+        return StepOutcome::Blocked(Note::new(code::RUN_LOCK_LOST));
+    }
+    let Some(link) = run.links.get(&step.host) else {
+        return StepOutcome::Failed(Note::new("host-absent").with("host", &step.host));
+    };
+    let now = OffsetDateTime::now_utc();
+    let fill = |resource| secrets::fill_and_issue(resource, &run.secrets, identities, now);
+    let filled: Result<Vec<_>, _> = step
+        .resources
+        .iter()
+        .map(|r| fill(r).map(|r| components::attach_inputs(r, &run.cluster, &run.secrets.passwords)))
+        .collect();
+    let resources = match filled {
+        Ok(resources) => resources,
+        Err(note) => return StepOutcome::Failed(note),
+    };
+    if let Err(error) = run.journal.write(&step.id, Outcome::Intent) {
+        return StepOutcome::Failed(Note::new("journal-failed").with("error", error));
+    }
+    let held = run.hold.as_ref().filter(|h| h.step == step.id).map(|h| h.point);
+    run.emit(Event::Started { step: step.id.clone() });
+    if held == Some(HoldPoint::Operator) {
+        std::future::pending::<()>().await;
+    }
+    let limit = Duration::from_secs(step.limit_s);
+    let act = Act {
+        cluster: run.cluster.name.clone(),
+        run: run.journal.run.clone(),
+        step: step.id.clone(),
+        token: run.token,
+        resources,
+        awaits: step.awaits.clone(),
+        rolls_back: step.rolls_back(),
+        timeout_ms: step.limit_s * 1000,
+        hold: match held {
+            Some(HoldPoint::Helper(hold)) => Some(hold),
+            _ => None,
+        },
+    };
+    let acted = link.call(call::act(act), limit + GRACE);
+    let answer = await_with_progress(run, step, link, acted).await;
+    if let Ok(result) = &answer {
+        for warning in &result.warnings {
+            run.emit(Event::Noted { note: validate::on_host(&step.host, warning) });
+        }
+    }
+    let outcome = match answer {
+        Ok(result) => match result.failure {
+            None => StepOutcome::Done { changed: result.changed, took_ms: result.took_ms },
+            Some(note)
+                if step.rolls_back()
+                    || note.is_rollback()
+                    || note.is_rejected_config()
+                    || redact::quotes_output(&note) =>
+            {
+                StepOutcome::Failed(redact::failure(note, &run.cluster, &run.secrets, &run.links, &step.host).await)
+            }
+            Some(note) => StepOutcome::Failed(note),
+        },
+        Err(note) => StepOutcome::Failed(note),
+    };
+    let entry = match &outcome {
+        StepOutcome::Failed(note) => Outcome::Failed(note.to_string()),
+        _ => Outcome::Done,
+    };
+    match run.journal.write(&step.id, entry) {
+        Ok(()) => outcome,
+        Err(error) => StepOutcome::Failed(Note::new("journal-failed").with("error", error)),
+    }
+}
+
+/// Waits for a step's result, and meanwhile reports the awaited probe that still fails.
+async fn await_with_progress<T>(run: &Run, step: &Step, link: &Link, acted: impl Future<Output = T>) -> T {
+    let mut acted = std::pin::pin!(acted);
+    let started = Instant::now();
+    let mut last_reason = None;
+    let mut progress = Reporter::new(Some(&step.id), |event| run.emit(event));
+    loop {
+        tokio::select! {
+            biased;
+            result = &mut acted => return result,
+            awaited = probe_awaited(run, step, link) => if let Some((failure, transfers)) = awaited {
+                // A running transfer explains the failing probe.
+                if let Some(note) = failure.filter(|_| transfers.is_empty()) {
+                    run.report_waiting(step, waiting_reason(note, started.elapsed()), &mut last_reason);
+                }
+                progress.update(transfers);
+            }
+        }
+    }
+}
+
+/// After a pause, returns the first failure of the awaited probes, and the transfers behind it.
+async fn probe_awaited(run: &Run, step: &Step, link: &Link) -> Option<(Option<Note>, Vec<Note>)> {
+    tokio::time::sleep(WAIT_REPORT_INTERVAL).await;
+    if step.awaits.is_empty() {
+        return None;
+    }
+    let seen = link.call(call::probe(step.awaits.clone()), WAIT_REPORT_INTERVAL).await.ok()?;
+    // The other hosts know the total. They are probed only during a transfer, so that an ordinary start costs them nothing.
+    let receiving = seen.iter().find(|report| Transfer::in_readings(&report.readings).next().is_some());
+    let mut transfers = match receiving {
+        Some(report) => transfers::probe(&run.cluster, &run.links, |_, component| component == report.component).await,
+        None => vec![],
+    };
+    transfers.retain(|note| note.args.get("host") == Some(&step.host.0));
+    Some((seen.into_iter().find(|report| !report.ok).and_then(|report| report.note), transfers))
+}
+
+/// A probe's failure reads like an outage, so it is shown only when the start is slow. Until then, it is only logged.
+fn waiting_reason(failure: Note, elapsed: Duration) -> Note {
+    if elapsed < NORMAL_START { Note::new("step-starting").with_note("error", &failure) } else { failure }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failing_probe_is_shown_only_when_the_start_is_slow() {
+        let failure = Note::new("database-silent");
+        let early = waiting_reason(failure.clone(), WAIT_REPORT_INTERVAL);
+        assert_eq!(early.code, "step-starting");
+        assert_eq!(early.inner("error").as_ref(), Some(&failure));
+        assert_eq!(waiting_reason(failure.clone(), NORMAL_START), failure);
+    }
+}

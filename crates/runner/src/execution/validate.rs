@@ -1,0 +1,83 @@
+//! Keeps a configuration that does not work off the hosts by validating it before a run.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use components::validators;
+use model::{Cluster, HostName};
+use planner::{Plan, Step};
+use time::OffsetDateTime;
+use wire::state::ClusterSecrets;
+use wire::{Note, Resource, code};
+
+use crate::Error;
+use crate::connection::call;
+use crate::connection::fleet::ask;
+use crate::connection::link::Link;
+use crate::credentials::secrets::{self, Identities};
+
+pub(crate) const LIMIT: Duration = Duration::from_secs(120);
+
+/// Has the engines on each host check the files that a plan would write. Changes no host. The plan gets a
+/// warning for each validator that cannot run.
+pub async fn plan(
+    cluster: &Cluster,
+    links: &BTreeMap<HostName, Link>,
+    plan: &mut Plan,
+    secrets: &ClusterSecrets,
+) -> Result<(), Error> {
+    let (identities, now) = (Identities::default(), OffsetDateTime::now_utc());
+    let mut steps: BTreeMap<HostName, Vec<Vec<Resource>>> = BTreeMap::new();
+    // A validator may need a package or account that its step creates. The step then runs it, before it writes files.
+    let installs =
+        |step: &Step| step.resources.iter().any(|r| matches!(r, Resource::Package { .. } | Resource::User { .. }));
+    for step in plan.steps.iter().filter(|step| !installs(step)) {
+        let covered = step.resources.iter().filter(|r| validators::is_validated(r));
+        let filled: Vec<_> =
+            covered.map(|r| secrets::fill_and_issue(r, secrets, &identities, now)).collect::<Result<_, _>>()?;
+        if !filled.is_empty() {
+            steps.entry(step.host.clone()).or_default().push(filled);
+        }
+    }
+    let answers = ask(links, LIMIT, |host| Some(call::validate(steps.get(host)?.clone()))).await;
+    for (host, answer) in answers {
+        match answer {
+            Err(note) if note.code == wire::code::FIREWALL_UNMANAGED => return Err(Error::AtHost { host, note }),
+            Err(note) if note.is_rejected_config() => {
+                let note = crate::credentials::redact::scrub(
+                    explain_certificate(cluster, secrets, note),
+                    cluster,
+                    secrets,
+                    &[],
+                );
+                return Err(Error::AtHost { host, note });
+            }
+            // Another step may install the validator. If it still cannot run then, the step that needs it warns.
+            Ok(warnings) if !plan.steps.iter().any(|step| step.host == host && installs(step)) => {
+                plan.remarks.extend(warnings.iter().map(|warning| on_host(&host, warning)));
+            }
+            // A host that does not answer is reported by its steps.
+            _ => {}
+        }
+    }
+    Ok(())
+}
+
+pub(crate) fn on_host(host: &HostName, warning: &Note) -> Note {
+    Note::new("plan-on-host").with("host", host).with_note("warning", warning)
+}
+
+/// If the rejected file is a gateway certificate, names the operator's own files. Also names a weak signature or key,
+/// for which HAProxy reports only that it cannot load the certificate.
+fn explain_certificate(cluster: &Cluster, secrets: &ClusterSecrets, why: Note) -> Note {
+    let rejected = cluster.endpoints.iter().find(|e| why.args.get("file") == Some(&components::gateway_certificate(e)));
+    let Some(site) = rejected.and_then(model::Endpoint::site_certificate) else { return why };
+    let chain = secrets.passwords.get(&site.secrets()[0]);
+    let problems = chain.map(|pem| pki::client_problems(pem.expose(), OffsetDateTime::now_utc())).unwrap_or_default();
+    let note =
+        match problems.iter().find(|it| matches!(it.code.as_str(), code::TLS_WEAK_SIGNATURE | code::TLS_WEAK_KEY)) {
+            Some(weakness) => Note::new("tls-refused-weak").with_note("weakness", weakness),
+            None => Note::new(code::TLS_REFUSED),
+        };
+    note.with("certificate", site.certificate.display()).with("key", site.key.display()).with_note("why", &why)
+}

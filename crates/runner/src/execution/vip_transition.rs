@@ -1,0 +1,115 @@
+//! Changes virtual IPs: the new address serves alongside the old one before any name points to it.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use model::Cluster;
+use planner::moving::{between, first, last, previous_if_unfinished};
+use planner::select::select;
+use planner::{Plan, check};
+use wire::{ClusterState, Note, Probe, Progress, code};
+
+use crate::connection::call;
+use crate::connection::fleet::ask;
+use crate::execution::steps::{Run, StepOutcome, execute};
+
+/// For a new address to be assigned to a host and to answer.
+const NEW_ADDRESS_TIMEOUT: Duration = Duration::from_secs(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(200);
+const HANG_UP_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// The cluster with both addresses, if the latest file changes virtual IPs and no host has completed it. After an
+/// interrupted run, all hosts are still in the transition. A host that was unreachable needs none, because the others
+/// have completed it.
+pub fn transition_cluster<'p>(
+    cluster: &Cluster,
+    state: &ClusterState,
+    hosts: impl Iterator<Item = &'p Progress>,
+) -> Option<Cluster> {
+    between(&previous_if_unfinished(state.previous.as_deref(), state.generation, hosts)?, cluster)
+}
+
+/// Whether names still point to the addresses of the `previous` file, and `cluster` changes those addresses. This
+/// happens if the latest file (`generation`) was not completed. The addresses must then be served until names point to
+/// the newest ones.
+pub fn names_at_former<'p>(
+    cluster: &Cluster,
+    previous: Option<&str>,
+    generation: u64,
+    hosts: impl Iterator<Item = &'p Progress>,
+) -> bool {
+    previous_if_unfinished(previous, generation, hosts).is_some_and(|previous| between(&previous, cluster).is_some())
+}
+
+/// Executes the steps that serve both addresses, and waits until the new ones answer. `full` is the plan for `between`.
+pub async fn serve_both(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
+    let plan = select(full, &first(between));
+    if !check::check(&plan).is_empty() {
+        // The main plan then runs without a transition.
+        return BTreeMap::new();
+    }
+    let mut outcomes = execute(Arc::clone(run), &plan).await;
+    if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. }))
+        && let Some(note) = wait_for_new_addresses(run, between).await
+        && let Some(last) = plan.steps.last()
+    {
+        outcomes.insert(last.id.clone(), StepOutcome::Failed(note));
+    }
+    outcomes
+}
+
+/// Points the names to the new addresses, and then closes the connections at the former ones while these are still
+/// assigned. Once an address is gone, its clients would hang until they time out. `full` is the plan for the new file.
+pub async fn leave_former_addresses(run: &Arc<Run>, between: &Cluster, full: Plan) -> BTreeMap<String, StepOutcome> {
+    let plan = select(full, &last(between));
+    if !check::check(&plan).is_empty() {
+        return BTreeMap::new();
+    }
+    let outcomes = execute(Arc::clone(run), &plan).await;
+    if outcomes.values().all(|o| matches!(o, StepOutcome::Done { .. })) {
+        for (_, vip) in between.vips().filter(|(endpoint, _)| endpoint.former) {
+            // Failures are ignored: the host releases the address anyway.
+            ask(&run.links, HANG_UP_TIMEOUT, |_| Some(call::close_connections_to(run.token, vip.address))).await;
+        }
+    }
+    outcomes
+}
+
+/// Waits until each new address answers on at least one host. Returns the failure if one does not.
+async fn wait_for_new_addresses(run: &Run, between: &Cluster) -> Option<Note> {
+    let moves = |name: &str| between.endpoints.iter().any(|e| e.former && e.name == name);
+    let published = components::published(between).into_iter();
+    let mut open: Vec<Probe> =
+        published.filter(|p| !p.endpoint.former && moves(&p.endpoint.name)).map(|p| p.probe).collect();
+    let deadline = Instant::now() + NEW_ADDRESS_TIMEOUT;
+    loop {
+        let answers = ask(&run.links, POLL_INTERVAL * 20, |_| Some(call::probe(open.clone()))).await;
+        let reports: Vec<_> = answers.into_values().flatten().flatten().collect();
+        open.retain(|probe| !reports.iter().any(|r| r.name == probe.name && r.ok));
+        let still = open.first()?;
+        if Instant::now() >= deadline || run.stop.is_cancelled() {
+            let seen = reports.into_iter().find(|r| r.name == still.name).and_then(|r| r.note);
+            return Some(seen.unwrap_or_else(|| Note::new(code::RUN_STOPPED)));
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_address_that_names_point_to_is_kept_over_two_moves() {
+        let text = |last: &str| model::preset(model::Preset::ThreeNode).replace("10.88.0.101", last);
+        let newest = model::parse(&text("10.88.0.131")).unwrap();
+        let kept = |previous: &str, reached: u64| {
+            let hosts = [Progress { generation: Some(reached), begun: None }];
+            names_at_former(&newest, Some(&text(previous)), 2, hosts.iter())
+        };
+        assert!(kept("10.88.0.101", 1), "the move of generation 2 was cut off");
+        assert!(!kept("10.88.0.101", 2), "names point to what generation 2 has");
+        assert!(!kept("10.88.0.131", 1), "it is taken back");
+    }
+}

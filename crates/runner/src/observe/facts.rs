@@ -1,0 +1,127 @@
+//! Observes the hosts: collects facts in one round trip, and compares the hosts with the file in a second.
+
+use std::collections::BTreeMap;
+use std::time::{Duration, Instant};
+
+use model::{Cluster, HostName};
+use planner::Plan;
+use planner::desired::Supply;
+use planner::steps::{Comparisons, plan};
+use time::OffsetDateTime;
+use wire::{ClusterState, Comparison, FactQuery, Facts, LockGrant, LockRequest, Note};
+
+use crate::Error;
+use crate::connection::call;
+use crate::connection::fleet::{Fleet, Replies, ask_hosts};
+use crate::connection::link::Link;
+use crate::credentials::secrets;
+use crate::observe::clock_skew::{self, Offset};
+
+/// A host that has not answered by then is treated as lost.
+const LIMIT: Duration = Duration::from_secs(60);
+/// For the facts of all hosts.
+pub const FACTS_LIMIT: Duration = Duration::from_secs(30);
+
+/// What one pass over all hosts saw.
+pub struct FleetFacts {
+    pub facts: BTreeMap<HostName, Facts>,
+    /// Clock of each host minus ours, in milliseconds.
+    pub skew_ms: BTreeMap<HostName, i64>,
+}
+
+/// Asks every connected host for its facts; `more` adds queries of the caller's own.
+pub async fn facts(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    limit: Duration,
+    more: impl Fn(&model::Host) -> Vec<FactQuery>,
+) -> FleetFacts {
+    let answers = ask_facts(cluster, &fleet.links, limit, more).await;
+    told(fleet, answers)
+}
+
+/// The hosts' replies to one request for facts.
+pub struct Answers {
+    replies: Replies<(Facts, Offset)>,
+}
+
+/// Asks these hosts for their facts, and for what `more` adds.
+pub async fn ask_facts(
+    cluster: &Cluster,
+    links: &BTreeMap<HostName, Link>,
+    limit: Duration,
+    more: impl Fn(&model::Host) -> Vec<FactQuery>,
+) -> Answers {
+    let (sent, clock) = (Instant::now(), now_ms());
+    let replies = ask_hosts(cluster, links, limit, |host| {
+        let mut queries = planner::desired::queries(cluster, host);
+        queries.extend(more(host));
+        Some(call::facts(queries).and_then(move |facts| {
+            let received = clock.saturating_add(i64::try_from(sent.elapsed().as_millis()).unwrap_or(i64::MAX));
+            let offset = Offset::new(clock, facts.worked_ms, facts.clock_ms, received);
+            Some((facts, offset))
+        }))
+    })
+    .await;
+    Answers { replies }
+}
+
+/// Extracts the facts and clock offsets from the replies. A host with an error is marked as absent.
+pub fn told(fleet: &mut Fleet, Answers { replies }: Answers) -> FleetFacts {
+    let replies = fleet.require(replies).into_iter();
+    let (facts, offsets) = replies.map(|(host, (facts, offset))| ((host.clone(), facts), (host, offset))).unzip();
+    FleetFacts { facts, skew_ms: clock_skew::estimate(&offsets) }
+}
+
+/// Milliseconds since 1970 by this machine's clock.
+pub fn now_ms() -> i64 {
+    i64::try_from(OffsetDateTime::now_utc().unix_timestamp_nanos() / 1_000_000).unwrap_or(i64::MAX)
+}
+
+/// Compares every reached host with the file; with `lock`, takes the run lock in the same round trip.
+pub async fn compare(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    facts: &BTreeMap<HostName, Facts>,
+    state: &ClusterState,
+    (recover_with, supply): (Option<&HostName>, Supply<'_>),
+    lock: Option<&(dyn Fn(&HostName) -> LockRequest + Sync)>,
+) -> (Plan, BTreeMap<HostName, LockGrant>) {
+    let wanted = planner::desired::per_host(&planner::desired::parts(cluster, facts, recover_with, supply));
+    let answers = fleet
+        .ask_all(LIMIT, |host| {
+            let resources = wanted.get(host).map(Vec::as_slice).unwrap_or_default();
+            let filled = resources.iter().map(|r| secrets::fill(r, &state.secrets));
+            let filled = filled.map(|r| components::attach_inputs(r, cluster, &state.secrets.passwords)).collect();
+            Some(call::observe(filled, lock.map(|l| l(host))))
+        })
+        .await;
+    drop(wanted);
+    let mut observed: BTreeMap<HostName, Vec<Comparison>> = BTreeMap::new();
+    let mut grants = BTreeMap::new();
+    for (host, (seen, lock)) in fleet.require(answers) {
+        grants.extend(lock.map(|l| (host.clone(), l)));
+        observed.insert(host, seen);
+    }
+    // A host lost between the two round trips is planned for as absent.
+    let facts: BTreeMap<_, _> =
+        facts.iter().filter(|(h, _)| observed.contains_key(*h)).map(|(h, f)| (h.clone(), f.clone())).collect();
+    let seen = Comparisons { facts: &facts, observed: &observed, absent: &fleet.absent, recover_with, supply };
+    let plan = plan(cluster, seen);
+    (plan, grants)
+}
+
+/// Stores the cluster state on the state hosts. A majority must have it before anything depends on it.
+pub async fn store(fleet: &mut Fleet, keepers: &[HostName], token: u64, state: &ClusterState) -> Result<(), Error> {
+    let state = ClusterState { token: Some(token), ..state.clone() };
+    let answers =
+        fleet.ask_all(LIMIT, |host| keepers.contains(host).then(|| call::store(token, Box::new(state.clone())))).await;
+    let stored = answers.values().filter(|a| a.is_ok()).count();
+    if stored * 2 > keepers.len() {
+        return Ok(());
+    }
+    let refusal = answers.into_values().find_map(Result::err);
+    Err(Error::Noted(refusal.unwrap_or_else(|| {
+        fleet.explain(Note::new("state-no-majority").with("stored", stored).with("keepers", keepers.len()))
+    })))
+}

@@ -1,0 +1,301 @@
+//! Probes a running cluster, and reads the state that its hosts store.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use model::{Cluster, Host, HostName};
+use planner::health::{ClusterReports, Health, State, health_from, probes};
+use planner::leave::unfinished_replacements;
+use planner::moving::{previous_if_unfinished, probes_of_former};
+use planner::owed::{UNDER_WAY, instead_of_apply, owed};
+use planner::slow::SlowHosts;
+use wire::engines::{Condition, Image, ImageSet};
+use wire::maintenance::{Maintained, Maintenance};
+use wire::state::ClusterSecrets;
+use wire::{ClusterState, Note, Probe, ProbeReport, Progress, code};
+
+use crate::Error;
+use crate::connection::call;
+use crate::connection::fleet::{Fleet, Replies, ask_hosts, partition, successes};
+use crate::credentials::rotation;
+use crate::execution::vip_transition::transition_cluster;
+use crate::observe::endpoints;
+use crate::observe::facts::FACTS_LIMIT;
+pub use crate::observe::probe_cache::Round;
+use crate::state::maintenance_list::remarks;
+use crate::state::revision::keepers;
+
+/// The note code for a cluster that is not deployed on any host.
+pub const NOT_DEPLOYED: &str = "not-deployed";
+/// A probe that took this long has reached its one-second limit.
+const LATE_MS: u64 = 900;
+/// How often the probes are repeated for a slow host.
+const MAX_REPETITIONS: usize = 5;
+
+type Probed = Replies<Vec<ProbeReport>>;
+
+/// The newest cluster state on any host, and each host's progress in applying it.
+pub async fn kept(fleet: &mut Fleet, limit: Duration) -> (Option<ClusterState>, BTreeMap<HostName, Progress>) {
+    let Kept { state, progress, .. } = stored_records(fleet, limit).await;
+    (state, progress)
+}
+
+/// The stored records of all hosts, merged.
+pub struct Kept {
+    pub state: Option<ClusterState>,
+    progress: BTreeMap<HostName, Progress>,
+    maintained: Vec<Maintained>,
+    images: BTreeMap<HostName, Condition>,
+    /// Hosts that have missed a rotation, which does not advance the generation.
+    old_passwords: Vec<HostName>,
+}
+
+/// Reads the stored state of all connected hosts.
+pub async fn stored_records(fleet: &mut Fleet, limit: Duration) -> Kept {
+    let answers = fleet.ask_all(limit, |_| Some(call::kept())).await;
+    let (mut maintained, mut images) = (Vec::new(), BTreeMap::new());
+    let (mut state, mut progress) = (None::<ClusterState>, BTreeMap::new());
+    let mut passwords = BTreeMap::new();
+    for (host, kept) in successes(answers) {
+        passwords.extend(kept.state.as_ref().map(|it| (host.clone(), (it.generation, it.secrets.passwords.clone()))));
+        // A removal is recorded on the remaining hosts, without a new generation.
+        state = state.into_iter().chain(kept.state).max_by_key(|s| (s.version(), s.left.len(), s.leaving.len()));
+        images.extend(kept.image.map(|condition| (host.clone(), condition)));
+        progress.insert(host, kept.progress);
+        maintained.push(kept.maintenance);
+    }
+    passwords.retain(|_, (generation, own)| {
+        state.as_ref().is_some_and(|newest| newest.generation == *generation && newest.secrets.passwords != *own)
+    });
+    let old_passwords = passwords.into_keys().collect();
+    Kept { state, progress, maintained: Maintenance::latest(maintained).hosts, images, old_passwords }
+}
+
+/// Probes every connected host, probes the client endpoints from this machine, and reports which hosts have not
+/// completed the last applied file.
+pub async fn status(cluster: &Cluster, fleet: &mut Fleet, limit: Duration) -> Health {
+    let kept = stored_records(fleet, limit).await;
+    status_with_reports(cluster, fleet, kept, &mut None, limit).await.0
+}
+
+/// The same for a state that was just read, with the probe reports of the reachable hosts. A caller that repeats this
+/// keeps `latest` for as long as the cluster file stays the same.
+pub async fn status_with_reports(
+    cluster: &Cluster,
+    fleet: &mut Fleet,
+    kept: Kept,
+    latest: &mut Option<Round>,
+    limit: Duration,
+) -> (Health, BTreeMap<HostName, Vec<ProbeReport>>) {
+    let Kept { state, progress, maintained, images, old_passwords } = kept;
+    let of_images = |condition, note: Note| {
+        let hosts: Vec<_> = images.iter().filter(|(_, is)| **is == condition).map(|(host, _)| host.as_str()).collect();
+        (!hosts.is_empty()).then(|| note.with("hosts", hosts.join(", ")))
+    };
+    let moving = state.as_ref().and_then(|state| transition_cluster(cluster, state, progress.values()));
+    let before = state
+        .as_ref()
+        .and_then(|state| previous_if_unfinished(state.previous.as_deref(), state.generation, progress.values()));
+    let engines = state.as_ref().and_then(|state| state.engines.as_ref()).map(describe).unwrap_or_default();
+    let remedy = state.as_ref().and_then(|state| instead_of_apply(&state.moves, &progress));
+    let rotating = state.as_ref().and_then(rotation::owed);
+    let leaving = state
+        .as_ref()
+        .filter(|state| !state.leaving.is_empty())
+        .map(|state| Note::new(code::REMOVAL_NOT_ENDED).with("hosts", state.leaving.join(",")));
+    let owed = match state {
+        Some(state) => {
+            let mut lacks = owed(state.generation, &keepers(cluster), &progress);
+            if !old_passwords.is_empty() && lacks.iter().all(|note| note.code != UNDER_WAY) {
+                let hosts = crate::connection::fleet::comma_separated(&old_passwords);
+                lacks.push(Note::new("status-old-passwords").with("hosts", hosts));
+            }
+            let replacing =
+                unfinished_replacements(cluster).filter(|_| state.leaving.is_empty() && state.left.is_empty());
+            let replacing: Vec<_> = replacing.collect();
+            // These notes advise a plain `apply`, which completes neither a host replacement nor a CA rotation.
+            let plain = replacing.is_empty()
+                && state.moves.is_empty()
+                && rotation::Phase::of(&state.secrets) == rotation::Phase::Settled;
+            lacks.retain(|note| plain || note.code == UNDER_WAY);
+            lacks.extend(of_images(Condition::Unusable, Note::new("status-engines-unusable")));
+            lacks.extend(of_images(Condition::Replaced, Note::new("status-engines-replaced")));
+            let moved = wire::relocation::names(&state.moves);
+            lacks.extend((!moved.is_empty()).then(|| Note::new("relocation-incomplete").with("hosts", moved)));
+            let key_rotation = rotation::incomplete_key_rotation(cluster, &state.secrets);
+            let left = (!state.left.is_empty())
+                .then(|| Note::new(code::REMOVE_THEN_APPLY).with("hosts", state.left.join(", ")));
+            lacks.into_iter().chain(replacing).chain(leaving).chain(left).chain(rotating).chain(key_rotation).collect()
+        }
+        None if fleet.absent.is_empty() => vec![Note::new(NOT_DEPLOYED)],
+        None => vec![],
+    };
+    let probing = Probing { cluster, moving: moving.as_ref() };
+    let (mut answers, mut here) = probing.probe_round_reusing(fleet, latest, limit).await;
+    // The same timeouts twice show a fault, unless the host is slow.
+    let mut slow = SlowHosts::new(Duration::ZERO);
+    for repetition in 0..MAX_REPETITIONS {
+        let reports = successes(answers.clone());
+        let is_final = late(&answers).is_empty() || (repetition > 0 && !slow.explains_timeout(&reports));
+        if is_final && !reports.values().flatten().any(planner::login::is_pending) {
+            break;
+        }
+        slow.observe(Duration::ZERO, &reports);
+        // Probe all hosts again, because the other reports are now a second old. Two halves that were healthy at
+        // different moments do not make a healthy cluster.
+        (answers, here) = probing.probe_round(fleet, limit).await;
+    }
+    let holders = before.as_ref().map(|before| new_holders(before, &answers)).unwrap_or_default();
+    let reports = successes(answers.clone());
+    let mut health = probing.health(fleet, answers, &here).with_pending_changes(owed);
+    if let Some(before) = before.filter(|_| health.state == State::Lost) {
+        let probing = Probing { cluster: &before, moving: None };
+        let (mut answers, here) = probing.probe_round(fleet, limit).await;
+        answers.extend(holders);
+        health = health.with_previous_file_fallback(&probing.health(fleet, answers, &here));
+    }
+    if let Some(command) = remedy {
+        health.advise(command);
+    }
+    health.remarks.extend(engines);
+    health.remarks.extend(of_images(Condition::Verified, Note::new("status-engines-verified")));
+    health.remarks.extend(remarks(&maintained));
+    (health, reports)
+}
+
+/// The virtual IP reports of the hosts that are not in the previous file. They may already hold an address.
+fn new_holders(before: &Cluster, answers: &Probed) -> Probed {
+    let holds = |(host, answer): (&HostName, &Result<Vec<ProbeReport>, Note>)| {
+        let held = answer.as_ref().ok()?.iter().filter(|report| report.readings.contains_key("holds"));
+        Some((host.clone(), Ok(held.cloned().collect())))
+    };
+    answers.iter().filter(|(host, _)| before.host(host).is_none()).filter_map(holds).collect()
+}
+
+/// The hosts on which a probe timed out while the same component passes a probe somewhere. A disk that stalls for a
+/// second is not a fault of the cluster, so the round is repeated.
+fn late(answers: &Probed) -> BTreeSet<HostName> {
+    let seen: Vec<_> = answers.iter().filter_map(|(host, answer)| Some((host, answer.as_ref().ok()?))).collect();
+    let well: BTreeSet<&str> =
+        seen.iter().flat_map(|(_, reports)| reports.iter()).filter(|r| r.ok).map(|r| r.component.as_str()).collect();
+    let late = |r: &ProbeReport| !r.ok && r.took_ms >= LATE_MS && well.contains(r.component.as_str());
+    seen.into_iter().filter(|(_, reports)| reports.iter().any(late)).map(|(host, _)| host.clone()).collect()
+}
+
+/// One remark for each image. Only a mixed cluster names the architectures.
+fn describe(images: &ImageSet) -> Vec<Note> {
+    let is_mixed = images.images().count() > 1;
+    let qualified = |image: &Image| {
+        Note::new("status-engines-of").with("architecture", image.architecture).with_note("image", &of_image(image))
+    };
+    images.images().map(|image| if is_mixed { qualified(image) } else { of_image(image) }).collect()
+}
+
+/// The remark with an image's digest and engine versions.
+fn of_image(image: &Image) -> Note {
+    let engines = components::all().iter().filter_map(|c| c.descriptor().engine).map(|engine| engine.package);
+    let mut engines: Vec<_> =
+        engines.filter_map(|name| Some(format!("{name} {}", image.packages.get(name)?.version))).collect();
+    engines.sort_unstable();
+    engines.dedup();
+    let digest = image.digest.get(..12).unwrap_or(&image.digest);
+    Note::new("status-engines").with("digest", digest).with("engines", engines.join(", "))
+}
+
+/// The inputs of a probe round.
+pub(crate) struct Probing<'a> {
+    pub cluster: &'a Cluster,
+    /// The same with the former addresses, while virtual IPs move.
+    pub moving: Option<&'a Cluster>,
+}
+
+impl Probing<'_> {
+    pub fn probes(&self, host: &Host) -> Vec<Probe> {
+        let former = self.moving.map(|between| probes_of_former(between, host)).unwrap_or_default();
+        probes(self.cluster, host).into_iter().chain(former).collect()
+    }
+
+    /// Runs the probes on every host, except those that `skipping` makes unnecessary.
+    async fn ask(&self, fleet: &mut Fleet, limit: Duration, skipping: Option<&Round>) -> Probed {
+        let request = |host: &Host| {
+            let mut probes = self.probes(host);
+            probes.retain(|probe| !skipping.is_some_and(|round| round.skips(&probe.name)));
+            Some(call::probe(probes))
+        };
+        let answers = ask_hosts(self.cluster, &fleet.links, limit, request).await;
+        fleet.mark_disconnected(&answers);
+        answers
+    }
+
+    /// Probes the client endpoints from this machine.
+    pub async fn probe_from_here(&self) -> Vec<ProbeReport> {
+        endpoints::probe_endpoints(self.moving.unwrap_or(self.cluster)).await
+    }
+
+    /// One round of probes, on the hosts and from this machine at the same time.
+    async fn probe_round(&self, fleet: &mut Fleet, limit: Duration) -> (Probed, Vec<ProbeReport>) {
+        tokio::join!(self.ask(fleet, limit, None), self.probe_from_here())
+    }
+
+    /// The same, without the probes that the latest round makes unnecessary.
+    async fn probe_round_reusing(
+        &self,
+        fleet: &mut Fleet,
+        latest: &mut Option<Round>,
+        limit: Duration,
+    ) -> (Probed, Vec<ProbeReport>) {
+        if let Some(round) = latest.as_ref().filter(|round| round.is_reusable()) {
+            let others = self.ask(fleet, limit, Some(round)).await;
+            if let Some(completed) = round.complete(others) {
+                return completed;
+            }
+        }
+        let (answers, here) = self.probe_round(fleet, limit).await;
+        *latest = Some(Round::new(self.cluster, answers.clone(), here.clone()));
+        (answers, here)
+    }
+
+    /// The health according to one probe round. `here` has the reports from this machine.
+    pub fn health(&self, fleet: &Fleet, answers: Probed, here: &[ProbeReport]) -> Health {
+        let mut absent = fleet.absent.clone();
+        let reports = partition(answers, &mut absent);
+        let seen = ClusterReports { cluster: self.cluster, reports: &reports, absent: &absent, moving: self.moving };
+        let mut health = health_from(seen, here);
+        health.remarks.extend(crate::observe::transfers::running(&reports));
+        health
+    }
+}
+
+/// The secrets that the control hosts keep, for an operator who must hand out an account.
+pub async fn stored_secrets(fleet: &mut Fleet) -> Result<ClusterSecrets, Error> {
+    Ok(stored_state(fleet).await?.secrets)
+}
+
+/// The cluster state that the control hosts store.
+pub async fn stored_state(fleet: &mut Fleet) -> Result<wire::ClusterState, Error> {
+    kept(fleet, FACTS_LIMIT).await.0.ok_or_else(|| fleet.no_state().into())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_timeout_on_only_one_host_is_probed_again() {
+        let answer = |host: &str, component: &str, ok, took_ms| {
+            let (component, name) = (component.to_owned(), "member".to_owned());
+            let report = ProbeReport { component, name, ok, note: None, readings: BTreeMap::new(), took_ms };
+            (HostName::from(host), Ok(vec![report]))
+        };
+        let again = |answers: &[(HostName, Result<Vec<ProbeReport>, Note>)]| {
+            late(&answers.iter().cloned().collect()).iter().map(ToString::to_string).collect::<Vec<_>>()
+        };
+        assert_eq!(again(&[answer("a", "etcd", true, 3), answer("b", "etcd", false, 1000)]), ["b"]);
+        assert!(again(&[answer("a", "etcd", true, 3), answer("b", "etcd", false, 3)]).is_empty(), "it said no");
+        assert!(
+            again(&[answer("a", "etcd", false, 1000), answer("b", "etcd", false, 1000)]).is_empty(),
+            "a fault of all"
+        );
+        assert!(again(&[answer("a", "galera", true, 3), answer("b", "etcd", false, 1000)]).is_empty());
+    }
+}

@@ -1,0 +1,11 @@
+//! Reads facts and probe results from the hosts. Nothing here changes a host.
+
+pub(crate) mod checks;
+pub(crate) mod clock_skew;
+pub(crate) mod endpoints;
+pub mod facts;
+pub mod health;
+pub mod placement;
+pub(crate) mod probe_cache;
+pub(crate) mod survey;
+pub mod transfers;

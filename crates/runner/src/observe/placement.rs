@@ -1,0 +1,44 @@
+//! Reads the placement of pods through one control host.
+
+use std::time::{Duration, Instant};
+
+use components::placement::{self, Impact, Placement};
+use model::{Cluster, HostName};
+use wire::placement::{DEADLINE_S, PAGE_LIMIT_S};
+use wire::query;
+
+use crate::actions::maintenance::{listed, stoppable};
+use crate::connection::call;
+use crate::connection::fleet::Fleet;
+
+const LIMIT: Duration = Duration::from_secs(DEADLINE_S + 2 * PAGE_LIMIT_S);
+/// Another host is tried only after a quick failure: an API that hangs does so for all of them.
+const RETRY_WINDOW: Duration = Duration::from_secs(2);
+
+/// `None` if no reachable host has Kubernetes.
+pub async fn read(cluster: &Cluster, fleet: &Fleet) -> Option<Placement> {
+    let source = placement::source(cluster)?;
+    let query = || query::placement(source.clone());
+    let absent: Vec<_> = fleet.absent.keys().collect();
+    let (begun, mut failure) = (Instant::now(), None);
+    for link in placement::readers(cluster).into_iter().filter_map(|host| fleet.links.get(&host.name)) {
+        let facts = link.call(call::facts(vec![query().into()]), LIMIT).await;
+        match facts.and_then(|facts| facts.get(&query()).cloned().unwrap_or(Ok(None))) {
+            Ok(Some(inventory)) => return Some(Placement::assess(cluster, inventory, &absent)),
+            Ok(None) => {}
+            Err(why) => failure = Some(why),
+        }
+        if failure.is_some() && begun.elapsed() > RETRY_WINDOW {
+            break;
+        }
+    }
+    failure.as_ref().map(Placement::unreadable)
+}
+
+/// What stopping these hosts does to the pods, if the hosts in maintenance are stopped too.
+pub async fn impact(cluster: &Cluster, hosts: &[HostName], fleet: &mut Fleet) -> Impact {
+    let Some(placement) = read(cluster, fleet).await else { return Impact::default() };
+    let mut in_maintenance = stoppable(listed(fleet).await);
+    in_maintenance.retain(|host| !hosts.contains(host));
+    placement.impact(hosts, &in_maintenance)
+}

@@ -1,0 +1,60 @@
+//! Reads and writes the list of hosts in maintenance, of which every host stores a copy.
+
+use std::time::Duration;
+
+use model::HostName;
+use wire::maintenance::{Maintained, Maintenance};
+use wire::{HostRecord, Note};
+
+use crate::Error;
+use crate::connection::call;
+use crate::connection::fleet::{self, Fleet, Replies};
+use crate::observe::facts::now_ms;
+
+pub(crate) const REQUEST_TIMEOUT: Duration = Duration::from_secs(8);
+
+/// The hosts in maintenance, according to the latest list on any host.
+pub async fn listed(fleet: &mut Fleet) -> Vec<Maintained> {
+    latest(fleet).await.hosts
+}
+
+pub(crate) async fn latest(fleet: &mut Fleet) -> Maintenance {
+    latest_in(fleet.ask_all(REQUEST_TIMEOUT, |_| Some(call::kept())).await)
+}
+
+/// Like [`listed`], for callers that share the fleet with a running request.
+pub(crate) async fn peek(fleet: &Fleet) -> Vec<Maintained> {
+    latest_in(fleet::ask(&fleet.links, REQUEST_TIMEOUT, |_| Some(call::kept())).await).hosts
+}
+
+fn latest_in(answers: Replies<HostRecord>) -> Maintenance {
+    Maintenance::latest(answers.into_values().flatten().map(|kept| kept.maintenance))
+}
+
+/// Stores the list on all reachable hosts. The others receive it when they return.
+pub async fn note(fleet: &mut Fleet, hosts: &[Maintained]) -> Result<(), Error> {
+    // This machine's clock may be behind that of the machine that last changed the list.
+    let changed_ms = now_ms().max(latest(fleet).await.changed_ms + 1);
+    let list = Maintenance { changed_ms, hosts: hosts.to_vec() };
+    let request = |me: &HostName| Some(call::maintenance(me.to_string(), list.clone()));
+    for (host, answer) in fleet.ask_all(REQUEST_TIMEOUT, request).await {
+        if let Err(note) = answer {
+            return Err(Error::AtHost { host, note });
+        }
+    }
+    Ok(())
+}
+
+/// The remarks that `status` shows for these hosts.
+pub fn remarks(hosts: &[Maintained]) -> impl Iterator<Item = Note> {
+    hosts.iter().map(|m| {
+        let code = if m.quiet { "host-maintenance" } else { "host-drained" };
+        Note::new(code).with("host", &m.host).with("by", &m.by).with("since", stamp(m.since_ms))
+    })
+}
+
+fn stamp(ms: i64) -> String {
+    let at = time::OffsetDateTime::from_unix_timestamp(ms / 1000).unwrap_or(time::OffsetDateTime::UNIX_EPOCH);
+    let two = |n: u8| format!("{n:02}");
+    format!("{} {}:{} UTC", at.date(), two(at.hour()), two(at.minute()))
+}

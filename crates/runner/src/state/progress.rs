@@ -1,0 +1,172 @@
+//! Records a run's progress on each host: its pending steps, and then their completion. Any machine can therefore
+//! detect a skipped host or an interrupted run later.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use model::{Cluster, HostName};
+use planner::Plan;
+use wire::{Facts, Progress, StartedRun};
+
+use crate::connection::call;
+use crate::connection::fleet::ask;
+use crate::connection::link::Link;
+use crate::execution::steps::StepOutcome;
+
+const LIMIT: Duration = Duration::from_secs(5);
+
+/// A run, as the hosts record it.
+pub struct RunProgress {
+    pub token: u64,
+    pub run: String,
+    pub holder: String,
+    pub generation: u64,
+    pub at_ms: i64,
+    /// The state hosts record the run even without steps: a majority of them shows that it is in progress.
+    pub keepers: Vec<HostName>,
+}
+
+impl RunProgress {
+    /// Records the pending steps before a pass. Errors are ignored: such a host is lost, or its steps report the cause.
+    pub async fn begin(&self, links: &BTreeMap<HostName, Link>, plan: &Plan) {
+        let mut steps: BTreeMap<&HostName, Vec<String>> = BTreeMap::new();
+        plan.steps.iter().for_each(|step| steps.entry(&step.host).or_default().push(step.id.clone()));
+        let begun = |host: &HostName| StartedRun {
+            run: self.run.clone(),
+            holder: self.holder.clone(),
+            generation: self.generation,
+            at_ms: self.at_ms,
+            steps: steps.get(host).cloned().unwrap_or_default(),
+            under_way: false,
+        };
+        let request = |host: &HostName| {
+            let begun = Some(begun(host)).filter(|it| !it.steps.is_empty() || self.keepers.contains(host))?;
+            Some(call::begin(self.token, begun))
+        };
+        ask(links, LIMIT, request).await;
+    }
+
+    /// Records on `hosts` that they have this generation's virtual IP assignment, although other steps remain.
+    pub async fn addressed(&self, links: &BTreeMap<HostName, Link>, hosts: &BTreeSet<HostName>) {
+        let request = |host: &HostName| hosts.contains(host).then(|| call::addressed(self.token, self.generation));
+        ask(links, LIMIT, request).await;
+    }
+
+    /// Records the end of the run on the hosts that have no steps left.
+    pub async fn end(&self, links: &BTreeMap<HostName, Link>, ends: &BTreeMap<HostName, Option<u64>>) {
+        let end = |host: &HostName| Some(call::end(self.token, *ends.get(host)?));
+        ask(links, LIMIT, end).await;
+    }
+}
+
+/// The components of the steps that are not done, by host.
+fn undone(outcomes: &BTreeMap<String, StepOutcome>) -> BTreeMap<&str, Vec<&str>> {
+    let mut undone: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (id, _) in outcomes.iter().filter(|(_, outcome)| !matches!(outcome, StepOutcome::Done { .. })) {
+        let mut parts = id.split('/');
+        if let (Some(component), Some(host)) = (parts.next(), parts.next()) {
+            undone.entry(host).or_default().push(component);
+        }
+    }
+    undone
+}
+
+/// The hosts that have this file's virtual IP assignment, but still have other incomplete steps. A returning host must
+/// learn of the new assignment from them anyway.
+pub fn addressed(
+    cluster: &Cluster,
+    facts: &BTreeMap<HostName, Facts>,
+    outcomes: &BTreeMap<String, StepOutcome>,
+    partly: &BTreeSet<HostName>,
+) -> BTreeSet<HostName> {
+    // Whether a component assigns virtual IPs.
+    let places = |id: &str| components::by_id(id).is_some_and(|c| c.disruption().vip_roles(cluster).assigns);
+    let undone = undone(outcomes);
+    let knows = |host: &&HostName| {
+        undone.get(host.as_str()).is_some_and(|components| !components.iter().copied().any(places))
+            && !partly.contains(*host)
+    };
+    facts.keys().filter(knows).cloned().collect()
+}
+
+/// The hosts on which the run has ended, each with the generation that it completed. That is `None` if the selection
+/// skipped some of its steps (`partly`). After a run without steps, hosts that are up to date are omitted.
+pub fn ends(
+    facts: &BTreeMap<HostName, Facts>,
+    outcomes: &BTreeMap<String, StepOutcome>,
+    partly: &BTreeSet<HostName>,
+    generation: u64,
+) -> BTreeMap<HostName, Option<u64>> {
+    let undone = undone(outcomes);
+    let whole = Progress { generation: Some(generation), begun: None };
+    let news = |facts: &Facts| !outcomes.is_empty() || facts.progress != whole;
+    let end = |host: &HostName| (host.clone(), (!partly.contains(host)).then_some(generation));
+    facts
+        .iter()
+        .filter(|(host, facts)| !undone.contains_key(host.as_str()) && news(facts))
+        .map(|(host, _)| end(host))
+        .collect()
+}
+
+/// Removes and returns the hosts in `ends` that had no step and store no lock. They receive the generation with the
+/// final probes.
+pub fn take_untouched(
+    ends: &mut BTreeMap<HostName, Option<u64>>,
+    outcomes: &BTreeMap<String, StepOutcome>,
+    keepers: &[HostName],
+) -> BTreeMap<HostName, u64> {
+    let touched: BTreeSet<&str> = outcomes.keys().filter_map(|id| id.split('/').nth(1)).collect();
+    let untouched = |host: &HostName| !touched.contains(host.as_str()) && !keepers.contains(host);
+    let whole = ends.iter().filter_map(|(host, generation)| Some((host.clone(), (*generation)?)));
+    let taken: BTreeMap<_, _> = whole.filter(|(host, _)| untouched(host)).collect();
+    ends.retain(|host, _| !taken.contains_key(host));
+    taken
+}
+
+#[cfg(test)]
+mod tests {
+    use wire::Note;
+
+    use super::*;
+
+    #[test]
+    fn virtual_ips_count_as_assigned_while_other_steps_are_incomplete() {
+        let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
+        let facts: BTreeMap<HostName, Facts> = ["a", "b", "c"].map(|h| (h.into(), Facts::default())).into();
+        let done = || StepOutcome::Done { changed: vec![], took_ms: 1 };
+        let failed = || StepOutcome::Failed(Note::new("x"));
+        let outcomes: BTreeMap<String, StepOutcome> =
+            [("vip/a/run", done()), ("galera/a/run", failed()), ("vip/b/run", failed()), ("vip/c/run", done())]
+                .map(|(id, outcome)| (id.to_owned(), outcome))
+                .into();
+        assert_eq!(addressed(&cluster, &facts, &outcomes, &BTreeSet::new()), ["a".into()].into());
+        assert_eq!(addressed(&cluster, &facts, &outcomes, &["a".into()].into()), BTreeSet::new());
+    }
+
+    #[test]
+    fn a_host_without_a_step_and_without_the_lock_is_untouched() {
+        let done = BTreeMap::from([("web/worked/run".to_owned(), StepOutcome::Done { changed: vec![], took_ms: 1 })]);
+        let hosts = [("keeper", Some(3)), ("worked", Some(3)), ("left-out", None), ("idle", Some(3))];
+        let mut ends = hosts.map(|(host, generation)| (HostName::from(host), generation)).into();
+        assert_eq!(take_untouched(&mut ends, &done, &["keeper".into()]), [("idle".into(), 3)].into());
+        assert_eq!(ends.keys().map(HostName::as_str).collect::<Vec<_>>(), ["keeper", "left-out", "worked"]);
+    }
+
+    #[test]
+    fn only_hosts_with_everything_done_have_the_generation() {
+        let [a, b, c] = ["a", "b", "c"].map(HostName::from);
+        let noted = |generation| Facts { progress: Progress { generation, begun: None }, ..Facts::default() };
+        let facts =
+            BTreeMap::from([(a.clone(), noted(Some(2))), (b.clone(), noted(Some(3))), (c.clone(), noted(None))]);
+        let done = StepOutcome::Done { changed: vec![], took_ms: 1 };
+        let outcomes = BTreeMap::from([
+            ("etcd/a/run".to_owned(), done),
+            ("etcd/b/run".to_owned(), StepOutcome::Failed(Note::new("host-absent"))),
+        ]);
+        let some = Some(3);
+        assert_eq!(ends(&facts, &outcomes, &BTreeSet::new(), 3), [(a.clone(), some), (c.clone(), some)].into());
+        assert_eq!(ends(&facts, &outcomes, &[a.clone()].into(), 3), [(a.clone(), None), (c.clone(), some)].into());
+        // A run without changes updates only the hosts that lack the generation.
+        assert_eq!(ends(&facts, &BTreeMap::new(), &BTreeSet::new(), 3), [(a, some), (c, some)].into());
+    }
+}
