@@ -9,7 +9,8 @@ use wire::{Note, code};
 
 use crate::failure::{Failure, InvalidFile, Reason};
 use crate::files;
-use crate::session::{Session, Settings};
+use crate::session::Session;
+use crate::settings::Settings;
 
 /// A version of a cluster file: the saved one, an edited one, or the one that was applied last.
 #[derive(Clone)]

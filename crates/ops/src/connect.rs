@@ -10,12 +10,13 @@ use runner::connection::fleet::Connected;
 use ssh::{HostBinaries, Limits, OnUnknownKey, Program, Trust};
 use wire::{ClusterState, Note};
 
+use crate::action::Route;
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
-use crate::history::Route;
 use crate::preview::{Level, Preview, Question};
 use crate::secrets;
-use crate::session::{Session, UnknownHostKeys};
+use crate::session::Session;
+use crate::settings::UnknownHostKeys;
 
 /// For a host to return the cluster state.
 const STATE_LIMIT: Duration = Duration::from_secs(3);
@@ -87,7 +88,7 @@ impl Session {
         // A bastion is seen before the hosts behind it, so each may need its own question.
         let mut questions = if unknown == UnknownHostKeys::Ask { ssh::config::MAX_JUMPS + 2 } else { 0 };
         loop {
-            let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy).map_err(runner::Error::from)?);
+            let trust = Arc::new(Trust::open(directory.join("known_hosts"), policy)?);
             trust.remarks().iter().for_each(|note| self.warn_once(note.clone()));
             match runner::connection::fleet::connect(targets.to_vec(), Arc::clone(&trust), limits, &binaries).await {
                 Connected::Fleet(fleet) => return Ok(self.tracked(fleet)),
@@ -101,7 +102,7 @@ impl Session {
                     questions -= 1;
                     let question = Question::TrustHostKeys(keys.clone());
                     self.confirm(&Preview::default(), question, Note::new("host-keys-declined")).await?;
-                    trust.pin(&keys).map_err(runner::Error::from)?;
+                    trust.pin(&keys)?;
                 }
                 Connected::UnknownKeys(keys) => {
                     let listed: Vec<_> =

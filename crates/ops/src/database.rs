@@ -27,7 +27,7 @@ use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
 
 /// A dead host must not keep the others waiting.
-const LIMITS: Limits = Limits { connect: Duration::from_millis(1500), ..crate::status::LIMITS };
+const LIMITS: Limits = Limits { connect: Duration::from_millis(1500), ..crate::settings::QUICK_LIMITS };
 /// The new primary may first have to catch up and become synchronous.
 pub(crate) const SWITCHOVER_LIMIT: Duration = Duration::from_secs(70);
 const FAILOVER_LIMIT: Duration = Duration::from_secs(60);

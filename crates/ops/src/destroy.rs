@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use model::{Cluster, Host, HostName};
 use runner::Fleet;
-use runner::actions::destroy::Withdrawn;
+pub use runner::actions::destroy::Withdrawn;
 use serde::Serialize;
 use ssh::Limits;
 use wire::Note;

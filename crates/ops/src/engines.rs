@@ -7,6 +7,7 @@ use model::{Cluster, Engines};
 use planner::preflight::{distrusted, incompatible_images};
 use runner::connection::targets::expand;
 use runner::images::engines::Source;
+pub use runner::images::engines::{files, missing};
 use wire::Note;
 use wire::engines::ImageSet;
 

@@ -180,6 +180,12 @@ fn is_input(error: &ssh::Error) -> bool {
     }
 }
 
+impl From<ssh::Error> for Failure {
+    fn from(error: ssh::Error) -> Self {
+        runner::Error::from(error).into()
+    }
+}
+
 impl From<Note> for Failure {
     fn from(note: Note) -> Self {
         // A missing secret or an invalid address is an error in the cluster file or its environment.

@@ -10,7 +10,7 @@ use wire::encryption::KEYRING;
 
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
-use crate::run::{Mode, RunOptions};
+use crate::run_options::{Mode, RunOptions};
 use crate::secrets::LocalSecrets;
 use crate::session::Session;
 use crate::sources::LocalSources;

@@ -10,6 +10,7 @@
 //! and its failure says how to resume. Workflows without phases, such as a switchover or entering maintenance, run to
 //! their end once started. Dropping a future is like killing the CLI: the hosts finish their steps and release the lock.
 
+mod action;
 pub mod apply;
 pub mod backup;
 mod cluster_file;
@@ -40,9 +41,11 @@ pub mod reboot;
 pub mod registry;
 pub mod rotate;
 pub mod run;
+mod run_options;
 pub mod secrets;
 pub mod service;
 mod session;
+mod settings;
 pub mod snapshot;
 pub mod sources;
 pub mod status;
@@ -50,10 +53,13 @@ pub mod support;
 pub mod upgrade;
 pub mod watch;
 
+pub use action::Action;
 pub use cluster_file::{ClusterFile, comma_separated};
 pub use connect::Required;
 pub use failure::{Failure, InvalidFile, Kind, Reason};
 pub use frontend::{Answer, Event, Frontend, Phase, SecretOrigin, SecretPrompt};
-pub use lock::IfLocked;
 pub use preview::{Level, Message, Preview, Question, Section, Tolerance};
-pub use session::{Session, Settings, UnknownHostKeys};
+pub use runner::connection::changes::Changes;
+pub use runner::observe::facts::now_ms;
+pub use session::{IfLocked, Session};
+pub use settings::{Settings, UnknownHostKeys};

@@ -10,21 +10,10 @@ use wire::{Note, code};
 
 use crate::failure::Failure;
 use crate::preview::Level;
-use crate::session::{Session, boxed};
+use crate::session::{IfLocked, Session, boxed};
 
 /// A host that hangs must not delay the operation that moves its roles away.
 const FACTS_LIMIT: Duration = Duration::from_secs(3);
-
-/// The reaction to a lock that another run holds, or may hold.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum IfLocked {
-    #[default]
-    Refuse,
-    /// Refuse, and name the front end's option for [`Self::Proceed`].
-    SuggestOverride,
-    /// For an emergency during a run that is stuck. That run keeps its lock.
-    Proceed,
-}
 
 impl Session {
     /// Runs `work` while no other run can start. `name` identifies the run on the hosts.

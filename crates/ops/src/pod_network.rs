@@ -7,11 +7,12 @@ use components::inspection::Impairment;
 use model::{Capability, Cluster, HostName};
 use planner::outage::{Cause, Outage, Refusal};
 use runner::Fleet;
+use ssh::Limits;
 use wire::Note;
 
 use crate::cluster_file::{ClusterFile, comma_separated};
+use crate::connect::Required;
 use crate::failure::Failure;
-use crate::maintenance;
 use crate::session::{Session, boxed};
 
 /// For the network plugin and DNS of a node that has just booted.
@@ -76,7 +77,7 @@ pub(crate) async fn await_recovery(session: &Session, file: &ClusterFile, next: 
     if file.cluster.kubernetes.is_none() {
         return Ok(());
     }
-    let (applied, mut fleet) = maintenance::connect(session, file).await?;
+    let (applied, mut fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
     let (hosts, begun) = (std::slice::from_ref(next), Instant::now());
     while begun.elapsed() < RECOVERY_LIMIT
         && !session.is_cancelled()

@@ -64,7 +64,7 @@ pub enum Section {
     Tolerance(Box<Tolerance>),
     /// How a bundle differs from the one that the bootstrap pair serves.
     Content(bundle::Difference),
-    ImportCheck(Box<crate::import::Checked>),
+    ImportCheck(Box<ImportCheck>),
     Trials {
         predictions: Vec<Prediction>,
         not_tested: Vec<NotTested>,
@@ -140,4 +140,13 @@ impl Question {
             Self::TrustHostKeys(_) => ("host-keys-question", vec![]),
         }
     }
+}
+
+/// The result of the check that precedes every import.
+#[derive(Clone, Debug, serde::Serialize)]
+pub struct ImportCheck {
+    /// `HOST:PORT`, or the name of the dump.
+    pub source: String,
+    #[serde(flatten)]
+    pub check: wire::database::import::Check,
 }

@@ -16,6 +16,7 @@ use crate::maintenance::{self, Purpose};
 use crate::pod_network;
 use crate::preview::{Level, Preview, Question};
 use crate::session::Session;
+use crate::settings::QUICK_LIMITS;
 use crate::status;
 
 const REPLY_LIMIT: Duration = Duration::from_secs(600);
@@ -116,7 +117,7 @@ async fn restart(session: &Session, file: &ClusterFile, host: &HostName) -> Resu
     let (mut former_boot, mut failing_since) = (None, None);
     let begun = Instant::now();
     loop {
-        let (applied, mut fleet) = match session.connect_applied(file, Required::AllHosts, status::LIMITS).await {
+        let (applied, mut fleet) = match session.connect_applied(file, Required::AllHosts, QUICK_LIMITS).await {
             Ok(connected) => connected,
             Err(_) if former_boot.is_some() && failing_since.get_or_insert_with(Instant::now).elapsed() < SSH_GRACE => {
                 sleep(PAUSE).await;

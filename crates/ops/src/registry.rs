@@ -7,9 +7,10 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use bundle::Bundle;
 use model::Cluster;
 use runner::Fleet;
-use runner::actions::registry::{self as pair, Prepared, PushRequest, Step, Survey};
+use runner::actions::registry::{self as pair, Prepared, PushRequest};
+pub use runner::actions::registry::{Member, Step, Survey};
 use ssh::Limits;
-use wire::registry::{abbreviated_list, engine_image};
+use wire::registry::{Uploads, abbreviated_list, engine_image};
 use wire::{Architecture, Note};
 
 use crate::cluster_file::ClusterFile;
@@ -18,6 +19,7 @@ use crate::failure::Failure;
 use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview, Question, Section};
 use crate::session::Session;
+use crate::settings::QUICK_LIMITS;
 
 #[derive(Clone, Debug)]
 pub struct PushOptions {
@@ -53,8 +55,30 @@ pub async fn switch(session: &Session, file: &ClusterFile, to_standby: bool) -> 
     Ok(pair::switch(&cluster, &mut fleet, to, &session.cancellation).await?)
 }
 
+/// The state of both hosts. With `verify`, each reachable host first checks the digests of its content.
+pub async fn status(session: &Session, file: &ClusterFile, verify: bool) -> Result<Survey, Failure> {
+    let (cluster, fleet) = connect(session, file, QUICK_LIMITS).await?;
+    let mut damage = Vec::new();
+    for host in cluster.pair().into_iter().filter(|host| verify && fleet.links.contains_key(&host.name)) {
+        let names = pair::verify(&fleet, host).await?;
+        let note = Note::new("bootstrap-damaged").with("count", names.len()).with("names", abbreviated_list(&names));
+        damage.extend((!names.is_empty()).then(|| (vec![host.name.clone()], note)));
+    }
+    let mut survey = pair::survey(&cluster, &fleet).await?;
+    damage.retain(|fault| !survey.faults.contains(fault));
+    survey.faults.extend(damage);
+    Ok(survey)
+}
+
+/// The applied cluster, and the images that registry clients have uploaded to it.
+pub async fn uploads(session: &Session, file: &ClusterFile) -> Result<(Cluster, Uploads), Failure> {
+    let (cluster, fleet) = connect(session, file, QUICK_LIMITS).await?;
+    let uploads = pair::uploads(&cluster, &fleet).await?;
+    Ok((cluster, uploads))
+}
+
 /// Connects to the cluster as it was applied last. Fails unless the file has a bootstrap pair.
-pub async fn connect(session: &Session, file: &ClusterFile, limits: Limits) -> Result<(Cluster, Fleet), Failure> {
+async fn connect(session: &Session, file: &ClusterFile, limits: Limits) -> Result<(Cluster, Fleet), Failure> {
     pair::pair(&file.cluster).map_err(Failure::input)?;
     let (applied, fleet) = session.connect_applied(file, Required::AnyHost, limits).await?;
     Ok((applied.cluster, fleet))

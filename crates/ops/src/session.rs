@@ -1,7 +1,6 @@
 //! The state that the phases of one workflow share: settings, the front end, cancellation and cached secrets.
 
 use std::collections::BTreeSet;
-use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use model::SecretSource;
@@ -10,59 +9,21 @@ use secret::Secret;
 use tokio_util::sync::CancellationToken;
 use wire::Note;
 
+use crate::action::Action;
 use crate::failure::Failure;
 use crate::frontend::{Event, Frontend, Phase};
-use crate::history::Action;
-use crate::lock::IfLocked;
 use crate::preview::{Level, Message, Preview, Question};
+use crate::settings::Settings;
 
-/// The policy for a host whose SSH key is not pinned yet. A changed key is always refused.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum UnknownHostKeys {
+/// The reaction to a lock that another run holds, or may hold.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum IfLocked {
+    #[default]
     Refuse,
-    Ask,
-    Accept,
-}
-
-/// The operator and their machine.
-#[derive(Clone)]
-pub struct Settings {
-    /// Such as `root@laptop`; shown to others who find the run lock taken.
-    pub operator: String,
-    /// The meaning of `~` in cluster files.
-    pub home: PathBuf,
-    /// Contains a directory for each cluster, with its pinned keys, root CA and journals.
-    pub state_directory: PathBuf,
-    pub ssh_agent: Option<PathBuf>,
-    pub unknown_host_keys: UnknownHostKeys,
-    /// The `quorate` binary to send to hosts, if it is not the running executable.
-    pub binary: Option<ssh::Program>,
-    /// Finds the binaries for hosts of other architectures. Without it, such hosts are refused.
-    pub host_binaries: Option<ssh::HostBinarySearch>,
-}
-
-impl Settings {
-    pub fn from_environment() -> Self {
-        let path = |name| std::env::var_os(name).map(PathBuf::from);
-        let user = std::env::var("USER").or_else(|_| std::env::var("LOGNAME")).unwrap_or_else(|_| "root".to_owned());
-        let machine = rustix::system::uname().nodename().to_string_lossy().into_owned();
-        let home = path("HOME").unwrap_or_else(|| "/root".into());
-        let state = path("XDG_STATE_HOME").filter(|path| path.is_absolute());
-        Self {
-            operator: format!("{user}@{machine}"),
-            state_directory: state.unwrap_or_else(|| home.join(".local/state")).join("quorate"),
-            home,
-            ssh_agent: path("SSH_AUTH_SOCK").filter(|socket| !socket.as_os_str().is_empty()),
-            unknown_host_keys: UnknownHostKeys::Refuse,
-            binary: None,
-            host_binaries: None,
-        }
-    }
-
-    /// The name under which this process holds the run lock.
-    pub fn lock_holder(&self) -> String {
-        format!("{} (pid {})", self.operator, std::process::id())
-    }
+    /// Refuse, and name the front end's option for [`Self::Proceed`].
+    SuggestOverride,
+    /// For an emergency during a run that is stuck. That run keeps its lock.
+    Proceed,
 }
 
 /// A secret by its key in the cluster file and its source, with the outcome of reading it.

@@ -4,36 +4,26 @@ use std::time::Duration;
 
 use planner::health::Health;
 use runner::Fleet;
-use ssh::Limits;
+pub use runner::maintenance_remarks;
+pub use runner::observe::health::NOT_DEPLOYED;
 
 use crate::cluster_file::ClusterFile;
 use crate::connect::Required;
 use crate::failure::Failure;
 use crate::session::Session;
+use crate::settings::QUICK_LIMITS;
 
-/// A dead host must not delay the status of the others, but a distant or slow host must not be considered dead.
-pub const LIMITS: Limits = Limits {
-    // Allows for one lost SYN, which is repeated after a second, and a round trip between continents.
-    connect: Duration::from_millis(1300),
-    // The kernel of a frozen host still accepts connections.
-    exchange: Duration::from_secs(4),
-    // After the key exchange, the host is known to run. sshd, PAM and sudo may each wait for DNS or a directory server.
-    login: Duration::from_secs(15),
-    start: Duration::from_secs(15),
-    keepalive: Duration::from_secs(5),
-    keepalive_max: 2,
-};
 /// Probes limit themselves to about a second.
 pub const PROBE_TIMEOUT: Duration = Duration::from_millis(3000);
 
 /// Connects to those hosts of the applied cluster that respond quickly.
 pub async fn connect(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
-    session.connect_applied(file, Required::AnyHost, LIMITS).await
+    session.connect_applied(file, Required::AnyHost, QUICK_LIMITS).await
 }
 
 /// The same, without a remark if the file differs.
 pub(crate) async fn connect_quietly(session: &Session, file: &ClusterFile) -> Result<(ClusterFile, Fleet), Failure> {
-    session.find_applied(file, Required::AnyHost, LIMITS, false).await
+    session.find_applied(file, Required::AnyHost, QUICK_LIMITS, false).await
 }
 
 /// The health of everything that Quorate deploys.

@@ -3,8 +3,8 @@
 use std::process::ExitCode;
 
 use ops::Kind;
+use ops::run::Report;
 use planner::health::State;
-use runner::Report;
 
 /// Done, or healthy.
 pub const DONE: u8 = 0;
@@ -45,7 +45,7 @@ pub fn of_removal(removed: &ops::node::Removed) -> ExitCode {
     removed.report.as_ref().filter(|_| !removed.ca_rotated).map_or(ExitCode::SUCCESS, of_run)
 }
 
-pub fn of_registry(survey: &runner::actions::registry::Survey) -> ExitCode {
+pub fn of_registry(survey: &ops::registry::Survey) -> ExitCode {
     ExitCode::from(match (survey.is_lost(), survey.faults.is_empty()) {
         (true, _) => LOST,
         (false, false) => DEGRADED,

@@ -1,10 +1,11 @@
-//! The binary. A command parses its arguments (`args`), calls a workflow of the `ops` crate (`commands`), and renders its
+//! The binary. A command parses its arguments (`cli`, `args`), calls a workflow of the `ops` crate (`commands`), and renders its
 //! events and result (`terminal`, `render`). `linux` has the lab, and the hidden commands that run on hosts.
 
 #[macro_use]
 mod output;
 
 mod args;
+mod cli;
 mod commands;
 mod exit;
 #[cfg_attr(not(target_os = "linux"), path = "linux/unavailable.rs")]
@@ -20,7 +21,7 @@ use messages::Texts;
 use ops::Failure;
 use wire::Note;
 
-use crate::args::{Cli, Command};
+use crate::cli::{Cli, Command};
 use crate::output::log;
 use crate::terminal::block_on;
 
@@ -36,8 +37,8 @@ fn main() -> ExitCode {
         return code;
     }
 
-    let texts = Texts::choose(usage::language(&words).as_deref());
-    if usage::complete::try_complete(&texts) {
+    let texts = Texts::choose(args::language(&words).as_deref());
+    if usage::completion::try_complete(&texts) {
         return ExitCode::SUCCESS;
     }
     let (cli, file) = match usage::parse(&words, &texts) {
@@ -119,7 +120,7 @@ fn run(cli: Cli, texts: &Texts) -> Result<ExitCode, Failure> {
         }
         Command::Kubeconfig(args) => block_on(commands::kubeconfig::run(&args, texts)),
         Command::Schema => commands::schema::run(),
-        Command::Completions { shell } => usage::complete::register(shell),
+        Command::Completions { shell } => usage::completion::register(shell),
         Command::Man { directory } => usage::man::write(&directory),
         Command::Engines(args) => commands::engines::run(&args, texts),
         Command::Bundle(work) => commands::bundle::run(&work, texts),

@@ -7,6 +7,7 @@
 pub mod actions;
 pub mod connection;
 pub mod credentials;
+mod event;
 pub mod execution;
 pub mod images;
 pub mod observe;
@@ -14,11 +15,11 @@ pub mod state;
 pub mod unique;
 
 pub use connection::fleet::Fleet;
+pub use event::{Event, StepOutcome};
 pub use execution::admission::keeps_out;
 pub use execution::apply::{ApplyOptions, Report};
-pub use execution::steps::{Event, StepOutcome};
+pub use execution::commit::{base_generation, based_on, remember_if_current};
 pub use observe::facts::{FACTS_LIMIT, FleetFacts};
-pub use state::commit::{base_generation, based_on, remember_if_current};
 pub use state::maintenance_list::remarks as maintenance_remarks;
 
 /// Why a run could not start, or failed as a whole. The outcomes of individual steps are in the [`Report`].

@@ -76,3 +76,12 @@ fn operator_side_crates_depend_on_nothing_that_needs_linux() {
         assert!(forbidden.is_empty(), "{name} runs on the operator's machine, so make {forbidden:?} target-specific");
     }
 }
+
+/// The safety steps belong to the workflows, so a front end must not be able to reach the hosts without one.
+#[test]
+fn front_ends_do_not_depend_on_the_runner() {
+    let crates = workspace(true);
+    for name in ["quorate", "web-console"] {
+        assert!(!crates[name].iter().any(|dependency| dependency == "runner"), "{name} must call ops instead");
+    }
+}

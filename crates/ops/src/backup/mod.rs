@@ -90,3 +90,8 @@ pub(crate) async fn database_and_etcd(session: &Session, file: &ClusterFile) -> 
     }
     Ok(())
 }
+
+/// Fails unless the file configures database backups.
+pub fn require_configured(cluster: &model::Cluster) -> Result<(), Failure> {
+    runner::actions::backup::makers(cluster).map(drop).map_err(|error| Failure::input(Failure::from(error).reason))
+}

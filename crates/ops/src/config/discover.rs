@@ -17,7 +17,7 @@ use super::{Revisions, STATE_LIMIT, collect, hints, newest, states};
 use crate::connect::Required;
 use crate::failure::{Failure, Kind};
 use crate::session::Session;
-use crate::status::LIMITS;
+use crate::settings::QUICK_LIMITS;
 
 const KNOWN_HOSTS: &str = "known_hosts";
 /// How many hosts are tried at once in the search for a control host. Each has a host key to confirm.
@@ -49,8 +49,8 @@ async fn discover(session: &Session, login: &Login) -> Result<Revisions, Failure
     let (name, peers) = membership(&fleet, &entry).await?;
     let directory = session.settings.state_directory.join(&name);
     if checked_in == staging.0 {
-        let trust = Trust::open(directory.join(KNOWN_HOSTS), OnUnknownKey::Refuse).map_err(runner::Error::from)?;
-        trust.import(&checked_in.join(KNOWN_HOSTS)).map_err(runner::Error::from)?;
+        let trust = Trust::open(directory.join(KNOWN_HOSTS), OnUnknownKey::Refuse)?;
+        trust.import(&checked_in.join(KNOWN_HOSTS))?;
     }
 
     let search = Search { session, entry: &entry, cluster: &name, directory: &directory };
@@ -128,7 +128,7 @@ fn pinning_directories(state_directory: &Path, entry: &Target) -> Result<BTreeSe
         if !is_cluster || !path.is_dir() {
             continue;
         }
-        let trust = Trust::open(path.join(KNOWN_HOSTS), OnUnknownKey::Refuse).map_err(runner::Error::from)?;
+        let trust = Trust::open(path.join(KNOWN_HOSTS), OnUnknownKey::Refuse)?;
         if trust.has_key_for(entry) || trust.has_route_for(entry) {
             found.insert(path);
         }
@@ -208,7 +208,8 @@ impl Search<'_> {
     }
 
     async fn attempt(&self, targets: &[Target]) -> Result<Fleet, Failure> {
-        match self.session.connect_targets(targets, self.directory, self.cluster, Required::AnyHost, LIMITS).await {
+        match self.session.connect_targets(targets, self.directory, self.cluster, Required::AnyHost, QUICK_LIMITS).await
+        {
             Ok(fleet) => Ok(fleet),
             Err(failure) if failure.kind == Kind::Cancelled => Err(failure),
             Err(failure) => {

@@ -21,7 +21,7 @@ use crate::cluster_file::ClusterFile;
 use crate::connect::Required;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::status::LIMITS;
+use crate::settings::QUICK_LIMITS;
 
 const STATE_LIMIT: Duration = Duration::from_secs(10);
 /// The earlier revisions of a large cluster are several megabytes.
@@ -70,7 +70,7 @@ impl Revisions {
 
 /// Reads the revisions from the cluster that `file` describes.
 pub async fn read(session: &Session, file: &ClusterFile) -> Result<Revisions, Failure> {
-    let (_, mut fleet) = session.find_applied(file, Required::AnyHost, LIMITS, false).await?;
+    let (_, mut fleet) = session.find_applied(file, Required::AnyHost, QUICK_LIMITS, false).await?;
     let states = states(&mut fleet).await;
     if let Some((host, other)) = states.iter().find(|(_, state)| state.cluster != file.cluster.name) {
         let note = Note::new(code::HOST_OF_OTHER_CLUSTER).with("host", host).with("cluster", &other.cluster);

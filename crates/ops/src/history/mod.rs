@@ -1,6 +1,5 @@
 //! The cluster's history, read from whichever hosts are reachable. It needs neither etcd, the database nor an agent.
 
-mod action;
 mod reader;
 
 use std::collections::BTreeMap;
@@ -14,8 +13,6 @@ use serde::Serialize;
 use wire::Note;
 use wire::history::{DAY_MS, day_of};
 
-pub use self::action::Action;
-pub(crate) use self::action::Route;
 use self::reader::Reader;
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;

@@ -107,7 +107,7 @@ impl<'a> Client<'a> {
     }
 
     pub async fn connect_to_read(session: &'a Session, file: &ClusterFile) -> Result<Self, Failure> {
-        Self::open(session, file, Required::AnyHost, crate::status::LIMITS).await
+        Self::open(session, file, Required::AnyHost, crate::settings::QUICK_LIMITS).await
     }
 
     async fn open(session: &'a Session, file: &ClusterFile, hosts: Required, limits: Limits) -> Result<Self, Failure> {
@@ -119,7 +119,8 @@ impl<'a> Client<'a> {
 
     /// Replaces all connections, unless no host can be reached.
     pub async fn reconnect(&mut self) {
-        let fleet = boxed(|| self.session.connect_with(&self.file, Required::AnyHost, crate::status::LIMITS)).await;
+        let fleet =
+            boxed(|| self.session.connect_with(&self.file, Required::AnyHost, crate::settings::QUICK_LIMITS)).await;
         if let Some(fleet) = fleet.ok().filter(|fleet| !fleet.links.is_empty()) {
             self.fleet = fleet;
         }

@@ -15,7 +15,7 @@ mod watch;
 
 use model::Cluster;
 use serde::Serialize;
-use wire::database::import::{Check, Status};
+use wire::database::import::Status;
 
 pub use self::abort::abort;
 use self::client::Client;
@@ -27,16 +27,8 @@ pub use self::start::{ImportOptions, check, import};
 pub use self::watch::resumption;
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
+pub use crate::preview::ImportCheck;
 use crate::session::Session;
-
-/// The result of the check that precedes every import.
-#[derive(Clone, Debug, Serialize)]
-pub struct Checked {
-    /// `HOST:PORT`, or the name of the dump.
-    pub source: String,
-    #[serde(flatten)]
-    pub check: Check,
-}
 
 /// An import that is complete, or waits for its cutover.
 #[derive(Debug, Serialize)]

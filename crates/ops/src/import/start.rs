@@ -14,7 +14,7 @@ use super::dump::{self, Scanned};
 use super::monitor::Goal;
 use super::source::Source;
 use super::watch::{resumption, watch};
-use super::{Checked, Imported};
+use super::{ImportCheck, Imported};
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
 use crate::frontend::{self, Event};
@@ -38,7 +38,7 @@ struct Job {
 }
 
 /// Changes nothing.
-pub async fn check(session: &Session, file: &ClusterFile, options: &ImportOptions) -> Result<Checked, Failure> {
+pub async fn check(session: &Session, file: &ClusterFile, options: &ImportOptions) -> Result<ImportCheck, Failure> {
     let (mut client, job) = boxed(|| prepare(session, file, options)).await?;
     let (writer, _) = client.find_writer().await?;
     job.check(&client, &writer).await
@@ -107,7 +107,7 @@ fn proxy_addresses(cluster: &Cluster) -> Vec<IpAddr> {
 }
 
 impl Job {
-    async fn check(&self, client: &Client<'_>, writer: &HostName) -> Result<Checked, Failure> {
+    async fn check(&self, client: &Client<'_>, writer: &HostName) -> Result<ImportCheck, Failure> {
         let note = Note::new("import-checking").with("source", &self.name).with("host", writer);
         client.session.report(Level::Progress, note);
         let request = ImportRequest::Check { origin: self.origin.clone(), options: self.options.clone() };
@@ -116,7 +116,7 @@ impl Job {
         };
         check.findings.extend(self.dump.iter().flat_map(|dump| dump.findings.iter().cloned()));
         check.findings.sort_by_key(|finding| finding.severity);
-        Ok(Checked { source: self.name.clone(), check: *check })
+        Ok(ImportCheck { source: self.name.clone(), check: *check })
     }
 
     fn is_same_as(&self, status: &Status) -> bool {

@@ -20,8 +20,9 @@ use crate::cluster_file::ClusterFile;
 use crate::connect::Required;
 use crate::failure::Failure;
 use crate::preview::Level;
-use crate::session::{Session, Settings, UnknownHostKeys};
-use crate::status::LIMITS;
+use crate::session::Session;
+use crate::settings::QUICK_LIMITS;
+use crate::settings::{Settings, UnknownHostKeys};
 
 const POLL: Duration = Duration::from_secs(1);
 /// All hosts are polled at once. The replies that arrive within this time are merged; a later one joins the next batch.
@@ -193,7 +194,7 @@ impl Reader<'_> {
         let targets = self.file.targets.get().into_iter().flatten();
         let targets: Vec<_> = targets.filter(|target| target.host == self.host.as_str()).cloned().collect();
         let (directory, cluster) = (&self.file.directory, &self.file.cluster.name);
-        let fleet = self.session.connect_targets(&targets, directory, cluster, Required::AnyHost, LIMITS).await;
+        let fleet = self.session.connect_targets(&targets, directory, cluster, Required::AnyHost, QUICK_LIMITS).await;
         let mut fleet = fleet.map_err(|failure| (failure.to_note(), RECONNECT_REFUSED))?;
         self.link = fleet.links.remove(&self.host);
         let absent = || Note::new("host-absent").with("host", &self.host);

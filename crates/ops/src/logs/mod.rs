@@ -20,7 +20,7 @@ use crate::cluster_file::ClusterFile;
 use crate::connect::Required;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::status::LIMITS;
+use crate::settings::QUICK_LIMITS;
 
 /// The most entries that one read returns.
 pub const MAX_LINES: usize = 100_000;
@@ -81,7 +81,7 @@ async fn connect(
 ) -> Result<(ClusterFile, Fleet, Units), Failure> {
     check_limits(filter.since_ms, filter.until_ms, filter.lines)?;
     // The names are checked afterwards: the applied file may have a host or a service that this one lacks.
-    let (applied, fleet) = session.find_applied(file, Required::AnyHost, LIMITS, false).await?;
+    let (applied, fleet) = session.find_applied(file, Required::AnyHost, QUICK_LIMITS, false).await?;
     let units = select_units(&applied, filter)?;
     Ok((applied, fleet, units))
 }

@@ -19,7 +19,8 @@ use crate::frontend::{Event, Phase};
 use crate::preview::{Level, Preview};
 use crate::run::{self, Approval, Mode, RunOptions};
 use crate::secrets;
-use crate::session::{Session, Settings, UnknownHostKeys, boxed};
+use crate::session::{Session, boxed};
+use crate::settings::{Settings, UnknownHostKeys};
 
 #[derive(Clone, Debug, Default)]
 pub struct RelocateOptions {
@@ -57,7 +58,7 @@ pub async fn rename(
     let report = boxed(|| relocate(session, file, &next, options)).await?;
     // If another machine prepared the host, this machine's pin still has the former name, and a later move would miss it.
     if let Some(target) = next.targets.get().into_iter().flatten().find(|target| target.host == name.as_str()) {
-        pins(&next)?.follow(target, host.as_str()).map_err(runner::Error::from)?;
+        pins(&next)?.follow(target, host.as_str())?;
     }
     if let Some(note) = unfinished_rename(name, &report.outcomes) {
         session.report(Level::Notice, note);
@@ -160,7 +161,7 @@ fn preview(next: &ClusterFile, relocation: &Relocation) -> Preview {
 }
 
 fn pins(file: &ClusterFile) -> Result<Trust, Failure> {
-    Ok(Trust::open(file.directory.join("known_hosts"), OnUnknownKey::Refuse).map_err(runner::Error::from)?)
+    Ok(Trust::open(file.directory.join("known_hosts"), OnUnknownKey::Refuse)?)
 }
 
 /// A host that this machine knows must present the same key at its new address, whatever the policy for unknown keys.
@@ -187,7 +188,7 @@ fn update_pins(file: &ClusterFile, moves: &[HostMove]) -> Result<(), Failure> {
     let trust = pins(file)?;
     for target in file.targets.get().into_iter().flatten() {
         if let Some(host) = moves.iter().find(|host| host.name == target.host) {
-            trust.follow(target, &host.former_name).map_err(runner::Error::from)?;
+            trust.follow(target, &host.former_name)?;
         }
     }
     Ok(())

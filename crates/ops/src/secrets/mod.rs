@@ -2,6 +2,7 @@
 //! value, so that a cluster can be recovered with only its file and an SSH key.
 
 mod kubernetes;
+mod show;
 mod source;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -12,12 +13,14 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use model::{BackupTo, Bootstrap, Channel, Cluster, DatabaseMode, DatabaseTls, SecretSource};
 use runner::Fleet;
+pub use runner::credentials::secrets::certificate_warnings;
 use runner::credentials::secrets::{S3_ACCESS_KEY, S3_SECRET_KEY, deployed};
 use secret::Secret;
 use wire::note::FILE_KEY;
 use wire::{ClusterState, Note, code};
 
 pub use self::kubernetes::{FileProblems, check_kubernetes_files};
+pub use self::show::show;
 pub use self::source::ssh_targets;
 pub(crate) use self::source::{read_secret, ssh_target};
 use crate::failure::Failure;

@@ -21,7 +21,8 @@ use crate::failure::Failure;
 use crate::logs::tail::Window;
 use crate::preview::Level;
 use crate::session::Session;
-use crate::status::{LIMITS, PROBE_TIMEOUT};
+use crate::settings::QUICK_LIMITS;
+use crate::status::PROBE_TIMEOUT;
 use crate::{config, history, logs};
 
 /// For the logs of all hosts together, before compression.
@@ -67,7 +68,7 @@ pub async fn create(
     let path = options.output.clone().unwrap_or_else(|| format!("{name}.tar.gz").into());
     archive::check_destination(&path)?;
 
-    let (applied, mut fleet) = session.find_applied(file, Required::AnyHost, LIMITS, false).await?;
+    let (applied, mut fleet) = session.find_applied(file, Required::AnyHost, QUICK_LIMITS, false).await?;
     let cluster = &applied.cluster;
     session.report(Level::Progress, Note::new("support-collecting").with("hosts", fleet.links.len()));
     let states = config::states(&mut fleet).await;

@@ -16,7 +16,7 @@ use super::WatchError;
 use crate::cluster_file::{ClusterFile, comma_separated};
 use crate::failure::{Failure, Reason};
 use crate::session::Session;
-use crate::status::LIMITS;
+use crate::settings::QUICK_LIMITS;
 
 const RETRY: Duration = Duration::from_secs(2);
 /// After consecutive refusals. Tools such as fail2ban ban an address at five failed logins in ten minutes.
@@ -114,7 +114,7 @@ impl Connections {
             }
             let (hosts, trust, binaries) = (batch.iter().map(name).collect(), Arc::clone(&trust), binaries.clone());
             self.pending.spawn(async move {
-                (hosts, runner::connection::fleet::connect(batch, trust, LIMITS, &binaries).await)
+                (hosts, runner::connection::fleet::connect(batch, trust, QUICK_LIMITS, &binaries).await)
             });
         }
         Ok(())

@@ -6,7 +6,7 @@ use clap::{Args, Subcommand, ValueEnum};
 use clap_complete::engine::ArgValueCandidates;
 
 use super::FileArgs;
-use crate::usage::complete;
+use super::complete;
 
 #[derive(Debug, Args)]
 pub struct InitArgs {

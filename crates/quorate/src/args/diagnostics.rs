@@ -6,9 +6,9 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use clap_complete::engine::{ArgValueCandidates, CompletionCandidate};
 
+use super::complete;
 use super::time::parse_time;
 use super::{FileArgs, Listed};
-use crate::usage::complete;
 
 pub const LOGS_EXAMPLES: &str = "Examples:
   # Show what all units logged in the last ten minutes

@@ -8,7 +8,7 @@ use clap_complete::engine::ArgValueCandidates;
 use ops::drill::DrillOptions;
 
 use super::FileArgs;
-use crate::usage::complete;
+use super::complete;
 
 #[derive(Debug, Args)]
 pub struct StatusArgs {

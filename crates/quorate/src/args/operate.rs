@@ -5,8 +5,8 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand};
 use clap_complete::engine::ArgValueCandidates;
 
+use super::complete;
 use super::{FileArgs, LockArgs};
-use crate::usage::complete;
 
 #[derive(Debug, Args)]
 pub struct ExecArgs {
@@ -54,9 +54,9 @@ pub enum NodeAction {
         file: FileArgs,
     },
     /// Move the cluster to the host addresses in the file, keeping all data
-    Readdress(crate::commands::relocate::ReaddressArgs),
+    Readdress(super::ReaddressArgs),
     /// Rename a host, keeping its data
-    Rename(crate::commands::relocate::RenameArgs),
+    Rename(super::RenameArgs),
     /// List the hosts and their active roles
     List {
         /// Print JSON

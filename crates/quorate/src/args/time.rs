@@ -24,10 +24,10 @@ const UNITS: [(&[&str], i64); 8] = [
 
 /// Returns Unix milliseconds. For use as a clap `value_parser`.
 pub fn parse_time(text: &str) -> Result<i64, String> {
-    parse_at(text, runner::observe::facts::now_ms()).ok_or_else(|| {
+    parse_at(text, ops::now_ms()).ok_or_else(|| {
         // clap passes no context to a value parser.
         let words: Vec<_> = std::env::args_os().collect();
-        Texts::choose(crate::usage::language(&words).as_deref()).plain("time-invalid")
+        Texts::choose(super::language(&words).as_deref()).plain("time-invalid")
     })
 }
 

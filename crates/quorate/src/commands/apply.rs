@@ -7,10 +7,10 @@ use messages::Texts;
 use model::HostName;
 use ops::apply::Outcome;
 use ops::node::RemoveOptions;
+use ops::run::Report;
 use ops::run::RunOptions;
+use ops::run::{HoldAt, HoldPoint};
 use ops::{ClusterFile, Failure, files};
-use runner::Report;
-use runner::execution::steps::{HoldAt, HoldPoint};
 use wire::code;
 use wire::message::Hold;
 

@@ -8,7 +8,6 @@ use messages::Texts;
 use ops::Failure;
 use ops::registry::{self, PushOptions};
 use wire::Note;
-use wire::registry::abbreviated_list;
 
 use crate::args::FileArgs;
 use crate::terminal::{self, View, block_on};
@@ -93,16 +92,7 @@ pub fn run(work: &Action, texts: &Texts) -> Result<ExitCode, Failure> {
 
 async fn status(args: &FileArgs, verify: bool, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(args, View::json(json), texts)?;
-    let (cluster, fleet) = registry::connect(&session, &file, ops::status::LIMITS).await?;
-    let mut found = Vec::new();
-    for host in cluster.pair().into_iter().filter(|host| verify && fleet.links.contains_key(&host.name)) {
-        let names = runner::actions::registry::verify(&fleet, host).await?;
-        let note = Note::new("bootstrap-damaged").with("count", names.len()).with("names", abbreviated_list(&names));
-        found.extend((!names.is_empty()).then(|| (vec![host.name.clone()], note)));
-    }
-    let mut seen = runner::actions::registry::survey(&cluster, &fleet).await?;
-    found.retain(|fault| !seen.faults.contains(fault));
-    seen.faults.extend(found);
+    let seen = registry::status(&session, &file, verify).await?;
     if !json {
         render::registry::survey(&seen, texts);
         return Ok(exit::of_registry(&seen));

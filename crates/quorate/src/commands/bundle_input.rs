@@ -26,7 +26,7 @@ pub fn read(path: &Path, texts: &Texts) -> Result<(Recipe, Option<ClusterFile>),
     } else {
         let recipe = recipe(path, text, texts)?;
         let Some(named) = &recipe.cluster else { return Ok((recipe, None)) };
-        let named = runner::connection::targets::expand(named, &session.settings.home);
+        let named = ops::files::expand_home(named, &session.settings.home);
         (Some(recipe), path.parent().unwrap_or(Path::new("")).join(named))
     };
     let mut file = terminal::load(&path, texts)?;

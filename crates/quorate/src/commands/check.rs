@@ -4,11 +4,11 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use model::Cluster;
+use ops::engines;
 use ops::secrets::{check_kubernetes_files, read_local};
 use ops::sources::LocalSources;
 use ops::{ClusterFile, Failure, Session};
 use planner::preflight::Severity;
-use runner::images::engines;
 
 use crate::args::CheckArgs;
 use crate::terminal::{self, View};
@@ -88,7 +88,7 @@ fn local_findings(session: &Session, cluster: &Cluster, texts: &Texts) -> (bool,
     let clash = clash.map(|(host, note)| format!("{}: {}", host.name, texts.note(&note)));
     let certificates = read_local(session, cluster, model::SiteCertificate::SECRETS);
     let given = certificates.as_ref().cloned().unwrap_or_default();
-    let of_clients = runner::credentials::secrets::certificate_warnings(cluster, &given);
+    let of_clients = ops::secrets::certificate_warnings(cluster, &given);
     let certificate = certificates.err().and_then(|failure| Some(texts.note(failure.note()?)));
     let files = check_kubernetes_files(session, cluster);
     let invalid = files.invalid.iter().map(|note| texts.note(note));

@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use messages::Texts;
 use ops::Failure;
-use runner::actions::destroy::Withdrawn;
+use ops::destroy::Withdrawn;
 use wire::Note;
 
 use crate::args::{CleanArgs, DestroyArgs};

@@ -28,7 +28,7 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     alone.hosts.retain(|host| host.name == name);
     let target = ops::secrets::ssh_targets(&operator, &alone).await?.pop();
     let target = target.ok_or_else(|| Failure::input(Note::new("host-absent").with("host", &name)))?;
-    let trust = Trust::open(file.directory.join("known_hosts"), OnUnknownKey::Refuse).map_err(runner::Error::from)?;
+    let trust = Trust::open(file.directory.join("known_hosts"), OnUnknownKey::Refuse)?;
     let name_of_operator = &operator.settings.operator;
     let ended = async {
         let session = Connector::new(Arc::new(trust), Limits::default()).connect(&target).await?;
@@ -52,7 +52,7 @@ pub async fn run(args: &ExecArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         let _ = std::io::stderr().write_all(exec.stderr().as_bytes());
         Ok::<_, ssh::Error>(ended)
     };
-    match ended.await.map_err(runner::Error::from)? {
+    match ended.await? {
         Exit::Status(code) => Ok(ExitCode::from(u8::try_from(code).unwrap_or(exit::FAILED))),
         Exit::Signal(_) => Ok(ExitCode::from(exit::INTERRUPTED)),
         Exit::Refused => Err(Failure::failed(Note::new("ssh-commands-forbidden"))),

@@ -35,7 +35,7 @@ pub async fn run(args: PlanArgs, texts: &Texts) -> Result<ExitCode, Failure> {
         other => other?,
     };
     if let Some(path) = &args.output {
-        runner::state::journal::write_private(path, &serde_json::to_vec_pretty(&planned.plan).unwrap_or_default())?;
+        ops::files::write_private(path, &serde_json::to_vec_pretty(&planned.plan).unwrap_or_default())?;
     }
     if args.json {
         render::json(&planned.plan);

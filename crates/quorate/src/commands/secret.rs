@@ -5,7 +5,6 @@ use std::process::ExitCode;
 use messages::Texts;
 use ops::Failure;
 use ops::rotate::RotateOptions;
-use wire::{Note, code};
 
 use crate::args::{RotateArgs, SecretAction, SecretArgs};
 use crate::terminal::{self, View};
@@ -14,13 +13,7 @@ pub async fn run(args: SecretArgs, texts: &Texts) -> Result<ExitCode, Failure> {
     match args.action {
         SecretAction::Show { name, file } => {
             let (session, file) = terminal::open(&file, View::default(), texts)?;
-            let passwords =
-                runner::observe::health::stored_secrets(&mut session.connect(&file).await?).await?.passwords;
-            let Some(password) = passwords.get(&name) else {
-                let known = passwords.keys().cloned().collect::<Vec<_>>().join(", ");
-                return Err(Failure::input(Note::new(code::SECRET_UNKNOWN).with("name", name).with("known", known)));
-            };
-            println!("{}", password.expose());
+            println!("{}", ops::secrets::show(&session, &file, &name).await?.expose());
         }
         SecretAction::Rotate {
             what: RotateArgs { account, backup_key, encryption_key, authorities, keep_outside, all },

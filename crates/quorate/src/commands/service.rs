@@ -10,9 +10,9 @@ use ops::{Failure, comma_separated};
 use planner::instances::InstanceHealth;
 use wire::text::printable;
 
+use crate::args::complete;
 use crate::args::{FileArgs, Listed};
 use crate::terminal::{self, View, block_on};
-use crate::usage::complete;
 use crate::{exit, linux, render};
 
 #[derive(Debug, Subcommand)]

@@ -47,8 +47,7 @@ fn listed(uploads: &Uploads) -> Vec<Listed<'_>> {
 
 pub async fn list(args: &FileArgs, json: bool, texts: &Texts) -> Result<ExitCode, Failure> {
     let (session, file) = terminal::open(args, View::json(json), texts)?;
-    let (cluster, fleet) = ops::registry::connect(&session, &file, ops::status::LIMITS).await?;
-    let uploads = runner::actions::registry::uploads(&cluster, &fleet).await?;
+    let (cluster, uploads) = ops::registry::uploads(&session, &file).await?;
     let images = listed(&uploads);
     let row = |image: &Listed<'_>| {
         let tags = if image.tags.is_empty() { "-".to_owned() } else { image.tags.join(", ") };

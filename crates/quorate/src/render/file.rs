@@ -153,10 +153,7 @@ fn missing_public_key(cluster: &Cluster) -> Option<String> {
         _ => None,
     });
     let home = ops::Settings::from_environment().home;
-    public
-        .into_iter()
-        .find(|path| !runner::connection::targets::expand(path, &home).exists())
-        .map(|p| p.display().to_string())
+    public.into_iter().find(|path| !ops::files::expand_home(path, &home).exists()).map(|p| p.display().to_string())
 }
 
 pub fn warn(cluster: &Cluster, texts: &Texts) {

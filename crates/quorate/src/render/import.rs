@@ -2,7 +2,7 @@
 
 use anstyle::Style;
 use messages::Texts;
-use ops::import::{Checked, Imported, deferred_tables, summary};
+use ops::import::{ImportCheck, Imported, deferred_tables, summary};
 use wire::Note;
 use wire::database::import::{Outcome, Phase, Severity, Status};
 use wire::text::printable;
@@ -34,7 +34,7 @@ fn pause(seconds: Option<u64>) -> Option<Note> {
 }
 
 /// The lines of the report.
-pub fn check(Checked { source, check }: &Checked, texts: &Texts) -> Vec<String> {
+pub fn check(ImportCheck { source, check }: &ImportCheck, texts: &Texts) -> Vec<String> {
     let title = match &check.version {
         Some(version) => Note::new("import-source-version").with("version", version),
         None => Note::new("import-source"),
@@ -68,7 +68,7 @@ pub fn check(Checked { source, check }: &Checked, texts: &Texts) -> Vec<String> 
 }
 
 /// Each finding also has its text, as `message`.
-pub fn check_json(checked: &Checked, texts: &Texts) {
+pub fn check_json(checked: &ImportCheck, texts: &Texts) {
     let mut json = serde_json::json!(checked);
     let findings = checked.check.findings.iter().map(|finding| {
         serde_json::json!({ "severity": finding.severity, "note": finding.note, "message": texts.note(&finding.note) })
@@ -174,7 +174,7 @@ mod tests {
                 (vec![finding(Severity::Error, "fatal"), finding(Severity::Warning, "doubtful")], "fatal".to_owned()),
             ] {
                 let found = Check { schemas: vec!["a\u{7}".into()], findings, ..Check::default() };
-                let report = check(&Checked { source: "db:3306".into(), check: found }, &texts).join("\n");
+                let report = check(&ImportCheck { source: "db:3306".into(), check: found }, &texts).join("\n");
                 assert!(report.ends_with(&last) && report.contains("doubtful"), "{report}");
                 assert!(!report.contains('\u{7}') && !report.contains("import-"), "{report}");
             }

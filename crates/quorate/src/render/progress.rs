@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use messages::Texts;
-use runner::{Event, StepOutcome};
+use ops::run::{StepEvent as Event, StepOutcome};
 
 /// Limits the progress lines in a log, where they cannot replace each other.
 pub struct LineTimer(Option<Instant>);

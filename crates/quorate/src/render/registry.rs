@@ -2,7 +2,7 @@
 
 use bundle::Difference;
 use messages::{Texts, clock};
-use runner::actions::registry::{Member, Survey};
+use ops::registry::{Member, Survey};
 use wire::registry::abbreviated_list;
 
 use super::backup::size;

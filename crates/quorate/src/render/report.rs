@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use messages::Texts;
 use model::HostName;
+use ops::run::{Report, StepOutcome};
 use report::{Tone, run};
-use runner::{Report, StepOutcome};
 
 use super::{BAD, DIM, GOOD, WARN, status, with_symbol};
 

@@ -177,7 +177,7 @@ pub fn show_with(health: &Health, Detail { all_workloads, all_hosts }: Detail, t
         }
     }
     // The cluster is not deployed, so every check would fail.
-    if health.owed.iter().any(|note| note.code == runner::observe::health::NOT_DEPLOYED) {
+    if health.owed.iter().any(|note| note.code == ops::status::NOT_DEPLOYED) {
         return;
     }
     println!();

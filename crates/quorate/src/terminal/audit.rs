@@ -5,9 +5,9 @@ use std::ffi::OsString;
 use std::process::ExitCode;
 use std::sync::{LazyLock, OnceLock};
 
+use ops::Action;
+use ops::Changes;
 use ops::Session;
-use ops::history::Action;
-use runner::connection::changes::Changes;
 use wire::history::Outcome;
 
 use crate::exit;

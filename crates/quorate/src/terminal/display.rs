@@ -5,8 +5,8 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use indicatif::{ProgressBar, ProgressStyle};
 use messages::Texts;
+use ops::registry::Step;
 use ops::{Event, Phase};
-use runner::actions::registry::Step;
 
 use crate::render::progress::{LineTimer, Progress};
 use crate::render::report::{AlreadyShown, outputs_are_merged};
@@ -78,10 +78,10 @@ impl Display {
             Event::Unhealthy(health) => render::status::show(health, texts),
             Event::Executing(_) => {}
             Event::Failed(failure) => render::failure::show(failure, texts),
-            Event::Step(runner::Event::Transfers { notes, .. }) if state.steps.is_none() && notes.is_empty() => {
+            Event::Step(ops::run::StepEvent::Transfers { notes, .. }) if state.steps.is_none() && notes.is_empty() => {
                 state.transfers.take().iter().for_each(Progress::end);
             }
-            Event::Step(step @ runner::Event::Transfers { .. }) if state.steps.is_none() => {
+            Event::Step(step @ ops::run::StepEvent::Transfers { .. }) if state.steps.is_none() => {
                 state.transfers.get_or_insert_with(|| Progress::new(!self.json)).show(&step, texts);
             }
             Event::Step(step) => state.steps.iter_mut().for_each(|steps| steps.show(&step, texts)),

@@ -7,7 +7,7 @@ use clap::CommandFactory;
 use ops::Failure;
 use wire::Note;
 
-use crate::args::Cli;
+use crate::cli::Cli;
 
 /// Writes one page for the binary and one for each command, in English only.
 pub fn write(directory: &Path) -> Result<ExitCode, Failure> {

@@ -1,7 +1,7 @@
-//! Parses the command line, with help in the operator's language. The English text is in `args`. Translations are in
-//! the catalogue, keyed by command path and argument name.
+//! Parses the command line, with help in the operator's language. The English text is in `cli` and `args`.
+//! Translations are in the catalogue, keyed by command path and argument name.
 
-pub mod complete;
+pub mod completion;
 mod errors;
 mod groups;
 pub mod man;
@@ -16,7 +16,7 @@ use clap::error::ErrorKind;
 use clap::{ArgMatches, Command, CommandFactory, FromArgMatches};
 use messages::Texts;
 
-use crate::args::Cli;
+use crate::cli::Cli;
 use crate::exit;
 
 /// Restores the hyphens before an option, which word processors and input methods turn into dashes.
@@ -37,20 +37,6 @@ pub fn normalize_dashes(words: impl Iterator<Item = OsString>) -> Vec<OsString> 
         }
     };
     words.map(meant).collect()
-}
-
-/// The value of `--lang`. It is needed before parsing, to translate help and usage errors.
-pub fn language(words: &[OsString]) -> Option<String> {
-    let mut words = words.iter().skip(1).take_while(|w| *w != "--").map(|w| w.to_string_lossy());
-    while let Some(word) = words.next() {
-        if word == "--lang" {
-            return words.next().map(String::from);
-        }
-        if let Some(language) = word.strip_prefix("--lang=") {
-            return Some(language.to_owned());
-        }
-    }
-    None
 }
 
 /// The whole command line, with its help in the operator's language.
@@ -93,7 +79,7 @@ mod tests {
             ("quorate lab exec node1 -- locale --lang zh", None),
             ("quorate --lang", None),
         ] {
-            assert_eq!(language(&words(line)).as_deref(), expected, "{line}");
+            assert_eq!(crate::args::language(&words(line)).as_deref(), expected, "{line}");
         }
     }
 

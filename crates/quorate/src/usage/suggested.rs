@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use clap::{ArgMatches, CommandFactory};
 use messages::Texts;
 
-use crate::args::Cli;
+use crate::cli::Cli;
 use crate::render::next::argument;
 
 const COMMAND: &str = "`quorate ";

@@ -69,7 +69,7 @@ mod tests {
     use clap::CommandFactory;
 
     use super::*;
-    use crate::args::Cli;
+    use crate::cli::Cli;
 
     /// Collects the IDs of help texts that have no Chinese translation.
     fn missing(command: &Command, path: &str, texts: &Texts, found: &mut Vec<String>) {

@@ -18,11 +18,13 @@ use crate::actions::database;
 use crate::actions::removal::{self, Removal};
 use crate::connection::fleet::Fleet;
 use crate::credentials::secrets;
+use crate::event::StepOutcome;
 use crate::execution::admission::{checked, not_ready};
+use crate::execution::commit::{Intended, based_on, commit, intended};
+use crate::execution::context::Run;
 use crate::execution::options::{ApplyOptions, tell};
-use crate::execution::steps::{Run, StepOutcome, execute};
+use crate::execution::steps::execute;
 use crate::observe::facts::{self, FACTS_LIMIT, FleetFacts};
-use crate::state::commit::{Intended, based_on, commit, intended};
 use crate::state::journal::Journal;
 use crate::state::lock::{self, RunLockGuard};
 use crate::state::maintenance_list;
@@ -242,12 +244,4 @@ async fn end_maintenance(fleet: &mut Fleet, moves: &[HostMove], postponed: &[Hos
     let count = listed.len();
     listed.retain(|entry| moves.iter().all(|host| host.former_name != entry.host || postponed.contains(host)));
     if listed.len() == count { Ok(()) } else { maintenance_list::note(fleet, &listed).await }
-}
-
-/// Forgets the incomplete moves of hosts that have since been removed or reinstalled.
-pub(crate) fn forget_replaced(state: &mut ClusterState, cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) {
-    state.moves.retain(|moved| {
-        let host = cluster.host(&moved.name.as_str().into()).filter(|host| host.address == moved.address);
-        host.is_some_and(|host| facts.get(&host.name).is_none_or(|facts| facts.cluster.is_some()))
-    });
 }

@@ -1,18 +1,17 @@
-//! What a run contributes to the history: the operator's action, and the configuration of the recorders.
+//! Records the operator's action in the cluster's history.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use components::history::{Config, recorders};
+use components::history::recorders;
 use futures_util::future::join_all;
 use model::{Cluster, HostName};
 use tokio::sync::OnceCell;
-use wire::history::{Action, Event, checksum};
-use wire::{ClusterState, Facts, Note, Request};
+use wire::Request;
+use wire::history::{Action, Event};
 
 use crate::connection::call;
-use crate::connection::fleet::{Fleet, ask};
 use crate::connection::link::{Link, WeakLink};
 
 /// Recording never fails a command, and delays it by this time at most.
@@ -34,10 +33,10 @@ impl Audit {
         Arc::new(Self { action, started: OnceCell::new(), links: Mutex::default(), withdrawn: Mutex::default() })
     }
 
-    pub fn attach(self: &Arc<Self>, cluster: &Cluster, fleet: &Fleet) {
-        fleet.links.values().for_each(|link| link.audit(self));
+    pub fn attach(self: &Arc<Self>, cluster: &Cluster, links: &BTreeMap<HostName, Link>) {
+        links.values().for_each(|link| link.audit(self));
         let recorders = recorders(cluster);
-        let mut links: Vec<_> = fleet.links.values().map(|link| link.downgrade()).collect();
+        let mut links: Vec<_> = links.values().map(|link| link.downgrade()).collect();
         links.sort_by_key(|link| recorders.iter().all(|host| host.name != link.host));
         links.truncate(COPIES);
         let mut connections = self.links.lock().unwrap_or_else(PoisonError::into_inner);
@@ -70,27 +69,4 @@ impl Audit {
         };
         self.started.get_or_init(record).await;
     }
-}
-
-/// Updates the hosts whose recorder configuration is outdated. Returns a warning for each that could not store it.
-pub(crate) async fn configure(
-    cluster: &Cluster,
-    state: &ClusterState,
-    fleet: &Fleet,
-    facts: &BTreeMap<HostName, Facts>,
-    token: u64,
-) -> Vec<Note> {
-    let previous = state.previous.as_deref().and_then(|text| model::parse(text).ok());
-    let text = serde_json::to_string(&Config::new(state.generation, cluster, previous.as_ref())).ok();
-    let recorders = recorders(cluster);
-    let configure = |host: &HostName| {
-        let wanted = text.clone().filter(|_| recorders.iter().any(|recorder| recorder.name == *host));
-        let is_current = facts.get(host)?.recorder_checksum == wanted.as_ref().map(|text| checksum(text.as_bytes()));
-        (!is_current).then(|| call::history_configure(token, wanted))
-    };
-    let replies = ask(&fleet.links, crate::observe::facts::FACTS_LIMIT, configure).await.into_iter();
-    let failures = replies.filter_map(|(host, reply)| Some((host, reply.err().filter(|note| !note.is_disconnect())?)));
-    failures
-        .map(|(host, error)| Note::new("history-not-configured").with("host", host).with_note("error", &error))
-        .collect()
 }

@@ -21,21 +21,23 @@ use crate::actions::maintenance;
 use crate::connection::fleet::Fleet;
 use crate::credentials::rotation::{Phase, owed};
 use crate::credentials::secrets;
+use crate::event::{Event, StepOutcome};
 pub use crate::execution::admission::checked;
 use crate::execution::admission::{
     check_feasible, fault_warnings, require_reachable, require_ready, rollout_warnings, start_early_preflight,
 };
+use crate::execution::commit::{Intended, commit, intended};
+use crate::execution::context::Run;
 pub use crate::execution::options::{ApplyOptions, tell};
 use crate::execution::passes::{Passes, selected};
+use crate::execution::recorders;
 use crate::execution::settle::{Settle, settle};
-use crate::execution::steps::{Event, Run, StepOutcome};
 use crate::execution::vip_transition::transition_cluster;
 use crate::images::copy::ImageCopy;
 use crate::images::engines::{assign, plan_image_copies, upload_during, upload_images};
 use crate::observe::facts;
 use crate::observe::facts::FACTS_LIMIT;
 use crate::observe::health::status;
-use crate::state::commit::{Intended, commit, intended};
 use crate::state::journal::Journal;
 use crate::state::lock::{Renewer, explain, fence, granted, next_token, release, release_partial_grants, require_free};
 use crate::state::progress::{RunProgress, addressed, ends, take_untouched};
@@ -378,10 +380,7 @@ async fn run_locked(
         }
         // Also with an empty plan: the file may have changed in a way that affects no host.
         commit(options, fleet, fleet_facts, &state, root, &keepers, token).await?;
-        tell(
-            options,
-            crate::connection::audit::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await,
-        );
+        tell(options, recorders::configure(&options.cluster, &state, fleet, &fleet_facts.facts, token).await);
     }
     let slow_hosts = SlowHosts::new(SETTLE_TIMEOUT).after(&plan.steps);
     let mut passes = Passes { options, state: &state, fleet, fleet_facts, plan, partly, outcomes: BTreeMap::new() };

@@ -15,9 +15,9 @@ use crate::connection::fleet::Fleet;
 use crate::credentials::secrets;
 use crate::execution::admission::{check_engine_source, not_ready, require_reachable};
 use crate::execution::apply::{ApplyOptions, plan_only, require_installable, review};
+use crate::execution::commit::{Intended, intended};
 use crate::execution::steps::is_due_to_absent_hosts;
 use crate::observe::facts::{self, FACTS_LIMIT, FleetFacts};
-use crate::state::commit::{Intended, intended};
 use crate::state::revision::keepers;
 
 /// Plans a run that later steps depend on. Unlike `apply`, which does what it can, this fails unless the run can finish.

@@ -14,7 +14,8 @@ use wire::{ClusterState, Note};
 
 use crate::connection::changes::Changes;
 use crate::credentials::rotation::Renew;
-use crate::execution::steps::{Event, HoldAt};
+use crate::event::Event;
+use crate::execution::context::HoldAt;
 use crate::images::engines::Source;
 
 /// What a run is asked to do.

@@ -11,9 +11,11 @@ use wire::{ClusterState, Note, code};
 
 use crate::Error;
 use crate::connection::fleet::Fleet;
+use crate::event::StepOutcome;
 use crate::execution::admission::checked;
+use crate::execution::context::Run;
 use crate::execution::options::{ApplyOptions, tell};
-use crate::execution::steps::{Run, StepOutcome, execute};
+use crate::execution::steps::execute;
 use crate::execution::vip_transition::{leave_former_addresses, serve_both};
 use crate::observe::facts::{self, FACTS_LIMIT, FleetFacts};
 use crate::state::progress::RunProgress;

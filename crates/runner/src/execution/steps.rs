@@ -5,19 +5,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use model::{Cluster, HostName};
+use model::HostName;
 use planner::guard::{clears_by_itself, doubts, guard, while_waiting, witnesses};
 use planner::health::{ClusterReports, probes};
 use planner::slow::SlowHosts;
 use planner::{Plan, Step};
 use time::OffsetDateTime;
-use tokio::sync::{Mutex, mpsc, watch};
+use tokio::sync::{Mutex, watch};
 use tokio::task::JoinSet;
-use tokio_util::sync::CancellationToken;
-use wire::message::Hold;
-use wire::state::ClusterSecrets;
 use wire::transfer::Transfer;
-use wire::{Act, JournalEntry, Note, Outcome, ProbeReport, Resource, code};
+use wire::{Act, Note, Outcome, ProbeReport, Resource, code};
 
 use crate::connection::call;
 use crate::connection::fleet::{ask, ask_hosts, partition};
@@ -25,10 +22,10 @@ use crate::connection::link::Link;
 use crate::connection::pacing::Window;
 use crate::credentials::redact;
 use crate::credentials::secrets::{self, Identities};
+use crate::event::{Event, StepOutcome};
+use crate::execution::context::{HoldPoint, Run};
 use crate::execution::{uploads, validate};
 use crate::observe::transfers::{self, Reporter};
-use crate::state::journal::Journal;
-use crate::state::lock::Renewer;
 
 /// How long the guard waits for a cluster that is still settling before it refuses.
 const GUARD_TIMEOUT: Duration = Duration::from_secs(45);
@@ -44,118 +41,6 @@ const GRACE: Duration = Duration::from_secs(5);
 
 /// The hosts that the guard probes, by the components that a step disturbs. Finding them visits every host.
 type Witnesses = BTreeMap<String, BTreeSet<HostName>>;
-
-/// How a step ended.
-#[derive(Clone, Debug, PartialEq, serde::Serialize)]
-#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-pub enum StepOutcome {
-    /// What was changed, and how long it took in milliseconds.
-    Done {
-        changed: Vec<String>,
-        took_ms: u64,
-    },
-    Failed(Note),
-    /// The plan or the guard refused it.
-    Blocked(Note),
-    /// One of its dependencies did not complete.
-    Skipped {
-        needs: String,
-    },
-}
-
-/// A progress event for the front end.
-#[derive(Clone, Debug, serde::Serialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Event {
-    /// An earlier run was interrupted during this step.
-    Resumed {
-        entry: JournalEntry,
-    },
-    /// A note for the operator, independent of the outcome of the steps.
-    Noted {
-        note: Note,
-    },
-    /// Why a step waits: the guard's reason, or the failure of an awaited probe. Repeated only when its code changes.
-    Waiting {
-        step: String,
-        note: Note,
-    },
-    /// The counts of the healing and the transfers that a step waits for; without a step, the command itself waits. They
-    /// replace the previous ones of the same wait, and are empty when it ends.
-    Transfers {
-        step: Option<String>,
-        notes: Vec<Note>,
-    },
-    Started {
-        step: String,
-    },
-    Ended {
-        step: String,
-        outcome: StepOutcome,
-    },
-}
-
-/// The point at which a run pauses, so that a test can kill it there.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HoldAt {
-    pub step: String,
-    pub point: HoldPoint,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum HoldPoint {
-    /// In the CLI, after the step's intent was written to the journal.
-    Operator,
-    Helper(Hold),
-}
-
-/// The context that all steps of a run share.
-pub struct Run {
-    pub cluster: Cluster,
-    pub links: BTreeMap<HostName, Link>,
-    pub absent: BTreeMap<HostName, Note>,
-    pub secrets: ClusterSecrets,
-    pub token: u64,
-    pub journal: Arc<Journal>,
-    pub keeper: Renewer,
-    pub hold: Option<HoldAt>,
-    pub events: mpsc::UnboundedSender<Event>,
-    /// After cancellation, running steps finish and no new step starts.
-    pub stop: CancellationToken,
-}
-
-impl Run {
-    /// Sends an event to the front end, and writes it to the run's log.
-    fn emit(&self, event: Event) {
-        self.journal.log(&match &event {
-            Event::Resumed { entry } => format!("{} was interrupted in run {}", entry.step, entry.run),
-            Event::Noted { note } => note.to_string(),
-            Event::Waiting { step, note } => format!("{step} waits: {note}"),
-            Event::Transfers { step, notes } => {
-                let counts: Vec<_> = notes.iter().map(Note::to_string).collect();
-                format!("{} transfers: [{}]", step.as_deref().unwrap_or("run"), counts.join(", "))
-            }
-            Event::Started { step } => format!("{step} begins"),
-            Event::Ended { step, outcome } => match outcome {
-                StepOutcome::Done { changed, took_ms } => {
-                    format!("{step} done in {took_ms} ms, changed: {}", changed.join(", "))
-                }
-                StepOutcome::Failed(note) => format!("{step} failed: {note}"),
-                StepOutcome::Blocked(note) => format!("{step} blocked: {note}"),
-                StepOutcome::Skipped { needs } => format!("{step} skipped: {needs} did not complete"),
-            },
-        });
-        let _ = self.events.send(event);
-    }
-
-    /// Reports why a step waits, unless the last reported reason had the same code.
-    fn report_waiting(&self, step: &Step, note: Note, last_reason: &mut Option<Note>) {
-        if last_reason.as_ref().map(|s| &s.code) != Some(&note.code) {
-            *last_reason = Some(note.clone());
-            self.emit(Event::Waiting { step: step.id.clone(), note });
-        }
-    }
-}
 
 /// Executes the plan, and returns the outcome of every step.
 pub async fn execute(run: Arc<Run>, plan: &Plan) -> BTreeMap<String, StepOutcome> {

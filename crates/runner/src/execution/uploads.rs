@@ -16,7 +16,7 @@ use wire::{Note, Resource};
 
 use crate::connection::call;
 use crate::connection::link::Link;
-use crate::execution::steps::Run;
+use crate::execution::context::Run;
 
 /// For one chunk on a slow line, or for hashing all files on a slow disk.
 const LIMIT: Duration = Duration::from_secs(300);

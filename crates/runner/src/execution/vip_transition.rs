@@ -12,7 +12,9 @@ use wire::{ClusterState, Note, Probe, Progress, code};
 
 use crate::connection::call;
 use crate::connection::fleet::ask;
-use crate::execution::steps::{Run, StepOutcome, execute};
+use crate::event::StepOutcome;
+use crate::execution::context::Run;
+use crate::execution::steps::execute;
 
 /// For a new address to be assigned to a host and to answer.
 const NEW_ADDRESS_TIMEOUT: Duration = Duration::from_secs(20);

@@ -1,7 +1,5 @@
 //! Component checks that only `status` runs. Each probe can run on any one of the component's hosts.
 
-use std::time::Duration;
-
 use components::Component;
 use components::component::SurveyReports;
 use components::inspection::Check;
@@ -11,10 +9,7 @@ use wire::Probe;
 use crate::connection::call;
 use crate::connection::fleet::Fleet;
 use crate::connection::link::Link;
-
-pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
-/// A probe has one second, which a busy engine may miss.
-pub(crate) const TRIES: usize = 3;
+use crate::observe::survey::{self, PROBE_TIMEOUT, TRIES};
 
 pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check> {
     let mut all = Vec::new();
@@ -25,7 +20,7 @@ pub(crate) async fn of_components(cluster: &Cluster, fleet: &Fleet) -> Vec<Check
             all.extend(check(*component, &links, name, probe).await);
         }
         if let Some(survey) = component.monitoring().survey(cluster) {
-            all.extend(crate::observe::survey::run(*component, &survey, &component.hosts(cluster), fleet).await);
+            all.extend(survey::run(*component, &survey, &component.hosts(cluster), fleet).await);
         }
     }
     all

@@ -1,6 +1,7 @@
 //! Runs a component's check of the traffic between its hosts, and looks for a firewall that explains a failure.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use components::Component;
 use components::component::{Survey, SurveyReports, SurveyResult};
@@ -10,8 +11,11 @@ use wire::{Note, query};
 
 use crate::connection::call;
 use crate::connection::fleet::{Fleet, ask, successes};
-use crate::observe::checks::{PROBE_TIMEOUT, TRIES};
 use crate::observe::facts::FACTS_LIMIT;
+
+pub(crate) const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
+/// A probe has one second, which a busy engine may miss.
+pub(crate) const TRIES: usize = 3;
 
 /// `None`: no host could be checked, and their own probes show why.
 pub(crate) async fn run(component: &dyn Component, survey: &Survey, hosts: &[&Host], fleet: &Fleet) -> Option<Check> {

@@ -11,7 +11,7 @@ use wire::{HEALING, Note, ProbeReport};
 
 use crate::connection::link::Link;
 use crate::connection::{call, fleet};
-use crate::execution::steps::Event;
+use crate::event::Event;
 
 const PROBE_LIMIT: Duration = Duration::from_secs(3);
 

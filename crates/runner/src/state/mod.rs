@@ -1,6 +1,5 @@
 //! What a run stores: the cluster state, the run lock, the journal and its progress on each host.
 
-pub(crate) mod commit;
 pub mod journal;
 pub mod lock;
 pub(crate) mod maintenance_list;

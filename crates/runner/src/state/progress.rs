@@ -11,7 +11,7 @@ use wire::{Facts, Progress, StartedRun};
 use crate::connection::call;
 use crate::connection::fleet::ask;
 use crate::connection::link::Link;
-use crate::execution::steps::StepOutcome;
+use crate::event::StepOutcome;
 
 const LIMIT: Duration = Duration::from_secs(5);
 

@@ -40,7 +40,7 @@ pub fn observation(cluster: Arc<Cluster>, here: &HostName, contacts: &Contacts) 
     let mut health = history::record::health(&cluster, evidence, &absent);
     mark_unresponsive(&mut health, &unresponsive);
     let maintenance = Maintenance::latest(overviews().map(|overview| overview.maintenance.clone()));
-    health.remarks.extend(runner::maintenance_remarks(&maintenance.hosts));
+    health.remarks.extend(ops::status::maintenance_remarks(&maintenance.hosts));
     blind_spots::disclose(&mut health, &cluster, here, contacts);
     let reports =
         snapshots.into_iter().map(|(host, snapshot)| (host, Arc::unwrap_or_clone(snapshot).reports)).collect();

@@ -6,7 +6,7 @@ use messages::Texts;
 use planner::health::{CapabilityHealth, Health, State};
 use report::{Line, Tone};
 
-use super::transcript::block;
+use super::block::block;
 use crate::api::{Block, Named};
 
 fn describe(state: State, texts: &Texts) -> Line {

@@ -1,5 +1,6 @@
 //! Runs the workflows of `ops` for the browser, one at a time. A run belongs to the server, not to a request.
 
+mod block;
 mod drill;
 mod frontend;
 mod health;

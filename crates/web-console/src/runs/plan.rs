@@ -5,13 +5,13 @@ use std::sync::Arc;
 
 use messages::Texts;
 use model::HostName;
+use ops::run::{Report, StepEvent as Event, StepOutcome};
 use planner::{Plan, PlannedChange, Step};
 use report::{Line, Tone, plan as words};
-use runner::{Event, Report, StepOutcome};
 use similar::TextDiff;
 use wire::Note;
 
-use super::transcript::block;
+use super::block::block;
 use crate::api::{Block, ChangeView, Message, Named, StepState, StepView};
 
 /// The size of a step or a change without its diff.

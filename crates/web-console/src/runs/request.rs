@@ -91,10 +91,7 @@ impl Request {
                 Err(Failure::input(Note::new("node-there-already").with("host", &host.name)))
             }
             Self::AddHost(..) => Ok(()),
-            Self::Backup | Self::Restore(_) => match runner::actions::backup::makers(cluster) {
-                Ok(_) => Ok(()),
-                Err(error) => Err(Failure::input(Failure::from(error).reason)),
-            },
+            Self::Backup | Self::Restore(_) => ops::backup::require_configured(cluster),
             Self::Drill { faults, .. } => faults.iter().try_for_each(|fault| {
                 let trial = drill::parse(fault, cluster, drill::AllowedMethods::default());
                 trial.map(drop).map_err(|error| Failure::input(error.to_string()))
@@ -111,7 +108,7 @@ pub fn choices(cluster: Option<&Cluster>) -> OperationChoices {
         roles: Role::ALL.map(|role| role.word().to_owned()).into(),
         faults: trials.into_iter().flatten().map(|trial| trial.name).collect(),
         switchover_targets: members.into_iter().flatten().map(|host| host.name.to_string()).collect(),
-        has_backups: cluster.is_some_and(|cluster| runner::actions::backup::makers(cluster).is_ok()),
+        has_backups: cluster.is_some_and(|cluster| ops::backup::require_configured(cluster).is_ok()),
         has_platform: cluster.is_some_and(|cluster| ops::handover::require_platform(cluster).is_ok()),
     }
 }

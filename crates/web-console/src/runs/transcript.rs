@@ -9,6 +9,7 @@ use planner::Plan;
 use report::{Line, Tone};
 use wire::Note;
 
+use super::block::block;
 use super::drill::DrillProgress;
 use super::plan::PlanProgress;
 use super::{health, plan};
@@ -41,22 +42,6 @@ pub struct Transcript {
     activity: Option<Wording>,
     failure: Option<Arc<Failure>>,
     is_unchanged: bool,
-}
-
-impl From<Line> for Message {
-    fn from(Line { code, text, subject, commands, .. }: Line) -> Self {
-        Self { code, text, host: subject, commands }
-    }
-}
-
-pub fn block(line: Line) -> Block {
-    let tone = match line.tone {
-        Tone::Good => api::Tone::Good,
-        Tone::Warning => api::Tone::Warning,
-        Tone::Bad => api::Tone::Bad,
-        Tone::Plain => api::Tone::Info,
-    };
-    Block::Message { tone, message: line.into() }
 }
 
 impl Transcript {
@@ -203,14 +188,14 @@ impl Transcript {
         self.entries.iter_mut().rev().find_map(|entry| if let Entry::Drill(drill) = entry { Some(drill) } else { None })
     }
 
-    fn record_step(&mut self, event: runner::Event) {
+    fn record_step(&mut self, event: ops::run::StepEvent) {
         match event {
-            runner::Event::Resumed { entry } => {
+            ops::run::StepEvent::Resumed { entry } => {
                 let arguments = vec![("step", entry.step), ("at", messages::clock(entry.at_ms))];
                 self.add_text(Tone::Warning, "apply-resumed", arguments);
             }
-            runner::Event::Noted { note } => self.add_note(Level::Progress, note),
-            runner::Event::Transfers { step: None, notes } => {
+            ops::run::StepEvent::Noted { note } => self.add_note(Level::Progress, note),
+            ops::run::StepEvent::Transfers { step: None, notes } => {
                 let line = |note, texts: &Texts| block(Line::of(Tone::Plain, &note, texts));
                 self.activity =
                     Some(Arc::new(move |texts| notes.iter().map(|note| line(note.clone(), texts)).collect()));

@@ -6,15 +6,15 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use messages::Texts;
+use ops::Action;
+use ops::Changes;
 use ops::drill::{DrillOptions, Drilled, Trials};
 use ops::handover::Prepared;
-use ops::history::Action;
 use ops::maintenance::Purpose;
 use ops::node::RemoveOptions;
 use ops::{ClusterFile, Failure, Kind, Required, Session, Settings, Tolerance, UnknownHostKeys, comma_separated};
 use planner::health::State;
 use report::{Line, Tone};
-use runner::connection::changes::Changes;
 use wire::Note;
 use wire::history::Outcome;
 
@@ -132,7 +132,7 @@ fn reworded(failure: Failure, run: &Run) -> Failure {
     }
 }
 
-fn outcome_of_run(report: &runner::Report) -> Outcome {
+fn outcome_of_run(report: &ops::run::Report) -> Outcome {
     match report.health.state {
         _ if !report.complete() && report::run::only_stopped(&report.outcomes) => Outcome::Interrupted,
         _ if !report.complete() => Outcome::Failed,

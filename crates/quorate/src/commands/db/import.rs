@@ -201,7 +201,7 @@ fn show(imported: &Imported, json: bool, texts: &Texts) {
 mod tests {
     use clap::Parser;
 
-    use crate::args::Cli;
+    use crate::cli::Cli;
 
     #[test]
     fn options_that_would_be_ignored_are_refused() {

@@ -8,10 +8,10 @@ use messages::Texts;
 use ops::Failure;
 use wire::Note;
 
+use crate::args::complete;
 use crate::args::{FileArgs, LockArgs};
 use crate::exit;
 use crate::terminal::{self, View};
-use crate::usage::complete;
 
 #[derive(Debug, Args)]
 pub struct SwitchoverArgs {

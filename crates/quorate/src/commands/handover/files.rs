@@ -6,7 +6,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use ops::Failure;
-use runner::state::journal::write_private;
+use ops::files::write_private;
 use secret::Secret;
 use wire::Note;
 

@@ -11,8 +11,8 @@ use runner::connection::fleet::Connected;
 use ssh::{HostBinaries, OnUnknownKey, Target, Trust};
 use wire::history::{Event, Outcome};
 
-use crate::session::Settings;
-use crate::status::LIMITS;
+use crate::settings::QUICK_LIMITS;
+use crate::settings::Settings;
 
 const MAX_COMMAND_CHARS: usize = 500;
 
@@ -43,7 +43,7 @@ impl Action {
     }
 
     pub(crate) fn attach(&self, cluster: &Cluster, fleet: &Fleet, route: Route) {
-        self.audit.attach(cluster, fleet);
+        self.audit.attach(cluster, &fleet.links);
         *self.route.lock().unwrap_or_else(PoisonError::into_inner) = Some(route);
     }
 
@@ -60,7 +60,7 @@ impl Action {
         for host in self.audit.hosts_for_result() {
             let target = targets.iter().filter(|target| target.host == host.as_str()).cloned().collect();
             if let Connected::Fleet(fleet) =
-                runner::connection::fleet::connect(target, Arc::clone(&trust), LIMITS, &binaries).await
+                runner::connection::fleet::connect(target, Arc::clone(&trust), QUICK_LIMITS, &binaries).await
                 && let Some(link) = fleet.links.get(&host)
                 && link.call(call::history_append(event.clone()), LIMIT).await.is_ok()
             {

@@ -120,7 +120,7 @@ pub fn intended(options: &ApplyOptions, facts: &BTreeMap<HostName, Facts>) -> Re
     // Earlier removals do not matter for this file.
     state.left.clear();
     state.leaving.clear();
-    crate::actions::relocation::forget_replaced(&mut state, &options.cluster, facts);
+    forget_replaced(&mut state, &options.cluster, facts);
     if options.recover_with.is_some() {
         let lost = planner::preflight::left(&options.cluster, facts).into_iter().map(|host| host.name.to_string());
         let lost: Vec<_> = lost.filter(|name| !state.lost.contains(name)).collect();
@@ -192,4 +192,12 @@ pub async fn commit(
     remember(&options.directory, state.generation)?;
     let outside_root = external_ca::issuer(&state.secrets).map(|outside| outside.root.as_str());
     keyring::keep_client_root(&options.directory, outside_root.unwrap_or(pki::first(&state.secrets.root_certificate)))
+}
+
+/// Forgets the incomplete moves of hosts that have since been removed or reinstalled.
+fn forget_replaced(state: &mut ClusterState, cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) {
+    state.moves.retain(|moved| {
+        let host = cluster.host(&moved.name.as_str().into()).filter(|host| host.address == moved.address);
+        host.is_some_and(|host| facts.get(&host.name).is_none_or(|facts| facts.cluster.is_some()))
+    });
 }

@@ -1,0 +1,36 @@
+//! Dynamic shell completion. The shell calls the binary, so candidates always match its version.
+
+use std::process::ExitCode;
+
+use clap_complete::env::{Bash, CompleteEnv, EnvCompleter, Fish, Zsh};
+use messages::Texts;
+use ops::Failure;
+
+use crate::args::Shell;
+
+/// The environment variable that requests completion and names the shell.
+const COMPLETE_VARIABLE: &str = "QUORATE_COMPLETE";
+const PROGRAM: &str = "quorate";
+
+/// Answers a completion request. Returns `false` if there is none.
+pub fn try_complete(texts: &Texts) -> bool {
+    let directory = std::env::current_dir().ok();
+    let asked = CompleteEnv::with_factory(|| super::command(texts)).var(COMPLETE_VARIABLE);
+    // If the shell is unknown or has closed the pipe, nothing is printed.
+    asked.try_complete(std::env::args_os(), directory.as_deref()).unwrap_or(true)
+}
+
+/// `quorate completions`: prints the registration script for a shell.
+pub fn register(shell: Shell) -> Result<ExitCode, Failure> {
+    let shell: &dyn EnvCompleter = match shell {
+        Shell::Bash => &Bash,
+        Shell::Zsh => &Zsh,
+        Shell::Fish => &Fish,
+    };
+    let mut script = Vec::new();
+    shell
+        .write_registration(COMPLETE_VARIABLE, PROGRAM, PROGRAM, PROGRAM, &mut script)
+        .map_err(|e| Failure::failed(e.to_string()))?;
+    print!("{}", String::from_utf8_lossy(&script));
+    Ok(ExitCode::SUCCESS)
+}
