@@ -92,7 +92,7 @@ pub enum Action {
     /// Delete another host's leader key of this epoch, if these hosts' reports are still at these revisions. Ends with
     /// [`Event::Released`].
     Depose { epoch: u64, unchanged: BTreeMap<String, u64> },
-    /// Change the record.
+    /// Update the record. Ends with [`Event::Amended`].
     Amend(Amendment),
     /// Publish this host's report if the previous one is still at revision `seen` (0: none), so that a delayed write
     /// cannot replace a newer report. If `record` is set, the record must also still be at that revision.

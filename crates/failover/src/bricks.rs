@@ -79,7 +79,7 @@ impl Brick {
     }
 
     /// Whether `peer` has seen a later state of this brick. `self` must not be an older reading than `peer`.
-    fn lags(&self, peer: &Self) -> bool {
+    fn is_behind(&self, peer: &Self) -> bool {
         if self.ledger.epoch != peer.ledger.epoch {
             return self.ledger.epoch < peer.ledger.epoch;
         }
@@ -98,7 +98,7 @@ impl Brick {
 
     /// Takes this brick's turn in the count with a peer.
     pub fn exchange(&mut self, peer: &Self) {
-        if self.serving && self.is_included() && peer.is_included() && !self.lags(peer) && !peer.lags(self) {
+        if self.serving && self.is_included() && peer.is_included() && !self.is_behind(peer) && !peer.is_behind(self) {
             let count = self.count_with(peer).max(peer.count_with(self).saturating_add(1));
             let link = Link { peer: peer.ledger.incarnation, count, contact: Contact::Confirmed };
             self.ledger.links.insert(peer.place, link);
@@ -186,7 +186,7 @@ impl SetView {
         let is_stale = |(place, peer): &(&usize, &Peer)| match peer {
             Peer::Unreachable => false,
             Peer::Untracked | Peer::Downgraded => self.own.link(**place).count > 1,
-            Peer::Tracked(brick) => brick.lags(&self.own),
+            Peer::Tracked(brick) => brick.is_behind(&self.own),
         };
         self.peers.iter().filter(|_| self.own.is_included()).filter(is_stale).map(|(place, _)| *place).collect()
     }
@@ -199,7 +199,7 @@ impl SetView {
 
     /// Whether a rolled-back quorum is in service without `outsider`. Stopping it would discard its new writes.
     fn has_forked_from(&self, outsider: &Brick) -> bool {
-        let forked = |b: &&Brick| b.serving && b.is_included() && b.served_without(outsider) && b.lags(outsider);
+        let forked = |b: &&Brick| b.serving && b.is_included() && b.served_without(outsider) && b.is_behind(outsider);
         self.all().filter(forked).count() >= self.quorum()
     }
 
@@ -207,14 +207,14 @@ impl SetView {
         let is_witness = |peer: &&Brick| {
             matches!(peer.ledger.excluded, None | Some(Exclusion::RolledBack)) && !self.has_forked_from(peer)
         };
-        let rolled_back = self.tracked().filter(is_witness).any(|peer| self.own.lags(peer));
+        let rolled_back = self.tracked().filter(is_witness).any(|peer| self.own.is_behind(peer));
         (self.own.ledger.excluded)
             .or(rolled_back.then_some(Exclusion::RolledBack))
             .or(self.has_forked_from(&self.own).then_some(Exclusion::Diverged))
     }
 
     pub fn admission(&self) -> Admission {
-        let agreeing: Vec<_> = self.tracked().filter(|peer| peer.is_included() && !peer.lags(&self.own)).collect();
+        let agreeing: Vec<_> = self.tracked().filter(|peer| peer.is_included() && !peer.is_behind(&self.own)).collect();
         let has_quorum = agreeing.len() + 1 >= self.quorum();
         // Such an arbiter has nothing to serve, and by waiting it shows that the whole set has restarted.
         let outlived_data = self.own.arbiter && agreeing.is_empty() && self.tracked().count() == self.peers.len();
@@ -237,7 +237,7 @@ impl SetView {
     /// GlusterFS acknowledges a write that failed on a connected data brick only after the arbiter has recorded that.
     /// `witness` is the arbiter's incarnation from before the blame, because a replaced arbiter has lost its records.
     pub fn wrongly_blamed(&self, witness: Incarnation) -> Option<usize> {
-        let is_current = |peer: &&Brick| peer.serving && peer.is_included() && !peer.lags(&self.own);
+        let is_current = |peer: &&Brick| peer.serving && peer.is_included() && !peer.is_behind(&self.own);
         let arbiter = self.tracked().filter(is_current).find(|peer| peer.arbiter)?;
         let other = self.tracked().filter(is_current).find(|peer| !peer.arbiter)?;
         (arbiter.ledger.incarnation == witness && !arbiter.blames.contains(&other.place)).then_some(other.place)
@@ -281,7 +281,7 @@ impl SetView {
             return Some(Recovery::NoSource);
         }
         // A source that was just refilled itself is not an independent copy.
-        let witnesses = sources.iter().filter(|peer| is_complete(peer) && own.lags(peer)).count();
+        let witnesses = sources.iter().filter(|peer| is_complete(peer) && own.is_behind(peer)).count();
         let overlaps_every_quorum = witnesses + self.quorum() > self.size();
         let incarnation = Incarnation { refills: known.refills.saturating_add(1), ..own.ledger.incarnation };
         Some(Recovery::Refill {
@@ -295,7 +295,7 @@ impl SetView {
         let copies = || self.all().filter(|brick| !brick.arbiter);
         let is_newest = |brick: &&Brick| {
             brick.ledger.excluded == Some(Exclusion::RolledBack)
-                && copies().all(|other| !brick.lags(other) && !other.blames.contains(&brick.place))
+                && copies().all(|other| !brick.is_behind(other) && !other.blames.contains(&brick.place))
         };
         copies().filter(is_newest).map(|brick| brick.place).min()
     }

@@ -57,14 +57,14 @@ mod tests {
     #[test]
     fn etcd_leadership_moves_to_a_host_without_a_database() {
         let own = member("1", 500, true);
-        let of = |others: &[Option<EtcdMemberStatus>]| successor(LONG, &own, others).map(str::to_owned);
+        let chosen = |others: &[Option<EtcdMemberStatus>]| successor(LONG, &own, others).map(str::to_owned);
         let (database, other) = (|| Some(member("2", 500, true)), || Some(member("3", 500, false)));
-        assert_eq!(of(&[database(), other()]).as_deref(), Some("3"));
-        assert_eq!(of(&[database(), Some(member("4", 500, true))]).as_deref(), Some("2"));
+        assert_eq!(chosen(&[database(), other()]).as_deref(), Some("3"));
+        assert_eq!(chosen(&[database(), Some(member("4", 500, true))]).as_deref(), Some("2"));
         // etcd would wait for a lagging member.
-        assert_eq!(of(&[database(), Some(member("3", 399, false))]).as_deref(), Some("2"));
-        assert_eq!(of(&[Some(member("2", 399, true))]), None);
-        assert_eq!(of(&[]), None);
+        assert_eq!(chosen(&[database(), Some(member("3", 399, false))]).as_deref(), Some("2"));
+        assert_eq!(chosen(&[Some(member("2", 399, true))]), None);
+        assert_eq!(chosen(&[]), None);
     }
 
     #[test]

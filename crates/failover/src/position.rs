@@ -35,16 +35,19 @@ impl Position {
 
     /// Whether this position is at or beyond `other` in every domain of `other`.
     pub fn covers(&self, other: &Self) -> bool {
-        other.0.iter().all(|(domain, theirs)| self.0.get(domain).is_some_and(|own| own.sequence >= theirs.sequence))
+        other
+            .0
+            .iter()
+            .all(|(domain, other_gtid)| self.0.get(domain).is_some_and(|own| own.sequence >= other_gtid.sequence))
     }
 
     /// The later of the two positions in each domain.
     #[must_use]
     pub fn max_per_domain(mut self, other: &Self) -> Self {
-        for (domain, theirs) in &other.0 {
-            let own = self.0.entry(*domain).or_insert(*theirs);
-            if theirs.sequence > own.sequence {
-                *own = *theirs;
+        for (domain, other_gtid) in &other.0 {
+            let own = self.0.entry(*domain).or_insert(*other_gtid);
+            if other_gtid.sequence > own.sequence {
+                *own = *other_gtid;
             }
         }
         self
@@ -63,7 +66,7 @@ impl Position {
     /// How many transactions this position is behind `other`.
     pub fn behind(&self, other: &Self) -> u64 {
         let own = |domain| self.0.get(domain).map_or(0, |g| g.sequence);
-        other.0.iter().map(|(domain, theirs)| theirs.sequence.saturating_sub(own(domain))).sum()
+        other.0.iter().map(|(domain, other_gtid)| other_gtid.sequence.saturating_sub(own(domain))).sum()
     }
 
     /// The domains with their last transactions.

@@ -11,7 +11,7 @@ use super::{Report, State, candidates};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Act {
     Nothing,
-    /// Tells the operator why it does nothing.
+    /// Reports why it takes no action.
     Say(Note),
     /// Stops its server, which serves no clients, and deletes its saved view. It can then only join or bootstrap.
     Hold,
@@ -31,12 +31,12 @@ pub fn decide(me: &str, members: &[String], reports: &BTreeMap<String, Report>, 
         return decide_join(me, own, members, reports);
     }
     // A member that was stopped manually or is in a transient state takes no action.
-    let in_trouble = match own.state {
+    let needs_recovery = match own.state {
         State::Held => true,
         State::Waiting | State::Outside | State::Failed => own.lasting,
         State::Primary | State::Busy | State::Stopped => false,
     };
-    if !in_trouble {
+    if !needs_recovery {
         return Act::Nothing;
     }
     let absent: Vec<_> = members.iter().filter(|m| !reports.contains_key(*m)).map(String::as_str).collect();

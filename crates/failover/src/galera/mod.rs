@@ -11,7 +11,7 @@
 
 mod decide;
 mod failed_log;
-mod lasting;
+mod progress;
 pub mod quarantine;
 mod shutdown;
 mod split;
@@ -23,7 +23,7 @@ use wire::{Note, code};
 
 pub use decide::{Act, can_rejoin, decide};
 pub use failed_log::{BypassDetector, LogState};
-pub use lasting::{CatchUp, Since};
+pub use progress::{CatchUp, Since};
 pub use shutdown::Shutdown;
 pub use split::{Split, SplitDetector, SplitResponse, rival_size};
 

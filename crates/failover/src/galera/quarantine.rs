@@ -1,6 +1,6 @@
 //! Decides when an unreliable Galera member leaves the cluster, and when it returns.
 //!
-//! Every commit waits for every member, and Galera evicts only a member that stays silent. A member that loses packets,
+//! Every commit waits for every member, and Galera evicts only a member that stays unresponsive. A member that loses packets,
 //! stalls or keeps reconnecting would therefore delay all writes for as long as its fault lasts.
 
 use std::collections::VecDeque;
@@ -14,14 +14,14 @@ const MIN_HOLD: Duration = Duration::from_secs(10);
 /// A member that stays out is a missing vote, so the backoff is short.
 const MAX_HOLD: Duration = Duration::from_secs(80);
 /// A failure this soon after a return doubles the hold time.
-const RELAPSE: Duration = Duration::from_secs(30);
+const RELAPSE_WINDOW: Duration = Duration::from_secs(30);
 /// A shorter delay is ordinary scheduling.
-const STALL: Duration = Duration::from_millis(400);
+const MIN_STALL: Duration = Duration::from_millis(400);
 const STALL_WINDOW: Duration = Duration::from_secs(15);
 /// A server is unreliable once it has stalled this often, and for this long in total, within the window.
 const STALL_LIMIT: (usize, Duration) = (3, Duration::from_secs(3));
 /// A disconnect counts as a fault for this long, so that the peers can be asked when the link is back.
-const DISCONNECT: Duration = Duration::from_secs(2);
+const DISCONNECT_WINDOW: Duration = Duration::from_secs(2);
 
 /// The state that a member publishes to its peers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -91,7 +91,7 @@ impl Quarantine {
     /// cannot each leave in reliance on the other.
     pub fn observe(&mut self, seen: &Observation) -> Condition {
         self.stalls.retain(|(at, _)| seen.now.saturating_sub(*at) < STALL_WINDOW);
-        self.stalls.extend((seen.delay >= STALL).then_some((seen.now, seen.delay)));
+        self.stalls.extend((seen.delay >= MIN_STALL).then_some((seen.now, seen.delay)));
         // The peers also close their connections during a stall.
         if seen.disconnected && self.stalls.is_empty() && !self.is_isolated() {
             self.last_disconnect = Some(seen.now);
@@ -109,7 +109,7 @@ impl Quarantine {
     /// `peers` returns the conditions of the reachable members. It is not called while this member is healthy.
     pub fn decide(&mut self, seen: &Observation, peers: impl FnOnce() -> Vec<Condition>) {
         if self.is_isolated() {
-            return self.review(seen, &peers());
+            return self.review_isolation(seen, &peers());
         }
         let reason = match seen.standing {
             Standing::Unknown => return,
@@ -132,7 +132,7 @@ impl Quarantine {
     }
 
     /// Only contact with a primary component prolongs the isolation, so a failure of the agents cannot keep a member out.
-    fn review(&mut self, seen: &Observation, peers: &[Condition]) {
+    fn review_isolation(&mut self, seen: &Observation, peers: &[Condition]) {
         let fault = self.fault(seen);
         let Some(isolation) = &mut self.isolation else { return };
         let contact = has_primary(peers);
@@ -144,13 +144,13 @@ impl Quarantine {
         if let Some(fault) = fault {
             isolation.reason = fault;
         }
-        let has_served = seen.now.saturating_sub(isolation.last_fault) >= isolation.hold;
+        let hold_elapsed = seen.now.saturating_sub(isolation.last_fault) >= isolation.hold;
         // Galera restores a lost primary component only when all its members are connected.
         let is_needed = !peers.is_empty() && !contact;
-        if has_served && isolation.confirmed {
+        if hold_elapsed && isolation.confirmed {
             self.last_return = Some((seen.now, isolation.hold));
         }
-        if has_served || is_needed {
+        if hold_elapsed || is_needed {
             self.isolation = None;
         }
     }
@@ -158,7 +158,7 @@ impl Quarantine {
     fn fault(&self, seen: &Observation) -> Option<Note> {
         let total: Duration = self.stalls.iter().map(|(_, length)| *length).sum();
         let stalls = self.stalls.len() >= STALL_LIMIT.0 && total >= STALL_LIMIT.1;
-        let disconnected = self.last_disconnect.is_some_and(|at| seen.now.saturating_sub(at) < DISCONNECT);
+        let disconnected = self.last_disconnect.is_some_and(|at| seen.now.saturating_sub(at) < DISCONNECT_WINDOW);
         let fault = seen.fault.clone().or_else(|| stalls.then(|| Note::new("galera-stalls")));
         fault.or_else(|| disconnected.then(|| Note::new("galera-lost-contact")))
     }
@@ -176,7 +176,7 @@ impl Quarantine {
 
 /// How long a member that fails now stays out. `last_return` is the time of its last return, and how long it had to wait.
 pub fn backoff(initial: Duration, last_return: Option<(Duration, Duration)>, now: Duration) -> Duration {
-    let relapse = last_return.filter(|(at, _)| now.saturating_sub(*at) < RELAPSE);
+    let relapse = last_return.filter(|(at, _)| now.saturating_sub(*at) < RELAPSE_WINDOW);
     relapse.map_or(initial, |(_, hold)| MAX_HOLD.min(2 * hold))
 }
 

@@ -3,7 +3,7 @@
 use std::time::{Duration, SystemTime};
 
 /// An orderly stop leaves the group first, and then flushes the data for as long as it needs.
-const LIMIT: Duration = Duration::from_secs(20);
+const STUCK_STOP_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The last write to a stopping server's redo log, and when it was first observed.
 #[derive(Debug, Default)]
@@ -16,7 +16,7 @@ impl Shutdown {
     pub fn is_stuck(&mut self, leaving: Option<SystemTime>, paused: bool, now: Duration) -> bool {
         let unchanged = self.0.filter(|(written, _)| Some(*written) == leaving && !paused);
         self.0 = unchanged.or(leaving.map(|written| (written, now)));
-        self.0.take_if(|(_, since)| now.saturating_sub(*since) >= LIMIT).is_some()
+        self.0.take_if(|(_, since)| now.saturating_sub(*since) >= STUCK_STOP_TIMEOUT).is_some()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Recognizes a second primary component, which `pc.bootstrap` or `galera_new_cluster` creates beside a running cluster.
+//! Recognizes a second primary component, which `pc.bootstrap` or `galera_new_cluster` creates alongside a running cluster.
 //!
 //! A small component is not wrong by itself: members that leave gracefully reduce the quorum.
 

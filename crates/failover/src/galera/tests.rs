@@ -27,17 +27,17 @@ fn acts(reports: [Option<Report>; 3]) -> [String; 3] {
     })
 }
 
-fn of(states: [(State, i64); 3]) -> [String; 3] {
+fn acts_in(states: [(State, i64); 3]) -> [String; 3] {
     acts(states.map(|(state, seqno)| Some(report(state, at(seqno)))))
 }
 
 #[test]
 fn deadlocked_members_stop_and_the_most_advanced_bootstraps() {
     use State::{Held, Waiting};
-    assert_eq!(of([(Waiting, 7), (Waiting, 9), (Waiting, 9)]), ["Hold", "Hold", "Hold"]);
-    assert_eq!(of([(Held, 7), (Waiting, 9), (Held, 9)]), ["Nothing", "Hold", "Nothing"]);
+    assert_eq!(acts_in([(Waiting, 7), (Waiting, 9), (Waiting, 9)]), ["Hold", "Hold", "Hold"]);
+    assert_eq!(acts_in([(Held, 7), (Waiting, 9), (Held, 9)]), ["Nothing", "Hold", "Nothing"]);
     let waits = "galera-recovery-under-way leader=b";
-    assert_eq!(of([(Held, 7), (Held, 9), (Held, 9)]), [waits, "Lead", waits]);
+    assert_eq!(acts_in([(Held, 7), (Held, 9), (Held, 9)]), [waits, "Lead", waits]);
 }
 
 #[test]
@@ -96,23 +96,23 @@ fn an_interrupted_joiner_neither_blocks_recovery_nor_bootstraps() {
 #[test]
 fn a_manually_stopped_member_stays_stopped() {
     use State::{Failed, Held, Stopped};
-    assert_eq!(of([(Stopped, 7), (Stopped, 8), (Stopped, 9)]), ["Nothing", "Nothing", "Nothing"]);
+    assert_eq!(acts_in([(Stopped, 7), (Stopped, 8), (Stopped, 9)]), ["Nothing", "Nothing", "Nothing"]);
     let refused = "galera-recovery-latest-stopped hosts=c";
-    assert_eq!(of([(Held, 7), (Held, 8), (Stopped, 9)]), [refused, refused, "Nothing"]);
-    assert_eq!(of([(Failed, 9), (Failed, 8), (Stopped, 9)]), ["Hold", "Hold", "Nothing"]);
-    assert_eq!(of([(Held, 9), (Held, 8), (Stopped, 9)])[0], "Lead");
+    assert_eq!(acts_in([(Held, 7), (Held, 8), (Stopped, 9)]), [refused, refused, "Nothing"]);
+    assert_eq!(acts_in([(Failed, 9), (Failed, 8), (Stopped, 9)]), ["Hold", "Hold", "Nothing"]);
+    assert_eq!(acts_in([(Held, 9), (Held, 8), (Stopped, 9)])[0], "Lead");
 }
 
 #[test]
 fn members_join_a_group_one_after_another() {
     use State::{Failed, Held, Outside, Primary, Waiting};
-    assert_eq!(of([(Held, 7), (Primary, 9), (Held, 9)]), ["Join", "Nothing", "galera-recovery-queued"]);
-    assert_eq!(of([(Primary, 7), (Primary, 9), (Held, 9)]), ["Nothing", "Nothing", "Join"]);
+    assert_eq!(acts_in([(Held, 7), (Primary, 9), (Held, 9)]), ["Join", "Nothing", "galera-recovery-queued"]);
+    assert_eq!(acts_in([(Primary, 7), (Primary, 9), (Held, 9)]), ["Nothing", "Nothing", "Join"]);
     let joining = Some(Report { lasting: false, ..report(Waiting, at(7)) });
     let (held, primary) = (Some(report(Held, at(7))), Some(report(Primary, at(9))));
     assert_eq!(acts([joining, primary, held])[2], "galera-recovery-queued");
     // Neither a member that dropped out nor one that failed to start during the outage returns by itself.
-    assert_eq!(of([(Outside, 7), (Primary, 9), (Failed, 9)]), ["Rejoin", "Nothing", "Join"]);
+    assert_eq!(acts_in([(Outside, 7), (Primary, 9), (Failed, 9)]), ["Rejoin", "Nothing", "Join"]);
 }
 
 #[test]

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use super::renewal::Renewal;
-use super::{Node, Phase, StoreWork};
+use super::{EtcdWrite, Node, Phase};
 use crate::{Action, Leader, Record, Stored};
 
 /// From its first read of etcd, a restarted agent has this long to renew an inherited lease that etcd has not expired yet.
@@ -19,7 +19,7 @@ impl Node {
         if self.has_lost_key() && !self.may_reacquire(now) {
             self.lose_lease("lease-gone", false, now, out);
         } else if lease.has_expired(now) {
-            let restarted = self.first_view.is_none_or(|first| now < first + RESTART_GRACE);
+            let restarted = self.first_view_at.is_none_or(|first| now < first + RESTART_GRACE);
             if lease.opened && (restarted || self.own_record().is_some_and(|record| !allows_failover(record))) {
                 self.close_gate("lease", out);
                 self.release_virtual_ip(out);
@@ -45,19 +45,19 @@ impl Node {
 
     pub(super) fn reacquire(&mut self, out: &mut Vec<Action>) {
         // The response to a renewal of the old lease must not be applied to the new one.
-        let Some(view) = self.view().filter(|_| self.store_idle() && !self.lanes.renewal) else { return };
+        let Some(view) = self.view().filter(|_| self.etcd_idle() && !self.lanes.renewing) else { return };
         let (work, action) = match &view.leader {
             // An earlier attempt succeeded without a response, so its lease is unknown.
-            Some(leader) => (StoreWork::Release, Action::Release { epoch: leader.epoch }),
-            None => (StoreWork::Reacquire, Action::Claim { record: view.record_revision() }),
+            Some(leader) => (EtcdWrite::Release, Action::Release { epoch: leader.epoch }),
+            None => (EtcdWrite::Reacquire, Action::Claim { record: view.record_revision() }),
         };
-        self.lanes.store = Some(work);
+        self.lanes.etcd_write = Some(work);
         out.push(action);
     }
 
-    pub(super) fn reacquired(&mut self, now: Duration, stored: Stored, sent: Duration, out: &mut Vec<Action>) {
-        self.lanes.store = None;
-        self.lanes.store_floor = now;
+    pub(super) fn on_reacquire_result(&mut self, now: Duration, stored: Stored, sent: Duration, out: &mut Vec<Action>) {
+        self.lanes.etcd_write = None;
+        self.lanes.view_stale_before = now;
         let (Stored::Done(epoch), Phase::Lead(lead), Some(view)) = (stored, &mut self.phase, &mut self.view) else {
             return;
         };
@@ -65,7 +65,7 @@ impl Node {
         lead.lease.epoch = epoch;
         lead.lease.until = lead.lease.until.max(until);
         lead.renewal = Renewal::new(until);
-        self.lanes.heartbeat = None;
+        self.lanes.heartbeat_sent = None;
         if view.value.revision < epoch {
             view.value.leader = Some(Leader { host: self.settings.me.clone(), epoch });
             view.value.revision = epoch;

@@ -13,7 +13,7 @@ use crate::Action;
 /// The primary's side.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub(super) struct Failsafe {
-    asked: Option<Duration>,
+    requested_at: Option<Duration>,
     /// No other host acquires the lease before this.
     confirmed_until: Duration,
 }
@@ -31,7 +31,7 @@ impl Node {
     /// after an outage, because the primary may reconnect later.
     pub fn confirm_primary(&mut self, now: Duration) -> Option<Duration> {
         let timing = self.settings.timing;
-        let lacks_etcd = !self.has_recent_view(now) || now < self.reconnected + timing.ttl;
+        let lacks_etcd = !self.has_recent_view(now) || now < self.reconnected_at + timing.ttl;
         (lacks_etcd && matches!(self.phase, Phase::Follow { .. }) && !self.orders.force).then(|| {
             self.promised_until = now + timing.ttl;
             timing.fence
@@ -54,32 +54,35 @@ impl Node {
     }
 
     /// Whether a promise to this primary could still delay its successor.
-    pub(super) fn may_have_bound_peers(&self, now: Duration) -> bool {
+    pub(super) fn may_hold_peer_promises(&self, now: Duration) -> bool {
         let Phase::Lead(lead) = &self.phase else { return false };
-        lead.failsafe.asked.is_some_and(|asked| now < asked + self.settings.timing.ttl)
+        lead.failsafe.requested_at.is_some_and(|requested_at| now < requested_at + self.settings.timing.ttl)
     }
 
-    pub(super) fn ask_peers(&mut self, now: Duration, out: &mut Vec<Action>) {
+    pub(super) fn request_peer_confirmations(&mut self, now: Duration, out: &mut Vec<Action>) {
         let timing = self.settings.timing;
         let continues = self.is_confirmed_by_peers(now) && !self.has_recent_view(now);
         let Phase::Lead(lead) = &mut self.phase else { return };
         let needed =
             lead.lease.opened && now < lead.lease.until && (continues || timing.overdue(lead.lease.until, now));
-        if needed && !self.lanes.asking && lead.failsafe.asked.is_none_or(|asked| now >= asked + timing.renew / 4) {
-            self.lanes.asking = true;
-            lead.failsafe.asked = Some(now);
+        if needed
+            && !self.lanes.awaiting_peers
+            && lead.failsafe.requested_at.is_none_or(|requested_at| now >= requested_at + timing.renew / 4)
+        {
+            self.lanes.awaiting_peers = true;
+            lead.failsafe.requested_at = Some(now);
             out.push(Action::AskPeers);
         }
     }
 
-    pub(super) fn peers_answered(
+    pub(super) fn on_peer_confirmations(
         &mut self,
         now: Duration,
         sent: Duration,
         confirmed: &BTreeMap<String, Duration>,
         out: &mut Vec<Action>,
     ) {
-        self.lanes.asking = false;
+        self.lanes.awaiting_peers = false;
         let Phase::Lead(lead) = &mut self.phase else { return };
         let mut others = self.settings.hosts.iter().filter(|host| **host != self.settings.me);
         let shortest =

@@ -2,16 +2,16 @@
 
 use std::time::Duration;
 
-use super::{Node, Observed, Phase, StoreWork};
+use super::{EtcdWrite, Node, Observed, Phase};
 use crate::{Action, Amendment, BinaryLog, EtcdFacts, Leader, Member, Record, Role, Server, Task, Up};
 
 /// How long a free lease is reserved for the target of a switchover.
-const HANDOVER_GRACE: Duration = Duration::from_secs(2);
+const SWITCHOVER_GRACE: Duration = Duration::from_secs(2);
 
 impl Node {
     pub(super) fn follow(&mut self, now: Duration, out: &mut Vec<Action>) {
-        if !self.client_port.known || self.client_port.open_until.is_some() {
-            self.client_port.known = true;
+        if !self.client_port.in_sync || self.client_port.open_until.is_some() {
+            self.client_port.in_sync = true;
             self.client_port.open_until = None;
             out.push(Action::Shut);
         }
@@ -37,14 +37,14 @@ impl Node {
             Some(Server::Silent) if !self.lanes.killing => return,
             _ => false,
         };
-        let life = self.settings.timing.fence;
+        let validity = self.settings.timing.fence;
         if !reads {
             if self.client_port.read_until.take().is_some() {
                 out.push(Action::Shut);
             }
-        } else if self.client_port.read_until.is_none_or(|until| until < now + life / 2) {
-            self.client_port.read_until = Some(now + life);
-            out.push(Action::Read { until: now + life });
+        } else if self.client_port.read_until.is_none_or(|until| until < now + validity / 2) {
+            self.client_port.read_until = Some(now + validity);
+            out.push(Action::Read { until: now + validity });
         }
     }
 
@@ -65,7 +65,7 @@ impl Node {
                 || self.orders.force
                 || self.record().is_none_or(|r| r.member(self.me()).is_none()))
             // A healthy server can be unresponsive for long during these tasks. Any other task is blocked by a hang.
-            && !matches!(self.lanes.server, Some(Task::Start(_) | Task::Rebuild(_) | Task::AuditLog))
+            && !matches!(self.lanes.task, Some(Task::Start(_) | Task::Rebuild(_) | Task::AuditLog))
             && !self.lanes.killing
         {
             self.lanes.killing = true;
@@ -77,12 +77,12 @@ impl Node {
             && host == self.me()
         {
             // This process does not know the lease: a claim's reply was lost, or an earlier process held it.
-            if self.store_idle() {
+            if self.etcd_idle() {
                 self.release(now, *epoch, out);
             }
             return Some("stale-lead");
         }
-        let Some(record) = view.known() else { return self.without_record(now, &view, out) };
+        let Some(record) = view.known() else { return self.bootstrap_if_ordered(now, &view, out) };
         match view.leader.as_ref() {
             None => self.claim_if_eligible(now, record, &view, out),
             Some(leader) if leader.epoch == record.epoch => {
@@ -93,19 +93,19 @@ impl Node {
         }
     }
 
-    /// Nothing was ever bootstrapped, or etcd has lost everything. Only an order bootstraps.
-    fn without_record(&mut self, now: Duration, view: &EtcdFacts, out: &mut Vec<Action>) -> Option<&'static str> {
+    /// There is no record: the database is new, or etcd has lost its data. Only an operator's order bootstraps it.
+    fn bootstrap_if_ordered(&mut self, now: Duration, view: &EtcdFacts, out: &mut Vec<Action>) -> Option<&'static str> {
         // Epochs can restart with a new etcd, so the old lineage number is meaningless.
         self.lineage = None;
-        let fit = match self.local().map(|s| s.server.clone()) {
+        let can_bootstrap = match self.local().map(|s| s.server.clone()) {
             Some(Server::Stopped) => true,
             Some(Server::Up(up)) => match &up.source {
                 None => true,
                 // A replica whose record was lost with etcd's members: it keeps all that it has received.
                 Some(source) => {
-                    if self.orders.found && source.io {
+                    if self.orders.bootstrap && source.io {
                         self.start_task(Task::StopIo, out);
-                    } else if self.orders.found && up.written.covers(&source.received) {
+                    } else if self.orders.bootstrap && up.written.covers(&source.received) {
                         self.start_task(Task::Detach, out);
                     }
                     false
@@ -113,7 +113,11 @@ impl Node {
             },
             _ => false,
         };
-        if self.orders.found && view.leader.is_none() && fit && now >= self.retry_at.max(self.promised_until) {
+        if self.orders.bootstrap
+            && view.leader.is_none()
+            && can_bootstrap
+            && now >= self.retry_at.max(self.promised_until)
+        {
             self.claim(view, out);
         }
         Some("no-record")
@@ -129,7 +133,7 @@ impl Node {
         out: &mut Vec<Action>,
     ) -> Option<&'static str> {
         // The promotion that this host held off for is complete.
-        self.hold_off = Duration::ZERO;
+        self.no_claim_before = Duration::ZERO;
         self.orders.pause = None;
         if record.log_broken_at.is_some() {
             return Some("log-broken");
@@ -176,10 +180,10 @@ impl Node {
             self.fence("log-failed", false, out);
             return None;
         }
-        let copies = self.lineage() == Some(record.lineage);
-        let Some(source) = up.source.as_ref().filter(|s| copies && s.host == leader.host) else {
+        let same_lineage = self.lineage() == Some(record.lineage);
+        let Some(source) = up.source.as_ref().filter(|s| same_lineage && s.host == leader.host) else {
             // Transactions beyond the start of the lineage were never acknowledged, and the primary lacks them.
-            if !copies && !record.begins.covers(&up.written) {
+            if !same_lineage && !record.begins.covers(&up.written) {
                 let why = if record.begins.is_empty() { "log-broken" } else { "unacknowledged" };
                 return self.rebuild(now, why, record, leader, out);
             }
@@ -221,7 +225,7 @@ impl Node {
     fn start_copy(&mut self, now: Duration, record: &Record, task: Task, out: &mut Vec<Action>) -> bool {
         let can = now >= self.retry_at && self.server_idle();
         if can {
-            self.lanes.copying = Some(record.lineage);
+            self.lanes.copy_lineage = Some(record.lineage);
             self.start_task(task, out);
         }
         can
@@ -230,7 +234,7 @@ impl Node {
     /// Enables acknowledgements only after this host's report announces them, and disables them as soon as they are not
     /// wanted.
     fn update_semi_sync(&mut self, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
-        let wanted = self.asked_to_acknowledge(record, up, view);
+        let wanted = self.record_requires_acks(record, up, view);
         let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == up.instance);
         if wanted != up.semi_replica && (!wanted || declared) {
             self.start_task(Task::SemiReplica(wanted), out);
@@ -238,7 +242,7 @@ impl Node {
     }
 
     /// Whether the record requires this server instance to acknowledge.
-    pub(super) fn asked_to_acknowledge(&self, record: &Record, up: &Up, view: &EtcdFacts) -> bool {
+    pub(super) fn record_requires_acks(&self, record: &Record, up: &Up, view: &EtcdFacts) -> bool {
         let me = self.me();
         match record.member(me) {
             Some(member) if member.instance == up.instance => {
@@ -271,11 +275,11 @@ impl Node {
         let since = self.leaderless_since.unwrap_or(now);
         let waited = now.saturating_sub(since);
         let reserved = record.handover.as_deref().is_some_and(|h| h != self.me());
-        if now < self.hold_off.max(self.promised_until) || (reserved && waited < HANDOVER_GRACE) {
+        if now < self.no_claim_before.max(self.promised_until) || (reserved && waited < SWITCHOVER_GRACE) {
             return Some("courtesy");
         }
         match self.eligibility(record, view) {
-            Eligibility::Primary if record.paused => {
+            Eligibility::LastPrimary if record.paused => {
                 // The operator decides when a stopped server starts.
                 if now < self.retry_at
                     || (self.up().is_none() && self.orders.pause != Some(false) && !self.orders.force)
@@ -287,16 +291,16 @@ impl Node {
                 }
                 self.claim(view, out);
             }
-            Eligibility::Member => self.claim(view, out),
+            Eligibility::SyncReplica => self.claim(view, out),
             // A synchronous replica is ready at once, whereas this server may have to start first.
-            Eligibility::Primary if !record.sync.is_empty() && waited < self.settings.timing.courtesy => {
+            Eligibility::LastPrimary if !record.sync.is_empty() && waited < self.settings.timing.courtesy => {
                 return Some("courtesy");
             }
-            Eligibility::Primary if now >= self.retry_at => self.claim(view, out),
-            Eligibility::Primary => return Some("retry"),
+            Eligibility::LastPrimary if now >= self.retry_at => self.claim(view, out),
+            Eligibility::LastPrimary => return Some("retry"),
             Eligibility::None => {
                 if self.orders.force {
-                    self.force(now, record, view, out);
+                    self.force_failover(now, record, view, out);
                 }
                 return Some("not-eligible");
             }
@@ -309,9 +313,9 @@ impl Node {
         let Some(Observed { value: local, .. }) = &self.local else { return Eligibility::None };
         let last = record.primary.host == self.me() && local.data.as_ref() == Some(&record.primary.data);
         match &local.server {
-            Server::Stopped if last => Eligibility::Primary,
+            Server::Stopped if last => Eligibility::LastPrimary,
             Server::Up(up) if last && up.source.is_none() && self.rolled_back_behind().is_none() => {
-                Eligibility::Primary
+                Eligibility::LastPrimary
             }
             Server::Up(up) => {
                 let same = record.member(self.me()).is_some_and(|m| m.instance == up.instance);
@@ -319,7 +323,11 @@ impl Node {
                 // Another replica's received position is valid only for the instance in the record.
                 let known = |m: &&Member| view.report(&m.host).is_some_and(|r| r.instance == m.instance);
                 let all_reported = record.sync.iter().filter(|m| m.host != self.me()).all(|m| known(&m));
-                if same && applies && all_reported && !record.paused { Eligibility::Member } else { Eligibility::None }
+                if same && applies && all_reported && !record.paused {
+                    Eligibility::SyncReplica
+                } else {
+                    Eligibility::None
+                }
             }
             Server::Stopped | Server::Silent => Eligibility::None,
         }
@@ -327,15 +335,15 @@ impl Node {
 
     fn claim(&mut self, view: &EtcdFacts, out: &mut Vec<Action>) {
         // A task in progress could resume receiving after the lease is acquired.
-        if self.store_idle() && self.server_idle() {
-            self.lanes.store = Some(StoreWork::Claim);
+        if self.etcd_idle() && self.server_idle() {
+            self.lanes.etcd_write = Some(EtcdWrite::Claim);
             self.phase = Phase::Claim;
             out.push(Action::Claim { record: view.record_revision() });
         }
     }
 
     /// A forced failover: records this host as the synchronous replica, even if it lacks writes.
-    fn force(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
+    fn force_failover(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         let up = match self.local().map(|s| s.server.clone()) {
             Some(Server::Up(up)) if !up.writable => up,
             // The primary role keeps the log's tail.
@@ -346,11 +354,11 @@ impl Node {
             // Received transactions that it cannot apply are discarded too.
             return self.start_task(Task::Detach, out);
         }
-        if self.store_idle() && self.server_idle() {
+        if self.etcd_idle() && self.server_idle() {
             let member = Member { host: self.me().to_owned(), instance: up.instance.clone() };
             let record = Record { sync: vec![member], wanted: None, handover: None, paused: false, ..record.clone() };
             let amendment = Amendment { record, seen: view.record_revision(), epoch: None, unchanged: [].into() };
-            self.amend(amendment, out);
+            self.send_record_update(amendment, out);
         }
     }
 }
@@ -358,8 +366,8 @@ impl Node {
 /// Why a host may acquire the lease.
 pub(super) enum Eligibility {
     /// It is the last primary, and still has its data.
-    Primary,
+    LastPrimary,
     /// It is a synchronous replica, and is still the instance in the record.
-    Member,
+    SyncReplica,
     None,
 }

@@ -12,8 +12,8 @@ use crate::{Action, BinaryLog, EtcdFacts, OnReplicaLoss, Position, Record, Task,
 /// offline now, so each one is cloned.
 const SEQUENCE_GAP: u64 = 1_000_000;
 const RESTORE_INTERVAL: Duration = Duration::from_millis(500);
-/// Settings that cannot be restored within this time cost the guarantee.
-const RESTORE_LIMIT: Duration = Duration::from_secs(10);
+/// If settings cannot be restored within this time, no replica may be synchronous.
+const RESTORE_TIMEOUT: Duration = Duration::from_secs(10);
 
 impl Node {
     /// Called after every event, so that neither a fence nor a new report erases the evidence.
@@ -24,16 +24,18 @@ impl Node {
         }
         // The report covers a reset while the agent was not running.
         let reported = self.view().and_then(|view| view.report(self.me())).filter(|it| it.instance == up.instance);
-        let highest = reported.map_or(0, |it| it.applied.sequence()).max(lead.highest).max(up.written.sequence());
+        let highest =
+            reported.map_or(0, |it| it.applied.sequence()).max(lead.highest_sequence).max(up.written.sequence());
         let broken = up.log != BinaryLog::Complete || (lead.lease.opened && up.written.sequence() < highest);
         // The mode can be turned off and on again between two inspections.
         let fallbacks = up.fallbacks;
         let was_off = !up.semi_primary || (fallbacks > 0 && lead.fallbacks.is_some_and(|before| before != fallbacks));
-        let unconfirmed = !record.sync.is_empty() && (lead.unconfirmed || (lead.lease.opened && was_off));
+        let semi_sync_bypassed = !record.sync.is_empty() && (lead.semi_sync_bypassed || (lead.lease.opened && was_off));
         let (recorded, paused) = (record.log_broken_at.is_some(), record.paused);
         self.log_broken_at = self.log_broken_at.or(broken.then_some(highest)).filter(|_| !recorded);
         if let Phase::Lead(lead) = &mut self.phase {
-            (lead.highest, lead.unconfirmed, lead.fallbacks) = (highest, unconfirmed, Some(fallbacks));
+            (lead.highest_sequence, lead.semi_sync_bypassed, lead.fallbacks) =
+                (highest, semi_sync_bypassed, Some(fallbacks));
             lead.log_restarted &= recorded;
         }
         if let Some(breach) = self.breach().filter(|_| !paused) {
@@ -41,10 +43,10 @@ impl Node {
         }
     }
 
-    /// Why the record promises more than this primary's server provides.
+    /// Why this primary's server no longer provides the durability that the record states.
     pub fn breach(&self) -> Option<&'static str> {
         let Phase::Lead(lead) = &self.phase else { return None };
-        self.log_broken_at.and(Some("log-broken")).or(lead.unconfirmed.then_some("semi-sync-off"))
+        self.log_broken_at.and(Some("log-broken")).or(lead.semi_sync_bypassed.then_some("semi-sync-off"))
     }
 
     pub(super) fn clear_sync_replicas(&mut self, record: &Record, out: &mut Vec<Action>) {
@@ -56,20 +58,20 @@ impl Node {
     pub fn obstacle(&self) -> Option<&'static str> {
         let (up, view, record) = (self.up()?, self.view()?, self.own_record()?);
         let members = view.reports.values().filter(|(report, _)| report.semi).count();
-        let observed = self.local.as_ref()?.asked;
+        let observed = self.local.as_ref()?.as_of;
         if record.log_broken_at.is_some() {
             Some(if up.log == BinaryLog::Filtered { "log-filtered" } else { "log-broken" })
         } else if up.foreign_replica && up.acknowledging as usize > members {
             Some("foreign-replica")
         } else {
-            self.restoring.filter(|(first, _)| observed > *first + RESTORE_LIMIT).and(Some("settings"))
+            self.restore_attempts.filter(|(first, _)| observed > *first + RESTORE_TIMEOUT).and(Some("settings"))
         }
     }
 
     /// Replaces a broken log with that of a new lineage. Returns whether clients must wait.
     pub(super) fn repair_log(&mut self, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) -> bool {
         let (Some(broken_at), Phase::Lead(lead)) = (record.log_broken_at, &self.phase) else { return false };
-        let (restarted, highest) = (lead.log_restarted, lead.highest.max(broken_at));
+        let (restarted, highest) = (lead.log_restarted, lead.highest_sequence.max(broken_at));
         let postponed = record.paused || up.out_of_space || up.log == BinaryLog::Filtered;
         if postponed && self.settings.on_replica_loss == OnReplicaLoss::Degrade {
             return false;
@@ -96,9 +98,9 @@ impl Node {
     pub(super) fn restore_settings(&mut self, now: Duration, out: &mut Vec<Action>) {
         let managed = self.record().is_some_and(|record| !record.paused) && !matches!(self.phase, Phase::Claim);
         if !managed || !self.up().is_some_and(|up| up.settings_changed) {
-            self.restoring = None;
-        } else if self.server_idle() && self.restoring.is_none_or(|(_, last)| now >= last + RESTORE_INTERVAL) {
-            self.restoring = Some((self.restoring.map_or(now, |(first, _)| first), now));
+            self.restore_attempts = None;
+        } else if self.server_idle() && self.restore_attempts.is_none_or(|(_, last)| now >= last + RESTORE_INTERVAL) {
+            self.restore_attempts = Some((self.restore_attempts.map_or(now, |(first, _)| first), now));
             self.start_task(Task::RestoreSettings, out);
         }
     }

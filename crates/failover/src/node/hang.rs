@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Lead, Node, Phase};
+use super::{LeaderState, Node, Phase};
 use crate::{OnReplicaLoss, Record, Report};
 
 /// Without a successor, a kill only helps a server that would never recover by itself.
@@ -36,11 +36,15 @@ impl Node {
 
     /// Whether the primary answers queries but cannot commit, and a failover or a restart would help.
     pub(super) fn cannot_commit(&self, now: Duration, record: &Record) -> bool {
-        let Phase::Lead(Lead { stuck, stalled, .. }) = &self.phase else { return false };
+        let Phase::Lead(LeaderState { canary_stuck_since, stalled, .. }) = &self.phase else { return false };
         // With `degrade`, commits should no longer wait. If they do, the server hangs on the new connection that would
         // turn the wait off.
         let degrades = record.sync.is_empty() && self.settings.on_replica_loss == OnReplicaLoss::Degrade;
-        let since = if degrades { stalled.map(|(since, _)| since) } else { stuck.filter(|_| self.has_successor(now)) };
+        let since = if degrades {
+            stalled.map(|(since, _)| since)
+        } else {
+            canary_stuck_since.filter(|_| self.has_successor(now))
+        };
         since.is_some_and(|since| self.primary_is_hung(now, since))
     }
 }

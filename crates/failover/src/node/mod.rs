@@ -1,32 +1,42 @@
 //! The replication state machine of one host.
 //!
-//! A step applies an event (`take_in`), compares the observed state with the desired state, and returns the next
-//! actions. It remembers nothing that a probe can show, so a failed task is simply requested again, and a restarted
-//! agent resumes where the previous one stopped. Work runs in lanes (etcd, the lease, the server), with one operation
-//! at a time in each. [`Action::Kill`] and changes to the client port never wait.
+//! [`Node::step`] applies an event, compares the observed state with the desired state, and returns the next actions.
+//! It remembers nothing that a probe can show, so a failed task is simply requested again, and a restarted agent resumes
+//! where the previous one stopped. Work runs in lanes (etcd, the lease, the server), with one operation at a time in
+//! each. [`Action::Kill`] and changes to the client port never wait.
 //!
-//! `follow` covers a host without the lease, `promote` the steps from acquiring it to accepting writes, and `serve` a
-//! running primary. `members` changes the synchronous replicas, `rest` decides when a server may be stopped, and `tell`
-//! publishes the host's report. `renewal` extends the lease, and `takeover` deposes a holder that has stopped doing so.
-//! `failsafe` and `expiry` cover a lease that cannot be renewed, `guarantee` a server that no longer protects writes,
-//! `hang` one that stalls, and `pause` an operator who takes control.
+//! A host moves through the phases `Follow` → `Claim` → `Lead`, and back to `Follow`. If it loses a lease under which it
+//! may have accepted writes, it passes through `Fence`. The *gate* is the firewall rule that opens the client port until
+//! a deadline, and the *view* is the latest read of etcd.
+//!
+//! | Module | Subject |
+//! |---|---|
+//! | `events`, `report` | the start and the end of every step: applying an event, and publishing this host's report |
+//! | `follow` | a host without the lease |
+//! | `promote` | from acquiring the lease to accepting writes |
+//! | `serve` | a running primary, and switchovers |
+//! | `sync_replicas`, `flapping` | adding, replacing and removing synchronous replicas |
+//! | `renewal`, `takeover` | extending the lease, and deposing a holder that has stopped doing so |
+//! | `failsafe`, `expiry` | a lease that cannot be renewed |
+//! | `guarantee`, `rollback`, `hang` | a server that no longer protects writes, has lost data, or stalls |
+//! | `maintenance`, `pause` | an operator who stops a server, or pauses failover |
 
+mod events;
 mod expiry;
 mod failsafe;
+mod flapping;
 mod follow;
 mod guarantee;
 mod hang;
-mod members;
+mod maintenance;
 mod pause;
 mod promote;
 mod renewal;
-mod rest;
+mod report;
 mod rollback;
 mod serve;
-mod take_in;
+mod sync_replicas;
 mod takeover;
-mod tell;
-mod unsteady;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -34,10 +44,10 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use self::failsafe::Failsafe;
+use self::flapping::IncidentCounter;
+pub use self::maintenance::StopBlocker;
 use self::renewal::Renewal;
-pub use self::rest::StopBlocker;
 use self::takeover::Heartbeat;
-use self::unsteady::Strikes;
 use crate::{Action, Amendment, EtcdFacts, Event, LocalState, Record, Report, Server, Settings, Task, Up};
 
 /// How long operator orders stay valid.
@@ -50,15 +60,15 @@ pub struct Lease {
     pub epoch: u64,
     /// On the clock of [`Node::step`].
     pub until: Duration,
-    /// Whether the server was told to accept writes, after which only a kill reliably stops them. Assumed if unknown.
-    #[serde(default = "unknown")]
+    /// Whether the server was ordered to accept writes, after which only a kill reliably stops them. Assumed if unknown.
+    #[serde(default = "assume_opened")]
     pub opened: bool,
     /// Failover is paused, and client access does not end at `until`.
     #[serde(default)]
     pub pinned: bool,
 }
 
-fn unknown() -> bool {
+fn assume_opened() -> bool {
     true
 }
 
@@ -85,9 +95,9 @@ pub enum NodeState {
 pub struct Node {
     settings: Settings,
     phase: Phase,
-    /// What etcd showed last.
+    /// The latest read of etcd.
     view: Option<Observed<EtcdFacts>>,
-    /// What the server showed last.
+    /// The latest probe of the server.
     local: Option<Observed<LocalState>>,
     lanes: Lanes,
     client_port: ClientPort,
@@ -97,8 +107,7 @@ pub struct Node {
     leaderless_since: Option<Duration>,
     /// Since when the server has been unresponsive.
     unresponsive_since: Option<Duration>,
-    /// No claim before this.
-    hold_off: Duration,
+    no_claim_before: Duration,
     /// After a failed start or copy, the earliest time for the next attempt.
     retry_at: Duration,
     /// The server did not start as a replica, and only a clone repairs it ([`crate::Ended::RecoveryFailed`]).
@@ -114,14 +123,15 @@ pub struct Node {
     next_report_at: Duration,
     orders: Orders,
     /// Hosts that may be stopped at any moment.
-    resting: BTreeSet<String>,
+    in_maintenance: BTreeSet<String>,
+    /// Hosts with an unreliable network link.
     impaired: BTreeSet<String>,
     /// When etcd first answered.
-    first_view: Option<Duration>,
+    first_view_at: Option<Duration>,
     /// When etcd last answered after an interruption.
-    reconnected: Duration,
+    reconnected_at: Duration,
     /// When etcd last failed to store this host's report.
-    report_failed: Duration,
+    report_failed_at: Duration,
     /// See [`Node::confirm_primary`].
     promised_until: Duration,
     /// When the server was last [busy](LocalState::busy).
@@ -129,18 +139,19 @@ pub struct Node {
     /// [`Record::log_broken_at`], until the record has it or the data is replaced.
     log_broken_at: Option<u64>,
     /// The first and the latest attempt to restore changed settings.
-    restoring: Option<(Duration, Duration)>,
+    restore_attempts: Option<(Duration, Duration)>,
     clone_reason: &'static str,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-#[expect(clippy::large_enum_variant, reason = "there is one on a host, and it stays where it is")]
+#[expect(clippy::large_enum_variant, reason = "each host has one value, which is never moved")]
 enum Phase {
     Follow {
         waits: Option<&'static str>,
     },
+    /// A request for the lease is in flight.
     Claim,
-    Lead(Lead),
+    Lead(LeaderState),
     /// The server is being killed. The leader key of the epoch in `release` is released afterwards.
     Fence {
         why: &'static str,
@@ -150,48 +161,49 @@ enum Phase {
 
 /// The state of the lease holder.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Lead {
+struct LeaderState {
     lease: Lease,
     since: Duration,
     renew_at: Duration,
     renewal: Renewal,
+    /// Why it does not accept writes yet.
     waits: &'static str,
     /// Since when commits have waited without progress, and the count of acknowledged commits at that time.
     stalled: Option<(Duration, u64)>,
-    /// That wait has been observed for [`unsteady::STALL`].
+    /// That wait has been observed for [`flapping::LONG_STALL`].
     long_stall: bool,
     /// Since when no acknowledging replica has been connected.
-    alone: Option<Duration>,
+    no_replica_since: Option<Duration>,
     /// Since when the agent's test write has not completed.
-    stuck: Option<Duration>,
+    canary_stuck_since: Option<Duration>,
     /// The instance that is becoming synchronous, and the position that it must reach: the end of the log once only
     /// synchronous replicas could acknowledge.
-    mark: Option<(String, crate::Position)>,
+    catch_up_target: Option<(String, crate::Position)>,
     /// The host that is asked to become synchronous, and since when.
-    asked: Option<(String, Duration)>,
+    requested_replica: Option<(String, Duration)>,
     /// Recent log positions, against which replica lag is measured.
-    trail: Option<Trail>,
+    lag_window: Option<LagWindow>,
     /// Replicas that failed to acknowledge. Each must receive new writes before it is a candidate again.
-    lost: BTreeMap<String, LostReplica>,
+    lost_replicas: BTreeMap<String, LostReplica>,
     /// After a failed attempt to add a synchronous replica, the earliest time for the next.
     no_adding_before: Duration,
-    handover: Option<Handover>,
+    switchover: Option<Switchover>,
     /// Whether the client sessions that could block the applier were closed.
-    dismissed: bool,
+    sessions_closed: bool,
     /// This process has seen the server accept writes.
     was_writable: bool,
     failsafe: Failsafe,
     /// The highest sequence number that the log has shown.
-    highest: u64,
+    highest_sequence: u64,
     /// Commits have not waited for the replica in the record.
-    unconfirmed: bool,
+    semi_sync_bypassed: bool,
     /// [`Up::fallbacks`] at the previous inspection.
     fallbacks: Option<u64>,
-    /// [`Task::RestartLog`] has succeeded, and the record does not say so yet.
+    /// [`Task::RestartLog`] has succeeded, and the record does not reflect that yet.
     log_restarted: bool,
     /// Replicas that acknowledged late, and those that were removed for not acknowledging.
-    stalls: Strikes,
-    losses: Strikes,
+    stalls: IncidentCounter,
+    losses: IncidentCounter,
 }
 
 /// A replica that failed to acknowledge.
@@ -199,26 +211,26 @@ struct Lead {
 struct LostReplica {
     since: Duration,
     /// The log position shortly after the loss, which the replica must reach.
-    mark: Option<crate::Position>,
+    catch_up_target: Option<crate::Position>,
 }
 
-/// Two positions of the log, and when the newer one was noted.
+/// Two positions of the log, and when the newer one was sampled.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Trail {
+struct LagWindow {
     older: crate::Position,
     newer: crate::Position,
     since: Duration,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-struct Handover {
+struct Switchover {
     to: String,
-    ordered: Duration,
+    ordered_at: Duration,
     /// Since when the record names that host.
-    named: Option<Duration>,
+    recorded_at: Option<Duration>,
     /// When the client port was closed for the switchover, and when the server stopped accepting writes.
-    shut: Option<Duration>,
-    quiesced: Option<Duration>,
+    gate_closed_at: Option<Duration>,
+    quiesced_at: Option<Duration>,
 }
 
 /// Determines how often the server and etcd are polled.
@@ -235,34 +247,34 @@ enum Urgency {
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 struct Observed<T> {
     value: T,
-    asked: Duration,
+    as_of: Duration,
 }
 
 /// The operations in progress.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Lanes {
-    store: Option<StoreWork>,
+    etcd_write: Option<EtcdWrite>,
     /// The record's revision after this process's last update; `None` if an update's outcome is unknown. While the
     /// record is at this revision, no update from this process can still take effect.
-    settled: Option<u64>,
+    settled_revision: Option<u64>,
     /// Decisions on the record wait for a read of etcd that was sent after this.
-    store_floor: Duration,
-    renewal: bool,
-    asking: bool,
+    view_stale_before: Duration,
+    renewing: bool,
+    awaiting_peers: bool,
     pending_report: Option<Report>,
     /// When `pending_report` was sent, if it is a heartbeat.
-    heartbeat: Option<Duration>,
-    server: Option<Task>,
+    heartbeat_sent: Option<Duration>,
+    task: Option<Task>,
     /// The lineage of the `Follow` or `Rebuild` task in progress.
-    copying: Option<u64>,
+    copy_lineage: Option<u64>,
     /// Probes that started before this may be outdated.
-    server_floor: Duration,
+    probe_stale_before: Duration,
     killing: bool,
     admitting: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
-enum StoreWork {
+enum EtcdWrite {
     Claim,
     Reacquire,
     Amend(Box<Amendment>),
@@ -274,39 +286,40 @@ enum StoreWork {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct ClientPort {
     /// Whether the rule is known to match `open_until`.
-    known: bool,
+    in_sync: bool,
     open_until: Option<Duration>,
     /// The deadline for read-only access to a replica.
     read_until: Option<Duration>,
-    address: bool,
+    /// Assumed at startup, because an earlier process may have left the address.
+    may_hold_vip: bool,
 }
 
 /// Pending operator orders. They expire, because an operator does not expect an old order to take effect.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 struct Orders {
-    given: Duration,
-    found: bool,
+    received_at: Duration,
+    bootstrap: bool,
     force: bool,
     rebuild: bool,
     /// When `Order::Rest` was first received.
-    rest: Option<Duration>,
+    stop_requested_at: Option<Duration>,
     switchover: Option<Option<String>>,
     pause: Option<bool>,
 }
 
 impl Node {
-    /// The state at agent startup. `kept`: the lease that an earlier agent process held during this boot.
-    pub fn new(settings: Settings, kept: Option<Lease>) -> Self {
-        let phase = match kept {
-            Some(lease) => Phase::Lead(Lead::new(lease, Duration::ZERO)),
+    /// The state at agent startup. `inherited`: the lease that an earlier agent process held during this boot.
+    pub fn new(settings: Settings, inherited: Option<Lease>) -> Self {
+        let phase = match inherited {
+            Some(lease) => Phase::Lead(LeaderState::new(lease, Duration::ZERO)),
             None => Phase::Follow { waits: None },
         };
         // With an inherited lease, the client port is as the earlier process left it: open no longer than the lease.
         let client_port = ClientPort {
-            known: kept.is_some(),
-            open_until: kept.map(Lease::gate_deadline),
+            in_sync: inherited.is_some(),
+            open_until: inherited.map(Lease::gate_deadline),
             read_until: None,
-            address: true,
+            may_hold_vip: true,
         };
         Self {
             settings,
@@ -318,7 +331,7 @@ impl Node {
             admitted: None,
             leaderless_since: None,
             unresponsive_since: None,
-            hold_off: Duration::ZERO,
+            no_claim_before: Duration::ZERO,
             retry_at: Duration::ZERO,
             recovery_failed: false,
             reports_seen: BTreeMap::new(),
@@ -327,15 +340,15 @@ impl Node {
             last_report: None,
             next_report_at: Duration::ZERO,
             orders: Orders::default(),
-            resting: BTreeSet::new(),
+            in_maintenance: BTreeSet::new(),
             impaired: BTreeSet::new(),
-            first_view: None,
-            reconnected: Duration::ZERO,
-            report_failed: Duration::ZERO,
+            first_view_at: None,
+            reconnected_at: Duration::ZERO,
+            report_failed_at: Duration::ZERO,
             promised_until: Duration::ZERO,
             busy_at: Duration::ZERO,
             log_broken_at: None,
-            restoring: None,
+            restore_attempts: None,
             clone_reason: "ordered",
         }
     }
@@ -343,8 +356,8 @@ impl Node {
     /// Handles an event, and returns the actions to execute in order. The clock of `now` must never go back or stop.
     pub fn step(&mut self, now: Duration, event: Event) -> Vec<Action> {
         let mut out = Vec::new();
-        if now.saturating_sub(self.orders.given) > ORDER_TIMEOUT {
-            self.orders = Orders { given: now, ..Orders::default() };
+        if now.saturating_sub(self.orders.received_at) > ORDER_TIMEOUT {
+            self.orders = Orders { received_at: now, ..Orders::default() };
         }
         self.apply_event(now, event, &mut out);
         self.observe_challenge(now);
@@ -356,7 +369,7 @@ impl Node {
             Phase::Lead(_) => self.lead(now, &mut out),
             Phase::Fence { release, .. } => {
                 let release = *release;
-                self.end_fence(now, release, &mut out);
+                self.finish_fencing(now, release, &mut out);
             }
         }
         self.publish_report(now, &mut out);
@@ -364,16 +377,15 @@ impl Node {
         out
     }
 
-    /// What this host is doing.
     pub fn state(&self) -> NodeState {
         match &self.phase {
             Phase::Follow { .. } if self.view.is_none() => NodeState::Starting,
             Phase::Follow { waits } => NodeState::Following { waits: *waits },
             Phase::Claim => NodeState::Promoting { waits: "claim" },
             Phase::Fence { why, .. } => NodeState::Fencing { why },
-            Phase::Lead(lead) => match (&lead.handover, self.client_port.open_until) {
-                (Some(Handover { to, shut: Some(_), .. }), _) => NodeState::HandingOver { to: to.clone() },
-                (_, Some(until)) if self.serves(lead) => {
+            Phase::Lead(lead) => match (&lead.switchover, self.client_port.open_until) {
+                (Some(Switchover { to, gate_closed_at: Some(_), .. }), _) => NodeState::HandingOver { to: to.clone() },
+                (_, Some(until)) if self.is_serving(lead) => {
                     NodeState::Primary { until, asynchronous: self.record().is_some_and(|r| r.sync.is_empty()) }
                 }
                 _ => NodeState::Promoting { waits: lead.waits },
@@ -388,7 +400,7 @@ impl Node {
 
     /// The host from which this one is being cloned.
     pub fn copies_from(&self) -> Option<&str> {
-        match &self.lanes.server {
+        match &self.lanes.task {
             Some(Task::Rebuild(source)) => Some(source),
             _ => None,
         }
@@ -401,7 +413,7 @@ impl Node {
 
     /// Whether a host whose client port is open counts as the primary. A stall does not end that, or load balancers
     /// would close the sessions of a busy server.
-    fn serves(&self, lead: &Lead) -> bool {
+    fn is_serving(&self, lead: &LeaderState) -> bool {
         let known = self.own_record().is_some() || lead.lease.pinned || lead.failsafe.was_confirmed();
         known && (lead.was_writable || self.up().is_some_and(|up| up.writable || lead.lease.pinned))
     }
@@ -430,7 +442,7 @@ impl Node {
     /// whether this server or a replica is the cause: a server can hang on new connections and commits while it still
     /// answers existing sessions.
     pub fn in_vain(&self, now: Duration) -> Duration {
-        let Phase::Lead(Lead { stalled: Some((since, _)), .. }) = &self.phase else { return Duration::ZERO };
+        let Phase::Lead(LeaderState { stalled: Some((since, _)), .. }) = &self.phase else { return Duration::ZERO };
         now.saturating_sub(*since)
     }
 
@@ -445,9 +457,10 @@ impl Node {
             }
             Phase::Lead(lead) => {
                 let settled = record.is_some_and(|r| r.sync.len() == 1 && r.wanted.is_none());
-                let waits = lead.stalled.is_some() || lead.alone.is_some() || lead.stuck.is_some();
-                let serves = self.client_port.open_until.is_some() && self.up().is_some();
-                (lead.handover.is_some() || !serves, waits || !settled)
+                let waits =
+                    lead.stalled.is_some() || lead.no_replica_since.is_some() || lead.canary_stuck_since.is_some();
+                let is_serving = self.client_port.open_until.is_some() && self.up().is_some();
+                (lead.switchover.is_some() || !is_serving, waits || !settled)
             }
         };
         if urgent {
@@ -461,17 +474,17 @@ impl Node {
 
     /// Whether the leader's report is so old that its lease may expire soon. Its agent writes at least once a second.
     fn leader_overdue(&self) -> bool {
-        let Some(Observed { value: view, asked }) = &self.view else { return false };
-        let heard = view.leader.as_ref().and_then(|leader| self.reports_seen.get(&leader.host));
-        heard.is_some_and(|(_, since)| asked.saturating_sub(*since) >= self.settings.timing.ttl * 3 / 4)
+        let Some(Observed { value: view, as_of }) = &self.view else { return false };
+        let last_seen = view.leader.as_ref().and_then(|leader| self.reports_seen.get(&leader.host));
+        last_seen.is_some_and(|(_, since)| as_of.saturating_sub(*since) >= self.settings.timing.ttl * 3 / 4)
     }
 
-    /// What etcd showed last.
+    /// The latest read of etcd.
     pub fn view(&self) -> Option<&EtcdFacts> {
         self.view.as_ref().map(|at| &at.value)
     }
 
-    /// What the server showed last.
+    /// The latest probe of the server.
     pub fn local(&self) -> Option<&LocalState> {
         self.local.as_ref().map(|at| &at.value)
     }
@@ -503,14 +516,14 @@ impl Node {
 
     /// Whether no task or kill is in progress, and the server was probed after the last one.
     fn server_idle(&self) -> bool {
-        let fresh = self.local.as_ref().is_some_and(|at| at.asked >= self.lanes.server_floor);
-        self.lanes.server.is_none() && !self.lanes.killing && fresh
+        let fresh = self.local.as_ref().is_some_and(|at| at.as_of >= self.lanes.probe_stale_before);
+        self.lanes.task.is_none() && !self.lanes.killing && fresh
     }
 
     /// Whether no write to the record or leader key is in progress, and the view reflects the last one.
-    fn store_idle(&self) -> bool {
-        let fresh = self.view.as_ref().is_some_and(|at| at.asked >= self.lanes.store_floor);
-        self.lanes.store.is_none() && fresh
+    fn etcd_idle(&self) -> bool {
+        let fresh = self.view.as_ref().is_some_and(|at| at.as_of >= self.lanes.view_stale_before);
+        self.lanes.etcd_write.is_none() && fresh
     }
 
     /// The lineage of which this host's log is a prefix, from memory or else from this host's last report.
@@ -521,7 +534,7 @@ impl Node {
     /// Starts a task, if the server is idle.
     fn start_task(&mut self, task: Task, out: &mut Vec<Action>) {
         if self.server_idle() {
-            self.lanes.server = Some(task.clone());
+            self.lanes.task = Some(task.clone());
             out.push(Action::Serve(task));
         }
     }
@@ -534,7 +547,7 @@ impl Node {
                 let epoch = lead.lease.epoch;
                 out.push(Action::Keep(None));
                 self.phase = Phase::Follow { waits: Some(why) };
-                if release && self.lanes.store.is_none() {
+                if release && self.lanes.etcd_write.is_none() {
                     self.release(now, epoch, out);
                 }
             }
@@ -549,7 +562,7 @@ impl Node {
             _ => None,
         };
         out.push(Action::Shut);
-        self.client_port = ClientPort { known: true, open_until: None, read_until: None, address: true };
+        self.client_port = ClientPort { in_sync: true, open_until: None, read_until: None, may_hold_vip: true };
         if !self.lanes.killing {
             self.lanes.killing = true;
             out.push(Action::Kill);
@@ -558,14 +571,14 @@ impl Node {
         self.phase = Phase::Fence { why, release: epoch.filter(|_| release) };
     }
 
-    fn end_fence(&mut self, now: Duration, release: Option<u64>, out: &mut Vec<Action>) {
+    fn finish_fencing(&mut self, now: Duration, release: Option<u64>, out: &mut Vec<Action>) {
         if self.lanes.killing {
             return;
         }
         // The virtual IP was kept until now, so that clients could be notified of their closed connections.
         self.release_virtual_ip(out);
         match release {
-            Some(epoch) if self.lanes.store.is_none() => {
+            Some(epoch) if self.lanes.etcd_write.is_none() => {
                 self.release(now, epoch, out);
             }
             Some(_) => {}
@@ -575,36 +588,36 @@ impl Node {
 
     /// Releases the leader key of an epoch. The server must be read-only or stopped.
     fn release(&mut self, now: Duration, epoch: u64, out: &mut Vec<Action>) {
-        self.lanes.store = Some(StoreWork::Release);
+        self.lanes.etcd_write = Some(EtcdWrite::Release);
         out.push(Action::Keep(None));
         out.push(Action::Release { epoch });
         // Hold off only if another host is eligible.
         let others = self.record().is_some_and(|r| !r.sync.is_empty());
-        self.hold_off = if others { now + self.settings.timing.courtesy / 4 } else { now };
+        self.no_claim_before = if others { now + self.settings.timing.courtesy / 4 } else { now };
         self.phase = Phase::Follow { waits: None };
     }
 
     fn release_virtual_ip(&mut self, out: &mut Vec<Action>) {
-        if std::mem::take(&mut self.client_port.address) {
+        if std::mem::take(&mut self.client_port.may_hold_vip) {
             out.push(Action::Withdraw);
         }
     }
 
     /// Replaces the record as the lease holder, unless another change is in progress.
     fn update_record(&mut self, record: Record, out: &mut Vec<Action>) {
-        if let Some(view) = self.view().filter(|_| self.store_idle()) {
+        if let Some(view) = self.view().filter(|_| self.etcd_idle()) {
             let (seen, epoch) = (view.record_revision(), Some(record.epoch));
-            self.amend(Amendment { record, seen, epoch, unchanged: [].into() }, out);
+            self.send_record_update(Amendment { record, seen, epoch, unchanged: [].into() }, out);
         }
     }
 
-    fn amend(&mut self, amendment: Amendment, out: &mut Vec<Action>) {
-        self.lanes.store = Some(StoreWork::Amend(Box::new(amendment.clone())));
+    fn send_record_update(&mut self, amendment: Amendment, out: &mut Vec<Action>) {
+        self.lanes.etcd_write = Some(EtcdWrite::Amend(Box::new(amendment.clone())));
         out.push(Action::Amend(amendment));
     }
 }
 
-impl Lead {
+impl LeaderState {
     fn new(lease: Lease, since: Duration) -> Self {
         Self {
             lease,
@@ -614,23 +627,23 @@ impl Lead {
             waits: "look",
             stalled: None,
             long_stall: false,
-            alone: None,
-            stuck: None,
-            mark: None,
-            asked: None,
-            trail: None,
-            lost: BTreeMap::new(),
+            no_replica_since: None,
+            canary_stuck_since: None,
+            catch_up_target: None,
+            requested_replica: None,
+            lag_window: None,
+            lost_replicas: BTreeMap::new(),
             no_adding_before: Duration::ZERO,
-            handover: None,
-            dismissed: false,
+            switchover: None,
+            sessions_closed: false,
             was_writable: false,
             failsafe: Failsafe::default(),
-            highest: 0,
-            unconfirmed: false,
+            highest_sequence: 0,
+            semi_sync_bypassed: false,
             fallbacks: None,
             log_restarted: false,
-            stalls: Strikes::default(),
-            losses: Strikes::default(),
+            stalls: IncidentCounter::default(),
+            losses: IncidentCounter::default(),
         }
     }
 }

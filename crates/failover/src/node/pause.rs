@@ -35,13 +35,13 @@ impl Node {
     pub(super) fn apply_pause(&mut self, now: Duration, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         let wanted = self.orders.pause.unwrap_or(record.paused);
         // Otherwise an earlier attempt to resume could still be committed.
-        let settled = self.store_idle() && self.lanes.settled == Some(view.record_revision());
+        let settled = self.etcd_idle() && self.lanes.settled_revision == Some(view.record_revision());
         let Phase::Lead(lead) = &mut self.phase else { return };
-        if lead.handover.as_ref().is_some_and(|handover| handover.shut.is_some()) {
+        if lead.switchover.as_ref().is_some_and(|switchover| switchover.gate_closed_at.is_some()) {
             return;
         }
         if wanted {
-            lead.handover = None;
+            lead.switchover = None;
         }
         if lead.lease.pinned {
             if !(wanted && record.paused) && now < lead.lease.until && !self.lanes.admitting {

@@ -18,7 +18,7 @@ const START_TIMEOUT: Duration = Duration::from_secs(60);
 
 impl Node {
     pub(super) fn lead(&mut self, now: Duration, out: &mut Vec<Action>) {
-        self.ask_peers(now, out);
+        self.request_peer_confirmations(now, out);
         // Without the record, only a server whose commits wait is known to be safe.
         if self.view.is_some() || self.up().is_some_and(|up| up.semi_primary && up.log == BinaryLog::Complete) {
             self.renew_gate(out);
@@ -26,10 +26,10 @@ impl Node {
         if self.has_lost_key() {
             return self.reacquire(out);
         }
-        let heard = self.has_recent_view(now);
+        let has_recent_view = self.has_recent_view(now);
         let Phase::Lead(lead) = &mut self.phase else { return };
-        if heard && !self.lanes.renewal && now >= lead.renew_at {
-            self.lanes.renewal = true;
+        if has_recent_view && !self.lanes.renewing && now >= lead.renew_at {
+            self.lanes.renewing = true;
             lead.renew_at = now + self.settings.timing.renew;
             lead.renewal.heartbeat_due = true;
             out.push(Action::Renew);
@@ -39,7 +39,7 @@ impl Node {
         }
         let (epoch, since, opened) = (lead.lease.epoch, lead.since, lead.lease.opened);
         let Some(view) = self.view().cloned() else { return };
-        if self.local.as_ref().is_none_or(|at| at.asked < since) {
+        if self.local.as_ref().is_none_or(|at| at.as_of < since) {
             return;
         }
         match view.known() {
@@ -60,8 +60,8 @@ impl Node {
     /// Whether etcd has answered a read recently. Without this check, a host that can send but not receive, or cannot
     /// parse what it reads, would keep renewing a lease that it cannot use.
     pub(super) fn has_recent_view(&self, now: Duration) -> bool {
-        let lately = VIEW_AGE_LIMIT.max(self.settings.timing.renew * 3 / 5);
-        self.view.as_ref().is_some_and(|at| now.saturating_sub(at.asked) <= lately)
+        let max_age = VIEW_AGE_LIMIT.max(self.settings.timing.renew * 3 / 5);
+        self.view.as_ref().is_some_and(|at| now.saturating_sub(at.as_of) <= max_age)
     }
 
     fn promote(
@@ -132,16 +132,16 @@ impl Node {
         let has_tail = |m: &Member| {
             view.report(&m.host).is_some_and(|r| r.instance == m.instance && r.received.covers(&up.written))
         };
-        let kept = sync.is_empty() || sync.iter().any(has_tail);
+        let tail_replicated = sync.is_empty() || sync.iter().any(has_tail);
         // Measured up to the last answered etcd read, as in `is_lost`.
-        let asked = self.view.as_ref().map_or(since, |at| at.asked);
-        let patient = asked.saturating_sub(since) < 2 * self.settings.timing.patience;
-        if !kept && patient {
+        let as_of = self.view.as_ref().map_or(since, |at| at.as_of);
+        let may_wait = as_of.saturating_sub(since) < 2 * self.settings.timing.patience;
+        if !tail_replicated && may_wait {
             return Some("tail");
         }
-        let sync = if kept { sync } else { vec![] };
+        let sync = if tail_replicated { sync } else { vec![] };
         let log = record.map_or((None, up.written.clone()), |r| (Some(r.lineage), r.begins.clone()));
-        self.claim_record(sync, log, view, out);
+        self.write_epoch_record(sync, log, view, out);
         Some("record")
     }
 
@@ -193,7 +193,7 @@ impl Node {
             self.start_task(Task::Detach, out);
             return Some("detach");
         }
-        self.claim_record(vec![], (None, up.written.clone()), view, out);
+        self.write_epoch_record(vec![], (None, up.written.clone()), view, out);
         Some("record")
     }
 
@@ -201,9 +201,9 @@ impl Node {
     /// sessions follow.
     fn close_sessions(&mut self, out: &mut Vec<Action>) {
         if let Phase::Lead(lead) = &mut self.phase
-            && !lead.dismissed
+            && !lead.sessions_closed
         {
-            lead.dismissed = true;
+            lead.sessions_closed = true;
             self.start_task(Task::Dismiss, out);
         }
     }
@@ -225,7 +225,7 @@ impl Node {
 
     /// Writes the record for this epoch. `log` is the lineage to continue (`None` starts a new one) and its start
     /// position.
-    fn claim_record(
+    fn write_epoch_record(
         &mut self,
         sync: Vec<Member>,
         log: (Option<u64>, Position),
@@ -251,11 +251,11 @@ impl Node {
 
     /// Releases a lease under which no write was accepted.
     fn stand_down(&mut self, now: Duration, why: &'static str, out: &mut Vec<Action>) {
-        if self.lanes.store.is_some() {
+        if self.lanes.etcd_write.is_some() {
             return;
         }
         self.lose_lease(why, true, now, out);
         // Longer than the last primary's delay, so that it can acquire the lease instead.
-        self.hold_off = now + self.settings.timing.courtesy * 3 / 2;
+        self.no_claim_before = now + self.settings.timing.courtesy * 3 / 2;
     }
 }

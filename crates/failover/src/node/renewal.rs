@@ -7,36 +7,36 @@
 use std::time::Duration;
 
 use super::takeover::CHALLENGE_WINDOW;
-use super::{Lead, Node, Phase};
+use super::{LeaderState, Node, Phase};
 use crate::{Action, EtcdFacts, LeaseTerms, Timing};
 
 /// A heartbeat of this age can no longer be challenged. The addition allows for different clock rates.
-const UNCHALLENGEABLE: Duration = CHALLENGE_WINDOW.saturating_add(Duration::from_secs(2));
+const UNCHALLENGEABLE_AGE: Duration = CHALLENGE_WINDOW.saturating_add(Duration::from_secs(2));
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub(super) struct Renewal {
     /// The deadline that guards against expiry in etcd.
-    kept_alive: Duration,
+    expiry_deadline: Duration,
     /// The deadline that guards against a takeover.
-    unopposed: Duration,
+    takeover_deadline: Duration,
     /// Whether the next report is sent at once, as a heartbeat.
     pub(super) heartbeat_due: bool,
 }
 
 impl Renewal {
     pub(super) fn new(until: Duration) -> Self {
-        Self { kept_alive: until, unopposed: until, heartbeat_due: false }
+        Self { expiry_deadline: until, takeover_deadline: until, heartbeat_due: false }
     }
 }
 
-impl Lead {
+impl LeaderState {
     /// The terms to publish. There are none while a deadline from a previous agent with a slower timing exceeds them.
     pub(super) fn terms(&self, now: Duration, timing: Timing) -> Option<LeaseTerms> {
         (self.lease.until <= now + timing.fence).then(|| timing.terms(self.lease.epoch))
     }
 
     fn extend(&mut self, out: &mut Vec<Action>) {
-        self.extend_to(self.renewal.kept_alive.min(self.renewal.unopposed), out);
+        self.extend_to(self.renewal.expiry_deadline.min(self.renewal.takeover_deadline), out);
     }
 
     pub(super) fn extend_to(&mut self, until: Duration, out: &mut Vec<Action>) {
@@ -49,18 +49,18 @@ impl Lead {
 
 impl Node {
     /// etcd confirmed the keep-alive that was sent at `sent`.
-    pub(super) fn kept_alive(&mut self, sent: Duration, out: &mut Vec<Action>) {
+    pub(super) fn on_keep_alive(&mut self, sent: Duration, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &mut self.phase else { return };
-        lead.renewal.kept_alive = lead.renewal.kept_alive.max(sent + self.settings.timing.fence);
+        lead.renewal.expiry_deadline = lead.renewal.expiry_deadline.max(sent + self.settings.timing.fence);
         lead.extend(out);
     }
 
     /// The write of a report has ended. `committed`: etcd confirmed it.
-    pub(super) fn heartbeat_ended(&mut self, now: Duration, committed: bool, out: &mut Vec<Action>) {
-        let (Some(sent), Phase::Lead(lead)) = (self.lanes.heartbeat.take(), &mut self.phase) else { return };
+    pub(super) fn on_heartbeat_result(&mut self, now: Duration, committed: bool, out: &mut Vec<Action>) {
+        let (Some(sent), Phase::Lead(lead)) = (self.lanes.heartbeat_sent.take(), &mut self.phase) else { return };
         // After the deadline, the write may have been committed behind a takeover.
-        if committed && now < lead.renewal.unopposed.min(lead.lease.until) {
-            lead.renewal.unopposed = lead.renewal.unopposed.max(sent + self.settings.timing.fence);
+        if committed && now < lead.renewal.takeover_deadline.min(lead.lease.until) {
+            lead.renewal.takeover_deadline = lead.renewal.takeover_deadline.max(sent + self.settings.timing.fence);
             lead.extend(out);
         } else if !committed {
             lead.renewal.heartbeat_due = true;
@@ -69,7 +69,7 @@ impl Node {
 
     /// A read that shows this host as the leader and no challenge also extends the lease, because any challenge is
     /// committed after it. The primary therefore keeps serving while etcd's writes are slow or refused by an alarm.
-    pub(super) fn extend_by_read(&mut self, view: &EtcdFacts, asked: Duration, out: &mut Vec<Action>) {
+    pub(super) fn extend_by_read(&mut self, view: &EtcdFacts, as_of: Duration, out: &mut Vec<Action>) {
         let Phase::Lead(lead) = &mut self.phase else { return };
         let heartbeat = self.reports_seen.get(&self.settings.me).copied();
         let challenged = |revision| view.reports.values().any(|(report, _)| report.challenges == Some(revision));
@@ -84,10 +84,10 @@ impl Node {
                 lead.renewal.heartbeat_due = true;
                 return;
             }
-            Some((_, seen)) if asked >= seen + UNCHALLENGEABLE => timing.fence,
+            Some((_, seen)) if as_of >= seen + UNCHALLENGEABLE_AGE => timing.fence,
             _ => timing.fence.saturating_sub(terms.suspicion),
         };
-        lead.renewal.unopposed = lead.renewal.unopposed.max(asked + valid_for);
+        lead.renewal.takeover_deadline = lead.renewal.takeover_deadline.max(as_of + valid_for);
         lead.extend(out);
     }
 }

@@ -4,14 +4,14 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use super::unsteady::{MAX_LOSSES, STALL};
-use super::{Handover, Lead, Node, Observed, Phase};
+use super::flapping::{LONG_STALL, MAX_LOSSES};
+use super::{LeaderState, Node, Observed, Phase, Switchover};
 use crate::{Action, EtcdFacts, OnReplicaLoss, Record, Server, Task, Up};
 
 /// A switchover is aborted this long after the client port was closed.
-const HANDOVER_TIMEOUT: Duration = Duration::from_secs(3);
+const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(3);
 /// The time for the switchover target to read its name in the record.
-const HANDOVER_NOTICE_DELAY: Duration = Duration::from_millis(250);
+const SWITCHOVER_NOTICE_DELAY: Duration = Duration::from_millis(250);
 /// How long the switchover target may take to become synchronous.
 const PREPARE_TIMEOUT: Duration = Duration::from_secs(60);
 
@@ -21,7 +21,7 @@ impl Node {
             return self.clear_sync_replicas(record, out);
         }
         self.apply_pause(now, record, view, out);
-        self.admit(record, view, out);
+        self.update_admitted_replicas(record, view, out);
         let up = match self.local().map(|s| s.server.clone()) {
             Some(Server::Up(up)) => up,
             Some(Server::Silent) => {
@@ -43,17 +43,17 @@ impl Node {
             return;
         }
         self.start_switchover(now, record);
-        if self.hand_over(now, record, &up, view, out) {
+        if self.advance_switchover(now, record, &up, view, out) {
             return;
         }
         self.update_sync_replicas(now, record, &up, view, out);
-        self.open(now, record, &up, view, out);
+        self.accept_writes(now, record, &up, view, out);
     }
 
     /// Tracks since when commits have been blocked, and why.
     fn track_stalls(&mut self, now: Duration, record: &Record, up: &Up) {
         let Phase::Lead(lead) = &mut self.phase else { return };
-        let (before, observed) = (lead.stalled, self.local.as_ref().map_or(now, |at| at.asked));
+        let (before, observed) = (lead.stalled, self.local.as_ref().map_or(now, |at| at.as_of));
         lead.stalled = match lead.stalled {
             _ if up.waiting == 0 => None,
             Some((since, count)) if count == up.acknowledged => Some((since, count)),
@@ -61,49 +61,49 @@ impl Node {
         };
         // A wait counts once it has ended. One that does not end removes the replica anyway.
         if lead.stalled == before {
-            lead.long_stall = before.is_some_and(|(since, _)| observed >= since + STALL);
+            lead.long_stall = before.is_some_and(|(since, _)| observed >= since + LONG_STALL);
         } else if let (true, [replica]) = (std::mem::take(&mut lead.long_stall), record.sync.as_slice()) {
             lead.stalls.add(now, &replica.host);
         }
         let alone = up.semi_primary && up.acknowledging == 0;
-        lead.alone = if alone { lead.alone.or(Some(now)) } else { None };
+        lead.no_replica_since = if alone { lead.no_replica_since.or(Some(now)) } else { None };
         // A write that waits for an acknowledgement is not a failure of this server.
         let stuck = up.canary == Some(false) && up.waiting == 0;
-        lead.stuck = if stuck { lead.stuck.or(Some(now)) } else { None };
+        lead.canary_stuck_since = if stuck { lead.canary_stuck_since.or(Some(now)) } else { None };
     }
 
     /// The hosts that may replicate: all except those that might acknowledge without being asked to.
     pub(super) fn allowed_replicas(&self, record: &Record, view: &EtcdFacts) -> BTreeSet<String> {
         let trusted = |host: &&String| {
-            let asked =
+            let requested =
                 record.member(host).is_some() || (record.sync.is_empty() && record.wanted.as_ref() == Some(*host));
-            record.log_broken_at.is_none() && (asked || view.report(host).is_some_and(|r| !r.semi))
+            record.log_broken_at.is_none() && (requested || view.report(host).is_some_and(|r| !r.semi))
         };
         self.settings.hosts.iter().filter(|h| *h != self.me()).filter(trusted).cloned().collect()
     }
 
-    fn admit(&mut self, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
+    fn update_admitted_replicas(&mut self, record: &Record, view: &EtcdFacts, out: &mut Vec<Action>) {
         let hosts = self.allowed_replicas(record, view);
         if !self.lanes.admitting && self.admitted.as_ref().is_none_or(|at| at.value != hosts) {
             self.lanes.admitting = true;
             self.admitted = None;
             if let Phase::Lead(lead) = &mut self.phase {
-                lead.mark = None;
+                lead.catch_up_target = None;
             }
             out.push(Action::Admit(hosts));
         }
     }
 
     /// Makes the server writable, and opens the client port until the lease's deadline.
-    fn open(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
+    fn accept_writes(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
         let needs_semi = self.needs_semi(now, record, up, view);
         if needs_semi && !up.semi_primary {
             self.start_task(Task::SemiPrimary(true), out);
         }
-        if !needs_semi && up.semi_primary && self.store_idle() {
+        if !needs_semi && up.semi_primary && self.etcd_idle() {
             // Safe to turn off: the record names no other candidate, and no update that names one can still take
             // effect.
-            if self.lanes.settled == Some(view.record_revision()) {
+            if self.lanes.settled_revision == Some(view.record_revision()) {
                 self.start_task(Task::SemiPrimary(false), out);
             } else {
                 self.update_record(record.clone(), out);
@@ -127,7 +127,7 @@ impl Node {
         }
         if !up.writable {
             lead.waits = "writable";
-            if self.lanes.server.is_none() && !lead.lease.opened {
+            if self.lanes.task.is_none() && !lead.lease.opened {
                 lead.lease.opened = true;
                 // Persisted before the task runs, because a restarted agent must know.
                 out.push(Action::Keep(Some(lead.lease)));
@@ -143,7 +143,7 @@ impl Node {
         let Phase::Lead(lead) = &self.phase else { return };
         let until = lead.lease.gate_deadline();
         if self.client_port.open_until.replace(until) != Some(until) {
-            self.client_port.address = true;
+            self.client_port.may_hold_vip = true;
             out.push(Action::Open { until });
         }
     }
@@ -179,34 +179,42 @@ impl Node {
         let me = self.settings.me.clone();
         let known = |host: &String| *host != me && self.settings.hosts.contains(host);
         if let (Some(to), Phase::Lead(lead)) = (to.filter(known), &mut self.phase)
-            && lead.handover.is_none()
+            && lead.switchover.is_none()
         {
-            lead.handover = Some(Handover { to, ordered: now, named: None, shut: None, quiesced: None });
+            lead.switchover =
+                Some(Switchover { to, ordered_at: now, recorded_at: None, gate_closed_at: None, quiesced_at: None });
         }
     }
 
     /// Advances a switchover. Returns whether it has reached the stage at which the primary does nothing else.
-    fn hand_over(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) -> bool {
-        let Phase::Lead(Lead { handover: Some(handover), lease, losses, .. }) = &self.phase else {
+    fn advance_switchover(
+        &mut self,
+        now: Duration,
+        record: &Record,
+        up: &Up,
+        view: &EtcdFacts,
+        out: &mut Vec<Action>,
+    ) -> bool {
+        let Phase::Lead(LeaderState { switchover: Some(switchover), lease, losses, .. }) = &self.phase else {
             // An aborted switchover leaves its target in the record.
             return false;
         };
-        let (handover, epoch) = (handover.clone(), lease.epoch);
-        let late = match handover.shut {
-            Some(shut) => now.saturating_sub(shut) > HANDOVER_TIMEOUT,
-            None => now.saturating_sub(handover.ordered) > PREPARE_TIMEOUT,
+        let (switchover, epoch) = (switchover.clone(), lease.epoch);
+        let late = match switchover.gate_closed_at {
+            Some(gate_closed_at) => now.saturating_sub(gate_closed_at) > SWITCHOVER_TIMEOUT,
+            None => now.saturating_sub(switchover.ordered_at) > PREPARE_TIMEOUT,
         };
-        // Each attempt to make such a host synchronous pauses writes, and costs the replica that works.
-        let is_sick = record.member(&handover.to).is_none()
-            && (losses.count(now, &handover.to) >= MAX_LOSSES
-                || view.report(&handover.to).is_some_and(|report| report.out_of_space));
-        if late || is_sick {
+        // Each attempt to make such a host synchronous pauses writes, and removes the working replica from the record.
+        let is_unfit = record.member(&switchover.to).is_none()
+            && (losses.count(now, &switchover.to) >= MAX_LOSSES
+                || view.report(&switchover.to).is_some_and(|report| report.out_of_space));
+        if late || is_unfit {
             if let Phase::Lead(lead) = &mut self.phase {
-                lead.handover = None;
+                lead.switchover = None;
             }
             return false;
         }
-        let Some(member) = record.sync.first().filter(|m| record.sync.len() == 1 && m.host == handover.to).cloned()
+        let Some(member) = record.sync.first().filter(|m| record.sync.len() == 1 && m.host == switchover.to).cloned()
         else {
             return false;
         };
@@ -215,38 +223,38 @@ impl Node {
         else {
             return false;
         };
-        if handover.shut.is_none() {
+        if switchover.gate_closed_at.is_none() {
             // Wait while the target has a backlog or a large transaction to apply, because clients would wait for it.
-            let much = report.applied.behind(&up.written) > 1000 || !self.is_within_lag_limit(&report.applied);
-            if much || self.may_have_bound_peers(now) || !self.server_idle() || !self.store_idle() {
+            let has_backlog = report.applied.behind(&up.written) > 1000 || !self.is_within_lag_limit(&report.applied);
+            if has_backlog || self.may_hold_peer_promises(now) || !self.server_idle() || !self.etcd_idle() {
                 return false;
             }
-            if record.handover.as_ref() != Some(&handover.to) {
-                self.update_record(Record { handover: Some(handover.to.clone()), ..record.clone() }, out);
+            if record.handover.as_ref() != Some(&switchover.to) {
+                self.update_record(Record { handover: Some(switchover.to.clone()), ..record.clone() }, out);
                 return false;
             }
-            let Phase::Lead(Lead { handover: Some(handover), .. }) = &mut self.phase else { return false };
+            let Phase::Lead(LeaderState { switchover: Some(switchover), .. }) = &mut self.phase else { return false };
             // Once the target has read its name, it polls and reports more often, which shortens the interruption.
-            if now.saturating_sub(*handover.named.get_or_insert(now)) < HANDOVER_NOTICE_DELAY {
+            if now.saturating_sub(*switchover.recorded_at.get_or_insert(now)) < SWITCHOVER_NOTICE_DELAY {
                 return false;
             }
-            handover.shut = Some(now);
+            switchover.gate_closed_at = Some(now);
             out.push(Action::Shut);
             self.client_port.open_until = None;
             self.start_task(Task::Quiesce, out);
             return true;
         }
-        let Some(quiesced) = handover.quiesced else {
+        let Some(quiesced_at) = switchover.quiesced_at else {
             self.start_task(Task::Quiesce, out);
             return true;
         };
         // The probe must have started after the last write completed.
-        let settled = self.local.as_ref().is_some_and(|at| at.asked >= quiesced) && !up.writable && up.waiting == 0;
-        if settled && report.received.covers(&up.written) && self.store_idle() && self.server_idle() {
+        let settled = self.local.as_ref().is_some_and(|at| at.as_of >= quiesced_at) && !up.writable && up.waiting == 0;
+        if settled && report.received.covers(&up.written) && self.etcd_idle() && self.server_idle() {
             out.push(Action::Withdraw);
-            self.client_port.address = false;
+            self.client_port.may_hold_vip = false;
             self.release(now, epoch, out);
-            self.hold_off = now + self.settings.timing.courtesy;
+            self.no_claim_before = now + self.settings.timing.courtesy;
         }
         true
     }
@@ -270,6 +278,6 @@ impl Node {
 impl<T> Observed<T> {
     /// The value, if it was observed at or after `moment`.
     pub(super) fn since(&self, moment: Duration) -> Option<&T> {
-        (self.asked >= moment).then_some(&self.value)
+        (self.as_of >= moment).then_some(&self.value)
     }
 }

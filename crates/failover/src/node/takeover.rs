@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use super::follow::Eligibility;
-use super::{Node, Phase, StoreWork};
+use super::{EtcdWrite, Node, Phase};
 use crate::{Action, EtcdFacts, LeaseTerms};
 
 /// A challenge counts only if it is committed this soon after the heartbeat. After a longer etcd outage or alarm, only
@@ -51,7 +51,7 @@ impl Node {
                 .filter(|previous| now < previous.window_ends)
                 .map_or(now, |previous| now.min(previous.seen + sent.saturating_sub(previous.sent)));
             let earlier = self.view.as_ref().filter(|at| at.value.report_revision(&leader.host) < *revision);
-            let window_ends = earlier.map_or(Duration::ZERO, |at| at.asked + CHALLENGE_WINDOW);
+            let window_ends = earlier.map_or(Duration::ZERO, |at| at.as_of + CHALLENGE_WINDOW);
             Some(Heartbeat { revision: *revision, terms, window_ends, sent, seen: now, sent_by, challenged: None })
         });
     }
@@ -71,8 +71,9 @@ impl Node {
     pub(super) fn challenge(&self, now: Duration, view: &EtcdFacts) -> Option<u64> {
         let (heartbeat, record, leader) = (self.heartbeat?, view.known()?, view.leader.as_ref()?);
         let follows = matches!(self.phase, Phase::Follow { .. }) && leader.host != self.me();
-        let eligible =
-            follows && leader.epoch == record.epoch && matches!(self.eligibility(record, view), Eligibility::Member);
+        let eligible = follows
+            && leader.epoch == record.epoch
+            && matches!(self.eligibility(record, view), Eligibility::SyncReplica);
         let overdue = (heartbeat.sent_by + heartbeat.terms.suspicion..heartbeat.window_ends).contains(&now);
         (eligible && (overdue || heartbeat.challenged.is_some())).then_some(heartbeat.revision)
     }
@@ -84,9 +85,9 @@ impl Node {
         };
         let Some(leader) = &view.leader else { return };
         let fenced = now >= sent_by + terms.ttl && now + terms.suspicion >= challenged + terms.ttl;
-        if fenced && now >= self.promised_until && self.challenge(now, view).is_some() && self.store_idle() {
+        if fenced && now >= self.promised_until && self.challenge(now, view).is_some() && self.etcd_idle() {
             let own = (self.me().to_owned(), view.report_revision(self.me()));
-            self.lanes.store = Some(StoreWork::Depose);
+            self.lanes.etcd_write = Some(EtcdWrite::Depose);
             out.push(Action::Depose { epoch: leader.epoch, unchanged: [(leader.host.clone(), revision), own].into() });
         }
     }

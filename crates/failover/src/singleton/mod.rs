@@ -17,7 +17,7 @@ pub use records::{Holder, Key, Records, Runs};
 /// The TTL of the lease in etcd.
 pub const LEASE: Duration = Duration::from_secs(8);
 /// How long the holder relies on the lease, from when it sent the request.
-const HOLD_LIMIT: Duration = Duration::from_secs(6);
+const LEASE_VALIDITY: Duration = Duration::from_secs(6);
 /// How long a server may fail its check, or its host lack storage. Longer than writes pause after the loss of a brick.
 const UNHEALTHY_TIMEOUT: Duration = Duration::from_secs(20);
 /// After a failure, this host lets the others claim first. The delay doubles with each further failure.
@@ -174,17 +174,17 @@ impl Keeper {
         &self.activity
     }
 
-    /// Records an acquired lease. `asked` is a time before the lease was requested.
-    pub fn claimed(&mut self, lease: u64, revision: u64, asked: Duration) {
-        self.term = Some((Term { lease, revision, until: asked + HOLD_LIMIT }, Phase::Fencing));
-        self.healthy_at = asked;
+    /// Records an acquired lease. `requested_at` is a time before the lease was requested.
+    pub fn claimed(&mut self, lease: u64, revision: u64, requested_at: Duration) {
+        self.term = Some((Term { lease, revision, until: requested_at + LEASE_VALIDITY }, Phase::Fencing));
+        self.healthy_at = requested_at;
     }
 
     /// Call this only if etcd has renewed the lease and then answered a read, because an isolated etcd leader keeps
     /// renewing leases for a while.
-    pub fn renewed(&mut self, asked: Duration) {
+    pub fn renewed(&mut self, requested_at: Duration) {
         if let Some((term, _)) = &mut self.term {
-            term.until = asked + HOLD_LIMIT;
+            term.until = requested_at + LEASE_VALIDITY;
         }
     }
 
@@ -196,25 +196,25 @@ impl Keeper {
             self.server_seen_at = if records.serves { now } else { self.server_seen_at };
         }
         self.last_resort &= facts.maintenance;
-        let kept = |term: &Term| {
+        let is_valid = |term: &Term| {
             let same = |records: &Records| records.holder.as_ref().is_some_and(|h| h.revision == term.revision);
             now < term.until && records.is_none_or(same)
         };
-        self.term = self.term.filter(|(term, _)| kept(term));
+        self.term = self.term.filter(|(term, _)| is_valid(term));
         let order = match self.term {
             Some((term, phase)) => {
-                let (phase, order) = self.holding(phase, facts);
+                let (phase, order) = self.step_as_holder(phase, facts);
                 self.term = phase.map(|phase| (term, phase));
                 order
             }
-            None => self.standing_by(facts),
+            None => self.step_as_standby(facts),
         };
         self.activity = self.current_activity(facts);
         order
     }
 
     /// The next phase and order. The phase is `None` if the lease is released.
-    fn holding(&mut self, phase: Phase, facts: KeeperFacts<'_>) -> (Option<Phase>, Option<Order>) {
+    fn step_as_holder(&mut self, phase: Phase, facts: KeeperFacts<'_>) -> (Option<Phase>, Option<Order>) {
         let KeeperFacts { now, server, .. } = facts;
         if facts.storage && (phase != Phase::Serving || server == Server::Works) {
             self.healthy_at = now;
@@ -226,7 +226,7 @@ impl Keeper {
             (Phase::Stopping { .. }, Server::Gone) if facts.ending == Some(ControllerStop::Restart) => {
                 (Some(phase), Some(Order::End))
             }
-            (Phase::Stopping { failed, .. }, Server::Gone) => self.give_up(now, failed),
+            (Phase::Stopping { failed, .. }, Server::Gone) => self.release_lease(now, failed),
             (Phase::Stopping { since, .. }, _) => {
                 (Some(phase), (now >= since + self.stop_timeout).then_some(Order::Kill))
             }
@@ -234,15 +234,15 @@ impl Keeper {
             _ if failed || leaves => (Some(Phase::Stopping { since: now, failed }), Some(Order::Stop)),
             (Phase::Fencing, _) if fenced && facts.storage => (Some(Phase::Starting), Some(Order::Start)),
             (Phase::Fencing, _) | (Phase::Starting, Server::Starts) => (Some(phase), None),
-            (_, Server::Gone) => self.give_up(now, true),
+            (_, Server::Gone) => self.release_lease(now, true),
             (Phase::Starting | Phase::Serving, _) => {
-                let untold = facts.records.is_some_and(|records| !records.serves);
-                (Some(Phase::Serving), untold.then_some(Order::Tell))
+                let unannounced = facts.records.is_some_and(|records| !records.serves);
+                (Some(Phase::Serving), unannounced.then_some(Order::Tell))
             }
         }
     }
 
-    fn give_up(&mut self, now: Duration, failed: bool) -> (Option<Phase>, Option<Order>) {
+    fn release_lease(&mut self, now: Duration, failed: bool) -> (Option<Phase>, Option<Order>) {
         if failed {
             // The backoff resets after a long time without failures.
             let backoff = if now >= self.backoff_until + BACKOFF_LIMIT * 5 { INITIAL_BACKOFF } else { self.backoff };
@@ -251,7 +251,7 @@ impl Keeper {
         (None, Some(Order::Release))
     }
 
-    fn standing_by(&mut self, facts: KeeperFacts<'_>) -> Option<Order> {
+    fn step_as_standby(&mut self, facts: KeeperFacts<'_>) -> Option<Order> {
         if facts.server != Server::Gone {
             return Some(Order::Kill);
         }

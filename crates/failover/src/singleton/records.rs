@@ -88,7 +88,7 @@ impl Records {
     /// Whether the holder still needs this brick to confirm the fencing.
     pub fn lacks(&self, brick: &str) -> bool {
         let since = self.holder.as_ref().filter(|_| self.to_fence().next().is_some()).map(|holder| holder.revision);
-        since.is_some_and(|since| self.fenced.get(brick).is_none_or(|told| *told < since))
+        since.is_some_and(|since| self.fenced.get(brick).is_none_or(|applied| *applied < since))
     }
 
     /// The unconfirmed bricks of the replica sets in which they could form a write quorum. If there are none, the

@@ -10,12 +10,12 @@ use std::time::Duration;
 use failover::{OnReplicaLoss, Timing};
 use stateright::{Checker, Model, Property};
 
-use crate::mutants::Breakage;
+use crate::mutants::Mutation;
 use crate::simulation::bootstrapped;
 use crate::world::check::Violation;
 use crate::world::fault::Fault;
 use crate::world::store::Request;
-use crate::world::{Fate, Op, Setup, Step, World, ms};
+use crate::world::{Delivery, Op, Setup, Step, World, ms};
 
 /// Strides, disturbances and writes.
 const BOUNDS: &[(u8, u8, u8)] = &[(14, 1, 1), (4, 2, 1)];
@@ -43,18 +43,18 @@ struct State {
 enum Next {
     /// Time passes, and every agent acts.
     Stride,
-    Strike(Fault),
+    Inject(Fault),
     /// An agent probes and decides, and stalls before it executes any action.
     Stop(usize),
     /// Like `Stop`, but the agent resumes, and its etcd requests succeed without a reply.
-    Unheard(usize),
+    ReplyLost(usize),
     /// A commit is transmitted or acknowledged, or the lease expires.
     Move(Step),
     Write(usize),
 }
 
 /// Whether the checker schedules this step separately. All others run immediately.
-fn moves(what: &Step) -> bool {
+fn is_scheduled_separately(what: &Step) -> bool {
     matches!(what, Step::Flow { .. } | Step::Acknowledge { .. } | Step::Expire)
 }
 
@@ -68,7 +68,7 @@ impl SmallWorld {
         for (what, delay) in std::mem::take(&mut world.fresh) {
             if !matches!(what, Step::Turn { .. } | Step::Client | Step::Notice { .. }) {
                 let due = world.now + delay;
-                world.schedule(what, due, 1, Fate::Fine);
+                world.schedule(what, due, 1, Delivery::Normal);
             }
         }
     }
@@ -80,7 +80,11 @@ impl SmallWorld {
             let ready = |op: &Op| {
                 let expired =
                     !matches!(op.what, Step::Expire) || (world.store.quorum && world.now >= world.store.expires);
-                !op.held && op.due <= world.now && expired && (commits || !moves(&op.what)) && !asks_peers(op)
+                !op.held
+                    && op.due <= world.now
+                    && expired
+                    && (commits || !is_scheduled_separately(&op.what))
+                    && !asks_peers(op)
             };
             let Some(place) = world.ops.iter().position(ready) else { return };
             let op = world.ops.remove(place);
@@ -88,7 +92,7 @@ impl SmallWorld {
             if matches!(op.what, Step::Serve { .. } | Step::Kill { .. } | Step::Admit { .. } | Step::Request { .. }) {
                 world.now += Duration::from_micros(1);
             }
-            world.happen(op);
+            world.run_step(op);
         }
     }
 
@@ -100,7 +104,7 @@ impl SmallWorld {
         }
         if let Some(place) = world.ops.iter().position(|op| asks_peers(op) && !op.held && op.due <= world.now) {
             let op = world.ops.remove(place);
-            world.happen(op);
+            world.run_step(op);
             Self::settle(world, true);
         }
     }
@@ -108,8 +112,14 @@ impl SmallWorld {
     fn turn(world: &mut World, host: usize) {
         let agent = &world.hosts[host].agent;
         if agent.alive && !agent.paused {
-            let (life, due) = (agent.life, world.now);
-            world.happen(Op { what: Step::Turn { host, life }, due, dice: 1, fate: Fate::Fine, held: false });
+            let (incarnation, due) = (agent.incarnation, world.now);
+            world.run_step(Op {
+                what: Step::Turn { host, incarnation },
+                due,
+                entropy: 1,
+                delivery: Delivery::Normal,
+                held: false,
+            });
         }
     }
 
@@ -120,17 +130,17 @@ impl SmallWorld {
             Self::schedule(world);
             let sees = |op: &Op| match &op.what {
                 Step::Request { request, .. } => *request == Request::Read,
-                Step::Look { .. } | Step::Deliver { .. } | Step::Carry { .. } => true,
+                Step::Probe { .. } | Step::Deliver { .. } | Step::Execute { .. } => true,
                 _ => false,
             };
-            let Some(place) = world.ops.iter().position(|op| op.what.begun_by() == Some(host) && sees(op)) else {
+            let Some(place) = world.ops.iter().position(|op| op.what.initiator() == Some(host) && sees(op)) else {
                 break;
             };
             let op = world.ops.remove(place);
-            world.happen(op);
+            world.run_step(op);
         }
         world.hosts[host].agent.paused = true;
-        for op in world.ops.iter_mut().filter(|op| op.what.begun_by() == Some(host)) {
+        for op in world.ops.iter_mut().filter(|op| op.what.initiator() == Some(host)) {
             op.held = true;
         }
     }
@@ -140,7 +150,7 @@ impl SmallWorld {
         world.fresh.clear();
         for host in &mut world.hosts {
             host.agent.reading = false;
-            host.agent.looking = false;
+            host.agent.probing = false;
         }
         Self::settle(&mut world, true);
         world
@@ -191,29 +201,31 @@ impl Model for SmallWorld {
             actions.push(Next::Stride);
         }
         for op in &world.ops {
-            if moves(&op.what) && (!matches!(op.what, Step::Expire) || world.now >= world.store.expires) {
+            if is_scheduled_separately(&op.what)
+                && (!matches!(op.what, Step::Expire) || world.now >= world.store.expires)
+            {
                 actions.push(Next::Move(op.what.clone()));
             }
         }
         let repaired = world.cuts.iter().map(|(from, to)| Fault::Join(*from, *to));
-        actions.extend(repaired.map(Next::Strike));
+        actions.extend(repaired.map(Next::Inject));
         if !world.store.quorum {
-            actions.extend([Fault::EtcdUp, Fault::EtcdUpWithoutElection].map(Next::Strike));
+            actions.extend([Fault::EtcdUp, Fault::EtcdUpWithoutElection].map(Next::Inject));
         }
-        actions.extend(world.store.refuses.iter().map(|host| Next::Strike(Fault::AcceptWrites(*host))));
+        actions.extend(world.store.refuses.iter().map(|host| Next::Inject(Fault::AcceptWrites(*host))));
         for host in 0..world.hosts.len() {
             if state.writes < self.writes && world.takes_writes(host) {
                 actions.push(Next::Write(host));
             }
             if world.hosts[host].agent.paused {
-                actions.push(Next::Strike(Fault::Resume(host)));
+                actions.push(Next::Inject(Fault::Resume(host)));
             } else if state.disturbances < self.disturbances {
                 actions.push(Next::Stop(host));
-                actions.push(Next::Unheard(host));
+                actions.push(Next::ReplyLost(host));
             }
         }
         if state.disturbances < self.disturbances {
-            actions.extend(Self::faults(world).into_iter().map(Next::Strike));
+            actions.extend(Self::faults(world).into_iter().map(Next::Inject));
         }
     }
 
@@ -230,7 +242,7 @@ impl Model for SmallWorld {
                     Self::round(world);
                 }
             }
-            Next::Strike(fault) => {
+            Next::Inject(fault) => {
                 let repairs = matches!(
                     fault,
                     Fault::Resume(_)
@@ -247,12 +259,12 @@ impl Model for SmallWorld {
                 state.disturbances += 1;
                 Self::stop(world, host);
             }
-            Next::Unheard(host) => {
+            Next::ReplyLost(host) => {
                 state.disturbances += 1;
                 Self::stop(world, host);
-                let requests = world.ops.iter_mut().filter(|op| op.what.begun_by() == Some(host));
+                let requests = world.ops.iter_mut().filter(|op| op.what.initiator() == Some(host));
                 for op in requests.filter(|op| matches!(op.what, Step::Request { .. })) {
-                    op.fate = Fate::Unheard;
+                    op.delivery = Delivery::ReplyLost;
                 }
                 world.inject(&Fault::Resume(host), 0);
                 Self::settle(world, false);
@@ -260,13 +272,13 @@ impl Model for SmallWorld {
             Next::Move(what) => {
                 let place = world.ops.iter().position(|op| op.what == what)?;
                 let op = world.ops.remove(place);
-                world.happen(op);
+                world.run_step(op);
                 Self::settle(world, false);
             }
             Next::Write(host) => {
                 state.writes += 1;
                 world.write(host);
-                world.arm();
+                world.enqueue_possible_steps();
                 Self::settle(world, false);
             }
         }
@@ -292,7 +304,7 @@ fn explore(small: SmallWorld) -> (usize, Option<String>) {
     (checker.unique_state_count(), broken)
 }
 
-fn small(broken: Option<Breakage>, strides: u8, disturbances: u8, writes: u8) -> SmallWorld {
+fn small(broken: Option<Mutation>, strides: u8, disturbances: u8, writes: u8) -> SmallWorld {
     let setup = Setup { hosts: 2, timing: Timing::FAST, policy: OnReplicaLoss::Degrade, broken };
     SmallWorld { start: bootstrapped(setup), strides, disturbances, writes }
 }
@@ -301,14 +313,14 @@ fn small(broken: Option<Breakage>, strides: u8, disturbances: u8, writes: u8) ->
 #[test]
 fn the_small_world_catches_an_ignored_challenge() {
     let (strides, disturbances, _) = BOUNDS[0];
-    let (_, broken) = explore(small(Some(Breakage::IgnoresChallenge), strides, disturbances, 0));
+    let (_, broken) = explore(small(Some(Mutation::IgnoresChallenge), strides, disturbances, 0));
     assert!(broken.as_ref().is_some_and(|path| path.contains("was taken over")), "{broken:?}");
 }
 
 /// Starts from a primary that has served without etcd for longer than its lease. etcd may return at any moment.
 #[test]
 fn every_path_after_an_etcd_outage_has_one_writer() {
-    for broken in [None, Some(Breakage::BreaksPromise)] {
+    for broken in [None, Some(Mutation::BreaksPromise)] {
         let mut small = small(broken, 7, 1, 1);
         let mut world = SmallWorld::begin(small.start);
         world.inject(&Fault::EtcdDown, 0);

@@ -4,7 +4,7 @@ use failover::Timing;
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
-use crate::mutants::Breakage;
+use crate::mutants::Mutation;
 use crate::simulation::{bootstrapped, explain_failure, random_plan, seeds, setups};
 use crate::stages::{DEFAULT, ETCD, assert_caught, clusters, isolate};
 use crate::world::fault::Fault::*;
@@ -57,10 +57,10 @@ fn a_primary_that_alone_has_lost_etcd_is_replaced() {
 #[test]
 fn every_broken_failsafe_rule_is_caught() {
     let returns = [isolate(0), vec![EtcdUpWithoutElection]].concat();
-    assert_caught(Breakage::BreaksPromise, "I1", &[(&[EtcdDown], 10_000), (&returns, 10_000)]);
+    assert_caught(Mutation::BreaksPromise, "I1", &[(&[EtcdDown], 10_000), (&returns, 10_000)]);
     let restarts = [returns, vec![CrashAgent { host: 1, server: false }]].concat();
-    assert_caught(Breakage::ForgetsPromise, "I1", &[(&[EtcdDown], 10_000), (&restarts, 10_000)]);
-    assert_caught(Breakage::CountsMissingPeers, "I1", &[(&[Cut(0, ETCD), Cut(2, ETCD), Cut(0, 1)], 15_000)]);
+    assert_caught(Mutation::ForgetsPromise, "I1", &[(&[EtcdDown], 10_000), (&restarts, 10_000)]);
+    assert_caught(Mutation::CountsMissingPeers, "I1", &[(&[Cut(0, ETCD), Cut(2, ETCD), Cut(0, 1)], 15_000)]);
 }
 
 #[test]

@@ -4,7 +4,7 @@ use failover::{OnReplicaLoss, Order};
 use rand::SeedableRng;
 use rand::rngs::StdRng;
 
-use crate::mutants::Breakage;
+use crate::mutants::Mutation;
 use crate::simulation::{Simulation, bootstrapped, explain_failure, random_plan, seeds, setups};
 use crate::stages::{DEFAULT, assert_caught, clusters, isolate};
 use crate::world::fault::DETECTION_WINDOW;
@@ -61,7 +61,7 @@ fn an_isolated_primary_blocks_clients_long_before_its_lease_ends() {
 
 #[test]
 fn a_fallback_between_two_inspections_blocks_clients() {
-    for broken in [None, Some(Breakage::IgnoresPastFallback)] {
+    for broken in [None, Some(Mutation::IgnoresPastFallback)] {
         for mut cluster in clusters(Setup { broken, ..DEFAULT }) {
             cluster.stage(&isolate(0), 100);
             cluster.stage(&[ToggleSemiSync(0)], 700);
@@ -85,20 +85,20 @@ fn read_only_is_restored_without_a_kill() {
 
 #[test]
 fn every_broken_rule_of_the_guarantee_is_caught() {
-    assert_caught(Breakage::IgnoresFailedLog, "I2", &[(&[FailLog(0)], 10_000)]);
-    assert_caught(Breakage::IgnoresFallback, "I2", &[(&[DisableSemiSync(0)], 10_000)]);
-    assert_caught(Breakage::IgnoresForeignReplica, "I2", &[(&[ForeignReplica(0, true)], 10_000)]);
+    assert_caught(Mutation::IgnoresFailedLog, "I2", &[(&[FailLog(0)], 10_000)]);
+    assert_caught(Mutation::IgnoresFallback, "I2", &[(&[DisableSemiSync(0)], 10_000)]);
+    assert_caught(Mutation::IgnoresForeignReplica, "I2", &[(&[ForeignReplica(0, true)], 10_000)]);
     let timeout = [(&[SetTimeout(0)][..], 1000), (&isolate(0), 1000), (&[TimeoutElapses(0)], 10_000)];
-    assert_caught(Breakage::IgnoresChangedSettings, "I2", &timeout);
+    assert_caught(Mutation::IgnoresChangedSettings, "I2", &timeout);
     // The offline replica's position occurs in the new log, so it would skip everything before that.
     let reset = (&[PowerOff(2), ResetLog(0)][..], 30_000);
     let returns = (&[PowerOn(2), PowerOff(1)][..], 20_000);
-    assert_caught(Breakage::IgnoresResetLog, "I2", &[reset, returns]);
+    assert_caught(Mutation::IgnoresResetLog, "I2", &[reset, returns]);
     // After further promotions, the record no longer shows that the replica's lineage was cut short.
     let [away, back] = [(0, 1), (1, 0)].map(|(from, to)| [Order(from, Order::Switchover { to: Some(name(to)) })]);
     let fails = (&[OutOfSpace(0, true), FailLog(0)][..], 3000);
     let repaired = (&[PowerOff(2), OutOfSpace(0, false)][..], 20_000);
-    assert_caught(Breakage::ReusesPositions, "I2", &[fails, repaired, (&away, 10_000), (&back, 10_000), returns]);
+    assert_caught(Mutation::ReusesPositions, "I2", &[fails, repaired, (&away, 10_000), (&back, 10_000), returns]);
 }
 
 #[test]

@@ -2,14 +2,14 @@
 
 use failover::NodeState;
 
-use crate::mutants::Breakage;
+use crate::mutants::Mutation;
 use crate::stages::{DEFAULT, ETCD, clusters};
 use crate::world::fault::Fault::*;
 use crate::world::{Setup, name};
 
 #[test]
 fn a_busy_primary_is_not_killed() {
-    for (broken, kills) in [(None, 0), (Some(Breakage::IgnoresBusy), 1)] {
+    for (broken, kills) in [(None, 0), (Some(Mutation::IgnoresBusy), 1)] {
         for faults in [&[Busy(0)][..], &[Busy(0), Freeze(0)]] {
             for mut cluster in clusters(Setup { broken, ..DEFAULT }) {
                 cluster.stage(faults, 60_000);
@@ -109,7 +109,7 @@ fn an_agent_that_restarts_before_etcd_expires_its_lease_keeps_the_server() {
 }
 
 #[test]
-fn a_replica_that_was_dropped_can_later_relieve_its_successor() {
+fn a_dropped_replica_can_become_synchronous_again() {
     for mut cluster in clusters(DEFAULT) {
         cluster.stage(&[Cut(1, 0), Cut(0, 1)], 6000);
         cluster.stage(&[Join(1, 0), Join(0, 1)], 10_000);

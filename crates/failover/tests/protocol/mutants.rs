@@ -19,9 +19,9 @@ use crate::world::{Setup, ms, name};
 
 /// The rule that is broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Breakage {
+pub enum Mutation {
     /// A promoted host keeps receiving.
-    ReceivesOn,
+    KeepsReceiving,
     /// A promoted host does not apply what it received.
     DoesNotDrain,
     /// A restarted server keeps its instance ID.
@@ -33,13 +33,13 @@ pub enum Breakage {
     /// Every host can replicate, even one that might acknowledge unexpectedly.
     AdmitsAll,
     /// A host acknowledges without being asked to, and says that it does not.
-    AcknowledgesUntold,
+    AcknowledgesUnannounced,
     /// The client port stays open after the lease's deadline.
-    OpensForLong,
+    GateOutlivesLease,
     /// One of two synchronous hosts does not ask what the other one received.
     IgnoresOther,
     /// Any host acquires the lease.
-    AnybodyLeads,
+    AnyHostLeads,
     /// The unacknowledged tail is committed although a newer epoch exists.
     StartsAsPrimary,
     /// A host becomes synchronous before it has everything.
@@ -47,7 +47,7 @@ pub enum Breakage {
     /// Waiting commits are released before the synchronous replica has received them.
     ConfirmsEarly,
     /// A primary treats its last view of etcd as current, however old it is.
-    DecidesUnheard,
+    TrustsStaleView,
     /// A primary extends its lease by reads that show a challenge.
     IgnoresChallenge,
     /// A primary extends its lease by a heartbeat that etcd did not confirm.
@@ -93,39 +93,39 @@ pub enum Breakage {
 }
 
 /// Alters an event before the state machine receives it.
-pub fn mutate_event(broken: Breakage, now: Duration, me: &str, node: &Node, event: &mut Event) {
+pub fn mutate_event(broken: Mutation, now: Duration, me: &str, node: &Node, event: &mut Event) {
     let promoting = node.view().is_some_and(|v| {
         let epoch = v.leader.as_ref().filter(|l| l.host == me).map(|l| l.epoch);
         epoch.is_some_and(|epoch| v.known().is_some_and(|r| r.epoch != epoch))
     });
     match (broken, event) {
-        (Breakage::ReceivesOn, Event::ServerFacts { local, .. }) if promoting => {
+        (Mutation::KeepsReceiving, Event::ServerFacts { local, .. }) if promoting => {
             if let Server::Up(up) = &mut local.server
                 && let Some(source) = &mut up.source
             {
                 source.io = false;
             }
         }
-        (Breakage::DoesNotDrain, Event::ServerFacts { local, .. }) if promoting => {
+        (Mutation::DoesNotDrain, Event::ServerFacts { local, .. }) if promoting => {
             if let Server::Up(up) = &mut local.server
                 && let Some(source) = &mut up.source
             {
                 source.received = up.written.clone();
             }
         }
-        (Breakage::AcknowledgesUntold, Event::ServerFacts { local, .. }) => {
+        (Mutation::AcknowledgesUnannounced, Event::ServerFacts { local, .. }) => {
             if let Server::Up(up) = &mut local.server {
                 up.semi_replica = false;
             }
         }
-        (Breakage::IgnoresOther, Event::EtcdFacts { view, .. }) => {
+        (Mutation::IgnoresOther, Event::EtcdFacts { view, .. }) => {
             if let Some((record, _)) = &mut view.record
                 && record.member(me).is_some()
             {
                 record.sync.retain(|m| m.host == me);
             }
         }
-        (Breakage::AnybodyLeads, Event::EtcdFacts { view, .. }) => {
+        (Mutation::AnyHostLeads, Event::EtcdFacts { view, .. }) => {
             let owned = view.known().zip(view.leader.as_ref()).is_some_and(|(r, l)| r.epoch == l.epoch);
             if let (Some((record, _)), Some(local)) = (&mut view.record, node.local())
                 && let Server::Up(up) = &local.server
@@ -135,7 +135,7 @@ pub fn mutate_event(broken: Breakage, now: Duration, me: &str, node: &Node, even
                 record.sync = vec![Member { host: me.to_owned(), instance: up.instance.clone() }];
             }
         }
-        (Breakage::ConfirmsEarly, Event::EtcdFacts { view, .. }) => {
+        (Mutation::ConfirmsEarly, Event::EtcdFacts { view, .. }) => {
             let sync = view.known().map(|record| record.sync.clone()).unwrap_or_default();
             for member in sync.iter().filter(|m| m.host != me && !promoting) {
                 if let Some((report, _)) = view.reports.get_mut(&member.host) {
@@ -143,28 +143,28 @@ pub fn mutate_event(broken: Breakage, now: Duration, me: &str, node: &Node, even
                 }
             }
         }
-        (Breakage::DecidesUnheard, event @ Event::Tick) => {
+        (Mutation::TrustsStaleView, event @ Event::Tick) => {
             if let Some(view) = node.view().cloned() {
                 *event = Event::EtcdFacts { view, asked: now };
             }
         }
-        (Breakage::AddsEarly, Event::EtcdFacts { view, .. }) => {
+        (Mutation::AddsEarly, Event::EtcdFacts { view, .. }) => {
             for (host, (report, _)) in &mut view.reports {
                 if host != me && !promoting {
                     report.received = Position::at(1, 1_000_000);
                 }
             }
         }
-        (Breakage::CountsUnconfirmedHeartbeat, Event::Told(stored @ Stored::Unknown)) => *stored = Stored::Done(0),
-        (Breakage::CountsMissingPeers, Event::PeersAnswered { confirmed, .. }) => {
+        (Mutation::CountsUnconfirmedHeartbeat, Event::Told(stored @ Stored::Unknown)) => *stored = Stored::Done(0),
+        (Mutation::CountsMissingPeers, Event::PeersAnswered { confirmed, .. }) => {
             if let Some(valid_for) = confirmed.values().next().copied() {
                 confirmed.extend((0..3).map(|host| (name(host), valid_for)));
             }
         }
-        (Breakage::IgnoresPause, Event::EtcdFacts { view, .. }) => {
+        (Mutation::IgnoresPause, Event::EtcdFacts { view, .. }) => {
             view.record.iter_mut().for_each(|(record, _)| record.paused &= record.primary.host == me);
         }
-        (Breakage::IgnoresBusy, Event::ServerFacts { local, .. }) => local.busy = false,
+        (Mutation::IgnoresBusy, Event::ServerFacts { local, .. }) => local.busy = false,
         (_, Event::ServerFacts { local: LocalState { server: Server::Up(up), .. }, .. }) => {
             misreads_server(broken, node, up)
         }
@@ -173,40 +173,40 @@ pub fn mutate_event(broken: Breakage, now: Duration, me: &str, node: &Node, even
     }
 }
 
-fn misreads_server(broken: Breakage, node: &Node, up: &mut Up) {
+fn misreads_server(broken: Mutation, node: &Node, up: &mut Up) {
     let Some(LocalState { server: Server::Up(before), .. }) = node.local() else { return };
     match broken {
-        Breakage::IgnoresFailedLog => up.log = BinaryLog::Complete,
-        Breakage::IgnoresResetLog if up.writable => up.written = before.written.clone().max_per_domain(&up.written),
-        Breakage::IgnoresChangedSettings => up.settings_changed = false,
-        Breakage::IgnoresFallback => (up.semi_primary, up.fallbacks) = (up.semi_primary || before.semi_primary, 0),
-        Breakage::IgnoresPastFallback => up.fallbacks = 0,
-        Breakage::IgnoresForeignReplica => up.foreign_replica = false,
+        Mutation::IgnoresFailedLog => up.log = BinaryLog::Complete,
+        Mutation::IgnoresResetLog if up.writable => up.written = before.written.clone().max_per_domain(&up.written),
+        Mutation::IgnoresChangedSettings => up.settings_changed = false,
+        Mutation::IgnoresFallback => (up.semi_primary, up.fallbacks) = (up.semi_primary || before.semi_primary, 0),
+        Mutation::IgnoresPastFallback => up.fallbacks = 0,
+        Mutation::IgnoresForeignReplica => up.foreign_replica = false,
         _ => {}
     }
 }
 
-fn misreads_takeover(broken: Breakage, me: &str, view: &mut EtcdFacts, asked: &mut Duration) {
+fn misreads_takeover(broken: Mutation, me: &str, view: &mut EtcdFacts, asked: &mut Duration) {
     let Some(leader) = view.leader.clone() else { return };
     let heartbeat = view.report_revision(&leader.host);
     match (broken, leader.host == me) {
-        (Breakage::IgnoresChallenge, true) => {
+        (Mutation::IgnoresChallenge, true) => {
             view.reports.values_mut().for_each(|(report, _)| report.challenges = None)
         }
-        (Breakage::OvervaluesReads, true) => *asked += 2 * Timing::SAFE.renew,
-        (Breakage::ChallengesLate, false) => *asked += Duration::from_secs(3600),
-        (Breakage::DeposesUnannounced, false) => {
+        (Mutation::OvervaluesReads, true) => *asked += 2 * Timing::SAFE.renew,
+        (Mutation::ChallengesLate, false) => *asked += Duration::from_secs(3600),
+        (Mutation::DeposesUnannounced, false) => {
             view.reports.entry(me.to_owned()).and_modify(|(report, _)| report.challenges = Some(heartbeat));
         }
-        (Breakage::BackdatesHeartbeats, false) => {
+        (Mutation::BackdatesHeartbeats, false) => {
             view.reports.entry(leader.host).and_modify(|(report, _)| report.sent = Some(Duration::ZERO));
         }
-        (Breakage::DeposesLegacyPrimary, false) => {
+        (Mutation::DeposesLegacyPrimary, false) => {
             view.reports.entry(leader.host).and_modify(|(report, _)| {
                 (report.leads, report.sent) = (Some(Timing::SAFE.terms(leader.epoch)), Some(*asked))
             });
         }
-        (Breakage::IgnoresPublishedTerms, false) => {
+        (Mutation::IgnoresPublishedTerms, false) => {
             view.reports
                 .entry(leader.host)
                 .and_modify(|(report, _)| report.leads = Some(Timing::FAST.terms(leader.epoch)));
@@ -216,34 +216,34 @@ fn misreads_takeover(broken: Breakage, me: &str, view: &mut EtcdFacts, asked: &m
 }
 
 /// Alters the actions that the state machine returns.
-pub fn mutate_actions(broken: Breakage, node: &Node, actions: &mut Vec<Action>) {
+pub fn mutate_actions(broken: Mutation, node: &Node, actions: &mut Vec<Action>) {
     let later = Duration::from_secs(3600);
     let mut sooner = None;
     let is_first_primary = node.view().and_then(EtcdFacts::known).is_some_and(|record| record.primary.host == name(0));
     for action in actions.iter_mut() {
         match (broken, action) {
-            (Breakage::OpensForLong, Action::Open { until } | Action::Serve(Task::Writable { until })) => {
+            (Mutation::GateOutlivesLease, Action::Open { until } | Action::Serve(Task::Writable { until })) => {
                 *until += later
             }
-            (Breakage::ReusesPositions, Action::Serve(Task::RestartLog { after })) => *after -= 1_000_000,
-            (Breakage::StaysPinned, action @ Action::Open { .. }) if is_first_primary && !node.is_pinned() => {
+            (Mutation::ReusesPositions, Action::Serve(Task::RestartLog { after })) => *after -= 1_000_000,
+            (Mutation::StaysPinned, action @ Action::Open { .. }) if is_first_primary && !node.is_pinned() => {
                 *action = Action::Withdraw
             }
-            (Breakage::StartsAsPrimary, Action::Serve(Task::Start(role))) => *role = Role::Primary,
-            (Breakage::DegradesFirst, Action::Amend(amendment)) => {
+            (Mutation::StartsAsPrimary, Action::Serve(Task::Start(role))) => *role = Role::Primary,
+            (Mutation::DegradesFirst, Action::Amend(amendment)) => {
                 let named = node.view().and_then(|v| v.known()).is_some_and(|r| !r.sync.is_empty());
                 if named && amendment.record.sync.is_empty() && amendment.epoch.is_some() {
                     sooner = Some(Action::Serve(Task::SemiPrimary(false)));
                 }
             }
-            (Breakage::AcknowledgesUntold, Action::Serve(task @ Task::StartIo)) => *task = Task::SemiReplica(true),
-            (Breakage::AcknowledgesUntold, Action::Serve(Task::Follow(_))) => {
+            (Mutation::AcknowledgesUnannounced, Action::Serve(task @ Task::StartIo)) => *task = Task::SemiReplica(true),
+            (Mutation::AcknowledgesUnannounced, Action::Serve(Task::Follow(_))) => {
                 sooner = Some(Action::Serve(Task::SemiReplica(true)));
             }
-            (Breakage::AcknowledgesUntold, Action::Tell { report, .. }) => report.semi = false,
-            (Breakage::DeposesUnannounced, Action::Tell { report, .. }) => report.challenges = None,
-            (Breakage::DeposesUnconditionally, Action::Depose { unchanged, .. }) => unchanged.clear(),
-            (Breakage::DeposesEarly, Action::Tell { report, .. }) if report.challenges.is_some() => {
+            (Mutation::AcknowledgesUnannounced, Action::Tell { report, .. }) => report.semi = false,
+            (Mutation::DeposesUnannounced, Action::Tell { report, .. }) => report.challenges = None,
+            (Mutation::DeposesUnconditionally, Action::Depose { unchanged, .. }) => unchanged.clear(),
+            (Mutation::DeposesEarly, Action::Tell { report, .. }) if report.challenges.is_some() => {
                 let leader = node.view().and_then(|view| view.leader.as_ref());
                 sooner = leader.map(|leader| Action::Depose { epoch: leader.epoch, unchanged: [].into() });
             }
@@ -256,23 +256,23 @@ pub fn mutate_actions(broken: Breakage, node: &Node, actions: &mut Vec<Action>) 
 }
 
 /// Each broken rule: the check that must fail, the number of hosts, and seeds whose faults show it.
-const CASES: &[(Breakage, &str, usize, &[u64])] = &[
-    (Breakage::DoesNotDrain, "I2", 2, &[64, 91, 170]),
-    (Breakage::SameAfterRestart, "I2", 2, &[54, 72, 79]),
-    (Breakage::SameAfterPurge, "I2", 2, &[35]),
-    (Breakage::DegradesFirst, "I2", 2, &[25]),
-    (Breakage::AdmitsAll, "I2", 3, &[129, 180, 286]),
-    (Breakage::AcknowledgesUntold, "I2", 3, &[83, 103, 109]),
-    (Breakage::OpensForLong, "I1", 2, &[1, 52, 64]),
-    (Breakage::IgnoresOther, "I2", 3, &[2972]),
-    (Breakage::AnybodyLeads, "I2", 3, &[21, 29, 168]),
-    (Breakage::AddsEarly, "I2", 2, &[1, 6, 9]),
-    (Breakage::ConfirmsEarly, "I2", 2, &[1, 6, 9]),
+const CASES: &[(Mutation, &str, usize, &[u64])] = &[
+    (Mutation::DoesNotDrain, "I2", 2, &[64, 91, 170]),
+    (Mutation::SameAfterRestart, "I2", 2, &[54, 72, 79]),
+    (Mutation::SameAfterPurge, "I2", 2, &[35]),
+    (Mutation::DegradesFirst, "I2", 2, &[25]),
+    (Mutation::AdmitsAll, "I2", 3, &[129, 180, 286]),
+    (Mutation::AcknowledgesUnannounced, "I2", 3, &[83, 103, 109]),
+    (Mutation::GateOutlivesLease, "I1", 2, &[1, 52, 64]),
+    (Mutation::IgnoresOther, "I2", 3, &[2972]),
+    (Mutation::AnyHostLeads, "I2", 3, &[21, 29, 168]),
+    (Mutation::AddsEarly, "I2", 2, &[1, 6, 9]),
+    (Mutation::ConfirmsEarly, "I2", 2, &[1, 6, 9]),
 ];
 
 /// The first `enough` seeds with which the mutant violates `rule`.
 fn failing_seeds(
-    broken: Breakage,
+    broken: Mutation,
     rule: &str,
     hosts: usize,
     seeds: impl Iterator<Item = u64>,
@@ -307,7 +307,7 @@ fn a_promoted_host_that_keeps_receiving_loses_a_write() {
         let plan = vec![(ms(100), Fault::Pause(0)), (ms(100), Fault::LoseLease), (ms(2000), Fault::Resume(0))];
         (0..1000).any(|seed| run(&world, seed, &plan, false).is_err_and(|f| f.violation.rule == "I2"))
     };
-    assert_eq!((loses(None), loses(Some(Breakage::ReceivesOn))), (false, true));
+    assert_eq!((loses(None), loses(Some(Mutation::KeepsReceiving))), (false, true));
 }
 
 /// Committing the tail loses no write, but requires a clone that truncating it avoids.
@@ -324,7 +324,7 @@ fn committing_the_unacknowledged_tail_requires_a_clone() {
         ];
         run(&world, 0, &plan, false).map(|run| run.world.hosts[0].rebuilds).ok()
     };
-    assert_eq!((copies(None), copies(Some(Breakage::StartsAsPrimary))), (Some(0), Some(1)));
+    assert_eq!((copies(None), copies(Some(Mutation::StartsAsPrimary))), (Some(0), Some(1)));
 }
 
 /// No write is lost, but no host can succeed an isolated primary that has removed its replica from the record.
@@ -335,7 +335,7 @@ fn a_primary_that_acts_on_a_stale_view_prevents_failover() {
         (0..10).filter(|seed| check_writes_resume(&world, &inbound_blocked(0, 2), *seed).is_err()).count()
     };
     assert_eq!(missed(None), 0);
-    assert!(missed(Some(Breakage::DecidesUnheard)) > 0);
+    assert!(missed(Some(Mutation::TrustsStaleView)) > 0);
 }
 
 /// Looks for seeds for the table above, after the schedules have changed.

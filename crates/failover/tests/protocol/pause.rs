@@ -4,7 +4,7 @@ use failover::Order;
 use rand::rngs::StdRng;
 use rand::{RngExt, SeedableRng};
 
-use crate::mutants::Breakage;
+use crate::mutants::Mutation;
 use crate::simulation::{Simulation, bootstrapped, format_failure, random_plan, seeds, setups};
 use crate::stages::{DEFAULT, assert_caught, clusters};
 use crate::world::fault::Fault::{self, *};
@@ -56,8 +56,8 @@ fn a_forced_failover_ends_the_pause() {
 
 #[test]
 fn every_broken_pause_rule_is_caught() {
-    assert_caught(Breakage::IgnoresPause, "I1", &[(&[PAUSE], 2000), (&[StopAgent(0)], 15_000)]);
-    assert_caught(Breakage::StaysPinned, "I1", &[(&[PAUSE], 2000), (&[RESUME], 2000), (&[StopAgent(0)], 15_000)]);
+    assert_caught(Mutation::IgnoresPause, "I1", &[(&[PAUSE], 2000), (&[StopAgent(0)], 15_000)]);
+    assert_caught(Mutation::StaysPinned, "I1", &[(&[PAUSE], 2000), (&[RESUME], 2000), (&[StopAgent(0)], 15_000)]);
 }
 
 #[test]

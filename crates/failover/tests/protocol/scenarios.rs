@@ -50,10 +50,10 @@ fn scenarios(hosts: usize) -> Vec<Scenario> {
             1,
         ),
         scenario("the primary's server stands still", vec![(500, Freeze(0))], vec![(0, Thaw(0))], (100, 9000, 30), 1),
-        scenario("the primary's disk hangs", vec![(500, Stick(0))], vec![(0, Thaw(0))], (500, 12_000, 20), 1),
+        scenario("the primary's disk hangs", vec![(500, BlockWrites(0))], vec![(0, Thaw(0))], (500, 12_000, 20), 1),
         scenario(
             "the primary hangs as its replicas are lost",
-            (1..hosts).map(|host| (0, PowerOff(host))).chain([(700, Stick(0))]).collect(),
+            (1..hosts).map(|host| (0, PowerOff(host))).chain([(700, BlockWrites(0))]).collect(),
             (1..hosts).map(|host| (0, PowerOn(host))).collect(),
             (100, 20_000, 40),
             2,
@@ -331,7 +331,7 @@ fn the_database_recovers_after_etcd_loses_the_record() {
         let plan = vec![
             (ms(500), PowerOff(0)),
             (ms(500), EtcdDown),
-            (ms(9000), EtcdForgets),
+            (ms(9000), EtcdLosesData),
             (ms(9000), EtcdUp),
             (ms(12_000), Order(1, Order::Found)),
             (ms(30_000), PowerOn(0)),
@@ -481,7 +481,7 @@ pub fn inbound_blocked(host: usize, hosts: usize) -> Vec<Fault> {
 fn persistent_faults(hosts: usize) -> Vec<Vec<Fault>> {
     let mut all = Vec::new();
     for host in 0..hosts {
-        let alone = [Freeze(host), Stick(host), PowerOff(host), Pause(host), BreakApplier(host), Lock(host)];
+        let alone = [Freeze(host), BlockWrites(host), PowerOff(host), Pause(host), BreakApplier(host), Lock(host)];
         all.extend(alone.map(|fault| vec![fault]));
         let others = || (0..=hosts).filter(move |end| *end != host);
         all.push(inbound_blocked(host, hosts));

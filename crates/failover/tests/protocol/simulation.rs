@@ -10,11 +10,11 @@ use rand::rngs::StdRng;
 use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 
-use crate::mutants::Breakage;
+use crate::mutants::Mutation;
 use crate::world::check::Violation;
 use crate::world::fault::Fault;
 use crate::world::store::Request;
-use crate::world::{Fate, Setup, Step, World, ms, name};
+use crate::world::{Delivery, Setup, Step, World, ms, name};
 
 /// Faults, each with its injection time.
 pub type Plan = Vec<(Duration, Fault)>;
@@ -58,9 +58,9 @@ impl Simulation {
     fn schedule(&mut self) {
         for (what, delay) in std::mem::take(&mut self.world.fresh) {
             let due = self.world.now + delay + self.delay(&what);
-            let fate = self.fate(&what);
-            let dice = self.rng.random();
-            self.world.schedule(what, due, dice, fate);
+            let delivery = self.delivery(&what);
+            let entropy = self.rng.random();
+            self.world.schedule(what, due, entropy, delivery);
         }
     }
 
@@ -69,10 +69,10 @@ impl Simulation {
         let mut between = |from: u64, to: u64| Duration::from_micros(self.rng.random_range(from * 1000..to * 1000));
         match what {
             Step::Turn { .. } => between(0, 3),
-            Step::Carry { .. } | Step::Deliver { .. } => between(0, if slow { 30 } else { 2 }),
+            Step::Execute { .. } | Step::Deliver { .. } => between(0, if slow { 30 } else { 2 }),
             Step::Request { answered: false, .. } => between(100, 6000),
             Step::Request { .. } | Step::AskPeers { .. } => between(1, if slow { 400 } else { 8 }),
-            Step::Look { .. } | Step::Kill { .. } => between(1, if slow { 200 } else { 8 }),
+            Step::Probe { .. } | Step::Kill { .. } => between(1, if slow { 200 } else { 8 }),
             Step::Admit { .. } | Step::Serve { .. } => between(1, if slow { 500 } else { 20 }),
             Step::Started { .. } => between(100, if slow { 3000 } else { 600 }),
             Step::Connect { .. } => between(2, if slow { 1200 } else { 50 }),
@@ -87,23 +87,23 @@ impl Simulation {
                     between(700, 1300)
                 }
             }
-            Step::Revive { .. } => between(100, 2000),
+            Step::RestartAgent { .. } => between(100, 2000),
         }
     }
 
-    fn fate(&mut self, what: &Step) -> Fate {
+    fn delivery(&mut self, what: &Step) -> Delivery {
         if !self.lossy {
-            return Fate::Fine;
+            return Delivery::Normal;
         }
         match what {
             Step::Request { .. } => match self.rng.random_range(0..60) {
-                0 => Fate::Lost,
-                1 => Fate::Unheard,
-                2 => Fate::Late,
-                _ => Fate::Fine,
+                0 => Delivery::Lost,
+                1 => Delivery::ReplyLost,
+                2 => Delivery::Late,
+                _ => Delivery::Normal,
             },
-            Step::Serve { .. } if self.rng.random_ratio(1, 40) => Fate::Lost,
-            _ => Fate::Fine,
+            Step::Serve { .. } if self.rng.random_ratio(1, 40) => Delivery::Lost,
+            _ => Delivery::Normal,
         }
     }
 
@@ -117,16 +117,16 @@ impl Simulation {
             if let Some((when, fault)) = faults.next_if(|(when, _)| *when <= due.min(until)) {
                 self.world.now = self.world.now.max(*when);
                 self.note(|_| format!("fault: {fault:?}"));
-                let dice = self.rng.random();
-                self.world.inject(fault, dice);
+                let entropy = self.rng.random();
+                self.world.inject(fault, entropy);
             } else if due > until {
                 self.world.now = self.world.now.max(until);
                 return Ok(());
             } else {
                 let op = self.world.ops.swap_remove(place);
                 self.world.now = self.world.now.max(op.due);
-                self.note(|world| trace_line(world, &op.what, op.fate));
-                self.world.happen(op);
+                self.note(|world| trace_line(world, &op.what, op.delivery));
+                self.world.run_step(op);
                 self.events += 1;
             }
             if let Err(violation) = self.world.check() {
@@ -156,15 +156,15 @@ impl Simulation {
 }
 
 /// One line of a trace; empty for routine steps.
-fn trace_line(world: &World, what: &Step, fate: Fate) -> String {
-    let fate = if fate == Fate::Fine { String::new() } else { format!(" ({fate:?})") };
+fn trace_line(world: &World, what: &Step, delivery: Delivery) -> String {
+    let delivery = if delivery == Delivery::Normal { String::new() } else { format!(" ({delivery:?})") };
     let end = |host: usize| {
         let h = &world.hosts[host];
         format!("log {}", h.disk.log.last().map_or_else(String::new, |w| format!("{}@{}", w.sequence, name(w.server))))
     };
     match what {
         Step::Turn { .. } | Step::AskPeers { .. } | Step::Client | Step::Notice { .. } => String::new(),
-        Step::Look { .. } | Step::Flow { .. } | Step::Acknowledge { .. } | Step::Apply { .. } => String::new(),
+        Step::Probe { .. } | Step::Flow { .. } | Step::Acknowledge { .. } | Step::Apply { .. } => String::new(),
         Step::Request { request: Request::Read | Request::Renew { .. }, .. } => String::new(),
         Step::Expire if world.now < world.store.expires => String::new(),
         Step::Expire => format!("etcd ends the lease of {:?}", world.store.leader.as_ref().map(|l| &l.host)),
@@ -174,7 +174,7 @@ fn trace_line(world: &World, what: &Step, fate: Fate) -> String {
             let same = (&before.instance, &before.source, before.io, before.sql, before.semi, before.stopped_for)
                 == (instance, source, *io, *sql, *semi, *stopped_for);
             if let Some(heartbeat) = report.challenges {
-                return format!("{} challenges heartbeat {heartbeat}{fate}", name(*host));
+                return format!("{} challenges heartbeat {heartbeat}{delivery}", name(*host));
             }
             if same {
                 return String::new();
@@ -182,11 +182,11 @@ fn trace_line(world: &World, what: &Step, fate: Fate) -> String {
             let threads = format!("io {io}, sql {sql}, semi {semi}, lineage {lineage:?}");
             let source = source.as_deref().unwrap_or("-");
             format!(
-                "{} tells{fate} (if {record:?}): {instance} from {source}, {threads}, stopped {stopped_for:?}",
+                "{} tells{delivery} (if {record:?}): {instance} from {source}, {threads}, stopped {stopped_for:?}",
                 name(*host)
             )
         }
-        Step::Request { host, request, .. } => format!("{} -> etcd{fate}: {request:?}", name(*host)),
+        Step::Request { host, request, .. } => format!("{} -> etcd{delivery}: {request:?}", name(*host)),
         Step::Deliver { host, event, .. } => match &**event {
             failover::Event::EtcdFacts { .. }
             | failover::Event::ServerFacts { .. }
@@ -194,7 +194,7 @@ fn trace_line(world: &World, what: &Step, fate: Fate) -> String {
             failover::Event::Told(_) => String::new(),
             event => format!("{} hears {event:?}", name(*host)),
         },
-        Step::Carry { host, .. } => {
+        Step::Execute { host, .. } => {
             let agent = &world.hosts[*host].agent;
             let actions: Vec<String> = agent
                 .pending_actions()
@@ -217,12 +217,12 @@ fn trace_line(world: &World, what: &Step, fate: Fate) -> String {
                 format!("{} ({state:?}, {}) does {}", name(*host), end(*host), actions.join(", "))
             }
         }
-        Step::Serve { host, task, .. } => format!("{}'s server{fate}, {}: {task:?}", name(*host), end(*host)),
+        Step::Serve { host, task, .. } => format!("{}'s server{delivery}, {}: {task:?}", name(*host), end(*host)),
         Step::Kill { host, .. } => format!("{}'s server is ended", name(*host)),
         Step::Admit { host, hosts, .. } => format!("{} admits {hosts:?}", name(*host)),
         Step::Started { host, .. } => format!("{}'s server is up, {}", name(*host), end(*host)),
         Step::Connect { host } => format!("{} connects, {}", name(*host), end(*host)),
-        Step::Revive { host, .. } => format!("{}'s agent starts", name(*host)),
+        Step::RestartAgent { host, .. } => format!("{}'s agent starts", name(*host)),
     }
 }
 
@@ -309,7 +309,7 @@ pub fn random_plan(setup: Setup, rng: &mut StdRng) -> Plan {
         match rng.random_range(0..24) {
             0 | 1 => plan.push((when, Fault::KillServer(host))),
             2 => during(Fault::Freeze(host), Fault::Thaw(host)),
-            3 => during(Fault::Stick(host), Fault::Thaw(host)),
+            3 => during(Fault::BlockWrites(host), Fault::Thaw(host)),
             4 | 5 => during(Fault::PowerOff(host), Fault::PowerOn(host)),
             6 => plan.push((when, Fault::CrashAgent { host, server: rng.random_bool(0.5) })),
             7 | 8 => during(Fault::Pause(host), Fault::Resume(host)),
@@ -360,7 +360,7 @@ pub fn random_plan(setup: Setup, rng: &mut StdRng) -> Plan {
 }
 
 /// The setups that seeds run in.
-pub fn setups(broken: Option<Breakage>) -> Vec<Setup> {
+pub fn setups(broken: Option<Mutation>) -> Vec<Setup> {
     let mut all = Vec::new();
     for hosts in [2, 3] {
         for timing in [Timing::SAFE, Timing::FAST] {

@@ -2,7 +2,7 @@
 
 use failover::{OnReplicaLoss, Record, Timing};
 
-use crate::mutants::Breakage;
+use crate::mutants::Mutation;
 use crate::simulation::{Simulation, bootstrapped, format_failure};
 use crate::world::fault::Fault;
 use crate::world::{Setup, World, ms};
@@ -26,7 +26,7 @@ pub fn isolate(host: usize) -> Vec<Fault> {
 
 /// These stages, each with its duration in milliseconds, must violate the invariant only if the rule is broken.
 #[track_caller]
-pub fn assert_caught(broken: Breakage, invariant: &str, stages: &[(&[Fault], u64)]) {
+pub fn assert_caught(broken: Mutation, invariant: &str, stages: &[(&[Fault], u64)]) {
     let violations = |broken| {
         let first = |mut simulation: Simulation| {
             simulation.world.setup.broken = broken;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use failover::{Action, Event, Node, OnReplicaLoss, Settings, Stored, Timing};
 
-use crate::mutants::Breakage;
+use crate::mutants::Mutation;
 use crate::simulation::{Failure, Plan, Simulation, bootstrapped, format_failure};
 use crate::world::fault::Fault::{self, *};
 use crate::world::{Setup, World, ms, settings};
@@ -33,7 +33,7 @@ pub fn legacy_step(node: &mut Node, now: Duration, mut event: Event) -> Vec<Acti
     actions
 }
 
-fn cluster(timing: Timing, broken: Option<Breakage>, legacy: &[usize]) -> World {
+fn cluster(timing: Timing, broken: Option<Mutation>, legacy: &[usize]) -> World {
     let mut world = bootstrapped(Setup { hosts: HOSTS, timing, policy: OnReplicaLoss::Degrade, broken });
     legacy.iter().for_each(|host| world.hosts[*host].legacy = true);
     world
@@ -148,7 +148,7 @@ fn hosts_with_different_timings_keep_the_margin() {
             assert!(simulation.run(start, &vec![], |_| false).is_ok());
             let world = &mut simulation.world;
             let settings = Settings { timing: to, ..settings(world.setup, host) };
-            world.hosts[host].agent.node = Node::new(settings, world.hosts[host].kept);
+            world.hosts[host].agent.node = Node::new(settings, world.hosts[host].persisted_lease);
             // The margin is checked against the faster timing, which has the smaller one.
             world.setup.timing = Timing { ttl: from.ttl, fence: from.ttl - ms(500), ..from };
             let plan = vec![(start + ms(40 * seed), RefuseWrites(0))];
@@ -224,17 +224,17 @@ fn every_broken_takeover_rule_is_caught() {
     // The replica's writes return first, so it challenges a primary that has relied on reads.
     let late_challenge = |at| vec![(0, RefuseWrites(0)), (0, RefuseWrites(1)), (at, AcceptWrites(1))];
     let answer_unseen = vec![(0, RefuseWrites(0)), (2400, Cut(ETCD, 1)), (2400, AcceptWrites(0))];
-    let cases: [(Breakage, &[usize], Faults); 10] = [
-        (Breakage::IgnoresChallenge, &[], mute.clone()),
-        (Breakage::CountsUnconfirmedHeartbeat, &[], mute.clone()),
-        (Breakage::IgnoresPublishedTerms, &[], mute.clone()),
-        (Breakage::BackdatesHeartbeats, &[], vec![(0, PowerOff(0))]),
-        (Breakage::DeposesEarly, &[], mute.clone()),
-        (Breakage::DeposesUnannounced, &[], mute.clone()),
-        (Breakage::DeposesLegacyPrimary, &[0], mute),
-        (Breakage::OvervaluesReads, &[], late_challenge(3000)),
-        (Breakage::ChallengesLate, &[], late_challenge(10_000)),
-        (Breakage::DeposesUnconditionally, &[], answer_unseen),
+    let cases: [(Mutation, &[usize], Faults); 10] = [
+        (Mutation::IgnoresChallenge, &[], mute.clone()),
+        (Mutation::CountsUnconfirmedHeartbeat, &[], mute.clone()),
+        (Mutation::IgnoresPublishedTerms, &[], mute.clone()),
+        (Mutation::BackdatesHeartbeats, &[], vec![(0, PowerOff(0))]),
+        (Mutation::DeposesEarly, &[], mute.clone()),
+        (Mutation::DeposesUnannounced, &[], mute.clone()),
+        (Mutation::DeposesLegacyPrimary, &[0], mute),
+        (Mutation::OvervaluesReads, &[], late_challenge(3000)),
+        (Mutation::ChallengesLate, &[], late_challenge(10_000)),
+        (Mutation::DeposesUnconditionally, &[], answer_unseen),
     ];
     for (broken, legacy, faults) in cases {
         let violations = |broken| {

@@ -8,14 +8,14 @@ use failover::{Action, Event, Node, Task};
 
 use super::store::Request;
 use super::{Step, World, settings};
-use crate::mutants::{self, Breakage};
+use crate::mutants::{self, Mutation};
 use crate::takeover;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Agent {
     pub node: Node,
     /// Incremented at each restart, so that events for an earlier process are dropped.
-    pub life: u32,
+    pub incarnation: u32,
     pub alive: bool,
     pub paused: bool,
     inbox: VecDeque<Event>,
@@ -27,14 +27,14 @@ pub struct Agent {
     /// Tasks that wait for an unresponsive server.
     pub unanswered: Vec<Task>,
     pub reading: bool,
-    pub looking: bool,
+    pub probing: bool,
 }
 
 impl Agent {
     pub fn new(node: Node) -> Self {
         Self {
             node,
-            life: 0,
+            incarnation: 0,
             alive: true,
             paused: false,
             inbox: VecDeque::new(),
@@ -43,7 +43,7 @@ impl Agent {
             starting: None,
             unanswered: vec![],
             reading: false,
-            looking: false,
+            probing: false,
         }
     }
 
@@ -59,59 +59,59 @@ impl Agent {
 }
 
 impl World {
-    fn runs(&self, host: usize, life: u32) -> bool {
+    fn runs(&self, host: usize, incarnation: u32) -> bool {
         let h = &self.hosts[host];
-        h.powered && h.agent.alive && h.agent.life == life
+        h.powered && h.agent.alive && h.agent.incarnation == incarnation
     }
 
-    pub(super) fn turn(&mut self, host: usize, life: u32) {
-        if !self.runs(host, life) {
+    pub(super) fn turn(&mut self, host: usize, incarnation: u32) {
+        if !self.runs(host, incarnation) {
             return;
         }
         let sent = self.now;
         let agent = &mut self.hosts[host].agent;
-        let (read, look) = (!agent.reading, !agent.looking);
+        let (read, look) = (!agent.reading, !agent.probing);
         agent.reading = true;
-        agent.looking = true;
+        agent.probing = true;
         let again = agent.node.probe_interval().min(agent.node.etcd_read_interval());
         if read {
-            self.enqueue(Step::Request { host, life, sent, request: Request::Read, answered: true });
+            self.enqueue(Step::Request { host, incarnation, sent, request: Request::Read, answered: true });
         }
         if look {
-            self.enqueue(Step::Look { host, life, asked: sent });
+            self.enqueue(Step::Probe { host, incarnation, asked: sent });
         }
         self.receive(host, Event::Tick);
-        self.enqueue_after(Step::Turn { host, life }, again);
+        self.enqueue_after(Step::Turn { host, incarnation }, again);
     }
 
-    pub(super) fn deliver(&mut self, host: usize, life: u32, event: Event) {
-        if !self.runs(host, life) {
+    pub(super) fn deliver(&mut self, host: usize, incarnation: u32, event: Event) {
+        if !self.runs(host, incarnation) {
             return;
         }
         let agent = &mut self.hosts[host].agent;
         match &event {
             Event::EtcdFacts { .. } => agent.reading = false,
-            Event::ServerFacts { .. } => agent.looking = false,
+            Event::ServerFacts { .. } => agent.probing = false,
             Event::Served { .. } => agent.task = None,
             _ => {}
         }
         self.receive(host, event);
     }
 
-    pub(super) fn ask_peers(&mut self, host: usize, life: u32, sent: Duration) {
+    pub(super) fn ask_peers(&mut self, host: usize, incarnation: u32, sent: Duration) {
         let mut confirmed = BTreeMap::new();
         for peer in (0..self.hosts.len()).filter(|peer| *peer != host) {
             // The request needs a TCP connection.
-            let connects = self.passes(host, peer) && self.passes(peer, host);
+            let connects = self.can_reach(host, peer) && self.can_reach(peer, host);
             let h = &mut self.hosts[peer];
             if !connects || h.legacy || !h.agent.alive || h.agent.paused || !h.agent.outbox.is_empty() {
                 continue;
             }
             let valid_for = match self.setup.broken {
-                Some(Breakage::BreaksPromise) => h.agent.node.clone().confirm_primary(self.now),
+                Some(Mutation::BreaksPromise) => h.agent.node.clone().confirm_primary(self.now),
                 _ => h.agent.node.confirm_primary(self.now),
             };
-            if self.setup.broken != Some(Breakage::ForgetsPromise) {
+            if self.setup.broken != Some(Mutation::ForgetsPromise) {
                 h.promised_until = h.agent.node.promised_until();
             }
             confirmed.extend(valid_for.map(|valid_for| (super::name(peer), valid_for)));
@@ -119,7 +119,7 @@ impl World {
         if confirmed.len() + 1 == self.hosts.len() {
             self.ledger.confirmed_until = sent + self.setup.timing.fence;
         }
-        self.answer(host, life, Event::PeersAnswered { sent, confirmed });
+        self.answer(host, incarnation, Event::PeersAnswered { sent, confirmed });
     }
 
     fn receive(&mut self, host: usize, event: Event) {
@@ -145,50 +145,53 @@ impl World {
             agent.outbox.extend(actions);
         }
         if !agent.outbox.is_empty() {
-            let life = agent.life;
-            self.enqueue(Step::Carry { host, life });
+            let incarnation = agent.incarnation;
+            self.enqueue(Step::Execute { host, incarnation });
         }
     }
 
     /// Executes the pending actions. It sometimes stops early, so that the agent can stall between two of them.
-    pub(super) fn carry(&mut self, host: usize, life: u32, dice: u32) {
-        if !self.runs(host, life) {
+    pub(super) fn execute_actions(&mut self, host: usize, incarnation: u32, entropy: u32) {
+        if !self.runs(host, incarnation) {
             return;
         }
         while let Some(action) = self.hosts[host].agent.outbox.pop_front() {
-            self.perform(host, life, action);
-            if dice.is_multiple_of(8) {
+            self.perform(host, incarnation, action);
+            if entropy.is_multiple_of(8) {
                 break;
             }
         }
         if self.hosts[host].agent.outbox.is_empty() {
             self.process_inbox(host);
         } else {
-            self.enqueue(Step::Carry { host, life });
+            self.enqueue(Step::Execute { host, incarnation });
         }
     }
 
     /// Ends the agent's process, and schedules its restart.
     pub fn end_agent(&mut self, host: usize) {
         // Operations that had not left the agent are lost.
-        self.ops.retain(|op| !(op.held && op.what.begun_by() == Some(host)));
+        self.ops.retain(|op| !(op.held && op.what.initiator() == Some(host)));
         let agent = &mut self.hosts[host].agent;
-        agent.life += 1;
+        agent.incarnation += 1;
         agent.alive = false;
         agent.paused = false;
-        let life = agent.life;
+        let incarnation = agent.incarnation;
         if self.hosts[host].powered {
-            self.enqueue(Step::Revive { host, life });
+            self.enqueue(Step::RestartAgent { host, incarnation });
         }
     }
 
-    pub(super) fn revive(&mut self, host: usize, life: u32) {
+    pub(super) fn restart_agent(&mut self, host: usize, incarnation: u32) {
         let setup = self.setup;
         let h = &mut self.hosts[host];
-        if !h.powered || h.agent.life != life || h.agent.alive {
+        if !h.powered || h.agent.incarnation != incarnation || h.agent.alive {
             return;
         }
-        h.agent = Agent { life, ..Agent::new(Node::new(settings(setup, host), h.kept).with_promise(h.promised_until)) };
-        self.enqueue(Step::Turn { host, life });
+        h.agent = Agent {
+            incarnation,
+            ..Agent::new(Node::new(settings(setup, host), h.persisted_lease).with_promise(h.promised_until))
+        };
+        self.enqueue(Step::Turn { host, incarnation });
     }
 }

@@ -68,8 +68,8 @@ impl World {
         if let Some(host) = self.ledger.forced.take() {
             // A forced failover gives up the writes that the forced host lacks, and no others.
             let host = &self.hosts[index(&host)];
-            let kept: BTreeSet<u32> = host.disk.received(host.process.as_ref()).map(|w| w.id).collect();
-            self.ledger.acked.retain(|w| kept.contains(&w.id));
+            let persisted_lease: BTreeSet<u32> = host.disk.received(host.process.as_ref()).map(|w| w.id).collect();
+            self.ledger.acked.retain(|w| persisted_lease.contains(&w.id));
         }
         if self.clocks {
             self.one_writer()?;

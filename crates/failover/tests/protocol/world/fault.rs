@@ -2,7 +2,7 @@
 
 use failover::Order;
 
-use super::{Fate, Op, Step, World, ms};
+use super::{Delivery, Op, Step, World, ms};
 
 /// A new etcd leader adds this to every lease.
 pub const ELECTION_TIMEOUT: std::time::Duration = ms(1000);
@@ -17,7 +17,7 @@ pub enum Fault {
     Freeze(usize),
     Thaw(usize),
     /// The server cannot write, but answers probes.
-    Stick(usize),
+    BlockWrites(usize),
     /// A client's transaction blocks its applier.
     Lock(usize),
     /// The last entry in its log is a schema change.
@@ -40,7 +40,7 @@ pub enum Fault {
     RefuseWrites(usize),
     AcceptWrites(usize),
     /// etcd has permanently lost its quorum, and is recovered without the database's keys.
-    EtcdForgets,
+    EtcdLosesData,
     /// etcd expires the lease early, as if its clock ran fast. No write may be lost.
     LoseLease,
     /// The applier stops.
@@ -76,44 +76,44 @@ fn stop_waiting(process: &mut super::Process) {
 }
 
 impl World {
-    pub fn inject(&mut self, fault: &Fault, dice: u32) {
+    pub fn inject(&mut self, fault: &Fault, entropy: u32) {
         match fault.clone() {
             Fault::KillServer(host) => {
-                self.end_process(host, dice);
-                let life = self.hosts[host].agent.life;
+                self.end_process(host, entropy);
+                let incarnation = self.hosts[host].agent.incarnation;
                 for task in self.hosts[host].agent.interrupted() {
                     let event = failover::Event::Served { task, ended: failover::Ended::Failed };
-                    self.enqueue(Step::Deliver { host, life, event: Box::new(event) });
+                    self.enqueue(Step::Deliver { host, incarnation, event: Box::new(event) });
                 }
             }
             Fault::Freeze(host) => self.with_server(host, |p| p.frozen = true),
             Fault::Thaw(host) => self.thaw(host),
-            Fault::Stick(host) => self.with_server(host, |p| p.stuck = true),
+            Fault::BlockWrites(host) => self.with_server(host, |p| p.stuck = true),
             Fault::Lock(host) => self.with_server(host, |p| p.locked = true),
             Fault::Alter(host) => self.hosts[host].disk.altered = true,
             Fault::PowerOff(host) => {
-                self.end_process(host, dice);
-                self.drop_page_cache(host, dice);
+                self.end_process(host, entropy);
+                self.drop_page_cache(host, entropy);
                 self.hosts[host].powered = false;
                 self.end_agent(host);
                 let h = &mut self.hosts[host];
                 h.open_until = None;
-                h.kept = None;
+                h.persisted_lease = None;
                 h.promised_until = std::time::Duration::ZERO;
                 h.admitted.clear();
             }
             Fault::PowerOn(host) => {
                 if !self.hosts[host].powered {
                     self.hosts[host].powered = true;
-                    let life = self.hosts[host].agent.life;
-                    self.enqueue(Step::Revive { host, life });
+                    let incarnation = self.hosts[host].agent.incarnation;
+                    self.enqueue(Step::RestartAgent { host, incarnation });
                 }
             }
             Fault::CrashAgent { host, server } => {
                 if self.hosts[host].powered {
                     self.end_agent(host);
                     if server {
-                        self.end_process(host, dice);
+                        self.end_process(host, entropy);
                     }
                 }
             }
@@ -121,18 +121,18 @@ impl World {
                 if self.hosts[host].agent.alive && !self.hosts[host].agent.paused {
                     self.hosts[host].agent.paused = true;
                     // Operations that have left the agent continue, and the others wait.
-                    let mut dice = dice;
-                    for op in self.ops.iter_mut().filter(|op| op.what.begun_by() == Some(host)) {
-                        let left = !matches!(op.what, Step::Turn { .. } | Step::Carry { .. } | Step::Deliver { .. });
-                        dice = dice.rotate_left(1);
-                        op.held = !(left && dice.is_multiple_of(2));
+                    let mut entropy = entropy;
+                    for op in self.ops.iter_mut().filter(|op| op.what.initiator() == Some(host)) {
+                        let left = !matches!(op.what, Step::Turn { .. } | Step::Execute { .. } | Step::Deliver { .. });
+                        entropy = entropy.rotate_left(1);
+                        op.held = !(left && entropy.is_multiple_of(2));
                     }
                 }
             }
             Fault::Resume(host) => {
                 self.hosts[host].agent.paused = false;
                 let now = self.now;
-                for op in self.ops.iter_mut().filter(|op| op.held && op.what.begun_by() == Some(host)) {
+                for op in self.ops.iter_mut().filter(|op| op.held && op.what.initiator() == Some(host)) {
                     op.held = false;
                     op.due = op.due.max(now);
                 }
@@ -154,7 +154,7 @@ impl World {
             Fault::AcceptWrites(host) => {
                 self.store.refuses.remove(&host);
             }
-            Fault::EtcdForgets => {
+            Fault::EtcdLosesData => {
                 self.store.forget();
                 self.ledger.forgotten = true;
             }
@@ -191,13 +191,14 @@ impl World {
             Fault::ReadOnly(host, on) => self.with_server(host, |p| p.writable = !on),
             Fault::StopAgent(host) => {
                 self.end_agent(host);
-                self.fresh.retain(|(what, _)| !matches!(what, Step::Revive { host: other, .. } if *other == host));
+                self.fresh
+                    .retain(|(what, _)| !matches!(what, Step::RestartAgent { host: other, .. } if *other == host));
             }
             Fault::EtcdUpWithoutElection => self.store.quorum = true,
             Fault::Order(host, order) => self.order(host, order),
             Fault::Rest(host) => self.rest(host),
         }
-        self.arm();
+        self.enqueue_possible_steps();
     }
 
     fn bypass_replica(&mut self, host: usize, change: impl FnOnce(&mut super::Process)) {
@@ -223,14 +224,15 @@ impl World {
         if !self.store.quorum {
             self.inject(&Fault::EtcdUp, 0);
         }
-        self.arm();
+        self.enqueue_possible_steps();
     }
 
     /// Schedules a step for the time `due`.
-    pub fn schedule(&mut self, what: Step, due: std::time::Duration, dice: u32, fate: Fate) {
-        let held = what.begun_by().is_some_and(|h| {
-            self.hosts[h].agent.paused && matches!(what, Step::Turn { .. } | Step::Carry { .. } | Step::Deliver { .. })
+    pub fn schedule(&mut self, what: Step, due: std::time::Duration, entropy: u32, delivery: Delivery) {
+        let held = what.initiator().is_some_and(|h| {
+            self.hosts[h].agent.paused
+                && matches!(what, Step::Turn { .. } | Step::Execute { .. } | Step::Deliver { .. })
         });
-        self.ops.push(Op { what, due, dice, fate, held });
+        self.ops.push(Op { what, due, entropy, delivery, held });
     }
 }

@@ -17,10 +17,10 @@ use std::time::Duration;
 
 use failover::{Action, Ended, Event, Lease, Node, OnReplicaLoss, Order, Settings, Task, Timing};
 
-use crate::mutants::Breakage;
+use crate::mutants::Mutation;
 use agent::Agent;
 use check::Ledger;
-use server::{Copying, Disk, Process, Write, carry_out, local};
+use server::{Copying, Disk, Process, Write, execute, local};
 use store::{Request, Store};
 use stream::Stream;
 
@@ -29,7 +29,7 @@ pub const fn ms(milliseconds: u64) -> Duration {
 }
 
 /// How many commits enter the log while the first of them waits for an acknowledgement.
-const IN_LOG: usize = 2;
+const MAX_WAITING_IN_LOG: usize = 2;
 
 /// The fixed parameters of a simulation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -38,7 +38,7 @@ pub struct Setup {
     pub timing: Timing,
     pub policy: OnReplicaLoss,
     /// The rule that the agents break.
-    pub broken: Option<Breakage>,
+    pub broken: Option<Mutation>,
 }
 
 pub fn name(host: usize) -> String {
@@ -55,50 +55,50 @@ pub enum Step {
     /// An agent's timer.
     Turn {
         host: usize,
-        life: u32,
+        incarnation: u32,
     },
     /// An agent executes its pending actions.
-    Carry {
+    Execute {
         host: usize,
-        life: u32,
+        incarnation: u32,
     },
     /// An event reaches an agent.
     Deliver {
         host: usize,
-        life: u32,
+        incarnation: u32,
         event: Box<Event>,
     },
     /// A request reaches etcd.
     Request {
         host: usize,
-        life: u32,
+        incarnation: u32,
         sent: Duration,
         request: Request,
         answered: bool,
     },
-    Look {
+    Probe {
         host: usize,
-        life: u32,
+        incarnation: u32,
         asked: Duration,
     },
     Serve {
         host: usize,
-        life: u32,
+        incarnation: u32,
         task: Task,
     },
     Kill {
         host: usize,
-        life: u32,
+        incarnation: u32,
     },
     Admit {
         host: usize,
-        life: u32,
+        incarnation: u32,
         hosts: BTreeSet<String>,
     },
     /// A primary's request for confirmation reaches the other agents.
     AskPeers {
         host: usize,
-        life: u32,
+        incarnation: u32,
         sent: Duration,
     },
     /// A server has come up.
@@ -132,21 +132,21 @@ pub enum Step {
     /// A client writes to any host that accepts writes.
     Client,
     /// An agent starts again.
-    Revive {
+    RestartAgent {
         host: usize,
-        life: u32,
+        incarnation: u32,
     },
 }
 
 impl Step {
     /// The agent that must run for this to begin.
-    pub fn begun_by(&self) -> Option<usize> {
+    pub fn initiator(&self) -> Option<usize> {
         match self {
             Self::Turn { host, .. }
-            | Self::Carry { host, .. }
+            | Self::Execute { host, .. }
             | Self::Deliver { host, .. }
             | Self::Request { host, .. }
-            | Self::Look { host, .. }
+            | Self::Probe { host, .. }
             | Self::Serve { host, .. }
             | Self::Kill { host, .. }
             | Self::AskPeers { host, .. }
@@ -158,13 +158,13 @@ impl Step {
 
 /// The injected outcome of a request or a task.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
-pub enum Fate {
+pub enum Delivery {
     #[default]
-    Fine,
+    Normal,
     /// It never arrives.
     Lost,
     /// It is executed, but the reply is lost.
-    Unheard,
+    ReplyLost,
     /// The caller times out, and it is executed afterwards.
     Late,
 }
@@ -175,8 +175,8 @@ pub struct Op {
     pub what: Step,
     pub due: Duration,
     /// A random value for the choices made when the step runs.
-    pub dice: u32,
-    pub fate: Fate,
+    pub entropy: u32,
+    pub delivery: Delivery,
     /// It is blocked until its paused agent resumes.
     pub held: bool,
 }
@@ -194,7 +194,7 @@ pub struct Host {
     pub open_until: Option<Duration>,
     pub admitted: BTreeSet<String>,
     /// The lease that the agent has persisted.
-    pub kept: Option<Lease>,
+    pub persisted_lease: Option<Lease>,
     /// The failsafe promise that the agent has persisted.
     pub promised_until: Duration,
     /// The last lease that was persisted, even if it has been cleared.
@@ -244,7 +244,7 @@ impl World {
                 processes: 0,
                 open_until: None,
                 admitted: BTreeSet::new(),
-                kept: None,
+                persisted_lease: None,
                 promised_until: Duration::ZERO,
                 last_lease: None,
                 legacy: false,
@@ -270,7 +270,7 @@ impl World {
             next_instance: 0,
         };
         for host in 0..setup.hosts {
-            world.enqueue(Step::Turn { host, life: 0 });
+            world.enqueue(Step::Turn { host, incarnation: 0 });
         }
         world.enqueue(Step::Client);
         world
@@ -280,7 +280,7 @@ impl World {
         self.setup.hosts
     }
 
-    pub fn passes(&self, from: usize, to: usize) -> bool {
+    pub fn can_reach(&self, from: usize, to: usize) -> bool {
         let powered = |end: usize| end == self.etcd() || self.hosts[end].powered;
         powered(from) && powered(to) && !self.cuts.contains(&(from, to))
     }
@@ -305,37 +305,37 @@ impl World {
     }
 
     /// Runs one step and its immediate consequences.
-    pub fn happen(&mut self, op: Op) {
-        let Op { what, dice, fate, .. } = op;
+    pub fn run_step(&mut self, op: Op) {
+        let Op { what, entropy, delivery, .. } = op;
         match what {
-            Step::Turn { host, life } => self.turn(host, life),
-            Step::Carry { host, life } => self.carry(host, life, dice),
-            Step::Deliver { host, life, event } => self.deliver(host, life, *event),
-            Step::Request { host, life, sent, request, answered } => {
-                self.request(host, life, sent, request, answered, fate);
+            Step::Turn { host, incarnation } => self.turn(host, incarnation),
+            Step::Execute { host, incarnation } => self.execute_actions(host, incarnation, entropy),
+            Step::Deliver { host, incarnation, event } => self.deliver(host, incarnation, *event),
+            Step::Request { host, incarnation, sent, request, answered } => {
+                self.request(host, incarnation, sent, request, answered, delivery);
             }
-            Step::Look { host, life, asked } => self.probe(host, life, asked),
-            Step::Serve { host, life, task } => self.serve(host, life, task, dice, fate),
-            Step::Kill { host, life } => self.kill(host, life, dice),
-            Step::Admit { host, life, hosts } => {
-                if self.hosts[host].powered && self.hosts[host].agent.life == life {
-                    let all = self.setup.broken == Some(Breakage::AdmitsAll);
+            Step::Probe { host, incarnation, asked } => self.probe(host, incarnation, asked),
+            Step::Serve { host, incarnation, task } => self.serve(host, incarnation, task, entropy, delivery),
+            Step::Kill { host, incarnation } => self.kill(host, incarnation, entropy),
+            Step::Admit { host, incarnation, hosts } => {
+                if self.hosts[host].powered && self.hosts[host].agent.incarnation == incarnation {
+                    let all = self.setup.broken == Some(Mutation::AdmitsAll);
                     let admitted = if all { (0..self.setup.hosts).map(name).collect() } else { hosts.clone() };
                     self.hosts[host].admitted = admitted;
-                    self.answer(host, life, Event::Admitted(hosts));
+                    self.answer(host, incarnation, Event::Admitted(hosts));
                 }
             }
-            Step::AskPeers { host, life, sent } => self.ask_peers(host, life, sent),
+            Step::AskPeers { host, incarnation, sent } => self.ask_peers(host, incarnation, sent),
             Step::Started { host, process } => {
                 let h = &mut self.hosts[host];
                 if h.processes == process
                     && let Some(p) = &mut h.process
                 {
                     p.starting = false;
-                    let life = h.agent.life;
+                    let incarnation = h.agent.incarnation;
                     let task = h.agent.starting.take();
                     if let Some(task) = task {
-                        self.answer(host, life, Event::Served { task, ended: Ended::Done });
+                        self.answer(host, incarnation, Event::Served { task, ended: Ended::Done });
                     }
                 }
             }
@@ -351,28 +351,36 @@ impl World {
                 }
             }
             Step::Client => {
-                self.client(dice);
+                self.client(entropy);
                 self.enqueue(Step::Client);
             }
-            Step::Revive { host, life } => self.revive(host, life),
+            Step::RestartAgent { host, incarnation } => self.restart_agent(host, incarnation),
         }
         self.send_answers();
-        self.arm();
+        self.enqueue_possible_steps();
     }
 
-    fn answer(&mut self, host: usize, life: u32, event: Event) {
-        self.enqueue(Step::Deliver { host, life, event: Box::new(event) });
+    fn answer(&mut self, host: usize, incarnation: u32, event: Event) {
+        self.enqueue(Step::Deliver { host, incarnation, event: Box::new(event) });
     }
 
-    fn request(&mut self, host: usize, life: u32, sent: Duration, request: Request, answered: bool, fate: Fate) {
+    fn request(
+        &mut self,
+        host: usize,
+        incarnation: u32,
+        sent: Duration,
+        request: Request,
+        answered: bool,
+        delivery: Delivery,
+    ) {
         let refused = request.writes() && self.store.refuses.contains(&host);
-        let arrives = self.passes(host, self.etcd()) && self.store.quorum && fate != Fate::Lost && !refused;
-        let returns = self.passes(self.etcd(), host) && fate != Fate::Unheard && answered;
-        let late = matches!(fate, Fate::Late) && request != Request::Read;
+        let arrives = self.can_reach(host, self.etcd()) && self.store.quorum && delivery != Delivery::Lost && !refused;
+        let returns = self.can_reach(self.etcd(), host) && delivery != Delivery::ReplyLost && answered;
+        let late = matches!(delivery, Delivery::Late) && request != Request::Read;
         if late || !arrives || !returns {
             if answered && let Some(event) = Store::unknown(sent, &request) {
                 self.enqueue_after(
-                    Step::Deliver { host, life, event: Box::new(event) },
+                    Step::Deliver { host, incarnation, event: Box::new(event) },
                     ms(if late { 0 } else { 400 }),
                 );
             } else if answered {
@@ -380,55 +388,55 @@ impl World {
             }
         }
         if late {
-            self.enqueue_after(Step::Request { host, life, sent, request, answered: false }, ms(100));
+            self.enqueue_after(Step::Request { host, incarnation, sent, request, answered: false }, ms(100));
             return;
         }
         if !arrives {
             return;
         }
         let before = self.store.record.clone();
-        let event = self.store.carry_out(self.now, self.setup.timing.ttl, &name(host), sent, &request);
+        let event = self.store.execute(self.now, self.setup.timing.ttl, &name(host), sent, &request);
         if before != self.store.record {
             self.record_changed();
         }
         if returns {
-            self.answer(host, life, event);
+            self.answer(host, incarnation, event);
         }
     }
 
-    fn probe(&mut self, host: usize, life: u32, asked: Duration) {
+    fn probe(&mut self, host: usize, incarnation: u32, asked: Duration) {
         let acknowledging = self.streams.iter().filter(|s| s.from == host && s.source_end && s.semi).count();
         let h = &self.hosts[host];
         let acknowledging = u32::try_from(acknowledging).unwrap_or(u32::MAX);
         let local = local(&h.disk, h.process.as_ref(), acknowledging, name);
         let patience = if local.server == failover::Server::Silent { ms(300) } else { ms(0) };
         self.enqueue_after(
-            Step::Deliver { host, life, event: Box::new(Event::ServerFacts { local, asked }) },
+            Step::Deliver { host, incarnation, event: Box::new(Event::ServerFacts { local, asked }) },
             patience,
         );
     }
 
-    fn serve(&mut self, host: usize, life: u32, task: Task, dice: u32, fate: Fate) {
-        if !self.hosts[host].powered || self.hosts[host].agent.life != life {
+    fn serve(&mut self, host: usize, incarnation: u32, task: Task, entropy: u32, delivery: Delivery) {
+        if !self.hosts[host].powered || self.hosts[host].agent.incarnation != incarnation {
             return;
         }
         let mut instance = format!("{}/{}", name(host), self.next_instance);
         match (self.setup.broken, &task) {
-            (Some(Breakage::SameAfterRestart), Task::Start(_)) | (Some(Breakage::SameAfterPurge), Task::Follow(_)) => {
+            (Some(Mutation::SameAfterRestart), Task::Start(_)) | (Some(Mutation::SameAfterPurge), Task::Follow(_)) => {
                 instance.clone_from(&self.hosts[host].instance);
             }
             (_, Task::Start(_) | Task::Follow(_)) => self.hosts[host].instance.clone_from(&instance),
             _ => {}
         }
-        let reachable = |from: usize| self.passes(from, host) && self.passes(host, from);
+        let reachable = |from: usize| self.can_reach(from, host) && self.can_reach(host, from);
         let done = match &task {
             Task::Start(role) => {
                 let h = &mut self.hosts[host];
-                if h.process.is_none() && fate != Fate::Lost {
+                if h.process.is_none() && delivery != Delivery::Lost {
                     self.next_instance += 1;
                     let role = h.disk.replay(*role);
                     if !h.disk.recover(role) {
-                        return self.answer(host, life, Event::Served { task, ended: Ended::RecoveryFailed });
+                        return self.answer(host, incarnation, Event::Served { task, ended: Ended::RecoveryFailed });
                     }
                     h.processes += 1;
                     let mut process = Process::starting(instance);
@@ -451,8 +459,8 @@ impl World {
             Task::Rebuild(from) => {
                 let from = index(from);
                 let source = self.hosts[from].process.as_ref().is_some_and(|p| p.works() && p.copy.is_none());
-                if source && reachable(from) && fate != Fate::Lost {
-                    self.end_process(host, dice);
+                if source && reachable(from) && delivery != Delivery::Lost {
+                    self.end_process(host, entropy);
                     let copied = self.hosts[from].disk.log[..self.hosts[from].disk.engine].to_vec();
                     let reset_at = self.hosts[from].disk.reset_at;
                     self.next_instance += 1;
@@ -474,12 +482,12 @@ impl World {
                         h.agent.unanswered.push(task);
                         return;
                     }
-                    Some(_) if fate == Fate::Lost => false,
+                    Some(_) if delivery == Delivery::Lost => false,
                     Some(process) => {
                         if matches!(task, Task::Follow(_)) {
                             self.next_instance += 1;
                         }
-                        let outcome = carry_out(&task, now, &mut h.disk, process, || instance, index);
+                        let outcome = execute(&task, now, &mut h.disk, process, || instance, index);
                         self.answered(host, &outcome.answered);
                         if matches!(task, Task::RestartLog { .. }) {
                             self.disconnect_replicas(host);
@@ -494,7 +502,7 @@ impl World {
             }
         };
         let ended = if done { Ended::Done } else { Ended::Failed };
-        self.answer(host, life, Event::Served { task, ended });
+        self.answer(host, incarnation, Event::Served { task, ended });
     }
 
     /// Resumes a frozen server, and runs the tasks that waited for it.
@@ -505,28 +513,28 @@ impl World {
             p.busy = false;
         }
         for task in std::mem::take(&mut self.hosts[host].agent.unanswered) {
-            let life = self.hosts[host].agent.life;
-            self.serve(host, life, task, 0, Fate::Fine);
+            let incarnation = self.hosts[host].agent.incarnation;
+            self.serve(host, incarnation, task, 0, Delivery::Normal);
         }
     }
 
-    fn kill(&mut self, host: usize, life: u32, dice: u32) {
-        if !self.hosts[host].powered || self.hosts[host].agent.life != life {
+    fn kill(&mut self, host: usize, incarnation: u32, entropy: u32) {
+        if !self.hosts[host].powered || self.hosts[host].agent.incarnation != incarnation {
             return;
         }
         self.hosts[host].kills += u32::from(self.hosts[host].process.is_some());
-        self.end_process(host, dice);
+        self.end_process(host, entropy);
         for task in self.hosts[host].agent.interrupted() {
-            self.answer(host, life, Event::Served { task, ended: Ended::Failed });
+            self.answer(host, incarnation, Event::Served { task, ended: Ended::Failed });
         }
-        self.answer(host, life, Event::Killed);
+        self.answer(host, incarnation, Event::Killed);
     }
 
     /// The server's process ends, whatever it was doing.
-    pub fn end_process(&mut self, host: usize, dice: u32) {
+    pub fn end_process(&mut self, host: usize, entropy: u32) {
         let h = &mut self.hosts[host];
         if let Some(process) = h.process.take() {
-            h.disk.end(&process, dice.is_multiple_of(2));
+            h.disk.end(&process, entropy.is_multiple_of(2));
             h.disk.keep_relay(&process);
         }
         for stream in &mut self.streams {
@@ -558,9 +566,9 @@ impl World {
         }
     }
 
-    fn client(&mut self, dice: u32) {
+    fn client(&mut self, entropy: u32) {
         let open: Vec<usize> = (0..self.hosts.len()).filter(|h| self.takes_writes(*h)).collect();
-        if let Some(host) = open.get(dice as usize % open.len().max(1)) {
+        if let Some(host) = open.get(entropy as usize % open.len().max(1)) {
             self.write(*host);
         }
     }
@@ -568,7 +576,7 @@ impl World {
     /// One write of a client on this host.
     pub fn write(&mut self, host: usize) {
         let h = &mut self.hosts[host];
-        let Some(process) = h.process.as_mut().filter(|p| p.waiting.len() < IN_LOG) else { return };
+        let Some(process) = h.process.as_mut().filter(|p| p.waiting.len() < MAX_WAITING_IN_LOG) else { return };
         let id = self.ledger.next();
         let place = h.disk.log.len();
         let write = match h.disk.log.last() {
@@ -586,14 +594,14 @@ impl World {
 
     /// Sends an operator's order to an agent.
     pub fn order(&mut self, host: usize, order: Order) {
-        let life = self.hosts[host].agent.life;
-        self.answer(host, life, Event::Ordered(order));
+        let incarnation = self.hosts[host].agent.incarnation;
+        self.answer(host, incarnation, Event::Ordered(order));
     }
 
     pub fn rest(&mut self, host: usize) {
         for other in 0..self.hosts.len() {
-            let life = self.hosts[other].agent.life;
-            self.answer(other, life, Event::Resting([name(host)].into()));
+            let incarnation = self.hosts[other].agent.incarnation;
+            self.answer(other, incarnation, Event::Resting([name(host)].into()));
         }
     }
 
@@ -614,7 +622,7 @@ pub fn settings(setup: Setup, host: usize) -> Settings {
 
 /// Executes or starts an agent's actions.
 impl World {
-    pub(crate) fn perform(&mut self, host: usize, life: u32, action: Action) {
+    pub(crate) fn perform(&mut self, host: usize, incarnation: u32, action: Action) {
         let sent = self.now;
         let request = match action {
             Action::Open { until } | Action::Read { until } => {
@@ -628,20 +636,20 @@ impl World {
             Action::Withdraw => return,
             Action::Keep(lease) => {
                 let h = &mut self.hosts[host];
-                (h.kept, h.last_lease) = (lease, lease.or(h.last_lease));
+                (h.persisted_lease, h.last_lease) = (lease, lease.or(h.last_lease));
                 return;
             }
-            Action::Admit(hosts) => return self.enqueue(Step::Admit { host, life, hosts }),
-            Action::Kill => return self.enqueue(Step::Kill { host, life }),
+            Action::Admit(hosts) => return self.enqueue(Step::Admit { host, incarnation, hosts }),
+            Action::Kill => return self.enqueue(Step::Kill { host, incarnation }),
             Action::Serve(task) => {
                 self.hosts[host].agent.task = Some(task.clone());
-                return self.enqueue(Step::Serve { host, life, task });
+                return self.enqueue(Step::Serve { host, incarnation, task });
             }
-            Action::AskPeers => return self.enqueue(Step::AskPeers { host, life, sent }),
+            Action::AskPeers => return self.enqueue(Step::AskPeers { host, incarnation, sent }),
             Action::Claim { record } => Request::Claim { record },
-            Action::Renew => match self.hosts[host].kept {
+            Action::Renew => match self.hosts[host].persisted_lease {
                 Some(lease) => Request::Renew { epoch: lease.epoch },
-                None => return self.answer(host, life, Event::NotRenewed { gone: true }),
+                None => return self.answer(host, incarnation, Event::NotRenewed { gone: true }),
             },
             Action::Release { epoch } => Request::Release { epoch },
             Action::Depose { epoch, unchanged } => Request::Depose { epoch, unchanged },
@@ -651,7 +659,7 @@ impl World {
             }
             Action::Tell { report, seen, record } => Request::Tell { report: Box::new(report), seen, record },
         };
-        self.enqueue(Step::Request { host, life, sent, request, answered: true });
+        self.enqueue(Step::Request { host, incarnation, sent, request, answered: true });
     }
 
     fn note_force(&mut self, _host: usize, amendment: &failover::Amendment) {

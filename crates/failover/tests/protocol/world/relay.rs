@@ -36,11 +36,11 @@ impl World {
     }
 
     /// A power loss drops any amount from the end of a relay log that is not flushed.
-    pub(super) fn drop_page_cache(&mut self, host: usize, dice: u32) {
+    pub(super) fn drop_page_cache(&mut self, host: usize, entropy: u32) {
         if self.durability == Some(Durability::ReplicaMemory)
             && let Some(relay) = &mut self.hosts[host].disk.relay
         {
-            relay.truncate(dice as usize % (relay.len() + 1));
+            relay.truncate(entropy as usize % (relay.len() + 1));
         }
     }
 }

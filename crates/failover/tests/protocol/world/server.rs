@@ -24,7 +24,7 @@ pub struct Write {
 }
 
 impl Write {
-    fn same_name(self, other: Self) -> bool {
+    fn same_gtid(self, other: Self) -> bool {
         (self.server, self.sequence) == (other.server, other.sequence)
     }
 }
@@ -147,7 +147,7 @@ impl Disk {
     pub fn resume(&self, last: Option<Write>) -> Option<usize> {
         let Some(last) = last else { return self.reset_at.is_none().then_some(0) };
         let first = self.reset_at.unwrap_or(0);
-        self.log[first..].iter().rposition(|w| w.same_name(last)).map(|place| first + place + 1)
+        self.log[first..].iter().rposition(|w| w.same_gtid(last)).map(|place| first + place + 1)
     }
 
     pub fn next_sequence(&self) -> u64 {
@@ -226,7 +226,7 @@ pub struct Outcome {
 }
 
 /// Runs a task on a responsive server. `World` handles starts and clones.
-pub fn carry_out(
+pub fn execute(
     task: &Task,
     now: Duration,
     disk: &mut Disk,

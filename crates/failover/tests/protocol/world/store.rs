@@ -73,7 +73,7 @@ impl Store {
     }
 
     /// Executes the request, and returns its reply.
-    pub fn carry_out(&mut self, now: Duration, ttl: Duration, host: &str, sent: Duration, request: &Request) -> Event {
+    pub fn execute(&mut self, now: Duration, ttl: Duration, host: &str, sent: Duration, request: &Request) -> Event {
         match request {
             Request::Read => Event::EtcdFacts {
                 view: EtcdFacts {

@@ -28,7 +28,7 @@ impl World {
     /// Whether a stream's packets pass the network and the source's firewall.
     fn carries(&self, from: usize, to: usize, forth: bool) -> bool {
         let admitted = self.hosts[from].admitted.contains(&super::name(to));
-        admitted && if forth { self.passes(from, to) } else { self.passes(to, from) }
+        admitted && if forth { self.can_reach(from, to) } else { self.can_reach(to, from) }
     }
 
     fn works(&self, host: usize) -> bool {
@@ -173,7 +173,7 @@ impl World {
     }
 
     /// Enqueues all spontaneous steps that are possible now and not yet queued.
-    pub fn arm(&mut self) {
+    pub fn enqueue_possible_steps(&mut self) {
         self.end_streams();
         let mut wanted = Vec::new();
         for stream in &self.streams {

@@ -48,28 +48,30 @@ impl Node {
         }
         // Right after a switchover the others do not follow the new primary yet.
         let follows = |report: &Report| report.source.is_some() && report.sql;
-        let relieves = |host: &String| {
+        let can_replace = |host: &String| {
             self.has_recent_report(now, host)
-                && !self.is_undependable(host, view)
+                && !self.is_unreliable(host, view)
                 && view.report(host).is_some_and(follows)
         };
         let mut others = self.settings.hosts.iter().filter(|host| *host != self.me() && **host != record.primary.host);
-        others.any(relieves).then_some(StopBlocker::UntilRelieved)
+        others.any(can_replace).then_some(StopBlocker::UntilRelieved)
     }
 
     /// A failed primary's lease outlives it by seconds, so it must have reported since this host's `Order::Rest`.
     fn is_primary_alive(&self, now: Duration, record: &Record, view: &EtcdFacts) -> bool {
         let primary = &record.primary.host;
-        let spoke = |asked| self.reports_seen.get(primary).is_some_and(|(_, heard)| *heard > asked + REPORT_DELAY);
-        let led = view.leader.as_ref().is_some_and(|leader| leader.epoch == record.epoch);
-        led && self.has_recent_report(now, primary) && self.orders.rest.is_none_or(spoke)
+        let reported_since = |requested_at| {
+            self.reports_seen.get(primary).is_some_and(|(_, seen_at)| *seen_at > requested_at + REPORT_DELAY)
+        };
+        let holds_lease = view.leader.as_ref().is_some_and(|leader| leader.epoch == record.epoch);
+        holds_lease && self.has_recent_report(now, primary) && self.orders.stop_requested_at.is_none_or(reported_since)
     }
 
     /// Whether a host should not be synchronous because it may be stopped at any moment: it is in maintenance, or
     /// reports a planned stop. A replica whose rows differ counts too, because it cannot be promoted. So does one that
     /// is out of space or has a bad link.
-    pub(super) fn is_undependable(&self, host: &str, view: &EtcdFacts) -> bool {
-        self.resting.contains(host)
+    pub(super) fn is_unreliable(&self, host: &str, view: &EtcdFacts) -> bool {
+        self.in_maintenance.contains(host)
             || self.impaired.contains(host)
             || view.report(host).is_some_and(|report| report.rests || report.rows_differ || report.out_of_space)
     }

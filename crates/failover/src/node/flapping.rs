@@ -4,22 +4,22 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// A wait for an acknowledgement that clients notice.
-pub(super) const STALL: Duration = Duration::from_millis(500);
+pub(super) const LONG_STALL: Duration = Duration::from_millis(500);
 /// A replica that was dropped this often in a row is not tried again.
 pub(super) const MAX_LOSSES: u32 = 3;
-/// Events that are further apart are unrelated. A host is also avoided for this long after its last one.
-const MEMORY: Duration = Duration::from_secs(20);
+/// Incidents that are further apart are unrelated. A host is also avoided for this long after its last one.
+const INCIDENT_WINDOW: Duration = Duration::from_secs(20);
 
-/// Counts events per host, for as long as they keep recurring.
+/// Counts incidents per host, for as long as they keep recurring.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Strikes(BTreeMap<String, (u32, Duration)>);
+pub(super) struct IncidentCounter(BTreeMap<String, (u32, Duration)>);
 
-impl Strikes {
+impl IncidentCounter {
     pub(super) fn add(&mut self, now: Duration, host: &str) {
         self.0.insert(host.to_owned(), (self.count(now, host) + 1, now));
     }
 
     pub(super) fn count(&self, now: Duration, host: &str) -> u32 {
-        self.0.get(host).filter(|(_, last)| now < *last + MEMORY).map_or(0, |(count, _)| *count)
+        self.0.get(host).filter(|(_, last)| now < *last + INCIDENT_WINDOW).map_or(0, |(count, _)| *count)
     }
 }

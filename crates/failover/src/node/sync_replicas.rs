@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use super::unsteady::MAX_LOSSES;
-use super::{Lead, LostReplica, Node, Observed, Phase, Trail};
+use super::flapping::MAX_LOSSES;
+use super::{LagWindow, LeaderState, LostReplica, Node, Observed, Phase};
 use crate::{Action, Amendment, EtcdFacts, Member, OnReplicaLoss, Position, Record, Report, Task, Up};
 
 /// The delay after a failed attempt to add a synchronous replica.
@@ -21,7 +21,7 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 const LAG_LIMIT: Duration = Duration::from_secs(1);
 /// The log position is recorded this long after a replica's loss, when the agent's own writes (one a second) have
 /// advanced it.
-const LOST_MARK_DELAY: Duration = Duration::from_millis(1200);
+const LOST_TARGET_DELAY: Duration = Duration::from_millis(1200);
 
 impl Node {
     pub(super) fn update_sync_replicas(
@@ -33,45 +33,56 @@ impl Node {
         out: &mut Vec<Action>,
     ) {
         self.track_positions(now, up);
-        if !self.store_idle() {
+        if !self.etcd_idle() {
             return;
         }
-        self.confirm(now, record, up, view, out);
+        self.release_waiting_commits(now, record, up, view, out);
         let change = match record.sync.as_slice() {
             [] => self.add_first_replica(now, record, up, view),
             [one] => self.maintain_replica(now, record, one, up, view),
             _ => self.finish_replacement(now, record, up, view),
         };
-        let Phase::Lead(Lead { lease, .. }) = &self.phase else { return };
+        let Phase::Lead(LeaderState { lease, .. }) = &self.phase else { return };
         let epoch = lease.epoch;
         if let Some(Change { record, unchanged }) = change {
-            self.amend(Amendment { record, seen: view.record_revision(), epoch: Some(epoch), unchanged }, out);
+            self.send_record_update(
+                Amendment { record, seen: view.record_revision(), epoch: Some(epoch), unchanged },
+                out,
+            );
         }
     }
 
     fn track_positions(&mut self, now: Duration, up: &Up) {
         let Phase::Lead(lead) = &mut self.phase else { return };
         // Also while another replica is synchronous, or the lost one could never replace it.
-        let unmarked =
-            |lost: &&mut LostReplica| lost.mark.is_none() && now.saturating_sub(lost.since) >= LOST_MARK_DELAY;
-        for lost in lead.lost.values_mut().filter(unmarked) {
-            lost.mark = Some(up.written.clone());
+        let needs_target = |lost: &&mut LostReplica| {
+            lost.catch_up_target.is_none() && now.saturating_sub(lost.since) >= LOST_TARGET_DELAY
+        };
+        for lost in lead.lost_replicas.values_mut().filter(needs_target) {
+            lost.catch_up_target = Some(up.written.clone());
         }
-        let trail = lead.trail.get_or_insert_with(|| Trail {
+        let lag_window = lead.lag_window.get_or_insert_with(|| LagWindow {
             older: up.written.clone(),
             newer: up.written.clone(),
             since: now,
         });
-        if now.saturating_sub(trail.since) >= LAG_LIMIT {
-            trail.older = std::mem::replace(&mut trail.newer, up.written.clone());
-            trail.since = now;
+        if now.saturating_sub(lag_window.since) >= LAG_LIMIT {
+            lag_window.older = std::mem::replace(&mut lag_window.newer, up.written.clone());
+            lag_window.since = now;
         }
     }
 
     /// Releases commits that the synchronous replica received asynchronously, and therefore never acknowledges. The
     /// server logs at most two waiting commits or commit groups, so no later transaction can trigger an
     /// acknowledgement.
-    fn confirm(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts, out: &mut Vec<Action>) {
+    fn release_waiting_commits(
+        &mut self,
+        now: Duration,
+        record: &Record,
+        up: &Up,
+        view: &EtcdFacts,
+        out: &mut Vec<Action>,
+    ) {
         let [one] = record.sync.as_slice() else { return };
         let acknowledges = |r: &&Report| r.instance == one.instance && r.semi && r.io;
         let report = view.report(&one.host).filter(acknowledges).filter(|r| r.received.covers(&up.written));
@@ -88,34 +99,39 @@ impl Node {
     fn add_first_replica(&mut self, now: Duration, record: &Record, up: &Up, view: &EtcdFacts) -> Option<Change> {
         let candidate = self.candidate(now, record, view);
         let Phase::Lead(lead) = &mut self.phase else { return None };
-        lead.asked = record.wanted.clone().map(|wanted| match lead.asked.take() {
+        lead.requested_replica = record.wanted.clone().map(|wanted| match lead.requested_replica.take() {
             Some((host, since)) if host == wanted => (host, since),
             _ => (wanted, now),
         });
         // With `block`, commits were already waiting, so only the time since this host was asked counts.
-        let over =
-            |asked: Duration, since: Duration| now.saturating_sub(since.max(asked)) >= self.settings.timing.patience;
-        let in_vain = lead.asked.as_ref().is_some_and(|(_, asked)| {
-            lead.stalled.is_some_and(|(since, _)| over(*asked, since))
-                || lead.alone.is_some_and(|since| over(*asked, since))
-                || (!up.semi_primary && now.saturating_sub(*asked) >= CONNECT_TIMEOUT)
+        let over = |requested_at: Duration, since: Duration| {
+            now.saturating_sub(since.max(requested_at)) >= self.settings.timing.patience
+        };
+        let timed_out = lead.requested_replica.as_ref().is_some_and(|(_, requested_at)| {
+            lead.stalled.is_some_and(|(since, _)| over(*requested_at, since))
+                || lead.no_replica_since.is_some_and(|since| over(*requested_at, since))
+                || (!up.semi_primary && now.saturating_sub(*requested_at) >= CONNECT_TIMEOUT)
         });
-        if in_vain {
+        if timed_out {
             // With `block`, writes need a replica, so a delay would not help.
             if self.settings.on_replica_loss == OnReplicaLoss::Degrade {
                 lead.no_adding_before = now + ADD_RETRY_INTERVAL;
             }
-            lead.lost.extend(lead.asked.take().map(|(host, _)| (host, LostReplica { since: now, mark: None })));
+            lead.lost_replicas.extend(
+                lead.requested_replica
+                    .take()
+                    .map(|(host, _)| (host, LostReplica { since: now, catch_up_target: None })),
+            );
             return Some(Record { wanted: None, ..record.clone() }.into());
         }
         if candidate != record.wanted {
-            lead.mark = None;
+            lead.catch_up_target = None;
             return Some(Record { wanted: candidate, ..record.clone() }.into());
         }
         let host = candidate?;
         let report = view.report(&host)?;
         if !(report.semi && up.semi_primary && up.acknowledging > 0) {
-            lead.mark = None;
+            lead.catch_up_target = None;
             return None;
         }
         let member = Member { host, instance: report.instance.clone() };
@@ -123,7 +139,7 @@ impl Node {
             if let Phase::Lead(lead) = &mut self.phase {
                 // The current stall is not this replica's fault.
                 lead.stalled = None;
-                lead.lost.remove(&member.host);
+                lead.lost_replicas.remove(&member.host);
             }
             let record = Record { sync: vec![member], wanted: None, ..record.clone() };
             let unchanged = self.non_acknowledging_reports(&record, view);
@@ -134,19 +150,21 @@ impl Node {
     /// Whether a replica has all writes up to a time when only it and the replicas in the record could acknowledge.
     fn has_all_writes(&mut self, member: &Member, record: &Record, report: &Report, up: &Up, view: &EtcdFacts) -> bool {
         let closed = match &self.admitted {
-            Some(at) if at.value == self.allowed_replicas(record, view) => at.asked,
+            Some(at) if at.value == self.allowed_replicas(record, view) => at.as_of,
             _ => return false,
         };
         // The probe must have started after the other hosts were blocked, with no task since.
         let idle = self.server_idle();
         let seen = self.local.as_ref().and_then(|at| at.since(closed)).is_some() && idle;
         let Phase::Lead(lead) = &mut self.phase else { return false };
-        match &lead.mark {
+        match &lead.catch_up_target {
             // No task is in progress that could turn off the wait for acknowledgements.
-            Some((instance, mark)) if *instance == member.instance => idle && report.received.covers(mark),
+            Some((instance, catch_up_target)) if *instance == member.instance => {
+                idle && report.received.covers(catch_up_target)
+            }
             _ => {
                 if seen {
-                    lead.mark = Some((member.instance.clone(), up.written.clone()));
+                    lead.catch_up_target = Some((member.instance.clone(), up.written.clone()));
                 }
                 false
             }
@@ -174,7 +192,8 @@ impl Node {
         let wanted = self.candidate(now, record, view).filter(|c| *c != one.host);
         if self.is_lost(one, up, view) || (wanted.is_some() && self.is_agent_unresponsive(&one.host)) {
             if let Phase::Lead(lead) = &mut self.phase {
-                let known = lead.lost.insert(one.host.clone(), LostReplica { since: now, mark: None });
+                let known =
+                    lead.lost_replicas.insert(one.host.clone(), LostReplica { since: now, catch_up_target: None });
                 if known.is_none() {
                     lead.losses.add(now, &one.host);
                 }
@@ -182,11 +201,12 @@ impl Node {
             return Some(Record { sync: vec![], wanted, handover: None, ..record.clone() }.into());
         }
         // Writes would wait for it when it is stopped.
-        let relief = if self.avoids(now, &one.host, view) { self.candidate(now, record, view) } else { None };
-        let relief = relief.filter(|host| !self.avoids(now, host, view));
+        let replacement =
+            if self.should_avoid(now, &one.host, view) { self.candidate(now, record, view) } else { None };
+        let replacement = replacement.filter(|host| !self.should_avoid(now, host, view));
         let Phase::Lead(lead) = &mut self.phase else { return None };
-        lead.mark = None;
-        let to = lead.handover.as_ref().map(|h| h.to.clone()).or(relief).filter(|to| *to != one.host);
+        lead.catch_up_target = None;
+        let to = lead.switchover.as_ref().map(|h| h.to.clone()).or(replacement).filter(|to| *to != one.host);
         match to {
             // The replacement enters the record before it acknowledges anything.
             Some(to) => {
@@ -196,7 +216,7 @@ impl Node {
                 let unchanged = self.non_acknowledging_reports(&record, view);
                 Some(Change { record, unchanged })
             }
-            None if record.handover.is_some() && lead.handover.is_none() => {
+            None if record.handover.is_some() && lead.switchover.is_none() => {
                 Some(Record { handover: None, ..record.clone() }.into())
             }
             None => None,
@@ -210,7 +230,7 @@ impl Node {
         if self.is_lost(&stays, up, view) {
             if let Phase::Lead(lead) = &mut self.phase {
                 lead.losses.add(now, &stays.host);
-                lead.lost.insert(stays.host, LostReplica { since: now, mark: None });
+                lead.lost_replicas.insert(stays.host, LostReplica { since: now, catch_up_target: None });
             }
             return Some(Record { sync: vec![], wanted: None, handover: None, ..record.clone() }.into());
         }
@@ -223,7 +243,7 @@ impl Node {
         let report = view.report(&stays.host)?;
         if !(left && report.semi && up.semi_primary && up.acknowledging > 0) {
             if let Phase::Lead(lead) = &mut self.phase {
-                lead.mark = None;
+                lead.catch_up_target = None;
             }
             return None;
         }
@@ -239,23 +259,23 @@ impl Node {
     /// update could succeed without a reply, which would remove the only failover candidate.
     fn is_lost(&self, member: &Member, up: &Up, view: &EtcdFacts) -> bool {
         let Phase::Lead(lead) = &self.phase else { return false };
-        let Some(Observed { asked, .. }) = self.view else { return false };
-        // A server that froze while a commit waited must not cost the replica that could replace it.
-        let observed = self.local.as_ref().map_or(asked, |at| at.asked.min(asked));
+        let Some(Observed { as_of, .. }) = self.view else { return false };
+        // A server that froze while a commit waited must not remove the replica that could replace it.
+        let observed = self.local.as_ref().map_or(as_of, |at| at.as_of.min(as_of));
         let over = |since: Duration| observed.saturating_sub(since) >= self.settings.timing.patience;
         view.report(&member.host).is_none_or(|r| r.instance != member.instance)
             || (up.semi_primary && lead.stalled.is_some_and(|(since, _)| over(since)))
-            || lead.alone.is_some_and(over)
+            || lead.no_replica_since.is_some_and(over)
             || self.obstacle().is_some()
     }
 
     /// Whether a host's agent has stopped reporting. Its server still acknowledges, but no agent could promote it.
     fn is_agent_unresponsive(&self, host: &str) -> bool {
-        let (Phase::Lead(lead), Some(Observed { asked, .. })) = (&self.phase, &self.view) else { return false };
+        let (Phase::Lead(lead), Some(Observed { as_of, .. })) = (&self.phase, &self.view) else { return false };
         // No agent can report while etcd is unreachable or rejects writes.
-        let could_report = lead.since.max(self.reconnected).max(self.report_failed);
-        let silent = |heard: Duration| asked.saturating_sub(heard.max(could_report));
-        self.reports_seen.get(host).is_some_and(|(_, heard)| silent(*heard) > self.settings.timing.report)
+        let could_report = lead.since.max(self.reconnected_at).max(self.report_failed_at);
+        let report_age = |seen_at: Duration| as_of.saturating_sub(seen_at.max(could_report));
+        self.reports_seen.get(host).is_some_and(|(_, seen_at)| report_age(*seen_at) > self.settings.timing.report)
     }
 
     /// The replica to make synchronous: the switchover target or the current candidate if suitable, or else the first
@@ -266,31 +286,32 @@ impl Node {
             return None;
         }
         // The report of a frozen or isolated host does not change, so a lost replica must show progress.
-        let moved = |host: &String, report: &Report| {
-            lead.lost.get(host).is_none_or(|lost| lost.mark.as_ref().is_some_and(|mark| report.received.covers(mark)))
+        let has_progressed = |host: &String, report: &Report| {
+            lead.lost_replicas.get(host).is_none_or(|lost| {
+                lost.catch_up_target.as_ref().is_some_and(|catch_up_target| report.received.covers(catch_up_target))
+            })
         };
         // Each return would pause writes again. With `block`, a bad replica is better than none.
         let keeps_failing = |host: &String| {
-            let sick = lead.losses.count(now, host) >= MAX_LOSSES
-                || (self.impaired.contains(host) && lead.lost.contains_key(host));
-            sick && self.settings.on_replica_loss == OnReplicaLoss::Degrade
+            let is_flapping = lead.losses.count(now, host) >= MAX_LOSSES
+                || (self.impaired.contains(host) && lead.lost_replicas.contains_key(host));
+            is_flapping && self.settings.on_replica_loss == OnReplicaLoss::Degrade
         };
         let fit = |host: &&String| {
-            let near = |r: &Report| self.is_suitable(r) && moved(host, r) && !keeps_failing(host);
+            let near = |r: &Report| self.is_suitable(r) && has_progressed(host, r) && !keeps_failing(host);
             **host != self.me() && self.has_recent_report(now, host) && view.report(host).is_some_and(near)
         };
-        let wished = lead.handover.as_ref().map(|h| &h.to);
-        let known = [wished, record.wanted.as_ref()].into_iter().flatten().find(fit);
-        let rests = |host: &&String| self.avoids(now, host, view);
+        let switchover_target = lead.switchover.as_ref().map(|h| &h.to);
+        let known = [switchover_target, record.wanted.as_ref()].into_iter().flatten().find(fit);
+        let is_avoided = |host: &&String| self.should_avoid(now, host, view);
         let mut others =
-            self.settings.hosts.iter().filter(|h| !rests(h)).chain(self.settings.hosts.iter().filter(rests));
+            self.settings.hosts.iter().filter(|h| !is_avoided(h)).chain(self.settings.hosts.iter().filter(is_avoided));
         known.or_else(|| others.find(fit)).cloned()
     }
 
     /// Whether another replica should be synchronous instead, if there is one.
-    fn avoids(&self, now: Duration, host: &str, view: &EtcdFacts) -> bool {
-        self.is_undependable(host, view)
-            || matches!(&self.phase, Phase::Lead(lead) if lead.stalls.count(now, host) >= 2)
+    fn should_avoid(&self, now: Duration, host: &str, view: &EtcdFacts) -> bool {
+        self.is_unreliable(host, view) || matches!(&self.phase, Phase::Lead(lead) if lead.stalls.count(now, host) >= 2)
     }
 
     /// Whether a host replicates from this one with little lag.
@@ -303,7 +324,7 @@ impl Node {
 
     /// Whether a position is within the lag limit of this host's log.
     pub(super) fn is_within_lag_limit(&self, reached: &Position) -> bool {
-        matches!(&self.phase, Phase::Lead(Lead { trail: Some(trail), .. }) if reached.covers(&trail.older))
+        matches!(&self.phase, Phase::Lead(LeaderState { lag_window: Some(lag_window), .. }) if reached.covers(&lag_window.older))
     }
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use super::{Node, Phase};
 use crate::{Action, BinaryLog, EtcdFacts, Report, Server, Task, Up};
 
-/// An unchanged report is repeated at this interval, as a sign of life.
+/// An unchanged report is repeated at this interval, to show that the agent is alive.
 const UNCHANGED_INTERVAL: Duration = Duration::from_secs(2);
 /// Positions change constantly. They are published at this interval, unless another host is waiting for them.
 const POSITION_INTERVAL: Duration = Duration::from_millis(500);
@@ -13,7 +13,7 @@ const AWAITED_POSITION_INTERVAL: Duration = Duration::from_millis(50);
 
 impl Node {
     pub(super) fn publish_report(&mut self, now: Duration, out: &mut Vec<Action>) {
-        let fresh = self.view.as_ref().is_some_and(|at| at.asked >= self.lanes.store_floor);
+        let fresh = self.view.as_ref().is_some_and(|at| at.as_of >= self.lanes.view_stale_before);
         // etcd drops a write that it forwards to a lost leader, and the lane would stay blocked beyond the election.
         if self.lanes.pending_report.is_some() || now < self.next_report_at || !fresh || !self.has_recent_view(now) {
             return;
@@ -28,10 +28,10 @@ impl Node {
         let Some((report, record)) = self.report(view).filter(|_| self.server_idle()).or_else(repeated) else { return };
         let report = Report { leads, sent: None, challenges: self.challenge(now, view), ..report };
         let before = self.last_report.as_ref();
-        let since = before.map_or(Duration::MAX, |at| now.saturating_sub(at.asked));
+        let since = before.map_or(Duration::MAX, |at| now.saturating_sub(at.as_of));
         let due = match before.map(|at| &at.value) {
-            Some(said) if *said == report => since >= UNCHANGED_INTERVAL,
-            Some(said) if differs_only_in_positions(said, &report) => {
+            Some(previous) if *previous == report => since >= UNCHANGED_INTERVAL,
+            Some(previous) if differs_only_in_positions(previous, &report) => {
                 since >= if self.is_position_awaited(view) { AWAITED_POSITION_INTERVAL } else { POSITION_INTERVAL }
             }
             _ => true,
@@ -41,7 +41,7 @@ impl Node {
             if let Phase::Lead(lead) = &mut self.phase {
                 lead.renewal.heartbeat_due = false;
             }
-            self.lanes.heartbeat = heartbeat.then_some(now);
+            self.lanes.heartbeat_sent = heartbeat.then_some(now);
             self.lanes.pending_report = Some(report.clone());
             out.push(Action::Tell { report: Report { sent: leads.and(Some(now)), ..report }, seen, record });
         }
@@ -64,14 +64,14 @@ impl Node {
             Server::Silent => return None,
         };
         let declared = view.report(self.me()).is_some_and(|r| r.semi && r.instance == up.instance);
-        let asked = self.should_acknowledge(up, view);
-        let semi = up.semi_replica || asked;
+        let required = self.should_acknowledge(up, view);
+        let semi = up.semi_replica || required;
         // A promise to acknowledge counts only as long as the primary still asks for it.
         let guard = (semi && !declared && !up.semi_replica).then(|| view.record_revision());
         let report = Report {
             lineage: self.lineage(),
             stopped_for: self.stopped_for(up, view),
-            rests: self.orders.rest.is_some() || up.log != BinaryLog::Complete,
+            rests: self.orders.stop_requested_at.is_some() || up.log != BinaryLog::Complete,
             watermark: self.watermark(view),
             ..Self::base_report(up, semi)
         };
@@ -99,14 +99,14 @@ impl Node {
         let Some(record) = view.known() else { return false };
         let owner = view.leader.as_ref().filter(|l| l.epoch == record.epoch && l.host != self.me());
         let follows = owner.is_some_and(|l| up.source.as_ref().is_some_and(|s| s.host == l.host && s.io && s.sql));
-        follows && matches!(self.phase, Phase::Follow { .. }) && self.asked_to_acknowledge(record, up, view)
+        follows && matches!(self.phase, Phase::Follow { .. }) && self.record_requires_acks(record, up, view)
     }
 
     /// The epoch that this host has stopped receiving for.
     fn stopped_for(&self, up: &Up, view: &EtcdFacts) -> Option<u64> {
         let leader = view.leader.as_ref()?;
         let promoted = view.known().is_some_and(|r| r.epoch != leader.epoch && r.primary.host != leader.host);
-        let stopped = up.source.as_ref().is_none_or(|s| !s.io) && !matches!(self.lanes.server, Some(Task::StartIo));
+        let stopped = up.source.as_ref().is_none_or(|s| !s.io) && !matches!(self.lanes.task, Some(Task::StartIo));
         (promoted && stopped && leader.host != self.me()).then_some(leader.epoch)
     }
 

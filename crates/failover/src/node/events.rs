@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::{Lead, Lease, Node, Observed, Phase, StoreWork};
+use super::{EtcdWrite, LeaderState, Lease, Node, Observed, Phase};
 use crate::{Action, Ended, Event, Leader, Order, Server, Stored, Task};
 
 /// The delay after a failed start or copy.
@@ -10,18 +10,19 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(3);
 /// The delay after a failed report. A rejected write would be rejected again until etcd has been read.
 const REPORT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 /// Reads of etcd that are further apart were interrupted by an outage.
-const INTERRUPTION: Duration = Duration::from_secs(1);
+const ETCD_OUTAGE_GAP: Duration = Duration::from_secs(1);
 
 impl Node {
     pub(super) fn apply_event(&mut self, now: Duration, event: Event, out: &mut Vec<Action>) {
         match event {
             Event::Tick => {}
-            Event::Resting(hosts) => self.resting = hosts,
+            Event::Resting(hosts) => self.in_maintenance = hosts,
             Event::Impaired(hosts) => self.impaired = hosts,
-            Event::PeersAnswered { sent, confirmed } => self.peers_answered(now, sent, &confirmed, out),
-            Event::EtcdFacts { view, asked } => self.take_etcd_facts(now, view, asked, out),
+            Event::PeersAnswered { sent, confirmed } => self.on_peer_confirmations(now, sent, &confirmed, out),
+            Event::EtcdFacts { view, asked } => self.on_etcd_facts(now, view, asked, out),
             Event::ServerFacts { local, asked } => {
-                if self.local.as_ref().is_some_and(|at| at.asked > asked) {
+                // Replies can arrive out of order.
+                if self.local.as_ref().is_some_and(|at| at.as_of > asked) {
                     return;
                 }
                 match local.server {
@@ -31,34 +32,35 @@ impl Node {
                 if local.busy {
                     self.busy_at = now;
                 }
-                self.orders.rest = self.orders.rest.filter(|_| local.server != Server::Stopped);
-                self.local = Some(Observed { value: local, asked });
+                self.orders.stop_requested_at =
+                    self.orders.stop_requested_at.filter(|_| local.server != Server::Stopped);
+                self.local = Some(Observed { value: local, as_of: asked });
             }
-            Event::Claimed { stored, sent } if self.lanes.store == Some(StoreWork::Reacquire) => {
-                self.reacquired(now, stored, sent, out);
+            Event::Claimed { stored, sent } if self.lanes.etcd_write == Some(EtcdWrite::Reacquire) => {
+                self.on_reacquire_result(now, stored, sent, out);
             }
-            Event::Claimed { stored, sent } => self.claimed(now, stored, sent, out),
+            Event::Claimed { stored, sent } => self.on_claim_result(now, stored, sent, out),
             Event::Renewed { sent } => {
-                self.lanes.renewal = false;
-                self.kept_alive(sent, out);
+                self.lanes.renewing = false;
+                self.on_keep_alive(sent, out);
             }
             Event::NotRenewed { gone } => {
-                self.lanes.renewal = false;
+                self.lanes.renewing = false;
                 if gone && matches!(self.phase, Phase::Lead(_)) && !self.may_reacquire(now) {
                     self.lose_lease("lease-gone", false, now, out);
                 } else if let Phase::Lead(lead) = &mut self.phase {
                     lead.renew_at = now + self.settings.timing.renew / 5;
                 }
             }
-            Event::Amended(stored) => self.amended(now, stored),
+            Event::Amended(stored) => self.on_record_update_result(now, stored),
             Event::Told(stored) => {
                 let published_report = self.lanes.pending_report.take().filter(|_| matches!(stored, Stored::Done(_)));
-                self.heartbeat_ended(now, published_report.is_some(), out);
+                self.on_heartbeat_result(now, published_report.is_some(), out);
                 if published_report.is_none() {
-                    (self.next_report_at, self.report_failed) = (now + REPORT_RETRY_INTERVAL, now);
+                    (self.next_report_at, self.report_failed_at) = (now + REPORT_RETRY_INTERVAL, now);
                 }
                 if let (Stored::Done(revision), Some(report)) = (stored, published_report) {
-                    self.last_report = Some(Observed { value: report.clone(), asked: now });
+                    self.last_report = Some(Observed { value: report.clone(), as_of: now });
                     let me = self.settings.me.clone();
                     if let Some(at) = &mut self.view
                         && at.value.reports.get(&me).is_none_or(|(_, known)| *known < revision)
@@ -68,24 +70,24 @@ impl Node {
                 }
             }
             Event::Released => {
-                self.lanes.store = None;
-                self.lanes.store_floor = now;
+                self.lanes.etcd_write = None;
+                self.lanes.view_stale_before = now;
             }
             Event::Killed => {
                 self.lanes.killing = false;
-                self.lanes.server_floor = now;
+                self.lanes.probe_stale_before = now;
                 self.unresponsive_since = None;
                 if let Some(at) = &mut self.local {
                     at.value.server = Server::Stopped;
-                    at.asked = now;
+                    at.as_of = now;
                 }
             }
             Event::Served { task, ended } => {
                 let done = ended == Ended::Done;
-                self.lanes.server = None;
-                self.lanes.server_floor = now;
+                self.lanes.task = None;
+                self.lanes.probe_stale_before = now;
                 if matches!(task, Task::Follow(_) | Task::Rebuild(_)) {
-                    let lineage = self.lanes.copying.take();
+                    let lineage = self.lanes.copy_lineage.take();
                     self.lineage = if done { lineage } else { self.lineage };
                 }
                 if matches!(task, Task::Start(_)) || (matches!(task, Task::Rebuild(_)) && done) {
@@ -105,8 +107,8 @@ impl Node {
                         }
                     }
                     Task::Quiesce if done => {
-                        if let Phase::Lead(Lead { handover: Some(handover), .. }) = &mut self.phase {
-                            handover.quiesced = Some(now);
+                        if let Phase::Lead(LeaderState { switchover: Some(switchover), .. }) = &mut self.phase {
+                            switchover.quiesced_at = Some(now);
                         }
                     }
                     _ => {}
@@ -114,14 +116,14 @@ impl Node {
             }
             Event::Admitted(hosts) => {
                 self.lanes.admitting = false;
-                self.admitted = Some(Observed { value: hosts, asked: now });
+                self.admitted = Some(Observed { value: hosts, as_of: now });
             }
             Event::Ordered(order) => {
-                self.orders.given = now;
+                self.orders.received_at = now;
                 match order {
-                    Order::Found => self.orders.found = true,
+                    Order::Found => self.orders.bootstrap = true,
                     Order::Force => self.orders.force = true,
-                    Order::Rest => self.orders.rest = self.orders.rest.or(Some(now)),
+                    Order::Rest => self.orders.stop_requested_at = self.orders.stop_requested_at.or(Some(now)),
                     Order::Pause(paused) => self.orders.pause = self.own_record().and(Some(paused)),
                     Order::Rebuild => self.orders.rebuild = true,
                     // A host without the lease drops the order, so that it does not switch over after a later
@@ -134,36 +136,37 @@ impl Node {
         }
     }
 
-    fn take_etcd_facts(&mut self, now: Duration, view: crate::EtcdFacts, asked: Duration, out: &mut Vec<Action>) {
+    fn on_etcd_facts(&mut self, now: Duration, view: crate::EtcdFacts, as_of: Duration, out: &mut Vec<Action>) {
         if self.view.as_ref().is_some_and(|at| at.value.revision > view.revision) {
             return;
         }
-        self.first_view.get_or_insert(now);
-        if self.view.as_ref().is_none_or(|previous| now > previous.asked + INTERRUPTION) {
-            self.reconnected = now;
+        self.first_view_at.get_or_insert(now);
+        if self.view.as_ref().is_none_or(|previous| now > previous.as_of + ETCD_OUTAGE_GAP) {
+            self.reconnected_at = now;
         }
-        self.leaderless_since = if view.leader.is_some() { None } else { self.leaderless_since.or(Some(asked)) };
+        self.leaderless_since = if view.leader.is_some() { None } else { self.leaderless_since.or(Some(as_of)) };
         for (host, (_, revision)) in &view.reports {
-            let heard = self.reports_seen.entry(host.clone()).or_insert((*revision, now));
-            if heard.0 != *revision {
-                *heard = (*revision, now);
+            let last_seen = self.reports_seen.entry(host.clone()).or_insert((*revision, now));
+            if last_seen.0 != *revision {
+                *last_seen = (*revision, now);
             }
         }
         self.observe_heartbeat(now, &view);
         if let Phase::Lead(lead) = &self.phase
             && view.leader.as_ref().is_some_and(|leader| leader.epoch == lead.lease.epoch)
         {
-            self.extend_by_read(&view, asked, out);
+            self.extend_by_read(&view, as_of, out);
         }
-        self.view = Some(Observed { value: view, asked });
+        self.view = Some(Observed { value: view, as_of });
     }
 
-    fn claimed(&mut self, now: Duration, stored: Stored, sent: Duration, out: &mut Vec<Action>) {
-        self.lanes.store = None;
+    /// The lease is counted from when the claim was sent, which is no later than its start in etcd.
+    fn on_claim_result(&mut self, now: Duration, stored: Stored, sent: Duration, out: &mut Vec<Action>) {
+        self.lanes.etcd_write = None;
         let Stored::Done(epoch) = stored else {
             // If the claim succeeded without a reply, a later view shows this host as the leader, and it releases that
             // key.
-            self.lanes.store_floor = now;
+            self.lanes.view_stale_before = now;
             self.phase = Phase::Follow { waits: None };
             return;
         };
@@ -174,10 +177,10 @@ impl Node {
             at.value.revision = at.value.revision.max(epoch);
         }
         self.leaderless_since = None;
-        self.orders.found = false;
+        self.orders.bootstrap = false;
         self.orders.force = false;
-        self.lanes.heartbeat = None;
-        self.phase = Phase::Lead(Lead::new(lease, now));
+        self.lanes.heartbeat_sent = None;
+        self.phase = Phase::Lead(LeaderState::new(lease, now));
         // From now on, the lease determines client access.
         if self.client_port.read_until.take().is_some() {
             out.push(Action::Shut);
@@ -185,22 +188,23 @@ impl Node {
         out.push(Action::Keep(Some(lease)));
     }
 
-    fn amended(&mut self, now: Duration, stored: Stored) {
-        let work = self.lanes.store.take();
+    /// A committed update is applied to the view at once. Otherwise, decisions wait for a new read of etcd.
+    fn on_record_update_result(&mut self, now: Duration, stored: Stored) {
+        let work = self.lanes.etcd_write.take();
         match (stored, work, &mut self.view) {
-            (Stored::Done(revision), Some(StoreWork::Amend(amendment)), Some(at)) => {
+            (Stored::Done(revision), Some(EtcdWrite::Amend(amendment)), Some(at)) => {
                 at.value.revision = at.value.revision.max(revision);
-                self.lanes.settled = Some(revision);
+                self.lanes.settled_revision = Some(revision);
                 if amendment.record.primary.host == self.settings.me {
                     self.lineage = Some(amendment.record.lineage);
                 }
                 at.value.record = Some((amendment.record, revision));
             }
             (Stored::Unknown, ..) => {
-                self.lanes.settled = None;
-                self.lanes.store_floor = now;
+                self.lanes.settled_revision = None;
+                self.lanes.view_stale_before = now;
             }
-            _ => self.lanes.store_floor = now,
+            _ => self.lanes.view_stale_before = now,
         }
     }
 }
