@@ -12,6 +12,9 @@ use crate::file_source::FileSource;
 use crate::template::{Template, Variable};
 use crate::types::{Cluster, HostName, SecretSource};
 
+/// The default of [`Run::start_s`].
+pub(crate) const START_S: u32 = 60;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Service {
     /// Unique in the file; a DNS label.

@@ -6,8 +6,8 @@
 
 use std::net::Ipv4Addr;
 
-use super::database::{MAX_NAME, MAX_USER, RESERVED_SCHEMAS, SYSTEM_USERS};
-use super::platform::unknown;
+use super::fields::unknown;
+use super::names::{MAX_NAME, MAX_USER, RESERVED_SCHEMAS, SYSTEM_USERS};
 use super::{Findings, names, ssh};
 use crate::types::{Account, AccountGrant, Schema};
 use crate::yaml::At;

@@ -1,6 +1,6 @@
 //! TLS from the gateways to a service: the name and the CAs by which its certificate is verified.
 
-use super::services::{made_of, only_with};
+use super::fields::{made_of, only_with};
 use super::{Findings, names};
 use crate::service::{BackendTls, BackendTrust};
 use crate::yaml::At;

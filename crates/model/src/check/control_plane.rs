@@ -4,7 +4,7 @@
 
 use serde::Deserialize;
 
-use super::kubernetes::without_password;
+use super::urls::without_password;
 use super::{Findings, backend_tls};
 use crate::control_plane::{Audit, ComponentSettings, ControlPlane, Oidc};
 use crate::kubernetes::Kubernetes;

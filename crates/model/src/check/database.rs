@@ -3,7 +3,8 @@
 use std::collections::BTreeMap;
 
 use super::hosts::{Checked, count_after_replacements};
-use super::{Findings, accounts, backup, names, paths, platform, quorum, settings, ssh};
+use super::names::{MAX_NAME, MAX_USER, RESERVED_SCHEMAS, SYSTEM_USERS};
+use super::{Findings, accounts, backup, fields, names, paths, quorum, settings, ssh};
 use crate::charset::Charset;
 use crate::database_tls::{DatabaseTls, DatabaseTlsMode};
 use crate::problem::Problem;
@@ -11,7 +12,6 @@ use crate::types::{
     DATABASE_PORT, Database, DatabaseMode, Durability, Galera, HostName, OnReplicaLoss, Replication, Role, Schema,
     Timing, server_id,
 };
-use crate::types::{OWN_SCHEMA, SYSTEM_SCHEMAS};
 use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
@@ -20,16 +20,6 @@ const GCACHE_MIB: u32 = 128;
 const MAX_CONNECTIONS: u32 = 500;
 /// Equals the agent's default.
 const MAX_LAG_S: u32 = 10;
-/// MariaDB's limits for identifiers and account names, in characters.
-pub(super) const MAX_NAME: usize = 64;
-pub(super) const MAX_USER: usize = 80;
-/// Names that MariaDB or Quorate reserves.
-pub(super) const RESERVED_SCHEMAS: [&str; 6] = {
-    let [a, b, c, d] = SYSTEM_SCHEMAS;
-    [a, b, c, d, "test", OWN_SCHEMA]
-};
-pub(super) const SYSTEM_USERS: [&str; 8] =
-    ["root", "mysql", "mariadb", "public", "quorate", "quorate-maxscale", "quorate-installer", "quorate_checksum"];
 
 pub(super) fn check(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Database> {
     let raw = &at.value;
@@ -179,29 +169,11 @@ fn replication(raw: &raw::Replication, found: &mut Findings) -> Replication {
         number("maxConnections", raw.max_connections.as_ref(), MAX_CONNECTIONS, 10, 100_000),
         number("maxLagSeconds", raw.max_lag_seconds.as_ref(), MAX_LAG_S, 1, 86_400),
     );
-    let timing = choice("timing", raw.timing.as_ref(), &Timing::ALL, Timing::word, found);
+    let timing = fields::choice("timing", raw.timing.as_ref(), &Timing::ALL, Timing::word, found);
     let on_replica_loss =
-        choice("onReplicaLoss", raw.on_replica_loss.as_ref(), &OnReplicaLoss::ALL, OnReplicaLoss::word, found);
-    let durability = choice("durability", raw.durability.as_ref(), &Durability::ALL, Durability::word, found);
+        fields::choice("onReplicaLoss", raw.on_replica_loss.as_ref(), &OnReplicaLoss::ALL, OnReplicaLoss::word, found);
+    let durability = fields::choice("durability", raw.durability.as_ref(), &Durability::ALL, Durability::word, found);
     Replication { buffer_pool_mib, max_connections, timing, on_replica_loss, durability, max_lag_s }
-}
-
-/// Parses one of a fixed set of keywords; the default if the key is absent.
-pub(super) fn choice<T: Copy + Default>(
-    key: &str,
-    at: Option<&At<String>>,
-    all: &[T],
-    word: fn(T) -> &'static str,
-    found: &mut Findings,
-) -> T {
-    let Some(at) = at else { return T::default() };
-    all.iter().copied().find(|c| word(*c) == at.value).unwrap_or_else(|| {
-        let words: Vec<_> = all.iter().map(|c| word(*c)).collect();
-        let finding = codes::UNKNOWN_CHOICE.at(at.span).arg("key", key).arg("value", &at.value);
-        let nearest = suggest::nearest(&at.value, words.iter().copied()).unwrap_or("none");
-        found.add(finding.arg("nearest", nearest).arg("expected", words.join(", ")));
-        T::default()
-    })
 }
 
 fn galera(raw: &raw::Galera, found: &mut Findings) -> Galera {
@@ -233,7 +205,8 @@ fn external(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseMode {
 }
 
 fn external_tls(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseTls {
-    let mode = raw.tls.as_ref().map(|at| choice("tls", Some(at), &DatabaseTlsMode::ALL, DatabaseTlsMode::word, found));
+    let mode =
+        raw.tls.as_ref().map(|at| fields::choice("tls", Some(at), &DatabaseTlsMode::ALL, DatabaseTlsMode::word, found));
     let tls = DatabaseTls::new(mode, raw.ca_file.as_ref().map(|at| paths::local_path(at, found)));
     // An unknown mode has been reported already.
     if let (None, Some(at), Some(mode)) = (&tls, &raw.tls, mode)
@@ -280,7 +253,7 @@ fn charset(at: &At<String>, found: &mut Findings) -> Option<Charset> {
     let charset = Charset::from_word(word);
     if charset.is_none() {
         let words: Vec<&str> = Charset::ALL.into_iter().map(Charset::word).collect();
-        platform::unknown(codes::UNKNOWN_CHARSET, "charset", at, &words, found);
+        fields::unknown(codes::UNKNOWN_CHARSET, "charset", at, &words, found);
     }
     charset
 }

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use super::hosts::Checked as Host;
+use super::hosts::{self, Checked as Host};
 use super::networks::Checked as Network;
-use super::{Findings, front, names, owners, platform, routes, vips};
+use super::{Findings, fields, front, names, owners, routes, vips};
 use crate::platform::bootstrap_ports;
 use crate::problem::Code;
 use crate::types::{
@@ -121,7 +121,7 @@ fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Optio
     let at = raw.through.as_ref()?;
     let Some(through) = Through::from_word(&at.value) else {
         let words: Vec<&str> = Through::ALL.into_iter().map(Through::word).collect();
-        platform::unknown(codes::UNKNOWN_THROUGH, "through", at, &words, found);
+        fields::unknown(codes::UNKNOWN_THROUGH, "through", at, &words, found);
         return None;
     };
     let name = raw.name.value.as_str();
@@ -165,7 +165,7 @@ fn one_host(raw: &raw::Endpoint, at: &At<String>, spec: &raw::Spec, hosts: &[Hos
         _ if owners::is_bootstrap(raw, spec) || owners::is_pair(raw, spec) => &[Role::Bootstrap],
         _ => &[],
     };
-    let Some(host) = platform::host(at, hosts, found) else { return };
+    let Some(host) = hosts::lookup(at, hosts, found) else { return };
     if !roles.is_empty() && !host.has_any(roles) && !host.roles_unclear {
         let finding = codes::ENDPOINT_HOST_ROLE.at(at.span).related(host.raw.roles.span, host.name());
         let finding = finding.arg("host", host.name()).arg("endpoint", &raw.name.value);

@@ -5,14 +5,16 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 
+use super::Findings;
+use super::fields::only_with;
 use super::hosts::Checked;
-use super::services::{named, only_with};
+use super::services::named;
 use super::singleton::SingletonChecker;
-use super::{Findings, run};
 use crate::capability::Capability;
 use crate::places::NFS_PORT;
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Span;
+use crate::service::START_S;
 use crate::service::{Health, Program, Run, Service, ServicePlace};
 use crate::storage::Storage;
 use crate::types::{HostName, Role};
@@ -49,7 +51,7 @@ pub(super) fn check(
         uid: None,
         entrypoint: None,
         time_zone: None,
-        start_s: run::START_S,
+        start_s: START_S,
         drain_s: 0,
         spare_port: None,
         storage: true,

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::run::is_path;
-use super::services::{made_of, value};
+use super::fields::{made_of, value};
+use super::paths::is_path;
 use super::{Findings, paths};
 use crate::file_source::{FileSource, SourceContents};
 use crate::raw::{self, FileEntry, FileValue};

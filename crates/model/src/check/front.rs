@@ -3,10 +3,9 @@
 use std::net::IpAddr;
 use std::path::PathBuf;
 
+use super::fields::{count, only_with, unknown};
 use super::hosts::Checked as Host;
-use super::platform::unknown;
-use super::services::{count, only_with};
-use super::{Findings, database, paths};
+use super::{Findings, fields, paths};
 use crate::front::{Lvs, Scheduler, Tls};
 use crate::problem::Span;
 use crate::types::{DATABASE, DATABASE_READ, Endpoint, EndpointKind, Owner, PLATFORM, Role, Through};
@@ -91,7 +90,7 @@ pub(super) fn lvs(
     });
     let persistence = raw.persistence_seconds.as_ref();
     Some(Lvs {
-        scheduler: database::choice("scheduler", raw.scheduler.as_ref(), &Scheduler::ALL, Scheduler::word, found),
+        scheduler: fields::choice("scheduler", raw.scheduler.as_ref(), &Scheduler::ALL, Scheduler::word, found),
         persistence_s: persistence.and_then(|at| found.number("persistenceSeconds", at, 0, 2_678_400)).unwrap_or(0),
         weights,
         sorry: sorry.map(|address| (address, quorum.unwrap_or(1))),

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
+use super::fields::unknown;
 use super::networks::{self, Checked as Network};
-use super::{Findings, availability, domains, names, node_labels, service_addresses, ssh};
+use super::{Findings, availability, domains, names, node_labels, ssh};
 use crate::availability::Availability;
 use crate::problem::Span;
 use crate::types::{Host, HostName, Respelled, Role, Ssh};
@@ -103,7 +104,6 @@ pub(super) fn check<'a>(
     names::unique("host", raw.value.iter().map(|h| &h.name), found);
     let hosts: Vec<_> = raw.value.iter().map(|h| host(h, &common, networks, found)).collect();
     duplicates(&hosts, found);
-    service_addresses::check(&hosts, networks, found);
     hosts
 }
 
@@ -112,9 +112,9 @@ fn host<'a>(raw: &'a raw::Host, common: &ssh::Layer, networks: &[Network<'_>], f
     if names::is_local(&raw.name.value) {
         found.add(codes::NAME_IS_LOCAL.at(raw.name.span).arg("name", &raw.name.value));
     }
-    let address = address(&raw.address, found);
+    let address = networks::address(&raw.address, found);
     if let Some(address) = address {
-        inside(raw, (address, raw.address.span), networks, found);
+        networks::inside(raw, (address, raw.address.span), networks, found);
     }
     let (roles, roles_unclear) = roles(raw, found);
     domains::check(raw, found);
@@ -125,43 +125,14 @@ fn host<'a>(raw: &'a raw::Host, common: &ssh::Layer, networks: &[Network<'_>], f
     Checked {
         raw,
         address,
-        external: raw.external_address.as_ref().and_then(|a| self::address(a, found)),
-        service_addresses: service_addresses::read(raw, networks, found),
+        external: raw.external_address.as_ref().and_then(|a| networks::address(a, found)),
+        service_addresses: service_addresses(raw, networks, found),
         roles,
         roles_unclear,
         labels: node_labels::labels(raw, found),
         taints: node_labels::taints(raw, found),
         ssh: own.over(common).finish(),
         availability: raw.availability.as_ref().and_then(|a| availability::check(a, found)),
-    }
-}
-
-pub(super) fn address(at: &At<String>, found: &mut Findings) -> Option<IpAddr> {
-    let address = at.value.parse::<IpAddr>().ok().filter(usable);
-    if address.is_none() {
-        found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
-    }
-    address
-}
-
-/// Whether one machine can have the address and others can reach it there.
-fn usable(address: &IpAddr) -> bool {
-    let broadcast = matches!(address, IpAddr::V4(v4) if v4.is_broadcast());
-    !(address.is_loopback() || address.is_unspecified() || address.is_multicast() || broadcast)
-}
-
-pub(super) fn inside(raw: &raw::Host, (address, span): (IpAddr, Span), networks: &[Network<'_>], found: &mut Findings) {
-    match networks::containing(networks, address) {
-        Some(Network { raw: network, cidr: Some(cidr) }) if networks::reserved(*cidr, address) => {
-            let finding = codes::ADDRESS_RESERVED.at(span).related(network.cidr.span, &network.name.value);
-            found.add(finding.arg("address", address).arg("network", cidr));
-        }
-        Some(_) => {}
-        None if networks::all_known(networks) => {
-            let finding = codes::ADDRESS_OUTSIDE.at(span).arg("host", &raw.name.value);
-            found.add(finding.arg("address", address).arg("networks", networks::list(networks)));
-        }
-        None => {}
     }
 }
 
@@ -210,4 +181,36 @@ fn duplicates(hosts: &[Checked<'_>], found: &mut Findings) {
             }
         }
     }
+}
+
+/// The service addresses of one host that could be read, each with its position.
+fn service_addresses(raw: &raw::Host, networks: &[Network<'_>], found: &mut Findings) -> Vec<(IpAddr, Span)> {
+    let mut addresses: Vec<(IpAddr, Span)> = Vec::new();
+    for at in &raw.service_addresses {
+        let Some(address) = networks::address(at, found) else { continue };
+        networks::inside(raw, (address, at.span), networks, found);
+        if let Some(Network { raw: network, cidr: Some(cidr) }) = networks::containing(networks, address)
+            && addresses.iter().any(|(earlier, _)| cidr.contains(earlier))
+        {
+            let finding = codes::SERVICE_ADDRESS_TWICE.at(at.span).arg("host", &raw.name.value);
+            found.add(finding.arg("network", &network.name.value));
+            continue;
+        }
+        addresses.push((address, at.span));
+    }
+    addresses
+}
+
+/// The host of that name, or a finding.
+pub(super) fn lookup<'h, 'a>(
+    at: &At<String>,
+    hosts: &'h [Checked<'a>],
+    found: &mut Findings,
+) -> Option<&'h Checked<'a>> {
+    let known = hosts.iter().find(|h| h.name() == at.value);
+    if known.is_none() {
+        let names: Vec<&str> = hosts.iter().map(Checked::name).collect();
+        unknown(codes::UNKNOWN_HOST, "name", at, &names, found);
+    }
+    known
 }

@@ -1,7 +1,7 @@
 //! The HTTP proxy for an S3 store or for hooks.
 
 use super::Findings;
-use super::kubernetes::{is_proxy, without_password};
+use super::urls::{is_proxy, loopback, without_password};
 use crate::codes;
 use crate::yaml::At;
 
@@ -11,6 +11,6 @@ pub(super) fn check(key: &str, at: Option<&At<String>>, found: &mut Findings) ->
     if !is_proxy(url) {
         found.add(codes::BAD_HTTP_PROXY.at(at.span).arg("value", without_password(url)));
     }
-    super::misread::loopback(key, url, found);
+    loopback(key, url, found);
     Some(url.to_owned())
 }

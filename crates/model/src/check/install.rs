@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 
-use super::kubernetes::{is_https_url_or_path, without_password};
+use super::urls::{is_https_url_or_path, without_password};
 use super::{Findings, paths};
 use crate::install::{ChartLocation, Install, ObjectPatch};
 use crate::platform::{Platform, PlatformKind};

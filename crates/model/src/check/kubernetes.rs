@@ -9,6 +9,7 @@ use ipnet::{IpNet, Ipv4Net};
 
 use super::hosts::Checked as Host;
 use super::networks::Checked as Network;
+use super::urls::{is_host, is_https_url_or_path, is_proxy, is_repository, without_password};
 use super::{Findings, backup, kubelet, names, paths};
 use crate::kubernetes::{Kubernetes, NetworkPlugin};
 use crate::manifest::Manifest;
@@ -209,22 +210,6 @@ fn is_usable(net: Ipv4Net) -> bool {
     !matches!(net.network().octets(), [0 | 127 | 224.., ..] | [169, 254, ..])
 }
 
-/// An HTTPS URL without credentials, or an absolute path on the hosts.
-pub(super) fn is_https_url_or_path(text: &str) -> bool {
-    let rest = text.strip_prefix("https://").filter(|rest| !rest.contains(['@', '?', ' '])).or(text.strip_prefix('/'));
-    rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(char::is_control))
-}
-
-pub(super) fn without_password(value: &str) -> String {
-    value.rsplit_once('@').map_or_else(|| value.to_owned(), |(_, rest)| format!("***@{rest}"))
-}
-
-/// A proxy URL must not contain a password, because every user on a node can read it.
-pub(super) fn is_proxy(text: &str) -> bool {
-    let place = text.strip_prefix("http://").and_then(|rest| rest.split_once(':'));
-    place.is_some_and(|(host, port)| is_host(host) && port.parse::<std::num::NonZeroU16>().is_ok())
-}
-
 /// Without a password, like the proxy.
 fn is_mirror(text: &str) -> bool {
     text.strip_prefix("https://").or(text.strip_prefix("http://")).is_some_and(is_repository)
@@ -234,22 +219,10 @@ fn is_exemption(text: &str) -> bool {
     text.parse::<Ipv4Net>().is_ok() || is_host(text.trim_start_matches(['*', '.']))
 }
 
-fn is_host(text: &str) -> bool {
-    names::is_dns_name(text) || text.parse::<std::net::Ipv4Addr>().is_ok()
-}
-
 /// Whether etcd or another Kubernetes component uses the port.
 fn is_reserved_port(port: u16) -> bool {
     crate::ETCD_PORTS.into_iter().chain(KUBE_ETCD_PORTS).chain([KUBE_BALANCER_PORT]).any(|taken| taken == port)
         || (KUBELET_HEALTH_PORT..=Kubernetes::SCHEDULER_PORT).contains(&port)
-}
-
-pub(super) fn is_repository(text: &str) -> bool {
-    let (registry, path) = text.split_once('/').unwrap_or((text, ""));
-    let (name, port) = registry.split_once(':').unwrap_or((registry, "443"));
-    let plain = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"._-/".contains(&b);
-    // containerd reads a first component without a dot or a port as a path on Docker Hub.
-    is_host(name) && registry.contains(['.', ':']) && port.parse::<u16>().is_ok() && path.bytes().all(plain)
 }
 
 /// A volume needs the same path on all nodes. The node daemon, which creates volumes, cannot see home directories.
@@ -286,4 +259,14 @@ fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Conte
         ("crowded", if bridge { subnets.len() } else { 1 << (24 - kubernetes.pods.prefix_len()) } < nodes.len()),
     ];
     reasons.into_iter().find_map(|(why, holds)| holds.then_some(why))
+}
+
+/// Refuses labels and taints that would have no effect. `platform`: set if Quorate deploys its Kubernetes.
+pub(super) fn require_nodes(hosts: &[Host<'_>], platform: Option<Platform>, found: &mut Findings) {
+    let is_node = |host: &&Host<'_>| platform.is_some() && host.has_any(&Kubernetes::node_roles(platform));
+    for host in hosts.iter().filter(|host| !host.roles_unclear && !is_node(host)) {
+        if let Some(at) = host.raw.labels.values().chain(&host.raw.taints).next() {
+            found.add(codes::NOT_A_NODE.at(at.span).arg("host", host.name()));
+        }
+    }
 }

@@ -1,10 +1,10 @@
 //! Warnings for input that is valid but probably does not do what its author expects. They name keys and never quote a
 //! value that could be a secret.
 
-use std::net::Ipv4Addr;
 use std::path::Path;
 
-use super::services::made_of;
+use super::fields::made_of;
+use super::urls::loopback;
 use super::{Findings, zones};
 use crate::raw;
 use crate::types::Role;
@@ -67,15 +67,6 @@ fn roles(spec: &raw::Spec, found: &mut Findings) {
         if assigned && !of_services.any(|at| at.value == role) {
             found.warn("role-unused", &[("role", role)]);
         }
-    }
-}
-
-/// Warns about a URL that the hosts connect to, but that probably refers to the operator's machine.
-pub(super) fn loopback(key: &str, url: &str, found: &mut Findings) {
-    let host = url.split_once("://").and_then(|(_, rest)| rest.split([':', '/']).next()).unwrap_or_default();
-    let is_local = host.parse::<Ipv4Addr>().is_ok_and(|address| address.is_loopback() || address.is_unspecified());
-    if is_local || host.eq_ignore_ascii_case("localhost") {
-        found.warn("loopback", &[("key", key), ("host", host)]);
     }
 }
 

@@ -14,6 +14,7 @@ mod database;
 mod domains;
 mod endpoints;
 mod export;
+mod fields;
 mod files;
 mod files_backup;
 mod front;
@@ -37,12 +38,14 @@ mod registry;
 mod routes;
 mod run;
 mod service_addresses;
+mod service_context;
 mod services;
 mod settings;
 mod singleton;
 mod ssh;
 mod storage;
 mod time;
+mod urls;
 mod vips;
 mod zones;
 
@@ -148,6 +151,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let spec = &file.spec;
     let networks = networks::check(&spec.networks, &mut found);
     let hosts = hosts::check(&spec.hosts, spec.ssh.as_ref(), &networks, &mut found);
+    service_addresses::check(&hosts, &networks, &mut found);
     quorum::check(&spec.hosts, spec.database.as_ref(), &hosts, &mut found);
     let mut database = spec.database.as_ref().and_then(|d| database::check(d, &hosts, &mut found));
     let platform = platform::check(spec, &hosts, &mut found);
@@ -155,7 +159,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, platform, for_pods, &mut found));
     let availability = spec.availability.as_ref().map(|a| availability::for_all(a, &mut found)).unwrap_or_default();
     let mut endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
-    let context = services::Context { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };
+    let context = service_context::Context { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };
     let mut services = services::check(context, &mut found);
     if storage.is_some() == spec.storage.is_some() {
         storage::users(&mut services, &spec.services, storage.as_ref(), &mut found);
@@ -164,7 +168,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
         let requested = spec.storage.as_ref().and_then(|at| at.value.export.as_ref());
         services.extend(requested.and_then(|at| export::check(at, &mut singletons, platform, &mut found)));
     }
-    let firewall = database::choice("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
+    let firewall = fields::choice("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
@@ -181,7 +185,7 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let requested =
         spec.platform.as_ref().zip(platform).and_then(|(at, it)| kubernetes::check(at, it, context, &mut found));
     if found.problems.is_empty() {
-        node_labels::require_nodes(&hosts, platform.filter(|_| requested.is_some()), &mut found);
+        kubernetes::require_nodes(&hosts, platform.filter(|_| requested.is_some()), &mut found);
     }
     let (mut kubernetes, kubernetes_lacks) =
         requested.map_or((None, None), |it| (it.clone().ok(), it.err().map(str::to_owned)));

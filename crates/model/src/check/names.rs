@@ -7,8 +7,19 @@ use super::Findings;
 use crate::codes;
 use crate::problem::Code;
 use crate::typed::character::{has_lost_characters, is_invisible};
-use crate::types::Doubt;
+use crate::types::{Doubt, OWN_SCHEMA, SYSTEM_SCHEMAS};
 use crate::yaml::At;
+
+/// MariaDB's limits for identifiers and account names, in characters.
+pub(super) const MAX_NAME: usize = 64;
+pub(super) const MAX_USER: usize = 80;
+/// Names that MariaDB or Quorate reserves.
+pub(super) const RESERVED_SCHEMAS: [&str; 6] = {
+    let [a, b, c, d] = SYSTEM_SCHEMAS;
+    [a, b, c, d, "test", OWN_SCHEMA]
+};
+pub(super) const SYSTEM_USERS: [&str; 8] =
+    ["root", "mysql", "mariadb", "public", "quorate", "quorate-maxscale", "quorate-installer", "quorate_checksum"];
 
 /// A DNS label (RFC 1123, in lower case): names of hosts end up in host names, certificates and file names.
 pub(super) fn is_label(name: &str) -> bool {

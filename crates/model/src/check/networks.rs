@@ -6,6 +6,7 @@ use ipnet::IpNet;
 
 use super::{Findings, names};
 use crate::codes;
+use crate::problem::Span;
 use crate::raw;
 use crate::types::Network;
 use crate::yaml::At;
@@ -82,5 +83,34 @@ pub(super) fn reserved(cidr: IpNet, address: IpAddr) -> bool {
         IpNet::V4(v4) if v4.prefix_len() < 31 => address == v4.network() || address == v4.broadcast(),
         IpNet::V6(v6) if v6.prefix_len() < 127 => address == v6.network(),
         IpNet::V4(_) | IpNet::V6(_) => false,
+    }
+}
+
+pub(super) fn address(at: &At<String>, found: &mut Findings) -> Option<IpAddr> {
+    let address = at.value.parse::<IpAddr>().ok().filter(usable);
+    if address.is_none() {
+        found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
+    }
+    address
+}
+
+/// Whether one machine can have the address and others can reach it there.
+fn usable(address: &IpAddr) -> bool {
+    let broadcast = matches!(address, IpAddr::V4(v4) if v4.is_broadcast());
+    !(address.is_loopback() || address.is_unspecified() || address.is_multicast() || broadcast)
+}
+
+pub(super) fn inside(raw: &raw::Host, (address, span): (IpAddr, Span), networks: &[Checked<'_>], found: &mut Findings) {
+    match containing(networks, address) {
+        Some(Checked { raw: network, cidr: Some(cidr) }) if reserved(*cidr, address) => {
+            let finding = codes::ADDRESS_RESERVED.at(span).related(network.cidr.span, &network.name.value);
+            found.add(finding.arg("address", address).arg("network", cidr));
+        }
+        Some(_) => {}
+        None if all_known(networks) => {
+            let finding = codes::ADDRESS_OUTSIDE.at(span).arg("host", &raw.name.value);
+            found.add(finding.arg("address", address).arg("networks", list(networks)));
+        }
+        None => {}
     }
 }

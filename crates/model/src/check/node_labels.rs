@@ -2,10 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::hosts::Checked as Host;
 use super::{Findings, names};
-use crate::kubernetes::{Kubernetes, Taint, is_label_value};
-use crate::platform::Platform;
+use crate::kubernetes::{Taint, is_label_value};
 use crate::{codes, raw};
 
 /// Keys that follow from the host's roles, or that the kubelet sets at every start.
@@ -60,14 +58,4 @@ pub(super) fn taints(host: &raw::Host, found: &mut Findings) -> Vec<Taint> {
         }
     }
     taints
-}
-
-/// Refuses labels and taints that would have no effect. `platform`: set if Quorate deploys its Kubernetes.
-pub(super) fn require_nodes(hosts: &[Host<'_>], platform: Option<Platform>, found: &mut Findings) {
-    let is_node = |host: &&Host<'_>| platform.is_some() && host.has_any(&Kubernetes::node_roles(platform));
-    for host in hosts.iter().filter(|host| !host.roles_unclear && !is_node(host)) {
-        if let Some(at) = host.raw.labels.values().chain(&host.raw.taints).next() {
-            found.add(codes::NOT_A_NODE.at(at.span).arg("host", host.name()));
-        }
-    }
 }

@@ -1,6 +1,6 @@
 //! The `upstream` and `registries` keys of Kubernetes.
 
-use super::kubernetes::{is_https_url_or_path, is_repository, without_password};
+use super::urls::{is_https_url_or_path, is_repository, without_password};
 use super::{Findings, paths, ssh};
 use crate::image_registry::ImageRegistry;
 use crate::service::ServiceAccount;

@@ -1,6 +1,6 @@
 //! Validation of notifications: at least one recipient, and no password in plain text.
 
-use super::{Findings, database, names, ssh};
+use super::{Findings, fields, names, ssh};
 use crate::notify::{Channel, Email, Hook, MailTls, Notify};
 use crate::yaml::At;
 use crate::{codes, raw};
@@ -28,11 +28,7 @@ pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
     channels.extend(raw.email.as_ref().map(|raw| Channel::Email(email(raw, found))));
     let word = |chinese| if chinese { "zh-CN" } else { "en" };
     let proxy = super::http_proxy::check("notify.proxy", raw.proxy.as_ref(), found);
-    Notify {
-        chinese: database::choice("language", raw.language.as_ref(), &[false, true], word, found),
-        proxy,
-        channels,
-    }
+    Notify { chinese: fields::choice("language", raw.language.as_ref(), &[false, true], word, found), proxy, channels }
 }
 
 fn email(raw: &raw::Email, found: &mut Findings) -> Email {
@@ -41,7 +37,7 @@ fn email(raw: &raw::Email, found: &mut Findings) -> Email {
     let tls = match (&raw.tls, &raw.port) {
         // Port 465 always uses implicit TLS.
         (None, Some(port)) if port.value == i64::from(IMPLICIT) => MailTls::Implicit,
-        (tls, _) => database::choice("tls", tls.as_ref(), &MailTls::ALL, MailTls::word, found),
+        (tls, _) => fields::choice("tls", tls.as_ref(), &MailTls::ALL, MailTls::word, found),
     };
     let usual = match tls {
         MailTls::Starttls => 587,

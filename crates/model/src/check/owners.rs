@@ -3,15 +3,15 @@
 use std::net::Ipv4Addr;
 
 use super::hosts::Checked;
-use super::{Findings, database};
+use super::{Findings, fields};
 use crate::platform::PlatformKind;
 use crate::types::{BOOTSTRAP, CONTROL, DATABASE, DATABASE_READ, Owner, Role};
 use crate::{Service, codes, raw};
 
 /// The owners of an endpoint's address and of its ports.
 pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found: &mut Findings) -> (Owner, Owner) {
-    let address = database::choice("by", raw.by.as_ref(), &Owner::ALL, Owner::word, found);
-    let ports = database::choice("portsBy", raw.ports_by.as_ref(), &Owner::ALL, Owner::word, found);
+    let address = fields::choice("by", raw.by.as_ref(), &Owner::ALL, Owner::word, found);
+    let ports = fields::choice("portsBy", raw.ports_by.as_ref(), &Owner::ALL, Owner::word, found);
     let ports = if address == Owner::Platform { address } else { ports };
     let Some(at) = [&raw.by, &raw.ports_by].into_iter().flatten().find(|at| at.value == Owner::Platform.word()) else {
         // Unless a gateway proxies the endpoint, no Quorate component can serve the control plane's ports.
@@ -39,7 +39,7 @@ pub(super) fn etcd_owner(spec: &raw::Spec, hosts: &[Checked<'_>], services: &[Se
     let Some((etcd, at)) = spec.etcd.as_ref().and_then(|etcd| Some((etcd, etcd.by.as_ref()?))) else {
         return Owner::Quorate;
     };
-    let owner = database::choice("by", Some(at), &Owner::ALL, Owner::word, found);
+    let owner = fields::choice("by", Some(at), &Owner::ALL, Owner::word, found);
     let ports = etcd.client_port.is_some() || etcd.peer_port.is_some();
     let against = [
         ("installer", has_kubernetes(spec) || !kind(spec).is_some_and(PlatformKind::uses_etcd)),

@@ -4,6 +4,7 @@
 use std::path::PathBuf;
 
 use super::Findings;
+use super::fields::made_of;
 use crate::codes;
 use crate::problem::Problem;
 use crate::yaml::At;
@@ -40,4 +41,10 @@ pub(super) fn syntax_problem(path: &str, at: &At<String>) -> Option<Problem> {
         let sign = path.chars().next_back().filter(|c| matches!(c, ',' | ';' | '，' | '；' | '、' | '。'))?;
         Some(codes::STRAY_END.at(at.span).arg("sign", sign))
     }
+}
+
+/// An absolute path without special characters, which is safe in unit files and Podman's options.
+pub(super) fn is_path(path: &str) -> bool {
+    let name = |name: &str| made_of(name, "._-+@") && name != "." && name != "..";
+    path.strip_prefix('/').is_some_and(|rest| rest.split('/').all(name))
 }

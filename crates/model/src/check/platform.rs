@@ -1,10 +1,10 @@
 //! Validation of the platform: its kind and version, its hosts, and its database if it needs one.
 
 use super::Findings;
+use super::fields::unknown;
 use super::hosts::Checked;
 use crate::capability::Capability;
 use crate::platform::{Offline, Platform, PlatformKind};
-use crate::problem::Code;
 use crate::types::Role;
 use crate::yaml::At;
 use crate::{codes, raw};
@@ -100,21 +100,4 @@ fn database_alone(spec: &raw::Spec, hosts: &[Checked<'_>]) -> bool {
         places > 0 && i64::try_from(places).is_ok_and(|places| places <= needs)
     });
     several && (single || (spec.database.is_none() && built_in))
-}
-
-/// The host of that name, or a finding.
-pub(super) fn host<'h, 'a>(at: &At<String>, hosts: &'h [Checked<'a>], found: &mut Findings) -> Option<&'h Checked<'a>> {
-    let known = hosts.iter().find(|h| h.name() == at.value);
-    if known.is_none() {
-        let names: Vec<&str> = hosts.iter().map(Checked::name).collect();
-        unknown(codes::UNKNOWN_HOST, "name", at, &names, found);
-    }
-    known
-}
-
-/// Reports a value that is not one of `expected`, with a suggestion.
-pub(super) fn unknown(code: Code, key: &'static str, at: &At<String>, expected: &[&str], found: &mut Findings) {
-    let nearest = found.nearest(&at.value, expected.iter().copied());
-    let finding = code.at(at.span).arg(key, &at.value).arg("nearest", nearest);
-    found.add(finding.arg("expected", expected.join(", ")));
 }

@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::platform::unknown;
-use super::services::{Context, made_of, only_with, value};
-use super::{Findings, backend_tls, database, front, names};
+use super::fields::{made_of, only_with, unknown, value};
+use super::service_context::Context;
+use super::{Findings, backend_tls, fields, front, names};
 use crate::problem::Span;
 use crate::service::{Protocol, Route};
 use crate::types::{Endpoint, PLATFORM};
@@ -39,7 +39,7 @@ impl<'a> Table<'a> {
 
     pub(super) fn add(&mut self, service: &str, at: &At<raw::Route>, found: &mut Findings) -> Option<Route> {
         let (raw, span) = (&at.value, Span { len: 0, ..at.span });
-        let protocol = database::choice("protocol", raw.protocol.as_ref(), &Protocol::ALL, Protocol::word, found);
+        let protocol = fields::choice("protocol", raw.protocol.as_ref(), &Protocol::ALL, Protocol::word, found);
         if protocol == Protocol::Tcp {
             let keys = [
                 ("hosts", raw.hosts.as_ref().map(|at| at.span)),

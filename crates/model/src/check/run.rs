@@ -2,9 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::services::{Context, made_of, only_with, value};
-use super::{Findings, database, files, names, ssh};
+use super::fields::{made_of, only_with, value};
+use super::paths::is_path;
+use super::service_context::Context;
+use super::{Findings, fields, files, names, ssh};
 use crate::problem::Span;
+use crate::service::START_S;
 use crate::service::{Health, Program, Run, Runtime, Service};
 use crate::template::{Template, Variable};
 use crate::types::{DATABASE, DatabaseMode};
@@ -13,7 +16,6 @@ use crate::{codes, raw};
 
 /// With the prefix `svc-`, this is the maximum length of an account name.
 const MAX_NAME: usize = 28;
-pub(super) const START_S: u32 = 60;
 
 /// The variables that one service's templates may use.
 struct TemplateScope {
@@ -114,12 +116,6 @@ pub(super) fn spare_port_conflict(service: &Service) -> Option<&'static str> {
     reasons.into_iter().find_map(|(why, holds)| holds.then_some(why))
 }
 
-/// An absolute path without special characters, which is safe in unit files and Podman's options.
-pub(super) fn is_path(path: &str) -> bool {
-    let name = |name: &str| made_of(name, "._-+@") && name != "." && name != "..";
-    path.strip_prefix('/').is_some_and(|rest| rest.split('/').all(name))
-}
-
 fn program(at: &At<raw::Run>, known: &TemplateScope, found: &mut Findings) -> Option<Program> {
     let raw = &at.value;
     if raw.image.is_none() {
@@ -172,7 +168,7 @@ fn container(image: &At<String>, raw: &raw::Run, known: &TemplateScope, found: &
     let leading = raw.entrypoint.iter().flat_map(|at| at.value.list()).skip(1);
     let args: Vec<_> = leading.chain(raw.args.iter().flat_map(|at| at.value.list())).cloned().collect();
     let args = known.arguments(&args, found);
-    let runtime = database::choice("runtime", raw.runtime.as_ref(), &Runtime::ALL, Runtime::word, found);
+    let runtime = fields::choice("runtime", raw.runtime.as_ref(), &Runtime::ALL, Runtime::word, found);
     Program::Image { reference, archive, args, volumes, runtime }
 }
 

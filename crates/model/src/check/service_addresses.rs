@@ -6,29 +6,11 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 
 use super::Findings;
-use super::hosts::{self, Checked as Host};
+use super::hosts::Checked as Host;
 use super::networks::{self, Checked as Network};
 use crate::problem::Span;
 use crate::types::{Owner, Role, Through};
 use crate::{codes, raw};
-
-/// The service addresses of one host that could be read, each with its position.
-pub(super) fn read(raw: &raw::Host, networks: &[Network<'_>], found: &mut Findings) -> Vec<(IpAddr, Span)> {
-    let mut addresses: Vec<(IpAddr, Span)> = Vec::new();
-    for at in &raw.service_addresses {
-        let Some(address) = hosts::address(at, found) else { continue };
-        hosts::inside(raw, (address, at.span), networks, found);
-        if let Some(Network { raw: network, cidr: Some(cidr) }) = networks::containing(networks, address)
-            && addresses.iter().any(|(earlier, _)| cidr.contains(earlier))
-        {
-            let finding = codes::SERVICE_ADDRESS_TWICE.at(at.span).arg("host", &raw.name.value);
-            found.add(finding.arg("network", &network.name.value));
-            continue;
-        }
-        addresses.push((address, at.span));
-    }
-    addresses
-}
 
 /// Service addresses are unique, and outside the networks that carry cluster traffic.
 pub(super) fn check(hosts: &[Host<'_>], networks: &[Network<'_>], found: &mut Findings) {

@@ -2,24 +2,16 @@
 
 use std::collections::BTreeSet;
 
-use super::hosts::Checked;
-use super::platform::{host, unknown};
+use super::fields::{count, made_of, only_with, unknown, value};
+use super::hosts::{self, Checked};
+use super::service_context::Context;
 use super::{Findings, compose, names, routes, run, ssh};
 use crate::capability::Capability;
-use crate::problem::{Code, Span};
+use crate::problem::Code;
 use crate::service::{Health, Service, ServiceAccount, ServicePlace};
-use crate::types::{Database, Endpoint, HostName, Role};
+use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
-
-/// The other sections of the file, as far as they are valid.
-#[derive(Clone, Copy)]
-pub(super) struct Context<'a> {
-    pub spec: &'a raw::Spec,
-    pub hosts: &'a [Checked<'a>],
-    pub endpoints: &'a [Endpoint],
-    pub database: Option<&'a Database>,
-}
 
 pub(super) fn check(context: Context<'_>, found: &mut Findings) -> Vec<Service> {
     let raw = &context.spec.services;
@@ -83,30 +75,6 @@ fn service(
         found.add(codes::NOT_BESIDE.at(at.span).arg("service", &service.name).arg("why", why));
     }
     Some(service)
-}
-
-/// Refuses each of these keys that is present, because it requires the key `needed`.
-pub(super) fn only_with(
-    needed: &str,
-    keys: impl IntoIterator<Item = (&'static str, Option<Span>)>,
-    found: &mut Findings,
-) {
-    for (key, span) in keys.into_iter().filter_map(|(key, span)| Some((key, span?))) {
-        found.add(codes::KEY_NEEDS.at(Span { len: 0, ..span }).arg("key", key).arg("needed", needed));
-    }
-}
-
-/// Refuses a value that is not `fine`. `what` is a keyword that selects the message with the expected format.
-pub(super) fn value(what: &str, text: &str, span: Span, fine: bool, found: &mut Findings) -> String {
-    if !fine {
-        found.add(codes::BAD_VALUE.at(Span { len: 0, ..span }).arg("what", what).arg("value", text));
-    }
-    text.to_owned()
-}
-
-/// Whether a text is not empty and contains only ASCII letters, digits and the characters in `signs`.
-pub(super) fn made_of(text: &str, signs: &str) -> bool {
-    !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || signs.contains(c))
 }
 
 fn capability(raw: &raw::Service, checked: bool, found: &mut Findings) -> Option<Capability> {
@@ -190,10 +158,6 @@ fn place(
     Some(ServicePlace::Hosts { hosts: chosen, needs })
 }
 
-pub(super) fn count<T>(all: &[T]) -> i64 {
-    i64::try_from(all.len()).unwrap_or(i64::MAX)
-}
-
 fn of_role(
     at: &At<String>,
     replicas: Option<&At<i64>>,
@@ -229,7 +193,7 @@ pub(super) fn named(
             let finding = codes::DUPLICATE_SERVICE_HOST.at(at.span).arg("name", &at.value);
             found.add(finding.arg("service", service));
         } else if !known.contains(at.value.as_str()) {
-            host(at, hosts, found);
+            hosts::lookup(at, hosts, found);
         }
     }
     list.iter().map(|at| HostName::from(at.value.as_str())).collect()

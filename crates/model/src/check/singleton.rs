@@ -5,8 +5,9 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 
+use super::fields::only_with;
 use super::networks::{self, Checked as Network};
-use super::services::{Context, only_with};
+use super::service_context::Context;
 use super::{Findings, service_addresses, vips};
 use crate::codes;
 use crate::problem::Span;

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use super::fields::{count, only_with, value};
 use super::hosts::{self, Checked};
-use super::run::is_path;
-use super::services::{count, only_with, value};
-use super::{Findings, database, names};
+use super::paths::is_path;
+use super::{Findings, fields, names};
 use crate::kubernetes::Kubernetes;
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Problem;
@@ -134,7 +134,7 @@ fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
     Some(Export {
         options: raw.options.iter().flat_map(|at| &at.value).map(option).collect(),
         path: value("export", path, at.span, fine, found),
-        version: database::choice("version", raw.version.as_ref(), &NfsVersion::ALL, NfsVersion::word, found),
+        version: fields::choice("version", raw.version.as_ref(), &NfsVersion::ALL, NfsVersion::word, found),
         mounts: vec![],
     })
 }

@@ -1,9 +1,9 @@
 //! Health checks in Compose's notation.
 
 use super::{Findings, merge, split, unescape, unsupported};
-use crate::check::run::START_S;
-use crate::check::services::made_of;
+use crate::check::fields::made_of;
 use crate::raw::{self, OrText};
+use crate::service::START_S;
 use crate::units;
 use crate::yaml::At;
 
