@@ -8,6 +8,7 @@ use wire::relocation::HostMove;
 use wire::{Note, Probe, Resource};
 
 use super::facts::ClusterFacts;
+use super::host_work::HostWork;
 use super::markers;
 use super::relocation::Relocation;
 
@@ -110,6 +111,3 @@ pub struct Snapshots {
     /// The steps, in order, after which the host with this snapshot file is the only member with data.
     pub restore: fn(&Cluster, &HostName, &Path) -> Vec<HostWork>,
 }
-
-/// Resources that one host applies in one step.
-pub type HostWork = (HostName, Vec<Resource>);

@@ -5,7 +5,7 @@ use wire::Note;
 use wire::relocation::HostMove;
 
 use super::facts::{At, ClusterFacts};
-use super::membership::HostWork;
+use super::host_work::HostWork;
 
 /// The result of [`Membership::relocation`](super::Membership::relocation).
 ///

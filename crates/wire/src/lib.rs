@@ -43,12 +43,14 @@ pub mod state;
 pub mod storage;
 pub mod text;
 pub mod transfer;
+mod trigger;
 pub mod upload;
 pub mod upstream;
 pub mod watchdog;
 
 pub use architecture::{Architecture, ParseArchitectureError};
 pub use backup::{BackupReply, BackupRequest};
+pub use database::account::{Grant, SqlAuth};
 pub use database::external::{ExternalError, ExternalFacts, ExternalServer, SchemaFacts, Verification};
 pub use disk::Disk;
 pub use etcd::snapshot::{SnapshotReply, SnapshotRequest};
@@ -65,10 +67,9 @@ pub use probe::{
     RELIEVABLE, TAKEOVER_REQUIRES,
 };
 pub use query::Query;
-pub use resource::{
-    Change, Comparison, Difference, EtcdChange, GaleraSeed, Grant, Resource, SqlAuth, Touch, UnitEffect,
-};
+pub use resource::{Change, Comparison, Difference, EtcdChange, GaleraSeed, Resource};
 pub use state::{ClusterState, HostRecord, JournalEntry, Outcome, Progress, StartedRun};
+pub use trigger::{Touch, UnitEffect};
 
 /// The protocol version. It changes whenever a message changes its meaning. The CLI and the helper are the same binary,
 /// so a mismatch means a stale agent or an unrelated program on the pipe.

@@ -9,10 +9,12 @@ use std::path::PathBuf;
 use secret::Secret;
 use serde::{Deserialize, Serialize};
 
+use crate::database::account::{Grant, SqlAuth};
 use crate::database::external::ExternalServer;
 use crate::firewall::Opening;
 use crate::kubernetes::Work;
 use crate::storage::Growth;
+use crate::trigger::Touch;
 use crate::upload::{Entry, Upload};
 
 /// One piece of a host's desired state.
@@ -362,53 +364,6 @@ pub struct IssuedCertificate {
     /// Leaf first, then the intermediate, PEM.
     pub chain: String,
     pub key: Secret,
-}
-
-/// A unit that uses a file, and the reload or restart that it needs after a change.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub struct Touch {
-    pub unit: String,
-    pub effect: UnitEffect,
-}
-
-/// How a running unit picks up a change, least disruptive first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum UnitEffect {
-    Reload,
-    Restart,
-}
-
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum SqlAuth {
-    /// The operating system's account of the same name, over the local socket.
-    Socket,
-    /// A certificate from the cluster CA, over TCP.
-    Certificate,
-    /// The same, with exactly this subject.
-    Subject(String),
-    /// The password of that name among the cluster's secrets; the value is filled in on the way to a host and is
-    /// never part of a plan.
-    Password {
-        name: String,
-        #[serde(default, skip_serializing_if = "Option::is_none")]
-        value: Option<Secret>,
-    },
-}
-
-/// Privileges on one schema's tables, or on the server (`on` = `*.*`).
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Grant {
-    /// SQL privilege list, such as `SELECT, INSERT`.
-    pub privileges: String,
-    /// `schema.*` or `schema.table` or `*.*`.
-    pub on: String,
-}
-
-impl Grant {
-    /// Privileges for an account that creates schemas and accounts itself. With these, the schema in `on` is a pattern.
-    pub const ALL_WITH_GRANT_OPTION: &str = "ALL PRIVILEGES, GRANT OPTION";
 }
 
 /// The placeholder for the secret in [`Resource::SecretFile`].

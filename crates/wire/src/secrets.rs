@@ -3,11 +3,12 @@
 //! Every variant and field is named here, so that the compiler forces a decision on whether a new one can carry a
 //! secret.
 
+use crate::database::account::SqlAuth;
 use crate::database::external::ExternalServer;
 use crate::kubernetes::Work;
 use crate::platform::Update;
 use crate::probe::{Probe, ProbeKind};
-use crate::resource::{Certificate, Resource, SqlAuth};
+use crate::resource::{Certificate, Resource};
 use crate::storage::{Growth, NewBrick};
 use crate::upload::Upload;
 

@@ -8,7 +8,7 @@ use std::path::PathBuf;
 use serde::{Deserialize, Serialize};
 
 use crate::registry::Digest;
-use crate::resource::Touch;
+use crate::trigger::Touch;
 
 /// Bytes per request.
 pub const CHUNK: u64 = 1 << 20;

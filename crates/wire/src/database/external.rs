@@ -6,7 +6,7 @@ use secret::Secret;
 use serde::{Deserialize, Serialize};
 
 use crate::Note;
-use crate::resource::Grant;
+use crate::database::account::Grant;
 
 /// The server, and the account that it is used with.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,5 +1,6 @@
 //! Messages about the database.
 
+pub(crate) mod account;
 pub mod external;
 pub mod import;
 pub mod maxscale;
