@@ -36,7 +36,7 @@ impl Charset {
         Self::ALL.into_iter().find(|c| c.word() == word)
     }
 
-    /// Whether a collation belongs to this character set, judging by the prefix of its name.
+    /// Whether a collation belongs to this character set, based on the prefix of its name.
     pub fn has_collation(self, collation: &str) -> bool {
         let rest = match self {
             Self::Utf8 => collation.strip_prefix("utf8mb3").or_else(|| collation.strip_prefix("utf8")),

@@ -10,8 +10,8 @@ use std::ops::Range;
 
 pub use self::addresses::with_addresses;
 use crate::problem::Span;
-use crate::typed::source::Source;
 use crate::types::Role;
+use crate::typos::source::Source;
 use crate::yaml::At;
 use crate::{raw, yaml};
 

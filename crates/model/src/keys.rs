@@ -12,8 +12,8 @@ use serde_json::Value;
 
 use crate::problem::Problem;
 use crate::schema::schema;
-use crate::typed::source::Source;
 use crate::types::Doubt;
+use crate::typos::source::Source;
 use crate::values;
 use crate::yaml::{self, At};
 
@@ -22,7 +22,7 @@ static SCHEMA: LazyLock<Value> = LazyLock::new(schema);
 
 /// All unknown keys in file order, up to the first unparsable text. `first` is the one at which the parser stopped.
 pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
-    let mut found = Found::in_file(text).unknown;
+    let mut found = KeyFindings::in_file(text).unknown;
     found.sort_by_key(|problem| problem.span);
     // The schema lists the expected keys alphabetically. Use the parser's order, which is that of the documentation.
     if let Some(keys) = first.args.get("expected") {
@@ -39,7 +39,7 @@ pub(crate) fn unknown(text: &str, first: &Problem) -> Vec<Problem> {
 
 /// Warnings for keys that are present but have no value.
 pub fn without_value(text: &str) -> Vec<Doubt> {
-    let mut found = Found::default();
+    let mut found = KeyFindings::default();
     // Without the schema, so that it also works for a recipe.
     let source = Source::new(text);
     let _ = yaml::read_with(&source.text, Keys { root: &Value::Null, here: None, found: &mut found });
@@ -63,7 +63,7 @@ pub fn without_value(text: &str) -> Vec<Doubt> {
 }
 
 #[derive(Default)]
-struct Found {
+struct KeyFindings {
     unknown: Vec<Problem>,
     /// Each with the keys that lead to it.
     empty: Vec<(Vec<String>, At<String>)>,
@@ -71,7 +71,7 @@ struct Found {
     path: Vec<String>,
 }
 
-impl Found {
+impl KeyFindings {
     fn in_file(text: &str) -> Self {
         let (schema, mut found): (&Value, _) = (&SCHEMA, Self::default());
         // Errors are ignored, because the main parse reports them.
@@ -83,7 +83,7 @@ impl Found {
 /// Whether this key belongs directly under `spec`.
 pub(crate) fn is_spec_key(key: &str) -> bool {
     let spec =
-        Keys { root: &SCHEMA, here: SCHEMA.pointer("/properties/spec"), found: &mut Found::default() }.resolved();
+        Keys { root: &SCHEMA, here: SCHEMA.pointer("/properties/spec"), found: &mut KeyFindings::default() }.resolved();
     spec.and_then(|spec| spec.get("properties")?.get(key)).is_some()
 }
 
@@ -92,7 +92,7 @@ struct Keys<'s, 'f> {
     root: &'s Value,
     /// `None` allows any value.
     here: Option<&'s Value>,
-    found: &'f mut Found,
+    found: &'f mut KeyFindings,
 }
 
 impl<'s> Keys<'s, '_> {

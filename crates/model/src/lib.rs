@@ -39,8 +39,8 @@ mod storage;
 mod suggest;
 mod template;
 mod time;
-mod typed;
 mod types;
+mod typos;
 mod units;
 mod upstream;
 mod values;
@@ -79,8 +79,8 @@ pub use site_certificate::SiteCertificate;
 pub use storage::{Export, Glusterfs, Mount, NfsServer, NfsVersion, ReplicaSet, Storage};
 pub use template::{Part, Template, Variable};
 pub use time::Time;
-use typed::source::Source;
 pub use types::*;
+use typos::source::Source;
 pub use upstream::{RuntimeVersions, Upstream, Version};
 pub use values::{parse_values, values_mistakes};
 
@@ -119,9 +119,9 @@ pub fn read<T: serde::de::DeserializeOwned>(text: &str) -> Result<T, Problems> {
 
 /// Replaces problems with their root causes, maps their positions to the original text, and masks secrets.
 fn explain_problems(found: Vec<Problem>, source: &Source<'_>, text: &str) -> Problems {
-    let causes = typed::cause::Causes::new(&source.text);
+    let causes = typos::cause::Causes::new(&source.text);
     let in_the_file = |problem: Problem| {
-        let mut problem = causes.of(problem);
+        let mut problem = causes.root_cause(problem);
         problem.span = source.span(problem.span);
         problem.related.iter_mut().for_each(|(span, _)| *span = source.span(*span));
         problem
@@ -138,7 +138,7 @@ fn explain_parse_error(problem: Problem, text: &str) -> Vec<Problem> {
     if yaml::is_blank(text) {
         return vec![codes::YAML_EMPTY.at(problem.span)];
     }
-    if let Some(other) = typed::other_tool::problem(text) {
+    if let Some(other) = typos::other_tool::problem(text) {
         return vec![other];
     }
     let header = check::header_problems(text);

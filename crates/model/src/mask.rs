@@ -4,7 +4,7 @@
 //! because it must also work if the file cannot be parsed.
 
 use crate::problem::Problem;
-use crate::typed::source::Source;
+use crate::typos::source::Source;
 
 /// Keys of the mapping that says where a secret comes from.
 const SOURCES: [&str; 3] = ["env", "file", "prompt"];
@@ -37,7 +37,7 @@ pub fn mask_secrets(text: &str) -> String {
     let mut masked = String::with_capacity(text.len());
     let mut done = 0;
     for (at, c) in source.text.char_indices().filter(|(at, c)| !read[*at..].starts_with(*c)) {
-        let (start, end) = (source.place(at).max(done), source.place(at + c.len_utf8()));
+        let (start, end) = (source.original_offset(at).max(done), source.original_offset(at + c.len_utf8()));
         masked.push_str(&text[done..start]);
         hide(&text[start..end], &mut masked);
         done = end;

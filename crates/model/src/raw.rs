@@ -147,7 +147,7 @@ pub(crate) struct Spec {
     ///
     /// Default: unmanaged
     /// Example: `{}`
-    #[serde(default, deserialize_with = "Time::there")]
+    #[serde(default, deserialize_with = "Time::deserialize_present")]
     #[schemars(with = "Option<Time>")]
     pub time: Option<Time>,
     /// Enables the bootstrap pair.
@@ -159,7 +159,7 @@ pub(crate) struct Spec {
     ///
     /// Default: none
     /// Example: `{}`
-    #[serde(default, deserialize_with = "Console::there")]
+    #[serde(default, deserialize_with = "Console::deserialize_present")]
     #[schemars(with = "Option<Console>")]
     pub console: Option<Console>,
 }
@@ -204,10 +204,10 @@ pub(crate) struct Ssh {
     /// Example: `{ address: jump.example.com }`
     pub bastion: Option<Bastion>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub password: Option<At<Hidden>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub passphrase: Option<At<Hidden>>,
 }
 
@@ -220,7 +220,7 @@ pub(crate) struct Sudo {
     /// Default: no password (NOPASSWD)
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub password: Option<At<Hidden>>,
 }
 
@@ -248,10 +248,10 @@ pub(crate) struct Bastion {
     /// Source of the login password, used instead of a key.
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub password: Option<At<Hidden>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub passphrase: Option<At<Hidden>>,
 }
 
@@ -489,7 +489,7 @@ pub(crate) struct Hidden;
 
 impl Hidden {
     /// Records the key even if YAML sees no value, as with a password that begins with `!`, `&` or `#`.
-    fn there<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<At<Self>>, D::Error> {
+    fn deserialize_present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<At<Self>>, D::Error> {
         At::deserialize(deserializer).map(Some)
     }
 }

@@ -23,7 +23,7 @@ pub struct Bootstrap {
 }
 
 impl Bootstrap {
-    /// Stands for the signer until the first bundle is created, which generates the key.
+    /// A placeholder for the signer until the first bundle is created, which generates the key.
     pub const PENDING_SIGNER: &str = "pending";
 
     pub fn lacks_signer(&self) -> bool {

@@ -13,7 +13,7 @@ use crate::template::{Template, Variable};
 use crate::types::{Cluster, HostName, SecretSource};
 
 /// The default of [`Run::start_s`].
-pub(crate) const START_S: u32 = 60;
+pub(crate) const DEFAULT_START_S: u32 = 60;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Service {

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::codes;
 use crate::problem::Problem;
-use crate::typed::character::is_odd_space;
+use crate::typos::character::is_odd_space;
 use crate::yaml::{self, At};
 
 /// The keys that lead to the cluster file's maps for Helm and Kubernetes.

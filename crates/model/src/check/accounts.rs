@@ -6,8 +6,8 @@
 
 use std::net::Ipv4Addr;
 
-use super::fields::unknown;
-use super::names::{MAX_NAME, MAX_USER, RESERVED_SCHEMAS, SYSTEM_USERS};
+use super::fields::report_unknown;
+use super::names::{MAX_SCHEMA_CHARS, MAX_USER_CHARS, RESERVED_SCHEMAS, SYSTEM_USERS};
 use super::{Findings, names, ssh};
 use crate::types::{Account, AccountGrant, Schema};
 use crate::yaml::At;
@@ -83,7 +83,7 @@ pub(super) fn check(raw: &[At<raw::Account>], schemas: &[Schema], found: &mut Fi
 }
 
 fn account(raw: &raw::Account, schemas: &[Schema], found: &mut Findings) -> Account {
-    names::in_database(codes::BAD_DATABASE_USER, &raw.user, MAX_USER, found);
+    names::database_name(codes::BAD_DATABASE_USER, &raw.user, MAX_USER_CHARS, found);
     if SYSTEM_USERS.contains(&raw.user.value.to_ascii_lowercase().as_str()) {
         found.add(codes::RESERVED_DATABASE_NAME.at(raw.user.span).arg("name", &raw.user.value));
     }
@@ -147,7 +147,7 @@ fn schema_of(on: &str) -> Option<&str> {
 
 /// The scope of a grant; `None` if it is malformed, which is reported.
 fn object(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<Level> {
-    let name = |text: &str| text != "*" && names::is_database_name(text, MAX_NAME);
+    let name = |text: &str| text != "*" && names::is_database_name(text, MAX_SCHEMA_CHARS);
     // A schema name may contain dots, so the last dot separates the table.
     let level = match on.value.rsplit_once('.') {
         Some(("*", "*")) => return Some(Level::Server),
@@ -162,7 +162,7 @@ fn object(on: &At<String>, schemas: &[Schema], found: &mut Findings) -> Option<L
     if !RESERVED_SCHEMAS.contains(&schema) && !schemas.iter().any(|s| s.name == schema) {
         let known: Vec<&str> = schemas.iter().map(|s| s.name.as_str()).collect();
         let name = At { value: schema.to_owned(), span: on.span };
-        unknown(codes::UNKNOWN_SCHEMA, "name", &name, &known, found);
+        report_unknown(codes::UNKNOWN_SCHEMA, "name", &name, &known, found);
     }
     Some(level)
 }
@@ -177,7 +177,7 @@ fn privilege(at: &At<String>, level: Option<Level>, system: bool, on: &str, foun
         found.add(codes::PRIVILEGE_ADMINISTERS.at(at.span).arg("privilege", &word));
     } else if !everything && !known(&TABLE) && !known(&SCHEMA) && !known(&SERVER) {
         let all = [&ALL[..1], &TABLE, &SCHEMA, &SERVER].concat();
-        unknown(codes::UNKNOWN_PRIVILEGE, "privilege", at, &all, found);
+        report_unknown(codes::UNKNOWN_PRIVILEGE, "privilege", at, &all, found);
     } else if system && word != "SELECT" {
         let finding = codes::PRIVILEGE_ON_SYSTEM.at(at.span).arg("privilege", &word);
         found.add(finding.arg("on", on));

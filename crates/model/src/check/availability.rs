@@ -6,7 +6,7 @@ use crate::yaml::At;
 use crate::{codes, raw};
 
 /// The cluster-wide figures for each kind of failure.
-pub(super) fn for_all(raw: &raw::Availabilities, found: &mut Findings) -> Availabilities {
+pub(super) fn cluster_wide(raw: &raw::Availabilities, found: &mut Findings) -> Availabilities {
     let mut of = |raw: &Option<raw::Availability>| raw.as_ref().and_then(|a| check(a, found));
     Availabilities {
         host: of(&raw.host),

@@ -1,6 +1,6 @@
 //! TLS from the gateways to a service: the name and the CAs by which its certificate is verified.
 
-use super::fields::{made_of, only_with};
+use super::fields::{is_alphanumeric_or, refuse_keys_without};
 use super::{Findings, names};
 use crate::service::{BackendTls, BackendTrust};
 use crate::yaml::At;
@@ -28,7 +28,7 @@ pub(super) fn check(at: &At<raw::BackendTls>, hosts: &[String], found: &mut Find
     }
     let trust = match &raw.ca {
         _ if !verify => {
-            only_with("verify: true", [("ca", raw.ca.as_ref().map(|at| at.span))], found);
+            refuse_keys_without("verify: true", [("ca", raw.ca.as_ref().map(|at| at.span))], found);
             BackendTrust::Any
         }
         Some(ca) => BackendTrust::Ca(certificates(&ca.value).unwrap_or_else(|| {
@@ -47,7 +47,7 @@ pub(super) fn certificates(text: &str) -> Option<String> {
     for line in text.lines().map(str::trim).filter(|line| !line.is_empty()) {
         match (line, inside) {
             (BEGIN, false) | (END, true) => inside = !inside,
-            (_, true) if made_of(line, "+/=") => {}
+            (_, true) if is_alphanumeric_or(line, "+/=") => {}
             (_, false) if !line.contains("-----") => continue,
             _ => return None,
         }

@@ -2,7 +2,7 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use super::hosts::Checked;
+use super::hosts::CheckedHost;
 use super::{Findings, names, paths, ssh};
 use crate::backup::{Backup, BackupTo, FilesBackup, Schedule, Snapshots};
 use crate::suggest::nearest;
@@ -24,24 +24,24 @@ fn kubernetes_directories() -> impl Iterator<Item = &'static str> {
     places::etcd_directories().chain([places::KUBELET_DATA, places::CONTAINERD_DATA])
 }
 
-pub(super) fn check(raw: &raw::Backup, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Backup> {
-    let to = to(&raw.to, (hosts, Role::Database), found);
+pub(super) fn check(raw: &raw::Backup, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Backup> {
+    let to = destination(&raw.to, (hosts, Role::Database), found);
     let schedule = schedule(raw.schedule.as_ref(), found);
-    let (daily, weekly) = keep(raw.keep.as_ref(), found);
+    let (daily, weekly) = retention(raw.keep.as_ref(), found);
     let binlog_every = raw.binlog_every.as_ref().and_then(|at| found.number("binlogEvery", at, 1, 1440));
     let binlog_every = binlog_every.unwrap_or(BINLOG_EVERY);
     Some(Backup { files: vec![], to: to?, schedule: schedule?, daily, weekly, binlog_every })
 }
 
-pub(super) fn snapshots(raw: &raw::Snapshots, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Snapshots> {
-    let (daily, weekly) = keep(raw.keep.as_ref(), found);
-    Some(Snapshots { to: to(&raw.to, (hosts, Role::Control), found)?, daily, weekly })
+pub(super) fn snapshots(raw: &raw::Snapshots, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Snapshots> {
+    let (daily, weekly) = retention(raw.keep.as_ref(), found);
+    Some(Snapshots { to: destination(&raw.to, (hosts, Role::Control), found)?, daily, weekly })
 }
 
 /// Backups of the shared files with their own destination. The caller selects the backup hosts.
-pub(super) fn files(raw: &raw::FilesAlone, hosts: &[Checked<'_>], found: &mut Findings) -> Option<FilesBackup> {
-    let (to, schedule) = (to(&raw.to, (hosts, Role::Control), found), schedule(raw.schedule.as_ref(), found));
-    let (daily, weekly) = keep(raw.keep.as_ref(), found);
+pub(super) fn files(raw: &raw::FilesAlone, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<FilesBackup> {
+    let (to, schedule) = (destination(&raw.to, (hosts, Role::Control), found), schedule(raw.schedule.as_ref(), found));
+    let (daily, weekly) = retention(raw.keep.as_ref(), found);
     Some(FilesBackup { to: to?, schedule: schedule?, daily, weekly, hosts: vec![] })
 }
 
@@ -60,16 +60,16 @@ fn schedule(raw: Option<&At<String>>, found: &mut Findings) -> Option<Schedule> 
 }
 
 /// Days and weeks.
-fn keep(raw: Option<&raw::Keep>, found: &mut Findings) -> (u32, u32) {
+fn retention(raw: Option<&raw::Keep>, found: &mut Findings) -> (u32, u32) {
     let mut number = |key, at: Option<&At<i64>>, max| found.number(key, at?, 0, max);
     let daily = number("daily", raw.and_then(|keep| keep.daily.as_ref()), 366);
     (daily.unwrap_or(DAILY), number("weekly", raw.and_then(|keep| keep.weekly.as_ref()), 520).unwrap_or(WEEKLY))
 }
 
 /// All hosts, and the role that a backup host must have.
-type BackupHosts<'h, 'a> = (&'h [Checked<'a>], Role);
+type BackupHosts<'h, 'a> = (&'h [CheckedHost<'a>], Role);
 
-fn to(at: &At<raw::BackupTo>, backup_hosts: BackupHosts<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
+fn destination(at: &At<raw::BackupTo>, backup_hosts: BackupHosts<'_, '_>, found: &mut Findings) -> Option<BackupTo> {
     match (&at.value.directory, &at.value.s3) {
         (Some(directory), None) => self::directory(directory, backup_hosts, found),
         (None, Some(s3)) => self::s3(s3, found),

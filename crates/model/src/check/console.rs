@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use super::hosts::Checked as Host;
+use super::hosts::CheckedHost;
 use super::{Findings, front, owners};
 use crate::types::{CONTROL, DATABASE, DATABASE_READ, Endpoint, EndpointKind, HostName, Owner, Role};
 use crate::yaml::At;
@@ -14,7 +14,7 @@ const LOWEST_PORT: i64 = 1024;
 pub(super) fn check(
     raw: &raw::Console,
     spec: &raw::Spec,
-    hosts: &[Host<'_>],
+    hosts: &[CheckedHost<'_>],
     endpoints: &[Endpoint],
     found: &mut Findings,
 ) -> Console {
@@ -42,7 +42,7 @@ fn candidates(endpoint: &Endpoint) -> Option<&[HostName]> {
 }
 
 /// The candidates that would hold the virtual IP without serving the console.
-fn without_console<'e>(candidates: &'e [HostName], hosts: &[Host<'_>]) -> Vec<&'e str> {
+fn without_console<'e>(candidates: &'e [HostName], hosts: &[CheckedHost<'_>]) -> Vec<&'e str> {
     let lacks = |name: &&str| {
         hosts.iter().any(|host| host.name() == *name && !host.has_any(&[Role::Control]) && !host.roles_unclear)
     };
@@ -50,7 +50,7 @@ fn without_console<'e>(candidates: &'e [HostName], hosts: &[Host<'_>]) -> Vec<&'
 }
 
 /// Prefers the virtual IP that stays up in the most failures.
-fn choose<'e>(spec: &raw::Spec, hosts: &[Host<'_>], endpoints: &'e [Endpoint]) -> Option<&'e Endpoint> {
+fn choose<'e>(spec: &raw::Spec, hosts: &[CheckedHost<'_>], endpoints: &'e [Endpoint]) -> Option<&'e Endpoint> {
     let suitable = endpoints.iter().filter_map(|endpoint| Some((endpoint, candidates(endpoint)?)));
     let suitable = suitable.filter(|(_, candidates)| without_console(candidates, hosts).is_empty());
     let best = suitable.min_by_key(|(endpoint, candidates)| {
@@ -69,7 +69,7 @@ fn choose<'e>(spec: &raw::Spec, hosts: &[Host<'_>], endpoints: &'e [Endpoint]) -
 fn named<'e>(
     name: &At<String>,
     spec: &raw::Spec,
-    hosts: &[Host<'_>],
+    hosts: &[CheckedHost<'_>],
     endpoints: &'e [Endpoint],
     found: &mut Findings,
 ) -> Option<&'e Endpoint> {

@@ -1,14 +1,14 @@
 //! Checks the flags, files, audit policy and OIDC settings of the Kubernetes control plane.
 //!
-//! Which flags and values exist depends on the release, so the components themselves judge that during the rollout.
+//! Which flags and values exist depends on the release, so the components themselves validate them during the rollout.
 
 use serde::Deserialize;
 
-use super::urls::without_password;
+use super::urls::redact_credentials;
 use super::{Findings, backend_tls};
 use crate::control_plane::{Audit, ComponentSettings, ControlPlane, Oidc};
 use crate::kubernetes::Kubernetes;
-use crate::typed::character;
+use crate::typos::character;
 use crate::yaml::{self, At};
 use crate::{codes, raw};
 
@@ -214,7 +214,7 @@ fn oidc(raw: &raw::Oidc, found: &mut Findings) -> Oidc {
     let mut read = |key: &str, at: Option<&At<String>>, default: &str, fits: &dyn Fn(&str) -> bool| {
         let Some(at) = at else { return default.to_owned() };
         if !fits(&at.value) {
-            invalid(key, at, &without_password(&at.value), found);
+            invalid(key, at, &redact_credentials(&at.value), found);
         }
         at.value.clone()
     };

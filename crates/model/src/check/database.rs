@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use super::hosts::{Checked, count_after_replacements};
-use super::names::{MAX_NAME, MAX_USER, RESERVED_SCHEMAS, SYSTEM_USERS};
+use super::hosts::{CheckedHost, count_after_replacements};
+use super::names::{MAX_SCHEMA_CHARS, MAX_USER_CHARS, RESERVED_SCHEMAS, SYSTEM_USERS};
 use super::{Findings, accounts, backup, fields, names, paths, quorum, settings, ssh};
 use crate::charset::Charset;
 use crate::database_tls::{DatabaseTls, DatabaseTlsMode};
@@ -21,7 +21,7 @@ const MAX_CONNECTIONS: u32 = 500;
 /// Equals the agent's default.
 const MAX_LAG_S: u32 = 10;
 
-pub(super) fn check(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Database> {
+pub(super) fn check(at: &At<raw::Database>, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Database> {
     let raw = &at.value;
     let mode = mode(at, hosts, found);
     names::unique("schema", raw.schemas.iter().map(|s| &s.name), found);
@@ -39,7 +39,7 @@ pub(super) fn check(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut F
         backup::check(&b.value, hosts, found)
     });
     let settings = settings::check(raw, found);
-    let time_zone = raw.time_zone.as_ref().map(|at| super::zones::of_database(at, found));
+    let time_zone = raw.time_zone.as_ref().map(|at| super::zones::database_zone(at, found));
     if let Some(at) = raw.time_zone.as_ref().filter(|_| raw.external.is_some()) {
         found.add(codes::SETTINGS_EXTERNAL.at(at.span));
     }
@@ -49,7 +49,7 @@ pub(super) fn check(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut F
     Some(Database { mode: mode?, schemas, accounts, backup, settings, time_zone })
 }
 
-fn mode(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<DatabaseMode> {
+fn mode(at: &At<raw::Database>, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<DatabaseMode> {
     let raw = &at.value;
     let given: Vec<&str> = [
         ("single", raw.single.is_some()),
@@ -68,31 +68,37 @@ fn mode(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> 
         // One replica is synchronous, and a third member is a standby. More members would only replicate
         // asynchronously.
         let few_or_many = |count| !(2..=3).contains(&count);
-        count(
+        check_member_count(
             hosts,
             |all| all.len(),
             found,
             |count| few_or_many(count).then(|| codes::REPLICATION_COUNT.at(replication.span)),
         );
-        server_ids(hosts, found);
+        refuse_duplicate_server_ids(hosts, found);
         Some(DatabaseMode::Replication(self::replication(&replication.value, found)))
     } else if let Some(single) = &raw.single {
-        count(hosts, |all| all.len(), found, |count| (count != 1).then(|| codes::SINGLE_COUNT.at(single.span)));
+        check_member_count(
+            hosts,
+            |all| all.len(),
+            found,
+            |count| (count != 1).then(|| codes::SINGLE_COUNT.at(single.span)),
+        );
         Some(DatabaseMode::Single)
     } else if let Some(galera) = &raw.galera {
         let arbitrator = galera.value.arbitrator.as_ref();
-        count(hosts, count_after_replacements, found, |count| match arbitrator {
+        check_member_count(hosts, count_after_replacements, found, |count| match arbitrator {
             _ if count < 2 => Some(codes::GALERA_FEW.at(galera.span)),
             None if count.is_multiple_of(2) => {
                 let finding = codes::GALERA_EVEN.at(galera.span).arg("need", quorum::majority(count));
-                let finding = finding.arg("survives", quorum::survives(count));
+                let finding = finding.arg("survives", quorum::tolerated_failures(count));
                 Some(finding.arg("fewer", count - 1).arg("more", count + 1))
             }
             Some(at) if !count.is_multiple_of(2) => {
                 let votes = count + 1;
                 let finding = codes::ARBITRATOR_ODD.at(at.span).arg("votes", votes);
-                let finding = finding.arg("need", quorum::majority(votes)).arg("survives", quorum::survives(votes));
-                Some(finding.arg("without", quorum::survives(count)))
+                let finding =
+                    finding.arg("need", quorum::majority(votes)).arg("survives", quorum::tolerated_failures(votes));
+                Some(finding.arg("without", quorum::tolerated_failures(count)))
             }
             _ => None,
         });
@@ -108,17 +114,17 @@ fn mode(at: &At<raw::Database>, hosts: &[Checked<'_>], found: &mut Findings) -> 
 }
 
 /// Checks the number of database hosts against the mode's requirement.
-fn count(
-    hosts: &[Checked<'_>],
-    counted: fn(&[&Checked<'_>]) -> usize,
+fn check_member_count(
+    hosts: &[CheckedHost<'_>],
+    counted: fn(&[&CheckedHost<'_>]) -> usize,
     found: &mut Findings,
-    judge: impl Fn(usize) -> Option<Problem>,
+    validate: impl Fn(usize) -> Option<Problem>,
 ) {
     if hosts.iter().any(|h| h.roles_unclear) {
         return;
     }
     let members: Vec<_> = hosts.iter().filter(|h| h.roles.contains(&Role::Database)).collect();
-    if let Some(mut finding) = judge(counted(&members)) {
+    if let Some(mut finding) = validate(counted(&members)) {
         for member in &members {
             finding = finding.related(member.raw.roles.span, member.name());
         }
@@ -127,10 +133,10 @@ fn count(
 }
 
 /// The arbitrator's host, which must exist and must not be a database host.
-fn arbitrator(at: &At<String>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<HostName> {
+fn arbitrator(at: &At<String>, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<HostName> {
     let Some(host) = hosts.iter().find(|h| h.name() == at.value) else {
         let without = hosts.iter().filter(|h| !h.roles.contains(&Role::Database));
-        let names: Vec<&str> = without.map(Checked::name).collect();
+        let names: Vec<&str> = without.map(CheckedHost::name).collect();
         let finding = codes::ARBITRATOR_HOST.at(at.span).arg("name", &at.value);
         let nearest = suggest::nearest(&at.value, names.iter().copied()).unwrap_or("none");
         let expected = if names.is_empty() { "none".to_owned() } else { names.join(", ") };
@@ -146,8 +152,8 @@ fn arbitrator(at: &At<String>, hosts: &[Checked<'_>], found: &mut Findings) -> O
 }
 
 /// Refuses duplicate server IDs. Only IPv6 addresses can differ and still have the same last 32 bits.
-fn server_ids(hosts: &[Checked<'_>], found: &mut Findings) {
-    let mut seen: BTreeMap<u32, &Checked<'_>> = BTreeMap::new();
+fn refuse_duplicate_server_ids(hosts: &[CheckedHost<'_>], found: &mut Findings) {
+    let mut seen: BTreeMap<u32, &CheckedHost<'_>> = BTreeMap::new();
     for host in hosts.iter().filter(|h| h.roles.contains(&Role::Database)) {
         let Some(address) = host.address else { continue };
         if let Some(other) = seen.insert(server_id(address), host)
@@ -169,10 +175,16 @@ fn replication(raw: &raw::Replication, found: &mut Findings) -> Replication {
         number("maxConnections", raw.max_connections.as_ref(), MAX_CONNECTIONS, 10, 100_000),
         number("maxLagSeconds", raw.max_lag_seconds.as_ref(), MAX_LAG_S, 1, 86_400),
     );
-    let timing = fields::choice("timing", raw.timing.as_ref(), &Timing::ALL, Timing::word, found);
-    let on_replica_loss =
-        fields::choice("onReplicaLoss", raw.on_replica_loss.as_ref(), &OnReplicaLoss::ALL, OnReplicaLoss::word, found);
-    let durability = fields::choice("durability", raw.durability.as_ref(), &Durability::ALL, Durability::word, found);
+    let timing = fields::parse_keyword("timing", raw.timing.as_ref(), &Timing::ALL, Timing::word, found);
+    let on_replica_loss = fields::parse_keyword(
+        "onReplicaLoss",
+        raw.on_replica_loss.as_ref(),
+        &OnReplicaLoss::ALL,
+        OnReplicaLoss::word,
+        found,
+    );
+    let durability =
+        fields::parse_keyword("durability", raw.durability.as_ref(), &Durability::ALL, Durability::word, found);
     Replication { buffer_pool_mib, max_connections, timing, on_replica_loss, durability, max_lag_s }
 }
 
@@ -205,8 +217,10 @@ fn external(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseMode {
 }
 
 fn external_tls(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseTls {
-    let mode =
-        raw.tls.as_ref().map(|at| fields::choice("tls", Some(at), &DatabaseTlsMode::ALL, DatabaseTlsMode::word, found));
+    let mode = raw
+        .tls
+        .as_ref()
+        .map(|at| fields::parse_keyword("tls", Some(at), &DatabaseTlsMode::ALL, DatabaseTlsMode::word, found));
     let tls = DatabaseTls::new(mode, raw.ca_file.as_ref().map(|at| paths::local_path(at, found)));
     // An unknown mode has been reported already.
     if let (None, Some(at), Some(mode)) = (&tls, &raw.tls, mode)
@@ -219,9 +233,9 @@ fn external_tls(raw: &raw::ExternalDatabase, found: &mut Findings) -> DatabaseTl
 }
 
 fn schema(raw: &raw::Schema, found: &mut Findings) -> Schema {
-    names::in_database(codes::BAD_DATABASE_NAME, &raw.name, MAX_NAME, found);
+    names::database_name(codes::BAD_DATABASE_NAME, &raw.name, MAX_SCHEMA_CHARS, found);
     if let Some(user) = &raw.user {
-        names::in_database(codes::BAD_DATABASE_USER, user, MAX_USER, found);
+        names::database_name(codes::BAD_DATABASE_USER, user, MAX_USER_CHARS, found);
     }
     let user = raw.user.as_ref().unwrap_or(&raw.name);
     let reserved = |at: &At<String>, names: &[&str]| names.contains(&at.value.to_ascii_lowercase().as_str());
@@ -253,7 +267,7 @@ fn charset(at: &At<String>, found: &mut Findings) -> Option<Charset> {
     let charset = Charset::from_word(word);
     if charset.is_none() {
         let words: Vec<&str> = Charset::ALL.into_iter().map(Charset::word).collect();
-        fields::unknown(codes::UNKNOWN_CHARSET, "charset", at, &words, found);
+        fields::report_unknown(codes::UNKNOWN_CHARSET, "charset", at, &words, found);
     }
     charset
 }

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use super::Findings;
 use crate::codes;
 use crate::raw;
-use crate::typed::alike::{is_typo, spellings};
-use crate::typed::character::has_lost_characters;
 use crate::types::{HostName, Respelled};
+use crate::typos::character::has_lost_characters;
+use crate::typos::lookalike::{is_typo, spellings};
 
 /// Typo detection compares all pairs of kinds, so it is skipped above this unrealistic number.
 const MAX_KINDS: usize = 50;

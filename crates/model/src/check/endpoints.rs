@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use super::hosts::{self, Checked as Host};
-use super::networks::Checked as Network;
+use super::hosts::{self, CheckedHost};
+use super::networks::CheckedNetwork;
 use super::{Findings, fields, front, names, owners, routes, vips};
 use crate::platform::bootstrap_ports;
 use crate::problem::Code;
@@ -19,8 +19,8 @@ const HTTP: u16 = 80;
 
 pub(super) fn check(
     spec: &raw::Spec,
-    networks: &[Network<'_>],
-    hosts: &[Host<'_>],
+    networks: &[CheckedNetwork<'_>],
+    hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> Vec<Endpoint> {
     let all = &spec.endpoints;
@@ -30,7 +30,7 @@ pub(super) fn check(
     let mut endpoints = Vec::new();
     for (index, raw) in all.iter().enumerate() {
         names::label("endpoint", &raw.name, found);
-        one_kind(raw, found);
+        require_one_kind(raw, found);
         let through = through(raw, spec, found);
         let ports = ports(raw, spec, found);
         let tls = raw.tls.value.as_ref().map(|at| front::tls(at, &ports, found));
@@ -39,11 +39,11 @@ pub(super) fn check(
         let proxied =
             tls.is_some() || lvs.is_some() || published.any(|at| routes::endpoint_of(&at.value) == raw.name.value);
         let (address_by, ports_by) = owners::check(raw, spec, proxied, found);
-        if vips::held_by_primary(raw, spec) {
-            primary(raw, hosts, found);
+        if vips::is_held_by_primary(raw, spec) {
+            check_primary_candidates(raw, hosts, found);
         }
         if raw.name.value == DATABASE_READ {
-            replicas(raw, spec, found);
+            check_read_endpoint(raw, spec, found);
         }
         let kind = if let Some(external) = &raw.external {
             names::server(&external.value.address, found);
@@ -52,11 +52,11 @@ pub(super) fn check(
             names::dns_name(&dns.value.name, found);
             Some(EndpointKind::Dns { name: dns.value.name.value.clone() })
         } else if let Some(at) = &raw.host {
-            one_host(raw, at, spec, hosts, found);
+            check_fixed_host(raw, at, spec, hosts, found);
             Some(EndpointKind::Host { host: HostName::from(at.value.as_str()) })
         } else {
             let vip = vips.remove(&index);
-            if let (Some(vip), true) = (&vip, balanced(raw, through, spec)) {
+            if let (Some(vip), true) = (&vip, is_balanced(raw, through, spec)) {
                 check_server_port_conflicts(raw, &vip.candidates, hosts, &ports, found);
             }
             vip.map(EndpointKind::Vip)
@@ -79,7 +79,7 @@ pub(super) fn check(
                 former: false,
             };
             if let Some(at) = &raw.tls.value {
-                front::served(&endpoint, hosts, at.span, found);
+                front::require_gateways(&endpoint, hosts, at.span, found);
             }
             endpoints.push(endpoint);
         }
@@ -87,7 +87,7 @@ pub(super) fn check(
     endpoints
 }
 
-fn one_kind(raw: &raw::Endpoint, found: &mut Findings) {
+fn require_one_kind(raw: &raw::Endpoint, found: &mut Findings) {
     let kinds = [
         ("vip", raw.vip.is_some()),
         ("external", raw.external.is_some()),
@@ -121,7 +121,7 @@ fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Optio
     let at = raw.through.as_ref()?;
     let Some(through) = Through::from_word(&at.value) else {
         let words: Vec<&str> = Through::ALL.into_iter().map(Through::word).collect();
-        fields::unknown(codes::UNKNOWN_THROUGH, "through", at, &words, found);
+        fields::report_unknown(codes::UNKNOWN_THROUGH, "through", at, &words, found);
         return None;
     };
     let name = raw.name.value.as_str();
@@ -141,17 +141,23 @@ fn through(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Optio
 }
 
 /// Checks an endpoint with a fixed `host`, which must be able to serve it.
-fn one_host(raw: &raw::Endpoint, at: &At<String>, spec: &raw::Spec, hosts: &[Host<'_>], found: &mut Findings) {
+fn check_fixed_host(
+    raw: &raw::Endpoint,
+    at: &At<String>,
+    spec: &raw::Spec,
+    hosts: &[CheckedHost<'_>],
+    found: &mut Findings,
+) {
     let database = raw.name.value == DATABASE;
     let through = raw.through.is_some();
     if raw.name.value == DATABASE_READ {
         let finding = codes::ENDPOINT_HOST_DATABASE.at(at.span).arg("host", &at.value);
         found.add(finding.arg("endpoint", &raw.name.value));
     }
-    if database && vips::database(at.span, spec, found) {
+    if database && vips::require_managed_database(at.span, spec, found) {
         let single = spec.database.as_ref().is_some_and(|d| d.value.single.is_some());
         if single && !through {
-            direct_port(raw, found);
+            check_direct_port(raw, found);
         } else if !through {
             let finding = codes::ENDPOINT_HOST_DATABASE.at(at.span).arg("host", &at.value);
             found.add(finding.arg("endpoint", &raw.name.value));
@@ -169,20 +175,20 @@ fn one_host(raw: &raw::Endpoint, at: &At<String>, spec: &raw::Spec, hosts: &[Hos
     if !roles.is_empty() && !host.has_any(roles) && !host.roles_unclear {
         let finding = codes::ENDPOINT_HOST_ROLE.at(at.span).related(host.raw.roles.span, host.name());
         let finding = finding.arg("host", host.name()).arg("endpoint", &raw.name.value);
-        found.add(finding.arg("roles", vips::words(roles)));
+        found.add(finding.arg("roles", vips::role_list(roles)));
     }
 }
 
 /// The primary of a replicated database holds the address itself, so every database host must be a candidate.
-fn primary(raw: &raw::Endpoint, hosts: &[Host<'_>], found: &mut Findings) {
+fn check_primary_candidates(raw: &raw::Endpoint, hosts: &[CheckedHost<'_>], found: &mut Findings) {
     if raw.vip.is_some() {
-        direct_port(raw, found);
+        check_direct_port(raw, found);
     }
     let Some(candidates) = raw.candidates.as_ref().filter(|c| !c.value.is_empty()) else { return };
     let (named, missing): (Vec<_>, Vec<_>) = hosts
         .iter()
         .filter(|h| h.has_any(&[Role::Database]))
-        .map(Host::name)
+        .map(CheckedHost::name)
         .partition(|name| candidates.value.iter().any(|c| c.value == *name));
     // Candidates without the role are a finding of their own.
     if !missing.is_empty() && !named.is_empty() {
@@ -192,16 +198,16 @@ fn primary(raw: &raw::Endpoint, hosts: &[Host<'_>], found: &mut Findings) {
 }
 
 /// A `database-read` endpoint that Quorate manages requires replication. External addresses are not checked.
-fn replicas(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) {
-    if !vips::replicated(spec) && (raw.vip.is_some() || raw.host.is_some()) {
+fn check_read_endpoint(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) {
+    if !vips::is_replicated(spec) && (raw.vip.is_some() || raw.host.is_some()) {
         found.add(codes::READ_NEEDS_REPLICATION.at(raw.name.span).arg("endpoint", &raw.name.value));
     }
 }
 
 /// Whether HAProxy answers at the virtual IP in front of a replicated database.
-fn balanced(raw: &raw::Endpoint, through: Option<Through>, spec: &raw::Spec) -> bool {
+fn is_balanced(raw: &raw::Endpoint, through: Option<Through>, spec: &raw::Spec) -> bool {
     let name = raw.name.value.as_str();
-    vips::replicated(spec) && (name == DATABASE_READ || (name == DATABASE && through == Some(Through::Haproxy)))
+    vips::is_replicated(spec) && (name == DATABASE_READ || (name == DATABASE && through == Some(Through::Haproxy)))
 }
 
 /// A replicated database server listens on all addresses of its host, because its virtual IP comes and goes. HAProxy on
@@ -209,11 +215,12 @@ fn balanced(raw: &raw::Endpoint, through: Option<Through>, spec: &raw::Spec) -> 
 fn check_server_port_conflicts(
     raw: &raw::Endpoint,
     candidates: &[HostName],
-    hosts: &[Host<'_>],
+    hosts: &[CheckedHost<'_>],
     ports: &[u16],
     found: &mut Findings,
 ) {
-    let holds = |h: &&Host<'_>| candidates.iter().any(|c| c.as_str() == h.name()) && h.has_any(&[Role::Database]);
+    let holds =
+        |h: &&CheckedHost<'_>| candidates.iter().any(|c| c.as_str() == h.name()) && h.has_any(&[Role::Database]);
     let Some(host) = hosts.iter().find(holds) else { return };
     let span = raw.ports.as_ref().map_or(raw.name.span, |p| p.span);
     for port in ports.iter().filter(|p| [DATABASE_PORT, REPLICATION_PORT].contains(p)) {
@@ -224,7 +231,7 @@ fn check_server_port_conflicts(
 }
 
 /// The database serves this endpoint directly, so only its own port is allowed.
-fn direct_port(raw: &raw::Endpoint, found: &mut Findings) {
+fn check_direct_port(raw: &raw::Endpoint, found: &mut Findings) {
     for port in raw.ports.iter().flat_map(|p| &p.value) {
         let _: Option<u16> = found.number("port", port, i64::from(DATABASE_PORT), i64::from(DATABASE_PORT));
     }
@@ -263,8 +270,8 @@ fn ports(raw: &raw::Endpoint, spec: &raw::Spec, found: &mut Findings) -> Vec<u16
     ports
 }
 
-fn dns_names(raw: &raw::Endpoint, hosts: &[Host<'_>], found: &mut Findings) {
-    let taken: BTreeSet<&str> = hosts.iter().map(Host::name).collect();
+fn dns_names(raw: &raw::Endpoint, hosts: &[CheckedHost<'_>], found: &mut Findings) {
+    let taken: BTreeSet<&str> = hosts.iter().map(CheckedHost::name).collect();
     for name in &raw.names {
         names::dns_name(name, found);
         if names::is_local(&name.value) {

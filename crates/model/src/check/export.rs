@@ -6,15 +6,15 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 
 use super::Findings;
-use super::fields::only_with;
-use super::hosts::Checked;
-use super::services::named;
+use super::fields::refuse_keys_without;
+use super::hosts::CheckedHost;
+use super::services::named_hosts;
 use super::singleton::SingletonChecker;
 use crate::capability::Capability;
 use crate::places::NFS_PORT;
 use crate::platform::{Platform, PlatformKind};
 use crate::problem::Span;
-use crate::service::START_S;
+use crate::service::DEFAULT_START_S;
 use crate::service::{Health, Program, Run, Service, ServicePlace};
 use crate::storage::Storage;
 use crate::types::{HostName, Role};
@@ -33,7 +33,7 @@ pub(super) fn check(
 ) -> Option<Service> {
     let (raw, span, hosts) = (&at.value, Span { len: 0, ..at.span }, singletons.context.hosts);
     let Some(storage @ Storage::Glusterfs(_)) = singletons.storage else {
-        only_with("glusterfs", [("export", Some(span))], found);
+        refuse_keys_without("glusterfs", [("export", Some(span))], found);
         return None;
     };
     if let Some(other) = singletons.context.spec.services.iter().find(|service| service.name.value == NAME) {
@@ -51,7 +51,7 @@ pub(super) fn check(
         uid: None,
         entrypoint: None,
         time_zone: None,
-        start_s: START_S,
+        start_s: DEFAULT_START_S,
         drain_s: 0,
         spare_port: None,
         storage: true,
@@ -75,7 +75,7 @@ pub(super) fn check(
 fn servers(
     written: Option<&At<Vec<At<String>>>>,
     storage: &Storage,
-    hosts: &[Checked<'_>],
+    hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> Vec<HostName> {
     let mounted: BTreeSet<&str> =
@@ -89,16 +89,16 @@ fn servers(
     if list.value.is_empty() {
         found.add(codes::SERVICE_PLACE_NONE.at(list.span).arg("service", NAME));
     }
-    let known: BTreeSet<&str> = hosts.iter().map(Checked::name).collect();
+    let known: BTreeSet<&str> = hosts.iter().map(CheckedHost::name).collect();
     for at in list.value.iter().filter(|at| known.contains(at.value.as_str()) && !mounted.contains(at.value.as_str())) {
         found.add(codes::SERVICE_UNMOUNTED.at(at.span).arg("service", NAME).arg("host", &at.value));
     }
-    named(NAME, &list.value, hosts, &known, found)
+    named_hosts(NAME, &list.value, hosts, &known, found)
 }
 
 fn clients(
     at: &At<raw::OwnExport>,
-    hosts: &[Checked<'_>],
+    hosts: &[CheckedHost<'_>],
     platform: Option<Platform>,
     found: &mut Findings,
 ) -> Vec<IpNet> {

@@ -6,7 +6,7 @@ use crate::yaml::At;
 use crate::{codes, suggest};
 
 /// Refuses each of these keys that is present, because it requires the key `needed`.
-pub(super) fn only_with(
+pub(super) fn refuse_keys_without(
     needed: &str,
     keys: impl IntoIterator<Item = (&'static str, Option<Span>)>,
     found: &mut Findings,
@@ -16,25 +16,25 @@ pub(super) fn only_with(
     }
 }
 
-/// Refuses a value that is not `fine`. `what` is a keyword that selects the message with the expected format.
-pub(super) fn value(what: &str, text: &str, span: Span, fine: bool, found: &mut Findings) -> String {
-    if !fine {
+/// Refuses a value that is not `is_valid`. `what` is a keyword that selects the message with the expected format.
+pub(super) fn check_format(what: &str, text: &str, span: Span, is_valid: bool, found: &mut Findings) -> String {
+    if !is_valid {
         found.add(codes::BAD_VALUE.at(Span { len: 0, ..span }).arg("what", what).arg("value", text));
     }
     text.to_owned()
 }
 
 /// Whether a text is not empty and contains only ASCII letters, digits and the characters in `signs`.
-pub(super) fn made_of(text: &str, signs: &str) -> bool {
+pub(super) fn is_alphanumeric_or(text: &str, signs: &str) -> bool {
     !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || signs.contains(c))
 }
 
-pub(super) fn count<T>(all: &[T]) -> i64 {
+pub(super) fn len_i64<T>(all: &[T]) -> i64 {
     i64::try_from(all.len()).unwrap_or(i64::MAX)
 }
 
 /// Parses one of a fixed set of keywords; the default if the key is absent.
-pub(super) fn choice<T: Copy + Default>(
+pub(super) fn parse_keyword<T: Copy + Default>(
     key: &str,
     at: Option<&At<String>>,
     all: &[T],
@@ -52,7 +52,7 @@ pub(super) fn choice<T: Copy + Default>(
 }
 
 /// Reports a value that is not one of `expected`, with a suggestion.
-pub(super) fn unknown(code: Code, key: &'static str, at: &At<String>, expected: &[&str], found: &mut Findings) {
+pub(super) fn report_unknown(code: Code, key: &'static str, at: &At<String>, expected: &[&str], found: &mut Findings) {
     let nearest = found.nearest(&at.value, expected.iter().copied());
     let finding = code.at(at.span).arg(key, &at.value).arg("nearest", nearest);
     found.add(finding.arg("expected", expected.join(", ")));

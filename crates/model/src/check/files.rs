@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::fields::{made_of, value};
-use super::paths::is_path;
+use super::fields::{check_format, is_alphanumeric_or};
+use super::paths::is_safe_path;
 use super::{Findings, paths};
 use crate::file_source::{FileSource, SourceContents};
 use crate::raw::{self, FileEntry, FileValue};
@@ -15,11 +15,12 @@ const RESERVED: [&str; 7] =
     ["/etc/quorate/", "/var/lib/quorate/", "/usr/local/lib/quorate/", "/run/", "/proc/", "/sys/", "/dev/"];
 
 /// Sorts the entries into `files` and `sources`.
-pub(super) fn separate(run: &mut raw::Run, found: &Findings) {
+pub(super) fn split_entries(run: &mut raw::Run, found: &Findings) {
     for (path, FileEntry { value: At { value, span }, defined }) in std::mem::take(&mut run.file_entries) {
         let written = found.written(defined);
         // The parser also turns `12e4567` and `.Inf` into the text `.inf`.
-        let is_respelled = |text: &str| [".inf", "-.inf", ".nan"].contains(&text) && made_of(written, "+-._");
+        let is_respelled =
+            |text: &str| [".inf", "-.inf", ".nan"].contains(&text) && is_alphanumeric_or(written, "+-._");
         match value {
             FileValue::Text(value) if !is_respelled(&value) => drop(run.files.insert(path, At { value, span })),
             FileValue::Text(_) | FileValue::Typed => {
@@ -32,7 +33,7 @@ pub(super) fn separate(run: &mut raw::Run, found: &Findings) {
 
 /// Whether a service may have a file at this path. A container has its own filesystem.
 pub(super) fn is_allowed(run: &raw::Run, path: &str) -> bool {
-    is_path(path) && (run.image.is_some() || !RESERVED.iter().any(|reserved| path.starts_with(reserved)))
+    is_safe_path(path) && (run.image.is_some() || !RESERVED.iter().any(|reserved| path.starts_with(reserved)))
 }
 
 pub(super) fn sources(run: &raw::Run, found: &mut Findings) -> BTreeMap<String, FileSource> {
@@ -41,13 +42,13 @@ pub(super) fn sources(run: &raw::Run, found: &mut Findings) -> BTreeMap<String, 
         let contains = |path: &str| Path::new(path).starts_with(target);
         // An uploaded directory could contain files for a reserved path below it.
         let free = run.image.is_some() || !RESERVED.into_iter().any(contains);
-        value("file", target, *span, is_allowed(run, target) && free, found);
+        check_format("file", target, *span, is_allowed(run, target) && free, found);
         // A runtime cannot create a mount point inside a read-only mount.
         let others = run.files.keys().chain(run.sources.keys()).filter(|path| run.image.is_some() && *path != target);
         for path in others.filter(|path| contains(path)) {
-            value("nested", path, *span, false, found);
+            check_format("nested", path, *span, false, found);
         }
-        value("source", &raw.source.value, raw.source.span, !raw.source.value.trim().is_empty(), found);
+        check_format("source", &raw.source.value, raw.source.span, !raw.source.value.trim().is_empty(), found);
         let path = paths::local_path(&raw.source, found);
         sources.insert(target.clone(), FileSource { path, private: raw.private, contents: SourceContents::Unknown });
     }

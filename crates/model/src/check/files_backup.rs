@@ -1,7 +1,7 @@
 //! Backups of the shared files. A cluster has one backup destination, and a host that reaches it must mount the
 //! storage.
 
-use super::hosts::Checked;
+use super::hosts::CheckedHost;
 use super::{Findings, backup};
 use crate::backup::{Backup, BackupTo, FilesBackup, Snapshots};
 use crate::problem::Span;
@@ -20,7 +20,7 @@ pub(super) struct Others<'a> {
 /// backup hosts there instead and returns `None`.
 pub(super) fn check(
     at: &At<raw::FilesBackup>,
-    (storage, hosts): (&Storage, &[Checked<'_>]),
+    (storage, hosts): (&Storage, &[CheckedHost<'_>]),
     others: Others<'_>,
     found: &mut Findings,
 ) -> Option<FilesBackup> {
@@ -58,18 +58,18 @@ pub(super) fn check(
 /// The hosts that reach the destination and mount the storage.
 fn backup_hosts(
     (to, role): (&BackupTo, Role),
-    (storage, hosts): (&Storage, &[Checked<'_>]),
+    (storage, hosts): (&Storage, &[CheckedHost<'_>]),
     span: Span,
     found: &mut Findings,
 ) -> Vec<HostName> {
-    let reaches = |host: &&Checked<'_>| match to {
+    let reaches = |host: &&CheckedHost<'_>| match to {
         BackupTo::Directory { host: only, .. } => only.as_str() == host.name(),
         BackupTo::S3 { .. } => host.roles.contains(&role),
     };
     let mut reach: Vec<_> = hosts.iter().filter(reaches).collect();
     // Prefer control hosts: only they have the key that is needed to verify a backup.
     reach.sort_by_key(|host| !host.roles.contains(&Role::Control));
-    let reach: Vec<_> = reach.into_iter().map(Checked::name).collect();
+    let reach: Vec<_> = reach.into_iter().map(CheckedHost::name).collect();
     let backup_hosts: Vec<_> =
         reach.iter().map(|name| HostName::from(*name)).filter(|host| storage.mount_on(host).is_some()).collect();
     if backup_hosts.is_empty() {

@@ -3,8 +3,8 @@
 use std::net::IpAddr;
 use std::path::PathBuf;
 
-use super::fields::{count, only_with, unknown};
-use super::hosts::Checked as Host;
+use super::fields::{len_i64, refuse_keys_without, report_unknown};
+use super::hosts::CheckedHost;
 use super::{Findings, fields, paths};
 use crate::front::{Lvs, Scheduler, Tls};
 use crate::problem::Span;
@@ -15,7 +15,12 @@ use crate::{codes, raw};
 pub(super) const HTTPS: u16 = 443;
 
 /// Whether Quorate's gateways can serve an endpoint. Adds a finding if they cannot.
-pub(super) fn served(endpoint: &Endpoint, hosts: &[Host<'_>], span: Span, found: &mut Findings) -> bool {
+pub(super) fn require_gateways(
+    endpoint: &Endpoint,
+    hosts: &[CheckedHost<'_>],
+    span: Span,
+    found: &mut Findings,
+) -> bool {
     let own_hosts = matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. })
         && endpoint.name != PLATFORM
         && endpoint.lvs.is_none();
@@ -52,45 +57,46 @@ pub(super) fn tls_files(
     if let (Some(certificate), Some(key)) = (certificate, key) {
         return Some((paths::local_path(certificate, found), paths::local_path(key, found)));
     }
-    only_with("keyFile", [("certificateFile", certificate.map(|at| at.span))], found);
-    only_with("certificateFile", [("keyFile", key.map(|at| at.span))], found);
+    refuse_keys_without("keyFile", [("certificateFile", certificate.map(|at| at.span))], found);
+    refuse_keys_without("certificateFile", [("keyFile", key.map(|at| at.span))], found);
     None
 }
 
 pub(super) fn lvs(
     raw: &raw::Endpoint,
     through: Option<Through>,
-    hosts: &[Host<'_>],
+    hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> Option<Lvs> {
     if through != Some(Through::Lvs) {
-        only_with("through: lvs", [("lvs", raw.lvs.as_ref().map(|at| at.span))], found);
+        refuse_keys_without("through: lvs", [("lvs", raw.lvs.as_ref().map(|at| at.span))], found);
         return None;
     }
     let Some(raw) = raw.lvs.as_ref().map(|at| &at.value) else { return Some(Lvs::default()) };
-    let gateways: Vec<&str> = hosts.iter().filter(|h| h.roles.contains(&Role::Gateway)).map(Host::name).collect();
+    let gateways: Vec<&str> =
+        hosts.iter().filter(|h| h.roles.contains(&Role::Gateway)).map(CheckedHost::name).collect();
     let weight = |(name, at): (&String, &At<i64>)| {
         if !gateways.contains(&name.as_str()) {
-            unknown(codes::UNKNOWN_HOST, "name", &At { value: name.clone(), span: at.span }, &gateways, found);
+            report_unknown(codes::UNKNOWN_HOST, "name", &At { value: name.clone(), span: at.span }, &gateways, found);
         }
         Some((name.as_str().into(), found.number("weight", at, 1, u16::MAX.into())?))
     };
     let weights = raw.weights.iter().filter_map(weight).collect();
     let quorum = [("quorum", raw.quorum.as_ref().map(|at| at.span))];
     if raw.sorry_server.is_none() {
-        only_with("sorryServer", quorum, found);
+        refuse_keys_without("sorryServer", quorum, found);
     } else if let Some(at) = raw.quorum.as_ref().filter(|_| !raw.weights.is_empty()) {
         // keepalived would count weights, not gateways.
         found.add(codes::ONE_OF.at(at.span).arg("key", "lvs").arg("keys", "quorum, weights"));
     }
-    let quorum = raw.quorum.as_ref().and_then(|at| found.number("quorum", at, 1, count(&gateways).max(1)));
+    let quorum = raw.quorum.as_ref().and_then(|at| found.number("quorum", at, 1, len_i64(&gateways).max(1)));
     let sorry = raw.sorry_server.as_ref().and_then(|at| {
         let wrong = |_: &_| found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
         at.value.parse::<IpAddr>().inspect_err(wrong).ok()
     });
     let persistence = raw.persistence_seconds.as_ref();
     Some(Lvs {
-        scheduler: fields::choice("scheduler", raw.scheduler.as_ref(), &Scheduler::ALL, Scheduler::word, found),
+        scheduler: fields::parse_keyword("scheduler", raw.scheduler.as_ref(), &Scheduler::ALL, Scheduler::word, found),
         persistence_s: persistence.and_then(|at| found.number("persistenceSeconds", at, 0, 2_678_400)).unwrap_or(0),
         weights,
         sorry: sorry.map(|address| (address, quorum.unwrap_or(1))),

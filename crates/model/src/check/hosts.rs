@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
-use super::fields::unknown;
-use super::networks::{self, Checked as Network};
+use super::fields::report_unknown;
+use super::networks::{self, CheckedNetwork};
 use super::{Findings, availability, domains, names, node_labels, ssh};
 use crate::availability::Availability;
 use crate::problem::Span;
@@ -13,7 +13,7 @@ use crate::yaml::At;
 use crate::{codes, raw, suggest};
 
 /// A host during validation, with the fields that could be parsed.
-pub(super) struct Checked<'a> {
+pub(super) struct CheckedHost<'a> {
     pub raw: &'a raw::Host,
     pub address: Option<IpAddr>,
     pub external: Option<IpAddr>,
@@ -27,7 +27,7 @@ pub(super) struct Checked<'a> {
     availability: Option<Availability>,
 }
 
-impl Checked<'_> {
+impl CheckedHost<'_> {
     pub(super) fn name(&self) -> &str {
         &self.raw.name.value
     }
@@ -39,7 +39,7 @@ impl Checked<'_> {
     /// How many failure domains it has in common with another host.
     pub(super) fn shared_domains(&self, other: &Self) -> usize {
         let same = |(kind, name): &(&String, &At<String>)| {
-            other.raw.failure_domain.get(*kind).is_some_and(|theirs| theirs.value == name.value)
+            other.raw.failure_domain.get(*kind).is_some_and(|domain| domain.value == name.value)
         };
         self.raw.failure_domain.iter().filter(same).count()
     }
@@ -67,7 +67,7 @@ impl Checked<'_> {
 }
 
 /// The hosts, and the failure domains that were written in several ways.
-pub(super) fn finish(hosts: Vec<Checked<'_>>) -> (Vec<Host>, Vec<Respelled>) {
+pub(super) fn finish(hosts: Vec<CheckedHost<'_>>) -> (Vec<Host>, Vec<Respelled>) {
     let raw: Vec<&raw::Host> = hosts.iter().map(|host| host.raw).collect();
     let (domains, respelled) = domains::normalize(&raw);
     let names = raw.iter().map(|host| host.name.value.as_str()).collect();
@@ -75,7 +75,7 @@ pub(super) fn finish(hosts: Vec<Checked<'_>>) -> (Vec<Host>, Vec<Respelled>) {
 }
 
 /// The number of members that remain after all pending replacements within the group have finished.
-pub(super) fn count_after_replacements(members: &[&Checked<'_>]) -> usize {
+pub(super) fn count_after_replacements(members: &[&CheckedHost<'_>]) -> usize {
     let replaced: BTreeSet<&str> = members.iter().filter_map(|member| member.replaces()).collect();
     members.iter().filter(|member| !replaced.contains(member.name())).count()
 }
@@ -94,27 +94,32 @@ pub(super) fn role(at: &At<String>, found: &mut Findings) -> Option<Role> {
 pub(super) fn check<'a>(
     raw: &'a At<Vec<raw::Host>>,
     ssh: Option<&raw::Ssh>,
-    networks: &[Network<'_>],
+    networks: &[CheckedNetwork<'_>],
     found: &mut Findings,
-) -> Vec<Checked<'a>> {
+) -> Vec<CheckedHost<'a>> {
     if raw.value.is_empty() {
         found.add(codes::NO_HOSTS.at(raw.span));
     }
     let common = ssh.map(|s| ssh::Layer::read(s, found)).unwrap_or_default();
     names::unique("host", raw.value.iter().map(|h| &h.name), found);
     let hosts: Vec<_> = raw.value.iter().map(|h| host(h, &common, networks, found)).collect();
-    duplicates(&hosts, found);
+    refuse_duplicate_addresses(&hosts, found);
     hosts
 }
 
-fn host<'a>(raw: &'a raw::Host, common: &ssh::Layer, networks: &[Network<'_>], found: &mut Findings) -> Checked<'a> {
+fn host<'a>(
+    raw: &'a raw::Host,
+    common: &ssh::Layer,
+    networks: &[CheckedNetwork<'_>],
+    found: &mut Findings,
+) -> CheckedHost<'a> {
     names::label("host", &raw.name, found);
     if names::is_local(&raw.name.value) {
         found.add(codes::NAME_IS_LOCAL.at(raw.name.span).arg("name", &raw.name.value));
     }
-    let address = networks::address(&raw.address, found);
+    let address = networks::parse_address(&raw.address, found);
     if let Some(address) = address {
-        networks::inside(raw, (address, raw.address.span), networks, found);
+        networks::require_in_network(raw, (address, raw.address.span), networks, found);
     }
     let (roles, roles_unclear) = roles(raw, found);
     domains::check(raw, found);
@@ -122,10 +127,10 @@ fn host<'a>(raw: &'a raw::Host, common: &ssh::Layer, networks: &[Network<'_>], f
         names::label("host", former, found);
     }
     let own = raw.ssh.as_ref().map(|s| ssh::Layer::read(s, found)).unwrap_or_default();
-    Checked {
+    CheckedHost {
         raw,
         address,
-        external: raw.external_address.as_ref().and_then(|a| networks::address(a, found)),
+        external: raw.external_address.as_ref().and_then(|a| networks::parse_address(a, found)),
         service_addresses: service_addresses(raw, networks, found),
         roles,
         roles_unclear,
@@ -154,10 +159,10 @@ fn roles(raw: &raw::Host, found: &mut Findings) -> (BTreeSet<Role>, bool) {
     (roles, unclear)
 }
 
-fn duplicates(hosts: &[Checked<'_>], found: &mut Findings) {
-    let mut internal: BTreeMap<IpAddr, &Checked<'_>> = BTreeMap::new();
+fn refuse_duplicate_addresses(hosts: &[CheckedHost<'_>], found: &mut Findings) {
+    let mut internal: BTreeMap<IpAddr, &CheckedHost<'_>> = BTreeMap::new();
     // Hosts behind one router may share its address if they use different forwarded SSH ports.
-    let mut external: BTreeMap<(IpAddr, u16), &Checked<'_>> = BTreeMap::new();
+    let mut external: BTreeMap<(IpAddr, u16), &CheckedHost<'_>> = BTreeMap::new();
     for host in hosts {
         if let Some(address) = host.address {
             match internal.get(&address) {
@@ -184,12 +189,12 @@ fn duplicates(hosts: &[Checked<'_>], found: &mut Findings) {
 }
 
 /// The service addresses of one host that could be read, each with its position.
-fn service_addresses(raw: &raw::Host, networks: &[Network<'_>], found: &mut Findings) -> Vec<(IpAddr, Span)> {
+fn service_addresses(raw: &raw::Host, networks: &[CheckedNetwork<'_>], found: &mut Findings) -> Vec<(IpAddr, Span)> {
     let mut addresses: Vec<(IpAddr, Span)> = Vec::new();
     for at in &raw.service_addresses {
-        let Some(address) = networks::address(at, found) else { continue };
-        networks::inside(raw, (address, at.span), networks, found);
-        if let Some(Network { raw: network, cidr: Some(cidr) }) = networks::containing(networks, address)
+        let Some(address) = networks::parse_address(at, found) else { continue };
+        networks::require_in_network(raw, (address, at.span), networks, found);
+        if let Some(CheckedNetwork { raw: network, cidr: Some(cidr) }) = networks::containing(networks, address)
             && addresses.iter().any(|(earlier, _)| cidr.contains(earlier))
         {
             let finding = codes::SERVICE_ADDRESS_TWICE.at(at.span).arg("host", &raw.name.value);
@@ -204,13 +209,13 @@ fn service_addresses(raw: &raw::Host, networks: &[Network<'_>], found: &mut Find
 /// The host of that name, or a finding.
 pub(super) fn lookup<'h, 'a>(
     at: &At<String>,
-    hosts: &'h [Checked<'a>],
+    hosts: &'h [CheckedHost<'a>],
     found: &mut Findings,
-) -> Option<&'h Checked<'a>> {
+) -> Option<&'h CheckedHost<'a>> {
     let known = hosts.iter().find(|h| h.name() == at.value);
     if known.is_none() {
-        let names: Vec<&str> = hosts.iter().map(Checked::name).collect();
-        unknown(codes::UNKNOWN_HOST, "name", at, &names, found);
+        let names: Vec<&str> = hosts.iter().map(CheckedHost::name).collect();
+        report_unknown(codes::UNKNOWN_HOST, "name", at, &names, found);
     }
     known
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 
-use super::urls::{is_https_url_or_path, without_password};
+use super::urls::{is_https_url_or_path, redact_credentials};
 use super::{Findings, paths};
 use crate::install::{ChartLocation, Install, ObjectPatch};
 use crate::platform::{Platform, PlatformKind};
@@ -77,7 +77,7 @@ fn parse<T>(key: &str, at: Option<&At<String>>, read: impl Fn(&str) -> Option<T>
     let at = at?;
     let value = read(at.value.trim());
     if value.is_none() {
-        found.add(codes::INSTALL_VALUE.at(at.span).arg("key", key).arg("value", without_password(&at.value)));
+        found.add(codes::INSTALL_VALUE.at(at.span).arg("key", key).arg("value", redact_credentials(&at.value)));
     }
     value
 }

@@ -120,7 +120,7 @@ pub(super) fn check(raw: &BTreeMap<String, At<Value>>, minor: u32, found: &mut F
         for key in keys(&value).filter(|key| !field.keys.is_empty() && !field.keys.contains(&key.as_str())) {
             found.add(unknown(&format!("{name}.{key}"), found.nearest(key, field.keys.iter().copied())));
         }
-        if let Some((part, format)) = kubelet_values::malformed(name, &value) {
+        if let Some((part, format)) = kubelet_values::first_malformed(name, &value) {
             found.add(codes::KUBELET_VALUE.at(*span).arg("name", name).arg("value", part).arg("format", format));
         }
         settings.insert(name.clone(), value);

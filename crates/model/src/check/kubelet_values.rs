@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::typed::character;
+use crate::typos::character;
 
 /// Every duration field has one of these words in its name.
 const DURATION_WORDS: [&str; 5] = ["Age", "Frequency", "Interval", "Period", "Timeout"];
@@ -39,14 +39,14 @@ fn violated_format(name: &str, text: &str) -> Option<&'static str> {
 }
 
 /// The first malformed part of a field's value, with the format that it should have.
-pub(super) fn malformed(name: &str, value: &Value) -> Option<(String, &'static str)> {
+pub(super) fn first_malformed(name: &str, value: &Value) -> Option<(String, &'static str)> {
     match value {
         Value::String(text) => violated_format(name, text).map(|format| (text.clone(), format)),
         Value::Number(number) if number.as_f64().is_some_and(|it| it < 0.0) && !SIGNED.contains(&name) => {
             Some((number.to_string(), "unsigned"))
         }
-        Value::Array(list) => list.iter().find_map(|entry| malformed(name, entry)),
-        Value::Object(map) => map.values().find_map(|entry| malformed(name, entry)),
+        Value::Array(list) => list.iter().find_map(|entry| first_malformed(name, entry)),
+        Value::Object(map) => map.values().find_map(|entry| first_malformed(name, entry)),
         _ => None,
     }
 }

@@ -7,9 +7,9 @@ use std::collections::BTreeSet;
 
 use ipnet::{IpNet, Ipv4Net};
 
-use super::hosts::Checked as Host;
-use super::networks::Checked as Network;
-use super::urls::{is_host, is_https_url_or_path, is_proxy, is_repository, without_password};
+use super::hosts::CheckedHost;
+use super::networks::CheckedNetwork;
+use super::urls::{is_host, is_https_url_or_path, is_proxy, is_repository, redact_credentials};
 use super::{Findings, backup, kubelet, names, paths};
 use crate::kubernetes::{Kubernetes, NetworkPlugin};
 use crate::manifest::Manifest;
@@ -27,8 +27,8 @@ const DRAIN_S: u64 = 300;
 /// The other sections of the file that these checks need.
 #[derive(Clone, Copy)]
 pub(super) struct Context<'h, 'a> {
-    pub networks: &'h [Network<'a>],
-    pub hosts: &'h [Host<'a>],
+    pub networks: &'h [CheckedNetwork<'a>],
+    pub hosts: &'h [CheckedHost<'a>],
     pub endpoints: &'h [Endpoint],
     pub database: Option<&'h raw::Database>,
     pub storage: Option<&'h Storage>,
@@ -135,7 +135,7 @@ fn keys(raw: &raw::Platform, (minor, patch): (u32, u32), found: &mut Findings) -
         let at = at?;
         let value = at.value.trim().trim_end_matches('/');
         if !fits(value) {
-            found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", key).arg("value", without_password(&at.value)));
+            found.add(codes::KUBERNETES_VALUE.at(at.span).arg("key", key).arg("value", redact_credentials(&at.value)));
         }
         fits(value).then(|| value.to_owned())
     };
@@ -262,8 +262,8 @@ fn unmet_requirement(kubernetes: &Kubernetes, platform: Platform, context: Conte
 }
 
 /// Refuses labels and taints that would have no effect. `platform`: set if Quorate deploys its Kubernetes.
-pub(super) fn require_nodes(hosts: &[Host<'_>], platform: Option<Platform>, found: &mut Findings) {
-    let is_node = |host: &&Host<'_>| platform.is_some() && host.has_any(&Kubernetes::node_roles(platform));
+pub(super) fn require_nodes(hosts: &[CheckedHost<'_>], platform: Option<Platform>, found: &mut Findings) {
+    let is_node = |host: &&CheckedHost<'_>| platform.is_some() && host.has_any(&Kubernetes::node_roles(platform));
     for host in hosts.iter().filter(|host| !host.roles_unclear && !is_node(host)) {
         if let Some(at) = host.raw.labels.values().chain(&host.raw.taints).next() {
             found.add(codes::NOT_A_NODE.at(at.span).arg("host", host.name()));

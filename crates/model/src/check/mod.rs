@@ -24,7 +24,6 @@ mod install;
 mod kubelet;
 mod kubelet_values;
 mod kubernetes;
-mod misread;
 mod names;
 mod networks;
 mod node_labels;
@@ -44,6 +43,7 @@ mod settings;
 mod singleton;
 mod ssh;
 mod storage;
+mod suspicious;
 mod time;
 mod urls;
 mod vips;
@@ -138,7 +138,7 @@ impl<'t> Findings<'t> {
 pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problems> {
     let mut found = Findings::new(text);
     let runs = file.spec.services.iter_mut().filter_map(|service| service.run.as_mut());
-    runs.for_each(|run| files::separate(&mut run.value, &found));
+    runs.for_each(|run| files::split_entries(&mut run.value, &found));
     file.spec.services.iter_mut().for_each(|service| compose::expand(service, &mut found));
     // A service that is only partly understood would cause misleading findings.
     if !found.problems.is_empty() {
@@ -157,18 +157,21 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let platform = platform::check(spec, &hosts, &mut found);
     let for_pods = spec.platform.as_ref().is_some_and(|at| at.value.storage_class.is_some());
     let storage = spec.storage.as_ref().and_then(|s| storage::check(s, &hosts, platform, for_pods, &mut found));
-    let availability = spec.availability.as_ref().map(|a| availability::for_all(a, &mut found)).unwrap_or_default();
+    let availability =
+        spec.availability.as_ref().map(|a| availability::cluster_wide(a, &mut found)).unwrap_or_default();
     let mut endpoints = endpoints::check(spec, &networks, &hosts, &mut found);
-    let context = service_context::Context { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };
+    let context =
+        service_context::ServiceContext { spec, hosts: &hosts, endpoints: &endpoints, database: database.as_ref() };
     let mut services = services::check(context, &mut found);
     if storage.is_some() == spec.storage.is_some() {
-        storage::users(&mut services, &spec.services, storage.as_ref(), &mut found);
+        storage::check_dependent_services(&mut services, &spec.services, storage.as_ref(), &mut found);
         let mut singletons = singleton::SingletonChecker::new(context, &networks, storage.as_ref());
         singletons.services(&mut services, &mut found);
         let requested = spec.storage.as_ref().and_then(|at| at.value.export.as_ref());
         services.extend(requested.and_then(|at| export::check(at, &mut singletons, platform, &mut found)));
     }
-    let firewall = fields::choice("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
+    let firewall =
+        fields::parse_keyword("firewall", spec.firewall.as_ref(), &Firewall::ALL, Firewall::word, &mut found);
     let engines = spec.engines.as_ref().map(|at| engines(at, &mut found));
     let notify = spec.notify.as_ref().map(|at| notify::check(at, &mut found));
     let time = spec.time.as_ref().map(|raw| time::check(raw, file, &mut found));
@@ -216,13 +219,13 @@ pub(crate) fn check(file: &mut raw::File, text: &str) -> Result<Cluster, Problem
     let by = owners::etcd_owner(spec, &hosts, &services, &mut found);
     let etcd = etcd(spec.etcd.as_ref(), by, avoid_default_ports, &mut found);
     if found.problems.is_empty() {
-        misread::check(spec, &mut found);
+        suspicious::check(spec, &mut found);
         let (hosts, respelled) = hosts::finish(hosts);
         let empty_tls =
             spec.endpoints.iter().filter(|raw| raw.tls.empty).map(|raw| Doubt::EmptyTls(raw.name.value.clone()));
         Ok(Cluster {
             name: file.metadata.name.value.clone(),
-            networks: networks.into_iter().filter_map(networks::Checked::finish).collect(),
+            networks: networks.into_iter().filter_map(networks::CheckedNetwork::finish).collect(),
             hosts,
             respelled,
             endpoints,

@@ -6,13 +6,13 @@ use std::net::IpAddr;
 use super::Findings;
 use crate::codes;
 use crate::problem::Code;
-use crate::typed::character::{has_lost_characters, is_invisible};
 use crate::types::{Doubt, OWN_SCHEMA, SYSTEM_SCHEMAS};
+use crate::typos::character::{has_lost_characters, is_invisible};
 use crate::yaml::At;
 
 /// MariaDB's limits for identifiers and account names, in characters.
-pub(super) const MAX_NAME: usize = 64;
-pub(super) const MAX_USER: usize = 80;
+pub(super) const MAX_SCHEMA_CHARS: usize = 64;
+pub(super) const MAX_USER_CHARS: usize = 80;
 /// Names that MariaDB or Quorate reserves.
 pub(super) const RESERVED_SCHEMAS: [&str; 6] = {
     let [a, b, c, d] = SYSTEM_SCHEMAS;
@@ -95,7 +95,7 @@ fn is_deceptive(c: char) -> bool {
 }
 
 /// Refuses a name that MariaDB rejects, or that a person would mistake for another one.
-pub(super) fn in_database(code: Code, name: &At<String>, max: usize, found: &mut Findings) {
+pub(super) fn database_name(code: Code, name: &At<String>, max: usize, found: &mut Findings) {
     if has_lost_characters(&name.value) {
         found.add(codes::LOST_CHARACTERS.at(name.span).arg("name", &name.value));
     } else if !is_database_name(&name.value, max) || name.value.chars().any(is_deceptive) {

@@ -12,23 +12,23 @@ use crate::types::Network;
 use crate::yaml::At;
 
 /// A network during validation, with its range if that could be parsed.
-pub(super) struct Checked<'a> {
+pub(super) struct CheckedNetwork<'a> {
     pub raw: &'a raw::Network,
     pub cidr: Option<IpNet>,
 }
 
-impl Checked<'_> {
+impl CheckedNetwork<'_> {
     pub(super) fn finish(self) -> Option<Network> {
         Some(Network { name: self.raw.name.value.clone(), cidr: self.cidr? })
     }
 }
 
-pub(super) fn check<'a>(raw: &'a At<Vec<raw::Network>>, found: &mut Findings) -> Vec<Checked<'a>> {
+pub(super) fn check<'a>(raw: &'a At<Vec<raw::Network>>, found: &mut Findings) -> Vec<CheckedNetwork<'a>> {
     if raw.value.is_empty() {
         found.add(codes::NO_NETWORKS.at(raw.span));
     }
     names::unique("network", raw.value.iter().map(|n| &n.name), found);
-    let mut checked: Vec<Checked<'a>> = Vec::new();
+    let mut checked: Vec<CheckedNetwork<'a>> = Vec::new();
     for network in &raw.value {
         names::label("network", &network.name, found);
         let cidr = cidr(&network.cidr, found);
@@ -44,7 +44,7 @@ pub(super) fn check<'a>(raw: &'a At<Vec<raw::Network>>, found: &mut Findings) ->
                 );
             }
         }
-        checked.push(Checked { raw: network, cidr });
+        checked.push(CheckedNetwork { raw: network, cidr });
     }
     checked
 }
@@ -62,22 +62,25 @@ fn cidr(text: &At<String>, found: &mut Findings) -> Option<IpNet> {
 }
 
 /// The network that contains the address.
-pub(super) fn containing<'n, 'a>(networks: &'n [Checked<'a>], address: IpAddr) -> Option<&'n Checked<'a>> {
+pub(super) fn containing<'n, 'a>(
+    networks: &'n [CheckedNetwork<'a>],
+    address: IpAddr,
+) -> Option<&'n CheckedNetwork<'a>> {
     networks.iter().find(|n| n.cidr.is_some_and(|c| c.contains(&address)))
 }
 
 /// Whether all networks are valid. Only then can an address be reported as outside them.
-pub(super) fn all_known(networks: &[Checked<'_>]) -> bool {
+pub(super) fn all_known(networks: &[CheckedNetwork<'_>]) -> bool {
     !networks.is_empty() && networks.iter().all(|n| n.cidr.is_some())
 }
 
 /// A comma-separated list of the networks, for messages.
-pub(super) fn list(networks: &[Checked<'_>]) -> String {
+pub(super) fn list(networks: &[CheckedNetwork<'_>]) -> String {
     networks.iter().map(|n| n.raw.cidr.value.as_str()).collect::<Vec<_>>().join(", ")
 }
 
 /// Whether the address is the network address or the broadcast address.
-pub(super) fn reserved(cidr: IpNet, address: IpAddr) -> bool {
+pub(super) fn is_reserved(cidr: IpNet, address: IpAddr) -> bool {
     // In networks of two addresses or one (RFC 3021), every address is usable; IPv6 has no broadcast.
     match cidr {
         IpNet::V4(v4) if v4.prefix_len() < 31 => address == v4.network() || address == v4.broadcast(),
@@ -86,8 +89,8 @@ pub(super) fn reserved(cidr: IpNet, address: IpAddr) -> bool {
     }
 }
 
-pub(super) fn address(at: &At<String>, found: &mut Findings) -> Option<IpAddr> {
-    let address = at.value.parse::<IpAddr>().ok().filter(usable);
+pub(super) fn parse_address(at: &At<String>, found: &mut Findings) -> Option<IpAddr> {
+    let address = at.value.parse::<IpAddr>().ok().filter(is_unicast);
     if address.is_none() {
         found.add(codes::BAD_ADDRESS.at(at.span).arg("address", &at.value));
     }
@@ -95,14 +98,19 @@ pub(super) fn address(at: &At<String>, found: &mut Findings) -> Option<IpAddr> {
 }
 
 /// Whether one machine can have the address and others can reach it there.
-fn usable(address: &IpAddr) -> bool {
+fn is_unicast(address: &IpAddr) -> bool {
     let broadcast = matches!(address, IpAddr::V4(v4) if v4.is_broadcast());
     !(address.is_loopback() || address.is_unspecified() || address.is_multicast() || broadcast)
 }
 
-pub(super) fn inside(raw: &raw::Host, (address, span): (IpAddr, Span), networks: &[Checked<'_>], found: &mut Findings) {
+pub(super) fn require_in_network(
+    raw: &raw::Host,
+    (address, span): (IpAddr, Span),
+    networks: &[CheckedNetwork<'_>],
+    found: &mut Findings,
+) {
     match containing(networks, address) {
-        Some(Checked { raw: network, cidr: Some(cidr) }) if reserved(*cidr, address) => {
+        Some(CheckedNetwork { raw: network, cidr: Some(cidr) }) if is_reserved(*cidr, address) => {
             let finding = codes::ADDRESS_RESERVED.at(span).related(network.cidr.span, &network.name.value);
             found.add(finding.arg("address", address).arg("network", cidr));
         }

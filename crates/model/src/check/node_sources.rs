@@ -1,6 +1,6 @@
 //! The `upstream` and `registries` keys of Kubernetes.
 
-use super::urls::{is_https_url_or_path, is_repository, without_password};
+use super::urls::{is_https_url_or_path, is_repository, redact_credentials};
 use super::{Findings, paths, ssh};
 use crate::image_registry::ImageRegistry;
 use crate::service::ServiceAccount;
@@ -21,7 +21,7 @@ pub(super) fn upstream(at: Option<&At<raw::Upstream>>, shares_etcd: bool, found:
     let Some(At { value: raw, span }) = at else { return Upstream::default() };
     let written = [&raw.etcd, &raw.containerd, &raw.runc, &raw.cni_plugins];
     let mut invalid = |key: &str, at: &At<String>| {
-        found.add(codes::KUBERNETES_UPSTREAM.at(at.span).arg("key", key).arg("value", without_password(&at.value)));
+        found.add(codes::KUBERNETES_UPSTREAM.at(at.span).arg("key", key).arg("value", redact_credentials(&at.value)));
     };
     let mut versions = [None; 4];
     for ((version, at), (key, [oldest, newest])) in versions.iter_mut().zip(written).zip(SERIES) {
@@ -67,7 +67,7 @@ pub(super) fn registries(written: &[raw::ImageRegistry], found: &mut Findings) -
             ("user", user.filter(is_invalid)),
         ];
         for (why, at) in problems.into_iter().filter_map(|(why, at)| Some((why, at?))) {
-            let finding = codes::KUBERNETES_REGISTRY.at(at.span).arg("registry", without_password(&address));
+            let finding = codes::KUBERNETES_REGISTRY.at(at.span).arg("registry", redact_credentials(&address));
             found.add(finding.arg("why", why));
         }
         let account = raw.account.as_ref().and_then(|At { value: account, .. }| {

@@ -28,7 +28,11 @@ pub(super) fn check(at: &At<raw::Notify>, found: &mut Findings) -> Notify {
     channels.extend(raw.email.as_ref().map(|raw| Channel::Email(email(raw, found))));
     let word = |chinese| if chinese { "zh-CN" } else { "en" };
     let proxy = super::http_proxy::check("notify.proxy", raw.proxy.as_ref(), found);
-    Notify { chinese: fields::choice("language", raw.language.as_ref(), &[false, true], word, found), proxy, channels }
+    Notify {
+        chinese: fields::parse_keyword("language", raw.language.as_ref(), &[false, true], word, found),
+        proxy,
+        channels,
+    }
 }
 
 fn email(raw: &raw::Email, found: &mut Findings) -> Email {
@@ -37,7 +41,7 @@ fn email(raw: &raw::Email, found: &mut Findings) -> Email {
     let tls = match (&raw.tls, &raw.port) {
         // Port 465 always uses implicit TLS.
         (None, Some(port)) if port.value == i64::from(IMPLICIT) => MailTls::Implicit,
-        (tls, _) => fields::choice("tls", tls.as_ref(), &MailTls::ALL, MailTls::word, found),
+        (tls, _) => fields::parse_keyword("tls", tls.as_ref(), &MailTls::ALL, MailTls::word, found),
     };
     let usual = match tls {
         MailTls::Starttls => 587,

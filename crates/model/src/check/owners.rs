@@ -2,7 +2,7 @@
 
 use std::net::Ipv4Addr;
 
-use super::hosts::Checked;
+use super::hosts::CheckedHost;
 use super::{Findings, fields};
 use crate::platform::PlatformKind;
 use crate::types::{BOOTSTRAP, CONTROL, DATABASE, DATABASE_READ, Owner, Role};
@@ -10,8 +10,8 @@ use crate::{Service, codes, raw};
 
 /// The owners of an endpoint's address and of its ports.
 pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found: &mut Findings) -> (Owner, Owner) {
-    let address = fields::choice("by", raw.by.as_ref(), &Owner::ALL, Owner::word, found);
-    let ports = fields::choice("portsBy", raw.ports_by.as_ref(), &Owner::ALL, Owner::word, found);
+    let address = fields::parse_keyword("by", raw.by.as_ref(), &Owner::ALL, Owner::word, found);
+    let ports = fields::parse_keyword("portsBy", raw.ports_by.as_ref(), &Owner::ALL, Owner::word, found);
     let ports = if address == Owner::Platform { address } else { ports };
     let Some(at) = [&raw.by, &raw.ports_by].into_iter().flatten().find(|at| at.value == Owner::Platform.word()) else {
         // Unless a gateway proxies the endpoint, no Quorate component can serve the control plane's ports.
@@ -35,11 +35,16 @@ pub(super) fn check(raw: &raw::Endpoint, spec: &raw::Spec, proxied: bool, found:
 }
 
 /// The owner of etcd. Quorate can omit its own etcd only if none of its components stores a lease or a record there.
-pub(super) fn etcd_owner(spec: &raw::Spec, hosts: &[Checked<'_>], services: &[Service], found: &mut Findings) -> Owner {
+pub(super) fn etcd_owner(
+    spec: &raw::Spec,
+    hosts: &[CheckedHost<'_>],
+    services: &[Service],
+    found: &mut Findings,
+) -> Owner {
     let Some((etcd, at)) = spec.etcd.as_ref().and_then(|etcd| Some((etcd, etcd.by.as_ref()?))) else {
         return Owner::Quorate;
     };
-    let owner = fields::choice("by", Some(at), &Owner::ALL, Owner::word, found);
+    let owner = fields::parse_keyword("by", Some(at), &Owner::ALL, Owner::word, found);
     let ports = etcd.client_port.is_some() || etcd.peer_port.is_some();
     let against = [
         ("installer", has_kubernetes(spec) || !kind(spec).is_some_and(PlatformKind::uses_etcd)),

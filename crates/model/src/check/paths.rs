@@ -4,7 +4,7 @@
 use std::path::PathBuf;
 
 use super::Findings;
-use super::fields::made_of;
+use super::fields::is_alphanumeric_or;
 use crate::codes;
 use crate::problem::Problem;
 use crate::yaml::At;
@@ -44,7 +44,7 @@ pub(super) fn syntax_problem(path: &str, at: &At<String>) -> Option<Problem> {
 }
 
 /// An absolute path without special characters, which is safe in unit files and Podman's options.
-pub(super) fn is_path(path: &str) -> bool {
-    let name = |name: &str| made_of(name, "._-+@") && name != "." && name != "..";
+pub(super) fn is_safe_path(path: &str) -> bool {
+    let name = |name: &str| is_alphanumeric_or(name, "._-+@") && name != "." && name != "..";
     path.strip_prefix('/').is_some_and(|rest| rest.split('/').all(name))
 }

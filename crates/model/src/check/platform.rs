@@ -1,20 +1,20 @@
 //! Validation of the platform: its kind and version, its hosts, and its database if it needs one.
 
 use super::Findings;
-use super::fields::unknown;
-use super::hosts::Checked;
+use super::fields::report_unknown;
+use super::hosts::CheckedHost;
 use crate::capability::Capability;
 use crate::platform::{Offline, Platform, PlatformKind};
 use crate::types::Role;
 use crate::yaml::At;
 use crate::{codes, raw};
 
-pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Platform> {
+pub(super) fn check(spec: &raw::Spec, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Platform> {
     let at = spec.platform.as_ref()?;
     let word = &at.value.kind;
     let Some(kind) = PlatformKind::from_word(&word.value) else {
         let words: Vec<&str> = PlatformKind::ALL.into_iter().map(PlatformKind::word).collect();
-        unknown(codes::UNKNOWN_PLATFORM, "kind", word, &words, found);
+        report_unknown(codes::UNKNOWN_PLATFORM, "kind", word, &words, found);
         return None;
     };
     let control = hosts.iter().any(|h| h.roles.contains(&Role::Control) || h.roles_unclear);
@@ -31,7 +31,7 @@ pub(super) fn check(spec: &raw::Spec, hosts: &[Checked<'_>], found: &mut Finding
     if platform.uses_database() && !undecided && spec.database.is_none() && !among_services {
         found.add(codes::PLATFORM_NO_DATABASE.at(word.span).arg("kind", kind.word()));
     }
-    if kind == PlatformKind::Rainbond && version == Some((5, 1)) && database_alone(spec, hosts) {
+    if kind == PlatformKind::Rainbond && version == Some((5, 1)) && has_single_host_database(spec, hosts) {
         let finding = codes::PLATFORM_DATABASE_ALONE.at(word.span);
         found.add(finding.arg("kind", kind.word()).arg("version", "5.1"));
     }
@@ -91,7 +91,7 @@ fn version(kind: PlatformKind, at: &At<String>, found: &mut Findings) -> Option<
 }
 
 /// Whether a control plane on several hosts depends on a database that fails with a single host.
-fn database_alone(spec: &raw::Spec, hosts: &[Checked<'_>]) -> bool {
+fn has_single_host_database(spec: &raw::Spec, hosts: &[CheckedHost<'_>]) -> bool {
     let several = hosts.iter().filter(|h| h.roles.contains(&Role::Control)).count() > 1;
     let single = spec.database.as_ref().is_some_and(|d| d.value.single.is_some());
     let built_in = spec.services.iter().filter(|s| is_database(s)).any(|s| {

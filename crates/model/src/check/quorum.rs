@@ -7,7 +7,7 @@
 use std::net::IpAddr;
 
 use super::Findings;
-use super::hosts::{self, Checked};
+use super::hosts::{self, CheckedHost};
 use crate::problem::Span;
 use crate::types::Role;
 use crate::yaml::At;
@@ -22,7 +22,7 @@ const MAX_COMPUTE_RAINBOND_5_1: usize = 100;
 pub(super) fn check(
     raw: &At<Vec<raw::Host>>,
     database: Option<&At<raw::Database>>,
-    hosts: &[Checked<'_>],
+    hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) {
     if hosts.is_empty() || hosts.iter().any(|h| h.roles_unclear) {
@@ -33,21 +33,21 @@ pub(super) fn check(
     let arbitrator = galera.and_then(|g| g.value.arbitrator.as_ref()).map(|a| a.value.as_str());
     let votes = hosts.iter().filter(|h| galera.is_some() && h.roles.contains(&Role::Database));
     let votes = votes.chain(hosts.iter().filter(|h| Some(h.name()) == arbitrator));
-    family(members.iter().copied().map(|h| ("etcd", h)).chain(votes.map(|h| ("Galera", h))), found);
+    refuse_ipv6(members.iter().copied().map(|h| ("etcd", h)).chain(votes.map(|h| ("Galera", h))), found);
     etcd(raw.span, &members, found);
     if members.len() >= 3 {
         compute(hosts, found);
     }
 }
 
-fn etcd_members<'h, 'a>(hosts: &'h [Checked<'a>]) -> Vec<&'h Checked<'a>> {
+fn etcd_members<'h, 'a>(hosts: &'h [CheckedHost<'a>]) -> Vec<&'h CheckedHost<'a>> {
     let with = |role| hosts.iter().filter(|h| h.roles.contains(&role)).collect::<Vec<_>>();
     let named = with(Role::Etcd);
     if named.is_empty() { with(Role::Control) } else { named }
 }
 
 /// Refuses IPv6 members, because members are configured with each other's addresses in an IPv4-only syntax.
-fn family<'h, 'a: 'h>(members: impl Iterator<Item = (&'static str, &'h Checked<'a>)>, found: &mut Findings) {
+fn refuse_ipv6<'h, 'a: 'h>(members: impl Iterator<Item = (&'static str, &'h CheckedHost<'a>)>, found: &mut Findings) {
     let mut there = members.filter_map(|(engine, host)| match host.address {
         Some(address @ IpAddr::V6(_)) => Some((engine, host, address)),
         _ => None,
@@ -59,7 +59,7 @@ fn family<'h, 'a: 'h>(members: impl Iterator<Item = (&'static str, &'h Checked<'
     }
 }
 
-fn etcd(place: Span, members: &[&Checked<'_>], found: &mut Findings) {
+fn etcd(place: Span, members: &[&CheckedHost<'_>], found: &mut Findings) {
     let count = hosts::count_after_replacements(members);
     let Some(last) = members.last() else {
         found.add(codes::ETCD_NONE.at(place));
@@ -72,17 +72,17 @@ fn etcd(place: Span, members: &[&Checked<'_>], found: &mut Findings) {
         for member in members.iter().rev().skip(1).rev() {
             finding = finding.related(member.raw.roles.span, member.name());
         }
-        let finding = finding.arg("need", majority(count)).arg("survives", survives(count));
+        let finding = finding.arg("need", majority(count)).arg("survives", tolerated_failures(count));
         let finding = finding.arg("fewer", count - 1).arg("more", count + 1);
-        found.add(finding.arg("more-survives", survives(count + 1)));
+        found.add(finding.arg("more-survives", tolerated_failures(count + 1)));
     }
 }
 
-fn compute_hosts<'h, 'a>(hosts: &'h [Checked<'a>]) -> Vec<&'h Checked<'a>> {
+fn compute_hosts<'h, 'a>(hosts: &'h [CheckedHost<'a>]) -> Vec<&'h CheckedHost<'a>> {
     hosts.iter().filter(|h| h.roles.contains(&Role::Compute)).collect()
 }
 
-fn compute(hosts: &[Checked<'_>], found: &mut Findings) {
+fn compute(hosts: &[CheckedHost<'_>], found: &mut Findings) {
     let compute = compute_hosts(hosts);
     if let Some(last) = compute.last().filter(|_| compute.len() < MIN_COMPUTE) {
         found.add(codes::COMPUTE_FEW.at(last.raw.roles.span).arg("count", compute.len()));
@@ -90,7 +90,7 @@ fn compute(hosts: &[Checked<'_>], found: &mut Findings) {
 }
 
 /// Applies Rainbond 5.1's limit, which like the minimum belongs to its highly available layout.
-pub(super) fn rainbond_5_1(hosts: &[Checked<'_>], found: &mut Findings) {
+pub(super) fn rainbond_5_1(hosts: &[CheckedHost<'_>], found: &mut Findings) {
     let compute = compute_hosts(hosts);
     let too_many = compute.len() > MAX_COMPUTE_RAINBOND_5_1 && etcd_members(hosts).len() >= 3;
     if let Some(last) = compute.last().filter(|_| too_many) {
@@ -104,6 +104,6 @@ pub(super) fn majority(members: usize) -> usize {
 }
 
 /// How many of `members` may be lost at once.
-pub(super) fn survives(members: usize) -> usize {
+pub(super) fn tolerated_failures(members: usize) -> usize {
     members - majority(members)
 }

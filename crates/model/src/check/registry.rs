@@ -1,6 +1,6 @@
 //! Validation of the bootstrap pair: one or two hosts, a dedicated endpoint and a well-formed signer key.
 
-use super::hosts::Checked as Host;
+use super::hosts::CheckedHost;
 use super::{Findings, names, ssh};
 use crate::platform::PlatformKind;
 use crate::registry::{Bootstrap, BootstrapDns, DnsServer};
@@ -15,7 +15,7 @@ const TTL_S: u32 = 5;
 pub(super) fn check(
     at: &At<raw::Bootstrap>,
     spec: &raw::Spec,
-    (hosts, endpoints): (&[Host<'_>], &[Endpoint]),
+    (hosts, endpoints): (&[CheckedHost<'_>], &[Endpoint]),
     found: &mut Findings,
 ) -> Bootstrap {
     let raw = &at.value;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::fields::{made_of, only_with, unknown, value};
-use super::service_context::Context;
+use super::fields::{check_format, is_alphanumeric_or, refuse_keys_without, report_unknown};
+use super::service_context::ServiceContext;
 use super::{Findings, backend_tls, fields, front, names};
 use crate::problem::Span;
 use crate::service::{Protocol, Route};
@@ -18,7 +18,7 @@ const GRPC_TIMEOUT_S: u32 = 86_400;
 
 /// The routes so far.
 pub(super) struct Table<'a> {
-    context: Context<'a>,
+    context: ServiceContext<'a>,
     /// The endpoint ports that have a TCP passthrough route.
     tcp: BTreeSet<(&'a str, i64)>,
     /// Endpoint, port, name, path and whether it is gRPC → the service. Gateways recognise gRPC by its content type.
@@ -30,7 +30,7 @@ pub(super) fn endpoint_of(raw: &raw::Route) -> &str {
 }
 
 impl<'a> Table<'a> {
-    pub(super) fn new(context: Context<'a>) -> Self {
+    pub(super) fn new(context: ServiceContext<'a>) -> Self {
         let all = context.spec.services.iter().flat_map(|service| &service.publish).map(|at| &at.value);
         let tcp = all.filter(|raw| raw.protocol.as_ref().is_some_and(|at| at.value == Protocol::Tcp.word()));
         let tcp = tcp.map(|raw| (endpoint_of(raw), raw.at.as_ref().unwrap_or(&raw.port).value)).collect();
@@ -39,28 +39,28 @@ impl<'a> Table<'a> {
 
     pub(super) fn add(&mut self, service: &str, at: &At<raw::Route>, found: &mut Findings) -> Option<Route> {
         let (raw, span) = (&at.value, Span { len: 0, ..at.span });
-        let protocol = fields::choice("protocol", raw.protocol.as_ref(), &Protocol::ALL, Protocol::word, found);
+        let protocol = fields::parse_keyword("protocol", raw.protocol.as_ref(), &Protocol::ALL, Protocol::word, found);
         if protocol == Protocol::Tcp {
             let keys = [
                 ("hosts", raw.hosts.as_ref().map(|at| at.span)),
                 ("path", raw.path.as_ref().map(|at| at.span)),
                 ("maxBodyMib", raw.max_body_mib.as_ref().map(|at| at.span)),
             ];
-            only_with("protocol: http", keys, found);
+            refuse_keys_without("protocol: http", keys, found);
         }
         let grpc = protocol == Protocol::Grpc;
         if grpc {
             // A stream declares no length.
-            only_with("protocol: http", [("maxBodyMib", raw.max_body_mib.as_ref().map(|at| at.span))], found);
+            refuse_keys_without("protocol: http", [("maxBodyMib", raw.max_body_mib.as_ref().map(|at| at.span))], found);
         }
         let name = |at: &At<String>| {
             let name = at.value.to_ascii_lowercase();
-            value("host", &name, at.span, names::is_dns_name(name.strip_prefix("*.").unwrap_or(&name)), found)
+            check_format("host", &name, at.span, names::is_dns_name(name.strip_prefix("*.").unwrap_or(&name)), found)
         };
         let hosts: Vec<String> = raw.hosts.iter().flat_map(|at| &at.value).map(name).collect();
         let path = raw.path.as_ref().map_or_else(String::new, |at| {
-            let fine = at.value.starts_with('/') && made_of(&at.value, "/._~-");
-            value("path", &at.value, at.span, fine, found).trim_end_matches('/').to_owned()
+            let fine = at.value.starts_with('/') && is_alphanumeric_or(&at.value, "/._~-");
+            check_format("path", &at.value, at.span, fine, found).trim_end_matches('/').to_owned()
         });
         let mut number = |key, at: &Option<At<i64>>, max| at.as_ref().and_then(|at| found.number(key, at, 1, max));
         let timeout_s = number("timeoutSeconds", &raw.timeout_seconds, 604_800);
@@ -86,10 +86,10 @@ impl<'a> Table<'a> {
         let name = At { value: endpoint_of(raw).to_owned(), span: raw.endpoint.as_ref().map_or(span, |at| at.span) };
         let written: Vec<&str> = self.context.spec.endpoints.iter().map(|e| e.name.value.as_str()).collect();
         if !written.contains(&name.value.as_str()) {
-            unknown(codes::UNKNOWN_ENDPOINT, "name", &name, &written, found);
+            report_unknown(codes::UNKNOWN_ENDPOINT, "name", &name, &written, found);
         }
         let endpoint = self.context.endpoints.iter().find(|endpoint| endpoint.name == name.value)?;
-        front::served(endpoint, self.context.hosts, name.span, found).then_some(endpoint)
+        front::require_gateways(endpoint, self.context.hosts, name.span, found).then_some(endpoint)
     }
 
     /// The endpoint ports on which a route is served.

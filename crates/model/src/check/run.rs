@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::fields::{made_of, only_with, value};
-use super::paths::is_path;
-use super::service_context::Context;
+use super::fields::{check_format, is_alphanumeric_or, refuse_keys_without};
+use super::paths::is_safe_path;
+use super::service_context::ServiceContext;
 use super::{Findings, fields, files, names, ssh};
 use crate::problem::Span;
-use crate::service::START_S;
+use crate::service::DEFAULT_START_S;
 use crate::service::{Health, Program, Run, Runtime, Service};
 use crate::template::{Template, Variable};
 use crate::types::{DATABASE, DatabaseMode};
@@ -28,21 +28,21 @@ pub(super) fn check(
     service: &raw::Service,
     at: &At<raw::Run>,
     ports: &[u16],
-    context: Context<'_>,
+    context: ServiceContext<'_>,
     found: &mut Findings,
 ) -> Option<Run> {
     let (raw, name) = (&at.value, &service.name);
-    value("name", &name.value, name.span, name.value.len() <= MAX_NAME, found);
+    check_format("name", &name.value, name.span, name.value.len() <= MAX_NAME, found);
     let mut known = TemplateScope::new(raw, ports, context);
     known.variables.extend(service.vip.as_ref().map(|_| ("vip".to_owned(), Variable::Vip)));
     let mut number = |key, at: &Option<At<i64>>, min, max| at.as_ref().and_then(|at| found.number(key, at, min, max));
     let memory_mib = number("memoryMib", &raw.memory_mib, 16, 1 << 24);
-    let start_s = number("startSeconds", &raw.start_seconds, 1, 3000).unwrap_or(START_S);
+    let start_s = number("startSeconds", &raw.start_seconds, 1, 3000).unwrap_or(DEFAULT_START_S);
     let drain_s = number("drainSeconds", &raw.drain_seconds, 0, 600).unwrap_or(10);
     let uid = number("uid", &raw.uid, 100, i32::MAX.into());
     let mut word = |what, at: &At<String>, signs| {
-        let fine = made_of(&at.value, signs) && !at.value.starts_with(['-', '.', '/']);
-        value(what, &at.value, at.span, fine, found)
+        let fine = is_alphanumeric_or(&at.value, signs) && !at.value.starts_with(['-', '.', '/']);
+        check_format(what, &at.value, at.span, fine, found)
     };
     let packages = raw.packages.iter().map(|at| word("package", at, "+-.")).collect();
     let user = raw.user.as_ref().map(|at| word("user", at, if raw.image.is_some() { "_-.:" } else { "_-." }));
@@ -50,31 +50,40 @@ pub(super) fn check(
     if let Some(at) = raw.uid.as_ref().filter(|_| raw.user.is_some()) {
         found.add(codes::ONE_OF.at(at.span).arg("key", "run").arg("keys", "user, uid"));
     } else if raw.command.is_none() {
-        only_with("command", [("uid", raw.uid.as_ref().map(|at| at.span))], found);
+        refuse_keys_without("command", [("uid", raw.uid.as_ref().map(|at| at.span))], found);
     }
     let entrypoint = raw.entrypoint.as_ref().map(|at| {
         let program = at.value.list().first().map_or("", |word| word.value.as_str());
-        value("program", program, at.span, program.is_empty() || made_of(program, "/._-+@"), found)
+        check_format("program", program, at.span, program.is_empty() || is_alphanumeric_or(program, "/._-+@"), found)
     });
     let mut env = BTreeMap::new();
     for (key, at) in &raw.variables {
         // Container runtimes pass these names on. systemd drops them from an environment file.
         let signs = if raw.image.is_some() { "_.-" } else { "_" };
-        let is_valid = made_of(key, signs) && key.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
-        let key = value("variable", key, at.span, is_valid, found);
-        value("line", &key, at.span, !at.value.contains(char::is_control), found);
+        let is_valid = is_alphanumeric_or(key, signs) && key.starts_with(|c: char| c.is_ascii_alphabetic() || c == '_');
+        let key = check_format("variable", key, at.span, is_valid, found);
+        check_format("line", &key, at.span, !at.value.contains(char::is_control), found);
         env.insert(key, known.template(at, found));
     }
     let mut files = BTreeMap::new();
     for (path, at) in &raw.files {
-        files.insert(value("file", path, at.span, files::is_allowed(raw, path), found), known.template(at, found));
+        files.insert(
+            check_format("file", path, at.span, files::is_allowed(raw, path), found),
+            known.template(at, found),
+        );
     }
     let sources = files::sources(raw, found);
     names::unique("secret", raw.secrets.iter().map(|secret| &secret.name), found);
     let mut secrets = BTreeMap::new();
     for secret in &raw.secrets {
         ssh::refuse_password(secret.password.as_ref(), found);
-        let name = value("secret", &secret.name.value, secret.name.span, made_of(&secret.name.value, "_-"), found);
+        let name = check_format(
+            "secret",
+            &secret.name.value,
+            secret.name.span,
+            is_alphanumeric_or(&secret.name.value, "_-"),
+            found,
+        );
         secrets.insert(name, secret.password_from.as_ref().and_then(|at| ssh::secret(at, found)));
     }
     let program = program(at, &known, found)?;
@@ -124,18 +133,18 @@ fn program(at: &At<raw::Run>, known: &TemplateScope, found: &mut Findings) -> Op
         let words = [("archive", &raw.archive), ("runtime", &raw.runtime)]
             .map(|(key, at)| (key, at.as_ref().map(|at| at.span)));
         let volumes = [("volumes", raw.volumes.as_ref().map(|at| at.span))];
-        only_with("image", lists.into_iter().chain(words).chain(volumes), found);
+        refuse_keys_without("image", lists.into_iter().chain(words).chain(volumes), found);
     }
     match (&raw.image, &raw.unit, &raw.command) {
         (Some(image), None, None) => Some(container(image, raw, known, found)),
         (None, Some(unit), None) => {
             let name = unit.value.strip_suffix(".service").unwrap_or(&unit.value);
-            let fine = made_of(name, "_-.@") && !name.starts_with('-') && !name.starts_with("quorate-");
-            Some(Program::Unit(value("unit", name, unit.span, fine, found) + ".service"))
+            let fine = is_alphanumeric_or(name, "_-.@") && !name.starts_with('-') && !name.starts_with("quorate-");
+            Some(Program::Unit(check_format("unit", name, unit.span, fine, found) + ".service"))
         }
         (None, None, Some(command)) => {
             let program = command.value.list().first().map_or("", |word| word.value.as_str());
-            value("program", program, command.span, is_path(program), found);
+            check_format("program", program, command.span, is_safe_path(program), found);
             Some(Program::Command(known.arguments(command.value.list(), found)))
         }
         _ => {
@@ -151,29 +160,32 @@ fn container(image: &At<String>, raw: &raw::Run, known: &TemplateScope, found: &
     let is_digest = |text: &str| {
         text.strip_prefix("sha256:").is_some_and(|hex| hex.len() == 64 && hex.chars().all(|c| c.is_ascii_hexdigit()))
     };
-    let pinned = |(name, digest): (&str, &str)| made_of(name, "._-/:") && !name.starts_with('-') && is_digest(digest);
+    let pinned =
+        |(name, digest): (&str, &str)| is_alphanumeric_or(name, "._-/:") && !name.starts_with('-') && is_digest(digest);
     // An image that is loaded from an archive has no registry digest.
     let fine = is_digest(&image.value) || (raw.archive.is_none() && image.value.split_once('@').is_some_and(pinned));
-    let reference = value(if raw.archive.is_some() { "id" } else { "image" }, &image.value, image.span, fine, found);
-    let archive = raw.archive.as_ref().map(|at| value("file", &at.value, at.span, is_path(&at.value), found).into());
+    let reference =
+        check_format(if raw.archive.is_some() { "id" } else { "image" }, &image.value, image.span, fine, found);
+    let archive =
+        raw.archive.as_ref().map(|at| check_format("file", &at.value, at.span, is_safe_path(&at.value), found).into());
     let volume = |at: &At<raw::OrText<raw::Volume>>| {
         let raw::OrText::Text(text) = &at.value else { return None };
         let mut parts = text.splitn(3, ':');
-        let paths = parts.by_ref().take(2).all(is_path);
+        let paths = parts.by_ref().take(2).all(is_safe_path);
         let options = parts.flat_map(|options| options.split(',')).all(|option| ["ro", "z", "Z"].contains(&option));
-        Some(value("volume", text, at.span, paths && options, found))
+        Some(check_format("volume", text, at.span, paths && options, found))
     };
     let volumes = raw.volumes.iter().flat_map(|at| &at.value).filter_map(volume).collect();
     // A runtime's `--entrypoint` takes only the program.
     let leading = raw.entrypoint.iter().flat_map(|at| at.value.list()).skip(1);
     let args: Vec<_> = leading.chain(raw.args.iter().flat_map(|at| at.value.list())).cloned().collect();
     let args = known.arguments(&args, found);
-    let runtime = fields::choice("runtime", raw.runtime.as_ref(), &Runtime::ALL, Runtime::word, found);
+    let runtime = fields::parse_keyword("runtime", raw.runtime.as_ref(), &Runtime::ALL, Runtime::word, found);
     Program::Image { reference, archive, args, volumes, runtime }
 }
 
 impl TemplateScope {
-    fn new(raw: &raw::Run, ports: &[u16], context: Context<'_>) -> Self {
+    fn new(raw: &raw::Run, ports: &[u16], context: ServiceContext<'_>) -> Self {
         let mut variables = BTreeMap::new();
         let mut add = |name: &str, variable| drop(variables.insert(name.to_owned(), variable));
         add("cluster", Variable::Cluster);

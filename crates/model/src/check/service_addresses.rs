@@ -6,18 +6,18 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 
 use super::Findings;
-use super::hosts::Checked as Host;
-use super::networks::{self, Checked as Network};
+use super::hosts::CheckedHost;
+use super::networks::{self, CheckedNetwork};
 use crate::problem::Span;
 use crate::types::{Owner, Role, Through};
 use crate::{codes, raw};
 
 /// Service addresses are unique, and outside the networks that carry cluster traffic.
-pub(super) fn check(hosts: &[Host<'_>], networks: &[Network<'_>], found: &mut Findings) {
+pub(super) fn check(hosts: &[CheckedHost<'_>], networks: &[CheckedNetwork<'_>], found: &mut Findings) {
     let mut seen: BTreeMap<IpAddr, (&str, Span)> = BTreeMap::new();
     for host in hosts {
         for (address, span) in host.service_addresses.iter().copied() {
-            if let Some(Network { raw: network, cidr: Some(cidr) }) = networks::containing(networks, address)
+            if let Some(CheckedNetwork { raw: network, cidr: Some(cidr) }) = networks::containing(networks, address)
                 && let Some(member) = std::iter::once(host)
                     .chain(hosts)
                     .find(|other| other.address.is_some_and(|own| cidr.contains(&own)))
@@ -40,25 +40,25 @@ pub(super) fn check(hosts: &[Host<'_>], networks: &[Network<'_>], found: &mut Fi
 
 /// Whether the login for `other` would reach `owner` at this service address. Another port may be forwarded to `other`, and
 /// equal external addresses have their own error.
-fn logs_in_to(other: &Host<'_>, owner: &Host<'_>, address: IpAddr) -> bool {
+fn logs_in_to(other: &CheckedHost<'_>, owner: &CheckedHost<'_>, address: IpAddr) -> bool {
     other.external == Some(address) && owner.external != Some(address) && other.ssh.port == owner.ssh.port
 }
 
 /// Whether the host has a service address in the range.
-pub(super) fn is_attached(host: &Host<'_>, cidr: IpNet) -> bool {
+pub(super) fn is_attached(host: &CheckedHost<'_>, cidr: IpNet) -> bool {
     host.service_addresses.iter().any(|(address, _)| cidr.contains(address))
 }
 
 /// Whether all service addresses were parsed. If not, one has its own error and the host's networks are unknown.
-pub(super) fn are_all_read(host: &Host<'_>) -> bool {
+pub(super) fn are_all_read(host: &CheckedHost<'_>) -> bool {
     host.service_addresses.len() == host.raw.service_addresses.len()
 }
 
 /// The additional requirements of an endpoint whose virtual IP, at `span`, is on a service network.
 pub(super) fn check_endpoint(
     (raw, span): (&raw::Endpoint, Span),
-    (network, cidr): (&Network<'_>, IpNet),
-    hosts: &[Host<'_>],
+    (network, cidr): (&CheckedNetwork<'_>, IpNet),
+    hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) {
     if !hosts.iter().any(|host| is_attached(host, cidr)) {

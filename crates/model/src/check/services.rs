@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use super::fields::{count, made_of, only_with, unknown, value};
-use super::hosts::{self, Checked};
-use super::service_context::Context;
+use super::fields::{check_format, is_alphanumeric_or, len_i64, refuse_keys_without, report_unknown};
+use super::hosts::{self, CheckedHost};
+use super::service_context::ServiceContext;
 use super::{Findings, compose, names, routes, run, ssh};
 use crate::capability::Capability;
 use crate::problem::Code;
@@ -13,17 +13,17 @@ use crate::types::{HostName, Role};
 use crate::yaml::At;
 use crate::{codes, raw};
 
-pub(super) fn check(context: Context<'_>, found: &mut Findings) -> Vec<Service> {
+pub(super) fn check(context: ServiceContext<'_>, found: &mut Findings) -> Vec<Service> {
     let raw = &context.spec.services;
     names::unique("service", raw.iter().map(|s| &s.name), found);
-    let known: BTreeSet<&str> = context.hosts.iter().map(Checked::name).collect();
+    let known: BTreeSet<&str> = context.hosts.iter().map(CheckedHost::name).collect();
     let mut routes = routes::Table::new(context);
     raw.iter().filter_map(|raw| service(raw, context, &known, &mut routes, found)).collect()
 }
 
 fn service(
     raw: &raw::Service,
-    context: Context<'_>,
+    context: ServiceContext<'_>,
     known: &BTreeSet<&str>,
     routes: &mut routes::Table<'_>,
     found: &mut Findings,
@@ -36,15 +36,15 @@ fn service(
         ("publish", raw.publish.first().map(|at| at.span)),
     ];
     if raw.external.is_some() {
-        only_with("hosts", keys, found);
+        refuse_keys_without("hosts", keys, found);
     } else {
-        only_with("external", [("account", raw.account.as_ref().map(|at| at.span))], found);
+        refuse_keys_without("external", [("account", raw.account.as_ref().map(|at| at.span))], found);
     }
     let account = raw.account.as_ref().and_then(|At { value: account, .. }| {
         Some(ServiceAccount { user: account.user.value.clone(), password: ssh::secret(&account.password_from, found)? })
     });
     let capability = capability(raw, keys.iter().any(|(_, span)| span.is_some()), found);
-    let place = place(raw, context.hosts, known, found);
+    let place = placement(raw, context.hosts, known, found);
     let routes: Vec<_> = raw.publish.iter().filter_map(|at| routes.add(&raw.name.value, at, found)).collect();
     let further = raw.ports.iter().flat_map(|at| &at.value).flat_map(|at| compose::ports(at, found));
     let mut ports: Vec<u16> = routes.iter().map(|route| route.port).chain(further).collect();
@@ -86,7 +86,13 @@ fn capability(raw: &raw::Service, checked: bool, found: &mut Findings) -> Option
     };
     let capability = Capability::from_id(&at.value).filter(|it| Capability::OF_SERVICES.contains(it));
     if capability.is_none() {
-        unknown(codes::UNKNOWN_CAPABILITY, "capability", at, &Capability::OF_SERVICES.map(Capability::id), found);
+        report_unknown(
+            codes::UNKNOWN_CAPABILITY,
+            "capability",
+            at,
+            &Capability::OF_SERVICES.map(Capability::id),
+            found,
+        );
     }
     capability
 }
@@ -102,7 +108,7 @@ fn health(at: &At<raw::Health>, first: Option<u16>, published: bool, found: &mut
             found.add(codes::ONE_OF.at(at.span).arg("key", "health").arg("keys", "http, port, command"));
         }
         let program = command.value.list().first().map_or("", |word| word.value.as_str());
-        value("program", program, command.span, program.starts_with('/'), found);
+        check_format("program", program, command.span, program.starts_with('/'), found);
         return Some(Health::Command(command.value.list().iter().map(|word| word.value.clone()).collect()));
     }
     if raw.port.is_none() && first.is_none() && !published {
@@ -111,28 +117,29 @@ fn health(at: &At<raw::Health>, first: Option<u16>, published: bool, found: &mut
     let port = raw.port.as_ref().map_or(first, |at| found.port(at))?;
     if let Some(At { value: name, span }) = &raw.grpc {
         // `grpc: true` would ask for a service of that name.
-        let fine = name.is_empty() || (made_of(name, "._-/") && name.len() <= 255 && name != "true" && name != "false");
-        return Some(Health::Grpc { port, service: value("grpc", name, *span, fine, found) });
+        let fine = name.is_empty()
+            || (is_alphanumeric_or(name, "._-/") && name.len() <= 255 && name != "true" && name != "false");
+        return Some(Health::Grpc { port, service: check_format("grpc", name, *span, fine, found) });
     }
     Some(raw.http.as_ref().map_or(Health::Tcp { port }, |path| {
-        let fine = path.value.starts_with('/') && made_of(&path.value, "/._~-?=&%+,:");
-        Health::Http { port, path: value("path", &path.value, path.span, fine, found) }
+        let fine = path.value.starts_with('/') && is_alphanumeric_or(&path.value, "/._~-?=&%+,:");
+        Health::Http { port, path: check_format("path", &path.value, path.span, fine, found) }
     }))
 }
 
-fn place(
+fn placement(
     raw: &raw::Service,
-    hosts: &[Checked<'_>],
+    hosts: &[CheckedHost<'_>],
     known: &BTreeSet<&str>,
     found: &mut Findings,
 ) -> Option<ServicePlace> {
     let about = |code: Code, span| code.at(span).arg("service", &raw.name.value);
     if raw.role.is_none() {
-        only_with("role", [("replicas", raw.replicas.as_ref().map(|at| at.span))], found);
+        refuse_keys_without("role", [("replicas", raw.replicas.as_ref().map(|at| at.span))], found);
     }
     let (chosen, span) = match (&raw.hosts, &raw.role, &raw.external) {
-        (Some(list), None, None) => (named(&raw.name.value, &list.value, hosts, known, found), list.span),
-        (None, Some(role), None) => (of_role(role, raw.replicas.as_ref(), hosts, found)?, role.span),
+        (Some(list), None, None) => (named_hosts(&raw.name.value, &list.value, hosts, known, found), list.span),
+        (None, Some(role), None) => (hosts_with_role(role, raw.replicas.as_ref(), hosts, found)?, role.span),
         (None, None, None) => (vec![], raw.name.span),
         (None, None, Some(external)) => {
             names::server(&external.value.address, found);
@@ -154,14 +161,14 @@ fn place(
         found.add(about(codes::SERVICE_PLACE_NONE, span));
         return None;
     }
-    let needs = raw.needs.as_ref().map_or(Some(1), |n| found.number("needs", n, 1, count(&chosen)))?;
+    let needs = raw.needs.as_ref().map_or(Some(1), |n| found.number("needs", n, 1, len_i64(&chosen)))?;
     Some(ServicePlace::Hosts { hosts: chosen, needs })
 }
 
-fn of_role(
+fn hosts_with_role(
     at: &At<String>,
     replicas: Option<&At<i64>>,
-    hosts: &[Checked<'_>],
+    hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> Option<Vec<HostName>> {
     let Some(role) = Role::from_word(&at.value) else {
@@ -175,15 +182,15 @@ fn of_role(
         return None;
     }
     if let Some(replicas) = replicas.filter(|_| !with.is_empty()) {
-        with.truncate(found.number("replicas", replicas, 1, count(&with))?);
+        with.truncate(found.number("replicas", replicas, 1, len_i64(&with))?);
     }
     Some(with)
 }
 
-pub(super) fn named(
+pub(super) fn named_hosts(
     service: &str,
     list: &[At<String>],
-    hosts: &[Checked<'_>],
+    hosts: &[CheckedHost<'_>],
     known: &BTreeSet<&str>,
     found: &mut Findings,
 ) -> Vec<HostName> {

@@ -5,9 +5,9 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 
-use super::fields::only_with;
-use super::networks::{self, Checked as Network};
-use super::service_context::Context;
+use super::fields::refuse_keys_without;
+use super::networks::{self, CheckedNetwork};
+use super::service_context::ServiceContext;
 use super::{Findings, service_addresses, vips};
 use crate::codes;
 use crate::problem::Span;
@@ -18,15 +18,19 @@ use crate::yaml::At;
 
 /// Checks singleton services against the rest of the file.
 pub(super) struct SingletonChecker<'a> {
-    pub context: Context<'a>,
+    pub context: ServiceContext<'a>,
     pub storage: Option<&'a Storage>,
-    networks: &'a [Network<'a>],
+    networks: &'a [CheckedNetwork<'a>],
     /// The virtual IPs in use, each with the name of its endpoint or service.
     taken: BTreeMap<IpAddr, String>,
 }
 
 impl<'a> SingletonChecker<'a> {
-    pub(super) fn new(context: Context<'a>, networks: &'a [Network<'a>], storage: Option<&'a Storage>) -> Self {
+    pub(super) fn new(
+        context: ServiceContext<'a>,
+        networks: &'a [CheckedNetwork<'a>],
+        storage: Option<&'a Storage>,
+    ) -> Self {
         let endpoints = context.spec.endpoints.iter();
         let taken = endpoints.filter_map(|raw| Some((raw.vip.as_ref()?.value.parse().ok()?, raw.name.value.clone())));
         Self { context, storage, networks, taken: taken.collect() }
@@ -38,7 +42,7 @@ impl<'a> SingletonChecker<'a> {
             let Some(raw) = written.get(&service.name) else { continue };
             match raw.run.as_ref().and_then(|run| run.value.once.as_ref()).filter(|at| at.value) {
                 Some(once) => self.check(service, once.span, raw.vip.as_ref(), found),
-                None => only_with("run.once", [("vip", raw.vip.as_ref().map(|at| at.span))], found),
+                None => refuse_keys_without("run.once", [("vip", raw.vip.as_ref().map(|at| at.span))], found),
             }
         }
     }
@@ -74,7 +78,7 @@ impl<'a> SingletonChecker<'a> {
         if let Some(other) = self.taken.insert(address, service.name.clone()) {
             found.add(codes::SERVICE_VIP_TAKEN.at(at.span).arg("vip", address).arg("other", other));
         }
-        vips::not_a_host(address, at.span, self.context.hosts, found);
+        vips::refuse_host_address(address, at.span, self.context.hosts, found);
         let Some(cidr) = networks::containing(self.networks, address).and_then(|network| network.cidr) else {
             if networks::all_known(self.networks) {
                 let finding = codes::VIP_OUTSIDE.at(at.span).arg("vip", address);
@@ -82,7 +86,7 @@ impl<'a> SingletonChecker<'a> {
             }
             return None;
         };
-        if networks::reserved(cidr, address) {
+        if networks::is_reserved(cidr, address) {
             found.add(codes::ADDRESS_RESERVED.at(at.span).arg("address", address).arg("network", cidr));
         }
         let mut elsewhere = self.context.hosts.iter().filter(|host| {

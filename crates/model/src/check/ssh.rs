@@ -6,8 +6,8 @@ use super::{Findings, names, paths};
 use crate::codes;
 use crate::problem::Span;
 use crate::raw::{self, Hidden};
-use crate::typed::character;
 use crate::types::{Bastion, OmittedLogin, SecretSource, Ssh, SshAuth, Sudo};
+use crate::typos::character;
 use crate::yaml::At;
 
 const SSH_PORT: u16 = 22;
@@ -108,7 +108,7 @@ fn user(at: &At<String>, found: &mut Findings) -> String {
         && !at
             .value
             .chars()
-            .map(|c| character::plain(c).unwrap_or(c))
+            .map(|c| character::ascii_equivalent(c).unwrap_or(c))
             .any(|c| c.is_control() || c.is_whitespace() || ":/@,;\"'#{".contains(c));
     if !fine {
         found.add(codes::BAD_USER.at(at.span));
@@ -163,7 +163,7 @@ pub(super) fn secret(at: &At<raw::SecretSource>, found: &mut Findings) -> Option
 pub(super) fn source(name: &str, at: &At<raw::SecretSource>, found: &mut Findings) -> Option<SecretSource> {
     let from = match &at.value {
         raw::SecretSource::Plain => {
-            found.add(plain(name, at.span));
+            found.add(plaintext_problem(name, at.span));
             return None;
         }
         raw::SecretSource::From(from) => from,
@@ -198,26 +198,26 @@ pub(super) fn is_env_name(text: &str) -> bool {
 }
 
 fn refuse_passphrase(at: Option<&At<Hidden>>, found: &mut Findings) {
-    refuse("passphrase", at, found);
+    refuse_plaintext("passphrase", at, found);
 }
 
 /// Refuses a `password:` key.
 pub(super) fn refuse_password(at: Option<&At<Hidden>>, found: &mut Findings) {
-    refuse("password", at, found);
+    refuse_plaintext("password", at, found);
 }
 
-fn refuse(key: &str, at: Option<&At<Hidden>>, found: &mut Findings) {
+fn refuse_plaintext(key: &str, at: Option<&At<Hidden>>, found: &mut Findings) {
     let empty = |at: &At<Hidden>| {
         let line = found.text.lines().nth(at.span.line as usize - 1).unwrap_or_default();
         let behind = line.split_once(&format!("{key}:")).map(|(_, rest)| rest.split(" # ").next().unwrap_or(rest));
         behind.is_some_and(|rest| ["", "~", "null"].contains(&rest.trim()))
     };
     if let Some(at) = at.filter(|at| !empty(at)) {
-        found.add(plain(key, at.span));
+        found.add(plaintext_problem(key, at.span));
     }
 }
 
-fn plain(key: &str, mut span: Span) -> crate::problem::Problem {
+fn plaintext_problem(key: &str, mut span: Span) -> crate::problem::Problem {
     // The spanned text is shown with the message, so use an empty span that does not cover the secret.
     span.len = 0;
     codes::PLAIN_PASSWORD.at(span).arg("key", key)

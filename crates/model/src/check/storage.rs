@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use super::fields::{count, only_with, value};
-use super::hosts::{self, Checked};
-use super::paths::is_path;
+use super::fields::{check_format, len_i64, refuse_keys_without};
+use super::hosts::{self, CheckedHost};
+use super::paths::is_safe_path;
 use super::{Findings, fields, names};
 use crate::kubernetes::Kubernetes;
 use crate::platform::{Platform, PlatformKind};
@@ -43,7 +43,7 @@ const MAX_ARBITER_CANDIDATES: usize = 64;
 /// `for_pods`: the Kubernetes nodes need the storage.
 pub(super) fn check(
     at: &At<raw::Storage>,
-    hosts: &[Checked<'_>],
+    hosts: &[CheckedHost<'_>],
     platform: Option<Platform>,
     for_pods: bool,
     found: &mut Findings,
@@ -59,7 +59,7 @@ pub(super) fn check(
     if raw.glusterfs.is_none() && raw.nfs.is_none() && raw.external.as_ref().is_none_or(|at| at.value.export.is_none())
     {
         let needed = if raw.external.is_some() { "export" } else { "glusterfs" };
-        only_with(needed, [("mounts", raw.mounts.as_ref().map(|at| at.span))], found);
+        refuse_keys_without(needed, [("mounts", raw.mounts.as_ref().map(|at| at.span))], found);
     }
     let nfs_mounts = |found: &mut Findings| match &raw.mounts {
         Some(at) => mounts(at, None, hosts, found),
@@ -85,7 +85,7 @@ pub(super) fn check(
     };
     let members = members(hosts)?;
     if members.len() != 1 {
-        found.add(counted(codes::NFS_COUNT.at(nfs.span), &members));
+        found.add(relate_members(codes::NFS_COUNT.at(nfs.span), &members));
     }
     let server = NfsServer {
         host: members.first().map_or("", |host| host.name()).into(),
@@ -93,7 +93,7 @@ pub(super) fn check(
         system_disk: nfs.value.system_disk.as_ref().is_some_and(|at| at.value),
         mounts: nfs_mounts(found),
     };
-    if let Some(mount) = server.mounts.iter().find(|mount| nested(&mount.path, &server.directory)) {
+    if let Some(mount) = server.mounts.iter().find(|mount| is_nested(&mount.path, &server.directory)) {
         found.add(codes::MOUNT_IN_SERVER.at(nfs.span).arg("path", &mount.path).arg("directory", &server.directory));
     }
     Some(Storage::Nfs(server))
@@ -119,7 +119,7 @@ fn is_option(option: &str) -> bool {
 fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
     let Some(at) = &raw.export else {
         let spans = [raw.version.as_ref().map(|at| at.span), raw.options.as_ref().map(|at| at.span)];
-        only_with("export", ["version", "options"].into_iter().zip(spans), found);
+        refuse_keys_without("export", ["version", "options"].into_iter().zip(spans), found);
         return None;
     };
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
@@ -129,17 +129,17 @@ fn export(raw: &raw::ExternalStorage, found: &mut Findings) -> Option<Export> {
     let option = |at: &At<String>| {
         let name = at.value.split('=').next().unwrap_or_default().to_owned();
         let what = if name.ends_with("vers") { "vers" } else { "option" };
-        value(what, &at.value, at.span, is_option(&at.value) && named.insert(name), found)
+        check_format(what, &at.value, at.span, is_option(&at.value) && named.insert(name), found)
     };
     Some(Export {
         options: raw.options.iter().flat_map(|at| &at.value).map(option).collect(),
-        path: value("export", path, at.span, fine, found),
-        version: fields::choice("version", raw.version.as_ref(), &NfsVersion::ALL, NfsVersion::word, found),
+        path: check_format("export", path, at.span, fine, found),
+        version: fields::parse_keyword("version", raw.version.as_ref(), &NfsVersion::ALL, NfsVersion::word, found),
         mounts: vec![],
     })
 }
 
-fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Findings) -> Option<Glusterfs> {
+fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[CheckedHost<'_>], found: &mut Findings) -> Option<Glusterfs> {
     let requested = match &at.value.replicas {
         Some(replicas) => Some(found.number::<usize>("replicas", replicas, 2, MAX_REPLICAS)?),
         None => None,
@@ -147,14 +147,14 @@ fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Finding
     let members = members(hosts)?;
     let count = members.len();
     if count < 2 {
-        found.add(counted(codes::GLUSTERFS_FEW.at(at.span), &members));
+        found.add(relate_members(codes::GLUSTERFS_FEW.at(at.span), &members));
         return None;
     }
     // Of three replicas, two form a quorum without a partitioned third. Two replicas have no such majority.
     let replicas = requested.unwrap_or(if count.is_multiple_of(3) { 3 } else { 2 });
     if !count.is_multiple_of(replicas) {
         let span = at.value.replicas.as_ref().map_or(at.span, |r| r.span);
-        found.add(counted(codes::GLUSTERFS_REPLICAS.at(span), &members).arg("replicas", replicas));
+        found.add(relate_members(codes::GLUSTERFS_REPLICAS.at(span), &members).arg("replicas", replicas));
         return None;
     }
     let raw = &at.value;
@@ -166,7 +166,7 @@ fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Finding
     };
     let mut arbiters = arbiters.into_iter();
     let set =
-        |group: &&[&Checked<'_>]| ReplicaSet { copies: names_of(group.iter().copied()), arbiter: arbiters.next() };
+        |group: &&[&CheckedHost<'_>]| ReplicaSet { copies: names_of(group.iter().copied()), arbiter: arbiters.next() };
     Some(Glusterfs {
         replicas,
         sets: groups.iter().map(set).collect(),
@@ -178,18 +178,18 @@ fn glusterfs(at: &At<raw::Glusterfs>, hosts: &[Checked<'_>], found: &mut Finding
     })
 }
 
-fn names_of<'h>(hosts: impl Iterator<Item = &'h Checked<'h>>) -> Vec<HostName> {
+fn names_of<'h>(hosts: impl Iterator<Item = &'h CheckedHost<'h>>) -> Vec<HostName> {
     hosts.map(|host| host.name().into()).collect()
 }
 
 /// Chooses a host without a brick for each pair. Prefers the fewest failure domains shared with the pair, then control
 /// hosts, which are least likely to leave, then file order. Empty if there are too few hosts.
-fn arbiters(pairs: &[&[&Checked<'_>]], hosts: &[Checked<'_>]) -> Vec<HostName> {
+fn arbiters(pairs: &[&[&CheckedHost<'_>]], hosts: &[CheckedHost<'_>]) -> Vec<HostName> {
     let mut free: Vec<_> = hosts.iter().filter(|host| !host.roles.contains(&Role::Storage)).collect();
     free.sort_by_key(|host| !host.roles.contains(&Role::Control));
     free.reverse();
-    let choose = |pair: &&[&Checked<'_>]| {
-        let shared = |host: &Checked<'_>| pair.iter().map(|other| host.shared_domains(other)).sum::<usize>();
+    let choose = |pair: &&[&CheckedHost<'_>]| {
+        let shared = |host: &CheckedHost<'_>| pair.iter().map(|other| host.shared_domains(other)).sum::<usize>();
         let (place, _) =
             free.iter().enumerate().rev().take(MAX_ARBITER_CANDIDATES).min_by_key(|(_, host)| shared(host))?;
         Some(free.remove(place).name().into())
@@ -201,16 +201,17 @@ fn named_arbiters(
     at: &At<Vec<At<String>>>,
     replicas: usize,
     pairs: usize,
-    hosts: &[Checked<'_>],
+    hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> Vec<HostName> {
     if replicas != 2 {
-        only_with("replicas: 2", [("arbiters", Some(at.span))], found);
+        refuse_keys_without("replicas: 2", [("arbiters", Some(at.span))], found);
     } else if !at.value.is_empty() && at.value.len() != pairs {
-        found.add(codes::ARBITERS_COUNT.at(at.span).arg("count", count(&at.value)).arg("pairs", pairs));
+        found.add(codes::ARBITERS_COUNT.at(at.span).arg("count", len_i64(&at.value)).arg("pairs", pairs));
     }
     names::unique("host", &at.value, found);
-    let free: BTreeSet<&str> = hosts.iter().filter(|h| !h.roles.contains(&Role::Storage)).map(Checked::name).collect();
+    let free: BTreeSet<&str> =
+        hosts.iter().filter(|h| !h.roles.contains(&Role::Storage)).map(CheckedHost::name).collect();
     for name in at.value.iter().filter(|name| !free.contains(name.value.as_str())) {
         let nearest = found.nearest(&name.value, free.iter().copied());
         found.add(codes::ARBITER_HOST.at(name.span).arg("name", &name.value).arg("nearest", nearest));
@@ -218,17 +219,17 @@ fn named_arbiters(
     at.value.iter().map(|name| name.value.as_str().into()).collect()
 }
 
-fn nested(one: &str, other: &str) -> bool {
+fn is_nested(one: &str, other: &str) -> bool {
     Path::new(one).starts_with(other) || Path::new(other).starts_with(one)
 }
 
 fn directory(at: &At<String>, found: &mut Findings) -> String {
     let path = at.value.strip_suffix('/').filter(|path| !path.is_empty()).unwrap_or(&at.value);
-    let taken = RESERVED.into_iter().chain(places::etcd_directories()).any(|reserved| nested(path, reserved));
-    value("directory", path, at.span, is_path(path) && !taken, found)
+    let taken = RESERVED.into_iter().chain(places::etcd_directories()).any(|reserved| is_nested(path, reserved));
+    check_format("directory", path, at.span, is_safe_path(path) && !taken, found)
 }
 
-fn default_mount(hosts: &[Checked<'_>], platform: Option<Platform>, for_pods: bool, otherwise: &[Role]) -> Mount {
+fn default_mount(hosts: &[CheckedHost<'_>], platform: Option<Platform>, for_pods: bool, otherwise: &[Role]) -> Mount {
     let (path, roles): (_, &[Role]) = match platform.map(|platform| platform.kind) {
         Some(PlatformKind::Rainbond) => ("/grdata", &[Role::Control, Role::Compute]),
         _ => ("/shared", otherwise),
@@ -240,7 +241,12 @@ fn default_mount(hosts: &[Checked<'_>], platform: Option<Platform>, for_pods: bo
     }
 }
 
-fn mounts(at: &At<Vec<raw::Mount>>, bricks: Option<&str>, hosts: &[Checked<'_>], found: &mut Findings) -> Vec<Mount> {
+fn mounts(
+    at: &At<Vec<raw::Mount>>,
+    bricks: Option<&str>,
+    hosts: &[CheckedHost<'_>],
+    found: &mut Findings,
+) -> Vec<Mount> {
     if at.value.is_empty() {
         found.add(codes::MOUNT_NOWHERE.at(at.span));
     }
@@ -248,7 +254,7 @@ fn mounts(at: &At<Vec<raw::Mount>>, bricks: Option<&str>, hosts: &[Checked<'_>],
     let mut mounts = Vec::new();
     for raw in &at.value {
         let path = directory(&raw.path, found);
-        if let Some(bricks) = bricks.filter(|bricks| nested(&path, bricks)) {
+        if let Some(bricks) = bricks.filter(|bricks| is_nested(&path, bricks)) {
             found.add(codes::MOUNT_IN_BRICK.at(raw.path.span).arg("path", &path).arg("directory", bricks));
         }
         let roles: Vec<_> = raw.roles.iter().flat_map(|at| &at.value).map(|at| hosts::role(at, found)).collect();
@@ -268,7 +274,12 @@ fn mounts(at: &At<Vec<raw::Mount>>, bricks: Option<&str>, hosts: &[Checked<'_>],
 
 /// Marks services whose containers have a volume on the shared storage, and refuses services that need the storage on a
 /// host that does not mount it.
-pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Option<&Storage>, found: &mut Findings) {
+pub(super) fn check_dependent_services(
+    services: &mut [Service],
+    raw: &[raw::Service],
+    storage: Option<&Storage>,
+    found: &mut Findings,
+) {
     let mounts = storage.map_or(&[][..], Storage::mounts);
     let mounted: BTreeSet<&HostName> = mounts.iter().flat_map(|mount| &mount.hosts).collect();
     for service in services {
@@ -290,12 +301,12 @@ pub(super) fn users(services: &mut [Service], raw: &[raw::Service], storage: Opt
 }
 
 /// The hosts with the role storage; `None` where the roles could not be read.
-fn members<'h, 'a>(hosts: &'h [Checked<'a>]) -> Option<Vec<&'h Checked<'a>>> {
+fn members<'h, 'a>(hosts: &'h [CheckedHost<'a>]) -> Option<Vec<&'h CheckedHost<'a>>> {
     let clear = !hosts.iter().any(|h| h.roles_unclear);
     clear.then(|| hosts.iter().filter(|h| h.roles.contains(&Role::Storage)).collect())
 }
 
-fn counted(mut finding: Problem, members: &[&Checked<'_>]) -> Problem {
+fn relate_members(mut finding: Problem, members: &[&CheckedHost<'_>]) -> Problem {
     for member in members {
         finding = finding.related(member.raw.roles.span, member.name());
     }

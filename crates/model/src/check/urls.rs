@@ -10,7 +10,7 @@ pub(super) fn is_https_url_or_path(text: &str) -> bool {
     rest.is_some_and(|rest| !rest.is_empty() && !rest.contains(char::is_control))
 }
 
-pub(super) fn without_password(value: &str) -> String {
+pub(super) fn redact_credentials(value: &str) -> String {
     value.rsplit_once('@').map_or_else(|| value.to_owned(), |(_, rest)| format!("***@{rest}"))
 }
 
@@ -33,7 +33,7 @@ pub(super) fn is_host(text: &str) -> bool {
 }
 
 /// Warns about a URL that the hosts connect to, but that probably refers to the operator's machine.
-pub(super) fn loopback(key: &str, url: &str, found: &mut Findings) {
+pub(super) fn warn_if_loopback(key: &str, url: &str, found: &mut Findings) {
     let host = url.split_once("://").and_then(|(_, rest)| rest.split([':', '/']).next()).unwrap_or_default();
     let is_local = host.parse::<Ipv4Addr>().is_ok_and(|address| address.is_loopback() || address.is_unspecified());
     if is_local || host.eq_ignore_ascii_case("localhost") {

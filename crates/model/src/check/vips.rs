@@ -5,8 +5,8 @@ use std::net::IpAddr;
 
 use ipnet::IpNet;
 
-use super::hosts::Checked as Host;
-use super::networks::{self, Checked as Network};
+use super::hosts::CheckedHost;
+use super::networks::{self, CheckedNetwork};
 use super::{Findings, owners, service_addresses};
 use crate::problem::Span;
 use crate::types::{CONTROL, DATABASE, DATABASE_READ, HostName, PLATFORM, Role, Through, Vip};
@@ -16,8 +16,8 @@ use crate::{codes, raw, suggest};
 /// The valid virtual IPs, by the index of their endpoint in the file.
 pub(super) fn check(
     spec: &raw::Spec,
-    networks: &[Network<'_>],
-    hosts: &[Host<'_>],
+    networks: &[CheckedNetwork<'_>],
+    hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> BTreeMap<usize, Vip> {
     let mut seen: BTreeMap<IpAddr, (&raw::Endpoint, Span)> = BTreeMap::new();
@@ -30,8 +30,8 @@ pub(super) fn check(
         // checked.
         let check_candidates = raw.candidates.is_some()
             | match raw.name.value.as_str() {
-                DATABASE => database(at.span, spec, found),
-                DATABASE_READ => replicated(spec),
+                DATABASE => require_managed_database(at.span, spec, found),
+                DATABASE_READ => is_replicated(spec),
                 _ => true,
             };
         let roles = candidate_roles(raw, spec);
@@ -47,7 +47,7 @@ pub(super) fn check(
             }
             None => drop(seen.insert(address, (raw, at.span))),
         }
-        not_a_host(address, at.span, hosts, found);
+        refuse_host_address(address, at.span, hosts, found);
         let network = network(raw, at, address, networks, found);
         if let Some(network) = network {
             service_addresses::check_endpoint((raw, at.span), network, hosts, found);
@@ -70,7 +70,7 @@ pub(super) fn check(
 }
 
 /// Whether Quorate manages the database, which a managed `database` endpoint requires. Adds a finding if not.
-pub(super) fn database(span: Span, spec: &raw::Spec, found: &mut Findings) -> bool {
+pub(super) fn require_managed_database(span: Span, spec: &raw::Spec, found: &mut Findings) -> bool {
     match &spec.database {
         None => found.add(codes::ENDPOINT_NO_DATABASE.at(span)),
         Some(database) => match &database.value.external {
@@ -85,7 +85,7 @@ pub(super) fn database(span: Span, spec: &raw::Spec, found: &mut Findings) -> bo
     false
 }
 
-pub(super) fn not_a_host(address: IpAddr, span: Span, hosts: &[Host<'_>], found: &mut Findings) {
+pub(super) fn refuse_host_address(address: IpAddr, span: Span, hosts: &[CheckedHost<'_>], found: &mut Findings) {
     for host in hosts {
         let place = if host.address == Some(address) {
             host.raw.address.span
@@ -106,9 +106,9 @@ fn network<'n, 'a>(
     raw: &raw::Endpoint,
     at: &At<String>,
     address: IpAddr,
-    networks: &'n [Network<'a>],
+    networks: &'n [CheckedNetwork<'a>],
     found: &mut Findings,
-) -> Option<(&'n Network<'a>, IpNet)> {
+) -> Option<(&'n CheckedNetwork<'a>, IpNet)> {
     let network = match &raw.network {
         Some(name) => {
             let Some(named) = networks.iter().find(|n| n.raw.name.value == name.value) else {
@@ -138,7 +138,7 @@ fn network<'n, 'a>(
         },
     };
     let cidr = network.cidr?;
-    if networks::reserved(cidr, address) {
+    if networks::is_reserved(cidr, address) {
         let finding = codes::ADDRESS_RESERVED.at(at.span).related(network.raw.cidr.span, &network.raw.name.value);
         found.add(finding.arg("address", address).arg("network", cidr));
     }
@@ -149,7 +149,7 @@ fn network<'n, 'a>(
 fn candidate_roles(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
     let directors = raw.through.as_ref().is_some_and(|t| t.value == Through::Lvs.word());
     match raw.name.value.as_str() {
-        _ if held_by_primary(raw, spec) => &[Role::Database],
+        _ if is_held_by_primary(raw, spec) => &[Role::Database],
         DATABASE | DATABASE_READ => &[Role::Balancer, Role::Database],
         CONTROL => &[Role::Control],
         _ if owners::is_bootstrap(raw, spec) || owners::is_pair(raw, spec) => &[Role::Bootstrap],
@@ -160,25 +160,25 @@ fn candidate_roles(raw: &raw::Endpoint, spec: &raw::Spec) -> &'static [Role] {
 }
 
 /// Whether this is the endpoint of a replicated database whose primary holds the address itself.
-pub(super) fn held_by_primary(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
+pub(super) fn is_held_by_primary(raw: &raw::Endpoint, spec: &raw::Spec) -> bool {
     let haproxy = raw.through.as_ref().is_some_and(|t| t.value == Through::Haproxy.word());
-    raw.name.value == DATABASE && replicated(spec) && !haproxy
+    raw.name.value == DATABASE && is_replicated(spec) && !haproxy
 }
 
-pub(super) fn replicated(spec: &raw::Spec) -> bool {
+pub(super) fn is_replicated(spec: &raw::Spec) -> bool {
     spec.database.as_ref().is_some_and(|d| d.value.replication.is_some())
 }
 
-pub(super) fn words(roles: &[Role]) -> String {
+pub(super) fn role_list(roles: &[Role]) -> String {
     roles.iter().map(|r| r.word()).collect::<Vec<_>>().join(", ")
 }
 
 fn candidates(
     raw: &raw::Endpoint,
     roles: &[Role],
-    network: Option<&Network<'_>>,
-    networks: &[Network<'_>],
-    hosts: &[Host<'_>],
+    network: Option<&CheckedNetwork<'_>>,
+    networks: &[CheckedNetwork<'_>],
+    hosts: &[CheckedHost<'_>],
     found: &mut Findings,
 ) -> Vec<HostName> {
     let chosen = match &raw.candidates {
@@ -205,14 +205,14 @@ fn named_candidates<'h, 'a>(
     raw: &raw::Endpoint,
     roles: &[Role],
     named: &At<Vec<At<String>>>,
-    hosts: &'h [Host<'a>],
+    hosts: &'h [CheckedHost<'a>],
     found: &mut Findings,
-) -> Vec<(&'h Host<'a>, Span)> {
+) -> Vec<(&'h CheckedHost<'a>, Span)> {
     if named.value.is_empty() {
         found.add(codes::CANDIDATES_MISSING.at(named.span).arg("endpoint", &raw.name.value));
     }
     let mut chosen = Vec::new();
-    let by_name: BTreeMap<&str, &Host<'_>> = hosts.iter().map(|h| (h.name(), h)).collect();
+    let by_name: BTreeMap<&str, &CheckedHost<'_>> = hosts.iter().map(|h| (h.name(), h)).collect();
     let mut seen = BTreeSet::new();
     for at in &named.value {
         if !seen.insert(at.value.as_str()) {
@@ -221,7 +221,7 @@ fn named_candidates<'h, 'a>(
             continue;
         }
         let Some(host) = by_name.get(at.value.as_str()).copied() else {
-            let known = || hosts.iter().map(Host::name);
+            let known = || hosts.iter().map(CheckedHost::name);
             let finding = codes::UNKNOWN_CANDIDATE.at(at.span).arg("name", &at.value);
             let finding = finding.arg("nearest", found.nearest(&at.value, known()));
             found.add(finding.arg("expected", known().collect::<Vec<_>>().join(", ")));
@@ -230,7 +230,7 @@ fn named_candidates<'h, 'a>(
         if !roles.is_empty() && !host.has_any(roles) && !host.roles_unclear {
             let finding = codes::CANDIDATE_ROLE.at(at.span).related(host.raw.roles.span, host.name());
             let finding = finding.arg("host", host.name()).arg("endpoint", &raw.name.value);
-            found.add(finding.arg("roles", words(roles)));
+            found.add(finding.arg("roles", role_list(roles)));
         }
         chosen.push((host, at.span));
     }
@@ -240,9 +240,9 @@ fn named_candidates<'h, 'a>(
 fn default_candidates<'h, 'a>(
     raw: &raw::Endpoint,
     roles: &[Role],
-    hosts: &'h [Host<'a>],
+    hosts: &'h [CheckedHost<'a>],
     found: &mut Findings,
-) -> Vec<(&'h Host<'a>, Span)> {
+) -> Vec<(&'h CheckedHost<'a>, Span)> {
     if roles.is_empty() {
         found.add(codes::CANDIDATES_MISSING.at(raw.name.span).arg("endpoint", &raw.name.value));
         return Vec::new();
@@ -257,7 +257,7 @@ fn default_candidates<'h, 'a>(
     // The check of the database mode reports missing database hosts.
     if ![DATABASE, DATABASE_READ].contains(&raw.name.value.as_str()) && !hosts.iter().any(|h| h.roles_unclear) {
         let finding = codes::NO_CANDIDATES.at(raw.name.span).arg("endpoint", &raw.name.value);
-        found.add(finding.arg("roles", words(roles)));
+        found.add(finding.arg("roles", role_list(roles)));
     }
     Vec::new()
 }

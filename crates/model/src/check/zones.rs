@@ -36,7 +36,7 @@ fn is_rule(name: &str) -> bool {
 }
 
 /// Warns of a value for `TZ` that selects another zone than it seems to.
-pub(super) fn of_service(name: &str, key: &str, found: &mut Findings) {
+pub(super) fn check_service_zone(name: &str, key: &str, found: &mut Findings) {
     let name = name.trim_start_matches(':').trim_start_matches("posix/");
     if let Some(actual) = reversed_offset(name) {
         found.warn("zone-sign", &[("key", key), ("zone", name), ("actual", &actual)]);
@@ -45,11 +45,11 @@ pub(super) fn of_service(name: &str, key: &str, found: &mut Findings) {
     }
 }
 
-pub(super) fn of_database(at: &At<String>, found: &mut Findings) -> String {
+pub(super) fn database_zone(at: &At<String>, found: &mut Findings) -> String {
     if !is_known(&at.value) {
         found
             .add(codes::UNKNOWN_TIME_ZONE.at(at.span).arg("zone", &at.value).arg("nearest", nearest(&at.value, found)));
     }
-    of_service(&at.value, "database.timeZone", found);
+    check_service_zone(&at.value, "database.timeZone", found);
     at.value.clone()
 }

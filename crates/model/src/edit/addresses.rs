@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use super::{has_hosts, names};
-use crate::typed::source::Source;
+use crate::typos::source::Source;
 use crate::yaml::At;
 use crate::{raw, yaml};
 

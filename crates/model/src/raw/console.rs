@@ -45,7 +45,7 @@ pub(crate) struct ConsoleTls {
 
 impl Console {
     /// Treats a key without a value as present, for example if its settings are commented out.
-    pub fn there<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Self>, D::Error> {
+    pub fn deserialize_present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Self>, D::Error> {
         Ok(Some(Option::deserialize(deserializer)?.unwrap_or_default()))
     }
 }

@@ -188,7 +188,7 @@ pub(crate) struct ExternalDatabase {
     /// Example: `{ env: DB_PASSWORD }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub password: Option<At<Hidden>>,
 }
 
@@ -222,7 +222,7 @@ pub(crate) struct Schema {
     /// Example: `{ env: CONSOLE_DB }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub password: Option<At<Hidden>>,
 }
 
@@ -239,7 +239,7 @@ pub(crate) struct Account {
     /// Default: generated once
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub password: Option<At<Hidden>>,
     /// Allowed client hosts: addresses, names, patterns with `%`, IPv4 networks.
     ///

@@ -103,6 +103,6 @@ pub(crate) struct Email {
     /// Example: `{ env: SMTP_PASSWORD }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub password: Option<At<Hidden>>,
 }

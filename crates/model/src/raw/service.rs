@@ -362,7 +362,7 @@ pub(crate) struct ServiceSecret {
     /// Example: `{ env: TOKEN }`
     pub password_from: Option<At<SecretSource>>,
     #[schemars(skip)]
-    #[serde(default, deserialize_with = "Hidden::there")]
+    #[serde(default, deserialize_with = "Hidden::deserialize_present")]
     pub password: Option<At<Hidden>>,
 }
 

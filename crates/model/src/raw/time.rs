@@ -19,7 +19,7 @@ pub(crate) struct Time {
 
 impl Time {
     /// Treats a key without a value as present, for example if its servers are commented out.
-    pub fn there<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Self>, D::Error> {
+    pub fn deserialize_present<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Self>, D::Error> {
         Ok(Some(Option::deserialize(deserializer)?.unwrap_or_default()))
     }
 }

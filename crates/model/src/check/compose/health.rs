@@ -1,9 +1,9 @@
 //! Health checks in Compose's notation.
 
 use super::{Findings, merge, split, unescape, unsupported};
-use crate::check::fields::made_of;
+use crate::check::fields::is_alphanumeric_or;
 use crate::raw::{self, OrText};
-use crate::service::START_S;
+use crate::service::DEFAULT_START_S;
 use crate::units;
 use crate::yaml::At;
 
@@ -15,7 +15,7 @@ pub(super) fn expand(service: &mut raw::Service, found: &mut Findings) {
     }
     if let Some((At { value, span }, run)) = health.start_period.take().zip(service.run.as_mut()) {
         // Docker starts counting failures after this period; it is no deadline.
-        match units::seconds(&value).map(|seconds| At { value: seconds.saturating_add(START_S.into()), span }) {
+        match units::seconds(&value).map(|seconds| At { value: seconds.saturating_add(DEFAULT_START_S.into()), span }) {
             Some(limit) => merge("startSeconds", &mut run.value.start_seconds, Some(limit), found),
             None => unsupported("duration", span, found),
         }
@@ -85,7 +85,7 @@ fn set_url(health: &mut raw::Health, url: &At<String>, found: &mut Findings) -> 
     let (authority, path) = text.split_once('/').unwrap_or((text, ""));
     let (host, port) = authority.split_once(':').unwrap_or((authority, "80"));
     let path = format!("/{path}");
-    let local = ["localhost", "127.0.0.1", "0.0.0.0"].contains(&host) && made_of(&path, "/._~-?=&%+,:");
+    let local = ["localhost", "127.0.0.1", "0.0.0.0"].contains(&host) && is_alphanumeric_or(&path, "/._~-?=&%+,:");
     let Some(port) = port.parse::<i64>().ok().filter(|_| local) else { return false };
     health.http = Some(At { value: path, span: url.span });
     merge("port", &mut health.port, Some(At { value: port, span: url.span }), found);

@@ -5,7 +5,7 @@ mod docker_run;
 mod health;
 
 use super::Findings;
-use super::misread::is_shell_operator;
+use super::suspicious::is_shell_operator;
 use crate::problem::Span;
 use crate::raw::{self, Entries, OrText, Words};
 use crate::yaml::{self, At};

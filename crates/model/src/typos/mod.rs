@@ -2,10 +2,10 @@
 //! invisible characters.
 //!
 //! [`source`] normalises the unambiguous cases before parsing. [`cause`] reports the rest as the cause of a problem, so
-//! that no message contrasts two words that look the same. [`alike`] finds names that look the same.
+//! that no message contrasts two words that look the same. [`lookalike`] finds names that look the same.
 
-pub(crate) mod alike;
 pub(crate) mod cause;
 pub(crate) mod character;
+pub(crate) mod lookalike;
 pub(crate) mod other_tool;
 pub(crate) mod source;

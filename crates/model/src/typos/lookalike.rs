@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use unicode_normalization::UnicodeNormalization;
 use unicode_security::skeleton;
 
-use super::character::{is_invisible, plain};
+use super::character::{ascii_equivalent, is_invisible};
 use crate::suggest::distance;
 
 /// Maps each name to its canonical spelling: the most frequent one, or the first in a tie.
@@ -42,7 +42,7 @@ impl<'a> Groups<'a> {
         }
         let folded = folded(name);
         let group = self.folded.get(&folded).copied().unwrap_or_else(|| {
-            let outlines = outlines(&folded);
+            let outlines = skeletons(&folded);
             let alike = outlines.iter().filter_map(|outline| self.outlines.get(outline)).flatten();
             let alike = alike.filter(|(other, _)| differ_by_alphabet(other, &folded)).map(|(_, group)| *group).next();
             let group = alike.unwrap_or(self.groups.len());
@@ -65,7 +65,7 @@ impl<'a> Groups<'a> {
 /// characters, and a trailing comment or entry that became part of the value.
 fn folded(name: &str) -> String {
     let name = with_digits(without_tail(name));
-    let seen = name.chars().filter(|c| !is_invisible(*c)).map(|c| plain(c).unwrap_or(c)).map(simplified);
+    let seen = name.chars().filter(|c| !is_invisible(*c)).map(|c| ascii_equivalent(c).unwrap_or(c)).map(simplified);
     let text = seen.nfkc().collect::<String>().to_lowercase().nfkc().collect::<String>();
     let mut folded = String::with_capacity(text.len());
     let mut parted = false;
@@ -126,7 +126,7 @@ fn with_digits(name: &str) -> String {
 }
 
 /// The Unicode skeletons (confusable forms) of the name in lower and upper case.
-fn outlines(folded: &str) -> [String; 2] {
+fn skeletons(folded: &str) -> [String; 2] {
     [skeleton(folded).collect(), skeleton(&folded.to_uppercase()).collect()]
 }
 

@@ -27,7 +27,7 @@ pub(crate) fn is_odd_space(c: char) -> bool {
 }
 
 /// The ASCII equivalent of a full-width character, a curly quote or a dash.
-pub(crate) fn plain(c: char) -> Option<char> {
+pub(crate) fn ascii_equivalent(c: char) -> Option<char> {
     match c {
         _ if c.is_ascii() => Some(c),
         '“' | '”' | '„' | '‟' => Some('"'),
@@ -68,7 +68,7 @@ pub(crate) fn kind(c: char) -> Option<&'static str> {
         _ if is_invisible(c) => "invisible",
         _ if is_odd_space(c) => "odd-space",
         '０'..='９' | 'Ａ'..='Ｚ' | 'ａ'..='ｚ' => "wide-letter",
-        _ if plain(c).is_some() => "wide-sign",
+        _ if ascii_equivalent(c).is_some() => "wide-sign",
         _ => return None,
     })
 }
@@ -79,15 +79,15 @@ mod tests {
 
     #[test]
     fn wide_and_curly_characters_have_a_plain_one() {
-        let plain: String = "：，－＂ａＺ９～／。“”‘–　".chars().filter_map(plain).collect();
+        let plain: String = "：，－＂ａＺ９～／。“”‘–　".chars().filter_map(ascii_equivalent).collect();
         assert_eq!(plain, ":,-\"aZ9~/.\"\"'- ");
-        assert_eq!("机柜é".chars().filter_map(super::plain).count(), 0);
+        assert_eq!("机柜é".chars().filter_map(ascii_equivalent).count(), 0);
     }
 
     #[test]
     fn every_normalized_character_has_a_message_keyword() {
         for c in '\u{80}'..'\u{ffff}' {
-            assert_eq!(plain(c).is_some() || is_invisible(c) || c == '…', kind(c).is_some(), "{c:?}");
+            assert_eq!(ascii_equivalent(c).is_some() || is_invisible(c) || c == '…', kind(c).is_some(), "{c:?}");
         }
     }
 }

@@ -3,8 +3,8 @@
 
 use std::path::Path;
 
-use super::fields::made_of;
-use super::urls::loopback;
+use super::fields::is_alphanumeric_or;
+use super::urls::warn_if_loopback;
 use super::{Findings, zones};
 use crate::raw;
 use crate::types::Role;
@@ -32,10 +32,10 @@ pub(super) fn check(spec: &raw::Spec, found: &mut Findings) {
     roles(spec, found);
     if let Some(At { value: platform, .. }) = &spec.platform {
         if let Some(at) = &platform.proxy {
-            loopback("platform.proxy", &at.value, found);
+            warn_if_loopback("platform.proxy", &at.value, found);
         }
         for (registry, at) in platform.registry_mirrors.iter().flat_map(|at| &at.value) {
-            loopback(&format!("platform.registryMirrors[{registry}]"), &at.value, found);
+            warn_if_loopback(&format!("platform.registryMirrors[{registry}]"), &at.value, found);
         }
     }
     if let Some(email) = spec.notify.as_ref().and_then(|at| at.value.email.as_ref()) {
@@ -106,7 +106,7 @@ fn run(service: &str, run: &raw::Run, found: &mut Findings) {
         found.warn("background", &[("key", &key("command"))]);
     }
     for (name, at) in &run.variables {
-        let kinds = [literal(&at.value), is_plain_secret(name, &at.value).then_some("plain-secret")];
+        let kinds = [uninterpreted_syntax(&at.value), is_plain_secret(name, &at.value).then_some("plain-secret")];
         for kind in kinds.into_iter().flatten() {
             found.warn(kind, &[("key", &key(&format!("env.{name}")))]);
         }
@@ -118,7 +118,7 @@ fn run(service: &str, run: &raw::Run, found: &mut Findings) {
     }
     let (zone, variable) = (run.time_zone.as_ref(), run.variables.get("TZ"));
     for (name, at) in [("timeZone", zone), ("env.TZ", variable)] {
-        at.into_iter().for_each(|at| zones::of_service(&at.value, &key(name), found));
+        at.into_iter().for_each(|at| zones::check_service_zone(&at.value, &key(name), found));
     }
     if zone.zip(variable).is_some_and(|(zone, variable)| zone.value != variable.value) {
         found.warn("zone-twice", &[("key", &key("timeZone")), ("other", "env.TZ")]);
@@ -165,7 +165,9 @@ fn arguments(key: &str, words: &[At<String>], found: &mut Findings) {
         }
         let (name, value) = word.split_once('=').unwrap_or((word, next.unwrap_or_default()));
         let is_option = name.starts_with('-');
-        kinds.extend(literal(word).or_else(|| literal(word.split_once('=').filter(|_| is_option)?.1)));
+        kinds.extend(
+            uninterpreted_syntax(word).or_else(|| uninterpreted_syntax(word.split_once('=').filter(|_| is_option)?.1)),
+        );
         // A word split from a command string has an empty span. An operator there was quoted on purpose.
         let operator = is_shell_operator(word) && words[place].span.len > 0;
         kinds.extend((operator || (word.starts_with('/') && word.contains("*."))).then_some("shell"));
@@ -211,11 +213,13 @@ fn detaches(words: &[&str]) -> bool {
 }
 
 fn is_variable_name(name: &str) -> bool {
-    name.starts_with(|c: char| c.is_ascii_uppercase()) && made_of(name, "_") && name == name.to_ascii_uppercase()
+    name.starts_with(|c: char| c.is_ascii_uppercase())
+        && is_alphanumeric_or(name, "_")
+        && name == name.to_ascii_uppercase()
 }
 
 /// The warning for syntax that a shell or Compose would interpret, but that reaches the program unchanged.
-fn literal(text: &str) -> Option<&'static str> {
+fn uninterpreted_syntax(text: &str) -> Option<&'static str> {
     let expands = |rest: &str| {
         let name = rest.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').next().unwrap_or_default();
         let whole = text.len() == name.len() + 1 && name.starts_with(char::is_alphabetic);
@@ -268,7 +272,7 @@ fn file(path: &str, content: &str) -> Option<&'static str> {
     let has_secret = |line: &str| {
         let pair = line.split_once(['=', ':']).map(|(name, value)| (name.trim(), value.trim_matches([' ', '"', '\''])));
         pair.is_some_and(|(name, value)| {
-            made_of(name, "_-.") && made_of(value, "_-+/=!@#%") && is_plain_secret(name, value)
+            is_alphanumeric_or(name, "_-.") && is_alphanumeric_or(value, "_-+/=!@#%") && is_plain_secret(name, value)
         })
     };
     if is_path && !content.contains(char::is_whitespace) {

@@ -2,14 +2,14 @@
 
 use std::cell::OnceCell;
 
-use super::character::{ascii_lookalike, kind, plain};
+use super::character::{ascii_equivalent, ascii_lookalike, kind};
 use crate::problem::{Problem, Span};
 use crate::{codes, keys, template, yaml};
 
 /// Problems that a typo in the file's structure can cause, possibly at another position.
 const STRUCTURE: [&str; 5] = ["yaml-syntax", "wrong-type", "unknown-key", "missing-key", "yaml-alias"];
 
-/// The openings of unexpanded template placeholders.
+/// The prefixes of unexpanded template placeholders.
 const PLACEHOLDERS: [&str; 2] = ["${", "{{"];
 
 /// A text, indexed once for all its problems.
@@ -26,7 +26,7 @@ impl<'a> Causes<'a> {
     }
 
     /// Returns the root cause of a problem, or the problem itself.
-    pub(crate) fn of(&self, problem: Problem) -> Problem {
+    pub(crate) fn root_cause(&self, problem: Problem) -> Problem {
         if let Some(found) = in_value(&problem, self.text) {
             return found;
         }
@@ -85,7 +85,7 @@ fn in_value(problem: &Problem, text: &str) -> Option<Problem> {
         return (problem.code != codes::PATH_VARIABLE.id).then(|| codes::PLACEHOLDER.at(problem.span));
     }
     // A word in another script is not a typo, but one foreign letter in an ASCII word is.
-    if !written.chars().any(|c| plain(c).is_some_and(|c| c.is_ascii_alphanumeric())) {
+    if !written.chars().any(|c| ascii_equivalent(c).is_some_and(|c| c.is_ascii_alphanumeric())) {
         return None;
     }
     let suggests = problem.args.contains_key("nearest");
@@ -103,7 +103,7 @@ fn in_value(problem: &Problem, text: &str) -> Option<Problem> {
 
 /// The problem for an unexpected character.
 fn character(c: char, place: Span) -> Problem {
-    let meant = match plain(c) {
+    let meant = match ascii_equivalent(c) {
         Some(' ') => "space".to_owned(),
         Some(c) => c.to_string(),
         None => ascii_lookalike(c).map_or_else(|| "none".to_owned(), String::from),
@@ -147,10 +147,10 @@ impl<'a> Lines<'a> {
     fn conflict(&self) -> Option<Problem> {
         let begins = |(_, line): &(usize, &str)| line.starts_with("<<<<<<< ") || line.starts_with(">>>>>>> ");
         let at = self.0.iter().position(begins)?;
-        Some(codes::MERGE_CONFLICT.at(Span { len: 7, ..self.place(at + 1, 0) }))
+        Some(codes::MERGE_CONFLICT.at(Span { len: 7, ..self.span_at(at + 1, 0) }))
     }
 
-    fn place(&self, number: usize, at: usize) -> Span {
+    fn span_at(&self, number: usize, at: usize) -> Span {
         let (offset, line) = self.0.get(number - 1).copied().unwrap_or_default();
         let column = line[..at].chars().count() + 1;
         Span { offset: offset + at, len: 0, line: yaml::number(number), column: yaml::number(column) }
@@ -164,9 +164,9 @@ impl<'a> Lines<'a> {
             let (at, c) = line.char_indices().find(|(_, c)| *c != ' ')?;
             match c {
                 '\t' if error_line.is_some_and(|at| number <= at + 1) => {
-                    Some(codes::YAML_TAB.at(Span { len: 1, ..self.place(number, at) }))
+                    Some(codes::YAML_TAB.at(Span { len: 1, ..self.span_at(number, at) }))
                 }
-                _ if c.is_whitespace() && !c.is_ascii() => Some(character(c, self.place(number, at))),
+                _ if c.is_whitespace() && !c.is_ascii() => Some(character(c, self.span_at(number, at))),
                 _ => None,
             }
         })
@@ -189,7 +189,7 @@ fn misplaced(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let above = (1..problem.span.line as usize).rev().filter_map(|number| lines.get(number));
     let above = above.filter(|line| !line.trim_start().starts_with("- "));
     let parent = above.into_iter().find(|line| indented(line) + 1 < problem.span.column as usize)?;
-    found(Span { len: key.len(), ..lines.place(at + 1, 0) }, parent.trim().split_once(':')?.0)
+    found(Span { len: key.len(), ..lines.span_at(at + 1, 0) }, parent.trim().split_once(':')?.0)
 }
 
 /// A key right under `spec` that belongs under the database or the platform.
@@ -215,10 +215,10 @@ fn placeholder(lines: &Lines<'_>, number: usize) -> Option<Problem> {
             |at: &usize| ['"', '\''].iter().all(|quote| line[..*at].matches(*quote).count().is_multiple_of(2));
         return variables
             .find(unquoted)
-            .map(|at| codes::UNQUOTED_VARIABLE.at(Span { len: 2, ..lines.place(number, at) }));
+            .map(|at| codes::UNQUOTED_VARIABLE.at(Span { len: 2, ..lines.span_at(number, at) }));
     }
     let at = PLACEHOLDERS.iter().filter_map(|begins| line.find(begins)).min()?;
-    Some(codes::PLACEHOLDER.at(Span { len: 2, ..lines.place(number, at) }))
+    Some(codes::PLACEHOLDER.at(Span { len: 2, ..lines.span_at(number, at) }))
 }
 
 /// A supposedly missing key that is indented slightly differently from its siblings, so that it ends their mapping or
@@ -235,7 +235,7 @@ fn misaligned(lines: &Lines<'_>, problem: &Problem) -> Option<Problem> {
     let (number, line) = own.into_iter().find(|(_, line)| is_key(line))?;
     let at = indent(line);
     (at != column)
-        .then(|| codes::YAML_SYNTAX.at(Span { len: key.len(), ..lines.place(number, at) }).arg("detail", "indent"))
+        .then(|| codes::YAML_SYNTAX.at(Span { len: key.len(), ..lines.span_at(number, at) }).arg("detail", "indent"))
 }
 
 /// `-control` instead of `- control`.
@@ -244,7 +244,7 @@ fn missing_space(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let at = line.len() - line.trim_start().len();
     let rest = line[at..].strip_prefix('-')?;
     rest.starts_with(|c: char| c.is_alphabetic() || matches!(c, '"' | '\'' | '{' | '['))
-        .then(|| codes::YAML_HYPHEN.at(Span { len: 1, ..lines.place(number, at) }))
+        .then(|| codes::YAML_HYPHEN.at(Span { len: 1, ..lines.span_at(number, at) }))
 }
 
 /// `{rack:a}` instead of `{rack: a}`.
@@ -265,7 +265,7 @@ fn tight_colon(lines: &Lines<'_>, number: usize) -> Option<Problem> {
         let rest = entry.trim_start_matches(|c: char| c.is_ascii_alphanumeric());
         let value = rest.strip_prefix(':').filter(|_| rest.len() < entry.len());
         if value.is_some_and(|value| value.starts_with(char::is_alphanumeric)) {
-            let place = Span { len: 1, ..lines.place(number, line.len() - rest.len()) };
+            let place = Span { len: 1, ..lines.span_at(number, line.len() - rest.len()) };
             return Some(codes::YAML_SYNTAX.at(place).arg("detail", "colon"));
         }
     }
@@ -280,7 +280,7 @@ fn open_quote(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     line.match_indices(": ").find_map(|(colon, _)| {
         let value = line[colon + 2..].trim_start();
         let quote = value.chars().next().filter(|c| matches!(c, '"' | '\''))?;
-        let place = Span { len: 1, ..lines.place(number, line.len() - value.len()) };
+        let place = Span { len: 1, ..lines.span_at(number, line.len() - value.len()) };
         (line.matches(quote).count() == 1).then(|| codes::YAML_SYNTAX.at(place).arg("detail", "quote-open"))
     })
 }
@@ -304,7 +304,7 @@ fn backslash(lines: &Lines<'_>, number: usize) -> Option<Problem> {
                     None => true,
                 };
                 if !fine {
-                    return Some(codes::YAML_BACKSLASH.at(Span { len: 1, ..lines.place(number, at) }));
+                    return Some(codes::YAML_BACKSLASH.at(Span { len: 1, ..lines.span_at(number, at) }));
                 }
             }
             _ => {}
@@ -320,7 +320,7 @@ fn sign(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     values.into_iter().find_map(|from| {
         let at = line.len() - line[from..].trim_start().len();
         let c = line[at..].chars().next().filter(|c| matches!(c, '%' | '@' | '`'))?;
-        Some(codes::YAML_SIGN.at(Span { len: 1, ..lines.place(number, at) }).arg("sign", c))
+        Some(codes::YAML_SIGN.at(Span { len: 1, ..lines.span_at(number, at) }).arg("sign", c))
     })
 }
 
@@ -330,9 +330,9 @@ fn odd_character(lines: &Lines<'_>, number: usize) -> Option<Problem> {
     let mut before = ' ';
     // After a Chinese character, it is part of the text.
     let (at, c) = line.char_indices().find(|(_, c)| {
-        let odd = kind(*c).is_some() && plain(before).is_some();
+        let odd = kind(*c).is_some() && ascii_equivalent(before).is_some();
         before = *c;
         odd
     })?;
-    Some(character(c, lines.place(number, at)))
+    Some(character(c, lines.span_at(number, at)))
 }

@@ -5,7 +5,7 @@
 
 use std::borrow::Cow;
 
-use super::character::{is_invisible, is_odd_space, is_variation, plain};
+use super::character::{ascii_equivalent, is_invisible, is_odd_space, is_variation};
 use crate::problem::Span;
 
 /// A text that is normalised for parsing.
@@ -45,7 +45,7 @@ impl<'a> Source<'a> {
     }
 
     /// Maps an offset in `text` to the original.
-    pub(crate) fn place(&self, at: usize) -> usize {
+    pub(crate) fn original_offset(&self, at: usize) -> usize {
         let step = self.steps.partition_point(|(here, _)| *here <= at).checked_sub(1);
         let (here, there) = step.map_or((0, 0), |step| self.steps[step]);
         (there + (at - here)).min(self.original.len())
@@ -56,8 +56,8 @@ impl<'a> Source<'a> {
         if self.steps.is_empty() {
             return span;
         }
-        let offset = self.place(span.offset);
-        let end = self.place(span.offset + span.len).max(offset);
+        let offset = self.original_offset(span.offset);
+        let end = self.original_offset(span.offset + span.len).max(offset);
         let column = self.original[..offset].rsplit('\n').next().unwrap_or_default().chars().count() + 1;
         // Past the last line, there is no text in which to count columns.
         let inside = span.offset < self.text.len();
@@ -162,14 +162,14 @@ impl Normalizer {
                 return;
             }
             if self.fresh
-                && plain(c).is_some_and(|p| matches!(p, '"' | '\''))
+                && ascii_equivalent(c).is_some_and(|p| matches!(p, '"' | '\''))
                 && !c.is_ascii()
                 && let Some(inner) = quoted(rest)
             {
                 self.put(c, Some('\''));
                 for _ in 0..=inner.chars().count() {
                     let Some((_, c)) = chars.next() else { break };
-                    let closing = plain(c).is_some_and(|p| matches!(p, '"' | '\''));
+                    let closing = ascii_equivalent(c).is_some_and(|p| matches!(p, '"' | '\''));
                     self.put(c, if closing { Some('\'') } else { (!is_invisible(c)).then_some(c) });
                 }
                 (self.fresh, before) = (false, '\'');
@@ -177,9 +177,12 @@ impl Normalizer {
             }
             if at >= word.0 {
                 let length = line[at..].find(is_word_separator).unwrap_or(line.len() - at);
-                word = (at + length, line[at..at + length].chars().all(|c| plain(c).is_some() || is_invisible(c)));
+                word = (
+                    at + length,
+                    line[at..at + length].chars().all(|c| ascii_equivalent(c).is_some() || is_invisible(c)),
+                );
             }
-            let meant = if at < indent { self.in_indent(c) } else { self.meant(c, (before, next), word.1) };
+            let meant = if at < indent { self.in_indent(c) } else { self.replacement(c, (before, next), word.1) };
             let meant = meant.unwrap_or(c);
             let spaced = matches!(meant, ':' | ',') && meant != c && !next.is_whitespace();
             self.put(c, Some(meant));
@@ -187,7 +190,7 @@ impl Normalizer {
                 self.text.push(' ');
                 self.steps.push((self.text.len(), self.read));
             }
-            self.follow(meant, meant != c, if spaced { ' ' } else { next });
+            self.advance(meant, meant != c, if spaced { ' ' } else { next });
             before = meant;
         }
     }
@@ -202,13 +205,13 @@ impl Normalizer {
     }
 
     /// The replacement for a character outside quotes, if it is unambiguous.
-    fn meant(&self, c: char, (before, next): (char, char), in_latin_word: bool) -> Option<char> {
+    fn replacement(&self, c: char, (before, next): (char, char), in_latin_word: bool) -> Option<char> {
         if c.is_ascii() {
             return None;
         }
-        let meant = plain(c)?;
-        let latin = |c: char| plain(c).is_some();
-        let word = |c: char| in_latin_word && plain(c).is_some_and(|c| c.is_ascii_alphanumeric());
+        let meant = ascii_equivalent(c)?;
+        let latin = |c: char| ascii_equivalent(c).is_some();
+        let word = |c: char| in_latin_word && ascii_equivalent(c).is_some_and(|c| c.is_ascii_alphanumeric());
         let sure = match meant {
             ' ' => latin(before) || latin(next),
             ':' => self.after_key(),
@@ -216,7 +219,7 @@ impl Normalizer {
             '-' => (self.fresh && self.key.is_some() && next.is_whitespace()) || (word(before) && word(next)),
             '[' | '{' => self.fresh,
             ']' | '}' => self.open.last().is_some_and(|wide| *wide || latin(before)),
-            '~' => self.fresh && plain(next) == Some('/'),
+            '~' => self.fresh && ascii_equivalent(next) == Some('/'),
             '/' => in_latin_word && latin(before) && latin(next),
             '.' | '_' => word(before) && word(next),
             c if c.is_ascii_alphanumeric() => in_latin_word && latin(before) && latin(next),
@@ -232,7 +235,7 @@ impl Normalizer {
     }
 
     /// Updates the syntactic state after a character.
-    fn follow(&mut self, c: char, wide: bool, next: char) {
+    fn advance(&mut self, c: char, wide: bool, next: char) {
         let ends = next.is_whitespace();
         match c {
             '"' | '\'' if self.fresh => (self.quote, self.fresh) = (Some(c), false),
@@ -251,21 +254,23 @@ impl Normalizer {
 }
 
 fn is_word_separator(c: char) -> bool {
-    plain(c).is_some_and(|c| c.is_ascii_whitespace() || ":,[]{}".contains(c))
+    ascii_equivalent(c).is_some_and(|c| c.is_ascii_whitespace() || ":,[]{}".contains(c))
 }
 
 /// Whether an invisible character joins letters of a script that needs it, such as Persian, or chooses a letter's form.
 fn joins(c: char, before: char, next: char) -> bool {
-    let joins = matches!(c, '\u{200c}' | '\u{200d}') && plain(next).is_none();
-    (joins || is_variation(c)) && plain(before).is_none()
+    let joins = matches!(c, '\u{200c}' | '\u{200d}') && ascii_equivalent(next).is_none();
+    (joins || is_variation(c)) && ascii_equivalent(before).is_none()
 }
 
 /// The text up to the closing quote, where nothing else of the value follows.
 fn quoted(rest: &str) -> Option<&str> {
-    let is_quote = |c: char| plain(c).is_some_and(|p| matches!(p, '"' | '\''));
+    let is_quote = |c: char| ascii_equivalent(c).is_some_and(|p| matches!(p, '"' | '\''));
     let end = rest.find(is_quote)?;
     let behind = rest[end..].chars().skip(1).find(|c| !is_invisible(*c) && !is_odd_space(*c) && *c != ' ');
-    behind.is_none_or(|c| matches!(plain(c), Some('\n' | '\r' | ',' | ']' | '}' | ':' | '#'))).then_some(&rest[..end])
+    behind
+        .is_none_or(|c| matches!(ascii_equivalent(c), Some('\n' | '\r' | ',' | ']' | '}' | ':' | '#')))
+        .then_some(&rest[..end])
 }
 
 #[cfg(test)]
