@@ -68,7 +68,7 @@ impl Package {
     }
 }
 
-/// Whether a host gets a package from an image, judged by the resources that Quorate owns there. A package that every
+/// Whether a host gets a package from an image, based on the resources that Quorate owns there. A package that every
 /// image has is detected only if it declares directories.
 pub fn is_taken(package: &str, owned: &[String]) -> bool {
     owned.iter().any(|key| declared_by(key) == Some(package))

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Capability, HostName};
 use wire::{Note, Opening, Probe, ProbeReport};
 
-/// A probe that runs on all hosts of a component in parallel. A failed report means that the host cannot tell.
+/// A probe that runs on all hosts of a component in parallel. A failed report means that the result is unknown.
 #[derive(Clone, Debug)]
 pub struct Survey {
     /// The name of its line in `status`.

@@ -143,7 +143,7 @@ pub enum FactQuery {
     Vrids,
     /// The same on the interface that has this address.
     VridsAt(IpAddr),
-    /// Which of these openings the host's firewall blocks.
+    /// Which of this traffic the host's firewall blocks.
     Firewall(Vec<Opening>),
     /// The filesystem of an engine's data directory.
     Disk(PathBuf),
@@ -316,7 +316,7 @@ pub struct GaleraPosition {
     pub cluster_size: usize,
     /// Cluster UUID; `None` when the directory has never been a member.
     pub uuid: Option<String>,
-    /// Last committed transaction; `None` when only a recovery run can tell.
+    /// Last committed transaction; `None` when only a recovery run can determine it.
     pub seqno: Option<i64>,
     /// Galera has invalidated its data: a state transfer from another member is replacing it, or was about to.
     #[serde(default)]

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 /// The reading of a firewall probe that is `no` if the rules could not be listed in time.
 pub const INSPECTED: &str = "inspected";
 
-/// Packets that a host must let in.
+/// A firewall rule: traffic that a host must accept.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Opening {
@@ -42,7 +42,7 @@ pub enum Traffic {
     PodsToHost(String),
 }
 
-/// The required openings that a host's firewall blocks.
+/// The required rules whose traffic a host's firewall blocks.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Refusal {
@@ -75,7 +75,7 @@ impl Refusal {
     }
 }
 
-/// The ports and protocols of openings, for a message: `2379, 2380, 123/udp, VRRP, 10.244.0.0/16 (FORWARD)`.
+/// The ports and protocols of firewall rules, for a message: `2379, 2380, 123/udp, VRRP, 10.244.0.0/16 (FORWARD)`.
 pub fn what(openings: &[Opening]) -> String {
     let (mut ports, mut udp) = (BTreeSet::new(), BTreeSet::<u16>::new());
     let mut others = Vec::new();

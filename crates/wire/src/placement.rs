@@ -8,7 +8,7 @@ use crate::Note;
 /// `Ok(None)`: the host has no Kubernetes.
 pub type Reading = Result<Option<Inventory>, Note>;
 
-/// The time after which a host requests no further page, in seconds.
+/// The time after which a host requests no more pages, in seconds.
 pub const DEADLINE_S: u64 = 20;
 /// The time for one page, in seconds.
 pub const PAGE_LIMIT_S: u64 = 4;

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::maintenance::Maintenance;
 use crate::note::Note;
 
-/// Prefixed to a choice, the name of the verdict on whether this host is the established holder of its address.
+/// Prefixed to an election, the name of the verdict on whether this host is the established holder of its address.
 pub const INCUMBENT: &str = "incumbent-";
 /// Reading of a failed endpoint probe: the TCP connection was established, so no firewall blocks the port.
 pub const CONNECTED: &str = "connected";
@@ -46,19 +46,19 @@ pub struct ReachReport {
     /// The addresses that it probed, and whether each was reachable and had a listener.
     #[serde(default)]
     pub tried: BTreeMap<SocketAddr, bool>,
-    /// The choices for which it could serve, disregarding the other agents' reports.
+    /// The elections for which it could serve, disregarding the other agents' reports.
     #[serde(default)]
     pub fit: BTreeSet<String>,
-    /// The choices that it yields, each with a host that is reachable where this one is not.
+    /// The elections that it yields, each with a host that is reachable where this one is not.
     #[serde(default)]
     pub yields: BTreeMap<String, String>,
-    /// Who is in maintenance, as far as it knows.
+    /// The hosts that it knows to be in maintenance.
     #[serde(default)]
     pub maintenance: Maintenance,
-    /// Its partial failures, by the choice that they affect.
+    /// Its partial failures, by the election that they affect.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub handicaps: BTreeMap<String, Handicap>,
-    /// The choices in which it is the active host.
+    /// The elections in which it is the active host.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub leads: BTreeSet<String>,
     /// Published ports on an address that it holds, which no other host can reach.
@@ -70,7 +70,7 @@ pub struct ReachReport {
     /// The virtual IPs of that file, with the hosts that may hold each.
     #[serde(default)]
     pub addresses: BTreeMap<IpAddr, BTreeSet<String>>,
-    /// The choices that it stays out of because a newer file no longer assigns it their address, with that generation.
+    /// The elections that it stays out of because a newer file no longer assigns it their address, with that generation.
     #[serde(default)]
     pub outdated: BTreeMap<String, u64>,
 }
@@ -84,7 +84,7 @@ pub enum Handicap {
     Stalling(String),
 }
 
-/// The note of a host that yields a choice to `other`: it is in maintenance, has a handicap, or is unreachable.
+/// The note of a host that yields an election to `other`: it is in maintenance, has a handicap, or is unreachable.
 pub fn yields(choice: &str, other: &str, maintenance: bool, handicap: Option<&Handicap>) -> Note {
     let note = match (maintenance, handicap) {
         (true, _) => Note::new("maintenance-yields"),
@@ -95,7 +95,7 @@ pub fn yields(choice: &str, other: &str, maintenance: bool, handicap: Option<&Ha
     note.with("choice", choice).with("host", other)
 }
 
-/// The note of a host that stays out of a choice because the address is no longer assigned to it.
+/// The note of a host that stays out of an election because the address is no longer assigned to it.
 pub fn outdated(choice: &str, generation: u64) -> Note {
     Note::new("reach-outdated").with("choice", choice).with("generation", generation)
 }

@@ -1,4 +1,4 @@
-//! A service's specification on a host. It is replaced with each version, so that a server is judged by the check of
+//! A service's specification on a host. It is replaced with each version, so that a server is evaluated with the check of
 //! its own version.
 
 use std::net::SocketAddr;

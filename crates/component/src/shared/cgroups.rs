@@ -13,13 +13,13 @@ pub fn queries() -> [FactQuery; 2] {
 
 /// Reports the controllers that `program` needs and the host lacks.
 pub fn lacking(at: At<'_>, needed: &[&str], program: &str) -> Option<Note> {
-    let offered = offered(FILES.map(|path| at.fact(&query::file(path))?.as_deref()))?;
-    let missing: Vec<_> = needed.iter().copied().filter(|name| !offered.contains(name)).collect();
+    let available_controllers = available_controllers(FILES.map(|path| at.fact(&query::file(path))?.as_deref()))?;
+    let missing: Vec<_> = needed.iter().copied().filter(|name| !available_controllers.contains(name)).collect();
     let note = Note::new("preflight-cgroups").with("program", program).with("controllers", missing.join(", "));
     (!missing.is_empty()).then_some(note)
 }
 
-fn offered(files: [Option<&str>; 2]) -> Option<Vec<&str>> {
+fn available_controllers(files: [Option<&str>; 2]) -> Option<Vec<&str>> {
     match files {
         [Some(names), _] => Some(names.split_whitespace().collect()),
         [_, Some(table)] => {
@@ -36,8 +36,8 @@ mod tests {
     #[test]
     fn cgroup_v2_takes_precedence() {
         let table = "#subsys_name\thierarchy\tnum_cgroups\tenabled\ncpu\t2\t1\t1\nmemory\t0\t1\t0\n";
-        assert_eq!(offered([Some("io pids\n"), Some(table)]).unwrap(), ["io", "pids"]);
-        assert_eq!(offered([None, Some(table)]).unwrap(), ["cpu"]);
-        assert_eq!(offered([None, None]), None);
+        assert_eq!(available_controllers([Some("io pids\n"), Some(table)]).unwrap(), ["io", "pids"]);
+        assert_eq!(available_controllers([None, Some(table)]).unwrap(), ["cpu"]);
+        assert_eq!(available_controllers([None, None]), None);
     }
 }

@@ -18,7 +18,7 @@ pub fn is_standard(name: &str, packages: &[Package]) -> bool {
     packages.iter().any(|package| package.name == name && package.only_for.is_none())
 }
 
-/// Whether a host gets its engines from an image, judged by the resources that Quorate owns there.
+/// Whether a host gets its engines from an image, based on the resources that Quorate owns there.
 pub fn uses_image(owned: &[String]) -> bool {
     owned.iter().any(|key| key.ends_with(SETTINGS))
 }

@@ -19,7 +19,7 @@ pub struct Ledger {
     forced: Option<String>,
     /// The end of the detection window of a fault that bypasses the synchronous replica.
     pub undetected_until: Duration,
-    /// A deadline up to this rests on the replicas' promises, and not on the leader key.
+    /// A deadline up to this relies on the replicas' promises, and not on the leader key.
     pub confirmed_until: Duration,
 }
 
