@@ -1,116 +1,118 @@
-//! A minimal HTTP/2 client (RFC 9113) for health checks: a ping, and one call of the gRPC health service.
-//!
-//! Response headers are skipped, so no HPACK decoder is needed: a successful call has a message, and a failed one has
-//! none.
+//! HTTP/2 health checks: a ping, and one call of the gRPC health service. The caller sets the timeout.
 
 use std::io;
 
-use super::session::Stream;
+use bytes::Bytes;
+use futures_util::FutureExt;
+use h2::client::SendRequest;
+use h2::{Ping, PingPong, Reason};
+use tokio::io::{AsyncRead, AsyncWrite};
 
-const PREFACE: &[u8] = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-/// The default of `SETTINGS_MAX_FRAME_SIZE`. The start of an HTTP/1 response reads as a larger length.
-const MAX_FRAME: usize = 16_384;
+/// Holds everything that a check sends.
+const SEND_QUEUE_BYTES: usize = 16 * 1024;
 
-const DATA: u8 = 0;
-const HEADERS: u8 = 1;
-const RST_STREAM: u8 = 3;
-const SETTINGS: u8 = 4;
-const PING: u8 = 6;
-const GOAWAY: u8 = 7;
+pub(super) trait Stream: AsyncRead + AsyncWrite + Unpin {}
+impl<T: AsyncRead + AsyncWrite + Unpin> Stream for T {}
 
-const ACK: u8 = 1;
-const END_STREAM: u8 = 1;
-const END_HEADERS: u8 = 4;
-const PADDED: u8 = 8;
-
-struct Frame {
-    kind: u8,
-    flags: u8,
-    payload: Vec<u8>,
+pub(super) async fn ping(stream: &mut dyn Stream) -> io::Result<()> {
+    with_connection(stream, async |_, mut pings| pings.ping(Ping::opaque()).await.map(drop)).await
 }
 
-fn encode(kind: u8, flags: u8, stream: u8, payload: &[u8]) -> Vec<u8> {
-    [&(payload.len() as u32).to_be_bytes()[1..], &[kind, flags, 0, 0, 0, stream], payload].concat()
-}
-
-fn read(stream: &mut dyn Stream) -> io::Result<Frame> {
-    let mut head = [0; 9];
-    stream.read_exact(&mut head)?;
-    let length = u32::from_be_bytes([0, head[0], head[1], head[2]]) as usize;
-    if length > MAX_FRAME {
-        return Err(io::ErrorKind::InvalidData.into());
-    }
-    let mut payload = vec![0; length];
-    stream.read_exact(&mut payload)?;
-    Ok(Frame { kind: head[3], flags: head[4], payload })
-}
-
-/// Opens the connection, sends `request`, and passes frames to `handle` until that has a result.
-fn exchange<T>(stream: &mut dyn Stream, request: &[u8], mut handle: impl FnMut(Frame) -> Option<T>) -> io::Result<T> {
-    stream.write_all(&[PREFACE, &encode(SETTINGS, 0, 0, &[])].concat())?;
-    if read(stream)?.kind != SETTINGS {
-        return Err(io::ErrorKind::InvalidData.into());
-    }
-    stream.write_all(&[&encode(SETTINGS, ACK, 0, &[]), request].concat())?;
-    loop {
-        let frame = read(stream)?;
-        if frame.kind == GOAWAY {
-            return Err(io::ErrorKind::ConnectionAborted.into());
-        }
-        if let Some(result) = handle(frame) {
-            let _ = stream.write_all(&encode(GOAWAY, 0, 0, &[0; 8]));
-            return Ok(result);
-        }
-    }
-}
-
-pub(super) fn ping(stream: &mut dyn Stream) -> io::Result<()> {
-    exchange(stream, &encode(PING, 0, 0, &[0; 8]), |frame| (frame.kind == PING && frame.flags & ACK != 0).then_some(()))
-}
-
-/// The serving status of `service`, or `None` if the call has failed.
-pub(super) fn health(stream: &mut dyn Stream, tls: bool, authority: &str, service: &str) -> io::Result<Option<u8>> {
-    let mut headers = Vec::new();
-    for (name, value) in [
-        (":method", "POST"),
-        (":scheme", if tls { "https" } else { "http" }),
-        (":path", "/grpc.health.v1.Health/Check"),
-        (":authority", authority),
-        ("content-type", "application/grpc"),
-        ("te", "trailers"),
-        ("user-agent", "quorate"),
-    ] {
-        // A literal field that is not indexed (RFC 7541, section 6.2.2).
-        headers.push(0);
-        for text in [name, value] {
-            headers.push(text.len().min(127) as u8);
-            headers.extend(text.len().checked_sub(127).map(varint).unwrap_or_default());
-            headers.extend(text.bytes());
-        }
-    }
+/// The serving status of `service`, or `None` if the call has failed. Only a successful call has a message, so the
+/// response headers are not checked.
+pub(super) async fn health(
+    stream: &mut dyn Stream,
+    tls: bool,
+    authority: &str,
+    service: &str,
+) -> io::Result<Option<u8>> {
+    let scheme = if tls { "https" } else { "http" };
+    let request = http::Request::post(format!("{scheme}://{authority}/grpc.health.v1.Health/Check"))
+        .header("content-type", "application/grpc")
+        .header("te", "trailers")
+        .header("user-agent", "quorate")
+        .body(())
+        .map_err(io::Error::other)?;
     // An uncompressed `HealthCheckRequest`, whose first field is the name.
     let message = [&[0x0a][..], &varint(service.len()), service.as_bytes()].concat();
     let body = [&[0][..], &(message.len() as u32).to_be_bytes(), &message].concat();
-    let request = [encode(HEADERS, END_HEADERS, 1, &headers), encode(DATA, END_STREAM, 1, &body)].concat();
-    let mut response = Vec::new();
-    exchange(stream, &request, |Frame { kind, flags, payload }| {
-        if kind == DATA && response.len() < MAX_FRAME {
-            // The first byte of a padded frame is the length of the padding at its end.
-            response.extend(payload.iter().skip(usize::from(flags & PADDED != 0)));
-            let padding = payload.first().filter(|_| flags & PADDED != 0).map_or(0, |bytes| usize::from(*bytes));
-            response.truncate(response.len().saturating_sub(padding));
-        }
-        let ended = kind == RST_STREAM || (matches!(kind, DATA | HEADERS) && flags & END_STREAM != 0);
-        ended.then_some(match response[..] {
-            [0, _, _, _, _, 0x08, status, ..] => Some(status),
-            // Protocol Buffers omit the default, `UNKNOWN`.
-            [0, 0, 0, 0, 0] => Some(0),
-            _ => None,
-        })
+    let mut received = Vec::new();
+    with_connection(stream, async |client, _| match unary_call(client, request, body, &mut received).await {
+        // A reset ends the call, but is no failure of the connection.
+        Err(error) if error.is_reset() => Ok(()),
+        result => result,
+    })
+    .await?;
+    Ok(match received[..] {
+        [0, _, _, _, _, 0x08, status, ..] => Some(status),
+        // Protocol Buffers omit the default, `UNKNOWN`.
+        [0, 0, 0, 0, 0] => Some(0),
+        _ => None,
     })
 }
 
-/// Seven bits per byte, lowest first, as in HPACK and Protocol Buffers.
+/// Appends the response body to `received`. The flow control window is never extended, which limits it to 64 KiB.
+async fn unary_call(
+    mut client: SendRequest<Bytes>,
+    request: http::Request<()>,
+    body: Vec<u8>,
+    received: &mut Vec<u8>,
+) -> Result<(), h2::Error> {
+    let (response, mut sender) = client.send_request(request, false)?;
+    sender.send_data(body.into(), true)?;
+    let mut chunks = response.await?.into_body();
+    while let Some(chunk) = chunks.data().await {
+        received.extend(chunk?);
+    }
+    Ok(())
+}
+
+/// Runs `call` on a new HTTP/2 connection, and ends the connection with `GOAWAY`.
+async fn with_connection<T>(
+    stream: &mut dyn Stream,
+    call: impl AsyncFnOnce(SendRequest<Bytes>, PingPong) -> Result<T, h2::Error>,
+) -> io::Result<T> {
+    // Writes pass through a queue, and their errors are ignored. An HTTP/1 server responds and closes, and `h2` would
+    // report its own failed `GOAWAY` instead of the invalid response.
+    let (reader, mut writer) = tokio::io::split(stream);
+    let (queue, mut queued) = tokio::io::duplex(SEND_QUEUE_BYTES);
+    let session = async {
+        let (client, mut connection) = h2::client::handshake(tokio::io::join(reader, queue)).await?;
+        let pings = connection.ping_pong().ok_or(Reason::INTERNAL_ERROR)?;
+        let mut call = std::pin::pin!(call(client.clone(), pings));
+        tokio::select! {
+            biased;
+            result = &mut call => {
+                // A connection without clients queues its `GOAWAY` when it is polled.
+                drop(client);
+                let _ = connection.now_or_never();
+                result
+            }
+            closed = &mut connection => match call.now_or_never() {
+                // The response arrived together with the end of the connection.
+                Some(result) => result,
+                // After an orderly end, only the client has the cause.
+                None => Err(closed.and(client.ready().await).err().unwrap_or(Reason::NO_ERROR.into())),
+            },
+        }
+    };
+    let (result, _) = tokio::join!(session, tokio::io::copy(&mut queued, &mut writer));
+    result.map_err(to_io_error)
+}
+
+/// `InvalidData` if the server violates the protocol, and `ConnectionAborted` if it sends `GOAWAY`.
+fn to_io_error(error: h2::Error) -> io::Error {
+    let is_violation = error.is_library();
+    match error.into_io() {
+        // This is how `h2` reports the end of the input.
+        Some(error) if error.kind() == io::ErrorKind::BrokenPipe => io::ErrorKind::UnexpectedEof.into(),
+        Some(error) => error,
+        None if is_violation => io::ErrorKind::InvalidData.into(),
+        None => io::ErrorKind::ConnectionAborted.into(),
+    }
+}
+
+/// Seven bits per byte, lowest first, as in Protocol Buffers.
 fn varint(mut number: usize) -> Vec<u8> {
     let mut bytes = Vec::new();
     while number >= 0x80 {
@@ -123,46 +125,85 @@ fn varint(mut number: usize) -> Vec<u8> {
 
 #[cfg(test)]
 mod tests {
-    use std::io::{Cursor, Read, Write};
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+    use tokio::net::{TcpListener, TcpStream};
 
     use super::*;
 
-    /// A server that has sent these bytes.
-    struct Recorded(Cursor<Vec<u8>>);
-
-    impl Read for Recorded {
-        fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-            self.0.read(buffer)
-        }
+    /// The client's and the server's end of a loopback connection.
+    async fn socket_pair() -> (TcpStream, TcpStream) {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        (client, listener.accept().await.unwrap().0)
     }
 
-    impl Write for Recorded {
-        fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-            Ok(bytes.len())
-        }
-
-        fn flush(&mut self) -> io::Result<()> {
-            Ok(())
-        }
+    /// Connects to an HTTP/2 server that responds with these `DATA` frames.
+    async fn grpc_server(chunks: Vec<&'static [u8]>) -> TcpStream {
+        let (client, server) = socket_pair().await;
+        tokio::spawn(async move {
+            let mut connection = h2::server::handshake(server).await.unwrap();
+            while let Some(Ok((request, mut respond))) = connection.accept().await {
+                assert_eq!(request.uri(), "http://web.test/grpc.health.v1.Health/Check");
+                let mut body = respond.send_response(http::Response::new(()), false).unwrap();
+                for chunk in &chunks {
+                    body.send_data(Bytes::from_static(chunk), false).unwrap();
+                }
+                body.send_trailers(http::HeaderMap::new()).unwrap();
+            }
+        });
+        client
     }
 
-    #[test]
-    fn the_status_is_read_from_the_message_however_it_is_framed() {
-        let data = |flags, payload: &[u8]| encode(DATA, flags, 1, payload);
-        let trailers = encode(HEADERS, END_HEADERS | END_STREAM, 1, &[]);
-        for (frames, expected) in [
-            (vec![data(0, &[0, 0, 0, 0, 2, 8, 1])], Ok(Some(1))),
-            (vec![data(0, &[0, 0, 0, 0, 2, 8, 2])], Ok(Some(2))),
-            (vec![data(PADDED, &[2, 0, 0, 0, 0, 0]), data(0, &[0, 2, 8, 1])], Ok(Some(1))),
-            (vec![data(0, &[0; 5])], Ok(Some(0))),
-            (vec![], Ok(None)),
-            (vec![data(0, b"404 page not found")], Ok(None)),
-            (vec![encode(GOAWAY, 0, 0, &[0; 8])], Err(io::ErrorKind::ConnectionAborted)),
+    /// Connects to a server that responds with these bytes and closes.
+    async fn raw_server(response: Vec<u8>) -> TcpStream {
+        let (client, mut server) = socket_pair().await;
+        tokio::spawn(async move {
+            assert_ne!(server.read(&mut [0; 4096]).await.unwrap(), 0);
+            server.write_all(&response).await.unwrap();
+        });
+        client
+    }
+
+    async fn status(mut stream: TcpStream) -> Result<Option<u8>, io::ErrorKind> {
+        health(&mut stream, false, "web.test", "").await.map_err(|error| error.kind())
+    }
+
+    #[tokio::test]
+    async fn the_status_is_read_from_the_message() {
+        for (chunks, expected) in [
+            (vec![&[0, 0, 0, 0, 2, 8, 1][..]], Some(1)),
+            (vec![&[0, 0, 0, 0, 2, 8, 2]], Some(2)),
+            (vec![&[0; 5]], Some(0)),
+            (vec![], None),
+            (vec![b"404 page not found"], None),
         ] {
-            let bytes = [encode(SETTINGS, 0, 0, &[]), frames.concat(), trailers.clone()].concat();
-            let status = health(&mut Recorded(Cursor::new(bytes)), false, "web.test", "");
-            assert_eq!(status.map_err(|error| error.kind()), expected, "{frames:?}");
+            assert_eq!(status(grpc_server(chunks.clone()).await).await, Ok(expected), "{chunks:?}");
         }
         assert_eq!([varint(0), varint(127), varint(255)], [vec![0], vec![127], vec![0xff, 1]]);
+    }
+
+    /// The frames are written out, because the server of `h2` cannot pad them.
+    #[tokio::test]
+    async fn padding_is_skipped_and_goaway_aborts_the_call() {
+        let frame = |kind, flags, stream, payload: &[u8]| {
+            [&[0, 0, payload.len() as u8, kind, flags, 0, 0, 0, stream], payload].concat()
+        };
+        let (settings, goaway) = (frame(4, 0, 0, &[]), frame(7, 0, 0, &[0; 8]));
+        let (status_200, trailers) = (frame(1, 4, 1, &[0x88]), frame(1, 5, 1, &[]));
+        let (padded, rest) = (frame(0, 8, 1, &[2, 0, 0, 0, 0, 0]), frame(0, 0, 1, &[0, 2, 8, 1]));
+        let response = [settings.clone(), status_200, padded, rest, trailers].concat();
+        assert_eq!(status(raw_server(response).await).await, Ok(Some(1)));
+        let response = [settings, goaway].concat();
+        assert_eq!(status(raw_server(response).await).await, Err(io::ErrorKind::ConnectionAborted));
+    }
+
+    #[tokio::test]
+    async fn only_an_http2_server_passes_the_ping() {
+        ping(&mut grpc_server(Vec::new()).await).await.unwrap();
+        for (response, expected) in
+            [("HTTP/1.1 400 Bad Request\r\n\r\n", io::ErrorKind::InvalidData), ("", io::ErrorKind::UnexpectedEof)]
+        {
+            assert_eq!(ping(&mut raw_server(response.into()).await).await.unwrap_err().kind(), expected);
+        }
     }
 }

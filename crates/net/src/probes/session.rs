@@ -1,15 +1,20 @@
 //! Health checks of a service that speaks TLS or HTTP/2.
 
-use std::io::{self, Read, Write};
-use std::net::{Shutdown, SocketAddr, TcpStream};
+use std::io;
+use std::net::SocketAddr;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use rustls::{ClientConnection, StreamOwned};
+use tokio::io::{AsyncWriteExt, copy, sink};
+use tokio::net::TcpStream;
+use tokio::time::{Instant, timeout_at};
+use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
 use wire::Note;
 use wire::service::{Exchange, Tls};
 
-use super::{LIMIT, http, http2};
+use super::http2::{self, Stream};
+use super::{LIMIT, http};
 use crate::http::{Fixed, direct_config};
 use crate::web::{self, TlsFailure, TrustStore};
 
@@ -20,6 +25,8 @@ const H2: &[u8] = b"h2";
 const SERVING: u8 = 1;
 
 /// Why the server fails the check, if it does. Takes at most [`LIMIT`].
+///
+/// It blocks on a runtime of its own, so async code must call it through `spawn_blocking`.
 pub fn passes(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Result<(), Note> {
     let name = tls.and_then(|tls| tls.server_name.as_deref());
     let failed = |error: io::Error| match TlsFailure::of(&error) {
@@ -42,11 +49,13 @@ pub fn passes(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Re
                 .map_err(failed)
                 .and_then(|status| http::check_status(&url, status))
         }
-        (Exchange::Handshake, _) => with_stream(address, tls, None, |_| Ok(())).map_err(failed),
-        (Exchange::Ping, _) => with_stream(address, tls, Some(H2), http2::ping).map_err(failed),
+        (Exchange::Handshake, _) => with_stream(address, tls, None, async |_| Ok(())).map_err(failed),
+        (Exchange::Ping, _) => {
+            with_stream(address, tls, Some(H2), async |stream| http2::ping(stream).await).map_err(failed)
+        }
         (Exchange::Grpc { service, host }, _) => {
             let authority = host.as_deref().or(name).map_or_else(|| address.to_string(), str::to_owned);
-            let call = |stream: &mut dyn Stream| http2::health(stream, tls.is_some(), &authority, service);
+            let call = async |stream: &mut dyn Stream| http2::health(stream, tls.is_some(), &authority, service).await;
             match with_stream(address, tls, Some(H2), call).map_err(failed)? {
                 Some(SERVING) => Ok(()),
                 Some(_) => Err(Note::new("service-grpc-not-serving").with("address", address)),
@@ -56,84 +65,56 @@ pub fn passes(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Re
     }
 }
 
-pub(super) trait Stream: Read + Write {}
-impl<T: Read + Write> Stream for T {}
-
 /// Connects, completes the TLS handshake if there is one, and closes properly afterwards: servers log an abrupt end.
+/// One deadline covers all steps, so that a server cannot stretch the check by sending slowly.
 fn with_stream<T>(
     address: SocketAddr,
     tls: Option<&Tls>,
     protocol: Option<&[u8]>,
-    exchange: impl FnOnce(&mut dyn Stream) -> io::Result<T>,
+    exchange: impl AsyncFnOnce(&mut dyn Stream) -> io::Result<T>,
 ) -> io::Result<T> {
     let deadline = Instant::now() + LIMIT;
-    let mut socket = Bounded { socket: TcpStream::connect_timeout(&address, LIMIT)?, deadline };
-    socket.socket.set_nodelay(true)?;
-    let Some(tls) = tls else { return exchange(&mut socket) };
+    let socket = std::net::TcpStream::connect_timeout(&address, LIMIT)?;
+    socket.set_nodelay(true)?;
+    socket.set_nonblocking(true)?;
+    tokio::runtime::Builder::new_current_thread().enable_io().enable_time().build()?.block_on(async {
+        let mut socket = TcpStream::from_std(socket)?;
+        let session = async {
+            let Some(tls) = tls else { return exchange(&mut socket).await };
+            let mut stream = tls_handshake(&mut socket, address, tls, protocol).await?;
+            let result = exchange(&mut stream).await;
+            let _ = stream.shutdown().await;
+            result
+        };
+        let result = timeout_at(deadline, session).await;
+        // Closing with unread data, such as TLS session tickets, would reset the connection.
+        let _ = socket.shutdown().await;
+        let _ = timeout_at(deadline.min(Instant::now() + LINGER), copy(&mut socket, &mut sink())).await;
+        result?
+    })
+}
+
+async fn tls_handshake<'s>(
+    socket: &'s mut TcpStream,
+    address: SocketAddr,
+    tls: &Tls,
+    protocol: Option<&[u8]>,
+) -> io::Result<TlsStream<&'s mut TcpStream>> {
     let rejected = |error| io::Error::other(TlsFailure(error));
     let mut config = Arc::new(TrustStore::of_backend(&tls.trust)).client_config().map_err(rejected)?;
     config.alpn_protocols.extend(protocol.map(<[u8]>::to_vec));
     // An address is not sent as SNI.
     let name = web::server_name(&tls.server_name.clone().unwrap_or_else(|| address.ip().to_string()));
-    let mut connection = name.and_then(|name| ClientConnection::new(Arc::new(config), name)).map_err(rejected)?;
-    while connection.is_handshaking() {
-        connection.complete_io(&mut socket).map_err(|error| error.downcast().map_or_else(|other| other, rejected))?;
-    }
-    let mut stream = StreamOwned::new(connection, socket);
-    let result = exchange(&mut stream);
-    stream.conn.send_close_notify();
-    let _ = stream.flush();
-    result
-}
-
-/// A socket with one deadline for all reads, so that a server cannot stretch the check by sending slowly.
-struct Bounded {
-    socket: TcpStream,
-    deadline: Instant,
-}
-
-impl Bounded {
-    fn remaining(&self) -> io::Result<Option<Duration>> {
-        let left = self.deadline.saturating_duration_since(Instant::now());
-        if left.is_zero() { Err(io::ErrorKind::TimedOut.into()) } else { Ok(Some(left)) }
-    }
-}
-
-impl Drop for Bounded {
-    /// Closing with unread data, such as TLS session tickets, would reset the connection.
-    fn drop(&mut self) {
-        self.deadline = self.deadline.min(Instant::now() + LINGER);
-        let _ = self.socket.shutdown(Shutdown::Write).and_then(|()| io::copy(self, &mut io::sink()));
-    }
-}
-
-/// An expired socket timeout is reported as `WouldBlock`, which rustls would take for a non-blocking socket.
-fn timed_out(error: io::Error) -> io::Error {
-    if error.kind() == io::ErrorKind::WouldBlock { io::ErrorKind::TimedOut.into() } else { error }
-}
-
-impl Read for Bounded {
-    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
-        self.socket.set_read_timeout(self.remaining()?)?;
-        self.socket.read(buffer).map_err(timed_out)
-    }
-}
-
-impl Write for Bounded {
-    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        self.socket.set_write_timeout(self.remaining()?)?;
-        self.socket.write(bytes).map_err(timed_out)
-    }
-
-    fn flush(&mut self) -> io::Result<()> {
-        Ok(())
-    }
+    let stream = TlsConnector::from(Arc::new(config)).connect(name.map_err(rejected)?, socket).await;
+    stream.map_err(|error| error.downcast().map_or_else(|other| other, rejected))
 }
 
 #[cfg(test)]
 mod tests {
+    use std::io::{Read, Write};
     use std::net::TcpListener;
 
+    use rustls::StreamOwned;
     use rustls::pki_types::PrivateKeyDer;
     use wire::service::Trust;
 
@@ -177,6 +158,13 @@ mod tests {
                 assert_eq!(cause.as_deref(), expected, "{name:?} {exchange:?}");
             }
         }
+    }
+
+    #[tokio::test]
+    async fn a_check_runs_on_a_blocking_thread_of_a_runtime() {
+        let tls = Tls { server_name: None, trust: Trust::Any };
+        let check = move || passes(server().0, Some(&tls), &Exchange::Handshake);
+        assert_eq!(tokio::task::spawn_blocking(check).await.unwrap(), Ok(()));
     }
 
     #[test]
