@@ -5,13 +5,19 @@ use std::collections::{BTreeMap, BTreeSet};
 use wire::Note;
 use wire::database::import::{Finding, Flavor, Severity, SourceServer, TableId};
 
-use super::logins;
-
 /// A derived variable: the default time zone's offsets in January and July, in minutes, such as `60 120`.
 pub const UTC_OFFSETS: &str = "utc_offsets";
 /// A derived variable: `1` if the time zone tables are loaded.
 pub const NAMED_TIME_ZONES: &str = "named_time_zones";
 const SHOWN_NAMES: usize = 5;
+const LOGIN_CODES: [&str; 6] = [
+    "import-check-account-host",
+    "import-check-account-proxy",
+    "import-check-client-certificate",
+    "import-check-empty-password",
+    "import-check-password",
+    "import-check-secondary-password",
+];
 
 /// The state of the server that receives the import.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -86,13 +92,17 @@ impl<'a> Context<'a> {
         let finding = |((severity, note), names): ((Severity, Note), BTreeSet<String>)| match names.len() {
             0 => Finding { severity, note },
             // Each of these accounts needs the operator's action.
-            count if logins::is_about_login(&note) => {
+            count if is_about_login(&note) => {
                 Finding { severity, note: note.with("count", count).with("names", Vec::from_iter(names).join(", ")) }
             }
             count => Finding { severity, note: note.with("count", count).with("names", abbreviate(&names)) },
         };
         self.findings.into_iter().map(finding).collect()
     }
+}
+
+pub(super) fn is_about_login(note: &Note) -> bool {
+    LOGIN_CODES.contains(&note.code.as_str())
 }
 
 pub(super) fn abbreviate(names: &BTreeSet<String>) -> String {

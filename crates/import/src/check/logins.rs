@@ -5,22 +5,10 @@ use std::net::{IpAddr, Ipv4Addr};
 use wire::Note;
 use wire::database::import::Check;
 
-use super::context::Context;
+use super::context::{Context, is_about_login};
 use super::grants::matches;
 
 pub(super) const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
-const LOGIN_CODES: [&str; 6] = [
-    "import-check-account-host",
-    "import-check-account-proxy",
-    "import-check-client-certificate",
-    "import-check-empty-password",
-    "import-check-password",
-    "import-check-secondary-password",
-];
-
-pub(super) fn is_about_login(note: &Note) -> bool {
-    LOGIN_CODES.contains(&note.code.as_str())
-}
 
 /// The findings about logins that fail after the cutover.
 pub fn login_warnings(check: &Check) -> Vec<Note> {

@@ -4,7 +4,7 @@ use memchr::memchr_iter;
 
 use super::functions;
 use super::input::{Stop, byte_at, has_prefix};
-use super::split::{Syntax, is_word, quoted_length};
+use super::syntax::{Syntax, is_word, quoted_length};
 use super::table::Content;
 use super::values::{literal, not_literal, skip_gap};
 

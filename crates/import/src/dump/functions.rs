@@ -4,7 +4,7 @@
 //! function depends only on its arguments and the clock.
 
 use super::input::{Stop, skip};
-use super::split::{Syntax, is_word};
+use super::syntax::{Syntax, is_word};
 use super::table::Content;
 use super::values::{literal, not_literal, skip_gap};
 

@@ -19,6 +19,7 @@ mod sequence;
 mod settings;
 mod split;
 mod statement;
+mod syntax;
 mod table;
 #[cfg(test)]
 mod tests;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::charset::Charset;
 use super::cursor::Cursor;
-use super::split::{CharsetOrigin, Syntax};
+use super::syntax::{CharsetOrigin, Syntax};
 
 /// A dump that saves this variable at its start restores it at its end.
 const BRACKET: &str = "old_character_set_client";

@@ -1,10 +1,10 @@
-//! Finds the ends of statements, comments and strings, as the `mysql` client does.
+//! Splits a dump into statements, as the `mysql` client does.
 
-use memchr::{memchr, memchr2, memmem};
+use memchr::memmem;
 use wire::Note;
 
-use super::charset::Charset;
 use super::input::{Stop, byte_at, has_prefix, skip};
+use super::syntax::{Syntax, block_comment_length, is_word, line_length, quoted_length};
 use super::{assignments, printable, unsupported};
 
 /// The first words of all accepted statements. Other text is refused before its delimiter is searched for.
@@ -12,50 +12,6 @@ const KEYWORDS: &str = "ALTER ANALYZE BEGIN CHANGE COMMIT CREATE DEALLOCATE DO D
      PREPARE REPLACE SELECT SET START STOP TRUNCATE UNLOCK USE";
 /// Text that ends up in a dump through the terminal or an editor.
 const STRAY_TEXT: [&[u8]; 2] = [b"\xef\xbb\xbf", b"Enter password:"];
-/// No server executes these comments; mariadb-dump uses one for a client command.
-const NEVER_EXECUTED: [&[u8]; 2] = [b"/*M!999999", b"/*!999999"];
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum CharsetOrigin {
-    Assumed,
-    Declared,
-    /// The text was decoded to UTF-8, whatever the dump declares.
-    Utf16,
-}
-
-/// The settings that decide how text is split.
-#[derive(Clone, Debug)]
-pub(super) struct Syntax {
-    pub charset: Charset,
-    pub charset_origin: CharsetOrigin,
-    pub has_escapes: bool,
-    pub has_ansi_quotes: bool,
-    /// Never empty.
-    pub delimiter: Vec<u8>,
-}
-
-impl Default for Syntax {
-    fn default() -> Self {
-        Self {
-            charset: Charset::Utf8,
-            charset_origin: CharsetOrigin::Assumed,
-            has_escapes: true,
-            has_ansi_quotes: false,
-            delimiter: b";".to_vec(),
-        }
-    }
-}
-
-impl Syntax {
-    /// The cause of text that is invalid in the character set.
-    pub fn encoding_error(&self) -> Note {
-        match (self.charset, self.charset_origin) {
-            (Charset::Utf8, CharsetOrigin::Assumed) => Note::new("import-dump-undeclared-charset"),
-            (Charset::Utf8, CharsetOrigin::Declared) => Note::new("import-dump-not-utf8"),
-            _ => Note::new("import-dump-encoding"),
-        }
-    }
-}
 
 pub(super) enum Item {
     Blank,
@@ -162,63 +118,6 @@ fn ends_head(before: &[u8], word: &[u8]) -> bool {
         [b"(".as_slice(), b",", b".", b"INTO"].iter().any(|end| before.ends_with(end))
     };
     word.eq_ignore_ascii_case(b"VALUES") || (word.eq_ignore_ascii_case(b"VALUE") && !is_name())
-}
-
-/// The length of the string or quoted name that `bytes` starts with, including its quotes.
-pub(super) fn quoted_length(bytes: &[u8], syntax: &Syntax) -> Result<usize, Stop> {
-    let quote = byte_at(bytes, 0)?;
-    let has_escapes = syntax.has_escapes && (quote == b'\'' || (quote == b'"' && !syntax.has_ansi_quotes));
-    let mut index = 1;
-    loop {
-        let rest = bytes.get(index..).ok_or(Stop::Incomplete)?;
-        let special = if syntax.charset.has_pairs() {
-            rest.iter().position(|byte| *byte == quote || *byte == b'\\' || !byte.is_ascii())
-        } else {
-            memchr2(quote, b'\\', rest)
-        };
-        index += special.ok_or(Stop::Incomplete)?;
-        let (byte, next) = (bytes[index], byte_at(bytes, index + 1)?);
-        if byte == quote && next != quote {
-            return Ok(index + 1);
-        }
-        let takes_next = byte == quote || (byte == b'\\' && has_escapes) || syntax.charset.is_pair(byte, next);
-        index += 1 + usize::from(takes_next);
-    }
-}
-
-#[inline]
-pub(super) fn is_word(byte: u8) -> bool {
-    byte.is_ascii_alphanumeric() || byte == b'_'
-}
-
-fn line_length(bytes: &[u8]) -> Result<usize, Stop> {
-    memchr(b'\n', bytes).ok_or(Stop::Incomplete)
-}
-
-/// The length of the comment, or of the start or end of a version comment, that `bytes` starts with.
-pub(super) fn comment_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
-    Ok(match (byte_at(bytes, 0)?, byte_at(bytes, 1)?) {
-        (b'#', _) => Some(line_length(bytes)?),
-        (b'-', b'-') if byte_at(bytes, 2)? <= b' ' => Some(line_length(bytes)?),
-        (b'*', b'/') => Some(2),
-        (b'/', b'*') => match block_comment_length(bytes)? {
-            None => Some(skip(bytes, if bytes[2] == b'M' { 4 } else { 3 }, |byte| byte.is_ascii_digit())?),
-            length => length,
-        },
-        _ => None,
-    })
-}
-
-/// `None` for a version comment, whose contents are code.
-fn block_comment_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
-    if !has_prefix(bytes, b"/*")? {
-        return Ok(None);
-    }
-    let is_skipped = has_prefix(bytes, NEVER_EXECUTED[0])? || has_prefix(bytes, NEVER_EXECUTED[1])?;
-    if !is_skipped && (has_prefix(bytes, b"/*!")? || has_prefix(bytes, b"/*M!")?) {
-        return Ok(None);
-    }
-    Ok(Some(memmem::find(&bytes[2..], b"*/").ok_or(Stop::Incomplete)? + 4))
 }
 
 /// The dump tool's messages are in the file if its standard error was redirected too. Only harmless ones are skipped.

@@ -255,7 +255,7 @@ fn is_probe(statement: Cursor<'_, '_>) -> bool {
 fn set_schema_options(schema: &mut DumpedSchema, mut rest: Cursor<'_, '_>) -> Option<()> {
     let value = |rest: &mut Cursor<'_, '_>| {
         rest.eat("=");
-        rest.name().filter(|name| name.bytes().all(super::split::is_word))
+        rest.name().filter(|name| name.bytes().all(super::syntax::is_word))
     };
     while !rest.0.is_empty() {
         if rest.eat_any(&["CHARACTER SET", "CHARSET"]) {

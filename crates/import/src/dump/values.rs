@@ -9,7 +9,7 @@ use wire::Note;
 use super::charset::Charset;
 use super::functions;
 use super::input::{Stop, byte_at, has_prefix, skip};
-use super::split::{CharsetOrigin, Syntax, comment_length, is_word, quoted_length};
+use super::syntax::{CharsetOrigin, Syntax, comment_length, is_word, quoted_length};
 use super::table::{Column, Content, Role};
 
 const HEX_DIGITS: &[u8; 16] = b"0123456789abcdef";
