@@ -1,7 +1,5 @@
 //! Tries the routes to a host: the one that worked last, the cluster file's, then those of the SSH configuration.
 
-use std::collections::HashMap;
-use std::net::SocketAddr;
 use std::sync::{MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -9,8 +7,9 @@ use wire::Note;
 
 use super::addresses;
 use super::memory::Remembered;
-use super::policy::{Failure, is_unreached, verdict};
-use super::route::{Fallback, Route};
+use super::policy::{Failure, History, is_unreached, verdict};
+use super::route::Fallback;
+use super::settings::Route;
 use crate::connect::Connector;
 use crate::error::Error;
 use crate::session::Session;
@@ -18,14 +17,6 @@ use crate::target::Target;
 
 /// An unreachable host is retried every few seconds, and tools such as fail2ban count each refused login.
 const REFUSED_RETRY: Duration = Duration::from_secs(300);
-
-/// Failures in this process that need not be repeated, by the cluster file's address and port.
-#[derive(Default)]
-pub(super) struct History {
-    /// The failures that preceded a route that awaits host key confirmation.
-    suspended: HashMap<SocketAddr, Vec<Failure>>,
-    refused: Vec<(SocketAddr, Instant, Failure)>,
-}
 
 impl Connector {
     /// Connects and logs in, with the operator's SSH configuration if the target needs it.

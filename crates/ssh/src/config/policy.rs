@@ -1,14 +1,26 @@
 //! Decides what follows from a failed route. No I/O.
 
+use std::collections::HashMap;
+use std::net::SocketAddr;
+use std::time::Instant;
+
 use wire::Note;
 
-use super::route::Route;
+use super::settings::Route;
 use crate::error::{Error, Phase};
 
 #[derive(Clone, Debug)]
 pub(super) struct Failure {
     pub route: Route,
     pub error: Error,
+}
+
+/// Failures in this process that need not be repeated, by the cluster file's address and port.
+#[derive(Default)]
+pub(super) struct History {
+    /// The failures that preceded a route that awaits host key confirmation.
+    pub suspended: HashMap<SocketAddr, Vec<Failure>>,
+    pub refused: Vec<(SocketAddr, Instant, Failure)>,
 }
 
 /// Whether no SSH server answered, so that another login would make no difference.

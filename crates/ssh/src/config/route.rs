@@ -6,9 +6,9 @@ use std::sync::{Arc, Mutex};
 
 use wire::Note;
 
-use super::attempt::History;
+use super::policy::History;
 use super::query::Config;
-use super::settings::{Hop, Omitted, SSH_PORT, Settings, expand};
+use super::settings::{Hop, Omitted, Route, SSH_PORT, Settings, expand};
 use crate::error::{Error, KeyFileReason, external_note};
 use crate::keys::Identity;
 use crate::target::{Auth, Routing, Sudo, Target};
@@ -52,20 +52,6 @@ pub struct Fallback {
 impl std::fmt::Debug for Fallback {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         write!(f, "Fallback({})", self.config.path.display())
-    }
-}
-
-/// One way to connect. The default is the cluster file's, to which nothing is supplied.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub(super) struct Route {
-    /// The name that was looked up: the host's address or its name.
-    pub alias: String,
-    pub supplied: Settings,
-}
-
-impl Route {
-    pub(super) fn is_file(&self) -> bool {
-        self.supplied.is_empty()
     }
 }
 

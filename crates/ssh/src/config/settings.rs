@@ -31,6 +31,20 @@ pub(super) struct Settings {
     pub has_certificate_file: bool,
 }
 
+/// One way to connect. The default is the cluster file's, to which nothing is supplied.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Route {
+    /// The name that was looked up: the host's address or its name.
+    pub alias: String,
+    pub supplied: Settings,
+}
+
+impl Route {
+    pub(super) fn is_file(&self) -> bool {
+        self.supplied.is_empty()
+    }
+}
+
 impl Settings {
     pub(super) fn parse(alias: &str, output: &str) -> Self {
         let mut settings = Self::default();

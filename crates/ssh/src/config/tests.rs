@@ -13,8 +13,7 @@ use wire::Note;
 use super::addresses::is_listed;
 use super::memory::{Remembered, RouteMemory};
 use super::policy::{Failure, verdict};
-use super::route::Route;
-use super::settings::{Hop, Settings, expand};
+use super::settings::{Hop, Route, Settings, expand};
 use super::{Config, Fallback, KeyRequest, Local, Omitted};
 use crate::{Auth, Error, Identity, KeyFileReason, Phase, Routing, Sudo, Target, Tried};
 
