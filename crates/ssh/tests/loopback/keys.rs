@@ -3,8 +3,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use retry::Retry;
 use ssh::{Auth, Error, KeyFileReason, Keys, Secret, Target, Without};
 
 use crate::server::{Server, keygen};
@@ -20,11 +21,8 @@ impl Agent {
         let socket = server.path("agent");
         let mut command = Command::new("ssh-agent");
         let child = command.arg("-D").arg("-a").arg(&socket).stdout(Stdio::null()).spawn().unwrap();
-        let started = Instant::now();
-        while !socket.exists() {
-            assert!(started.elapsed() < Duration::from_secs(10), "ssh-agent did not start");
-            std::thread::sleep(Duration::from_millis(10));
-        }
+        let retry = Retry::new(Duration::from_secs(10), Duration::from_millis(10));
+        assert!(retry.until_true(|| socket.exists()), "ssh-agent did not start");
         Self { socket, child }
     }
 

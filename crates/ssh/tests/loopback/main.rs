@@ -13,6 +13,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use retry::Retry;
 use rstest::rstest;
 use server::{PASSWORD, Server, keygen, password};
 use ssh::{
@@ -54,13 +55,11 @@ async fn helper(session: &Session, server: &Server, program: &Program) -> Helper
 async fn wait_until_verified(server: &Server, program: &Program) -> PathBuf {
     let path = PathBuf::from(server.bin()).join(format!("quorate-{}", program.sha256()));
     let marked = std::time::UNIX_EPOCH + Duration::from_secs(1_000_000_000);
-    for _ in 0..500 {
-        if fs::metadata(&path).unwrap().modified().unwrap() == marked {
-            return path;
-        }
-        tokio::time::sleep(Duration::from_millis(10)).await;
+    let retry = Retry::new(Duration::from_secs(5), Duration::from_millis(10));
+    while fs::metadata(&path).unwrap().modified().unwrap() != marked {
+        assert!(retry.pause_async().await, "{} is never marked as verified", path.display());
     }
-    panic!("{} is never marked as verified", path.display());
+    path
 }
 
 #[rstest]
@@ -302,13 +301,10 @@ async fn dropping_the_pipe_ends_the_helper() {
     let mark = server.path("ended");
     let program = format!("#!/bin/sh\ncat\ntouch {}\n", mark.display());
     drop(helper(&session, &server, &Program::new(program.into_bytes())).await);
-    for _ in 0..300 {
-        if mark.exists() {
-            return;
-        }
-        tokio::time::sleep(Duration::from_millis(10)).await;
+    let retry = Retry::new(Duration::from_secs(3), Duration::from_millis(10));
+    while !mark.exists() {
+        assert!(retry.pause_async().await, "the helper still runs");
     }
-    panic!("the helper still runs");
 }
 
 #[tokio::test]

@@ -9,8 +9,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use retry::Retry;
 use ssh::{Auth, Connector, Error, Keys, Limits, OnUnknownKey, Secret, Sudo, Target, Trust};
 use tempfile::TempDir;
 
@@ -80,11 +81,8 @@ impl Server {
             .stdin(Stdio::null())
             .spawn()
             .unwrap();
-        let started = Instant::now();
-        while TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_err() {
-            assert!(started.elapsed() < Duration::from_secs(20), "sshd did not start");
-            std::thread::sleep(Duration::from_millis(10));
-        }
+        let retry = Retry::new(Duration::from_secs(20), Duration::from_millis(10));
+        assert!(retry.until_true(|| TcpStream::connect((Ipv4Addr::LOCALHOST, port)).is_ok()), "sshd did not start");
         Self { dir, port, child }
     }
 
