@@ -19,7 +19,7 @@ use rustls::{
     SignatureScheme,
 };
 
-/// The application protocol (ALPN) by which an agent tells a console from another agent.
+/// The application protocol (ALPN) by which an agent distinguishes a console from another agent.
 pub const CONSOLE_PROTOCOL: &[u8] = b"quorate-console";
 
 /// This host's clock, unless its own certificate proves it wrong: then the middle of that certificate's validity.

@@ -10,7 +10,7 @@ use simple_dns::{CLASS, Name, Packet, PacketFlag, Question, TYPE};
 
 pub const PORT: u16 = 53;
 /// The maximum size of a UDP message without EDNS.
-const DATAGRAM: usize = 512;
+const MAX_UDP_BYTES: usize = 512;
 
 /// Sends a query and returns the response.
 type Exchange = fn(SocketAddr, &[u8], Duration) -> io::Result<Vec<u8>>;
@@ -19,7 +19,7 @@ type Exchange = fn(SocketAddr, &[u8], Duration) -> io::Result<Vec<u8>>;
 /// only from the cluster's hosts.
 pub fn address(servers: &[SocketAddr], name: &str, limit: Duration) -> Option<(IpAddr, Duration)> {
     let kind = if servers.first()?.is_ipv4() { TYPE::A } else { TYPE::AAAA };
-    ask(servers, (name, kind), tcp, limit, |data| match data {
+    query_all(servers, (name, kind), tcp, limit, |data| match data {
         RData::A(a) => Some(Ipv4Addr::from(a.address).into()),
         RData::AAAA(aaaa) => Some(Ipv6Addr::from(aaaa.address).into()),
         _ => None,
@@ -28,18 +28,18 @@ pub fn address(servers: &[SocketAddr], name: &str, limit: Duration) -> Option<(I
 
 /// Whether any server returns an IPv4 address for the name over UDP.
 pub fn resolves(servers: &[SocketAddr], name: &str, limit: Duration) -> bool {
-    ask(servers, (name, TYPE::A), udp, limit, |data| matches!(data, RData::A(_)).then_some(())).is_some()
+    query_all(servers, (name, TYPE::A), udp, limit, |data| matches!(data, RData::A(_)).then_some(())).is_some()
 }
 
 /// Reverse lookup. Uses UDP, like the C library.
 pub fn name(servers: &[SocketAddr], address: IpAddr, limit: Duration) -> Option<String> {
     let pointer = |data: &RData<'_>| if let RData::PTR(name) = data { Some(name.0.to_string()) } else { None };
-    ask(servers, (&wire::registry::reverse(address), TYPE::PTR), udp, limit, pointer).map(|(name, _)| name)
+    query_all(servers, (&wire::registry::reverse(address), TYPE::PTR), udp, limit, pointer).map(|(name, _)| name)
 }
 
 /// Queries all servers in parallel, so that an unreachable one adds no delay. Returns the first record that `read`
 /// accepts.
-fn ask<T: Send + 'static>(
+fn query_all<T: Send + 'static>(
     servers: &[SocketAddr],
     (name, kind): (&str, TYPE),
     exchange: Exchange,
@@ -66,7 +66,7 @@ fn ask<T: Send + 'static>(
 
 fn udp(server: SocketAddr, question: &[u8], limit: Duration) -> io::Result<Vec<u8>> {
     let any: IpAddr = if server.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
-    let (socket, mut answer) = (UdpSocket::bind((any, 0))?, vec![0; DATAGRAM]);
+    let (socket, mut answer) = (UdpSocket::bind((any, 0))?, vec![0; MAX_UDP_BYTES]);
     socket.set_read_timeout(Some(limit))?;
     socket.connect(server)?;
     socket.send(question)?;
@@ -93,14 +93,14 @@ mod tests {
 
     use super::*;
 
-    const LIMIT: Duration = Duration::from_secs(20);
+    const TIMEOUT: Duration = Duration::from_secs(20);
 
     /// Answers one query, with a name or with no record.
     fn server(name: Option<&'static str>, id: fn(u16) -> u16) -> SocketAddr {
         let socket = UdpSocket::bind("127.0.0.1:0").unwrap();
         let address = socket.local_addr().unwrap();
         std::thread::spawn(move || {
-            let mut bytes = [0; DATAGRAM];
+            let mut bytes = [0; MAX_UDP_BYTES];
             let (length, from) = socket.recv_from(&mut bytes).unwrap();
             let question = Packet::parse(&bytes[..length]).unwrap();
             let (asked, mut answer) = (question.questions[0].qname.clone(), Packet::new_reply(id(question.id())));
@@ -114,11 +114,11 @@ mod tests {
 
     #[test]
     fn the_first_matching_record_is_used() {
-        let ask = |servers: &[SocketAddr]| name(servers, [10, 88, 0, 11].into(), LIMIT);
+        let lookup = |servers: &[SocketAddr]| name(servers, [10, 88, 0, 11].into(), TIMEOUT);
         let silent = UdpSocket::bind("127.0.0.1:0").unwrap();
         let servers = [silent.local_addr().unwrap(), server(None, |id| id), server(Some("pair.example"), |id| id)];
-        assert_eq!(ask(&servers).as_deref(), Some("pair.example"));
-        assert_eq!(ask(&[server(None, |id| id), server(Some("of.another.question"), |id| !id)]), None);
-        assert_eq!(ask(&[]), None);
+        assert_eq!(lookup(&servers).as_deref(), Some("pair.example"));
+        assert_eq!(lookup(&[server(None, |id| id), server(Some("of.another.question"), |id| !id)]), None);
+        assert_eq!(lookup(&[]), None);
     }
 }

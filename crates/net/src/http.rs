@@ -11,7 +11,7 @@ use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout, TcpConnector};
 
 /// The size of each connection's input and output buffers, which stay resident. The response headers must fit.
-const BUFFER: usize = 16 * 1024;
+const BUFFER_BYTES: usize = 16 * 1024;
 
 /// A plain HTTP `GET` request on a connection of its own.
 #[derive(Clone, Copy, Debug)]
@@ -41,7 +41,7 @@ impl Get<'_> {
     /// `TimedOut` at the deadline, `InvalidData` if the server does not send an HTTP response, or the socket's error.
     pub fn send(self) -> io::Result<Response> {
         let config = direct_config(self.timeout).accept(AutoHeaderValue::None).build();
-        let client = ureq::Agent::with_parts(config, TcpConnector::default(), Fixed(self.address));
+        let client = ureq::Agent::with_parts(config, TcpConnector::default(), FixedResolver(self.address));
         let request = client.get(format!("http://{}{}", self.address, self.path));
         let response = request.header("host", self.host).header("connection", "close").call().map_err(classify)?;
         let (status, mut body) = (response.status().as_u16(), Vec::new());
@@ -68,25 +68,25 @@ pub fn direct_config(limit: Duration) -> ConfigBuilder<AgentScope> {
         .max_redirects(0)
         .http_status_as_error(false)
         .timeout_global(Some(limit))
-        .input_buffer_size(BUFFER)
-        .output_buffer_size(BUFFER)
+        .input_buffer_size(BUFFER_BYTES)
+        .output_buffer_size(BUFFER_BYTES)
         .user_agent("quorate")
 }
 
 /// A client that accepts only IP addresses, and never resolves names.
 pub fn client(config: Config) -> ureq::Agent {
-    ureq::Agent::with_parts(config, DefaultConnector::default(), Literal)
+    ureq::Agent::with_parts(config, DefaultConnector::default(), IpLiteralResolver)
 }
 
 /// A client that connects to one address, regardless of the URL's host.
 pub(crate) fn client_at(address: SocketAddr, config: Config) -> ureq::Agent {
-    ureq::Agent::with_parts(config, DefaultConnector::default(), Fixed(address))
+    ureq::Agent::with_parts(config, DefaultConnector::default(), FixedResolver(address))
 }
 
 #[derive(Debug)]
-pub(crate) struct Fixed(pub SocketAddr);
+pub(crate) struct FixedResolver(pub SocketAddr);
 
-impl Resolver for Fixed {
+impl Resolver for FixedResolver {
     fn resolve(&self, _uri: &Uri, _config: &Config, _limit: NextTimeout) -> Result<ResolvedSocketAddrs, ureq::Error> {
         let mut found = self.empty();
         found.push(self.0);
@@ -97,9 +97,9 @@ impl Resolver for Fixed {
 /// Parses the URL's authority as a socket address. ureq's resolver starts a thread per request even for an IP address:
 /// 14 per second on an idle host of a replicated database.
 #[derive(Debug)]
-struct Literal;
+struct IpLiteralResolver;
 
-impl Resolver for Literal {
+impl Resolver for IpLiteralResolver {
     fn resolve(&self, uri: &Uri, _config: &Config, _limit: NextTimeout) -> Result<ResolvedSocketAddrs, ureq::Error> {
         let address = uri.authority().and_then(|a| a.as_str().parse().ok()).ok_or(ureq::Error::HostNotFound)?;
         let mut found = self.empty();
@@ -117,7 +117,8 @@ mod tests {
 
     #[test]
     fn names_are_not_looked_up() {
-        let sought = |uri: &str| Literal.resolve(&uri.parse().unwrap(), &Config::default(), NextTimeout::default());
+        let sought =
+            |uri: &str| IpLiteralResolver.resolve(&uri.parse().unwrap(), &Config::default(), NextTimeout::default());
         for (uri, address) in [("http://10.0.0.1:80/a", "10.0.0.1:80"), ("https://[fd00::1]:2379/v3", "[fd00::1]:2379")]
         {
             assert_eq!(sought(uri).unwrap()[..], [address.parse().unwrap()]);

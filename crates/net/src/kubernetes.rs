@@ -9,7 +9,7 @@ use wire::Note;
 
 use crate::{http, mtls, sanitize_line, web};
 
-const PAGE: usize = 500;
+const PAGE_ITEMS: usize = 500;
 /// The maximum response size. It must fit a page of nodes, including their image lists.
 const MAX_BODY: u64 = 64 << 20;
 pub const MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";
@@ -27,7 +27,7 @@ pub type Answer = (u16, String);
 fn mtls_config(authority: &[u8], identity: &[u8], limit: Duration) -> Result<ureq::config::Config, Note> {
     let read = || {
         let (roots, chain) = (mtls::certificates(authority)?, mtls::certificates(identity)?);
-        Ok(mtls::settings(&roots, &chain, mtls::private_key(identity)?, limit))
+        Ok(mtls::client_config(&roots, &chain, mtls::private_key(identity)?, limit))
     };
     read().map_err(|error: String| Note::new("kubernetes-certificate").with("error", error))
 }
@@ -43,12 +43,15 @@ impl Api {
 
     /// Like [`Self::new`], for a `HOST:PORT` whose host may be a name.
     pub fn by_name(endpoint: &str, authority: &[u8], identity: &[u8], limit: Duration) -> Result<Self, Note> {
-        Ok(Self { agent: web::by_name(mtls_config(authority, identity, limit)?), address: endpoint.to_owned() })
+        Ok(Self {
+            agent: web::resolving_client(mtls_config(authority, identity, limit)?),
+            address: endpoint.to_owned(),
+        })
     }
 
     /// A client without a certificate, which may only check readiness.
     pub fn anonymous(address: SocketAddr, authority: &[u8], limit: Duration) -> Self {
-        let agent = http::client(http::direct_config(limit).tls_config(web::trusting(authority)).build());
+        let agent = http::client(http::direct_config(limit).tls_config(web::tls_config_with_roots(authority)).build());
         Self { agent, address: address.to_string() }
     }
 
@@ -70,13 +73,13 @@ impl Api {
     pub fn refused(&self, path: &str, (status, text): &Answer) -> Note {
         let value: Value = serde_json::from_str(text).unwrap_or_default();
         let failed: Vec<_> = text.lines().filter_map(|line| line.strip_prefix("[-]")?.split(' ').next()).collect();
-        let said = value["message"]
+        let message = value["message"]
             .as_str()
             .map_or_else(|| if failed.is_empty() { text.clone() } else { failed.join(", ") }, str::to_owned);
         let note = Note::new("kubernetes-refuses")
             .with("address", &self.address)
             .with("path", path.split('?').next().unwrap_or(path));
-        note.with("status", status).with("said", sanitize_line(&said))
+        note.with("status", status).with("said", sanitize_line(&message))
     }
 
     /// Sends a request and parses the response. `None` if the status is one of the `expected` errors.
@@ -104,7 +107,7 @@ impl Api {
 
     /// Lists objects page by page, and reduces each one with `keep`.
     pub fn list_as(&self, path: &str, keep: fn(Value) -> Value) -> Result<Vec<Value>, Note> {
-        self.list_in_pages(path, PAGE, keep)
+        self.list_in_pages(path, PAGE_ITEMS, keep)
     }
 
     /// Like [`Self::list_as`], with `size` objects per page.

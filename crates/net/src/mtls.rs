@@ -15,10 +15,10 @@ pub fn connect(
     key: PrivateKey<'static>,
     limit: Duration,
 ) -> ureq::Agent {
-    http::client(settings(roots, chain, key, limit))
+    http::client(client_config(roots, chain, key, limit))
 }
 
-pub(crate) fn settings(
+pub(crate) fn client_config(
     roots: &[Certificate<'static>],
     chain: &[Certificate<'static>],
     key: PrivateKey<'static>,

@@ -136,7 +136,7 @@ impl Manifest {
         match (self.media_type.as_str(), &self.manifests) {
             ("", Some(_)) => INDEX,
             ("", None) => MANIFEST,
-            (said, _) => said,
+            (declared, _) => declared,
         }
     }
 

@@ -21,10 +21,10 @@ pub enum Handshake {
 }
 
 /// Probes all addresses in parallel; `true` means that the port is open.
-pub fn probe_ports(doors: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
+pub fn probe_ports(addresses: &BTreeSet<SocketAddr>, limit: Duration) -> BTreeMap<SocketAddr, bool> {
     // After a local error, all ports count as closed.
-    let mut results = handshakes(&Vec::from_iter(doors.iter().copied()), limit).unwrap_or_default().into_iter();
-    doors.iter().map(|door| (*door, results.next() == Some(Handshake::Accepted))).collect()
+    let mut results = handshakes(&Vec::from_iter(addresses.iter().copied()), limit).unwrap_or_default().into_iter();
+    addresses.iter().map(|address| (*address, results.next() == Some(Handshake::Accepted))).collect()
 }
 
 /// Makes one attempt for each entry, in parallel. With a limit under a second, the kernel repeats no packet.
@@ -32,7 +32,7 @@ pub fn handshakes(targets: &[SocketAddr], limit: Duration) -> io::Result<Vec<Han
     let mut results = vec![Handshake::Unanswered; targets.len()];
     let (mut poll, mut events, mut waiting) = (Poll::new()?, Events::with_capacity(targets.len()), BTreeMap::new());
     for (index, (target, result)) in targets.iter().zip(&mut results).enumerate() {
-        let Ok(mut socket) = begin(*target) else { continue };
+        let Ok(mut socket) = start_connect(*target) else { continue };
         poll.registry().register(&mut socket, Token(index), Interest::WRITABLE)?;
         waiting.insert(Token(index), (result, socket));
     }
@@ -58,22 +58,22 @@ pub fn handshakes(targets: &[SocketAddr], limit: Duration) -> io::Result<Vec<Han
 
 /// Only Linux can hold back the end of the handshake. The operator's machine probes too rarely for that to matter.
 #[cfg(not(target_os = "linux"))]
-fn begin(door: SocketAddr) -> io::Result<TcpStream> {
-    TcpStream::connect(door)
+fn start_connect(address: SocketAddr) -> io::Result<TcpStream> {
+    TcpStream::connect(address)
 }
 
 #[cfg(target_os = "linux")]
-fn begin(door: SocketAddr) -> io::Result<TcpStream> {
+fn start_connect(address: SocketAddr) -> io::Result<TcpStream> {
     use rustix::io::Errno;
     use rustix::net::{AddressFamily, SocketFlags, SocketType, connect, socket_with, sockopt};
 
-    let family = if door.is_ipv4() { AddressFamily::INET } else { AddressFamily::INET6 };
+    let family = if address.is_ipv4() { AddressFamily::INET } else { AddressFamily::INET6 };
     let socket = socket_with(family, SocketType::STREAM, SocketFlags::NONBLOCK | SocketFlags::CLOEXEC, None)?;
     // Delays the final ACK until there is data, which is never sent.
     sockopt::set_tcp_quickack(&socket, false)?;
     // Closing the socket sends an immediate reset.
     sockopt::set_socket_linger(&socket, Some(Duration::ZERO))?;
-    match connect(&socket, &door) {
+    match connect(&socket, &address) {
         Ok(()) | Err(Errno::INPROGRESS) => Ok(TcpStream::from_std(socket.into())),
         Err(error) => Err(error.into()),
     }

@@ -18,7 +18,7 @@ use crate::web;
 pub const SILENT: &str = "bootstrap-silent";
 /// The endpoint at which a host offers its clients' uploads to its peer.
 pub const OFFER: &str = "/quorate/offer";
-const MANIFESTS: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
+const MANIFEST_MEDIA_TYPES: &str = "application/vnd.oci.image.index.v1+json, application/vnd.oci.image.manifest.v1+json, \
     application/vnd.docker.distribution.manifest.list.v2+json, application/vnd.docker.distribution.manifest.v2+json";
 
 pub struct Client {
@@ -42,39 +42,40 @@ impl PeerFacts {
 
 impl Client {
     /// The `Accept` header of registry clients.
-    pub const ACCEPT: &str = MANIFESTS;
+    pub const ACCEPT: &str = MANIFEST_MEDIA_TYPES;
 
     /// `limit` is the timeout of each request, including the response body.
     pub fn new(service: &Service, address: IpAddr, authority: &[u8], limit: Duration) -> Self {
-        let config = direct_config(limit).tls_config(web::trusting(authority)).build();
+        let config = direct_config(limit).tls_config(web::tls_config_with_roots(authority)).build();
         Self { agent: client_at(SocketAddr::new(address, service.port), config), service: service.clone(), address }
     }
 
-    fn about(&self, note: Note, path: &str) -> Note {
+    fn with_location(&self, note: Note, path: &str) -> Note {
         note.with("url", format!("https://{}/{path}", self.service)).with("address", self.address)
     }
 
-    fn silent(&self, path: &str, error: impl ToString) -> Note {
-        self.about(Note::new(SILENT), path).with("error", error)
+    fn unreachable_error(&self, path: &str, error: impl ToString) -> Note {
+        self.with_location(Note::new(SILENT), path).with("error", error)
     }
 
-    fn refused(&self, path: &str, answer: &Response<Body>) -> Note {
-        self.about(Note::new(code::BOOTSTRAP_STATUS), path).with("status", answer.status().as_u16())
+    fn status_error(&self, path: &str, answer: &Response<Body>) -> Note {
+        self.with_location(Note::new(code::BOOTSTRAP_STATUS), path).with("status", answer.status().as_u16())
     }
 
     fn get(&self, path: &str, range: Option<(u64, u64)>) -> Result<Response<Body>, Note> {
-        let mut request = self.agent.get(format!("https://{}/{path}", self.service)).header("accept", MANIFESTS);
+        let mut request =
+            self.agent.get(format!("https://{}/{path}", self.service)).header("accept", MANIFEST_MEDIA_TYPES);
         request = request.header("authorization", format!("Bearer {ANONYMOUS}"));
         if let Some((first, last)) = range {
             request = request.header("range", format!("bytes={first}-{last}"));
         }
-        request.call().map_err(|error| self.failed(path, error))
+        request.call().map_err(|error| self.request_error(path, error))
     }
 
-    fn failed(&self, path: &str, error: ureq::Error) -> Note {
+    fn request_error(&self, path: &str, error: ureq::Error) -> Note {
         match error {
-            ureq::Error::Io(error) => self.silent(path, error),
-            other => self.silent(path, web::plain(other)),
+            ureq::Error::Io(error) => self.unreachable_error(path, error),
+            other => self.unreachable_error(path, web::plain(other)),
         }
     }
 
@@ -83,9 +84,9 @@ impl Client {
         let mut answer = self.get(path, range)?;
         let body = answer.body_mut().with_config().limit(LONGEST).read_to_vec();
         match answer.status().as_u16() {
-            200 | 206 => body.map(Some).map_err(|error| self.silent(path, web::plain(error))),
+            200 | 206 => body.map(Some).map_err(|error| self.unreachable_error(path, web::plain(error))),
             404 => Ok(None),
-            _ => Err(self.refused(path, &answer)),
+            _ => Err(self.status_error(path, &answer)),
         }
     }
 
@@ -112,7 +113,7 @@ impl Client {
         for path in std::iter::once("v2/").chain(samples.map(String::as_str)) {
             // Damage is reported separately, and intact content is still served.
             if self.body(path, Some((0, 0)))?.is_none() && seen.status.damaged_count == 0 {
-                return Err(self.about(Note::new(code::BOOTSTRAP_STATUS), path).with("status", 404));
+                return Err(self.with_location(Note::new(code::BOOTSTRAP_STATUS), path).with("status", 404));
             }
         }
         Ok(())
@@ -140,10 +141,10 @@ impl Client {
         match answer.status().as_u16() {
             200 => {
                 let list = answer.body_mut().with_config().limit(LONGEST_LIST).read_to_vec();
-                list.map(Some).map_err(|error| self.failed(&path, error))
+                list.map(Some).map_err(|error| self.request_error(&path, error))
             }
             404 => Ok(None),
-            _ => Err(self.refused(&path, &answer)),
+            _ => Err(self.status_error(&path, &answer)),
         }
     }
 
@@ -151,7 +152,7 @@ impl Client {
     pub fn offer(&self, news: &Uploads, token: &str) -> Result<(u16, String), Note> {
         let request = self.agent.post(format!("https://{}{}", self.service, OFFER));
         let request = request.header("authorization", format!("Bearer {token}"));
-        let mut answer = request.send_json(news).map_err(|error| self.failed(&OFFER[1..], error))?;
+        let mut answer = request.send_json(news).map_err(|error| self.request_error(&OFFER[1..], error))?;
         Ok((answer.status().as_u16(), answer.body_mut().read_to_string().unwrap_or_default()))
     }
 
@@ -160,7 +161,7 @@ impl Client {
         let path = format!("quorate/blobs/{}", digest.place());
         let answer = self.get(&path, Some(range))?;
         if answer.status() != 206 {
-            return Err(self.refused(&path, &answer));
+            return Err(self.status_error(&path, &answer));
         }
         Ok(answer.into_body().into_reader())
     }

@@ -12,7 +12,7 @@ use russh::keys::{HashAlg, PublicKey};
 use russh::{AgentAuthError, Signer};
 use tokio::net::UnixStream;
 
-use crate::channel::within;
+use crate::channel::with_timeout;
 
 /// A working agent responds immediately.
 const LIST_TIMEOUT: Duration = Duration::from_secs(5);
@@ -33,7 +33,7 @@ impl Agent {
     pub(crate) async fn query(socket: Option<PathBuf>) -> Self {
         let Some(socket) = socket else { return Self::None };
         let listing = async { AgentClient::connect_uds(&socket).await?.request_identities().await };
-        match within(LIST_TIMEOUT, listing).await {
+        match with_timeout(LIST_TIMEOUT, listing).await {
             Some(Ok(held)) => Self::Available(socket.into(), held),
             Some(Err(error)) => Self::Unresponsive(error.to_string()),
             None => Self::Unresponsive(format!("{} s", LIST_TIMEOUT.as_secs())),
@@ -66,7 +66,7 @@ pub(crate) struct AgentSigner {
     client: AgentClient<UnixStream>,
     /// The entry that signs. The agent need not hold the certificate that is offered.
     key: AgentIdentity,
-    waiting: PendingSignatures,
+    pending: PendingSignatures,
 }
 
 impl AgentSigner {
@@ -74,14 +74,14 @@ impl AgentSigner {
         socket: &Path,
         key: AgentIdentity,
         handle: &Handle<impl Handler>,
-        waiting: PendingSignatures,
+        pending: PendingSignatures,
     ) -> Result<Self, russh::keys::Error> {
         let mut client = AgentClient::connect_uds(socket).await?;
         // Destination-constrained keys (`ssh-add -h`) need the session binding. Agents without support decline it.
         if let Some(binding) = handle.agent_session_binding() {
-            let _ = within(LIST_TIMEOUT, client.bind_session(binding, false)).await;
+            let _ = with_timeout(LIST_TIMEOUT, client.bind_session(binding, false)).await;
         }
-        Ok(Self { client, key, waiting })
+        Ok(Self { client, key, pending })
     }
 }
 
@@ -94,9 +94,9 @@ impl Signer for AgentSigner {
         hash: Option<HashAlg>,
         data: Vec<u8>,
     ) -> Result<Vec<u8>, AgentAuthError> {
-        self.waiting.0.fetch_add(1, Ordering::Relaxed);
-        let signed = within(SIGN_TIMEOUT, self.client.sign_request(&self.key, hash, data)).await;
-        self.waiting.0.fetch_sub(1, Ordering::Relaxed);
+        self.pending.0.fetch_add(1, Ordering::Relaxed);
+        let signed = with_timeout(SIGN_TIMEOUT, self.client.sign_request(&self.key, hash, data)).await;
+        self.pending.0.fetch_sub(1, Ordering::Relaxed);
         signed.unwrap_or(Err(russh::keys::Error::AgentFailure)).map_err(AgentAuthError::Key)
     }
 }

@@ -17,17 +17,17 @@ use crate::keys::{Identity, Key};
 use crate::target::{Auth, Target};
 use crate::verifier::Verifier;
 
-/// Logs in with the target's credentials. `waiting` counts the pending ssh-agent signatures.
+/// Logs in with the target's credentials. `pending` counts the pending ssh-agent signatures.
 pub(crate) async fn log_in(
     handle: &mut Handle<Verifier>,
     target: &Target,
-    waiting: &PendingSignatures,
+    pending: &PendingSignatures,
 ) -> Result<(), Error> {
     let host = || target.host.clone();
     let lost = |error: russh::Error| Error::Lost { host: host(), reason: external_note(error) };
     let (result, tried) = match &target.auth {
         Auth::Keys(keys) => {
-            let result = offer(handle, target, keys, waiting).await?;
+            let result = offer_keys(handle, target, keys, pending).await?;
             let mut names: Vec<_> = keys.iter().map(|key| key.name.clone()).collect();
             names.dedup();
             (result, Tried::Keys(names))
@@ -63,11 +63,11 @@ pub(crate) async fn log_in(
 }
 
 /// Offers the keys in order until the server accepts one or requires another method.
-async fn offer(
+async fn offer_keys(
     handle: &mut Handle<Verifier>,
     target: &Target,
     keys: &[Identity],
-    waiting: &PendingSignatures,
+    pending: &PendingSignatures,
 ) -> Result<AuthResult, Error> {
     let host = || target.host.clone();
     let lost = |error: russh::Error| Error::Lost { host: host(), reason: external_note(error) };
@@ -86,7 +86,7 @@ async fn offer(
                 handle.authenticate_certificate_with(user, (**certificate).clone(), hash, &mut FileSigner(key)).await
             }
             Key::Agent(socket, held, certificate) => {
-                by_agent(handle, user, socket, held, certificate.as_deref(), waiting).await
+                log_in_with_agent(handle, user, socket, held, certificate.as_deref(), pending).await
             }
         };
         last = match result {
@@ -108,16 +108,16 @@ async fn offer(
     not_signed.map_or(Ok(last), Err)
 }
 
-async fn by_agent(
+async fn log_in_with_agent(
     handle: &mut Handle<Verifier>,
     user: &str,
     socket: &Path,
     held: &AgentIdentity,
     certificate: Option<&Certificate>,
-    waiting: &PendingSignatures,
+    pending: &PendingSignatures,
 ) -> Result<AuthResult, AgentAuthError> {
     let mut agent =
-        AgentSigner::connect(socket, held.clone(), handle, waiting.clone()).await.map_err(AgentAuthError::Key)?;
+        AgentSigner::connect(socket, held.clone(), handle, pending.clone()).await.map_err(AgentAuthError::Key)?;
     let hash = rsa_hash(handle, &held.public_key().algorithm()).await;
     match certificate {
         Some(certificate) => handle.authenticate_certificate_with(user, certificate.clone(), hash, &mut agent).await,

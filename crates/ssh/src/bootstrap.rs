@@ -57,7 +57,7 @@ fn as_root(sudo: Option<&Sudo>) -> String {
 pub(crate) struct Ready {
     pub root: bool,
     pub architecture: String,
-    pub have: bool,
+    pub is_installed: bool,
 }
 
 /// Finds the first line that begins with `word`, skipping any login shell output. Returns the rest of that line and the
@@ -78,7 +78,7 @@ impl Ready {
     pub(crate) fn parse(rest: &str) -> Option<Self> {
         let mut words = rest.split_whitespace();
         let (uid, architecture, state) = (words.next()?, words.next()?, words.next()?);
-        Some(Self { root: uid == "0", architecture: architecture.to_owned(), have: state == "have" })
+        Some(Self { root: uid == "0", architecture: architecture.to_owned(), is_installed: state == "have" })
     }
 }
 
@@ -105,27 +105,30 @@ pub(crate) fn diagnose(target: &Target, exit: Exit, stdout: &str, stderr: &str) 
 }
 
 fn sudo_reason(exit: &Exit, stderr: &str) -> Option<SudoReason> {
-    let said = |text: &str| stderr.lines().find(|line| line.contains(text)).map(|line| line.replace(PROMPT, ""));
-    if said("you must have a tty").is_some() {
+    let find_message =
+        |text: &str| stderr.lines().find(|line| line.contains(text)).map(|line| line.replace(PROMPT, ""));
+    if find_message("you must have a tty").is_some() {
         return Some(SudoReason::NeedsTty);
     }
     // The last message, and "interactive authentication" below, come from sudo-rs.
     for refusal in ["is not in the sudoers file", "is not allowed to", "may not run sudo", "afraid I can't do that"] {
-        if let Some(line) = said(refusal) {
+        if let Some(line) = find_message(refusal) {
             return Some(SudoReason::NotAllowed(line.trim().to_owned()));
         }
     }
-    if said("incorrect password").is_some() || said("Sorry, try again").is_some() {
+    if find_message("incorrect password").is_some() || find_message("Sorry, try again").is_some() {
         return Some(SudoReason::PasswordWrong);
     }
-    if said("a password is required").is_some() || said("interactive authentication is required").is_some() {
+    if find_message("a password is required").is_some()
+        || find_message("interactive authentication is required").is_some()
+    {
         return Some(SudoReason::PasswordNeeded);
     }
     // 127: `env` found no sudo.
     if *exit == Exit::Status(127) && stderr.contains("sudo") {
         return Some(SudoReason::Missing);
     }
-    said("sudo:").map(|line| SudoReason::Other(line.trim().to_owned()))
+    find_message("sudo:").map(|line| SudoReason::Other(line.trim().to_owned()))
 }
 
 /// The tail of a command's output, short enough for an error message.
@@ -188,7 +191,7 @@ mod tests {
     #[case::no_words("quorate-ready\n", None)]
     fn ready_line_is_found(#[case] text: &str, #[case] expected: Option<(bool, bool)>) {
         let ready = find_line(text.as_bytes(), "quorate-ready").and_then(|(rest, _)| Ready::parse(&rest));
-        assert_eq!(ready.map(|r| (r.root, r.have)), expected);
+        assert_eq!(ready.map(|r| (r.root, r.is_installed)), expected);
     }
 
     #[test]
@@ -211,7 +214,7 @@ mod tests {
     )]
     #[case(127, "env: 'sudo': No such file or directory\n", SudoReason::Missing)]
     #[case(1, "sudo: unable to resolve host\n", SudoReason::Other("sudo: unable to resolve host".into()))]
-    fn sudo_is_understood(#[case] status: u32, #[case] stderr: &str, #[case] expected: SudoReason) {
+    fn sudo_errors_are_classified(#[case] status: u32, #[case] stderr: &str, #[case] expected: SudoReason) {
         match diagnose(&target(Some(Sudo::NoPassword)), Exit::Status(status), "", stderr) {
             Error::Sudo { reason, .. } => assert_eq!(reason, expected),
             other => panic!("{other}"),

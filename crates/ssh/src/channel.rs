@@ -21,7 +21,7 @@ use wire::Note;
 use crate::guard::KeepOpen;
 
 /// How much of stderr is kept for messages.
-const STDERR_KEPT: usize = 64 * 1024;
+const MAX_STDERR_BYTES: usize = 64 * 1024;
 
 /// How a command ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -64,7 +64,7 @@ impl Exec {
             stderr: Mutex::new(Vec::new()),
             stderr_seen: watch::Sender::new(0),
             exit: watch::Sender::new(None),
-            over: CancellationToken::new(),
+            closed: CancellationToken::new(),
         });
         let (sender, queue) = mpsc::unbounded_channel();
         tokio::spawn(drain(read, write.clone(), shared.clone(), sender, dropped.clone(), lost));
@@ -102,7 +102,7 @@ struct Shared {
     stderr: Mutex<Vec<u8>>,
     stderr_seen: watch::Sender<u64>,
     exit: watch::Sender<Option<Exit>>,
-    over: CancellationToken,
+    closed: CancellationToken,
 }
 
 impl Control {
@@ -114,7 +114,7 @@ impl Control {
     /// Discards stderr up to and including the first occurrence of `words`, if any.
     pub(crate) fn discard_stderr_through(&self, words: &str) {
         let mut kept = self.shared.stderr.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(at) = kept.windows(words.len()).position(|said| said == words.as_bytes()) {
+        if let Some(at) = kept.windows(words.len()).position(|window| window == words.as_bytes()) {
             kept.drain(..at + words.len());
         }
     }
@@ -134,7 +134,7 @@ impl Control {
     pub(crate) async fn send(&self, bytes: Bytes) -> Result<(), Exit> {
         let sent = tokio::select! {
             sent = self.write.data_bytes(bytes) => sent.is_ok(),
-            () = self.shared.over.cancelled() => false,
+            () = self.shared.closed.cancelled() => false,
         };
         if sent { Ok(()) } else { Err(self.exit().await) }
     }
@@ -169,7 +169,7 @@ async fn drain(
             Some(ChannelMsg::ExtendedData { data, .. }) => {
                 let mut kept = shared.stderr.lock().unwrap_or_else(PoisonError::into_inner);
                 kept.extend_from_slice(&data);
-                let excess = kept.len().saturating_sub(STDERR_KEPT);
+                let excess = kept.len().saturating_sub(MAX_STDERR_BYTES);
                 kept.drain(..excess);
                 drop(kept);
                 shared.stderr_seen.send_modify(|seen| *seen += 1);
@@ -193,7 +193,7 @@ async fn drain(
     // The order matters: a reader that sees EOF on stdout must find the exit status already set.
     let exit = exit.unwrap_or_else(|| Exit::Lost(Note::new("ssh-closed")));
     shared.exit.send_replace(Some(exit));
-    shared.over.cancel();
+    shared.closed.cancel();
     // Unread messages would block the connection, and therefore the close.
     drop((stdout, read));
     let _ = write.close().await;
@@ -209,18 +209,18 @@ fn signal(signal: &russh::Sig) -> String {
 /// The input of a command.
 pub struct Stdin {
     writer: Pin<Box<dyn AsyncWrite + Send>>,
-    over: Pin<Box<WaitForCancellationFutureOwned>>,
+    closed: Pin<Box<WaitForCancellationFutureOwned>>,
     _control: Control,
 }
 
 impl Stdin {
     fn new(control: Control) -> Self {
-        let over = Box::pin(control.shared.over.clone().cancelled_owned());
-        Self { writer: Box::pin(control.write.make_writer()), over, _control: control }
+        let closed = Box::pin(control.shared.closed.clone().cancelled_owned());
+        Self { writer: Box::pin(control.write.make_writer()), closed, _control: control }
     }
 
     fn ended(&mut self, cx: &mut Context<'_>) -> bool {
-        self.over.as_mut().poll(cx).is_ready()
+        self.closed.as_mut().poll(cx).is_ready()
     }
 }
 
@@ -287,6 +287,6 @@ impl AsyncRead for Stdout {
 }
 
 /// Runs `work` with a timeout; `None` if it expires.
-pub(crate) async fn within<T>(limit: Duration, work: impl Future<Output = T>) -> Option<T> {
+pub(crate) async fn with_timeout<T>(limit: Duration, work: impl Future<Output = T>) -> Option<T> {
     tokio::time::timeout(limit, work).await.ok()
 }

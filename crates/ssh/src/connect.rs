@@ -15,7 +15,7 @@ use wire::{Note, code};
 
 use crate::agent::PendingSignatures;
 use crate::auth::log_in;
-use crate::channel::within;
+use crate::channel::with_timeout;
 use crate::error::{Error, Phase, external_note};
 use crate::guard::Guarded;
 use crate::session::Session;
@@ -49,22 +49,22 @@ impl Connector {
         if let Auth::Unavailable(error) = &target.auth {
             return Err(Error::clone(error));
         }
-        let Some(bastion) = &target.bastion else { return self.direct(target).await };
+        let Some(bastion) = &target.bastion else { return self.connect_directly(target).await };
         let wrap = |source| Error::Bastion {
             host: target.host.clone(),
             bastion: bastion.host.clone(),
             source: Box::new(source),
         };
         let via = self.bastion(bastion).await.map_err(wrap)?;
-        self.through(target, via).await.map_err(|error| match error {
+        self.connect_through(target, via).await.map_err(|error| match error {
             error @ (Error::Unreachable { .. } | Error::Lost { .. }) => wrap(error),
             other => other,
         })
     }
 
-    async fn direct(&self, target: &Target) -> Result<Session, Error> {
+    async fn connect_directly(&self, target: &Target) -> Result<Session, Error> {
         let started = Instant::now();
-        let stream = match within(self.limits.connect, TcpStream::connect(target.socket())).await {
+        let stream = match with_timeout(self.limits.connect, TcpStream::connect(target.socket())).await {
             Some(Ok(stream)) => stream,
             Some(Err(error)) => return Err(unreachable(target, network(&error))),
             None => return Err(timeout(target, Phase::Connect, self.limits.connect)),
@@ -76,9 +76,9 @@ impl Connector {
         self.handshake(target, stream, Some(round_trip), None).await
     }
 
-    async fn through(&self, target: &Target, via: Session) -> Result<Session, Error> {
+    async fn connect_through(&self, target: &Target, via: Session) -> Result<Session, Error> {
         let opening = via.tunnel(target);
-        let channel = match within(self.limits.connect, opening).await {
+        let channel = match with_timeout(self.limits.connect, opening).await {
             Some(Ok(channel)) => channel,
             Some(Err(russh::Error::ChannelOpenFailure(reason))) => {
                 return Err(unreachable(target, Note::new("ssh-bastion-answers").with("error", format!("{reason:?}"))));
@@ -129,7 +129,7 @@ impl Connector {
         let (stream, keep_open) = Guarded::new(stream, via.as_ref().map(Session::keep_open));
 
         let connecting = client::connect_stream(Arc::new(self.config(target)), stream, verifier);
-        let mut handle: Handle<Verifier> = match within(self.limits.exchange, connecting).await {
+        let mut handle: Handle<Verifier> = match with_timeout(self.limits.exchange, connecting).await {
             Some(Ok(handle)) => handle,
             Some(Err(Failure::Known(error))) => return Err(*error),
             Some(Err(Failure::Ssh(error))) => {
@@ -138,13 +138,13 @@ impl Connector {
             }
             None => return Err(timeout(target, Phase::Connect, self.limits.exchange)),
         };
-        let waiting = PendingSignatures::default();
+        let pending = PendingSignatures::default();
         {
-            let mut login = std::pin::pin!(log_in(&mut handle, target, &waiting));
+            let mut login = std::pin::pin!(log_in(&mut handle, target, &pending));
             loop {
-                match within(self.limits.login, &mut login).await {
+                match with_timeout(self.limits.login, &mut login).await {
                     Some(result) => break result?,
-                    None if waiting.is_pending() => {}
+                    None if pending.is_pending() => {}
                     None => return Err(timeout(target, Phase::Login, self.limits.login)),
                 }
             }

@@ -21,19 +21,19 @@ pub(crate) struct KeepOpen {
 /// A stream on which every operation fails once its [`KeepOpen`] is dropped.
 pub(crate) struct Guarded<S> {
     inner: S,
-    given_up: Pin<Box<WaitForCancellationFutureOwned>>,
+    cancelled: Pin<Box<WaitForCancellationFutureOwned>>,
 }
 
 impl<S: Unpin> Guarded<S> {
     pub(crate) fn new(inner: S, bastion: Option<Arc<KeepOpen>>) -> (Self, Arc<KeepOpen>) {
         let token = CancellationToken::new();
-        let given_up = Box::pin(token.clone().cancelled_owned());
-        (Self { inner, given_up }, Arc::new(KeepOpen { _cancel: token.drop_guard(), _bastion: bastion }))
+        let cancelled = Box::pin(token.clone().cancelled_owned());
+        (Self { inner, cancelled }, Arc::new(KeepOpen { _cancel: token.drop_guard(), _bastion: bastion }))
     }
 
     /// Also registers the task, so that a pending operation is woken when the stream is given up.
     fn stream(&mut self, cx: &mut Context<'_>) -> io::Result<Pin<&mut S>> {
-        match self.given_up.as_mut().poll(cx) {
+        match self.cancelled.as_mut().poll(cx) {
             Poll::Ready(()) => Err(io::ErrorKind::TimedOut.into()),
             Poll::Pending => Ok(Pin::new(&mut self.inner)),
         }

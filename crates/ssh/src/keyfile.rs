@@ -30,12 +30,12 @@ pub(crate) fn unlock(text: &Secret, passphrase: &Secret) -> Result<PrivateKey, K
 }
 
 /// Reads `PATH.pub`, if it exists.
-pub(crate) fn public_beside(path: &Path) -> Option<PublicKey> {
+pub(crate) fn read_public_key_file(path: &Path) -> Option<PublicKey> {
     public(&text(&with_suffix(path, ".pub")).ok()?)
 }
 
 /// Reads `PATH-cert.pub`, if it certifies this key.
-pub(crate) fn certificate_beside(path: &Path, key: &PublicKey) -> Option<Certificate> {
+pub(crate) fn read_certificate_file(path: &Path, key: &PublicKey) -> Option<Certificate> {
     let text = text(&with_suffix(path, "-cert.pub")).ok()?;
     Certificate::from_openssh(text.trim()).ok().filter(|c| c.public_key() == key.key_data())
 }

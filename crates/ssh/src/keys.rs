@@ -44,13 +44,13 @@ impl std::fmt::Debug for Identity {
 pub struct Keys {
     agent: Agent,
     opened: BTreeMap<PathBuf, Vec<Identity>>,
-    usual: Option<Result<Vec<Identity>, Error>>,
+    default_identities: Option<Result<Vec<Identity>, Error>>,
 }
 
 impl Keys {
     /// `agent` is the value of `SSH_AUTH_SOCK`.
     pub async fn new(agent: Option<PathBuf>) -> Self {
-        Self { agent: Agent::query(agent).await, opened: BTreeMap::new(), usual: None }
+        Self { agent: Agent::query(agent).await, opened: BTreeMap::new(), default_identities: None }
     }
 
     /// Only the key of this file, which may be the public key of a key in the agent.
@@ -65,13 +65,13 @@ impl Keys {
 
     /// The keys that `ssh` offers by default: the one at `path`, and those in the agent.
     pub fn default_keys(&mut self, path: &Path, passphrase: &mut Passphrase<'_>) -> Result<Vec<Identity>, Error> {
-        if let Some(keys) = &self.usual {
+        if let Some(keys) = &self.default_identities {
             return keys.clone();
         }
         let request =
             KeyRequest { opened: Vec::new(), files: vec![path.to_owned()], with_agent: true, may_prompt: true };
         let keys = self.any_of(request, passphrase);
-        self.usual = Some(keys.clone());
+        self.default_identities = Some(keys.clone());
         keys
     }
 
@@ -88,7 +88,7 @@ impl Keys {
             }
         }
         if request.with_agent {
-            add_new(&mut keys, self.held_by_agent(None));
+            add_new(&mut keys, self.agent_identities(None));
         }
         let is_missing = |error: &Error| matches!(error, Error::KeyFile { reason: KeyFileReason::Missing, .. });
         match errors.into_iter().min_by_key(is_missing) {
@@ -108,11 +108,11 @@ impl Keys {
                 }
                 return match private_path(path).filter(|private| private.is_file()) {
                     Some(private) => self.open(&private, passphrase),
-                    None => Err(fail(KeyFileReason::PublicKey(self.without()))),
+                    None => Err(fail(KeyFileReason::PublicKey(self.agent_status()))),
                 };
             }
             Ok(KeyFileContent::Locked(text, public)) => {
-                let public = public.or_else(|| keyfile::public_beside(path));
+                let public = public.or_else(|| keyfile::read_public_key_file(path));
                 let held = public.map(|public| self.through_agent(path, &public)).unwrap_or_default();
                 if !held.is_empty() {
                     return Ok(held);
@@ -129,14 +129,14 @@ impl Keys {
             }
             // As with `ssh`, the `.pub` file is enough if the agent has the private key.
             Err(KeyFileReason::Missing) => {
-                let held = keyfile::public_beside(path).map(|public| self.through_agent(path, &public));
+                let held = keyfile::read_public_key_file(path).map(|public| self.through_agent(path, &public));
                 return held.filter(|held| !held.is_empty()).ok_or(fail(KeyFileReason::Missing));
             }
-            Err(KeyFileReason::PublicKey(_)) => return Err(fail(KeyFileReason::PublicKey(self.without()))),
+            Err(KeyFileReason::PublicKey(_)) => return Err(fail(KeyFileReason::PublicKey(self.agent_status()))),
             Err(reason) => return Err(fail(reason)),
         };
         // The agent may hold a certificate that was never saved.
-        let held = self.held_by_agent(Some(key.public_key()));
+        let held = self.agent_identities(Some(key.public_key()));
         let mut keys = private(path, key);
         add_new(&mut keys, held);
         Ok(keys)
@@ -145,17 +145,17 @@ impl Keys {
     /// The agent's entries for the key at `path`. The certificate on disk comes first: it may have been renewed since.
     fn through_agent(&self, path: &Path, public: &PublicKey) -> Vec<Identity> {
         let certified = self.agent.keys(Some(public)).pop().and_then(|(socket, held)| {
-            let certificate = Box::new(keyfile::certificate_beside(path, public)?);
+            let certificate = Box::new(keyfile::read_certificate_file(path, public)?);
             let key = Key::Agent(socket, Box::new(held), Some(certificate));
             Some(Identity { name: path.display().to_string(), key })
         });
         let mut keys = Vec::from_iter(certified);
-        add_new(&mut keys, self.held_by_agent(Some(public)));
+        add_new(&mut keys, self.agent_identities(Some(public)));
         keys
     }
 
     /// Why the agent cannot supply the private key.
-    fn without(&self) -> Without {
+    fn agent_status(&self) -> Without {
         match &self.agent {
             Agent::None => Without::Agent,
             Agent::Unresponsive(error) => Without::Answer(error.clone()),
@@ -163,7 +163,7 @@ impl Keys {
         }
     }
 
-    fn held_by_agent(&self, of: Option<&PublicKey>) -> Vec<Identity> {
+    fn agent_identities(&self, of: Option<&PublicKey>) -> Vec<Identity> {
         let keys = self.agent.keys(of).into_iter();
         let identity = |(socket, held): (Arc<Path>, AgentIdentity)| {
             let certificate = match &held {
@@ -195,7 +195,7 @@ fn add_new(keys: &mut Vec<Identity>, others: Vec<Identity>) {
 /// The identities of a private key file: its certificate, if there is one, and then the plain key.
 fn private(path: &Path, key: PrivateKey) -> Vec<Identity> {
     let name = path.display().to_string();
-    let certificate = keyfile::certificate_beside(path, key.public_key());
+    let certificate = keyfile::read_certificate_file(path, key.public_key());
     let key = Arc::new(key);
     let certified = certificate.map(|c| Key::Certified(key.clone(), Box::new(c)));
     let keys = certified.into_iter().chain([Key::File(key)]);

@@ -111,7 +111,7 @@ impl KnownHosts {
     }
 
     /// The locations and keys of the lines whose comment is this host name, as Quorate writes them.
-    pub(crate) fn labelled(&self, host: &str) -> impl Iterator<Item = (&str, &PublicKey)> {
+    pub(crate) fn entries_with_label(&self, host: &str) -> impl Iterator<Item = (&str, &PublicKey)> {
         self.entries.iter().filter(|entry| entry.marker == Marker::None).filter_map(move |entry| {
             let [location, _, _, label] = fields(&entry.text)?;
             label.eq_ignore_ascii_case(host).then_some((location, entry.key.as_ref()?))
@@ -121,7 +121,7 @@ impl KnownHosts {
     /// Whether this key is pinned for the same host name at another address.
     pub(crate) fn has_moved(&self, offered: &HostKey) -> bool {
         let address = offered.address.to_string();
-        self.labelled(&offered.host).any(|(location, key)| {
+        self.entries_with_label(&offered.host).any(|(location, key)| {
             key.key_data() == offered.key.key_data()
                 && location.trim_start_matches('[').split(']').next() != Some(address.as_str())
         })

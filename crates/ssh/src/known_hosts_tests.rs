@@ -12,7 +12,7 @@ fn key(openssh: &str) -> PublicKey {
 }
 
 /// The verdict on key A, in a word.
-fn verdict(text: &str, location: &str) -> &'static str {
+fn key_match(text: &str, location: &str) -> &'static str {
     match KnownHosts::parse(text).match_key(location, &key(A)) {
         KeyMatch::Known => "known",
         KeyMatch::New => "new",
@@ -52,15 +52,15 @@ fn verdict(text: &str, location: &str) -> &'static str {
 #[case::not_ours("hello\n10.0.0.2 ssh-ed25519 AAAA", "new")]
 #[case::damaged_hash("|1|abc|def {B}", "unreadable")]
 fn lines_are_read_as_openssh_does(#[case] text: &str, #[case] expected: &str) {
-    assert_eq!(verdict(&text.replace("{A}", A).replace("{B}", B), "10.0.0.1"), expected);
+    assert_eq!(key_match(&text.replace("{A}", A).replace("{B}", B), "10.0.0.1"), expected);
 }
 
 /// Made by `ssh-keygen -H`.
 #[test]
 fn hashed_names_are_found() {
     let text = format!("|1|JhX7jUDC3q3SNT1+lPJrGZaiW4M=|FfwNReAb84oFox+aGiItIW+SnNI= {B}");
-    assert_eq!(verdict(&text, "192.168.1.61"), "changed");
-    assert_eq!(verdict(&text, "192.168.1.62"), "new");
+    assert_eq!(key_match(&text, "192.168.1.61"), "changed");
+    assert_eq!(key_match(&text, "192.168.1.62"), "new");
 }
 
 const HOSTS: [&str; 4] = ["10.0.0.1", "10.0.0.2", "[10.0.0.1]:2222", "fd00::1"];
@@ -96,7 +96,7 @@ proptest! {
         let clean = lines.join("\n");
         let laid_out: String = lines.iter().map(|l| format!("{blank}{}{end}", l.replace(' ', &blank))).collect();
         for host in HOSTS {
-            prop_assert_eq!(verdict(&clean, host), verdict(&laid_out, host), "{}", host);
+            prop_assert_eq!(key_match(&clean, host), key_match(&laid_out, host), "{}", host);
         }
     }
 
@@ -109,16 +109,16 @@ proptest! {
         let place = named + at % (pin.len() - named);
         let damaged = format!("{}{noise}{}", &pin[..place], &pin[place + 1..]);
         // Other lines that match the host could pin the key.
-        let others: Vec<_> = lines.into_iter().filter(|l| verdict(l, "10.0.0.1") == "new").collect();
+        let others: Vec<_> = lines.into_iter().filter(|l| key_match(l, "10.0.0.1") == "new").collect();
         let text = format!("{}\n{damaged}\n", others.join("\n"));
-        prop_assert!(["changed", "unreadable"].contains(&verdict(&text, "10.0.0.1")), "{}", text);
+        prop_assert!(["changed", "unreadable"].contains(&key_match(&text, "10.0.0.1")), "{}", text);
     }
 
     #[test]
     fn arbitrary_text_does_not_panic(text in ".{0,200}", lines in lines()) {
         let text = format!("{text}\n{}", lines.join("\n"));
         for host in HOSTS {
-            verdict(&text, host);
+            key_match(&text, host);
         }
     }
 

@@ -8,7 +8,7 @@ use tokio_util::codec::{Decoder, LengthDelimitedCodec};
 use wire::Note;
 
 use crate::bootstrap::tail;
-use crate::channel::{Control, Exec, Exit, Stdout, within};
+use crate::channel::{Control, Exec, Exit, Stdout, with_timeout};
 use crate::error::{Error, Phase};
 use crate::session::Session;
 
@@ -99,7 +99,7 @@ impl HelperPipe {
     pub async fn finish(mut self) -> Result<(), Error> {
         self.sender.finish().await?;
         let limit = self.receiver.link.session.limits().start;
-        let ended = within(limit, async {
+        let ended = with_timeout(limit, async {
             while self.receiver.recv().await?.is_some() {}
             Ok(())
         })
@@ -126,7 +126,7 @@ impl HelperSender {
         packet.put_u32(length);
         packet.extend_from_slice(&head);
         for part in [packet.freeze(), tail.into()].into_iter().filter(|part| !part.is_empty()) {
-            self.link.control.send(part).await.map_err(|exit| self.link.ended(exit))?;
+            self.link.control.send(part).await.map_err(|exit| self.link.exit_error(exit))?;
         }
         let size = 4 + u64::from(length);
         self.link.traffic.sent.fetch_add(size, Ordering::Relaxed);
@@ -135,7 +135,7 @@ impl HelperSender {
 
     /// Sends EOF to the helper.
     pub async fn finish(&mut self) -> Result<(), Error> {
-        self.link.control.end_of_input().await.map_err(|exit| self.link.ended(exit))
+        self.link.control.end_of_input().await.map_err(|exit| self.link.exit_error(exit))
     }
 }
 
@@ -146,7 +146,7 @@ impl HelperReceiver {
             match self.codec.decode(&mut self.buffer) {
                 Ok(Some(frame)) => return Ok(Some(frame.into())),
                 Ok(None) => {}
-                Err(_) => return Err(self.garbage()),
+                Err(_) => return Err(self.invalid_frame_error()),
             }
             match self.stdout.next().await {
                 Some(chunk) => {
@@ -156,7 +156,7 @@ impl HelperReceiver {
                 None => {
                     return match self.link.control.exit().await {
                         Exit::Status(0) if self.buffer.is_empty() => Ok(None),
-                        exit => Err(self.link.ended(exit)),
+                        exit => Err(self.link.exit_error(exit)),
                     };
                 }
             }
@@ -174,7 +174,7 @@ impl HelperReceiver {
         Traffic { sent: sent.load(Ordering::Relaxed), received: received.load(Ordering::Relaxed) }
     }
 
-    fn garbage(&self) -> Error {
+    fn invalid_frame_error(&self) -> Error {
         let start = self.buffer.get(..self.buffer.len().min(200)).unwrap_or_default();
         let text = tail(&String::from_utf8_lossy(start));
         let reason = Note::new("ssh-frame-garbage").with("text", format!("{text:?}"));
@@ -183,7 +183,7 @@ impl HelperReceiver {
 }
 
 impl Link {
-    fn ended(&self, exit: Exit) -> Error {
+    fn exit_error(&self, exit: Exit) -> Error {
         let host = self.session.target().host.clone();
         match exit {
             Exit::Lost(reason) => Error::Lost { host, reason },

@@ -7,7 +7,7 @@ use russh::client::{Handle, Msg};
 use russh::{Channel, Disconnect};
 use wire::Note;
 
-use crate::channel::{Exec, within};
+use crate::channel::{Exec, with_timeout};
 use crate::error::{Error, Phase, external_note};
 use crate::guard::KeepOpen;
 use crate::target::{Limits, Target};
@@ -78,7 +78,7 @@ impl Session {
             channel.exec(true, command).await?;
             Ok::<_, russh::Error>(channel)
         };
-        match within(limits.start, opening).await {
+        match with_timeout(limits.start, opening).await {
             Some(Ok(channel)) => Ok(Exec::start(channel, lost.clone(), self.keep_open())),
             Some(Err(russh::Error::ChannelOpenFailure(reason))) => Err(Error::Refused {
                 host: target.host.clone(),
@@ -93,7 +93,7 @@ impl Session {
     /// Disconnects, which closes any open channels.
     pub async fn close(&self) {
         let goodbye = self.0.handle.disconnect(Disconnect::ByApplication, "", "en");
-        let _ = within(Duration::from_millis(500), goodbye).await;
+        let _ = with_timeout(Duration::from_millis(500), goodbye).await;
     }
 
     pub(crate) fn keep_open(&self) -> Arc<KeepOpen> {

@@ -56,7 +56,7 @@ impl Trust {
     pub fn open(path: impl Into<PathBuf>, unknown: OnUnknownKey) -> Result<Self, Error> {
         let path = path.into();
         let known = Mutex::new(KnownHosts::parse(&read(&path)?));
-        Ok(Self { routes: RouteMemory::beside(&path), path, unknown, known })
+        Ok(Self { routes: RouteMemory::for_known_hosts(&path), path, unknown, known })
     }
 
     /// Warnings about malformed lines. Such a line trusts no key, and a host that it may refer to is refused.
@@ -76,7 +76,7 @@ impl Trust {
                     continue;
                 }
                 let location = key.location();
-                let openssh = key.key.to_openssh().map_err(|e| self.failed(&e))?;
+                let openssh = key.key.to_openssh().map_err(|e| self.file_error(&e))?;
                 if !text.is_empty() && !text.ends_with('\n') {
                     text.push('\n');
                 }
@@ -96,13 +96,13 @@ impl Trust {
         matches!(self.routes.get(target.socket()), Some(Remembered::Alias(_)))
     }
 
-    pub(crate) fn asks(&self) -> bool {
+    pub(crate) fn may_prompt(&self) -> bool {
         self.unknown == OnUnknownKey::Ask
     }
 
     /// Whether a key is pinned under this host name, at any address.
     pub fn knows_host(&self, host: &str) -> bool {
-        self.lock().labelled(host).next().is_some()
+        self.lock().entries_with_label(host).next().is_some()
     }
 
     /// After a host has got another name or address: relabels its pin, and removes the pins of its key at other addresses.
@@ -116,7 +116,7 @@ impl Trust {
     /// Copies the keys of a file that only [`Self::pin`] has written. A key never replaces or joins a pinned one.
     pub fn import(&self, path: &Path) -> Result<(), Error> {
         let imported = read(path)?;
-        self.routes.import(&RouteMemory::beside(path));
+        self.routes.import(&RouteMemory::for_known_hosts(path));
         self.edit(|text| {
             let known = KnownHosts::parse(text);
             let is_new = |line: &&str| line.split_once(' ').is_some_and(|(at, _)| known.algorithms(at).is_empty());
@@ -170,18 +170,18 @@ impl Trust {
 
     /// Locks, rereads and atomically replaces the file, because other processes may pin keys concurrently.
     fn edit(&self, change: impl FnOnce(&mut String) -> Result<(), Error>) -> Result<(), Error> {
-        let failed = |e: std::io::Error| self.failed(&e);
+        let file_error = |e: std::io::Error| self.file_error(&e);
         if let Some(dir) = self.path.parent() {
-            atomic_file::create_dir_all(dir, 0o777).map_err(failed)?;
+            atomic_file::create_dir_all(dir, 0o777).map_err(file_error)?;
         }
-        let lock = File::create(self.path.with_added_extension("lock")).map_err(failed)?;
-        lock.lock().map_err(failed)?;
+        let lock = File::create(self.path.with_added_extension("lock")).map_err(file_error)?;
+        lock.lock().map_err(file_error)?;
 
         let before = read(&self.path)?;
         let mut text = before.clone();
         change(&mut text)?;
         if text != before {
-            atomic_file::write(&self.path, text.as_bytes(), atomic_file::PRIVATE).map_err(failed)?;
+            atomic_file::write(&self.path, text.as_bytes(), atomic_file::PRIVATE).map_err(file_error)?;
         }
         self.lock().update(&text);
         Ok(())
@@ -191,21 +191,21 @@ impl Trust {
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn failed(&self, reason: &dyn std::fmt::Display) -> Error {
+    fn file_error(&self, reason: &dyn std::fmt::Display) -> Error {
         Error::KnownHosts { path: self.path.clone(), reason: external_note(reason) }
     }
 }
 
 /// Reads the file and normalizes its line endings. A bare carriage return would hide the lines after it.
 fn read(path: &Path) -> Result<String, Error> {
-    let failed = |reason| Error::KnownHosts { path: path.to_owned(), reason };
+    let file_error = |reason| Error::KnownHosts { path: path.to_owned(), reason };
     match fs::read(path) {
         Ok(bytes) => {
-            let text = textfile::decode(&bytes).map_err(|e| failed(not_text(&e)))?;
+            let text = textfile::decode(&bytes).map_err(|e| file_error(not_text(&e)))?;
             Ok(text.replace("\r\n", "\n").replace('\r', "\n"))
         }
         Err(e) if e.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
-        Err(e) => Err(failed(external_note(e))),
+        Err(e) => Err(file_error(external_note(e))),
     }
 }
 

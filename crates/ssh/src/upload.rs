@@ -10,7 +10,7 @@ use tokio::sync::Semaphore;
 use wire::Note;
 
 use crate::bootstrap::{self, Ready, diagnose, find_line, prompts, tail};
-use crate::channel::{Exec, Exit, within};
+use crate::channel::{Exec, Exit, with_timeout};
 use crate::error::{Error, Phase, SudoReason};
 use crate::host_binaries::HostBinaries;
 use crate::pipe::HelperPipe;
@@ -19,7 +19,7 @@ use crate::session::Session;
 use crate::target::{Sudo, Target};
 
 /// Exceeds any login banner. A shell that prints more before the ready line is unusable.
-const NOISE_MAX: usize = 256 * 1024;
+const MAX_BANNER_BYTES: usize = 256 * 1024;
 
 /// Above this round-trip time, the upload is compressed. Within one site it is below a millisecond, but it appears
 /// longer while this machine is busy.
@@ -43,10 +43,10 @@ impl Session {
         let target = self.target();
         let command = bootstrap::command(&binaries, dir, target.sudo.as_ref())?;
         let exec = self.exec(&command).await?;
-        let mut starting = Starting { session: self, target, exec, output: BytesMut::new() };
+        let mut startup = Startup { session: self, target, exec, output: BytesMut::new() };
 
         let limit = self.limits().start;
-        let ready = within(limit, starting.ready()).await.ok_or_else(|| starting.start_timeout())??;
+        let ready = with_timeout(limit, startup.wait_until_ready()).await.ok_or_else(|| startup.start_timeout())??;
         let host = || target.host.clone();
         if !ready.root {
             return Err(Error::NotRoot { host: host(), user: target.user.clone() });
@@ -54,10 +54,10 @@ impl Session {
         let program =
             binaries.select(&ready.architecture).map_err(|reason| Error::Architecture { host: host(), reason })?;
         let mut uploaded = None;
-        if !ready.have {
-            uploaded = Some(starting.upload(program, dir).await?);
+        if !ready.is_installed {
+            uploaded = Some(startup.upload(program, dir).await?);
         }
-        Ok(HelperPipe::new(self.clone(), starting.exec, starting.output, uploaded))
+        Ok(HelperPipe::new(self.clone(), startup.exec, startup.output, uploaded))
     }
 
     /// Runs a shell-quoted command as root. If sudo prompts, it gets the target's password; the command never does.
@@ -65,23 +65,25 @@ impl Session {
         let target = self.target();
         let Some(sudo) = &target.sudo else { return self.exec(command).await };
         let exec = self.exec(&bootstrap::with_ready_line(command, sudo)).await?;
-        let mut starting = Starting { session: self, target, exec, output: BytesMut::new() };
-        within(self.limits().start, starting.ready()).await.ok_or_else(|| starting.start_timeout())??;
-        starting.exec.stdout.unread(starting.output.freeze());
-        starting.exec.control.discard_stderr_through(bootstrap::PROMPT);
-        Ok(starting.exec)
+        let mut startup = Startup { session: self, target, exec, output: BytesMut::new() };
+        with_timeout(self.limits().start, startup.wait_until_ready())
+            .await
+            .ok_or_else(|| startup.start_timeout())??;
+        startup.exec.stdout.unread(startup.output.freeze());
+        startup.exec.control.discard_stderr_through(bootstrap::PROMPT);
+        Ok(startup.exec)
     }
 }
 
-struct Starting<'a> {
+struct Startup<'a> {
     session: &'a Session,
     target: &'a Target,
     exec: Exec,
     output: BytesMut,
 }
 
-impl Starting<'_> {
-    async fn ready(&mut self) -> Result<Ready, Error> {
+impl Startup<'_> {
+    async fn wait_until_ready(&mut self) -> Result<Ready, Error> {
         let mut stderr = self.exec.control.stderr_seen();
         let mut answered = false;
         loop {
@@ -89,13 +91,13 @@ impl Starting<'_> {
                 let _ = self.output.split_to(used);
                 return Ready::parse(&rest).ok_or_else(|| self.unexpected_output());
             }
-            if self.output.len() > NOISE_MAX {
+            if self.output.len() > MAX_BANNER_BYTES {
                 return Err(self.unexpected_output());
             }
             tokio::select! {
                 chunk = self.exec.stdout.next() => match chunk {
                     Some(chunk) => self.output.extend_from_slice(&chunk),
-                    None => return Err(self.ended().await),
+                    None => return Err(self.exit_error().await),
                 },
                 _ = stderr.changed() => match (prompts(&self.exec.stderr()), &self.target.sudo) {
                     (1, Some(Sudo::Password(password))) if !answered => {
@@ -125,7 +127,7 @@ impl Starting<'_> {
             let mut rest = body;
             let mut next = Bytes::from(format!("{how} {size}\n"));
             while !next.is_empty() {
-                match within(limit, control.send(next)).await {
+                match with_timeout(limit, control.send(next)).await {
                     Some(Ok(())) => next = rest.split_to(rest.len().min(CHUNK_SIZE)),
                     // The script has exited, and its output has the reason.
                     Some(Err(_)) => return true,
@@ -143,7 +145,7 @@ impl Starting<'_> {
                 return Ok(size);
             }
             if let Some((step, _)) = find_line(&self.output, "quorate-failed") {
-                return Err(self.not_installed(dir, &step).await);
+                return Err(self.install_error(dir, &step).await);
             }
             tokio::select! {
                 moved = &mut sending, if !sent => match moved {
@@ -152,7 +154,7 @@ impl Starting<'_> {
                 },
                 chunk = self.exec.stdout.next() => match chunk {
                     Some(chunk) => self.output.extend_from_slice(&chunk),
-                    None => return Err(self.ended().await),
+                    None => return Err(self.exit_error().await),
                 },
                 () = tokio::time::sleep(install_limit), if sent => {
                     let (host, address) = (self.target.host.clone(), self.target.endpoint());
@@ -162,23 +164,23 @@ impl Starting<'_> {
         }
     }
 
-    async fn not_installed(&mut self, dir: &str, step: &str) -> Error {
+    async fn install_error(&mut self, dir: &str, step: &str) -> Error {
         // Stderr may still be in transit.
-        let _ = within(Duration::from_secs(1), self.exec.wait()).await;
+        let _ = with_timeout(Duration::from_secs(1), self.exec.wait()).await;
         let (host, dir) = (self.target.host.clone(), dir.to_owned());
         Error::Upload { host, dir, step: step.to_owned(), output: tail(&self.exec.stderr()) }
     }
 
-    async fn ended(&mut self) -> Error {
+    async fn exit_error(&mut self) -> Error {
         let exit = self.exec.wait().await;
         diagnose(self.target, exit, &String::from_utf8_lossy(&self.output), &self.exec.stderr())
     }
 
     /// The error for a missing ready line. Any output from sudo is more useful than a plain timeout.
     fn start_timeout(&self) -> Error {
-        let said = tail(&format!("{}\n{}", String::from_utf8_lossy(&self.output), self.exec.stderr()));
-        if self.target.sudo.is_some() && !said.is_empty() {
-            return self.sudo(SudoReason::Stuck(said));
+        let output = tail(&format!("{}\n{}", String::from_utf8_lossy(&self.output), self.exec.stderr()));
+        if self.target.sudo.is_some() && !output.is_empty() {
+            return self.sudo(SudoReason::Stuck(output));
         }
         self.session.timeout(Phase::Start)
     }

@@ -10,7 +10,7 @@ use ureq::tls::{TlsConfig, TlsProvider};
 use wire::Note;
 use wire::balancer::{ANSWERED, Address, ExpectedResponse, OPEN, UNRESOLVED};
 
-use super::{LIMIT, ProbeResult, http, listens};
+use super::{LIMIT, ProbeResult, http, probe_tcp};
 use crate::probes::greeting;
 
 /// How long resolved addresses and an agent's successful probe are cached.
@@ -20,7 +20,7 @@ const SHORT_TIMEOUT: Duration = Duration::from_millis(400);
 /// The maximum number of requests per gateway. Other clients' requests also advance the balancer's rotation.
 const REQUESTS_PER_GATEWAY: usize = 6;
 
-pub(super) fn serves(address: &Address, sign: &ExpectedResponse) -> ProbeResult {
+pub(super) fn probe(address: &Address, expected: &ExpectedResponse) -> ProbeResult {
     let found = address.literal().map_or_else(|| resolve_cached(&address.host), |at| vec![at.ip()]);
     let found: BTreeSet<_> = found.into_iter().map(|ip| SocketAddr::new(ip, address.port)).collect();
     let Some(first) = found.first().copied() else {
@@ -29,9 +29,9 @@ pub(super) fn serves(address: &Address, sign: &ExpectedResponse) -> ProbeResult 
     // Clients fall back to a name's next address.
     let tried = (found.len() > 1).then(|| crate::probe_ports(&found, SHORT_TIMEOUT));
     let at = tried.into_iter().flatten().find_map(|(at, open)| open.then_some(at)).unwrap_or(first);
-    match sign {
-        ExpectedResponse::Connection => listens(at),
-        ExpectedResponse::KeptConnection => keeps_connection(at),
+    match expected {
+        ExpectedResponse::Connection => probe_tcp(at),
+        ExpectedResponse::KeptConnection => probe_idle_connection(at),
         ExpectedResponse::SqlGreeting => greeting::greets(at),
         ExpectedResponse::Page { site, path, tls, cluster, gateways } => {
             let address = &Address { host: site.clone(), port: address.port };
@@ -40,18 +40,18 @@ pub(super) fn serves(address: &Address, sign: &ExpectedResponse) -> ProbeResult 
     }
 }
 
-pub(super) fn serves_cached(address: &Address, sign: &ExpectedResponse) -> ProbeResult {
-    static SERVED: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
-    let served = || SERVED.lock().unwrap_or_else(PoisonError::into_inner);
+pub(super) fn probe_cached(address: &Address, expected: &ExpectedResponse) -> ProbeResult {
+    static LAST_SUCCESS: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
+    let served = || LAST_SUCCESS.lock().unwrap_or_else(PoisonError::into_inner);
     if served().get(&address.to_string()).is_some_and(|at| at.elapsed() < CACHE_TTL) {
         return ProbeResult::good();
     }
-    let seen = serves(address, sign);
+    let seen = probe(address, expected);
     served().extend(seen.ok.then(|| (address.to_string(), Instant::now())));
     seen
 }
 
-fn keeps_connection(at: SocketAddr) -> ProbeResult {
+fn probe_idle_connection(at: SocketAddr) -> ProbeResult {
     let kept = TcpStream::connect_timeout(&at, LIMIT).and_then(|mut stream| {
         stream.set_read_timeout(Some(SHORT_TIMEOUT / 2))?;
         stream.read_exact(&mut [0])
@@ -64,9 +64,9 @@ fn keeps_connection(at: SocketAddr) -> ProbeResult {
     }
 }
 
-pub(super) fn doors(doors: &[SocketAddr]) -> ProbeResult {
-    let tried = crate::probe_ports(&doors.iter().copied().collect(), SHORT_TIMEOUT);
-    let open: Vec<_> = tried.into_iter().filter(|(_, open)| *open).map(|(door, _)| door.to_string()).collect();
+pub(super) fn report_open_ports(addresses: &[SocketAddr]) -> ProbeResult {
+    let tried = crate::probe_ports(&addresses.iter().copied().collect(), SHORT_TIMEOUT);
+    let open: Vec<_> = tried.into_iter().filter(|(_, open)| *open).map(|(address, _)| address.to_string()).collect();
     ProbeResult::good().reading(OPEN, open.join(" "))
 }
 
@@ -74,17 +74,17 @@ pub(super) fn doors(doors: &[SocketAddr]) -> ProbeResult {
 /// failed resolver is not an outage of the balancer.
 fn resolve_cached(name: &str) -> Vec<IpAddr> {
     #[derive(Default)]
-    struct Known {
-        asked: Option<Instant>,
+    struct CacheEntry {
+        queried_at: Option<Instant>,
         addresses: Option<Vec<IpAddr>>,
     }
-    static KNOWN: Mutex<BTreeMap<String, Known>> = Mutex::new(BTreeMap::new());
+    static CACHE: Mutex<BTreeMap<String, CacheEntry>> = Mutex::new(BTreeMap::new());
     static RESOLVED: Condvar = Condvar::new();
-    let lock = || KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    let lock = || CACHE.lock().unwrap_or_else(PoisonError::into_inner);
     let mut all = lock();
     let known = all.entry(name.to_owned()).or_default();
-    if known.asked.is_none_or(|asked| asked.elapsed() > CACHE_TTL) {
-        known.asked = Some(Instant::now());
+    if known.queried_at.is_none_or(|queried_at| queried_at.elapsed() > CACHE_TTL) {
+        known.queried_at = Some(Instant::now());
         let name = name.to_owned();
         std::thread::spawn(move || {
             if let Some(addresses) = crate::web::look_up(&name, CACHE_TTL) {
@@ -95,7 +95,7 @@ fn resolve_cached(name: &str) -> Vec<IpAddr> {
             }
         });
     }
-    let addresses = |all: &BTreeMap<String, Known>| all.get(name)?.addresses.clone();
+    let addresses = |all: &BTreeMap<String, CacheEntry>| all.get(name)?.addresses.clone();
     let waited = RESOLVED.wait_timeout_while(all, LIMIT, |all| addresses(all).is_none());
     addresses(&waited.unwrap_or_else(PoisonError::into_inner).0).unwrap_or_default()
 }
@@ -139,7 +139,7 @@ impl Page<'_> {
         let config = crate::http::direct_config(limit).tls_config(any).build();
         let client = crate::http::client_at(self.at, config);
         let note = |code: &str| Note::new(code).with("url", &url);
-        let answer = http::get_by(&client, &url);
+        let answer = http::get_with(&client, &url);
         // The balancer may require a client certificate, or a server name that the cluster file does not have.
         let excused = |alert| alert != rustls::AlertDescription::UnrecognisedName || self.address.literal().is_some();
         if answer.as_ref().err().and_then(alert).is_some_and(excused) {
@@ -171,11 +171,11 @@ mod tests {
     use super::*;
 
     /// The probe's result for a server that cycles through these responses.
-    fn seen(answers: &'static [(u16, &'static str)]) -> String {
-        seen_by(false, answers)
+    fn outcome(answers: &'static [(u16, &'static str)]) -> String {
+        outcome_over(false, answers)
     }
 
-    fn seen_by(tls: bool, answers: &'static [(u16, &'static str)]) -> String {
+    fn outcome_over(tls: bool, answers: &'static [(u16, &'static str)]) -> String {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = Address { host: "lb.localhost".to_owned(), port: listener.local_addr().unwrap().port() };
         std::thread::spawn(move || {
@@ -194,7 +194,7 @@ mod tests {
             cluster: "demo".to_owned(),
             gateways: 2,
         };
-        let mut seen = serves(&address, &page);
+        let mut seen = probe(&address, &page);
         seen.note.map(|note| note.code).or(seen.readings.remove(ANSWERED)).unwrap_or_default()
     }
 
@@ -217,11 +217,11 @@ mod tests {
 
     #[test]
     fn requests_repeat_until_all_gateways_have_answered() {
-        assert_eq!(seen(&[(200, "demo a\n"), (200, "demo a\n"), (200, "demo b\n")]), "a b");
-        assert_eq!(seen(&[(200, "demo a\n")]), "a");
-        assert_eq!(seen(&[(200, "demo2 a\n")]), "http-stranger");
-        assert_eq!(seen(&[(503, "")]), "http-status");
-        assert_eq!(seen(&[(301, "")]), "", "it redirects to TLS itself");
-        assert_eq!(seen_by(true, &[(200, "demo a\n")]), "http-silent", "443 is passed on to 80");
+        assert_eq!(outcome(&[(200, "demo a\n"), (200, "demo a\n"), (200, "demo b\n")]), "a b");
+        assert_eq!(outcome(&[(200, "demo a\n")]), "a");
+        assert_eq!(outcome(&[(200, "demo2 a\n")]), "http-stranger");
+        assert_eq!(outcome(&[(503, "")]), "http-status");
+        assert_eq!(outcome(&[(301, "")]), "", "it redirects to TLS itself");
+        assert_eq!(outcome_over(true, &[(200, "demo a\n")]), "http-silent", "443 is passed on to 80");
     }
 }

@@ -42,7 +42,7 @@ pub(super) fn check_status(url: &str, status: u16) -> Result<(), Note> {
     if status < 400 { Ok(()) } else { Err(Note::new("service-page-status").with("url", url).with("status", status)) }
 }
 
-pub(super) fn agent(address: SocketAddr) -> ProbeResult {
+pub(super) fn probe_agent(address: SocketAddr) -> ProbeResult {
     match get(&format!("http://{address}/healthz")) {
         Err(error) => ProbeResult::bad(Note::new("agent-silent").with("address", address).with("error", error)),
         Ok((200, body)) => {
@@ -79,10 +79,10 @@ pub fn gauge(agent: SocketAddr, name: &str) -> Option<u64> {
 }
 
 pub fn get(url: &str) -> Result<(u16, String), ureq::Error> {
-    get_by(&client(direct_config(LIMIT).build()), url)
+    get_with(&client(direct_config(LIMIT).build()), url)
 }
 
-pub(super) fn get_by(client: &ureq::Agent, url: &str) -> Result<(u16, String), ureq::Error> {
+pub(super) fn get_with(client: &ureq::Agent, url: &str) -> Result<(u16, String), ureq::Error> {
     let mut response = client.get(url).call()?;
     let status = response.status().as_u16();
     Ok((status, response.body_mut().with_config().limit(MAX_BODY).read_to_string()?))
@@ -124,13 +124,13 @@ mod tests {
     }
 
     #[test]
-    fn a_closed_port_is_reported_at_once_and_a_silent_one_within_the_limit() {
+    fn a_closed_port_is_reported_at_once_and_an_unresponsive_one_within_the_timeout() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let since = std::time::Instant::now();
         assert_eq!(code(&answers(closed, "/", "")), "http-silent");
         assert!(since.elapsed() < Duration::from_millis(200));
         let mute = TcpListener::bind("127.0.0.1:0").unwrap();
-        assert_eq!(code(&agent(mute.local_addr().unwrap())), "agent-silent");
+        assert_eq!(code(&probe_agent(mute.local_addr().unwrap())), "agent-silent");
         assert!(since.elapsed() < Duration::from_millis(1400));
     }
 }

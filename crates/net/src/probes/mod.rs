@@ -61,19 +61,19 @@ pub const NETWORK: Prober =
 fn perform_over_network(kind: &ProbeKind) -> ProbeResult {
     match kind {
         ProbeKind::Http { address, path, contains } => http::answers(*address, path, contains),
-        ProbeKind::Listens { address } => listens(*address),
+        ProbeKind::Listens { address } => probe_tcp(*address),
         ProbeKind::Nfs { address } => nfs::answers(*address).map_or_else(ProbeResult::bad, |()| ProbeResult::good()),
-        ProbeKind::Balancer { address, sign, seldom: false } => balancer::serves(address, sign),
-        ProbeKind::Balancer { address, sign, seldom: true } => balancer::serves_cached(address, sign),
-        ProbeKind::Doors { doors } => balancer::doors(doors),
-        ProbeKind::Agent { address } => http::agent(*address),
+        ProbeKind::Balancer { address, sign, seldom: false } => balancer::probe(address, sign),
+        ProbeKind::Balancer { address, sign, seldom: true } => balancer::probe_cached(address, sign),
+        ProbeKind::Doors { doors } => balancer::report_open_ports(doors),
+        ProbeKind::Agent { address } => http::probe_agent(*address),
         ProbeKind::SqlGreeting { address } => greeting::greets(*address),
         _ => ProbeResult::bad(Note::new(code::HOST_ERROR).with("error", "this probe can only run on a cluster host")),
     }
 }
 
 /// Whether a connection is accepted.
-fn listens(address: std::net::SocketAddr) -> ProbeResult {
+fn probe_tcp(address: std::net::SocketAddr) -> ProbeResult {
     match std::net::TcpStream::connect_timeout(&address, LIMIT) {
         Ok(_) => ProbeResult::good(),
         Err(error) => ProbeResult::bad(Note::new("port-silent").with("address", address).with("error", error)),

@@ -27,7 +27,8 @@ pub struct Rounds {
 impl Rounds {
     /// The threads start with the first round.
     pub fn new(prober: Prober, probes: &[Probe]) -> Self {
-        let lane = |probe: &Probe| Lane { prober, probe: probe.clone(), worker: None, is_pending: false, asked: false };
+        let lane =
+            |probe: &Probe| Lane { prober, probe: probe.clone(), worker: None, is_pending: false, is_started: false };
         Self { lanes: probes.iter().map(lane).collect() }
     }
 
@@ -35,7 +36,7 @@ impl Rounds {
     pub fn run(&mut self) -> Vec<ProbeReport> {
         let since = Instant::now();
         for lane in &mut self.lanes {
-            lane.ask(since);
+            lane.start(since);
         }
         self.lanes.iter_mut().map(|lane| lane.report(since)).collect()
     }
@@ -48,49 +49,50 @@ struct Lane {
     /// Whether a result is outstanding.
     is_pending: bool,
     /// Whether the probe was started in this round.
-    asked: bool,
+    is_started: bool,
 }
 
 struct Worker {
-    ask: Sender<Instant>,
-    seen: Receiver<(ProbeResult, Duration)>,
+    requests: Sender<Instant>,
+    results: Receiver<(ProbeResult, Duration)>,
 }
 
 impl Lane {
-    fn ask(&mut self, since: Instant) {
+    fn start(&mut self, since: Instant) {
         // Discards a late result from an earlier round, which is stale.
-        let late = |worker: &Worker| matches!(worker.seen.try_recv(), Err(TryRecvError::Empty));
-        self.asked = !(self.is_pending && self.worker.as_ref().is_some_and(late));
-        if self.asked {
-            let known = self.worker.take().filter(|worker| worker.ask.send(since).is_ok());
-            self.worker = known.or_else(|| self.start().filter(|worker| worker.ask.send(since).is_ok()));
+        let late = |worker: &Worker| matches!(worker.results.try_recv(), Err(TryRecvError::Empty));
+        self.is_started = !(self.is_pending && self.worker.as_ref().is_some_and(late));
+        if self.is_started {
+            let known = self.worker.take().filter(|worker| worker.requests.send(since).is_ok());
+            self.worker = known.or_else(|| self.spawn_worker().filter(|worker| worker.requests.send(since).is_ok()));
             self.is_pending = true;
         }
     }
 
     /// If the thread cannot be spawned, the probe is reported as timed out.
-    fn start(&self) -> Option<Worker> {
-        let (ask, asked) = channel::<Instant>();
-        let (answer, seen) = channel();
+    fn spawn_worker(&self) -> Option<Worker> {
+        let (requests, request_queue) = channel::<Instant>();
+        let (result_sender, results) = channel();
         let (perform, kind) = (self.prober.perform, self.probe.kind.clone());
         let work = move || {
-            while let Ok(since) = asked.recv() {
-                let seen = perform(&kind);
-                if answer.send((seen, since.elapsed())).is_err() {
+            while let Ok(since) = request_queue.recv() {
+                let result = perform(&kind);
+                if result_sender.send((result, since.elapsed())).is_err() {
                     return;
                 }
             }
         };
         std::thread::Builder::new().name("probe".to_owned()).spawn(work).ok()?;
-        Some(Worker { ask, seen })
+        Some(Worker { requests, results })
     }
 
     fn report(&mut self, since: Instant) -> ProbeReport {
         let left = HANG_TIMEOUT.saturating_sub(since.elapsed());
-        let answer = self.worker.as_ref().filter(|_| self.asked).and_then(|worker| worker.seen.recv_timeout(left).ok());
+        let answer =
+            self.worker.as_ref().filter(|_| self.is_started).and_then(|worker| worker.results.recv_timeout(left).ok());
         self.is_pending &= answer.is_none();
-        let (seen, took) = answer.unwrap_or_else(|| ((self.prober.timed_out)(&self.probe.kind), since.elapsed()));
-        seen.into_report(&self.probe, took)
+        let (result, took) = answer.unwrap_or_else(|| ((self.prober.timed_out)(&self.probe.kind), since.elapsed()));
+        result.into_report(&self.probe, took)
     }
 }
 
@@ -100,11 +102,12 @@ mod tests {
 
     #[test]
     fn a_hung_probe_is_not_restarted_until_it_returns() {
-        let (ask, asked) = channel();
-        let (answer, seen) = channel();
+        let (requests, request_queue) = channel();
+        let (result_sender, results) = channel();
         let prober = Prober { perform: |_| ProbeResult::good().reading("thread", "new"), ..super::super::NETWORK };
         let probe = Probe { component: "vip".into(), name: "a".into(), kind: ProbeKind::Fence };
-        let lane = Lane { prober, probe, worker: Some(Worker { ask, seen }), is_pending: false, asked: false };
+        let lane =
+            Lane { prober, probe, worker: Some(Worker { requests, results }), is_pending: false, is_started: false };
         let mut rounds = Rounds { lanes: vec![lane] };
         let code = |reports: &[ProbeReport]| reports[0].note.as_ref().map(|n| n.code.clone());
         let since = Instant::now();
@@ -112,12 +115,12 @@ mod tests {
         let waited = since.elapsed();
         assert_eq!(code(&rounds.run()).as_deref(), Some("probe-hangs"));
         assert!(waited >= HANG_TIMEOUT && since.elapsed() < waited + HANG_TIMEOUT / 2, "only the first round waits");
-        assert_eq!(asked.try_iter().count(), 1);
+        assert_eq!(request_queue.try_iter().count(), 1);
         // The late result must not count for the next round.
-        answer.send((ProbeResult::good(), Duration::ZERO)).unwrap();
+        result_sender.send((ProbeResult::good(), Duration::ZERO)).unwrap();
         let other = std::thread::spawn(move || {
-            asked.recv().unwrap();
-            answer.send((ProbeResult::good().reading("round", 3), Duration::ZERO)).unwrap();
+            request_queue.recv().unwrap();
+            result_sender.send((ProbeResult::good().reading("round", 3), Duration::ZERO)).unwrap();
         });
         assert_eq!(rounds.run()[0].readings["round"], "3");
         other.join().unwrap();

@@ -15,7 +15,7 @@ use wire::service::{Exchange, Tls};
 
 use super::http2::{self, Stream};
 use super::{LIMIT, http};
-use crate::http::{Fixed, direct_config};
+use crate::http::{FixedResolver, direct_config};
 use crate::web::{self, TlsFailure, TrustStore};
 
 /// How long a server gets to close its side.
@@ -40,8 +40,8 @@ pub fn passes(address: SocketAddr, tls: Option<&Tls>, exchange: &Exchange) -> Re
     match (exchange, tls) {
         (Exchange::Http { path, host }, None) => http::healthy(address, path, host.as_deref()),
         (Exchange::Http { path, host }, Some(tls)) => {
-            let connector = web::connector(TrustStore::of_backend(&tls.trust));
-            let client = ureq::Agent::with_parts(direct_config(LIMIT).build(), connector, Fixed(address));
+            let connector = web::connector(TrustStore::for_backend(&tls.trust));
+            let client = ureq::Agent::with_parts(direct_config(LIMIT).build(), connector, FixedResolver(address));
             let authority = name.map_or_else(|| address.to_string(), |name| format!("{name}:{}", address.port()));
             let url = format!("https://{authority}{path}");
             http::status(&client, &url, host.as_deref())
@@ -101,7 +101,7 @@ async fn tls_handshake<'s>(
     protocol: Option<&[u8]>,
 ) -> io::Result<TlsStream<&'s mut TcpStream>> {
     let rejected = |error| io::Error::other(TlsFailure(error));
-    let mut config = Arc::new(TrustStore::of_backend(&tls.trust)).client_config().map_err(rejected)?;
+    let mut config = Arc::new(TrustStore::for_backend(&tls.trust)).client_config().map_err(rejected)?;
     config.alpn_protocols.extend(protocol.map(<[u8]>::to_vec));
     // An address is not sent as SNI.
     let name = web::server_name(&tls.server_name.clone().unwrap_or_else(|| address.ip().to_string()));

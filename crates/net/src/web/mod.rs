@@ -26,9 +26,9 @@ use ureq::tls::{Certificate, PemItem, RootCerts, TlsConfig, TlsProvider, parse_p
 use ureq::unversioned::resolver::{ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 
-const CONNECT: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 /// For a platform's health page.
-const PAGE: Duration = Duration::from_secs(2);
+const PAGE_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Follows no redirect and ignores the proxy variables. `answer` limits the wait for a response, `whole` the request.
 pub fn client(answer: Duration, whole: Duration, proxy: Option<&str>) -> io::Result<ureq::Agent> {
@@ -36,7 +36,7 @@ pub fn client(answer: Duration, whole: Duration, proxy: Option<&str>) -> io::Res
         .proxy(proxy.map(ureq::Proxy::new).transpose().map_err(plain)?)
         .max_redirects(0)
         .http_status_as_error(false)
-        .timeout_connect(Some(CONNECT))
+        .timeout_connect(Some(CONNECT_TIMEOUT))
         .timeout_global(Some(whole))
         .timeout_recv_response(Some(answer))
         .user_agent("quorate");
@@ -44,7 +44,7 @@ pub fn client(answer: Duration, whole: Duration, proxy: Option<&str>) -> io::Res
 }
 
 /// A client that uses the system resolver.
-pub(crate) fn by_name(config: ureq::config::Config) -> ureq::Agent {
+pub(crate) fn resolving_client(config: ureq::config::Config) -> ureq::Agent {
     ureq::Agent::with_parts(config, DefaultConnector::default(), HostsResolver)
 }
 
@@ -89,7 +89,7 @@ impl Read for IdleTimeoutReader {
 }
 
 /// A TLS configuration that trusts only these CAs.
-pub(crate) fn trusting(pem: &[u8]) -> TlsConfig {
+pub(crate) fn tls_config_with_roots(pem: &[u8]) -> TlsConfig {
     let of = |item| match item {
         Ok(PemItem::Certificate(certificate)) => Some(certificate),
         _ => None,
@@ -102,8 +102,8 @@ pub(crate) fn trusting(pem: &[u8]) -> TlsConfig {
 /// and only the URL is sent.
 pub fn page(url: &str) -> io::Result<(u16, String)> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
-    let config = crate::http::direct_config(PAGE).tls_config(tls).build();
-    let answer = by_name(config).get(url).call().map_err(|error| match error {
+    let config = crate::http::direct_config(PAGE_TIMEOUT).tls_config(tls).build();
+    let answer = resolving_client(config).get(url).call().map_err(|error| match error {
         ureq::Error::Io(error) => error,
         ureq::Error::Rustls(error) => io::Error::other(error),
         other => plain(other),
@@ -113,7 +113,7 @@ pub fn page(url: &str) -> io::Result<(u16, String)> {
 
 /// Like [`page`], but verifies the certificate against the system's CAs.
 pub fn trusted_page(url: &str) -> io::Result<(u16, String)> {
-    client(CONNECT, 2 * CONNECT, None)?.get(url).call().map(status_and_excerpt).map_err(plain)
+    client(CONNECT_TIMEOUT, 2 * CONNECT_TIMEOUT, None)?.get(url).call().map(status_and_excerpt).map_err(plain)
 }
 
 fn status_and_excerpt(mut answer: ureq::http::Response<ureq::Body>) -> (u16, String) {
@@ -186,7 +186,7 @@ fn getent(host: &str, limit: Duration) -> Option<String> {
 }
 
 pub fn resolve(host: &str, port: u16) -> Vec<SocketAddr> {
-    look_up(host, CONNECT).into_iter().flatten().map(|address| SocketAddr::new(address, port)).collect()
+    look_up(host, CONNECT_TIMEOUT).into_iter().flatten().map(|address| SocketAddr::new(address, port)).collect()
 }
 
 #[derive(Debug)]

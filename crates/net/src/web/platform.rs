@@ -12,7 +12,7 @@ const MAX_BODY: u64 = 4 << 20;
 /// Uses a new connection, as a new user would. The certificate is not verified: platforms issue their own, for other names.
 pub fn exchange(request: &HttpRequest, limit: Duration) -> Result<HttpResponse, Note> {
     let tls = TlsConfig::builder().provider(TlsProvider::Rustls).disable_verification(true).build();
-    let agent = super::by_name(
+    let agent = super::resolving_client(
         crate::http::direct_config(limit)
             .max_response_header_size(64 << 10)
             .input_buffer_size(64 << 10)

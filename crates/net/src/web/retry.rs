@@ -5,7 +5,7 @@ use std::time::{Duration, Instant, SystemTime};
 use ureq::http::HeaderMap;
 
 const FIRST_PAUSE: Duration = Duration::from_millis(250);
-const LONGEST_PAUSE: Duration = Duration::from_secs(8);
+const MAX_PAUSE: Duration = Duration::from_secs(8);
 
 pub fn is_transient(status: u16) -> bool {
     matches!(status, 408 | 429 | 500 | 502..)
@@ -29,7 +29,7 @@ impl Backoff {
     /// The pause before the next attempt, at least `requested`; `None` if it would end after `limit`.
     pub fn next_pause(&mut self, limit: Duration, requested: Option<Duration>) -> Option<Duration> {
         let remaining = limit.checked_sub(self.first_failure.get_or_insert_with(Instant::now).elapsed())?;
-        self.pause = (self.pause * 2).clamp(FIRST_PAUSE, LONGEST_PAUSE);
+        self.pause = (self.pause * 2).clamp(FIRST_PAUSE, MAX_PAUSE);
         Some(self.pause.min(remaining).max(requested.unwrap_or_default())).filter(|pause| *pause <= remaining)
     }
 }

@@ -45,7 +45,7 @@ impl TrustStore {
     }
 
     /// Trusts what HAProxy trusts with the same settings of a route, and nothing else.
-    pub(crate) fn of_backend(trust: &Trust) -> Self {
+    pub(crate) fn for_backend(trust: &Trust) -> Self {
         let pem = match trust {
             Trust::System => system_bundle(),
             Trust::Ca(pem) => pem.clone().into_bytes(),

@@ -5,18 +5,18 @@ use std::net::IpAddr;
 use tokio::io::AsyncReadExt;
 use wire::Note;
 
-use crate::channel::within;
+use crate::channel::with_timeout;
 use crate::error::{Error, Phase};
 use crate::session::Session;
 
 /// Needs neither root nor iproute2.
-const LIST: &str = "cat /proc/net/fib_trie /proc/net/if_inet6";
+const LIST_COMMAND: &str = "cat /proc/net/fib_trie /proc/net/if_inet6";
 const MAX_BYTES: u64 = 16 << 20;
 
 pub(super) async fn require(session: &Session, address: IpAddr) -> Result<(), Error> {
-    let mut exec = session.exec(LIST).await?;
+    let mut exec = session.exec(LIST_COMMAND).await?;
     let mut listing = Vec::new();
-    let read = within(session.limits().start, (&mut exec.stdout).take(MAX_BYTES).read_to_end(&mut listing)).await;
+    let read = with_timeout(session.limits().start, (&mut exec.stdout).take(MAX_BYTES).read_to_end(&mut listing)).await;
     if read.is_none() {
         return Err(session.timeout(Phase::Start));
     }

@@ -7,7 +7,7 @@ use wire::Note;
 
 use super::addresses;
 use super::memory::Remembered;
-use super::policy::{Failure, History, is_unreached, verdict};
+use super::policy::{Failure, FailureHistory, decisive_error, is_unreachable};
 use super::route::Fallback;
 use super::settings::Route;
 use crate::connect::Connector;
@@ -16,7 +16,7 @@ use crate::session::Session;
 use crate::target::Target;
 
 /// An unreachable host is retried every few seconds, and tools such as fail2ban count each refused login.
-const REFUSED_RETRY: Duration = Duration::from_secs(300);
+const REFUSED_LOGIN_COOLDOWN: Duration = Duration::from_secs(300);
 
 impl Connector {
     /// Connects and logs in, with the operator's SSH configuration if the target needs it.
@@ -45,7 +45,7 @@ impl Connector {
     }
 }
 
-fn history(fallback: &Fallback) -> MutexGuard<'_, History> {
+fn history(fallback: &Fallback) -> MutexGuard<'_, FailureHistory> {
     fallback.history.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
@@ -77,12 +77,12 @@ impl Attempt<'_> {
         }
 
         let memory = &self.connector.trust().routes;
-        if self.failures.iter().any(|failure| failure.route.is_file() && is_unreached(&failure.error)) {
+        if self.failures.iter().any(|failure| failure.route.is_file() && is_unreachable(&failure.error)) {
             self.is_down = self.is_pinned && !memory.relies_on_config(self.target.socket());
         }
-        let offer = self.fallback.offer(self.target).await;
-        let (mut routes, mut remarks) = (offer.specific, offer.remarks);
-        match offer.common {
+        let candidates = self.fallback.candidates(self.target).await;
+        let (mut routes, mut remarks) = (candidates.specific, candidates.remarks);
+        match candidates.common {
             Some(route) if !self.is_down => routes.push(route),
             Some(route) if !self.is_ruled_out(&route) && routes.is_empty() => {
                 remarks.push(Note::new("ssh-config-skipped").with("settings", &route.supplied));
@@ -96,8 +96,8 @@ impl Attempt<'_> {
         match self.try_each(routes, start).await {
             Some(outcome) => outcome,
             None => {
-                if !self.failures.iter().all(|failure| is_unreached(&failure.error)) {
-                    remarks.extend(offer.key_remarks);
+                if !self.failures.iter().all(|failure| is_unreachable(&failure.error)) {
+                    remarks.extend(candidates.key_remarks);
                 }
                 Err(self.error(remarks))
             }
@@ -134,7 +134,7 @@ impl Attempt<'_> {
                 return Some(Err(failure.error));
             }
             let allows_another = failure.allows_another();
-            if allows_another && !self.failures.is_empty() && !is_unreached(&failure.error) {
+            if allows_another && !self.failures.is_empty() && !is_unreachable(&failure.error) {
                 history(self.fallback).refused.push((self.target.socket(), Instant::now(), failure.clone()));
             }
             self.failures.push(failure);
@@ -165,7 +165,7 @@ impl Attempt<'_> {
         let trust = self.connector.trust();
         let has_moved = !self.is_pinned && !trust.has_route_for(self.target) && trust.knows_host(&self.target.host);
         let is_absent = self.failures.first().is_some_and(|failure| failure.error.is_absent());
-        !self.is_down && (!is_absent || trust.asks() || (has_moved && matches!(error, Error::UnknownHostKey(_))))
+        !self.is_down && (!is_absent || trust.may_prompt() || (has_moved && matches!(error, Error::UnknownHostKey(_))))
     }
 
     fn is_ruled_out(&self, route: &Route) -> bool {
@@ -174,7 +174,7 @@ impl Attempt<'_> {
 
     fn recent_refusal(&self, route: &Route) -> Option<Failure> {
         let mut history = history(self.fallback);
-        history.refused.retain(|(_, at, _)| at.elapsed() < REFUSED_RETRY);
+        history.refused.retain(|(_, at, _)| at.elapsed() < REFUSED_LOGIN_COOLDOWN);
         let mut refused = history.refused.iter().filter(|(socket, ..)| *socket == self.target.socket());
         let found = refused.find(|(.., failure)| failure.route == *route).map(|(.., failure)| failure.clone());
         found.filter(|_| !self.failures.is_empty())
@@ -187,11 +187,11 @@ impl Attempt<'_> {
     }
 
     fn error(&self, remarks: Vec<Note>) -> Error {
-        let (error, mut notes) = verdict(&self.failures).unwrap_or_else(|| {
+        let (error, mut notes) = decisive_error(&self.failures).unwrap_or_else(|| {
             // The cluster file's route is always tried.
             (Error::Lost { host: self.target.host.clone(), reason: Note::new("ssh-closed") }, Vec::new())
         });
         notes.extend(remarks);
-        self.fallback.explained(self.target, error, notes)
+        self.fallback.annotate_error(self.target, error, notes)
     }
 }

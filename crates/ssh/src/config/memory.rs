@@ -32,7 +32,7 @@ pub(crate) struct RouteMemory {
 }
 
 impl RouteMemory {
-    pub(crate) fn beside(known_hosts: &Path) -> Self {
+    pub(crate) fn for_known_hosts(known_hosts: &Path) -> Self {
         let path = known_hosts.with_file_name(ROUTES_FILE);
         Self { entries: Mutex::new(read(&path)), path }
     }

@@ -2,8 +2,8 @@
 //!
 //! | Module | Purpose |
 //! |---|---|
-//! | `query` | asks OpenSSH which settings apply to a name |
-//! | `settings` | parses its answer, and selects what the cluster file omits |
+//! | `query` | queries OpenSSH for the settings of a name |
+//! | `settings` | parses its output, and selects what the cluster file omits |
 //! | `route` | turns those settings into a target with its jump hosts |
 //! | `policy` | decides whether a failure justifies another route |
 //! | `attempt` | tries the routes in order |

@@ -17,29 +17,29 @@ pub(super) struct Failure {
 
 /// Failures in this process that need not be repeated, by the cluster file's address and port.
 #[derive(Default)]
-pub(super) struct History {
+pub(super) struct FailureHistory {
     /// The failures that preceded a route that awaits host key confirmation.
     pub suspended: HashMap<SocketAddr, Vec<Failure>>,
     pub refused: Vec<(SocketAddr, Instant, Failure)>,
 }
 
 /// Whether no SSH server answered, so that another login would make no difference.
-pub(super) fn is_unreached(error: &Error) -> bool {
+pub(super) fn is_unreachable(error: &Error) -> bool {
     match error {
         Error::Unreachable { .. } | Error::Handshake { .. } | Error::Timeout { phase: Phase::Connect, .. } => true,
-        Error::Bastion { source, .. } => is_unreached(source),
+        Error::Bastion { source, .. } => is_unreachable(source),
         _ => false,
     }
 }
 
-pub(super) fn is_about_host_key(error: &Error) -> bool {
+pub(super) fn is_host_key_error(error: &Error) -> bool {
     match error {
         Error::UnknownHostKey(_)
         | Error::HostKeyChanged { .. }
         | Error::HostKeyRevoked { .. }
         | Error::HostKeyUnclear { .. }
         | Error::KnownHosts { .. } => true,
-        Error::Bastion { source, .. } => is_about_host_key(source),
+        Error::Bastion { source, .. } => is_host_key_error(source),
         _ => false,
     }
 }
@@ -48,8 +48,8 @@ impl Failure {
     /// Whether another route may be tried. A suspicious host key is never bypassed.
     pub(super) fn allows_another(&self) -> bool {
         match &self.error {
-            error if is_about_host_key(error) => false,
-            error if is_unreached(error) => true,
+            error if is_host_key_error(error) => false,
+            error if is_unreachable(error) => true,
             // Cloud images accept root's key, and then only print which account to use.
             Error::AuthRefused { .. }
             | Error::NotSigned { .. }
@@ -68,7 +68,7 @@ impl Failure {
     /// Whether `route` would fail in the same way.
     pub(super) fn rules_out(&self, route: &Route) -> bool {
         let (tried, next) = (&self.route.supplied, &route.supplied);
-        tried == next || (is_unreached(&self.error) && tried.has_same_path(next))
+        tried == next || (is_unreachable(&self.error) && tried.has_same_path(next))
     }
 }
 
@@ -77,7 +77,7 @@ impl Failure {
 /// It is the first one, so a host that is down stays unreachable even if the fallback is refused somewhere. A missing
 /// default key is an exception, because nothing was tried with it. So is a helper that cannot start after a successful
 /// login, because the host is up.
-pub(super) fn verdict(failures: &[Failure]) -> Option<(Error, Vec<Note>)> {
+pub(super) fn decisive_error(failures: &[Failure]) -> Option<(Error, Vec<Note>)> {
     let was_tried = |failure: &Failure| !failure.route.is_file() || !matches!(failure.error, Error::KeyFile { .. });
     let has_logged_in = |failure: &Failure| {
         matches!(failure.error, Error::Architecture { .. } | Error::Upload { .. } | Error::Helper { .. })

@@ -19,28 +19,28 @@ use wire::Note;
 use wire::text::printable;
 
 use super::settings::Settings;
-use crate::channel::within;
+use crate::channel::with_timeout;
 use crate::error::external_note;
 
 /// `Match exec` and `CanonicalizeHostname` can block.
-const LIMIT: Duration = Duration::from_secs(20);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(20);
 /// A long-running console notices an edited file after this time.
-const CACHED: Duration = Duration::from_secs(60);
-const PARALLEL: usize = 8;
+const CACHE_TTL: Duration = Duration::from_secs(60);
+const MAX_PARALLEL_QUERIES: usize = 8;
 /// Only patterns such as `Host *` match this name.
 const ANY_HOST: &str = "quorate-any-host.invalid";
 const UNSET: &str = "quorate-unset";
 
 /// A name, and the account that is passed with `-l`.
 type Destination = (String, Option<String>);
-type Answer = Arc<OnceCell<Result<Settings, Note>>>;
+type CachedSettings = Arc<OnceCell<Result<Settings, Note>>>;
 
 /// The operator's SSH configuration. Nothing is read until a host needs it.
 pub struct Config {
     pub(super) home: PathBuf,
     pub(super) path: PathBuf,
     defaults: OnceCell<Result<Settings, Note>>,
-    answers: Mutex<HashMap<Destination, (Instant, Answer)>>,
+    cache: Mutex<HashMap<Destination, (Instant, CachedSettings)>>,
     processes: Semaphore,
 }
 
@@ -52,8 +52,8 @@ impl Config {
             home: home.to_owned(),
             path,
             defaults: OnceCell::new(),
-            answers: Mutex::default(),
-            processes: Semaphore::new(PARALLEL),
+            cache: Mutex::default(),
+            processes: Semaphore::new(MAX_PARALLEL_QUERIES),
         })
     }
 
@@ -71,14 +71,14 @@ impl Config {
     async fn cached(&self, alias: &str, login: Option<&str>) -> Result<Settings, Note> {
         let destination = (alias.to_owned(), login.map(str::to_owned));
         let answer = {
-            let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
-            answers.retain(|_, (asked, _)| asked.elapsed() < CACHED);
-            Arc::clone(&answers.entry(destination).or_insert_with(|| (Instant::now(), Answer::default())).1)
+            let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+            cache.retain(|_, (queried_at, _)| queried_at.elapsed() < CACHE_TTL);
+            Arc::clone(&cache.entry(destination).or_insert_with(|| (Instant::now(), CachedSettings::default())).1)
         };
         answer.get_or_init(|| self.evaluate(alias, login)).await.clone()
     }
 
-    /// Whether the configuration says more about this name than about every host.
+    /// Whether the configuration has settings for this name beyond those for every host.
     pub(super) async fn is_specific(&self, alias: &str, login: Option<&str>) -> bool {
         let (Ok(own), Ok(mut common)) = (self.settings(alias, login).await, self.settings(ANY_HOST, login).await)
         else {
@@ -155,16 +155,16 @@ impl Config {
             ErrorKind::NotFound => Note::new("ssh-config-no-client"),
             _ => external_note(error),
         })?;
-        let output = within(LIMIT, child.wait_with_output()).await;
-        let timeout = || Note::new("ssh-config-timeout").with("alias", alias).with("seconds", LIMIT.as_secs());
+        let output = with_timeout(QUERY_TIMEOUT, child.wait_with_output()).await;
+        let timeout = || Note::new("ssh-config-timeout").with("alias", alias).with("seconds", QUERY_TIMEOUT.as_secs());
         let output = output.ok_or_else(timeout)?.map_err(external_note)?;
         if output.status.success() {
             return Ok(Settings::parse(alias, &String::from_utf8_lossy(&output.stdout)));
         }
-        let said =
+        let stderr =
             String::from_utf8_lossy(&output.stderr).replace(&*file.to_string_lossy(), &self.path.to_string_lossy());
-        let said = said.lines().next().map_or_else(|| output.status.to_string(), str::to_owned);
-        Err(external_note(printable(said.trim())))
+        let stderr = stderr.lines().next().map_or_else(|| output.status.to_string(), str::to_owned);
+        Err(external_note(printable(stderr.trim())))
     }
 }
 

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 
 use wire::Note;
 
-use super::policy::History;
+use super::policy::FailureHistory;
 use super::query::Config;
 use super::settings::{Hop, Omitted, Route, SSH_PORT, Settings, expand};
 use crate::error::{Error, KeyFileReason, external_note};
@@ -46,7 +46,7 @@ pub struct Fallback {
     /// The host's name, and the address that it has in the cluster.
     member: (String, IpAddr),
     local: Arc<dyn Local>,
-    pub(super) history: Arc<Mutex<History>>,
+    pub(super) history: Arc<Mutex<FailureHistory>>,
 }
 
 impl std::fmt::Debug for Fallback {
@@ -55,9 +55,9 @@ impl std::fmt::Debug for Fallback {
     }
 }
 
-/// What the configuration says about one host.
+/// The routes that the configuration has for one host.
 #[derive(Default)]
-pub(super) struct Offer {
+pub(super) struct Candidates {
     /// From blocks that match this host in particular.
     pub specific: Vec<Route>,
     /// From blocks that match every host.
@@ -74,7 +74,7 @@ impl Target {
         let Auth::Unavailable(error) = &self.auth else { return Ok(()) };
         let error = Error::clone(error);
         let Some(fallback) = &self.routing.fallback else { return Err(error) };
-        let Offer { specific, common, mut remarks, key_remarks } = fallback.offer(self).await;
+        let Candidates { specific, common, mut remarks, key_remarks } = fallback.candidates(self).await;
         if !specific.is_empty() || common.is_some() {
             return Ok(());
         }
@@ -83,7 +83,7 @@ impl Target {
         if remarks.is_empty() {
             remarks.push(Note::new("ssh-config-no-settings").with("host", &self.host).with("address", self.address));
         }
-        Err(fallback.explained(self, error, remarks))
+        Err(fallback.annotate_error(self, error, remarks))
     }
 }
 
@@ -92,7 +92,7 @@ impl Fallback {
         Self { config, omitted, member, local, history: Arc::default() }
     }
 
-    pub(super) fn explained(&self, target: &Target, error: Error, notes: Vec<Note>) -> Error {
+    pub(super) fn annotate_error(&self, target: &Target, error: Error, notes: Vec<Note>) -> Error {
         if notes.is_empty() {
             return error;
         }
@@ -110,13 +110,13 @@ impl Fallback {
     }
 
     /// The address comes first: a name such as `node1` may be the operator's alias for another cluster's host.
-    pub(super) async fn offer(&self, target: &Target) -> Offer {
-        let (mut offer, address) = (Offer::default(), target.address.to_string());
+    pub(super) async fn candidates(&self, target: &Target) -> Candidates {
+        let (mut candidates, address) = (Candidates::default(), target.address.to_string());
         for alias in [address.clone(), target.host.clone()] {
             let settings = match self.config.settings(&alias, self.login(target)).await {
                 Ok(settings) => settings,
                 Err(error) => {
-                    offer.remarks.push(Note::new("ssh-config-unusable").with_note("error", &error));
+                    candidates.remarks.push(Note::new("ssh-config-unusable").with_note("error", &error));
                     break;
                 }
             };
@@ -125,27 +125,27 @@ impl Fallback {
                 settings.has_certificate_file.then(|| Note::new("ssh-config-certificate-file")),
             ];
             for note in unsupported.into_iter().flatten() {
-                if !offer.key_remarks.contains(&note) {
-                    offer.key_remarks.push(note);
+                if !candidates.key_remarks.contains(&note) {
+                    candidates.key_remarks.push(note);
                 }
             }
             let is_specific = self.config.is_specific(&alias, self.login(target)).await;
             let overridden = settings.overridden(target, self.omitted);
             if is_specific && !overridden.is_empty() {
-                offer.remarks.push(Note::new("ssh-config-overridden").with("settings", overridden));
+                candidates.remarks.push(Note::new("ssh-config-overridden").with("settings", overridden));
             }
             let route = Route { supplied: settings.supplied(target, self.omitted), alias };
             if route.is_file() {
                 continue;
             }
             if is_specific {
-                offer.specific.push(route);
+                candidates.specific.push(route);
             } else if route.alias == address {
-                offer.common = Some(route);
+                candidates.common = Some(route);
             }
         }
-        offer.remarks.dedup();
-        offer
+        candidates.remarks.dedup();
+        candidates
     }
 
     /// The address that the machine must have, if only its name links it to the cluster's host.
@@ -221,8 +221,8 @@ impl Fallback {
         }
         target.routing.hostname = Some(name.to_ascii_lowercase());
         if target.bastion.is_none() {
-            let asked = name.to_owned();
-            let found = self.blocking(move |local| Ok(local.resolve(&asked))).await?;
+            let hostname = name.to_owned();
+            let found = self.blocking(move |local| Ok(local.resolve(&hostname))).await?;
             target.address = found.into_iter().min_by_key(IpAddr::is_ipv6).ok_or_else(|| Error::Unreachable {
                 host: target.host.clone(),
                 address: target.endpoint(),

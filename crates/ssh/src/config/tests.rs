@@ -12,7 +12,7 @@ use wire::Note;
 
 use super::addresses::is_listed;
 use super::memory::{Remembered, RouteMemory};
-use super::policy::{Failure, verdict};
+use super::policy::{Failure, decisive_error};
 use super::settings::{Hop, Route, Settings, expand};
 use super::{Config, Fallback, KeyRequest, Local, Omitted};
 use crate::{Auth, Error, Identity, KeyFileReason, Phase, Routing, Sudo, Target, Tried};
@@ -89,7 +89,7 @@ fn fallback(text: impl AsRef<[u8]>, omitted: Omitted) -> (TempDir, Fallback) {
 #[tokio::test]
 async fn a_file_supplies_routes(#[case] text: &str, #[case] specific: &str, #[case] common: &str) {
     let (_home, fallback) = fallback(text, ALL);
-    let offer = fallback.offer(&node1()).await;
+    let offer = fallback.candidates(&node1()).await;
     let shown = |routes: Vec<Route>| routes.iter().map(|it| it.supplied.to_string()).collect::<Vec<_>>().join("; ");
     assert_eq!(offer.remarks, []);
     assert_eq!(shown(offer.specific), specific);
@@ -113,7 +113,7 @@ async fn the_local_account_counts_only_if_the_file_names_it() {
 async fn the_cluster_file_takes_precedence() {
     let text = "Host node1\n User ops\n Port 2\n IdentityFile /k\n ProxyJump gw\n";
     let (_home, fallback) = fallback(text, Omitted { user: false, port: false, key: false });
-    let offer = fallback.offer(&Target { bastion: Some(Box::new(node1())), ..node1() }).await;
+    let offer = fallback.candidates(&Target { bastion: Some(Box::new(node1())), ..node1() }).await;
     assert!(offer.specific.is_empty() && offer.common.is_none());
     assert_eq!(offer.remarks[0].args["settings"], "User ops, Port 2, IdentityFile /k");
 }
@@ -121,13 +121,13 @@ async fn the_cluster_file_takes_precedence() {
 #[tokio::test]
 async fn an_unusable_file_supplies_nothing_and_is_named() {
     let (_home, broken) = fallback("\u{feff}Host node1\n Prot 2\n", ALL);
-    let offer = broken.offer(&node1()).await;
+    let offer = broken.candidates(&node1()).await;
     assert!(offer.specific.is_empty());
     assert!(offer.remarks[0].args["error.text"].contains(".ssh/config: line 2"), "{:?}", offer.remarks);
 
     let (_home, open) = fallback("User ops\n", ALL);
     fs::set_permissions(&open.config.path, fs::Permissions::from_mode(0o666)).unwrap();
-    assert_eq!(open.offer(&node1()).await.remarks[0].args["error.code"], "ssh-config-writable");
+    assert_eq!(open.candidates(&node1()).await.remarks[0].args["error.code"], "ssh-config-writable");
 }
 
 #[rstest]
@@ -150,9 +150,9 @@ fn a_file_that_others_can_modify_is_ignored(
 async fn match_user_sees_the_accounts_of_the_cluster_file_and_of_jump_hosts() {
     let text = "Match host node1 user deploy\n ProxyJump ann@gate\nMatch user ann\n Port 2\n";
     let (_home, fallback) = fallback(text, Omitted { user: false, ..ALL });
-    assert!(fallback.offer(&node1()).await.specific.is_empty());
+    assert!(fallback.candidates(&node1()).await.specific.is_empty());
     let file = Target { user: "deploy".into(), ..node1() };
-    let target = fallback.target(&file, &fallback.offer(&file).await.specific[0], false).await.unwrap();
+    let target = fallback.target(&file, &fallback.candidates(&file).await.specific[0], false).await.unwrap();
     let chain: Vec<_> = target.chain().map(|hop| format!("{}@{}", hop.user, hop.endpoint())).collect();
     assert_eq!(chain, ["deploy@10.0.0.1:22", "ann@gate:2"]);
 }
@@ -228,7 +228,7 @@ fn only_local_addresses_count() {
 #[test]
 fn routes_are_remembered_and_forgotten() {
     let directory = tempfile::tempdir().unwrap();
-    let open = || RouteMemory::beside(&directory.path().join("cluster/known_hosts"));
+    let open = || RouteMemory::for_known_hosts(&directory.path().join("cluster/known_hosts"));
     let (one, two) = ("10.0.0.1:22".parse().unwrap(), "[fd00::2]:22".parse().unwrap());
     let (first, second) = (open(), open());
     first.set(one, Some(Remembered::Unproven));
@@ -282,7 +282,7 @@ fn a_host_that_is_down_stays_unreachable() {
     ] {
         let failures =
             [Failure { route: Route::default(), error: of_file }, Failure { route: route("port 2"), error: of_config }];
-        let (error, notes) = verdict(&failures).unwrap();
+        let (error, notes) = decisive_error(&failures).unwrap();
         assert!(error.is_absent(), "{error}");
         assert_eq!(notes.iter().map(|note| note.code.as_str()).collect::<Vec<_>>(), expected);
     }
@@ -295,7 +295,7 @@ fn a_missing_host_binary_is_reported_after_a_login_on_any_route(#[case] of_file:
     let missing = Error::Architecture { host: "node1".into(), reason: Note::new(wire::code::SSH_HOST_BINARY) };
     let failures =
         [Failure { route: Route::default(), error: of_file }, Failure { route: route("proxyjump gw"), error: missing }];
-    let (error, notes) = verdict(&failures).unwrap();
+    let (error, notes) = decisive_error(&failures).unwrap();
     assert!(matches!(error, Error::Architecture { .. }), "{error}");
     assert_eq!(
         notes.iter().map(|note| note.code.as_str()).collect::<Vec<_>>(),

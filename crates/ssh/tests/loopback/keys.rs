@@ -10,7 +10,7 @@ use ssh::{Auth, Error, KeyFileReason, Keys, Secret, Target, Without};
 
 use crate::server::{Server, keygen};
 
-/// A real ssh-agent on a socket beside the server's files.
+/// A real ssh-agent on a socket next to the server's files.
 struct Agent {
     socket: PathBuf,
     child: Child,
@@ -98,16 +98,16 @@ async fn a_passphrase_is_asked_for_once_and_not_at_all_with_an_agent() {
         .status();
     assert!(rewritten.unwrap().success());
     for name in ["locked", "pem"] {
-        let mut asked = 0;
+        let mut prompts = 0;
         let mut say = |_: &Path, wrong: usize| {
-            asked += 1;
+            prompts += 1;
             Ok(Some(Secret::new(if wrong == 0 { "open barley" } else { "open sesame" }.into())))
         };
         for _ in 0..3 {
             let auth = Auth::Keys(keys.named(&server.path(name), &mut say).unwrap());
             server.connector().connect(&server.target("root", auth, None)).await.unwrap();
         }
-        assert_eq!(asked, 2, "{name}: one wrong answer and one right one");
+        assert_eq!(prompts, 2, "{name}: one wrong answer and one right one");
     }
 
     let agent = Agent::start(&server);
@@ -126,7 +126,7 @@ async fn a_passphrase_is_asked_for_once_and_not_at_all_with_an_agent() {
 
 #[tokio::test]
 async fn the_agents_keys_log_in_also_through_a_bastion() {
-    let (server, door) = (Server::start(), Server::start());
+    let (server, jump_server) = (Server::start(), Server::start());
     let agent = Agent::start(&server);
     for kind in ["ed25519", "rsa", "ecdsa"] {
         server.key(kind);
@@ -138,10 +138,10 @@ async fn the_agents_keys_log_in_also_through_a_bastion() {
             server.connector().connect(&server.target("root", auth, None)).await.unwrap();
         }
     }
-    fs::copy(server.path("authorized"), door.path("authorized")).unwrap();
+    fs::copy(server.path("authorized"), jump_server.path("authorized")).unwrap();
     // No key is configured, and the default key file does not exist.
     let usual = Auth::Keys(agent.keys().await.default_keys(&server.path("none"), &mut no_passphrase).unwrap());
-    let bastion = Target { host: "door".into(), ..door.target("root", usual.clone(), None) };
+    let bastion = Target { host: "door".into(), ..jump_server.target("root", usual.clone(), None) };
     let behind = Target { bastion: Some(Box::new(bastion)), ..server.target("root", usual, None) };
     server.connector().connect(&behind).await.unwrap();
 
@@ -184,7 +184,7 @@ impl CaServer {
 }
 
 #[tokio::test]
-async fn a_certificate_beside_the_key_logs_in() {
+async fn a_certificate_next_to_the_key_logs_in() {
     let site = CaServer::start();
     let (server, agent) = (&site.server, Agent::start(&site.server));
     for kind in ["ed25519", "ecdsa", "rsa"] {

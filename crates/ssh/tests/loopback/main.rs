@@ -92,7 +92,7 @@ async fn a_server_that_allows_one_algorithm_is_reachable(#[case] option: &str) {
 }
 
 #[tokio::test]
-async fn logins_that_cannot_work_say_why() {
+async fn a_failed_login_reports_its_cause() {
     let server = Server::start();
     let connector = server.connector();
     let connect = async |auth| connector.connect(&server.target("root", auth, None)).await.unwrap_err();
@@ -246,11 +246,11 @@ async fn shell_profile_output_is_skipped() {
 #[case::ends("echo go away; exit 3\n", "go away")]
 #[case::endless("yes talk\n", "talk")]
 #[tokio::test]
-async fn a_broken_shell_is_reported_with_its_output(#[case] bashrc: &str, #[case] said: &str) {
+async fn a_broken_shell_is_reported_with_its_output(#[case] bashrc: &str, #[case] expected: &str) {
     let server = Server::with("", Some(bashrc));
     let session = server.connector().connect(&server.root()).await.unwrap();
     let error = session.start_helper(&echo(), &server.bin()).await.err().unwrap();
-    assert!(matches!(&error, Error::Shell { output, .. } if output.contains(said)), "{error}");
+    assert!(matches!(&error, Error::Shell { output, .. } if output.contains(expected)), "{error}");
 }
 
 #[tokio::test]
@@ -372,8 +372,8 @@ async fn secrets_are_in_no_command_line() {
 async fn through_a_bastion() {
     let (bastion, server) = (Server::start(), Server::start());
     let connector = server.connector();
-    let door = Target { host: "door".into(), ..bastion.root() };
-    let behind = Target { bastion: Some(Box::new(door.clone())), ..server.root() };
+    let jump_host = Target { host: "door".into(), ..bastion.root() };
+    let behind = Target { bastion: Some(Box::new(jump_host.clone())), ..server.root() };
     let (one, two) = tokio::join!(connector.connect(&behind), connector.connect(&behind));
     let (one, _two) = (one.unwrap(), two.unwrap());
     // Uploads through a bastion are always compressed.
@@ -385,7 +385,7 @@ async fn through_a_bastion() {
     let closed = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap().local_addr().unwrap().port();
     let error = connector.connect(&Target { port: closed, ..behind.clone() }).await.unwrap_err();
     assert!(matches!(&error, Error::Bastion { bastion, .. } if bastion == "door") && error.is_absent(), "{error}");
-    let strange = Target { auth: password("wrong"), user: "ops".into(), ..door };
+    let strange = Target { auth: password("wrong"), user: "ops".into(), ..jump_host };
     let error = connector.connect(&Target { bastion: Some(Box::new(strange)), ..behind }).await.unwrap_err();
     assert!(
         matches!(&error, Error::Bastion { source, .. } if matches!(**source, Error::AuthRefused { .. })),
