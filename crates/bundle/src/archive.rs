@@ -57,9 +57,9 @@ pub(crate) fn entry(parts: &Parts, at: u64) -> io::Result<Option<Entry>> {
     if header.as_bytes().iter().all(|byte| *byte == 0) {
         return Ok(None);
     }
-    let said = header.cksum().ok();
+    let stored_checksum = header.cksum().ok();
     header.set_cksum();
-    if said != header.cksum().ok() {
+    if stored_checksum != header.cksum().ok() {
         return Err(io::ErrorKind::InvalidData.into());
     }
     let name = String::from_utf8_lossy(&header.path_bytes()).into_owned();

@@ -20,8 +20,8 @@ pub const MAX_ITEMS: usize = 100_000;
 /// The limit of blobs in the archive, and of the layers of all images together.
 const MAX_BLOBS: usize = 400_000;
 /// The limit of manifest bytes that are read. A manifest counts once per reference.
-const MAX_MANIFEST_BYTES: u64 = 512 << 20;
-const IN_URL: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
+const MAX_TOTAL_MANIFEST_BYTES: u64 = 512 << 20;
+const URL_ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'.').remove(b'-').remove(b'_');
 
 /// The file `signature.json`.
 #[derive(Serialize, Deserialize)]
@@ -102,18 +102,18 @@ impl Bundle {
             return Err(Note::new("bundle-other-signer").with("signer", signer));
         }
         let index = Manifest::read(&index)?;
-        let says = |key: &str| index.annotations.as_ref().and_then(|all| all.get(key)).map_or("", String::as_str);
+        let annotation = |key: &str| index.annotations.as_ref().and_then(|all| all.get(key)).map_or("", String::as_str);
         let mut bundle = Self {
-            name: says(oci::TITLE).chars().filter(|c| !c.is_control()).take(100).collect(),
-            created_s: says(oci::CREATED).parse().map_err(|_| Note::new("bundle-none"))?,
+            name: annotation(oci::TITLE).chars().filter(|c| !c.is_control()).take(100).collect(),
+            created_s: annotation(oci::CREATED).parse().map_err(|_| Note::new("bundle-none"))?,
             signer,
             catalogue: Catalogue::default(),
-            platforms: says(oci::PLATFORMS).split(' ').map(str::to_owned).collect(),
-            left_out: says(LEFT_OUT).split(' ').filter_map(Digest::from_hex).collect(),
+            platforms: annotation(oci::PLATFORMS).split(' ').map(str::to_owned).collect(),
+            left_out: annotation(LEFT_OUT).split(' ').filter_map(Digest::from_hex).collect(),
             parts,
             blobs,
         };
-        bundle.catalogue = bundle.catalogue_of(&index, &bundle.platforms)?;
+        bundle.catalogue = bundle.build_catalogue(&index, &bundle.platforms)?;
         bundle.catalogue.check()?;
         let is_there = |(digest, size): &(&Digest, &u64)| match bundle.blobs.get(*digest) {
             Some(entry) => entry.size == **size,
@@ -124,7 +124,7 @@ impl Bundle {
         Ok(bundle)
     }
 
-    fn catalogue_of(&self, index: &Manifest, platforms: &[String]) -> Result<Catalogue, Note> {
+    fn build_catalogue(&self, index: &Manifest, platforms: &[String]) -> Result<Catalogue, Note> {
         let (mut catalogue, mut layers, mut read) = (Catalogue::default(), 0, 0);
         for top in index.manifests.iter().flatten() {
             let blobs = if let Some(name) = top.says(oci::NAME) {
@@ -132,7 +132,7 @@ impl Bundle {
                     let bytes = self.manifest(manifest, oci::LONGEST)?;
                     read += manifest.size;
                     catalogue.sizes.insert(manifest.digest.clone(), manifest.size);
-                    if read > MAX_MANIFEST_BYTES { Err(too_large()) } else { Ok(bytes) }
+                    if read > MAX_TOTAL_MANIFEST_BYTES { Err(too_large()) } else { Ok(bytes) }
                 })?;
                 catalogue.images.insert(name.to_owned(), image);
                 blobs
@@ -147,7 +147,7 @@ impl Bundle {
             layers += blobs.len();
             catalogue.sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
             if layers > MAX_BLOBS
-                || read > MAX_MANIFEST_BYTES
+                || read > MAX_TOTAL_MANIFEST_BYTES
                 || catalogue.images.len() + catalogue.files.len() > MAX_ITEMS
             {
                 return Err(too_large());
@@ -279,7 +279,7 @@ fn samples(catalogue: &Catalogue) -> Vec<String> {
     let file = |kind: &str| {
         let of_kind = catalogue.files.iter().filter(|(path, digest)| path.starts_with(kind) && filled(digest));
         let (path, _) = of_kind.min_by_key(|(path, _)| !path.ends_with(".tgz") && !path.ends_with(".deb"))?;
-        Some(utf8_percent_encode(path, IN_URL).to_string())
+        Some(utf8_percent_encode(path, URL_ESCAPED).to_string())
     };
     image.chain([CHARTS, FILES, PACKAGES].into_iter().filter_map(file)).collect()
 }

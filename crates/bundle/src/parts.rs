@@ -25,7 +25,7 @@ impl Read for RangeReader<'_> {
         if wanted == 0 {
             return Ok(0);
         }
-        let (number, at, _) = self.parts.place(self.at);
+        let (number, at, _) = self.parts.locate(self.at);
         let count = File::open(self.parts.part(number))?.read_at(&mut buffer[..wanted], at)?;
         self.at += count as u64;
         if count == 0 { Err(io::ErrorKind::UnexpectedEof.into()) } else { Ok(count) }
@@ -54,7 +54,7 @@ impl Parts {
     }
 
     /// The part that contains an offset, the offset within it, and the bytes from there to its end.
-    fn place(&self, at: u64) -> (u64, u64, u64) {
+    fn locate(&self, at: u64) -> (u64, u64, u64) {
         let size = self.size.unwrap_or(u64::MAX);
         (at / size, at % size, size - at % size)
     }
@@ -78,12 +78,12 @@ impl Parts {
 
     /// The file that contains this offset, even if it is missing.
     pub fn file_of(&self, at: u64) -> PathBuf {
-        self.part(self.place(at).0)
+        self.part(self.locate(at).0)
     }
 
     pub fn write(&self, mut at: u64, mut bytes: &[u8]) -> io::Result<()> {
         while !bytes.is_empty() {
-            let (number, inside, room) = self.place(at);
+            let (number, inside, room) = self.locate(at);
             let (now, later) = bytes.split_at(usize::try_from(room).map_or(bytes.len(), |room| room.min(bytes.len())));
             File::options()
                 .write(true)
@@ -97,7 +97,7 @@ impl Parts {
     }
 
     pub fn truncate(&self, end: u64) -> io::Result<()> {
-        let (last, inside, _) = self.place(end);
+        let (last, inside, _) = self.locate(end);
         for (number, path) in (0..).zip(self.files()).collect::<Vec<_>>().into_iter().rev() {
             if number > last || (number == last && inside == 0) {
                 fs::remove_file(path)?;

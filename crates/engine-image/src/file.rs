@@ -14,8 +14,8 @@ use crate::signature::{self, Key};
 /// The magic number of zstd's first skippable frame type (RFC 8878).
 const SKIPPABLE_MAGIC: [u8; 4] = [0x50, 0x2a, 0x4d, 0x18];
 /// The header of the last frame. That frame has the digest of all preceding bytes, to detect truncation and corruption.
-const END: [u8; 8] = [0x51, 0x2a, 0x4d, 0x18, 32, 0, 0, 0];
-const CLOSING: usize = END.len() + 32;
+const TRAILER_HEADER: [u8; 8] = [0x51, 0x2a, 0x4d, 0x18, 32, 0, 0, 0];
+const TRAILER_BYTES: usize = TRAILER_HEADER.len() + 32;
 /// The size limit of the description, which contains a few unit files.
 const MAX_DESCRIPTION_BYTES: u32 = 1 << 20;
 
@@ -33,12 +33,12 @@ impl Sha256 {
         self.0.update(bytes);
     }
 
-    fn so_far(&self) -> Vec<u8> {
+    fn current_digest(&self) -> Vec<u8> {
         self.0.clone().finish().as_ref().to_vec()
     }
 
     pub fn hex(&self) -> String {
-        self.so_far().iter().map(|b| format!("{b:02x}")).collect()
+        self.current_digest().iter().map(|b| format!("{b:02x}")).collect()
     }
 }
 
@@ -95,18 +95,18 @@ pub fn open(path: &Path) -> Result<ImageFile, Error> {
     let bytes = std::fs::metadata(path).map_err(unreadable())?.len();
     let mut hash = Sha256::of(&[magic, length_bytes].concat());
     hash.update(&description);
-    let packed = bytes.saturating_sub(begun + (CLOSING + signature::LENGTH) as u64);
+    let packed = bytes.saturating_sub(begun + (TRAILER_BYTES + signature::FRAME_BYTES) as u64);
     io::copy(&mut (&mut file).take(packed), &mut hash).map_err(unreadable())?;
     let mut closing = Vec::new();
     file.read_to_end(&mut closing).map_err(unreadable())?;
-    let signed = closing.drain(..closing.len().saturating_sub(CLOSING)).collect::<Vec<_>>();
+    let signed = closing.drain(..closing.len().saturating_sub(TRAILER_BYTES)).collect::<Vec<_>>();
     // Images were not always signed.
     if signature::is_frame(&signed) {
-        let signer = signature::signer(&signed, &hash.so_far());
+        let signer = signature::signer(&signed, &hash.current_digest());
         image.signer = Some(signer.ok_or_else(|| refused("engines-file-damaged"))?);
     }
     hash.update(&signed);
-    if closing != closing_of(&hash) {
+    if closing != trailer(&hash) {
         return Err(refused("engines-file-damaged"));
     }
     hash.update(&closing);
@@ -142,15 +142,15 @@ pub fn end(path: &Path, key: &Key) -> io::Result<()> {
     let mut hash = Sha256::of(&[]);
     io::copy(&mut File::open(path)?, &mut hash)?;
     let mut file = File::options().append(true).open(path)?;
-    let signed = key.frame(&hash.so_far());
+    let signed = key.frame(&hash.current_digest());
     hash.update(&signed);
     file.write_all(&signed)?;
-    file.write_all(&closing_of(&hash))?;
+    file.write_all(&trailer(&hash))?;
     file.sync_all()
 }
 
-fn closing_of(before: &Sha256) -> Vec<u8> {
-    [&END[..], &before.so_far()].concat()
+fn trailer(before: &Sha256) -> Vec<u8> {
+    [&TRAILER_HEADER[..], &before.current_digest()].concat()
 }
 
 #[cfg(test)]
@@ -179,12 +179,12 @@ mod tests {
         begin(&mut File::create(&path).unwrap(), &image).and_then(|()| end(&path, &again)).unwrap();
         assert_eq!(open(&path).unwrap().image.signer, signer, "the key is kept");
         let mut closed = std::fs::read(&path).unwrap();
-        closed.truncate(closed.len() - CLOSING - signature::LENGTH);
-        let closing = closing_of(&Sha256::of(&closed));
+        closed.truncate(closed.len() - TRAILER_BYTES - signature::FRAME_BYTES);
+        let closing = trailer(&Sha256::of(&closed));
         std::fs::write(&path, [closed.clone(), closing].concat()).unwrap();
         assert_eq!(open(&path).unwrap().image.signer, None, "an unsigned image of an earlier release");
         let forged = [closed, key.frame(&[0; 32])].concat();
-        let closing = closing_of(&Sha256::of(&forged));
+        let closing = trailer(&Sha256::of(&forged));
         std::fs::write(&path, [forged, closing].concat()).unwrap();
         assert_eq!(code(&path), "engines-file-damaged", "signed for something else");
         write(&image);
@@ -192,7 +192,7 @@ mod tests {
         assert_eq!(code(&path), "engines-file-damaged", "cut off");
         write(&image);
         let mut bytes = std::fs::read(&path).unwrap();
-        let place = bytes.len() - CLOSING - 3;
+        let place = bytes.len() - TRAILER_BYTES - 3;
         bytes[place] ^= 1;
         std::fs::write(&path, bytes).unwrap();
         assert!(code(&path).starts_with("engines-"), "changed");

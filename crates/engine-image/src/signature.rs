@@ -12,9 +12,9 @@ use wire::Note;
 use crate::Error;
 
 /// A frame that zstd skips, with the public key and the signature.
-const FRAME: [u8; 8] = [0x52, 0x2a, 0x4d, 0x18, 96, 0, 0, 0];
-const PUBLIC: usize = 32;
-pub(crate) const LENGTH: usize = FRAME.len() + 96;
+const FRAME_HEADER: [u8; 8] = [0x52, 0x2a, 0x4d, 0x18, 96, 0, 0, 0];
+const PUBLIC_KEY_BYTES: usize = 32;
+pub(crate) const FRAME_BYTES: usize = FRAME_HEADER.len() + 96;
 
 /// The key that signs images.
 pub struct Key(Ed25519KeyPair);
@@ -43,17 +43,17 @@ impl Key {
 
     /// The signature frame for a file whose preceding bytes have this digest.
     pub(crate) fn frame(&self, digest: &[u8]) -> Vec<u8> {
-        [&FRAME[..], self.0.public_key().as_ref(), self.0.sign(digest).as_ref()].concat()
+        [&FRAME_HEADER[..], self.0.public_key().as_ref(), self.0.sign(digest).as_ref()].concat()
     }
 }
 
 /// Whether these bytes are the frame of a signature.
 pub(crate) fn is_frame(bytes: &[u8]) -> bool {
-    bytes.len() == LENGTH && bytes.starts_with(&FRAME)
+    bytes.len() == FRAME_BYTES && bytes.starts_with(&FRAME_HEADER)
 }
 
 /// The signer's public key, as written in cluster files. `None` if the signature does not match the digest.
 pub(crate) fn signer(frame: &[u8], digest: &[u8]) -> Option<String> {
-    let (public, signature) = frame.get(FRAME.len()..)?.split_at_checked(PUBLIC)?;
+    let (public, signature) = frame.get(FRAME_HEADER.len()..)?.split_at_checked(PUBLIC_KEY_BYTES)?;
     UnparsedPublicKey::new(&ED25519, public).verify(digest, signature).ok().map(|()| STANDARD.encode(public))
 }

@@ -31,7 +31,7 @@ pub fn no_chart() -> io::Error {
 }
 
 /// `None` if the path could lead out of its directory.
-fn confined(path: &Path) -> Option<PathBuf> {
+fn safe_relative_path(path: &Path) -> Option<PathBuf> {
     let parts = path.components().filter(|part| *part != Component::CurDir);
     parts.map(|part| matches!(part, Component::Normal(_)).then_some(part)).collect()
 }
@@ -47,7 +47,7 @@ impl ChartFiles {
                 return Err(io::ErrorKind::FileTooLarge.into());
             }
             if let Some(path) =
-                confined(&entry.path().map_err(damaged)?).filter(|_| entry.header().entry_type().is_file())
+                safe_relative_path(&entry.path().map_err(damaged)?).filter(|_| entry.header().entry_type().is_file())
             {
                 entry.read_to_end(files.entry(path).or_default()).map_err(damaged)?;
             }
@@ -116,7 +116,7 @@ pub(crate) mod tests {
     #[test]
     fn no_entry_leaves_the_directory() {
         for (path, expected) in [("./a/b", Some("a/b")), ("a/../../b", None), ("/etc/passwd", None)] {
-            assert_eq!(confined(Path::new(path)), expected.map(PathBuf::from));
+            assert_eq!(safe_relative_path(Path::new(path)), expected.map(PathBuf::from));
         }
     }
 

@@ -8,12 +8,12 @@ use serde_json::Value;
 use crate::values::flatten;
 
 /// Shorter values, such as a replica count, also match line numbers and ordinary words.
-const SHORTEST_SECRET: usize = 4;
-const HARMLESS: [&str; 4] = ["true", "false", "null", "none"];
+const MIN_SECRET_LENGTH: usize = 4;
+const NEVER_SECRET: [&str; 4] = ["true", "false", "null", "none"];
 /// A template that does not quote a value passes it to the YAML parser, which reports it without these characters.
 const YAML_INDICATORS: [char; 9] = ['*', '&', '!', '{', '}', '[', ']', '"', '\''];
 /// The start of a long error names the template or the object, and its end names the cause.
-const KEPT_AT_EACH_END: usize = 500;
+const EXCERPT_LENGTH: usize = 500;
 /// Quorate has no such flag.
 const HELM_ADVICE: &str = "Use --debug flag";
 
@@ -56,7 +56,7 @@ impl Secrets {
 
     fn add_form(&mut self, form: &str) {
         let form = form.trim();
-        if form.len() >= SHORTEST_SECRET && !HARMLESS.iter().any(|word| form.eq_ignore_ascii_case(word)) {
+        if form.len() >= MIN_SECRET_LENGTH && !NEVER_SECRET.iter().any(|word| form.eq_ignore_ascii_case(word)) {
             self.0.add(form);
         }
     }
@@ -69,10 +69,10 @@ impl Secrets {
         let text = self.0.redact(&lines.join("\n"));
         let words = text.split(|c: char| c.is_whitespace() || c.is_control()).filter(|word| !word.is_empty());
         let line: Vec<char> = words.collect::<Vec<_>>().join(" ").chars().collect();
-        if line.len() <= 2 * KEPT_AT_EACH_END {
+        if line.len() <= 2 * EXCERPT_LENGTH {
             return line.iter().collect();
         }
-        line[..KEPT_AT_EACH_END].iter().chain(&['…']).chain(&line[line.len() - KEPT_AT_EACH_END..]).collect()
+        line[..EXCERPT_LENGTH].iter().chain(&['…']).chain(&line[line.len() - EXCERPT_LENGTH..]).collect()
     }
 }
 

@@ -29,12 +29,13 @@ const USER_ID: u8 = 13;
 /// The signer string of this key, as used in cluster files.
 pub fn of(key: &Ed25519KeyPair) -> String {
     let public = key.public_key().as_ref();
-    STANDARD.encode([public, key.sign(&hash(public, USER_CERTIFICATION, &certified(public))).as_ref()].concat())
+    STANDARD
+        .encode([public, key.sign(&hash(public, USER_CERTIFICATION, &certification_data(public))).as_ref()].concat())
 }
 
 /// Whether `text` is a well-formed signer string.
 pub fn is_signer(text: &str) -> bool {
-    parts(text).is_some()
+    parse_signer(text).is_some()
 }
 
 /// Signs a bundle's index.
@@ -44,9 +45,11 @@ pub fn sign_index(key: &Ed25519KeyPair, index: &[u8]) -> String {
 
 /// Whether this signer has signed this index.
 pub fn has_signed(signer: &str, index: &[u8], signature: &str) -> bool {
-    let Some(((public, own), signature)) = parts(signer).zip(STANDARD.decode(signature).ok()) else { return false };
+    let Some(((public, own), signature)) = parse_signer(signer).zip(STANDARD.decode(signature).ok()) else {
+        return false;
+    };
     let key = UnparsedPublicKey::new(&ED25519, &public);
-    key.verify(&hash(&public, USER_CERTIFICATION, &certified(&public)), &own).is_ok()
+    key.verify(&hash(&public, USER_CERTIFICATION, &certification_data(&public)), &own).is_ok()
         && key.verify(&index_message(index), &signature).is_ok()
 }
 
@@ -57,8 +60,9 @@ fn index_message(index: &[u8]) -> Vec<u8> {
 
 /// The signer's key for apt.
 pub fn keyring(signer: &str) -> Option<String> {
-    let (public, own) = parts(signer)?;
-    let own = signature(&public, USER_CERTIFICATION, &hash(&public, USER_CERTIFICATION, &certified(&public)), &own);
+    let (public, own) = parse_signer(signer)?;
+    let own =
+        signature(&public, USER_CERTIFICATION, &hash(&public, USER_CERTIFICATION, &certification_data(&public)), &own);
     Some(armour("PUBLIC KEY BLOCK", &[packet(PUBLIC_KEY, &key_body(&public)), packet(USER_ID, USER), own].concat()))
 }
 
@@ -70,7 +74,7 @@ pub fn in_release(key: &Ed25519KeyPair, release: &str) -> String {
     format!("-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA256\n\n{text}\n{signed}")
 }
 
-fn parts(signer: &str) -> Option<(Vec<u8>, Vec<u8>)> {
+fn parse_signer(signer: &str) -> Option<(Vec<u8>, Vec<u8>)> {
     let mut public = STANDARD.decode(signer).ok().filter(|bytes| bytes.len() == 96)?;
     let own = public.split_off(32);
     Some((public, own))
@@ -84,7 +88,7 @@ fn hashed_key(public: &[u8]) -> Vec<u8> {
     [&[0x99][..], &length_prefixed(&key_body(public))].concat()
 }
 
-fn certified(public: &[u8]) -> Vec<u8> {
+fn certification_data(public: &[u8]) -> Vec<u8> {
     [&hashed_key(public)[..], &[0xb4, 0, 0], &length_prefixed(USER)].concat()
 }
 
@@ -94,21 +98,21 @@ fn fingerprint(public: &[u8]) -> Vec<u8> {
 
 /// The hashed part of a signature packet: its creation time, the issuer's fingerprint and, in a self-signature, the key
 /// flags (certify and sign).
-fn head(public: &[u8], kind: u8) -> Vec<u8> {
+fn hashed_header(public: &[u8], kind: u8) -> Vec<u8> {
     let flags: &[u8] = if kind == USER_CERTIFICATION { &[2, 27, 3] } else { &[] };
-    let said = [&[5, 2][..], &CREATION_TIME.to_be_bytes(), &[22, 33, 4], &fingerprint(public), flags].concat();
-    [&[4, kind, EDDSA, WITH_SHA256][..], &length_prefixed(&said)].concat()
+    let subpackets = [&[5, 2][..], &CREATION_TIME.to_be_bytes(), &[22, 33, 4], &fingerprint(public), flags].concat();
+    [&[4, kind, EDDSA, WITH_SHA256][..], &length_prefixed(&subpackets)].concat()
 }
 
 fn hash(public: &[u8], kind: u8, data: &[u8]) -> Vec<u8> {
-    let head = head(public, kind);
+    let head = hashed_header(public, kind);
     digest(&SHA256, &[data, &head, &[4, 0xff, 0, 0], &length(head.len())].concat()).as_ref().to_vec()
 }
 
 fn signature(public: &[u8], kind: u8, hash: &[u8], signed: &[u8]) -> Vec<u8> {
     let issuer = [&[9, 16], &fingerprint(public)[12..]].concat();
     let numbers: Vec<u8> = signed.chunks(32).flat_map(mpi).collect();
-    packet(SIGNATURE, &[&head(public, kind), &length_prefixed(&issuer), &hash[..2], &numbers].concat())
+    packet(SIGNATURE, &[&hashed_header(public, kind), &length_prefixed(&issuer), &hash[..2], &numbers].concat())
 }
 
 fn length(count: usize) -> [u8; 2] {
@@ -151,7 +155,7 @@ mod tests {
         let signature = sign_index(&key, b"{}");
         assert!(has_signed(&of(&key), b"{}", &signature));
         assert!(!has_signed(&of(&key), b"{ }", &signature) && !has_signed(&of(&other), b"{}", &signature));
-        let mixed = [parts(&of(&key)).unwrap().0, parts(&of(&other)).unwrap().1].concat();
+        let mixed = [parse_signer(&of(&key)).unwrap().0, parse_signer(&of(&other)).unwrap().1].concat();
         assert!(!has_signed(&STANDARD.encode(mixed), b"{}", &signature), "apt would refuse that key");
         assert!(!has_signed("", b"{}", &signature) && keyring("abc").is_none());
     }

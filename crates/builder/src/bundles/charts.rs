@@ -29,7 +29,7 @@ const MAX_CHART_BYTES: u64 = 100 << 20;
 /// A chart's entry in a repository index: its Chart.yaml and its URLs.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Listed {
+pub struct IndexEntry {
     name: String,
     version: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -66,7 +66,7 @@ struct CatalogueFields {
 #[serde(rename_all = "camelCase", default)]
 struct Index {
     api_version: String,
-    entries: BTreeMap<String, Vec<Listed>>,
+    entries: BTreeMap<String, Vec<IndexEntry>>,
 }
 
 fn no_chart(error: impl ToString) -> Note {
@@ -81,7 +81,7 @@ fn yaml<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, Note> {
 }
 
 /// Reads a packed chart's Chart.yaml. The whole archive is read, so that an oversized chart fails here, not on a host.
-fn read_metadata(packed: &[u8]) -> Result<Listed, Note> {
+fn read_metadata(packed: &[u8]) -> Result<IndexEntry, Note> {
     let mut unpacked = MultiGzDecoder::new(packed).take(MAX_CHART_BYTES);
     let mut read = || -> std::io::Result<Option<Vec<u8>>> {
         let mut found = None;
@@ -103,7 +103,7 @@ fn read_metadata(packed: &[u8]) -> Result<Listed, Note> {
     }
     let text = found.map_err(no_chart)?.ok_or_else(|| no_chart("Chart.yaml"))?;
     let CatalogueFields { keywords, annotations } = yaml(&text).unwrap_or_default();
-    Ok(Listed { keywords, annotations, urls: vec![], digest: None, ..yaml(&text)? })
+    Ok(IndexEntry { keywords, annotations, urls: vec![], digest: None, ..yaml(&text)? })
 }
 
 fn fetch(into: &Collector<'_>, client: &Client<'_>, url: &Url, digest: Option<&Digest>) -> Result<Vec<u8>, Note> {
@@ -158,7 +158,7 @@ fn from_registry(into: &mut Collector<'_>, name: &str) -> Result<Vec<u8>, Note> 
     })
 }
 
-pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> Result<Listed, Note> {
+pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> Result<IndexEntry, Note> {
     let packed = match (from.strip_prefix("oci://"), name, version) {
         (Some(place), name, version)
             if version.is_some() || place.rsplit('/').next().is_some_and(|last| last.contains(':')) =>
@@ -192,22 +192,22 @@ pub fn add(into: &mut Collector<'_>, Chart { from, name, version }: &Chart) -> R
             Note::new("bundle-name-refused").with("name", format!("{} {}", listed.name, listed.version).escape_debug())
         );
     }
-    let (blob, file) = (into.bytes(&packed)?, format!("{}-{}.tgz", listed.name, listed.version));
-    let config = Descriptor::new(CONFIG, into.bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
-    let manifest = into.carry(&Manifest::of(config, vec![Descriptor::new(CONTENT, blob.clone())]).bytes())?;
-    into.name_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST, manifest))?;
-    into.name_file(format!("{CHARTS}{file}"), blob.clone())?;
-    Ok(Listed { urls: vec![file], digest: Some(blob.0.hex().to_owned()), ..listed })
+    let (blob, file) = (into.add_bytes(&packed)?, format!("{}-{}.tgz", listed.name, listed.version));
+    let config = Descriptor::new(CONFIG, into.add_bytes(&serde_json::to_vec(&listed).unwrap_or_default())?);
+    let manifest = into.store_blob(&Manifest::of(config, vec![Descriptor::new(CONTENT, blob.clone())]).bytes())?;
+    into.register_image(format!("{repository}:{tag}"), Descriptor::new(oci::MANIFEST, manifest))?;
+    into.register_file(format!("{CHARTS}{file}"), blob.clone())?;
+    Ok(IndexEntry { urls: vec![file], digest: Some(blob.0.hex().to_owned()), ..listed })
 }
 
 /// Writes `index.yaml` as JSON, which is valid YAML, and which Helm parses faster.
-pub fn index(into: &mut Collector<'_>, charts: Vec<Listed>) -> Result<(), Note> {
+pub fn index(into: &mut Collector<'_>, charts: Vec<IndexEntry>) -> Result<(), Note> {
     let mut index = Index { api_version: "v1".to_owned(), entries: BTreeMap::new() };
     for chart in charts {
         let versions = index.entries.entry(chart.name.clone()).or_default();
         versions.retain(|other| other.version != chart.version);
         versions.push(chart);
     }
-    let blob = into.bytes(&serde_json::to_vec_pretty(&index).unwrap_or_default())?;
-    into.name_file(format!("{CHARTS}index.yaml"), blob)
+    let blob = into.add_bytes(&serde_json::to_vec_pretty(&index).unwrap_or_default())?;
+    into.register_file(format!("{CHARTS}index.yaml"), blob)
 }

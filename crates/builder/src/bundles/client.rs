@@ -12,13 +12,13 @@ use ureq::http::{Method, Response};
 use url::{Origin, Url};
 use wire::Note;
 
-use crate::bundles::download::{RESPONSE_TIMEOUT, failed};
+use crate::bundles::download::{RESPONSE_TIMEOUT, download_error};
 
 /// How long a request is retried if the server sends `Retry-After`, and if it does not.
-const REQUESTED_RETRY: Duration = Duration::from_secs(300);
-const DEFAULT_RETRY: Duration = Duration::from_secs(30);
+const RETRY_AFTER_TIMEOUT: Duration = Duration::from_secs(300);
+const RETRY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Longer pauses are announced.
-const SHORT_PAUSE: Duration = Duration::from_secs(5);
+const MAX_SILENT_PAUSE: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
 pub struct Client<'o> {
@@ -59,13 +59,13 @@ impl<'o> Client<'o> {
             let response = self.downloader.request(method, url.clone(), headers, self.login.clone());
             let response = response.map_err(|error| match TlsFailure::of(&error) {
                 Some(tls) => Note::new("bundle-download-tls").with("error", &tls.0).with("cause", tls.cause()),
-                None => failed(&error),
+                None => download_error(&error),
             })?;
             let (status, requested) = (response.status().as_u16(), retry_after(response.headers()));
             if !is_transient(status) {
                 return Ok(response);
             }
-            let pause = backoff.next_pause(requested.map_or(DEFAULT_RETRY, |_| REQUESTED_RETRY), requested);
+            let pause = backoff.next_pause(requested.map_or(RETRY_TIMEOUT, |_| RETRY_AFTER_TIMEOUT), requested);
             let Some(pause) = pause.filter(|_| !self.exhausted.borrow().contains(&url.origin())) else {
                 self.exhausted.borrow_mut().insert(url.origin());
                 let minutes = requested.map_or("unknown".to_owned(), |delay| delay.as_secs().div_ceil(60).to_string());
@@ -74,7 +74,7 @@ impl<'o> Client<'o> {
                     _ => Note::new("bundle-download-status").with("status", status),
                 });
             };
-            if pause > SHORT_PAUSE {
+            if pause > MAX_SILENT_PAUSE {
                 let note = Note::new("bundle-retrying").with("server", &server).with("status", status);
                 (self.warn)(note.with("seconds", pause.as_secs()));
             }

@@ -25,7 +25,7 @@ impl Recipe {
             let locate = |path: &PathBuf| if path.starts_with("~") { path.clone() } else { directory.join(path) };
             self.engines = paths.iter().map(|path| locate(path).display().to_string()).collect();
         }
-        if takes_packages(cluster) {
+        if uses_package_repository(cluster) {
             let names = &mut self.packages.get_or_insert_default().names;
             *names =
                 packages(cluster).into_iter().chain(names.drain(..)).collect::<BTreeSet<_>>().into_iter().collect();
@@ -66,7 +66,7 @@ pub(super) fn mirror(source: Option<&str>) -> Option<String> {
 }
 
 /// Whether the hosts use the pair as a package repository.
-pub(super) fn takes_packages(cluster: &Cluster) -> bool {
+pub(super) fn uses_package_repository(cluster: &Cluster) -> bool {
     cluster.bootstrap.as_ref().is_none_or(|pair| pair.packages)
 }
 

@@ -17,14 +17,14 @@ use crate::bundles::mirror::Mirror;
 use crate::bundles::options::CreateOptions;
 use crate::bundles::reference::Reference;
 use crate::bundles::registry::Repository;
-use crate::bundles::unwritable;
+use crate::bundles::write_error;
 use crate::bundles::writer::Writer;
 
 /// A blob's digest and size.
 pub type Blob = (Digest, u64);
 
 pub struct Collector<'o> {
-    pub order: &'o CreateOptions<'o>,
+    pub options: &'o CreateOptions<'o>,
     pub client: Client<'o>,
     /// By registry.
     pub mirrors: BTreeMap<String, Mirror>,
@@ -33,15 +33,15 @@ pub struct Collector<'o> {
     pub platforms: Vec<String>,
     pub writer: Writer,
     /// Whether a local file may be known already, so that it is hashed before it is copied.
-    pub may_know: bool,
-    pub carried: BTreeSet<Digest>,
+    pub hashes_before_copy: bool,
+    pub stored: BTreeSet<Digest>,
     pub left_out: BTreeSet<Digest>,
     /// By their names at the pair.
     pub images: BTreeMap<String, Descriptor>,
     pub files: BTreeMap<String, Blob>,
 }
 
-fn differs(expected: &Digest, found: &Digest) -> Note {
+fn digest_mismatch(expected: &Digest, found: &Digest) -> Note {
     Note::new("bundle-digest").with("expected", expected).with("found", found)
 }
 
@@ -49,7 +49,7 @@ impl Collector<'_> {
     /// Resolves a path in the recipe.
     pub fn resolve_path(&self, path: impl AsRef<Path>) -> PathBuf {
         let path = path.as_ref();
-        path.strip_prefix("~").map_or_else(|_| self.order.directory.join(path), |rest| self.order.home.join(rest))
+        path.strip_prefix("~").map_or_else(|_| self.options.directory.join(path), |rest| self.options.home.join(rest))
     }
 
     /// Runs `pull` against the registry's mirror, if it has one, and against the registry if that fails.
@@ -58,72 +58,73 @@ impl Collector<'_> {
         image: &Reference,
         pull: impl Fn(&mut Self, &mut Repository<'_>) -> Result<T, Note>,
     ) -> Result<T, Note> {
-        let (order, client) = (self.order, self.client.clone());
-        let open = |image: &Reference, plain| Repository::new(&client, image, plain, order.logins);
+        let (options, client) = (self.options, self.client.clone());
+        let open = |image: &Reference, plain| Repository::new(&client, image, plain, options.logins);
         if let Some(mirror) = self.mirrors.get(&image.registry) {
             let (copy, plain) = (mirror.locate(image), mirror.is_plain_http());
-            match pull(self, &mut open(&copy, plain).mirroring(&image.registry)) {
+            match pull(self, &mut open(&copy, plain).with_upstream(&image.registry)) {
                 Err(why) if !crate::bundles::is_fatal(&why) => {
                     let note = Note::new("bundle-mirror-failed").with("mirror", copy.registry);
-                    (order.warns)(note.with("registry", &image.registry).with_note("why", &why));
+                    (options.warns)(note.with("registry", &image.registry).with_note("why", &why));
                 }
                 result => return result,
             }
         }
-        pull(self, &mut open(image, order.recipe.plain_http.contains(&image.registry)))
+        pull(self, &mut open(image, options.recipe.plain_http.contains(&image.registry)))
     }
 
     /// Includes a blob that need not be fetched, because the previous bundle or this one already has it.
-    pub fn known(&mut self, digest: &Digest) -> Option<Blob> {
-        let before = self.order.former.and_then(|former| former.catalogue.sizes.get(digest)).copied();
+    pub fn reuse_blob(&mut self, digest: &Digest) -> Option<Blob> {
+        let before = self.options.former.and_then(|former| former.catalogue.sizes.get(digest)).copied();
         let size = before.or_else(|| self.writer.size(digest))?;
-        if before.is_some() { &mut self.left_out } else { &mut self.carried }.insert(digest.clone());
+        if before.is_some() { &mut self.left_out } else { &mut self.stored }.insert(digest.clone());
         Some((digest.clone(), size))
     }
 
     /// Stores a blob even if the previous bundle has it, as for manifests.
-    pub fn carry(&mut self, bytes: &[u8]) -> Result<Blob, Note> {
+    pub fn store_blob(&mut self, bytes: &[u8]) -> Result<Blob, Note> {
         let blob = (hash::of(bytes), bytes.len() as u64);
         if self.writer.size(&blob.0).is_none() {
-            self.writer.add(&mut &*bytes)?.map_err(unwritable)?;
+            self.writer.add(&mut &*bytes)?.map_err(write_error)?;
         }
-        self.carried.insert(blob.0.clone());
+        self.stored.insert(blob.0.clone());
         Ok(blob)
     }
 
-    pub fn bytes(&mut self, bytes: &[u8]) -> Result<Blob, Note> {
-        self.known(&hash::of(bytes)).map_or_else(|| self.carry(bytes), Ok)
+    pub fn add_bytes(&mut self, bytes: &[u8]) -> Result<Blob, Note> {
+        self.reuse_blob(&hash::of(bytes)).map_or_else(|| self.store_blob(bytes), Ok)
     }
 
     /// `path` is only for error messages.
-    pub fn stream(&mut self, from: &mut dyn Read, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
+    pub fn add_stream(&mut self, from: &mut dyn Read, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
         let blob = self.writer.add(from)?.map_err(unreadable(path))?;
         match expected {
-            Some(expected) if *expected != blob.0 => Err(differs(expected, &blob.0)),
-            _ => Ok(self.known(&blob.0).unwrap_or(blob)),
+            Some(expected) if *expected != blob.0 => Err(digest_mismatch(expected, &blob.0)),
+            _ => Ok(self.reuse_blob(&blob.0).unwrap_or(blob)),
         }
     }
 
-    pub fn local(&mut self, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
+    pub fn add_file(&mut self, path: &Path, expected: Option<&Digest>) -> Result<Blob, Note> {
         let open = || File::open(path).map_err(unreadable(path));
-        if self.may_know {
+        if self.hashes_before_copy {
             let (found, _) = hash::digest_reader(&mut open()?).map_err(unreadable(path))?;
-            if let Some(blob) = expected.is_none_or(|expected| *expected == found).then(|| self.known(&found)).flatten()
+            if let Some(blob) =
+                expected.is_none_or(|expected| *expected == found).then(|| self.reuse_blob(&found)).flatten()
             {
                 return Ok(blob);
             }
         }
-        self.stream(&mut open()?, path, expected)
+        self.add_stream(&mut open()?, path, expected)
     }
 
-    pub fn download(&mut self, request: Request<'_>, expected: Option<&Digest>, most: u64) -> Result<Blob, Note> {
-        if let Some(blob) = expected.and_then(|digest| self.known(digest)) {
+    pub fn download(&mut self, request: Request<'_>, expected: Option<&Digest>, max_bytes: u64) -> Result<Blob, Note> {
+        if let Some(blob) = expected.and_then(|digest| self.reuse_blob(digest)) {
             return Ok(blob);
         }
         let spool = self.work.join(expected.map_or("download", Digest::hex));
-        download::to_file(request, &spool, expected.is_some(), most)?;
+        download::to_file(request, &spool, expected.is_some(), max_bytes)?;
         let taken =
-            File::open(&spool).map_err(unwritable).and_then(|mut file| self.stream(&mut file, &spool, expected));
+            File::open(&spool).map_err(write_error).and_then(|mut file| self.add_stream(&mut file, &spool, expected));
         if !taken.as_ref().is_err_and(crate::bundles::is_fatal) {
             let _ = fs::remove_file(&spool);
         }
@@ -131,16 +132,16 @@ impl Collector<'_> {
     }
 
     /// Downloads a small file into memory.
-    pub fn fetch(&self, request: Request<'_>, expected: Option<&Digest>, most: u64) -> Result<Vec<u8>, Note> {
+    pub fn fetch(&self, request: Request<'_>, expected: Option<&Digest>, max_bytes: u64) -> Result<Vec<u8>, Note> {
         let spool = self.work.join("download");
         let _ = fs::remove_file(&spool);
         // Resuming is safe only if a digest verifies the result.
-        download::to_file(request, &spool, expected.is_some(), most)?;
-        let bytes = fs::read(&spool).and_then(|bytes| fs::remove_file(&spool).map(|()| bytes)).map_err(unwritable)?;
-        checked(bytes, expected)
+        download::to_file(request, &spool, expected.is_some(), max_bytes)?;
+        let bytes = fs::read(&spool).and_then(|bytes| fs::remove_file(&spool).map(|()| bytes)).map_err(write_error)?;
+        verify_digest(bytes, expected)
     }
 
-    pub fn name_image(&mut self, name: String, manifest: Descriptor) -> Result<(), Note> {
+    pub fn register_image(&mut self, name: String, manifest: Descriptor) -> Result<(), Note> {
         if self.images.get(&name).is_some_and(|other| other.digest != manifest.digest) {
             return Err(Note::new("bundle-twice").with("name", name));
         }
@@ -159,7 +160,7 @@ impl Collector<'_> {
         if has_inside || lies_in_file { Err(Note::new("bundle-twice").with("name", path)) } else { Ok(()) }
     }
 
-    pub fn name_file(&mut self, path: String, blob: Blob) -> Result<(), Note> {
+    pub fn register_file(&mut self, path: String, blob: Blob) -> Result<(), Note> {
         self.check_path(&path)?;
         if self.files.get(&path).is_some_and(|other| *other != blob) {
             return Err(Note::new("bundle-twice").with("name", path));
@@ -174,7 +175,7 @@ impl Collector<'_> {
     }
 }
 
-pub fn checked(bytes: Vec<u8>, expected: Option<&Digest>) -> Result<Vec<u8>, Note> {
+pub fn verify_digest(bytes: Vec<u8>, expected: Option<&Digest>) -> Result<Vec<u8>, Note> {
     let found = hash::of(&bytes);
-    expected.filter(|expected| **expected != found).map_or(Ok(bytes), |expected| Err(differs(expected, &found)))
+    expected.filter(|expected| **expected != found).map_or(Ok(bytes), |expected| Err(digest_mismatch(expected, &found)))
 }

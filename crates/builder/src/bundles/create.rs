@@ -21,7 +21,7 @@ use crate::bundles::packages::{self, Apt, Stanza};
 use crate::bundles::recipe::{Packages, PlatformSources};
 use crate::bundles::release::{self, Platform};
 use crate::bundles::writer::Writer;
-use crate::bundles::{charts, cluster, files, images, is_fatal, kubernetes, platforms, unwritable, upstream};
+use crate::bundles::{charts, cluster, files, images, is_fatal, kubernetes, platforms, upstream, write_error};
 
 /// The errors of the items that could not be fetched.
 #[derive(Default)]
@@ -42,30 +42,30 @@ impl ItemErrors {
 
 /// # Errors
 /// All errors of the run. No bundle is created then.
-pub fn create(order: &CreateOptions<'_>) -> Result<Bundle, Vec<Note>> {
+pub fn create(options: &CreateOptions<'_>) -> Result<Bundle, Vec<Note>> {
     let mut failed = ItemErrors::default();
-    match make(order, &mut failed) {
+    match build(options, &mut failed) {
         Ok(bundle) => Ok(bundle),
         Err(last) => Err(failed.0.into_iter().chain([last]).collect()),
     }
 }
 
-fn make(order: &CreateOptions<'_>, failed: &mut ItemErrors) -> Result<Bundle, Note> {
-    if let Some(key) = order.recipe.key_that_needs_linux().filter(|_| !cfg!(target_os = "linux")) {
+fn build(options: &CreateOptions<'_>, failed: &mut ItemErrors) -> Result<Bundle, Note> {
+    if let Some(key) = options.recipe.key_that_needs_linux().filter(|_| !cfg!(target_os = "linux")) {
         return Err(Note::new("bundle-needs-linux").with("key", key));
     }
-    platforms::check(&order.recipe.platforms)?;
-    platforms::check(&order.recipe.platform.helm_for)?;
-    if order.recipe.platform != PlatformSources::default() && order.cluster.and_then(Platform::of).is_none() {
-        (order.warns)(Note::new("bundle-platform-unused"));
+    platforms::check(&options.recipe.platforms)?;
+    platforms::check(&options.recipe.platform.helm_for)?;
+    if options.recipe.platform != PlatformSources::default() && options.cluster.and_then(Platform::of).is_none() {
+        (options.warns)(Note::new("bundle-platform-unused"));
     }
-    let mirrors = Mirror::parse_all(&order.recipe.registry_mirrors)?;
-    let output = order.output;
+    let mirrors = Mirror::parse_all(&options.recipe.registry_mirrors)?;
+    let output = options.output;
     let folder = output.parent().filter(|folder| !folder.as_os_str().is_empty());
     if output.as_os_str().as_encoded_bytes().ends_with(b"/") || folder.is_some_and(|folder| !folder.is_dir()) {
         return Err(Note::new(code::BUNDLE_NO_PLACE).with("path", output.display()));
     }
-    if order.former.is_some_and(|former| former.signer != signer::of(order.key.pair())) {
+    if options.former.is_some_and(|former| former.signer != signer::of(options.key.pair())) {
         return Err(Note::new(code::BUNDLE_FORMER_SIGNER));
     }
     let name = output.file_name().filter(|_| Parts::find(output).is_err() && !output.exists());
@@ -74,62 +74,62 @@ fn make(order: &CreateOptions<'_>, failed: &mut ItemErrors) -> Result<Bundle, No
     let busy = || Note::new("bundle-busy").with("path", output.display());
     let lock =
         fs::create_dir(&work).or_else(|e| if work.is_dir() { Ok(()) } else { Err(e) }).and_then(|()| File::open(&work));
-    let lock = lock.map_err(unwritable)?;
+    let lock = lock.map_err(write_error)?;
     lock.try_lock().map_err(|_| busy())?;
-    let mut into = collector(order, &work, mirrors)?;
+    let mut into = collector(options, &work, mirrors)?;
     collect(&mut into, failed)?;
     if !failed.0.is_empty() {
         return Err(Note::new("bundle-incomplete").with("count", failed.0.len()).with("work", work.display()));
     }
-    seal(into)?.rename(output).map_err(unwritable)?;
+    write_index(into)?.rename(output).map_err(write_error)?;
     let _ = fs::remove_dir_all(&work);
     Bundle::open(output, None)
 }
 
 fn collector<'o>(
-    order: &'o CreateOptions<'o>,
+    options: &'o CreateOptions<'o>,
     work: &Path,
     mirrors: BTreeMap<String, Mirror>,
 ) -> Result<Collector<'o>, Note> {
     // Parts of another size are of no use.
-    let name = format!("parts-{}", order.part_size.unwrap_or(0));
+    let name = format!("parts-{}", options.part_size.unwrap_or(0));
     let other = |path: &PathBuf| {
         path.file_stem().is_some_and(|stem| *stem != *name && stem.as_encoded_bytes().starts_with(b"parts-"))
     };
-    let mut others = fs::read_dir(work).map_err(unwritable)?.flatten().map(|entry| entry.path()).filter(other);
-    others.try_for_each(fs::remove_file).map_err(unwritable)?;
-    let writer = Writer::resume(Parts::new(&work.join(&name), order.part_size)).map_err(unwritable)?;
+    let mut others = fs::read_dir(work).map_err(write_error)?.flatten().map(|entry| entry.path()).filter(other);
+    others.try_for_each(fs::remove_file).map_err(write_error)?;
+    let writer = Writer::resume(Parts::new(&work.join(&name), options.part_size)).map_err(write_error)?;
     let own = format!("linux/{}", Architecture::NATIVE.debian());
     let mut into = Collector {
-        order,
-        client: Client::new(order.warns),
+        options,
+        client: Client::new(options.warns),
         mirrors,
         work: work.to_owned(),
-        platforms: if order.recipe.platforms.is_empty() {
+        platforms: if options.recipe.platforms.is_empty() {
             vec![own]
         } else {
-            order.recipe.platforms.iter().map(|name| oci::platform(name)).collect()
+            options.recipe.platforms.iter().map(|name| oci::platform(name)).collect()
         },
-        may_know: order.former.is_some() || !writer.is_empty(),
+        hashes_before_copy: options.former.is_some() || !writer.is_empty(),
         writer,
-        carried: BTreeSet::new(),
+        stored: BTreeSet::new(),
         left_out: BTreeSet::new(),
         images: BTreeMap::new(),
         files: BTreeMap::new(),
     };
-    if let Some(path) = order.recipe.authorities.as_ref().map(|path| into.resolve_path(path)) {
+    if let Some(path) = options.recipe.authorities.as_ref().map(|path| into.resolve_path(path)) {
         into.client.trust(&fs::read(&path).map_err(unreadable(&path))?);
     }
     Ok(into)
 }
 
 fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
-    let CreateOptions { recipe, begins, .. } = into.order;
+    let CreateOptions { recipe, begins, .. } = into.options;
     let begin = |what: &str| begins(&redact_url(what));
     let lists =
         [recipe.images.len(), recipe.archives.len(), recipe.charts.len(), recipe.files.len(), recipe.kubernetes.len()];
     if lists == [0; 5] && recipe.packages.is_none() && recipe.engines.is_empty() {
-        (into.order.warns)(Note::new("bundle-of-nothing"));
+        (into.options.warns)(Note::new("bundle-of-nothing"));
     }
     let mut wanted = recipe.images.clone();
     for release in &recipe.kubernetes {
@@ -138,17 +138,17 @@ fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note
         for image in failed.record(&what, kubernetes::add(into, release))?.into_iter().flatten() {
             wanted.extend((!wanted.contains(&image)).then_some(image));
         }
-        for (project, version) in upstream::wanted(&release.upstream) {
+        for (project, version) in upstream::requested_projects(&release.upstream) {
             let what = format!("{} {version}", project.name());
             begin(&what);
             failed.record(&what, upstream::add(into, project, version, release.upstream.from.as_deref()))?;
         }
     }
-    let platform = into.order.cluster.and_then(Platform::of);
+    let platform = into.options.cluster.and_then(Platform::of);
     if let Some(platform) = platform {
         begin(&platform.title());
         for image in failed.record(&platform.title(), release::add(into, platform))?.into_iter().flatten() {
-            wanted.extend((!wanted.contains(&image) && !recipe.supplies(&image)).then_some(image));
+            wanted.extend((!wanted.contains(&image) && !recipe.has_archive_of(&image)).then_some(image));
         }
     }
     for image in &wanted {
@@ -188,10 +188,10 @@ fn collect(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note
 }
 
 fn collect_packages(into: &mut Collector<'_>, failed: &mut ItemErrors) -> Result<(), Note> {
-    let CreateOptions { recipe, begins, .. } = into.order;
+    let CreateOptions { recipe, begins, .. } = into.options;
     let mut listed = Vec::new();
     let mut wanted = recipe.packages.clone().unwrap_or_default();
-    if !recipe.kubernetes.is_empty() && into.order.cluster.is_none_or(cluster::takes_packages) {
+    if !recipe.kubernetes.is_empty() && into.options.cluster.is_none_or(cluster::uses_package_repository) {
         wanted.names.extend(
             wire::kubernetes::PACKAGES
                 .iter()
@@ -224,51 +224,53 @@ fn fetch_packages(
 ) -> Result<Vec<Stanza>, Note> {
     let apt = Apt::new(into, wanted, architecture)?;
     let mut exact = BTreeSet::new();
-    match apt.closure(&wanted.names) {
+    match apt.with_dependencies(&wanted.names) {
         Ok(all) => exact.extend(all),
         // Some are unknown, or are for different hosts and exclude each other.
         Err(_) => {
             for name in &wanted.names {
-                exact.extend(failed.record(name, apt.closure(std::slice::from_ref(name)))?.into_iter().flatten());
+                exact.extend(
+                    failed.record(name, apt.with_dependencies(std::slice::from_ref(name)))?.into_iter().flatten(),
+                );
             }
         }
     }
     apt.fetch(into, &exact)
 }
 
-fn seal(mut into: Collector<'_>) -> Result<Parts, Note> {
-    let CreateOptions { recipe, key, now_s, former, .. } = into.order;
+fn write_index(mut into: Collector<'_>) -> Result<Parts, Note> {
+    let CreateOptions { recipe, key, now_s, former, .. } = into.options;
     let file = |(path, blob): (&String, &_)| {
         Descriptor::new("application/octet-stream", Clone::clone(blob)).with(oci::TITLE, path)
     };
     let layers = into.files.iter().map(file).collect();
-    let files = Manifest::of(Descriptor::new(oci::FILES, into.carry(b"{}")?), layers).bytes();
-    let files = Descriptor::new(oci::MANIFEST, into.carry(&files)?);
+    let files = Manifest::of(Descriptor::new(oci::FILES, into.store_blob(b"{}")?), layers).bytes();
+    let files = Descriptor::new(oci::MANIFEST, into.store_blob(&files)?);
     let images = std::mem::take(&mut into.images).into_iter().map(|(name, image)| image.with(oci::NAME, &name));
-    let said = [
+    let annotations = [
         (oci::TITLE, recipe.name.clone()),
         // Later than the previous bundle, even with clock skew.
         (oci::CREATED, former.map_or(*now_s, |former| (former.created_s + 1).max(*now_s)).to_string()),
         (oci::PLATFORMS, into.platforms.join(" ")),
-        (LEFT_OUT, into.left_out.difference(&into.carried).map(|digest| digest.hex()).collect::<Vec<_>>().join(" ")),
+        (LEFT_OUT, into.left_out.difference(&into.stored).map(|digest| digest.hex()).collect::<Vec<_>>().join(" ")),
     ];
     let index = Manifest {
         schema_version: 2,
         media_type: oci::INDEX.to_owned(),
         manifests: Some(images.chain([files]).collect()),
-        annotations: Some(said.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()),
+        annotations: Some(annotations.into_iter().map(|(key, value)| (key.to_owned(), value)).collect()),
         ..Manifest::default()
     };
-    sign(into.writer, &into.carried, &index.bytes(), key).map_err(unwritable)
+    sign(into.writer, &into.stored, &index.bytes(), key).map_err(write_error)
 }
 
 pub(crate) fn sign(
     writer: Writer,
-    carried: &BTreeSet<wire::registry::Digest>,
+    stored: &BTreeSet<wire::registry::Digest>,
     index: &[u8],
     key: &Key,
 ) -> std::io::Result<Parts> {
     let signature = Signature { signer: signer::of(key.pair()), signature: signer::sign_index(key.pair(), index) };
     let signature = serde_json::to_vec(&signature)?;
-    writer.finish(carried, &[(LAYOUT, br#"{"imageLayoutVersion":"1.0.0"}"#), (INDEX, index), (SIGNATURE, &signature)])
+    writer.finish(stored, &[(LAYOUT, br#"{"imageLayoutVersion":"1.0.0"}"#), (INDEX, index), (SIGNATURE, &signature)])
 }

@@ -11,12 +11,12 @@ use ureq::Body;
 use ureq::http::Response;
 use wire::{Note, code};
 
-use crate::bundles::unwritable;
+use crate::bundles::write_error;
 
 /// How long a server may be unresponsive.
 pub const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a download is retried before its first byte. Afterwards the server exists, and may be restarting.
-const FIRST_CONTACT: Duration = Duration::from_secs(1);
+const FIRST_BYTE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Sends the request with these additional headers.
 pub type Request<'r> = &'r mut dyn FnMut(&[(&str, String)]) -> Result<Response<Body>, Note>;
@@ -35,52 +35,52 @@ pub fn redact_url(url: &str) -> String {
     format!("{scheme}://{}{path}", server.rsplit('@').next().unwrap_or_default())
 }
 
-pub fn failed(error: impl ToString) -> Note {
+pub fn download_error(error: impl ToString) -> Note {
     Note::new(code::BUNDLE_DOWNLOAD).with("error", error)
 }
 
 /// `resume`: the file's content is a prefix of this download.
-pub fn to_file(request: Request<'_>, path: &Path, resume: bool, most: u64) -> Result<(), Note> {
-    let mut file = File::options().create(true).append(true).open(path).map_err(unwritable)?;
-    let length = |file: &File| file.metadata().map(|file| file.len()).map_err(unwritable);
+pub fn to_file(request: Request<'_>, path: &Path, resume: bool, max_bytes: u64) -> Result<(), Note> {
+    let mut file = File::options().create(true).append(true).open(path).map_err(write_error)?;
+    let length = |file: &File| file.metadata().map(|file| file.len()).map_err(write_error);
     let (mut backoff, mut furthest) = (Backoff::default(), 0);
     loop {
         let at = if resume { length(&file)? } else { 0 };
-        let Err(note) = from(request, &mut file, at, most) else { return Ok(()) };
+        let Err(note) = download_from(request, &mut file, at, max_bytes) else { return Ok(()) };
         let got = length(&file)?;
         if resume && got > furthest {
             backoff = Backoff::default();
         }
         furthest = furthest.max(got);
-        match backoff.next_pause(if furthest > 0 { RESPONSE_TIMEOUT } else { FIRST_CONTACT }, None) {
+        match backoff.next_pause(if furthest > 0 { RESPONSE_TIMEOUT } else { FIRST_BYTE_TIMEOUT }, None) {
             Some(pause) if note.code == code::BUNDLE_DOWNLOAD => thread::sleep(pause),
             _ => return Err(note),
         }
     }
 }
 
-fn from(request: Request<'_>, file: &mut File, at: u64, most: u64) -> Result<(), Note> {
+fn download_from(request: Request<'_>, file: &mut File, at: u64, max_bytes: u64) -> Result<(), Note> {
     let range: Vec<_> = (at > 0).then(|| ("range", format!("bytes={at}-"))).into_iter().collect();
     let answer = request(&range)?;
     let mut at = match answer.status().as_u16() {
         206 if at > 0 => at,
         // The file is already complete.
         416 if at > 0 => return Ok(()),
-        200 => file.set_len(0).map(|()| 0).map_err(unwritable)?,
+        200 => file.set_len(0).map(|()| 0).map_err(write_error)?,
         status => return Err(Note::new("bundle-download-status").with("status", status)),
     };
     let (mut body, mut piece) =
         (net::web::IdleTimeoutReader::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT), vec![0; 128 << 10]);
     loop {
-        let count = body.read(&mut piece).map_err(failed)?;
+        let count = body.read(&mut piece).map_err(download_error)?;
         if count == 0 {
             return Ok(());
         }
         at += count as u64;
-        if at > most {
-            return Err(Note::new("bundle-download-long").with("most", most));
+        if at > max_bytes {
+            return Err(Note::new("bundle-download-long").with("most", max_bytes));
         }
-        file.write_all(&piece[..count]).map_err(unwritable)?;
+        file.write_all(&piece[..count]).map_err(write_error)?;
     }
 }
 

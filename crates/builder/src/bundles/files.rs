@@ -26,7 +26,7 @@ pub fn add(into: &mut Collector<'_>, File { from, name, sha256 }: &File) -> Resu
         name => format!("{FILES}{}", name.unwrap_or(&own).trim_end_matches('/')),
     };
     if !is_url(from) {
-        return local(into, &into.resolve_path(from), path, expected.as_ref(), &mut vec![]);
+        return add_local(into, &into.resolve_path(from), path, expected.as_ref(), &mut vec![]);
     }
     if expected.is_none() && from.starts_with("http://") {
         return Err(Note::new("bundle-sha256"));
@@ -34,16 +34,16 @@ pub fn add(into: &mut Collector<'_>, File { from, name, sha256 }: &File) -> Resu
     into.check_path(&path)?;
     let client = into.client.clone();
     let blob = into.download(&mut |headers| client.get(from, headers), expected.as_ref(), u64::MAX)?;
-    into.name_file(path, blob)
+    into.register_file(path, blob)
 }
 
-/// Follows symlinks. `within` has the ancestor directories, to detect loops.
-fn local(
+/// Follows symlinks. `ancestors` has the ancestor directories, to detect loops.
+fn add_local(
     into: &mut Collector<'_>,
     from: &Path,
     path: String,
     expected: Option<&Digest>,
-    within: &mut Vec<(u64, u64)>,
+    ancestors: &mut Vec<(u64, u64)>,
 ) -> Result<(), Note> {
     let identity = |path: &Path| fs::metadata(path).map(|file| (file.dev(), file.ino()));
     let (file, this) = fs::metadata(from).and_then(|file| Ok((file, identity(from)?))).map_err(unreadable(from))?;
@@ -51,37 +51,37 @@ fn local(
     if identity(&into.work).is_ok_and(|work| work == this) {
         return Ok(());
     }
-    if identity(into.order.key_file).is_ok_and(|key| key == this) {
+    if identity(into.options.key_file).is_ok_and(|key| key == this) {
         return Err(Note::new("bundle-own-key").with("path", from.display()));
     }
     if file.is_file() {
         into.check_path(&path)?;
-        return into.local(from, expected).and_then(|blob| into.name_file(path, blob));
+        return into.add_file(from, expected).and_then(|blob| into.register_file(path, blob));
     }
-    if !file.is_dir() || within.contains(&this) || expected.is_some() {
+    if !file.is_dir() || ancestors.contains(&this) || expected.is_some() {
         return Err(Note::new("bundle-no-file").with("path", from.display()));
     }
     let names =
         fs::read_dir(from).and_then(|all| all.map(|entry| Ok(entry?.file_name())).collect::<Result<Vec<_>, _>>());
     let mut names = names.map_err(unreadable(from))?;
     names.sort();
-    if names.is_empty() && within.is_empty() {
-        (into.order.warns)(Note::new("bundle-empty-directory").with("path", from.display()));
+    if names.is_empty() && ancestors.is_empty() {
+        (into.options.warns)(Note::new("bundle-empty-directory").with("path", from.display()));
     }
-    within.push(this);
+    ancestors.push(this);
     for name in names {
         let refused = || Note::new("bundle-name-refused").with("name", from.join(&name).display());
-        local(into, &from.join(&name), format!("{path}/{}", name.to_str().ok_or_else(refused)?), None, within)?;
+        add_local(into, &from.join(&name), format!("{path}/{}", name.to_str().ok_or_else(refused)?), None, ancestors)?;
     }
-    within.pop();
+    ancestors.pop();
     Ok(())
 }
 
 pub fn engines(into: &mut Collector<'_>, from: &[String]) -> Result<(), Note> {
     let paths: Vec<_> = from.iter().map(|path| into.resolve_path(path)).collect();
     for file in engine_image::open_all(&paths).map_err(|error| error.note())? {
-        let blob = into.local(&file.path, Digest::from_hex(&file.image.digest).as_ref())?;
-        into.name_file(wire::registry::engine_image(file.image.architecture).to_owned(), blob)?;
+        let blob = into.add_file(&file.path, Digest::from_hex(&file.image.digest).as_ref())?;
+        into.register_file(wire::registry::engine_image(file.image.architecture).to_owned(), blob)?;
     }
     Ok(())
 }

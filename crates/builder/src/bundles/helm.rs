@@ -26,14 +26,14 @@ struct SavedRepository {
 }
 
 fn saved_repositories(into: &Collector<'_>) -> Vec<SavedRepository> {
-    let path = into.order.helm_repositories;
+    let path = into.options.helm_repositories;
     let file = match fs::read_to_string(path) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Vec::new(),
         text => text.ok().and_then(|text| serde_saphyr::from_str::<RepositoryFile>(&text).ok()),
     };
     if file.is_none() {
         // The parser's message is omitted, because it could quote a password.
-        (into.order.warns)(Note::new("bundle-helm-config").with("path", path.display()));
+        (into.options.warns)(Note::new("bundle-helm-config").with("path", path.display()));
     }
     file.unwrap_or_default().repositories.unwrap_or_default()
 }
@@ -62,7 +62,7 @@ pub fn client_for<'o>(into: &Collector<'o>, url: &str) -> Result<(Client<'o>, Ur
             match fs::read(&path) {
                 Ok(pem) => client.trust(&pem),
                 // The system or the recipe may trust the server anyway.
-                Err(error) => (into.order.warns)(unreadable(path.as_ref())(error)),
+                Err(error) => (into.options.warns)(unreadable(path.as_ref())(error)),
             }
         }
     }

@@ -13,11 +13,11 @@ use net::oci::{self, Descriptor, Manifest, Platform};
 use wire::Note;
 use wire::registry::Digest;
 
-use crate::bundles::collector::{Collector, checked};
+use crate::bundles::collector::{Collector, verify_digest};
 use crate::bundles::recipe::Archive;
 use crate::bundles::reference::Reference;
 use crate::bundles::registry::Repository;
-use crate::bundles::unwritable;
+use crate::bundles::write_error;
 
 /// Where `docker save` and containerd write an image's whole name.
 const FULL_NAME: &str = "io.containerd.image.name";
@@ -28,22 +28,22 @@ fn manifest_path(into: &Collector<'_>, digest: &Digest) -> PathBuf {
 
 /// A manifest from this run, an interrupted run or the previous bundle.
 fn cached_manifest(into: &Collector<'_>, digest: &Digest) -> Option<Vec<u8>> {
-    let previous = || read_limited(oci::LONGEST, into.order.former?.blob(digest)?).ok();
+    let previous = || read_limited(oci::LONGEST, into.options.former?.blob(digest)?).ok();
     let bytes = into.writer.read(digest).or_else(previous).or_else(|| fs::read(manifest_path(into, digest)).ok())?;
-    checked(bytes, Some(digest)).ok()
+    verify_digest(bytes, Some(digest)).ok()
 }
 
-/// The manifest that a name stands for now. Docker Hub counts each GET of a manifest against its quota, but no HEAD.
+/// The manifest that a name currently resolves to. Docker Hub counts each GET of a manifest against its quota, but no HEAD.
 pub fn resolve(into: &Collector<'_>, from: &mut Repository<'_>, reference: &Reference) -> Result<Vec<u8>, Note> {
     let which = reference.digest.as_ref().map(Digest::to_string).or_else(|| reference.tag.clone()).unwrap_or_default();
-    let digest = reference.digest.clone().or_else(|| into.may_know.then(|| from.digest_of(&which)).flatten());
+    let digest = reference.digest.clone().or_else(|| into.hashes_before_copy.then(|| from.digest_of(&which)).flatten());
     if let Some(bytes) = digest.and_then(|digest| cached_manifest(into, &digest)) {
         return Ok(bytes);
     }
     let path = format!("manifests/{which}");
     let bytes = into.fetch(&mut |headers| from.get(&path, headers), reference.digest.as_ref(), oci::LONGEST)?;
     // The archive does not keep the original manifest of a chart.
-    fs::write(manifest_path(into, &hash::of(&bytes)), &bytes).map_err(unwritable)?;
+    fs::write(manifest_path(into, &hash::of(&bytes)), &bytes).map_err(write_error)?;
     Ok(bytes)
 }
 
@@ -51,15 +51,15 @@ pub fn pull(into: &mut Collector<'_>, name: &str) -> Result<(), Note> {
     let reference = Reference::parse(name)?;
     let top = into.with_repository(&reference, |into, from| copy(into, from, &reference))?;
     compare_platforms(into, name, &top);
-    into.name_image(reference.served(&top.digest), top)
+    into.register_image(reference.served(&top.digest), top)
 }
 
 fn copy(into: &mut Collector<'_>, from: &mut Repository<'_>, reference: &Reference) -> Result<Descriptor, Note> {
     let first = resolve(into, from, reference)?;
-    let top = Descriptor::new(Manifest::read(&first)?.kind(), into.carry(&first)?);
+    let top = Descriptor::new(Manifest::read(&first)?.kind(), into.store_blob(&first)?);
     let (_, blobs) = oci::walk(&top, &into.platforms.clone(), &mut |Descriptor { digest, .. }| {
         let bytes = resolve(into, from, &Reference { digest: Some(digest.clone()), ..reference.clone() })?;
-        into.carry(&bytes).map(|_| bytes)
+        into.store_blob(&bytes).map(|_| bytes)
     })?;
     for Descriptor { digest, size, .. } in blobs {
         into.download(&mut |headers| from.get(&format!("blobs/{digest}"), headers), Some(&digest), size)?;
@@ -76,7 +76,7 @@ fn compare_platforms(into: &Collector<'_>, name: &str, top: &Descriptor) {
     let missing: Vec<_> =
         into.platforms.iter().filter(|name| !has.iter().any(|platform| platform.is(name))).cloned().collect();
     if !has.is_empty() && !missing.is_empty() {
-        (into.order.warns)(
+        (into.options.warns)(
             Note::new("bundle-item")
                 .with("item", name)
                 .with_note("why", &oci::missing_platform_error(&missing, has.iter())),
@@ -116,7 +116,7 @@ pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
     let layout = Layout::at(&path)?;
     let index = layout.open(archive::INDEX).and_then(|index| read_limited(oci::LONGEST_LIST, index));
     let all = Manifest::read(&index.map_err(|_| Note::new("bundle-no-layout"))?)?.manifests.unwrap_or_default();
-    let named = |said: &str| Reference::parse(said).as_ref() == Ok(&reference);
+    let named = |text: &str| Reference::parse(text).as_ref() == Ok(&reference);
     let by_name = all.iter().find(|image| [FULL_NAME, oci::NAME].iter().filter_map(|key| image.says(key)).any(named));
     let by_tag = || {
         all.iter().find(|image| image.says(FULL_NAME).is_none() && image.says(oci::NAME) == reference.tag.as_deref())
@@ -134,12 +134,12 @@ pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
             .open(&name)
             .and_then(|blob| read_limited(oci::LONGEST, blob))
             .map_err(unreadable(&path.join(&name)))?;
-        checked(bytes, Some(digest)).and_then(|bytes| into.carry(&bytes).map(|_| bytes))
+        verify_digest(bytes, Some(digest)).and_then(|bytes| into.store_blob(&bytes).map(|_| bytes))
     })?;
     for Descriptor { digest, .. } in blobs {
         let name = archive::name_of(&digest);
-        if into.known(&digest).is_none() {
-            into.stream(
+        if into.reuse_blob(&digest).is_none() {
+            into.add_stream(
                 &mut layout.open(&name).map_err(unreadable(&path.join(&name)))?,
                 &path.join(&name),
                 Some(&digest),
@@ -147,5 +147,5 @@ pub fn load(into: &mut Collector<'_>, archive: &Archive) -> Result<(), Note> {
         }
     }
     compare_platforms(into, &archive.name, top);
-    into.name_image(reference.served(&top.digest), Descriptor::new(&top.media_type, (top.digest.clone(), top.size)))
+    into.register_image(reference.served(&top.digest), Descriptor::new(&top.media_type, (top.digest.clone(), top.size)))
 }

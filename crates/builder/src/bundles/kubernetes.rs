@@ -15,7 +15,7 @@ use crate::bundles::collector::Collector;
 use crate::bundles::download::{self, is_url};
 use crate::bundles::recipe::Kubernetes;
 use crate::bundles::reference::Reference;
-use crate::bundles::unwritable;
+use crate::bundles::write_error;
 
 /// Adds the binaries, and returns the images that the caller must add.
 pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>, Note> {
@@ -34,15 +34,15 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
         for name in PROGRAMS {
             let path = program(&version, platform.split('/').nth(1).unwrap_or_default(), name);
             let (source, client) = (format!("{from}/{path}"), into.client.clone());
-            let sum = sum(into, &source)?;
+            let sum = fetch_checksum(into, &source)?;
             let blob = if is_url(from) {
                 into.download(&mut |headers| client.get(&source, headers), Some(&sum), u64::MAX)?
             } else {
-                into.local(&into.resolve_path(&source), Some(&sum))?
+                into.add_file(&into.resolve_path(&source), Some(&sum))?
             };
-            into.name_file(format!("{FILES}{FOLDER}/{path}"), blob)?;
-            let blob = into.bytes(sum.hex().as_bytes())?;
-            into.name_file(format!("{FILES}{FOLDER}/{path}.sha256"), blob)?;
+            into.register_file(format!("{FILES}{FOLDER}/{path}"), blob)?;
+            let blob = into.add_bytes(sum.hex().as_bytes())?;
+            into.register_file(format!("{FILES}{FOLDER}/{path}.sha256"), blob)?;
         }
     }
     let listed = list_images(
@@ -51,11 +51,14 @@ pub fn add(into: &mut Collector<'_>, wanted: &Kubernetes) -> Result<Vec<String>,
         &version,
         repository,
     )?;
-    Ok(images(&listed, repository, true).into_iter().filter(|image| !into.order.recipe.supplies(image)).collect())
+    Ok(images(&listed, repository, true)
+        .into_iter()
+        .filter(|image| !into.options.recipe.has_archive_of(image))
+        .collect())
 }
 
 /// Reads a binary's published `.sha256` file.
-fn sum(into: &Collector<'_>, program: &str) -> Result<Digest, Note> {
+fn fetch_checksum(into: &Collector<'_>, program: &str) -> Result<Digest, Note> {
     let source = format!("{program}.sha256");
     let text = if is_url(program) {
         into.fetch(&mut |headers| into.client.get(&source, headers), None, 1024)?
@@ -68,7 +71,7 @@ fn sum(into: &Collector<'_>, program: &str) -> Result<Digest, Note> {
 
 /// Verifies the kubeadm for this machine, and runs it to list the images.
 fn list_images(into: &Collector<'_>, source: &str, version: &str, repository: &str) -> Result<String, Note> {
-    let (expected, kubeadm) = (sum(into, source)?, into.work.join("kubeadm"));
+    let (expected, kubeadm) = (fetch_checksum(into, source)?, into.work.join("kubeadm"));
     let _ = fs::remove_file(&kubeadm);
     if is_url(source) {
         download::to_file(&mut |headers| into.client.get(source, headers), &kubeadm, false, u64::MAX)?;
@@ -76,11 +79,11 @@ fn list_images(into: &Collector<'_>, source: &str, version: &str, repository: &s
         fs::copy(into.resolve_path(source), &kubeadm).map_err(unreadable(&into.resolve_path(source)))?;
     }
     let (found, _) =
-        File::open(&kubeadm).and_then(|mut file| net::hash::digest_reader(&mut file)).map_err(unwritable)?;
+        File::open(&kubeadm).and_then(|mut file| net::hash::digest_reader(&mut file)).map_err(write_error)?;
     if found != expected {
         return Err(Note::new("bundle-digest").with("expected", expected).with("found", found));
     }
-    let failed = |said: &dyn std::fmt::Display| Note::new("bundle-kubeadm").with("said", said.to_string().trim());
+    let failed = |error: &dyn std::fmt::Display| Note::new("bundle-kubeadm").with("said", error.to_string().trim());
     let run = |path: &Path| {
         fs::set_permissions(path, fs::Permissions::from_mode(0o700))?;
         Command::new(path).args(list_images_arguments(version, repository)).output()

@@ -31,7 +31,7 @@ pub use recipe::Recipe;
 pub use release::{check_platform, dropped_platform};
 
 /// A failure to write the bundle. Unlike a failed item, it aborts the run.
-fn unwritable(error: std::io::Error) -> Note {
+fn write_error(error: std::io::Error) -> Note {
     Note::new(code::BUNDLE_UNWRITABLE).with("error", error)
 }
 

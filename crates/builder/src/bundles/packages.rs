@@ -14,10 +14,10 @@ use wire::{Architecture, Note};
 
 use crate::bundles::collector::Collector;
 use crate::bundles::recipe::Packages;
-use crate::bundles::unwritable;
+use crate::bundles::write_error;
 
 /// Small packages are fetched in batches of this many bytes.
-const BATCH: u64 = 32 << 20;
+const BATCH_BYTES: u64 = 32 << 20;
 
 pub struct Apt {
     directory: PathBuf,
@@ -37,31 +37,31 @@ impl Stanza {
     }
 }
 
-fn failed(said: impl ToString) -> Note {
-    Note::new("bundle-apt").with("said", said)
+fn apt_error(text: impl ToString) -> Note {
+    Note::new("bundle-apt").with("said", text)
 }
 
 /// This machine's Debian sources, adapted to a release.
 #[cfg(target_os = "linux")]
-fn own_sources(release: Option<&str>) -> Result<String, Note> {
-    release.map_or(Ok(lab::Release::default()), str::parse).and_then(lab::root::debian_sources).map_err(failed)
+fn local_sources(release: Option<&str>) -> Result<String, Note> {
+    release.map_or(Ok(lab::Release::default()), str::parse).and_then(lab::root::debian_sources).map_err(apt_error)
 }
 
 #[cfg(not(target_os = "linux"))]
-fn own_sources(_: Option<&str>) -> Result<String, Note> {
+fn local_sources(_: Option<&str>) -> Result<String, Note> {
     Err(Note::new("bundle-needs-linux").with("key", "packages"))
 }
 
 impl Apt {
     pub fn new(into: &Collector<'_>, wanted: &Packages, architecture: Architecture) -> Result<Self, Note> {
         let architecture = architecture.debian();
-        let directory = std::path::absolute(into.work.join(format!("apt-{architecture}"))).map_err(unwritable)?;
+        let directory = std::path::absolute(into.work.join(format!("apt-{architecture}"))).map_err(write_error)?;
         let (name, sources) = match wanted.sources.as_ref().map(|path| into.resolve_path(path)) {
             Some(path) => {
                 let text = fs::read_to_string(&path).map_err(unreadable(&path))?;
                 (if text.lines().any(|line| line.starts_with("Types:")) { "from.sources" } else { "from.list" }, text)
             }
-            None => ("from.sources", own_sources(wanted.release.as_deref())?),
+            None => ("from.sources", local_sources(wanted.release.as_deref())?),
         };
         let at = directory.display();
         let settings = format!(
@@ -76,7 +76,7 @@ impl Apt {
             ["lists/partial", "archives/partial", "none"].map(|folder| fs::create_dir_all(directory.join(folder)));
         let files = [("status", ""), (name, &sources), ("apt.conf", &settings)]
             .map(|(name, text)| fs::write(directory.join(name), text));
-        folders.into_iter().chain(files).collect::<Result<(), _>>().map_err(unwritable)?;
+        folders.into_iter().chain(files).collect::<Result<(), _>>().map_err(write_error)?;
         let apt = Self { directory };
         apt.run("apt-get", &["update"], &[], &apt.directory).map(|_| apt)
     }
@@ -85,19 +85,19 @@ impl Apt {
         let mut command = Command::new(program);
         command.arg("-q").arg("-c").arg(self.directory.join("apt.conf")).args(words).arg("--").args(names);
         let output = command.current_dir(within).env("LC_ALL", "C").stdin(Stdio::null()).output();
-        let output = output.map_err(|error| failed(format!("{program}: {error}")))?;
-        let (printed, said) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
+        let output = output.map_err(|error| apt_error(format!("{program}: {error}")))?;
+        let (printed, stderr) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
         if output.status.success() {
             return Ok(printed.into_owned());
         }
         let unmet = printed.lines().filter(|line| line.contains("Depends: ") || line.contains("Conflicts: "));
-        let errors = said.lines().filter_map(|line| line.strip_prefix("E: "));
-        Err(failed(unmet.chain(errors).take(4).map(str::trim).collect::<Vec<_>>().join("; ")))
+        let errors = stderr.lines().filter_map(|line| line.strip_prefix("E: "));
+        Err(apt_error(unmet.chain(errors).take(4).map(str::trim).collect::<Vec<_>>().join("; ")))
     }
 
     /// These packages and all their dependencies, with versions.
-    pub fn closure(&self, names: &[String]) -> Result<Vec<String>, Note> {
-        let said = self.run(
+    pub fn with_dependencies(&self, names: &[String]) -> Result<Vec<String>, Note> {
+        let simulation = self.run(
             "apt-get",
             &["-o", "APT::Cmd::Pattern-Only=true", "--simulate", "install"],
             names,
@@ -107,7 +107,7 @@ impl Apt {
             let (name, rest) = line.strip_prefix("Inst ")?.split_once(" (")?;
             Some(format!("{name}={}", rest.split(' ').next()?))
         };
-        Ok(said.lines().filter_map(exact).collect())
+        Ok(simulation.lines().filter_map(exact).collect())
     }
 
     pub fn fetch(&self, into: &mut Collector<'_>, exact: &BTreeSet<String>) -> Result<Vec<Stanza>, Note> {
@@ -118,26 +118,27 @@ impl Apt {
         let all = shown.split("\n\n").map(|paragraph| Stanza(paragraph.trim().to_owned()));
         let all: BTreeMap<_, _> =
             all.map(|listed| (listed.exact(), listed)).filter(|(name, _)| exact.contains(name)).collect();
-        let digest = |listed: &Stanza| Digest::from_hex(listed.field("SHA256")).ok_or_else(|| failed(listed.exact()));
+        let digest =
+            |listed: &Stanza| Digest::from_hex(listed.field("SHA256")).ok_or_else(|| apt_error(listed.exact()));
         let (mut batch, mut bytes) = (Vec::new(), 0);
         for listed in all.values() {
-            if into.known(&digest(listed)?).is_none() {
+            if into.reuse_blob(&digest(listed)?).is_none() {
                 batch.push(listed.exact());
-                bytes += listed.field("Size").parse().unwrap_or(BATCH);
+                bytes += listed.field("Size").parse().unwrap_or(BATCH_BYTES);
             }
-            if bytes >= BATCH {
+            if bytes >= BATCH_BYTES {
                 self.download(into, &std::mem::take(&mut batch))?;
                 bytes = 0;
             }
         }
         self.download(into, &batch)?;
         let place = |listed: Stanza| {
-            let blob = into.known(&digest(&listed)?).ok_or_else(|| failed(listed.exact()))?;
-            let (theirs, version) =
+            let blob = into.reuse_blob(&digest(&listed)?).ok_or_else(|| apt_error(listed.exact()))?;
+            let (upstream_path, version) =
                 (listed.field("Filename"), listed.field("Version").rsplit(':').next().unwrap_or_default());
             let ours = format!("pool/{}_{version}_{}.deb", listed.field("Package"), listed.field("Architecture"));
-            into.name_file(format!("{PACKAGES}{ours}"), blob)?;
-            Ok(Stanza(listed.0.replace(&format!("\nFilename: {theirs}"), &format!("\nFilename: {ours}"))))
+            into.register_file(format!("{PACKAGES}{ours}"), blob)?;
+            Ok(Stanza(listed.0.replace(&format!("\nFilename: {upstream_path}"), &format!("\nFilename: {ours}"))))
         };
         all.into_values().map(place).collect()
     }
@@ -148,11 +149,13 @@ impl Apt {
         if exact.is_empty() {
             return Ok(());
         }
-        fs::create_dir(&folder).map_err(unwritable)?;
+        fs::create_dir(&folder).map_err(write_error)?;
         self.run("apt-get", &["download"], exact, &folder)?;
-        let mut files: Vec<_> = fs::read_dir(&folder).map_err(unwritable)?.flatten().map(|file| file.path()).collect();
+        let mut files: Vec<_> = fs::read_dir(&folder).map_err(write_error)?.flatten().map(|file| file.path()).collect();
         files.sort();
-        files.iter().try_for_each(|path| into.local(path, None).and_then(|_| fs::remove_file(path).map_err(unwritable)))
+        files
+            .iter()
+            .try_for_each(|path| into.add_file(path, None).and_then(|_| fs::remove_file(path).map_err(write_error)))
     }
 }
 
@@ -162,11 +165,11 @@ pub fn repository(into: &mut Collector<'_>, packages: &[Stanza]) -> Result<(), N
     let mut seen = BTreeSet::new();
     let unique = packages.iter().filter(|listed| seen.insert(listed.field("Filename").to_owned()));
     let list = unique.fold(String::new(), |list, listed| list + &listed.0 + "\n\n");
-    let (digest, size) = into.bytes(list.as_bytes())?;
+    let (digest, size) = into.add_bytes(list.as_bytes())?;
     // The date is fixed: apt rejects an earlier one, which would prevent a rollback to the previous generation.
     let mut release = format!("Origin: Quorate\nLabel: Quorate\nDate: {}\nSHA256:\n", signer::RELEASE_DATE);
     let _ = writeln!(release, " {} {size} Packages", digest.hex());
-    let signed = into.bytes(signer::in_release(into.order.key.pair(), &release).as_bytes())?;
-    into.name_file(format!("{PACKAGES}Packages"), (digest, size))?;
-    into.name_file(format!("{PACKAGES}InRelease"), signed)
+    let signed = into.add_bytes(signer::in_release(into.options.key.pair(), &release).as_bytes())?;
+    into.register_file(format!("{PACKAGES}Packages"), (digest, size))?;
+    into.register_file(format!("{PACKAGES}InRelease"), signed)
 }

@@ -51,7 +51,7 @@ pub struct Recipe {
 
 impl Recipe {
     /// Whether the image is among its archives, and must not be pulled.
-    pub(super) fn supplies(&self, image: &str) -> bool {
+    pub(super) fn has_archive_of(&self, image: &str) -> bool {
         self.archives.iter().any(|archive| Reference::parse(&archive.name) == Reference::parse(image))
     }
 
@@ -150,9 +150,9 @@ fn engine_images<'de, D: Deserializer<'de>>(value: D) -> Result<Vec<String>, D::
 /// A list in which `a` stands for `{ from: a }`. Unlike an untagged enum, it keeps the errors of the keys.
 fn with_shorthand<'de, D: Deserializer<'de>, T: Deserialize<'de>>(list: D) -> Result<Vec<T>, D::Error> {
     struct Entry<T>(T);
-    struct Either<T>(PhantomData<T>);
+    struct ShorthandVisitor<T>(PhantomData<T>);
 
-    impl<'de, T: Deserialize<'de>> Visitor<'de> for Either<T> {
+    impl<'de, T: Deserialize<'de>> Visitor<'de> for ShorthandVisitor<T> {
         type Value = T;
 
         fn expecting(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
@@ -170,7 +170,7 @@ fn with_shorthand<'de, D: Deserializer<'de>, T: Deserialize<'de>>(list: D) -> Re
 
     impl<'de, T: Deserialize<'de>> Deserialize<'de> for Entry<T> {
         fn deserialize<D: Deserializer<'de>>(entry: D) -> Result<Self, D::Error> {
-            entry.deserialize_any(Either(PhantomData)).map(Self)
+            entry.deserialize_any(ShorthandVisitor(PhantomData)).map(Self)
         }
     }
 

@@ -76,7 +76,7 @@ impl<'c> Repository<'c> {
     }
 
     /// Names the upstream registry in each request, as containerd does. A mirror of several registries needs it.
-    pub fn mirroring(self, upstream: &str) -> Self {
+    pub fn with_upstream(self, upstream: &str) -> Self {
         let query = form_urlencoded::Serializer::new(String::new()).append_pair("ns", upstream).finish();
         Self { query: format!("?{query}"), ..self }
     }
@@ -94,23 +94,23 @@ impl<'c> Repository<'c> {
     }
 
     fn request(&mut self, method: &Method, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
-        let mut answer = self.ask(method, what, headers)?;
+        let mut answer = self.send(method, what, headers)?;
         if answer.status() == 401 {
             let header = answer.headers().get("www-authenticate").and_then(|value| value.to_str().ok());
             self.authorization = Some(self.log_in(header.unwrap_or_default())?);
-            answer = self.ask(method, what, headers)?;
+            answer = self.send(method, what, headers)?;
         }
-        if [401, 403].contains(&answer.status().as_u16()) { Err(self.denied()) } else { Ok(answer) }
+        if [401, 403].contains(&answer.status().as_u16()) { Err(self.access_denied_error()) } else { Ok(answer) }
     }
 
-    fn ask(&self, method: &Method, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
+    fn send(&self, method: &Method, what: &str, headers: &[(&str, String)]) -> Result<Response<Body>, Note> {
         let mut headers = headers.to_vec();
         headers.push(("accept", format!("{}, */*;q=0.1", net::registry::Client::ACCEPT)));
         headers.extend(self.authorization.as_ref().map(|value| ("authorization", value.expose().to_owned())));
         self.client.request(method, &format!("{}/{what}{}", self.url, self.query), &headers)
     }
 
-    fn denied(&self) -> Note {
+    fn access_denied_error(&self) -> Note {
         let account = if self.account.is_some() { "yes" } else { "no" };
         Note::new("bundle-denied").with("registry", &self.registry).with("account", account)
     }
@@ -119,21 +119,21 @@ impl<'c> Repository<'c> {
         let basic = self.account.as_ref().map(|account| format!("Basic {}", account.expose()));
         let (scheme, mut parameters) = challenge(header);
         if scheme != "bearer" {
-            return basic.map(Secret::new).ok_or_else(|| self.denied());
+            return basic.map(Secret::new).ok_or_else(|| self.access_denied_error());
         }
         // Never send a password over plain HTTP, unless the registry itself uses it.
         let realm =
             parameters.remove("realm").filter(|realm| realm.starts_with("https://") || self.url.starts_with("http://"));
-        let realm = realm.ok_or_else(|| self.denied())?;
+        let realm = realm.ok_or_else(|| self.access_denied_error())?;
         let escaped = |text: &str| utf8_percent_encode(text, NON_ALPHANUMERIC).to_string();
         let service =
             parameters.get("service").map(|service| format!("&service={}", escaped(service))).unwrap_or_default();
         let url =
             format!("{realm}{}scope={}{service}", if realm.contains('?') { '&' } else { '?' }, escaped(&self.scope));
         let headers: Vec<_> = basic.map(|value| ("authorization", value)).into_iter().collect();
-        let told: Value = self.client.get(&url, &headers)?.body_mut().read_json().unwrap_or_default();
-        let token = ["token", "access_token"].into_iter().find_map(|key| told.get(key)?.as_str());
-        token.map(|token| Secret::new(format!("Bearer {token}"))).ok_or_else(|| self.denied())
+        let response: Value = self.client.get(&url, &headers)?.body_mut().read_json().unwrap_or_default();
+        let token = ["token", "access_token"].into_iter().find_map(|key| response.get(key)?.as_str());
+        token.map(|token| Secret::new(format!("Bearer {token}"))).ok_or_else(|| self.access_denied_error())
     }
 }
 
@@ -143,10 +143,10 @@ mod tests {
 
     #[test]
     fn a_challenge_is_read_with_commas_in_its_values() {
-        let (scheme, said) =
+        let (scheme, parameters) =
             challenge(r#"Bearer realm="https://a.example/t?x=1", Service=hub,scope="repository:a:pull,push""#);
-        let said: Vec<_> = said.iter().map(|(name, value)| format!("{name} {value}")).collect();
+        let parameters: Vec<_> = parameters.iter().map(|(name, value)| format!("{name} {value}")).collect();
         assert_eq!(scheme, "bearer");
-        assert_eq!(said, ["realm https://a.example/t?x=1", "scope repository:a:pull,push", "service hub"]);
+        assert_eq!(parameters, ["realm https://a.example/t?x=1", "scope repository:a:pull,push", "service hub"]);
     }
 }

@@ -22,7 +22,7 @@ fn cause(note: &Note) -> String {
 }
 
 /// Opens a bundle with one manifest, whose only layer `change` modifies. Returns the error code.
-fn opened(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
+fn open_modified(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
     let place = tempfile::tempdir().unwrap();
     let path = place.path().join("b.tar");
     let (mut writer, mut carried) = (Writer::resume(Parts::new(&path, None)).unwrap(), BTreeSet::new());
@@ -42,19 +42,22 @@ fn opened(name: Option<&str>, change: impl Fn(&mut Value)) -> String {
 
 #[test]
 fn a_signed_but_malformed_bundle_is_rejected() {
-    assert_eq!([opened(None, |_| ()), opened(Some("a:1"), |_| ())], ["", ""]);
+    assert_eq!([open_modified(None, |_| ()), open_modified(Some("a:1"), |_| ())], ["", ""]);
     assert_eq!(
-        opened(None, |layer| layer["annotations"][oci::TITLE] = "files/../../../etc/passwd".into()),
+        open_modified(None, |layer| layer["annotations"][oci::TITLE] = "files/../../../etc/passwd".into()),
         "bundle-name-refused"
     );
-    assert_eq!(opened(Some("../../a:1"), |_| ()), "bundle-name-refused");
-    assert_eq!(opened(Some("a:1"), |layer| layer["urls"] = json!(["https://example.com/layer"])), "bundle-foreign");
-    assert_eq!(opened(Some("a:1"), |layer| layer["digest"] = "sha256:../../x".into()), "bundle-manifest");
-    assert_eq!(opened(Some("a:1"), |layer| layer["size"] = u64::MAX.into()), "bundle-damaged");
-    assert_eq!(opened(Some("a:1"), |layer| layer["more"] = " ".repeat(5 << 20).into()), "bundle-too-large");
+    assert_eq!(open_modified(Some("../../a:1"), |_| ()), "bundle-name-refused");
+    assert_eq!(
+        open_modified(Some("a:1"), |layer| layer["urls"] = json!(["https://example.com/layer"])),
+        "bundle-foreign"
+    );
+    assert_eq!(open_modified(Some("a:1"), |layer| layer["digest"] = "sha256:../../x".into()), "bundle-manifest");
+    assert_eq!(open_modified(Some("a:1"), |layer| layer["size"] = u64::MAX.into()), "bundle-damaged");
+    assert_eq!(open_modified(Some("a:1"), |layer| layer["more"] = " ".repeat(5 << 20).into()), "bundle-too-large");
 }
 
-fn made(place: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bundle, Vec<Note>> {
+fn build(place: &Path, recipe: &Recipe, part_size: Option<u64>) -> Result<Bundle, Vec<Note>> {
     let key_file = &place.join("key");
     let (key, output) = (&Key::at(key_file).unwrap(), &place.join("b.tar"));
     let (directory, home) = (place, place);
@@ -95,12 +98,12 @@ fn an_interrupted_build_resumes_to_identical_bytes() {
         bytes
     };
     let recipe = of_files(&["a", "b", "c"]);
-    let whole = joined(made(place, &recipe, None).unwrap());
+    let whole = joined(build(place, &recipe, None).unwrap());
     for cut in (0..6000).step_by(333) {
-        let failed = made(place, &of_files(&["dropped", "absent", "a", "b", "c"]), Some(1000)).unwrap_err();
+        let failed = build(place, &of_files(&["dropped", "absent", "a", "b", "c"]), Some(1000)).unwrap_err();
         assert_eq!(failed.iter().map(cause).collect::<Vec<_>>(), ["bundle-unreadable", "bundle-incomplete"]);
         Parts::new(&place.join(".b.tar.quorate-building/parts-1000"), Some(1000)).truncate(cut).unwrap();
-        assert!(joined(made(place, &recipe, Some(1000)).unwrap()) == whole, "cut at {cut}");
+        assert!(joined(build(place, &recipe, Some(1000)).unwrap()) == whole, "cut at {cut}");
     }
 }
 
@@ -108,7 +111,7 @@ fn an_interrupted_build_resumes_to_identical_bytes() {
 fn corruption_and_truncation_are_detected() {
     let place = tempfile::tempdir().unwrap();
     fs::write(place.path().join("a"), "some text").unwrap();
-    let sound = made(place.path(), &of_files(&["a"]), None).unwrap();
+    let sound = build(place.path(), &of_files(&["a"]), None).unwrap();
     let path = place.path().join("b.tar");
     let bytes = fs::read(&path).unwrap();
     let is_taken = |bytes: &[u8]| {
@@ -139,7 +142,7 @@ fn an_oversized_chart_and_the_signing_key_are_rejected() {
     let bomb = [packed(archive::header("c/big", 101 << 20).unwrap().as_bytes()), packed(&vec![0; 1 << 20]).repeat(101)];
     fs::write(place.path().join("c.tgz"), bomb.concat()).unwrap();
     let charts = vec![recipe::Chart { from: "c.tgz".to_owned(), name: None, version: None }];
-    let failed = made(place.path(), &Recipe { charts, ..of_files(&["key"]) }, None).unwrap_err();
+    let failed = build(place.path(), &Recipe { charts, ..of_files(&["key"]) }, None).unwrap_err();
     assert_eq!(
         failed.iter().map(cause).collect::<Vec<_>>(),
         ["bundle-chart-bursts", "bundle-own-key", "bundle-incomplete"]

@@ -12,7 +12,7 @@ use crate::bundles::download::is_url;
 use crate::bundles::recipe::Upstream;
 
 /// The projects that the recipe names, each with its version as it is written.
-pub fn wanted(upstream: &Upstream) -> impl Iterator<Item = (Project, &str)> {
+pub fn requested_projects(upstream: &Upstream) -> impl Iterator<Item = (Project, &str)> {
     let versions = [&upstream.etcd, &upstream.containerd, &upstream.runc, &upstream.cni_plugins];
     Project::ALL.into_iter().zip(versions).filter_map(|(project, version)| Some((project, version.as_deref()?)))
 }
@@ -26,21 +26,21 @@ pub fn add(into: &mut Collector<'_>, project: Project, version: &str, from: Opti
     for platform in into.platforms.clone() {
         let asset = project.asset(&version, platform.split('/').nth(1).unwrap_or_default());
         let (source, client) = (format!("{from}/{}", asset.path), into.client.clone());
-        let (checksums, sum) = checksums(into, &asset, from)?;
+        let (checksums, sum) = fetch_checksums(into, &asset, from)?;
         let blob = if is_url(from) {
             into.download(&mut |headers| client.get(&source, headers), Some(&sum), u64::MAX)?
         } else {
-            into.local(&into.resolve_path(&source), Some(&sum))?
+            into.add_file(&into.resolve_path(&source), Some(&sum))?
         };
-        into.name_file(format!("{FILES}{FOLDER}/{}", asset.path), blob)?;
-        let blob = into.bytes(&checksums)?;
-        into.name_file(format!("{FILES}{FOLDER}/{}", asset.checksums), blob)?;
+        into.register_file(format!("{FILES}{FOLDER}/{}", asset.path), blob)?;
+        let blob = into.add_bytes(&checksums)?;
+        into.register_file(format!("{FILES}{FOLDER}/{}", asset.checksums), blob)?;
     }
     Ok(())
 }
 
 /// An asset's checksum file, and its checksum in that file.
-pub fn checksums(into: &Collector<'_>, asset: &Asset, from: &str) -> Result<(Vec<u8>, Digest), Note> {
+pub fn fetch_checksums(into: &Collector<'_>, asset: &Asset, from: &str) -> Result<(Vec<u8>, Digest), Note> {
     let source = format!("{from}/{}", asset.checksums);
     let checksums = if is_url(from) {
         into.fetch(&mut |headers| into.client.get(&source, headers), None, Asset::CHECKSUMS_LIMIT)?

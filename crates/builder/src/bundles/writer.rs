@@ -10,7 +10,7 @@ use net::hash;
 use wire::Note;
 use wire::registry::Digest;
 
-use crate::bundles::unwritable;
+use crate::bundles::write_error;
 
 pub struct Writer {
     parts: Parts,
@@ -48,19 +48,19 @@ impl Writer {
     /// Adds the reader's content as a blob, unless it is a duplicate. The inner error is the reader's.
     pub fn add(&mut self, from: &mut dyn Read) -> Result<io::Result<(Digest, u64)>, Note> {
         let (mut at, mut failed) = (self.end + BLOCK, None);
-        self.parts.write(self.end, &[0; BLOCK as usize]).map_err(unwritable)?;
+        self.parts.write(self.end, &[0; BLOCK as usize]).map_err(write_error)?;
         let read = hash::digest_with(from, &mut |piece| {
             self.parts.write(at, piece).inspect_err(|error| failed = Some(error.to_string()))?;
             at += piece.len() as u64;
             Ok(())
         });
         match (&read, failed) {
-            (_, Some(error)) => return Err(unwritable(io::Error::other(error))),
+            (_, Some(error)) => return Err(write_error(io::Error::other(error))),
             (Ok((digest, size)), None) if !self.blobs.contains_key(digest) => {
-                let entry = self.close(&archive::name_of(digest), *size).map_err(unwritable)?;
+                let entry = self.close(&archive::name_of(digest), *size).map_err(write_error)?;
                 self.blobs.insert(digest.clone(), entry);
             }
-            _ => self.parts.truncate(self.end).map_err(unwritable)?,
+            _ => self.parts.truncate(self.end).map_err(write_error)?,
         }
         Ok(read)
     }

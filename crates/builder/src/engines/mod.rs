@@ -19,10 +19,10 @@ const HOOK_PACKAGES: [&str; 2] = ["coreutils", "dash"];
 /// The tree with the tools that the build scripts run.
 const TOOLS: &str = "tools";
 /// Higher zstd levels are slower and hardly smaller.
-const LEVEL: i32 = 12;
+const ZSTD_LEVEL: i32 = 12;
 /// A larger image is worth some minutes at a higher level.
-const LARGE: u64 = 100_000_000;
-const LEVEL_OF_LARGE: i32 = 18;
+const LARGE_IMAGE_BYTES: u64 = 100_000_000;
+const LARGE_IMAGE_ZSTD_LEVEL: i32 = 18;
 /// MariaDB's binaries share much content, but are far apart. A host needs 2^`WINDOW_LOG` bytes of memory to unpack it.
 const WINDOW_LOG: u32 = 26;
 
@@ -46,25 +46,25 @@ pub fn build(output: &Path, recipe: &Recipe<'_>) -> Result<ImageFile, Error> {
         return Err(Error::Noted(Note::new("engines-needs-root")));
     }
     let name = output.file_name().unwrap_or_default().to_string_lossy();
-    let beside = output.with_file_name(format!(".{name}.quorate-building"));
+    let work_dir = output.with_file_name(format!(".{name}.quorate-building"));
     // An interrupted build may have left it.
-    let _ = fs::remove_dir_all(&beside);
-    fs::create_dir(&beside).map_err(Error::file("cannot create the directory", &beside))?;
-    let made = make(&beside, recipe).and_then(|file| {
+    let _ = fs::remove_dir_all(&work_dir);
+    fs::create_dir(&work_dir).map_err(Error::file("cannot create the directory", &work_dir))?;
+    let made = build_in(&work_dir, recipe).and_then(|file| {
         fs::rename(&file, output).map_err(Error::file("cannot move the image to", output))?;
         open(output)
     });
-    let _ = fs::remove_dir_all(&beside);
+    let _ = fs::remove_dir_all(&work_dir);
     made
 }
 
-fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error> {
-    let tree = beside.join("tree");
+fn build_in(work_dir: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error> {
+    let tree = work_dir.join("tree");
     let packages = installed::packages_for(recipe.clusters);
     let names: Vec<&str> = packages.iter().map(|p| p.name).chain(installed::BASE_PACKAGES.iter().copied()).collect();
     let script: String = packages.iter().map(|p| p.fit).chain([include_str!("prune.sh")]).collect();
     if packages.iter().any(|package| !package.fit.is_empty()) {
-        extract(&Recipe { architecture: Architecture::NATIVE, ..*recipe }, &["patchelf"], "", &beside.join(TOOLS))?;
+        extract(&Recipe { architecture: Architecture::NATIVE, ..*recipe }, &["patchelf"], "", &work_dir.join(TOOLS))?;
     }
     let mut versions = extract(recipe, &names, &script, &tree)?;
     let of_services: BTreeSet<String> = recipe.clusters.iter().flat_map(components::service_packages).collect();
@@ -109,9 +109,9 @@ fn make(beside: &Path, recipe: &Recipe<'_>) -> Result<std::path::PathBuf, Error>
         fs::write(&to, text).map_err(Error::file("cannot write", &to))?;
     }
     image.content_digest = Some(archive(&tree, |tar| content_digest(tar)).map_err(Error::file("cannot read", &tree))?);
-    let file = pack(beside, &tree, &image, recipe.key, LEVEL)?;
-    let is_large = fs::metadata(&file).is_ok_and(|file| file.len() > LARGE);
-    if is_large { pack(beside, &tree, &image, recipe.key, LEVEL_OF_LARGE) } else { Ok(file) }
+    let file = pack(work_dir, &tree, &image, recipe.key, ZSTD_LEVEL)?;
+    let is_large = fs::metadata(&file).is_ok_and(|file| file.len() > LARGE_IMAGE_BYTES);
+    if is_large { pack(work_dir, &tree, &image, recipe.key, LARGE_IMAGE_ZSTD_LEVEL) } else { Ok(file) }
 }
 
 /// Services get a separate root that is not pruned, because their needs are unknown.
@@ -131,27 +131,27 @@ fn extract(recipe: &Recipe<'_>, names: &[&str], script: &str, tree: &Path) -> Re
     let variables = format!("ON_HOSTS={CURRENT}/usr ARCHITECTURE={architecture} TOOLS=$1/../{TOOLS}/usr");
     let script = format!("#!/bin/sh\n{variables}\n{}{script}", include_str!("tree.sh"));
     lab::root::extract(&work, (recipe.release, recipe.sources), architecture, names, &script, tree)
-        .map_err(|error| explained(error, recipe.release))?;
+        .map_err(|error| explain_apt_error(error, recipe.release))?;
     let path = tree.join(CONTENTS);
     let text = fs::read_to_string(&path).map_err(Error::file("cannot read", &path))?;
     Ok(text.lines().filter_map(|l| l.split_once(' ')).map(|(n, v)| (n.to_owned(), v.to_owned())).collect())
 }
 
 /// Extracts the unknown packages from apt's verbose output.
-fn explained(error: lab::Error, release: Release) -> Error {
-    let said = error.to_string();
+fn explain_apt_error(error: lab::Error, release: Release) -> Error {
+    let message = error.to_string();
     let unknown: Vec<_> =
-        said.split("Unable to locate package ").skip(1).filter_map(|rest| rest.split_whitespace().next()).collect();
+        message.split("Unable to locate package ").skip(1).filter_map(|rest| rest.split_whitespace().next()).collect();
     if unknown.is_empty() {
-        return Error::Tree(said);
+        return Error::Tree(message);
     }
     Error::Noted(
         Note::new("engines-unknown-packages").with("release", release.suite()).with("packages", unknown.join(", ")),
     )
 }
 
-fn pack(beside: &Path, tree: &Path, image: &Image, key: &Key, level: i32) -> Result<std::path::PathBuf, Error> {
-    let path = beside.join("image");
+fn pack(work_dir: &Path, tree: &Path, image: &Image, key: &Key, level: i32) -> Result<std::path::PathBuf, Error> {
+    let path = work_dir.join("image");
     let failed = || Error::file("cannot write", &path);
     let mut file = BufWriter::new(File::create(&path).map_err(failed())?);
     begin(&mut file, image).map_err(failed())?;

@@ -8,7 +8,7 @@ use components::release;
 use model::Cluster;
 use wire::Note;
 
-use super::{Platform, find_image, path, read_file, read_list, this_machine, verify};
+use super::{Platform, find_image, native_helm_platform, path, read_file, read_list, verify};
 
 /// Fails with everything that the platform needs and the bundle lacks. Returns a warning if the chart could not be rendered.
 /// Helm runs in a temporary directory under `within`.
@@ -26,7 +26,8 @@ pub fn check_platform(cluster: &Cluster, bundle: &Bundle, within: &Path) -> Resu
     files.retain(|path| !bundle.catalogue.files.contains_key(path));
 
     let rendered = render(platform, bundle, within)?;
-    let warning = rendered.is_none().then(|| Note::new("bundle-platform-unrendered").with("machine", this_machine()));
+    let warning =
+        rendered.is_none().then(|| Note::new("bundle-platform-unrendered").with("machine", native_helm_platform()));
     let images = rendered.or(read_list(bundle, &paths.images)?).unwrap_or_default();
     let absent = images.iter().filter(|image| find_image(&bundle.catalogue, image).is_none());
     let missing: Vec<_> = files.iter().chain(absent).map(String::as_str).collect();
@@ -35,12 +36,12 @@ pub fn check_platform(cluster: &Cluster, bundle: &Bundle, within: &Path) -> Resu
             .with("platform", platform.title())
             .with("names", missing.join(", ")));
     }
-    platform.unmirrored(&images).map_or(Ok(warning), Err)
+    platform.unmirrored_warning(&images).map_or(Ok(warning), Err)
 }
 
 /// The values may have changed since the bundle was created, so its own list of images is only a fallback.
 fn render(platform: Platform<'_>, bundle: &Bundle, within: &Path) -> Result<Option<BTreeSet<String>>, Note> {
-    let helm = read_file(bundle, &path(&platform.helm(&this_machine()).path))?;
+    let helm = read_file(bundle, &path(&platform.helm(&native_helm_platform()).path))?;
     let Some(helm) = helm.filter(|_| platform.install.inputs.is_some()) else { return Ok(None) };
     let (release, name) = (release::preview(platform.cluster)?, platform.paths(platform.version).chart);
     let chart = if platform.has_local_chart() {

@@ -13,15 +13,15 @@ use wire::Note;
 use wire::platform::{Chart, Release, Source};
 use wire::upstream::HELM_ORIGIN;
 
-use super::{MAX_BYTES, Platform, path, this_machine, verify};
+use super::{MAX_BYTES, Platform, native_helm_platform, path, verify};
 use crate::bundles::cluster::mirror;
-use crate::bundles::collector::{Collector, checked};
+use crate::bundles::collector::{Collector, verify_digest};
 use crate::bundles::download::{is_url, redact_url};
 use crate::bundles::upstream;
 
 /// Returns the platform's images, which the caller must add.
 pub fn add(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTreeSet<String>, Note> {
-    let sources = &into.order.recipe.platform;
+    let sources = &into.options.recipe.platform;
     if [&sources.chart, &sources.helm_from].into_iter().flatten().any(|source| source.starts_with("http://")) {
         return Err(Note::new("bundle-platform-plain"));
     }
@@ -39,39 +39,40 @@ pub fn add(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<BTreeSet<
     }
     // `apply --from` reads these, so an incremental bundle has them too.
     for (path, bytes) in files {
-        let blob = into.carry(&bytes)?;
-        into.name_file(path, blob)?;
+        let blob = into.store_blob(&bytes)?;
+        into.register_file(path, blob)?;
     }
-    if let Some(warning) = platform.unmirrored(&images).filter(|_| platform.cluster.bootstrap.is_some()) {
-        (into.order.warns)(warning);
+    if let Some(warning) = platform.unmirrored_warning(&images).filter(|_| platform.cluster.bootstrap.is_some()) {
+        (into.options.warns)(warning);
     }
     Ok(images)
 }
 
 /// Adds Helm for the hosts and for the operators' machines, and returns the archive for this machine.
 fn add_helm(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<Vec<u8>, Note> {
-    let sources = &into.order.recipe.platform;
+    let sources = &into.options.recipe.platform;
     let from = sources.helm_from.clone().or_else(|| mirror(platform.install.helm_from.as_deref()));
     let from = from.as_deref().unwrap_or(HELM_ORIGIN).trim_end_matches('/');
-    let operators: BTreeSet<_> = sources.helm_for.iter().map(|it| oci::platform(it)).chain([this_machine()]).collect();
+    let operators: BTreeSet<_> =
+        sources.helm_for.iter().map(|it| oci::platform(it)).chain([native_helm_platform()]).collect();
     let mut own = Vec::new();
     for machine in &operators | &into.platforms.iter().cloned().collect() {
         let asset = platform.helm(&machine);
         let source = format!("{from}/{}", asset.path);
-        let fetched = upstream::checksums(into, &asset, from).and_then(|(checksums, sum)| {
+        let fetched = upstream::fetch_checksums(into, &asset, from).and_then(|(checksums, sum)| {
             let archive = if is_url(from) {
                 into.fetch(&mut |headers| into.client.get(&source, headers), Some(&sum), MAX_BYTES)?
             } else {
-                checked(read(into, &source)?, Some(&sum))?
+                verify_digest(read(into, &source)?, Some(&sum))?
             };
             Ok((checksums, archive))
         });
-        let (checksums, archive) = fetched.map_err(|why| about(&source, why))?;
-        let blob = if operators.contains(&machine) { into.carry(&archive) } else { into.bytes(&archive) }?;
-        into.name_file(path(&asset.path), blob)?;
-        let blob = into.bytes(&checksums)?;
-        into.name_file(path(&asset.checksums), blob)?;
-        if machine == this_machine() {
+        let (checksums, archive) = fetched.map_err(|why| with_source(&source, why))?;
+        let blob = if operators.contains(&machine) { into.store_blob(&archive) } else { into.add_bytes(&archive) }?;
+        into.register_file(path(&asset.path), blob)?;
+        let blob = into.add_bytes(&checksums)?;
+        into.register_file(path(&asset.checksums), blob)?;
+        if machine == native_helm_platform() {
             own = archive;
         }
     }
@@ -80,7 +81,7 @@ fn add_helm(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<Vec<u8>,
 
 fn chart(into: &Collector<'_>, platform: Platform<'_>, release: &Release) -> Result<Verified, Note> {
     let from = |source| Chart { source, ..release.chart.clone() };
-    match into.order.recipe.platform.chart.as_deref() {
+    match into.options.recipe.platform.chart.as_deref() {
         _ if platform.has_local_chart() => platform.local_chart(release),
         Some(url) if is_url(url) => {
             // Messages name the source, whose URL may have a password.
@@ -103,7 +104,7 @@ fn download(into: &Collector<'_>, chart: &Chart, locate: impl Fn(&str) -> String
     let failure = RefCell::new(None);
     let open = |url: &str| -> io::Result<Box<dyn Read>> {
         let fetched = into.fetch(&mut |headers| into.client.get(&locate(url), headers), None, MAX_BYTES);
-        failure.replace(fetched.as_ref().err().map(|why| about(url, why.clone())));
+        failure.replace(fetched.as_ref().err().map(|why| with_source(url, why.clone())));
         Ok(Box::new(Cursor::new(fetched.map_err(|why| io::Error::other(why.code))?)))
     };
     helm::fetch::fetch(chart, None, &open).map_err(|why| failure.take().unwrap_or(why))
@@ -115,7 +116,7 @@ fn read(into: &Collector<'_>, file: &str) -> Result<Vec<u8>, Note> {
 }
 
 /// Names the download that failed.
-fn about(source: &str, why: Note) -> Note {
+fn with_source(source: &str, why: Note) -> Note {
     if crate::bundles::is_fatal(&why) || !is_url(source) {
         return why;
     }

@@ -21,7 +21,7 @@ use wire::{Architecture, Note};
 pub use self::check::{check_platform, dropped_platform};
 pub(super) use self::collect::add;
 pub(super) use self::previous::keep_previous;
-use crate::bundles::collector::checked;
+use crate::bundles::collector::verify_digest;
 use crate::bundles::reference::Reference;
 
 /// For Helm's archive and for a chart.
@@ -100,7 +100,7 @@ impl<'c> Platform<'c> {
     }
 
     /// Names the registries of these images for which nodes do not ask the pair.
-    fn unmirrored(self, images: &BTreeSet<String>) -> Option<Note> {
+    fn unmirrored_warning(self, images: &BTreeSet<String>) -> Option<Note> {
         let registries: BTreeSet<_> = images.iter().map(|image| registry_of(image)).collect();
         let missing: Vec<_> = registries.into_iter().filter(|registry| !self.is_mirrored(registry)).collect();
         let note = Note::new("bundle-platform-unmirrored").with("platform", self.title());
@@ -118,7 +118,7 @@ fn path(name: &str) -> String {
 }
 
 /// This machine, as Helm's downloads name it.
-fn this_machine() -> String {
+fn native_helm_platform() -> String {
     format!("{}/{}", if cfg!(target_os = "macos") { "darwin" } else { "linux" }, Architecture::NATIVE.debian())
 }
 
@@ -135,7 +135,7 @@ fn read_blob(bundle: &Bundle, digest: &Digest) -> Result<Vec<u8>, Note> {
     let bytes = bundle.blob(digest).and_then(|blob| read_limited(MAX_BYTES, blob).ok());
     let names = || bundle.catalogue.needing(&[digest.clone()].into()).join(", ");
     bytes
-        .and_then(|it| checked(it, Some(digest)).ok())
+        .and_then(|it| verify_digest(it, Some(digest)).ok())
         .ok_or_else(|| Note::new("bundle-damaged").with("names", names()))
 }
 

@@ -8,7 +8,7 @@ use crate::bundles::collector::Collector;
 
 /// Must run after the images are added, because a tag that both versions use gets the new content.
 pub fn keep_previous(into: &mut Collector<'_>, platform: Platform<'_>) -> Result<(), Note> {
-    let Some(former) = into.order.former else { return Ok(()) };
+    let Some(former) = into.options.former else { return Ok(()) };
     let versions = platform.versions(former.catalogue.files.keys());
     let Some(&previous) = versions.range(..platform.version).next_back() else { return Ok(()) };
     let Paths { chart, checksum, images } = platform.paths(previous);
@@ -16,19 +16,19 @@ pub fn keep_previous(into: &mut Collector<'_>, platform: Platform<'_>) -> Result
         let found = find_image(&former.catalogue, &listed).filter(|(name, _)| !into.images.contains_key(*name));
         let Some((name, image)) = found else { continue };
         for digest in &image.platforms {
-            into.carry(&read_blob(former, digest)?)?;
+            into.store_blob(&read_blob(former, digest)?)?;
         }
         for digest in &image.layers {
-            into.known(digest);
+            into.reuse_blob(digest);
         }
         let top = read_blob(former, &image.manifest)?;
-        let descriptor = Descriptor::new(Manifest::read(&top)?.kind(), into.carry(&top)?);
-        into.name_image(name.clone(), descriptor)?;
+        let descriptor = Descriptor::new(Manifest::read(&top)?.kind(), into.store_blob(&top)?);
+        into.register_image(name.clone(), descriptor)?;
     }
     for path in [chart, checksum, images] {
         if let Some(bytes) = read_file(former, &path)? {
-            let blob = into.carry(&bytes)?;
-            into.name_file(path, blob)?;
+            let blob = into.store_blob(&bytes)?;
+            into.register_file(path, blob)?;
         }
     }
     Ok(())

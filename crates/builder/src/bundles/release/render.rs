@@ -66,8 +66,8 @@ impl Platform<'_> {
             for (key, value) in self.install.inputs.iter().flat_map(|inputs| &inputs.values).flatten() {
                 secrets.add(key, value);
             }
-            let said = secrets.quote(&String::from_utf8_lossy(&output.stderr));
-            return Err(Note::new("bundle-helm-failed").with("said", said));
+            let stderr = secrets.quote(&String::from_utf8_lossy(&output.stderr));
+            return Err(Note::new("bundle-helm-failed").with("said", stderr));
         }
         let objects = objects::patched(&String::from_utf8_lossy(&output.stdout), &release.patches)?;
         objects::require_matches(&objects, &release.patches)?;
