@@ -3,23 +3,23 @@
 
 pub mod files;
 mod freshness;
-mod keep;
-mod moment;
 mod names;
+mod ownership;
+mod recovery_target;
 mod replay;
+mod retention;
+mod schedule;
 pub mod seal;
 pub mod search;
 pub mod sets;
 pub mod snapshot;
-mod turn;
-mod whose;
 mod window;
 
 pub use freshness::{Freshness, binlogs_late, freshness};
-pub use keep::{Kept, retention};
-pub use moment::{parse_until, written};
 pub use names::{BackupName, Binlog, parse_timestamp, stamp};
+pub use ownership::{Own, identity, latest};
+pub use recovery_target::{parse_until, written};
 pub use replay::{Gap, gap_after, holes, reach, replay};
-pub use turn::{Maker, choose, is_due, patience};
-pub use whose::{Own, identity, latest};
+pub use retention::{Kept, retention};
+pub use schedule::{Maker, choose, is_due, patience};
 pub use window::{BinlogFilter, Position, Window};

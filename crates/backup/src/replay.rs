@@ -38,7 +38,8 @@ pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Ve
     {
         return Err(if at_s > record.ended_s { Gap::Ends(at_s) } else { Gap::None });
     }
-    let mut chains: Vec<Vec<Binlog>> = by_host(all).into_values().filter_map(|logs| from(record, logs)).collect();
+    let mut chains: Vec<Vec<Binlog>> =
+        by_host(all).into_values().filter_map(|logs| unbroken_chain(record, logs)).collect();
     let of_another = |c: &Vec<Binlog>| c.first().is_none_or(|b| b.host != record.host);
     // Without a target time, prefer the longest chain: other hosts keep logging while the backup's host is down.
     let furthest = |c: &Vec<Binlog>| std::cmp::Reverse(if wanted.is_none() { end(c) } else { i64::MIN });
@@ -53,7 +54,7 @@ pub fn replay(record: &BackupRecord, until: &Until, all: &[Binlog]) -> Result<Ve
 
 /// The latest time that any host's logs can recover from this backup. `None` if only the backup can be restored.
 pub fn reach(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
-    let ends = by_host(all).into_values().filter_map(|logs| from(record, logs)).map(|chain| end(&chain));
+    let ends = by_host(all).into_values().filter_map(|logs| unbroken_chain(record, logs)).map(|chain| end(&chain));
     ends.max().filter(|at_s| *at_s > record.ended_s)
 }
 
@@ -62,7 +63,7 @@ pub fn gap_after(record: &BackupRecord, all: &[Binlog]) -> Option<i64> {
     // Hosts archive at different times, so an unbroken chain may end before another host's latest log.
     let is_unbroken = |logs: Vec<Binlog>| {
         let last = logs.last().cloned();
-        from(record, logs).is_some_and(|mut chain| chain.pop() == last)
+        unbroken_chain(record, logs).is_some_and(|mut chain| chain.pop() == last)
     };
     let end_s = reach(record, all).unwrap_or(record.ended_s);
     (all.iter().any(|log| log.to_s > end_s) && !by_host(all).into_values().any(is_unbroken)).then_some(end_s)
@@ -76,8 +77,8 @@ pub fn holes(backups: &[ListedBackup]) -> Vec<(i64, i64)> {
     let mut reached: Option<i64> = None;
     for (index, backup) in own.iter().enumerate() {
         let begins = backup.record.ended_s;
-        let goes_on = own.iter().skip(index).any(|b| b.reaches_s.is_some());
-        if let Some(at_s) = reached.filter(|at_s| *at_s < begins && goes_on) {
+        let has_later_logs = own.iter().skip(index).any(|b| b.reaches_s.is_some());
+        if let Some(at_s) = reached.filter(|at_s| *at_s < begins && has_later_logs) {
             holes.push((at_s, begins));
         }
         reached = reached.max(backup.reaches_s.or(Some(begins)));
@@ -115,7 +116,7 @@ fn end(chain: &[Binlog]) -> i64 {
 }
 
 /// The unbroken chain of a host's logs, from the one that contains the start of the backup.
-fn from(record: &BackupRecord, logs: Vec<Binlog>) -> Option<Vec<Binlog>> {
+fn unbroken_chain(record: &BackupRecord, logs: Vec<Binlog>) -> Option<Vec<Binlog>> {
     let first = logs.iter().rposition(|b| b.from_s <= record.begun_s && record.begun_s <= b.to_s)?;
     let mut chain: Vec<Binlog> = Vec::new();
     for binlog in logs.into_iter().skip(first) {
@@ -209,8 +210,8 @@ mod tests {
     #[test]
     fn the_latest_span_without_a_gap_is_reported() {
         let all = [log("a", 0, 100, 1), log("a", 100, 200, 3), log("a", 200, 300, 4), log("b", 5, 6, 1)];
-        let told: Vec<_> = spans(&all).into_iter().map(|s| (s.host, s.from_s, s.to_s)).collect();
-        assert_eq!(told, [("a".to_owned(), 100, 300), ("b".to_owned(), 5, 6)]);
+        let reported: Vec<_> = spans(&all).into_iter().map(|s| (s.host, s.from_s, s.to_s)).collect();
+        assert_eq!(reported, [("a".to_owned(), 100, 300), ("b".to_owned(), 5, 6)]);
     }
 
     #[test]
@@ -221,7 +222,7 @@ mod tests {
 
     #[test]
     fn an_unrecoverable_period_is_a_hole_only_if_logs_follow_it() {
-        let backup = |at_s, reaches_s| ListedBackup { reaches_s, ..crate::keep::tests::backup(at_s, true) };
+        let backup = |at_s, reaches_s| ListedBackup { reaches_s, ..crate::retention::tests::backup(at_s, true) };
         let ended = |at_s: i64| backup(at_s, None).record.ended_s;
         let broken = [backup(50, Some(200)), backup(350, Some(600)), backup(380, Some(600))];
         assert_eq!(holes(&broken), [(200, ended(350))]);

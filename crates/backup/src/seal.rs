@@ -18,11 +18,11 @@ use sha2::Sha256;
 /// The length of the MAC at the end of an object.
 pub const MARK: usize = 32;
 /// zstd's own default: a third of the size at several hundred MB/s.
-const LEVEL: i32 = 3;
+const ZSTD_LEVEL: i32 = 3;
 /// The context string for deriving the MAC key.
-const PURPOSE: &[u8] = b"quorate backup seal v1";
+const MAC_KEY_CONTEXT: &[u8] = b"quorate backup seal v1";
 
-type Hash = Hmac<Sha256>;
+type HmacSha256 = Hmac<Sha256>;
 
 /// Why an object cannot be encrypted or decrypted.
 #[derive(Debug, thiserror::Error)]
@@ -76,18 +76,18 @@ pub fn recipient(identity: &Secret) -> Result<String, Broken> {
 /// Derives the MAC key with which hosts authenticate their objects. It reveals nothing about the private key.
 pub fn seal(identity: &Secret) -> Result<Secret, Broken> {
     let key = parse(identity)?.to_string();
-    let mut hash = keyed(key.expose_secret().as_bytes());
-    hash.update(PURPOSE);
+    let mut hash = new_mac(key.expose_secret().as_bytes());
+    hash.update(MAC_KEY_CONTEXT);
     Ok(Secret::new(hash.finalize().into_bytes().iter().map(|b| format!("{b:02x}")).collect()))
 }
 
-fn keyed(key: &[u8]) -> Hash {
+fn new_mac(key: &[u8]) -> HmacSha256 {
     // HMAC accepts keys of any length, so this cannot fail.
-    Hash::new_from_slice(key).unwrap_or_else(|_| Hash::new(&Default::default()))
+    HmacSha256::new_from_slice(key).unwrap_or_else(|_| HmacSha256::new(&Default::default()))
 }
 
-fn start_mac(seal: &Secret, name: &str) -> Hash {
-    let mut hash = keyed(seal.expose().as_bytes());
+fn start_mac(seal: &Secret, name: &str) -> HmacSha256 {
+    let mut hash = new_mac(seal.expose().as_bytes());
     hash.update(name.as_bytes());
     hash.update(&[0]);
     hash
@@ -107,7 +107,7 @@ impl<W: Write> Sealer<W> {
         let encryptor = age::Encryptor::with_recipients(std::iter::once(&recipient as &dyn age::Recipient))
             .map_err(|_| Broken::Recipient)?;
         let encrypted = encryptor.wrap_output(MacWriter { target, hash: start_mac(seal, name), written: 0 })?;
-        Ok(Self { encoder: zstd::Encoder::new(encrypted, LEVEL)?, raw: 0 })
+        Ok(Self { encoder: zstd::Encoder::new(encrypted, ZSTD_LEVEL)?, raw: 0 })
     }
 
     /// Appends the MAC. Returns the writer, the raw size and the stored size.
@@ -133,7 +133,7 @@ impl<W: Write> Write for Sealer<W> {
 
 struct MacWriter<W> {
     target: W,
-    hash: Hash,
+    hash: HmacSha256,
     written: u64,
 }
 
@@ -158,7 +158,7 @@ struct TargetError(io::Error);
 /// Decrypts an object into `out`. The output may be used only after `Ok`, because the MAC is at the end.
 pub fn open<R: Read>(target: R, name: &str, identity: &Secret, out: &mut impl Write) -> Result<u64, Broken> {
     let key = parse(identity)?;
-    let mut reader = MacReader { target, hash: start_mac(&seal(identity)?, name), held: Vec::new(), ended: false };
+    let mut reader = MacReader { target, hash: start_mac(&seal(identity)?, name), lookahead: Vec::new(), ended: false };
     let copied = (|| -> Result<u64, Broken> {
         let decryptor = age::Decryptor::new_buffered(io::BufReader::new(&mut reader)).map_err(classify_age_error)?;
         let decrypted = decryptor.decrypt(std::iter::once(&key as &dyn age::Identity)).map_err(classify_age_error)?;
@@ -196,9 +196,9 @@ fn classify_io_error(error: io::Error) -> Broken {
 /// All but the last [`MARK`] bytes of an object.
 struct MacReader<R> {
     target: R,
-    hash: Hash,
+    hash: HmacSha256,
     /// Read from the target but not returned yet. At the end of the object, this is the MAC.
-    held: Vec<u8>,
+    lookahead: Vec<u8>,
     ended: bool,
 }
 
@@ -206,7 +206,7 @@ impl<R: Read> MacReader<R> {
     /// Checks that no data remains, and verifies the MAC.
     fn verify(mut self) -> Result<(), Broken> {
         let rest = io::copy(&mut self, &mut io::sink()).map_err(classify_io_error)?;
-        let right = self.hash.verify_slice(&self.held).is_ok();
+        let right = self.hash.verify_slice(&self.lookahead).is_ok();
         if rest == 0 && right { Ok(()) } else { Err(Broken::Tampered) }
     }
 }
@@ -214,18 +214,18 @@ impl<R: Read> MacReader<R> {
 impl<R: Read> Read for MacReader<R> {
     fn read(&mut self, out: &mut [u8]) -> io::Result<usize> {
         let mut buffer = [0; 64 << 10];
-        while !self.ended && self.held.len() <= MARK {
+        while !self.ended && self.lookahead.len() <= MARK {
             match self.target.read(&mut buffer) {
                 Ok(0) => self.ended = true,
-                Ok(read) => self.held.extend_from_slice(&buffer[..read]),
+                Ok(read) => self.lookahead.extend_from_slice(&buffer[..read]),
                 Err(e) if e.kind() == io::ErrorKind::Interrupted => {}
                 Err(e) => return Err(io::Error::other(TargetError(e))),
             }
         }
-        let ready = self.held.len().saturating_sub(MARK).min(out.len());
-        out[..ready].copy_from_slice(&self.held[..ready]);
-        self.hash.update(&self.held[..ready]);
-        self.held.drain(..ready);
+        let ready = self.lookahead.len().saturating_sub(MARK).min(out.len());
+        out[..ready].copy_from_slice(&self.lookahead[..ready]);
+        self.hash.update(&self.lookahead[..ready]);
+        self.lookahead.drain(..ready);
         Ok(ready)
     }
 }
@@ -331,8 +331,8 @@ mod tests {
         assert!(refused(&[object.as_slice(), b"x"].concat(), "base/x.age"), "longer");
         assert!(refused(&object, "base/y.age"), "another name");
         // Anyone can encrypt to the public key, but only the cluster's hosts can compute the MAC.
-        let stranger = Secret::new("guess".into());
-        let mut forged = Sealer::new(Vec::new(), "base/x.age", &recipient(&identity).unwrap(), &stranger).unwrap();
+        let wrong_key = Secret::new("guess".into());
+        let mut forged = Sealer::new(Vec::new(), "base/x.age", &recipient(&identity).unwrap(), &wrong_key).unwrap();
         forged.write_all(&data).unwrap();
         assert!(refused(&forged.finish().unwrap().0, "base/x.age"), "forged");
     }

@@ -8,7 +8,7 @@ use wire::backup::{BackupSet, SetReason};
 
 pub const PREFIX: &str = "platform/";
 /// For each reason, so that frequent manual sets do not displace the one from before an upgrade.
-const KEPT: usize = 3;
+const SETS_PER_REASON: usize = 3;
 
 pub fn object(name: &str, cluster: &str) -> String {
     format!("{PREFIX}{name}-{cluster}.json")
@@ -32,7 +32,7 @@ pub fn outdated(sets: &[BackupSet], reason: SetReason) -> Vec<&BackupSet> {
         // Sets of a failed release never displace one that works.
         own().filter(|it| it.reason == set.reason && it.taken_s > set.taken_s && it.complete >= set.complete).count()
     };
-    own().filter(|set| successors(set) >= KEPT).collect()
+    own().filter(|set| successors(set) >= SETS_PER_REASON).collect()
 }
 
 #[cfg(test)]

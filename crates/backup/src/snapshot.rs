@@ -10,8 +10,8 @@ use sha2::{Digest, Sha256};
 use wire::backup::Keep;
 use wire::etcd::snapshot::EtcdInstance;
 
-use crate::keep::{day, week};
 use crate::names::{parse_timestamp, stamp};
+use crate::retention::{day, week};
 
 /// Seconds between two snapshots.
 pub const INTERVAL_S: i64 = 3600;
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_read_back() {
+    fn names_round_trip() {
         let snapshot = at(0);
         assert_eq!(snapshot.object(EtcdInstance::Cluster), "etcd/20261116T000000Z-db-2-5f0c.age");
         assert_eq!(Snapshot::of_object(EtcdInstance::Cluster, &snapshot.object(EtcdInstance::Cluster)), Some(snapshot));

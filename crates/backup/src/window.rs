@@ -93,7 +93,7 @@ pub struct Window {
     /// The whole GTID target. A domain keeps its limit while others have yet to reach theirs.
     limits: BTreeMap<u32, u64>,
     /// Whether the logs had a transaction beyond a limit.
-    passed: bool,
+    has_passed_limit: bool,
     /// The domains of the replayed transactions.
     replayed: BTreeSet<u32>,
     reached: GtidPosition,
@@ -132,7 +132,7 @@ impl Window {
             before_s: if let Until::Time(at_s) = until { Some(*at_s) } else { None },
             last,
             limits,
-            passed: false,
+            has_passed_limit: false,
             replayed: BTreeSet::new(),
             reached_s: None,
             transactions: 0,
@@ -149,7 +149,7 @@ impl Window {
     /// A position may name the local domain of a Galera member, which the logs of the others lack. Such a domain does not
     /// count once the logs have passed the target in another one.
     pub fn missed(&self) -> bool {
-        let counts = |domain: &u32| !self.passed || self.replayed.contains(domain);
+        let counts = |domain: &u32| !self.has_passed_limit || self.replayed.contains(domain);
         !self.ended && self.last.iter().flat_map(BTreeMap::keys).any(counts)
     }
 
@@ -159,7 +159,7 @@ impl Window {
     }
 
     /// Whether the transaction that begins here is to be applied.
-    fn takes(&mut self, at_s: i64, gtid: Gtid) -> bool {
+    fn should_apply(&mut self, at_s: i64, gtid: Gtid) -> bool {
         self.ended |= self.before_s.is_some_and(|before_s| at_s >= before_s);
         if self.ended {
             return false;
@@ -177,8 +177,8 @@ impl Window {
             self.ended = last.is_empty();
         }
         // A domain that the target does not name ends where the first of the others does.
-        if limit.map_or(self.passed, |limit| gtid.number > limit) {
-            self.passed = true;
+        if limit.map_or(self.has_passed_limit, |limit| gtid.number > limit) {
+            self.has_passed_limit = true;
             return false;
         }
         self.replayed.insert(gtid.domain);
@@ -201,7 +201,7 @@ pub struct BinlogFilter<'a, W> {
     needed: usize,
     /// The remaining bytes of the event, and whether they are forwarded.
     rest: u64,
-    passes: bool,
+    is_forwarded: bool,
     /// Whether the current transaction is forwarded.
     applies: bool,
 }
@@ -209,7 +209,7 @@ pub struct BinlogFilter<'a, W> {
 impl<'a, W: Write> BinlogFilter<'a, W> {
     pub fn new(to: W, window: &'a mut Window, from: u64) -> Self {
         let head = Vec::with_capacity(GTID_HEADER);
-        Self { to, window, from, at: 0, head, needed: MAGIC.len(), rest: 0, passes: false, applies: false }
+        Self { to, window, from, at: 0, head, needed: MAGIC.len(), rest: 0, is_forwarded: false, applies: false }
     }
 
     /// Flushes the output. Fails if the log is truncated.
@@ -238,14 +238,14 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
         if length < self.head.len() as u64 {
             return Err(invalid_log("an event is shorter than its header"));
         }
-        let passes = match kind {
+        let is_forwarded = match kind {
             Some(GTID) if self.head.len() < GTID_HEADER => {
                 self.needed = GTID_HEADER;
                 return Ok(());
             }
             Some(GTID) => {
                 let gtid = Gtid { number: number(19, 8), domain: part(27), server: part(5) };
-                self.applies = self.at >= self.from && self.window.takes(i64::from(part(0)), gtid);
+                self.applies = self.at >= self.from && self.window.should_apply(i64::from(part(0)), gtid);
                 self.applies
             }
             Some(FORMAT) => true,
@@ -254,17 +254,17 @@ impl<'a, W: Write> BinlogFilter<'a, W> {
             Some(ENCRYPTION) => return Err(invalid_log("the server encrypted it (encrypt_binlog)")),
             _ => self.applies,
         };
-        self.begin_event(length, passes)
+        self.begin_event(length, is_forwarded)
     }
 
     /// Starts to forward or skip an event of this length.
-    fn begin_event(&mut self, length: u64, passes: bool) -> io::Result<()> {
-        if passes {
+    fn begin_event(&mut self, length: u64, is_forwarded: bool) -> io::Result<()> {
+        if is_forwarded {
             self.to.write_all(&self.head)?;
         }
         self.rest = length - self.head.len() as u64;
         self.at += length;
-        self.passes = passes;
+        self.is_forwarded = is_forwarded;
         self.head.clear();
         self.needed = HEADER;
         Ok(())
@@ -275,7 +275,7 @@ impl<W: Write> Write for BinlogFilter<'_, W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
         if self.rest > 0 {
             let taken = bytes.len().min(usize::try_from(self.rest).unwrap_or(usize::MAX));
-            if self.passes {
+            if self.is_forwarded {
                 self.to.write_all(&bytes[..taken])?;
             }
             self.rest -= taken as u64;
@@ -335,16 +335,16 @@ mod tests {
     }
 
     /// The forwarded transactions, the position reached, and the window.
-    fn through(position: &str, own: bool, until: &Until, from: u64) -> (Vec<String>, String, Window) {
+    fn run_filter(position: &str, own: bool, until: &Until, from: u64) -> (Vec<String>, String, Window) {
         let mut window = Window::new(&Position::parse(position), own, until).unwrap();
         let mut sieve = BinlogFilter::new(Vec::new(), &mut window, from);
         // The chunks do not align with events.
         for piece in log().chunks(7) {
             sieve.write_all(piece).unwrap();
         }
-        let passed = sieve.finish().unwrap();
-        assert!(passed.starts_with(&MAGIC) && !passed.ends_with(b"next"));
-        let text = String::from_utf8_lossy(&passed).into_owned();
+        let forwarded = sieve.finish().unwrap();
+        assert!(forwarded.starts_with(&MAGIC) && !forwarded.ends_with(b"next"));
+        let text = String::from_utf8_lossy(&forwarded).into_owned();
         let names = text.split('<').skip(1).filter_map(|t| Some(t.split_once('>')?.0.to_owned())).collect();
         (names, window.gtid(), window)
     }
@@ -352,18 +352,18 @@ mod tests {
     #[test]
     fn transactions_in_the_backup_are_not_replayed() {
         let latest = Until::Latest;
-        let (names, gtid, window) = through("mariadb-bin.000004\t500\t0-1-7", false, &latest, 0);
+        let (names, gtid, window) = run_filter("mariadb-bin.000004\t500\t0-1-7", false, &latest, 0);
         assert_eq!((names.join(" "), gtid.as_str()), ("0-1-8 1-2-3 0-2-9".to_owned(), "0-2-9,1-2-3"));
         assert_eq!((window.reached_s, window.transactions, window.ended()), (Some(103), 3, false));
         let third = log().windows(5).position(|w| w == b"<1-2-").unwrap() as u64 - 60;
-        let (names, ..) = through("mariadb-bin.000004\t500\t0-1-7", true, &latest, third);
+        let (names, ..) = run_filter("mariadb-bin.000004\t500\t0-1-7", true, &latest, third);
         assert_eq!(names, ["1-2-3", "0-2-9"], "the byte counts in the host's own logs");
-        assert_eq!(through("", false, &latest, 0).0.len(), 4, "nothing was logged before the copy");
+        assert_eq!(run_filter("", false, &latest, 0).0.len(), 4, "nothing was logged before the copy");
     }
 
     #[test]
     fn replay_stops_at_the_recovery_target() {
-        let until = |until: Until| through("a.000004\t500\t0-1-7", false, &until, 0);
+        let until = |until: Until| run_filter("a.000004\t500\t0-1-7", false, &until, 0);
         let (names, gtid, window) = until(Until::Time(102));
         assert_eq!((names, gtid.as_str(), window.ended()), (vec!["0-1-8".to_owned()], "0-1-8", true));
         let (names, _, window) = until(Until::Gtid("0-1-8".into()));
@@ -387,7 +387,7 @@ mod tests {
             ("0-2-9,5-1-2", "0-1-8 1-2-3 0-2-9", true),
             ("5-1-2", "0-1-8 1-2-3 0-2-9", true),
         ] {
-            let (names, _, window) = through("a.000004\t500\t0-1-7", false, &Until::Gtid(target.into()), 0);
+            let (names, _, window) = run_filter("a.000004\t500\t0-1-7", false, &Until::Gtid(target.into()), 0);
             assert_eq!((names.join(" ").as_str(), window.missed()), (expected, missed), "{target}");
         }
     }

@@ -31,7 +31,7 @@ pub struct Intermediate {
 /// # Errors
 /// When the cluster's name is not a DNS label, or key generation fails.
 pub fn new_root(cluster: &str, now: OffsetDateTime) -> Result<Root, Error> {
-    let params = authority(&format!("{} root", name::cluster(cluster)?), now, template::ROOT_DAYS, None, 1)?;
+    let params = ca_params(&format!("{} root", name::cluster(cluster)?), now, template::ROOT_DAYS, None, 1)?;
     let key = template::key()?;
     let certificate =
         params.self_signed(&key).map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?;
@@ -43,7 +43,7 @@ pub fn new_root(cluster: &str, now: OffsetDateTime) -> Result<Root, Error> {
 /// # Errors
 /// When the root is unreadable, has expired, or its key does not match its certificate.
 pub fn new_intermediate(cluster: &str, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    intermediate_with(&template::key()?, cluster, root, now)
+    issue_intermediate(&template::key()?, cluster, root, now)
 }
 
 /// Renews an intermediate CA for five years. It keeps its key, so its [`anchor`] stays valid.
@@ -56,12 +56,12 @@ pub fn renew_intermediate(
     root: &Root,
     now: OffsetDateTime,
 ) -> Result<Intermediate, Error> {
-    intermediate_with(&key_of(key)?, cluster, root, now)
+    issue_intermediate(&parse_key(key)?, cluster, root, now)
 }
 
-fn intermediate_with(key: &KeyPair, cluster: &str, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
+fn issue_intermediate(key: &KeyPair, cluster: &str, root: &Root, now: OffsetDateTime) -> Result<Intermediate, Error> {
     let signer = Signer::load("root", &root.certificate, &root.key, now)?;
-    let params = authority(&intermediate_name(cluster)?, now, template::INTERMEDIATE_DAYS, Some(signer.until), 0)?;
+    let params = ca_params(&intermediate_name(cluster)?, now, template::INTERMEDIATE_DAYS, Some(signer.until), 0)?;
     Ok(Intermediate {
         certificate: signer.sign("intermediate certificate", &params, key)?,
         key: Secret::new(key.serialize_pem()),
@@ -75,8 +75,8 @@ fn intermediate_with(key: &KeyPair, cluster: &str, root: &Root, now: OffsetDateT
 /// # Errors
 /// When the key cannot be read.
 pub fn anchor(cluster: &str, intermediate: &Intermediate, now: OffsetDateTime) -> Result<String, Error> {
-    let params = authority(&intermediate_name(cluster)?, now, template::ROOT_DAYS, None, 0)?;
-    let certificate = params.self_signed(&key_of(&intermediate.key)?);
+    let params = ca_params(&intermediate_name(cluster)?, now, template::ROOT_DAYS, None, 0)?;
+    let certificate = params.self_signed(&parse_key(&intermediate.key)?);
     Ok(certificate.map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?.pem())
 }
 
@@ -84,23 +84,23 @@ fn intermediate_name(cluster: &str) -> Result<String, Error> {
     Ok(format!("{} intermediate", name::cluster(cluster)?))
 }
 
-fn key_of(intermediate: &Secret) -> Result<KeyPair, Error> {
+fn parse_key(intermediate: &Secret) -> Result<KeyPair, Error> {
     KeyPair::from_pem(intermediate.expose()).map_err(|_| Error::Authority {
         authority: "intermediate",
         reason: "its key is not in PKCS#8 PEM format".to_owned(),
     })
 }
 
-/// The parameters of a CA certificate. `below` is its path length constraint.
-pub(crate) fn authority(
+/// The parameters of a CA certificate. `path_length` is its path length constraint.
+pub(crate) fn ca_params(
     common_name: &str,
     now: OffsetDateTime,
     days: i64,
     until: Option<OffsetDateTime>,
-    below: u8,
+    path_length: u8,
 ) -> Result<CertificateParams, Error> {
     let mut params = template::params(common_name, now, days, until)?;
-    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(below));
+    params.is_ca = IsCa::Ca(BasicConstraints::Constrained(path_length));
     params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
     Ok(params)
 }

@@ -9,7 +9,7 @@ use time::OffsetDateTime;
 use wire::encryption::{Keyring, NAME_DIGITS, NAME_PREFIX};
 use wire::resource::IssuedCertificate;
 
-use crate::authority::{Intermediate, Signer, authority};
+use crate::authority::{Intermediate, Signer, ca_params};
 use crate::error::Error;
 use crate::{name, template};
 
@@ -38,7 +38,7 @@ impl<'a> Holder<'a> {
 /// # Errors
 /// When key generation fails.
 pub fn new_authority(common_name: &str, now: OffsetDateTime) -> Result<Intermediate, Error> {
-    let (params, key) = (authority(name::truncate(common_name), now, AUTHORITY_DAYS, None, 0)?, template::key()?);
+    let (params, key) = (ca_params(name::truncate(common_name), now, AUTHORITY_DAYS, None, 0)?, template::key()?);
     let made = params.self_signed(&key).map_err(|e| Error::Make { what: "root certificate", reason: e.to_string() })?;
     Ok(Intermediate { certificate: made.pem(), key: Secret::new(key.serialize_pem()) })
 }
@@ -68,32 +68,36 @@ pub fn new_encryption_key() -> Keyring {
 /// # Errors
 /// When the CA cannot sign, or a subject is not a valid name.
 pub fn issue(
-    by: &Intermediate,
+    issuer: &Intermediate,
     holder: Holder<'_>,
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
     let mut usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
     usages.extend((!holder.subjects.is_empty()).then_some(ExtendedKeyUsagePurpose::ServerAuth));
-    issue_with_usages(by, holder, usages, key, now)
+    issue_with_usages(issuer, holder, usages, key, now)
 }
 
 /// Issues a certificate that cannot authenticate a client.
 ///
 /// # Errors
 /// As [`issue`].
-pub fn issue_serving(by: &Intermediate, holder: Holder<'_>, now: OffsetDateTime) -> Result<IssuedCertificate, Error> {
-    issue_with_usages(by, holder, vec![ExtendedKeyUsagePurpose::ServerAuth], None, now)
+pub fn issue_serving(
+    issuer: &Intermediate,
+    holder: Holder<'_>,
+    now: OffsetDateTime,
+) -> Result<IssuedCertificate, Error> {
+    issue_with_usages(issuer, holder, vec![ExtendedKeyUsagePurpose::ServerAuth], None, now)
 }
 
 fn issue_with_usages(
-    by: &Intermediate,
+    issuer: &Intermediate,
     holder: Holder<'_>,
     usages: Vec<ExtendedKeyUsagePurpose>,
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
-    let signer = Signer::load("Kubernetes", &by.certificate, &by.key, now)?;
+    let signer = Signer::load("Kubernetes", &issuer.certificate, &issuer.key, now)?;
     let mut params = template::params(holder.user, now, holder.days, Some(signer.until))?;
     // Reset the subject, because Kubernetes treats each organisation in it as a group with permissions.
     params.distinguished_name = DistinguishedName::new();
@@ -118,13 +122,13 @@ fn issue_with_usages(
 /// # Errors
 /// As [`issue`].
 pub fn issue_member(
-    by: &Intermediate,
+    issuer: &Intermediate,
     (common_name, subjects): (&str, &[String]),
     key: Option<&Secret>,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
-    let issued = issue(by, Holder { subjects, ..Holder::client(name::truncate(common_name), None) }, key, now)?;
-    Ok(IssuedCertificate { chain: issued.chain + crate::first(&by.certificate), ..issued })
+    let issued = issue(issuer, Holder { subjects, ..Holder::client(name::truncate(common_name), None) }, key, now)?;
+    Ok(IssuedCertificate { chain: issued.chain + crate::first(&issuer.certificate), ..issued })
 }
 
 /// Finds the CA with this key among the certificates of a PEM text.
@@ -138,7 +142,7 @@ pub fn valid_until(text: &str, authority: &str) -> Option<OffsetDateTime> {
     let first = crate::first(text.get(text.find("-----BEGIN CERTIFICATE-----")?..)?);
     let (leaf, issuer) = (crate::read::blocks(first)?, crate::read::blocks(authority)?);
     let (leaf, issuer) = (crate::read::certificate(leaf.first()?)?, crate::read::certificate(issuer.first()?)?);
-    crate::read::signed_by(&leaf, &issuer).then(|| crate::read::validity(&leaf).1)
+    crate::read::is_signed_by(&leaf, &issuer).then(|| crate::read::validity(&leaf).1)
 }
 
 #[cfg(test)]

@@ -64,30 +64,30 @@ fn issue_for(
         return Err(Error::NoSubjects { common_name: common_name.to_owned() });
     }
     params.extended_key_usages = purposes;
-    finish(&signer, intermediate, params)
+    sign_with_new_key(&signer, intermediate, params)
 }
 
 /// Issues a certificate with a new key for client authentication only. It is meant for a client that runs for at most
-/// `life` and never stores its key.
+/// `lifetime` and never stores its key.
 ///
 /// # Errors
 /// When the common name is not a DNS name, or the intermediate cannot sign.
 pub fn issue_client(
     intermediate: &Intermediate,
     common_name: &str,
-    life: Duration,
+    lifetime: Duration,
     now: OffsetDateTime,
 ) -> Result<IssuedCertificate, Error> {
     let signer = Signer::load("intermediate", &intermediate.certificate, &intermediate.key, now)?;
-    let until = now.checked_add(life).map_or(signer.until, |u| u.min(signer.until));
+    let until = now.checked_add(lifetime).map_or(signer.until, |u| u.min(signer.until));
     let mut params = template::params(name::common_name(common_name)?, now, template::LEAF_DAYS, Some(until))?;
     params.subject_alt_names.push(name::subject(common_name)?);
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ClientAuth];
-    finish(&signer, intermediate, params)
+    sign_with_new_key(&signer, intermediate, params)
 }
 
 /// Signs a leaf's parameters for a fresh key.
-fn finish(
+fn sign_with_new_key(
     signer: &Signer,
     intermediate: &Intermediate,
     mut params: CertificateParams,

@@ -9,19 +9,19 @@
 mod authority;
 mod chain;
 mod error;
-mod given;
 pub mod kubelet_request;
 pub mod kubernetes;
 mod leaf;
 mod name;
 mod read;
 mod renewal;
+mod supplied;
 mod template;
 
 pub use authority::{Intermediate, Root, anchor, new_intermediate, new_root, renew_intermediate};
 pub use chain::{client_problems, valid_until};
 pub use error::Error;
-pub use given::{covers, given};
 pub use leaf::{distinguished_name, issue, issue_client, issue_server};
 pub use read::{each, first};
 pub use renewal::{Reason, fits, intermediate_needs_renewal, needs_renewal};
+pub use supplied::{covers, given};

@@ -36,7 +36,7 @@ pub(crate) fn validity(certificate: &X509Certificate<'_>) -> (OffsetDateTime, Of
 }
 
 /// Whether `issuer` is a CA and signed `certificate`.
-pub(crate) fn signed_by(certificate: &X509Certificate<'_>, issuer: &X509Certificate<'_>) -> bool {
+pub(crate) fn is_signed_by(certificate: &X509Certificate<'_>, issuer: &X509Certificate<'_>) -> bool {
     issuer.is_ca()
         && certificate.issuer().as_raw() == issuer.subject().as_raw()
         && certificate.verify_signature(Some(issuer.public_key())).is_ok()

@@ -62,13 +62,13 @@ pub fn needs_renewal(
     let Some(blocks) = read::blocks(chain_pem) else { return Some(Reason::Damaged) };
     let chain: Option<Vec<_>> = blocks.iter().map(read::certificate).collect();
     let Some([leaf, intermediate]) = chain.as_deref() else { return Some(Reason::Damaged) };
-    if leaf.is_ca() || !read::signed_by(leaf, intermediate) {
+    if leaf.is_ca() || !read::is_signed_by(leaf, intermediate) {
         return Some(Reason::Damaged);
     }
     let root_blocks = read::blocks(root_pem).unwrap_or_default();
     let Some(root) = root_blocks.first().and_then(read::certificate) else { return Some(Reason::OtherRoot) };
     let is_its_anchor = root.public_key().raw == intermediate.public_key().raw;
-    if !is_its_anchor && !read::signed_by(intermediate, &root) {
+    if !is_its_anchor && !read::is_signed_by(intermediate, &root) {
         return Some(Reason::OtherRoot);
     }
     if !has_exact_names(leaf, common_name, subjects) {
@@ -87,7 +87,7 @@ pub fn intermediate_needs_renewal(intermediate: &Intermediate, root_pem: &str, n
     }
     let root_blocks = read::blocks(root_pem).unwrap_or_default();
     match root_blocks.first().and_then(read::certificate) {
-        Some(root) if read::signed_by(&certificate, &root) => lifetime(&[&certificate, &root], now),
+        Some(root) if read::is_signed_by(&certificate, &root) => lifetime(&[&certificate, &root], now),
         _ => Some(Reason::OtherRoot),
     }
 }

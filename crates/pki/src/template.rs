@@ -12,7 +12,7 @@ pub(crate) const INTERMEDIATE_DAYS: i64 = 1826;
 pub(crate) const LEAF_DAYS: i64 = 365;
 
 /// How far a peer's clock may be behind and still accept a newly issued certificate.
-const SKEW: Duration = Duration::minutes(5);
+const MAX_CLOCK_SKEW: Duration = Duration::minutes(5);
 
 /// Generates a key. All engines and libraries in use verify P-256 quickly and without configuration.
 pub(crate) fn key() -> Result<KeyPair, Error> {
@@ -29,7 +29,7 @@ pub(crate) fn params(
 ) -> Result<CertificateParams, Error> {
     let out_of_range =
         || Error::Make { what: "certificate", reason: format!("{now} is outside the date range of a certificate") };
-    let not_before = now.checked_sub(SKEW).ok_or_else(out_of_range)?;
+    let not_before = now.checked_sub(MAX_CLOCK_SKEW).ok_or_else(out_of_range)?;
     let not_after = now.checked_add(Duration::days(days)).ok_or_else(out_of_range)?;
     let mut params = CertificateParams::default();
     params.not_before = not_before;

@@ -245,8 +245,8 @@ fn peers_that_know_only_the_root_accept_each_other() {
     assert!(handshake(&root, &server, &client, "node2").is_err(), "a name that it does not carry");
     assert!(handshake(&root, &server, &client, "10.88.0.12").is_err(), "an address that it does not carry");
     assert!(handshake(&other_root, &server, &client, "node1").is_err(), "another cluster's root");
-    let stranger = issue(&other_intermediate, "node2.demo", &["node2".to_owned()], now).unwrap();
-    assert!(handshake(&root, &server, &stranger, "node1").is_err(), "another cluster's client");
+    let foreign_client = issue(&other_intermediate, "node2.demo", &["node2".to_owned()], now).unwrap();
+    assert!(handshake(&root, &server, &foreign_client, "node1").is_err(), "another cluster's client");
     // A new intermediate works alongside the old one, without a change on any peer.
     let renewed = new_intermediate("demo", &root, now).unwrap();
     let renewed = issue(&renewed, "node2.demo", &["node2".to_owned()], now).unwrap();

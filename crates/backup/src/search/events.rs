@@ -22,7 +22,7 @@ const LIST_COUNT: u64 = (1 << 28) - 1;
 /// Domain, server, number.
 const LIST_ENTRY: usize = 16;
 /// Only this much of an event is examined. It holds a `DROP TABLE` of thousands of tables.
-const KEPT: usize = 1 << 20;
+const MAX_EXAMINED_BYTES: usize = 1 << 20;
 
 const ANSI_QUOTES: u64 = 1 << 2;
 const NO_BACKSLASH_ESCAPES: u64 = 1 << 20;
@@ -82,7 +82,7 @@ impl<F: FnMut(Query<'_>)> Scanner<F> {
                 .zip(self.event.get(4).copied())
                 .ok_or_else(|| invalid_log("an event is shorter than its header"))?;
             let wanted = match kind {
-                FORMAT | GTID_LIST | GTID | QUERY | COMPRESSED_QUERY => length.min(KEPT),
+                FORMAT | GTID_LIST | GTID | QUERY | COMPRESSED_QUERY => length.min(MAX_EXAMINED_BYTES),
                 ENCRYPTION => return Err(invalid_log("the server encrypted it (encrypt_binlog)")),
                 _ => HEADER,
             };
@@ -151,7 +151,7 @@ fn inflate(compressed: &[u8]) -> Option<Vec<u8>> {
     let stream = compressed.get(1 + usize::from(compressed.first()? & 0x07)..)?;
     let mut sql = Vec::new();
     // The stream of a long statement is cut off, and its beginning suffices.
-    let _ = ZlibDecoder::new(stream).take(KEPT as u64).read_to_end(&mut sql);
+    let _ = ZlibDecoder::new(stream).take(MAX_EXAMINED_BYTES as u64).read_to_end(&mut sql);
     (!sql.is_empty()).then_some(sql)
 }
 

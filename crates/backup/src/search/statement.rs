@@ -10,7 +10,7 @@ use wire::sql::quote;
 use super::tokens::{Quoting, Token, Tokens};
 
 /// The most objects or clauses that are shown of one statement.
-const SHOWN: usize = 10;
+const MAX_SHOWN_ITEMS: usize = 10;
 
 /// A schema, or a table or another object in it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,8 +64,8 @@ impl Statement {
 }
 
 fn shorten(items: impl ExactSizeIterator<Item = String>) -> String {
-    let more = (items.len() > SHOWN).then(|| "…".to_owned());
-    items.take(SHOWN).chain(more).collect::<Vec<_>>().join(", ")
+    let more = (items.len() > MAX_SHOWN_ITEMS).then(|| "…".to_owned());
+    items.take(MAX_SHOWN_ITEMS).chain(more).collect::<Vec<_>>().join(", ")
 }
 
 fn is_keyword(token: &Token, keyword: &str) -> bool {

@@ -144,7 +144,7 @@ fn the_recovery_target_combines_the_local_domains_of_all_members() {
 fn the_suggested_backup_precedes_the_statement_and_reaches_it() {
     // Each takes 60 seconds.
     let backup = |at_s, gtid: &str| {
-        let mut backup = crate::keep::tests::backup(at_s, true);
+        let mut backup = crate::retention::tests::backup(at_s, true);
         backup.record.gtid = gtid.into();
         backup
     };

@@ -18,22 +18,22 @@ pub struct Maker {
 const STAGGER: Duration = Duration::from_secs(60);
 
 /// Selects one of the reachable hosts to take a backup now. `None` if none of them is serving.
-pub fn choose(makers: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
-    let waits = makers.iter().filter_map(|host| Some((patience(makers, host, *seen.get(host)?)?, host)));
+pub fn choose(hosts: &[String], seen: &BTreeMap<String, Maker>) -> Option<String> {
+    let waits = hosts.iter().filter_map(|host| Some((patience(hosts, host, *seen.get(host)?)?, host)));
     waits.min_by_key(|(wait, _)| *wait).map(|(_, host)| host.clone())
 }
 
-/// How long a host waits after the scheduled time. Hosts go in the order of `makers`, except that the writer follows
+/// How long a host waits after the scheduled time. Hosts go in the order of `hosts`, except that the writer follows
 /// the others, and hosts that are behind come last. `None` if the host is not serving.
-pub fn patience(makers: &[String], host: &str, maker: Maker) -> Option<Duration> {
-    let rank = makers.iter().position(|m| m == host)?;
-    let rank = match maker {
-        _ if makers.len() == 1 => 0,
-        Maker { writes: true, .. } => makers.len(),
-        Maker { behind: true, .. } => makers.len() + 1 + rank,
+pub fn patience(hosts: &[String], host: &str, state: Maker) -> Option<Duration> {
+    let rank = hosts.iter().position(|m| m == host)?;
+    let rank = match state {
+        _ if hosts.len() == 1 => 0,
+        Maker { writes: true, .. } => hosts.len(),
+        Maker { behind: true, .. } => hosts.len() + 1 + rank,
         _ => rank,
     };
-    maker.serves.then(|| STAGGER.saturating_mul(rank.try_into().unwrap_or(u32::MAX)))
+    state.serves.then(|| STAGGER.saturating_mul(rank.try_into().unwrap_or(u32::MAX)))
 }
 
 /// Whether a scheduled backup is still needed: none has started within the last half interval.
@@ -46,19 +46,19 @@ pub fn is_due(now_s: i64, interval_s: u64, begun: impl IntoIterator<Item = i64>)
 mod tests {
     use super::*;
 
-    fn makers() -> Vec<String> {
+    fn hosts() -> Vec<String> {
         ["a", "b", "c"].map(str::to_owned).into()
     }
 
-    fn maker(serves: bool, writes: bool) -> Maker {
+    fn state(serves: bool, writes: bool) -> Maker {
         Maker { serves, writes, behind: false }
     }
 
     #[test]
     fn the_writer_is_chosen_only_if_no_other_member_serves() {
         let choose = |all: [(bool, bool); 3]| {
-            let of = |(m, (s, w)): (String, (bool, bool))| (m, maker(s, w));
-            choose(&makers(), &makers().into_iter().zip(all).map(of).collect())
+            let of = |(m, (s, w)): (String, (bool, bool))| (m, state(s, w));
+            choose(&hosts(), &hosts().into_iter().zip(all).map(of).collect())
         };
         assert_eq!(choose([(true, true), (true, false), (true, false)]).as_deref(), Some("b"));
         assert_eq!(choose([(true, true), (false, false), (true, false)]).as_deref(), Some("c"));
@@ -68,20 +68,20 @@ mod tests {
 
     #[test]
     fn a_replica_that_is_behind_comes_after_the_writer() {
-        let behind = Maker { behind: true, ..maker(true, false) };
-        let choose = |all: [Maker; 3]| choose(&makers(), &makers().into_iter().zip(all).collect()).unwrap();
-        assert_eq!(choose([behind, maker(true, true), maker(true, false)]), "c");
-        assert_eq!(choose([behind, maker(true, true), behind]), "b");
+        let behind = Maker { behind: true, ..state(true, false) };
+        let choose = |all: [Maker; 3]| choose(&hosts(), &hosts().into_iter().zip(all).collect()).unwrap();
+        assert_eq!(choose([behind, state(true, true), state(true, false)]), "c");
+        assert_eq!(choose([behind, state(true, true), behind]), "b");
         assert_eq!(choose([behind, Maker { writes: true, ..behind }, behind]), "b", "every Galera member is outvoted");
-        assert_eq!(choose([maker(false, false), behind, behind]), "b");
+        assert_eq!(choose([state(false, false), behind, behind]), "b");
     }
 
     #[test]
     fn hosts_wait_in_order_and_the_writer_waits_longest() {
-        let wait = |host, serves, writes| patience(&makers(), host, maker(serves, writes)).map(|d| d.as_secs());
+        let wait = |host, serves, writes| patience(&hosts(), host, state(serves, writes)).map(|d| d.as_secs());
         assert_eq!((wait("a", true, false), wait("b", true, false)), (Some(0), Some(60)));
         assert_eq!((wait("a", true, true), wait("c", false, false)), (Some(180), None));
-        assert_eq!(patience(&makers()[..1], "a", maker(true, true)), Some(Duration::ZERO));
+        assert_eq!(patience(&hosts()[..1], "a", state(true, true)), Some(Duration::ZERO));
     }
 
     #[test]

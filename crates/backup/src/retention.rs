@@ -6,7 +6,7 @@ use time::OffsetDateTime;
 use wire::backup::{BackupRecord, Keep, ListedBackup};
 
 use crate::names::Binlog;
-use crate::whose::Own;
+use crate::ownership::Own;
 
 /// The backups and logs that retention deletes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,46 +29,46 @@ const RECOVERY_WINDOW_S: i64 = 24 * 3600;
 pub fn retention(keep: Keep, backups: &[ListedBackup], binlogs: &[Binlog], own: Own<'_>, now_s: i64) -> Kept {
     let mut newest_first: Vec<&ListedBackup> = backups.iter().filter(|b| own.made(&b.record)).collect();
     newest_first.sort_by_key(|b| (-b.record.begun_s, b.record.name.clone()));
-    let mut stay: BTreeSet<&str> = BTreeSet::new();
-    stay.extend(name(newest_first.first()));
+    let mut retained: BTreeSet<&str> = BTreeSet::new();
+    retained.extend(name(newest_first.first()));
     for b in newest_first.iter().filter(|b| b.record.held_until_s > Some(now_s) || now_s - b.record.begun_s < RECENT_S)
     {
-        stay.extend(name(Some(b)));
+        retained.extend(name(Some(b)));
     }
     // A safety backup does not count for a day or week. It is deleted when its hold expires.
     newest_first.retain(|b| !b.record.is_safety());
-    stay.extend(representatives(keep, &newest_first, now_s));
+    retained.extend(representatives(keep, &newest_first, now_s));
     // An isolated replica backs up the same old data every day, which must not displace complete backups.
     newest_first.retain(|b| !b.record.without_primary);
-    stay.extend(representatives(keep, &newest_first, now_s));
-    let gone: BTreeSet<&str> = backups
+    retained.extend(representatives(keep, &newest_first, now_s));
+    let expired: BTreeSet<&str> = backups
         .iter()
         .filter(|b| own.made(&b.record))
         .map(|b| b.record.name.as_str())
-        .filter(|n| !stay.contains(n))
+        .filter(|n| !retained.contains(n))
         .collect();
     Kept {
-        binlogs: obsolete_binlogs(backups, &gone, binlogs, own),
-        backups: gone.into_iter().map(str::to_owned).collect(),
+        binlogs: obsolete_binlogs(backups, &expired, binlogs, own),
+        backups: expired.into_iter().map(str::to_owned).collect(),
     }
 }
 
 /// The backups that represent the latest state, a day or a week.
 fn representatives<'b>(keep: Keep, newest_first: &[&'b ListedBackup], now_s: i64) -> Vec<&'b str> {
-    let mut stay = Vec::from_iter(name(newest_first.first()));
-    stay.extend(name(newest_first.iter().find(|b| b.verified.is_some())));
+    let mut retained = Vec::from_iter(name(newest_first.first()));
+    retained.extend(name(newest_first.iter().find(|b| b.verified.is_some())));
     let of = |wanted: &dyn Fn(&BackupRecord) -> bool| -> Vec<&'b ListedBackup> {
         newest_first.iter().copied().filter(|b| wanted(&b.record)).collect()
     };
-    stay.extend(name(best(&of(&|r| now_s - r.ended_s >= RECOVERY_WINDOW_S))));
+    retained.extend(name(most_reliable(&of(&|r| now_s - r.ended_s >= RECOVERY_WINDOW_S))));
     for (count, period) in [(keep.daily, day as fn(i64) -> i64), (keep.weekly, week)] {
         let mut periods: Vec<i64> = newest_first.iter().map(|b| period(b.record.begun_s)).collect();
         periods.dedup();
         for wanted in periods.into_iter().take(count.try_into().unwrap_or(usize::MAX)) {
-            stay.extend(name(best(&of(&|r| period(r.begun_s) == wanted))));
+            retained.extend(name(most_reliable(&of(&|r| period(r.begun_s) == wanted))));
         }
     }
-    stay
+    retained
 }
 
 fn name<'b>(backup: Option<&&'b ListedBackup>) -> Option<&'b str> {
@@ -76,15 +76,20 @@ fn name<'b>(backup: Option<&&'b ListedBackup>) -> Option<&'b str> {
 }
 
 /// The most reliable backup: the last verified one, or else the last that did not fail verification.
-fn best<'a, 'b>(newest_first: &'a [&'b ListedBackup]) -> Option<&'a &'b ListedBackup> {
+fn most_reliable<'a, 'b>(newest_first: &'a [&'b ListedBackup]) -> Option<&'a &'b ListedBackup> {
     let first = |wanted: fn(&ListedBackup) -> bool| newest_first.iter().find(|b| wanted(b));
     first(|b| b.verified.is_some()).or_else(|| first(|b| b.failed.is_none())).or_else(|| newest_first.first())
 }
 
 /// Logs that end before the oldest remaining backup that they could be applied to.
-fn obsolete_binlogs(backups: &[ListedBackup], gone: &BTreeSet<&str>, binlogs: &[Binlog], own: Own<'_>) -> Vec<Binlog> {
+fn obsolete_binlogs(
+    backups: &[ListedBackup],
+    expired: &BTreeSet<&str>,
+    binlogs: &[Binlog],
+    own: Own<'_>,
+) -> Vec<Binlog> {
     let oldest = |counts: &dyn Fn(&BackupRecord) -> bool| {
-        let stays = backups.iter().map(|b| &b.record).filter(|r| !gone.contains(r.name.as_str()) && counts(r));
+        let stays = backups.iter().map(|b| &b.record).filter(|r| !expired.contains(r.name.as_str()) && counts(r));
         stays.map(|r| r.begun_s).min()
     };
     let (of_own, of_all) = (oldest(&|r| own.may_have_made(r)), oldest(&|_| true));
@@ -150,10 +155,10 @@ pub(crate) mod tests {
 
     /// The kept backups, in hours since `MONDAY`.
     fn kept_at(keep: Keep, backups: &[ListedBackup], now_s: i64) -> Vec<i64> {
-        let gone = retention(keep, backups, &[], OWN, now_s).backups;
+        let expired = retention(keep, backups, &[], OWN, now_s).backups;
         let mut hours: Vec<i64> = backups
             .iter()
-            .filter(|b| !gone.contains(&b.record.name))
+            .filter(|b| !expired.contains(&b.record.name))
             .map(|b| (b.record.begun_s - MONDAY) / HOUR)
             .collect();
         hours.sort_unstable();
@@ -173,18 +178,18 @@ pub(crate) mod tests {
         assert_eq!(keep(3, 0), [612, 636, 660]);
         assert_eq!(keep(1, 3), [324, 492, 660]);
         assert_eq!(keep(2, 9), [156, 324, 492, 636, 660]);
-        assert_eq!(keep(0, 0), [660], "the latest stays whatever the file says");
+        assert_eq!(keep(0, 0), [660], "the latest is kept regardless of the settings");
     }
 
     #[test]
-    fn backups_that_may_lack_writes_push_out_no_others() {
+    fn backups_that_may_lack_writes_displace_no_others() {
         let mut all: Vec<_> = (0..6).map(|n| backup(MONDAY + n * 24 * HOUR, true)).collect();
         all[3..].iter_mut().for_each(|b| b.record.without_primary = true);
         assert_eq!(kept(Keep { daily: 2, weekly: 0 }, &all), [24, 48, 96, 120]);
     }
 
     #[test]
-    fn a_backup_made_after_a_mistake_does_not_push_out_the_one_from_before() {
+    fn a_backup_after_a_mistake_does_not_displace_the_previous_one() {
         let keep = Keep { daily: 1, weekly: 0 };
         let all = [backup(MONDAY + 2 * HOUR, true), backup(MONDAY + 7 * HOUR, true)];
         assert_eq!(kept_at(keep, &all, MONDAY + 7 * HOUR), [2, 7]);
@@ -211,9 +216,9 @@ pub(crate) mod tests {
         };
         let logs =
             [log(None, -1), log(Some("lost"), -1), log(Some("this"), 0), log(Some("this"), 2), log(Some("this"), 3)];
-        let gone = |own| retention(keep, &all, &logs, own, MONDAY + 999 * HOUR).binlogs;
-        assert_eq!(gone(OWN), logs[2..4]);
-        assert_eq!(gone(Own { unproven: true, ..OWN }), logs[2..3], "the one without a name may need them");
+        let expired = |own| retention(keep, &all, &logs, own, MONDAY + 999 * HOUR).binlogs;
+        assert_eq!(expired(OWN), logs[2..4]);
+        assert_eq!(expired(Own { unproven: true, ..OWN }), logs[2..3], "the one without a name may need them");
         // A host that does not know its cluster identity yet deletes nothing.
         let untold = retention(keep, &all, &logs, Own { cluster: None, unproven: true }, MONDAY + 999 * HOUR);
         assert_eq!(untold, Kept::default());
@@ -255,8 +260,8 @@ pub(crate) mod tests {
             times in prop::collection::btree_map(0i64..40_000_000, any::<bool>(), 1..40), daily in 0u32..9, weekly in 0u32..5,
         ) {
             let all: Vec<_> = times.iter().map(|(t, v)| backup(MONDAY + t, *v)).collect();
-            let gone = retention(Keep { daily, weekly }, &all, &[], OWN, MONDAY + 50_000_000).backups;
-            let stays = |b: &ListedBackup| !gone.contains(&b.record.name);
+            let expired = retention(Keep { daily, weekly }, &all, &[], OWN, MONDAY + 50_000_000).backups;
+            let stays = |b: &ListedBackup| !expired.contains(&b.record.name);
             prop_assert!(all.last().is_some_and(stays));
             prop_assert!(all.iter().rev().find(|b| b.verified.is_some()).is_none_or(stays));
             prop_assert!(all.iter().filter(|b| stays(b)).count() as u32 <= daily + weekly + 2);

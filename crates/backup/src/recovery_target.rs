@@ -5,7 +5,7 @@ use time::macros::format_description;
 use time::{OffsetDateTime, PrimitiveDateTime};
 use wire::backup::Until;
 
-/// `latest`; a time, in UTC unless it says otherwise (`2026-11-20 14:05:00`, `2026-11-20T15:05:00+01:00`); or the last
+/// `latest`; a time, in UTC unless it has an offset (`2026-11-20 14:05:00`, `2026-11-20T15:05:00+01:00`); or the last
 /// transaction by its GTID (`0-1-1234`, several domains with commas). `None`: none of these.
 pub fn parse_until(text: &str) -> Option<Until> {
     let text = text.trim();
@@ -45,7 +45,7 @@ mod tests {
         {
             assert_eq!(parse_until(text), noon, "{text}");
         }
-        assert_eq!(parse_until(&written(1_795_176_300)), noon, "what a message says can be given back");
+        assert_eq!(parse_until(&written(1_795_176_300)), noon, "a formatted time is a valid target");
         assert_eq!(parse_until("latest"), Some(Until::Latest));
         assert_eq!(parse_until("0-1-7,1-2-9"), Some(Until::Gtid("0-1-7,1-2-9".into())));
         for text in ["", "yesterday", "0-1", "0-1-x", "2026-13-20 12:05:00", "12:05"] {

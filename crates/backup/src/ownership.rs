@@ -45,7 +45,7 @@ impl Own<'_> {
         let of = |wanted: &dyn Fn(Option<&str>) -> bool| {
             spans(&logs.iter().filter(|l| wanted(l.cluster.as_deref())).cloned().collect::<Vec<_>>())
         };
-        let mut told = of(&|c| c.is_none() || c == self.cluster);
+        let mut reported = of(&|c| c.is_none() || c == self.cluster);
         let mut others: Vec<Option<&str>> = logs.iter().map(|l| l.cluster.as_deref()).collect();
         others.sort_unstable();
         others.dedup();
@@ -54,12 +54,12 @@ impl Own<'_> {
             for span in of(&|c| c == other) {
                 // Skip logs without an identity that this cluster's logs continue: they are already included.
                 let within = |s: &BinlogSpan| s.host == span.host && s.from_s <= span.from_s && span.to_s <= s.to_s;
-                if !told.iter().any(within) {
-                    told.push(BinlogSpan { of_another: true, ..span });
+                if !reported.iter().any(within) {
+                    reported.push(BinlogSpan { of_another: true, ..span });
                 }
             }
         }
-        told
+        reported
     }
 }
 
@@ -79,7 +79,7 @@ pub fn latest<'b>(until: &Until, backups: &'b [ListedBackup]) -> Option<&'b List
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::keep::tests::backup;
+    use crate::retention::tests::backup;
 
     fn log(cluster: Option<&str>, from_s: i64, to_s: i64, sequence: u32) -> Binlog {
         Binlog { host: "a".into(), from_s, to_s, sequence, cluster: cluster.map(str::to_owned) }
@@ -122,12 +122,12 @@ mod tests {
         let own = Own { cluster: Some("new"), unproven: false };
         // This cluster with logs from before an upgrade, and then a lost cluster whose host had the same name.
         let taken_over = [log(None, 0, 100, 1), log(None, 100, 200, 2), log(Some("new"), 200, 300, 3)];
-        let told = |logs: &[Binlog]| -> Vec<_> {
+        let reported = |logs: &[Binlog]| -> Vec<_> {
             own.spans(logs).into_iter().map(|s| (s.from_s, s.to_s, s.of_another)).collect()
         };
-        assert_eq!(told(&taken_over), [(0, 300, false)]);
+        assert_eq!(reported(&taken_over), [(0, 300, false)]);
         let lost = [log(None, 0, 100, 7), log(Some("new"), 200, 300, 1), log(Some("old"), 0, 150, 4)];
-        assert_eq!(told(&lost), [(200, 300, false), (0, 100, true), (0, 150, true)]);
+        assert_eq!(reported(&lost), [(200, 300, false), (0, 100, true), (0, 150, true)]);
         let mut record = backup(50, false).record;
         record.cluster = Some("old".into());
         assert_eq!(own.logs_for(&record, lost.to_vec()), [lost[0].clone(), lost[2].clone()]);

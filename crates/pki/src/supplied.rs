@@ -39,10 +39,10 @@ pub fn given(certificates: &str, key: &Secret, now: OffsetDateTime) -> Result<(S
 /// Whether the first certificate of a PEM text is valid for this name.
 pub fn covers(pem: &str, name: &str) -> bool {
     let Some(Ok(der)) = CertificateDer::pem_slice_iter(pem.as_bytes()).next() else { return false };
-    let asked = ServerName::try_from(name.replace('*', "any"));
+    let server_name = ServerName::try_from(name.replace('*', "any"));
     ParsedCertificate::try_from(&der)
         .ok()
-        .zip(asked.ok())
+        .zip(server_name.ok())
         .is_some_and(|(leaf, name)| verify_server_name(&leaf, &name).is_ok())
 }
 
