@@ -57,8 +57,8 @@ pub struct PlannedAccount {
 impl Plan {
     /// Whether an error of the check names this `SCHEMA.OBJECT`, or one of its columns or indexes.
     pub fn refuses(&self, name: &str) -> bool {
-        let mut rests = self.refused.iter().filter_map(|refused| refused.strip_prefix(name));
-        rests.any(|rest| rest.is_empty() || rest.starts_with('.'))
+        let mut suffixes = self.refused.iter().filter_map(|refused| refused.strip_prefix(name));
+        suffixes.any(|rest| rest.is_empty() || rest.starts_with('.'))
     }
 
     pub fn tables(&self) -> impl Iterator<Item = (TableId, &PlannedTable)> {

@@ -62,13 +62,13 @@ pub fn encode_like(former: &[u8], text: &str) -> Vec<u8> {
 
 fn other_encoding(bytes: &[u8], line: usize) -> NotText {
     /// Fewer bytes of another encoding may be valid UTF-8 by chance.
-    const SURE: usize = 12;
+    const MIN_CONCLUSIVE_BYTES: usize = 12;
     let (valid, other): (Vec<_>, Vec<_>) =
         bytes.split_inclusive(|b| *b == b'\n').partition(|l| str::from_utf8(l).is_ok());
-    if valid.iter().any(|line| line.iter().filter(|b| !b.is_ascii()).count() >= SURE) {
-        NotText::Mixed { line, encoding: probable(&other.concat()).name() }
+    if valid.iter().any(|line| line.iter().filter(|b| !b.is_ascii()).count() >= MIN_CONCLUSIVE_BYTES) {
+        NotText::Mixed { line, encoding: guess_encoding(&other.concat()).name() }
     } else {
-        NotText::OtherEncoding { line, encoding: probable(bytes).name() }
+        NotText::OtherEncoding { line, encoding: guess_encoding(bytes).name() }
     }
 }
 
@@ -77,7 +77,7 @@ fn other_encoding(bytes: &[u8], line: usize) -> NotText {
 /// # Errors
 /// As [`decode`], or if the declared encoding is unknown or wrong.
 pub fn decode_xml(bytes: &[u8]) -> Result<String, NotText> {
-    let Some(label) = declared(bytes).filter(|_| utf16(bytes).is_none()) else { return decode(bytes) };
+    let Some(label) = declared_encoding(bytes).filter(|_| utf16(bytes).is_none()) else { return decode(bytes) };
     let Some(encoding) = Encoding::for_label(label) else {
         return Err(NotText::UnknownEncoding { encoding: String::from_utf8_lossy(label).into_owned() });
     };
@@ -95,7 +95,7 @@ pub fn decode_xml(bytes: &[u8]) -> Result<String, NotText> {
 }
 
 /// The encoding that an XML declaration names.
-fn declared(bytes: &[u8]) -> Option<&[u8]> {
+fn declared_encoding(bytes: &[u8]) -> Option<&[u8]> {
     let start = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
     let end = start.iter().take(200).position(|b| *b == b'>')?;
     let declaration = start[..end].strip_prefix(b"<?xml")?;
@@ -116,7 +116,7 @@ fn is_short_gbk(bytes: &[u8]) -> bool {
     bytes.iter().filter(|b| !b.is_ascii()).count() <= 40 && bytes.split(u8::is_ascii).all(is_common)
 }
 
-fn probable(bytes: &[u8]) -> &'static Encoding {
+fn guess_encoding(bytes: &[u8]) -> &'static Encoding {
     if is_short_gbk(bytes) {
         return encoding_rs::GBK;
     }

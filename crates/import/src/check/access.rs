@@ -6,7 +6,7 @@ use wire::sql::quoted_string;
 use super::context::release;
 use super::grants::{Grants, schema_pattern};
 
-const READING: [&str; 4] = ["SELECT", "SHOW VIEW", "TRIGGER", "EVENT"];
+const READ_PRIVILEGES: [&str; 4] = ["SELECT", "SHOW VIEW", "TRIGGER", "EVENT"];
 
 /// The `GRANT` statements that the account needs before these schemas can be read completely.
 pub fn missing_privileges(server: &SourceServer, schemas: &[String], options: &Options) -> Vec<String> {
@@ -17,7 +17,7 @@ pub fn missing_privileges(server: &SourceServer, schemas: &[String], options: &O
     let hidden =
         grants.revoked_schemas().filter(|name| options.schemas.is_empty() && super::is_application_schema(name));
     for schema in schemas.iter().map(String::as_str).chain(hidden) {
-        let lacking: Vec<&str> = READING.into_iter().filter(|privilege| !has(schema, privilege)).collect();
+        let lacking: Vec<&str> = READ_PRIVILEGES.into_iter().filter(|privilege| !has(schema, privilege)).collect();
         let statement = grant(server, &lacking, &schema_pattern(schema));
         if !lacking.is_empty() && !missing.contains(&statement) {
             missing.push(statement);

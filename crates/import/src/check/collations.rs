@@ -61,7 +61,10 @@ pub(super) fn convert(context: &mut Context<'_>, collation: &str, subject: &str)
     let Some(substitute) = substitutes(&collation).into_iter().find(|name| known.contains(name)) else {
         return collation;
     };
-    context.converted(Note::new("import-check-collation").with("from", collation).with("to", &substitute), subject);
+    context.report_conversion(
+        Note::new("import-check-collation").with("from", collation).with("to", &substitute),
+        subject,
+    );
     substitute
 }
 
@@ -72,14 +75,14 @@ fn check_charset(context: &mut Context<'_>, charset: &str, subject: &str) {
 }
 
 /// The collation that the source implies for a character set, if the target might imply another one.
-pub(super) fn implied(context: &mut Context<'_>, charset: &str, subject: &str) -> Option<String> {
+pub(super) fn implied_collation(context: &mut Context<'_>, charset: &str, subject: &str) -> Option<String> {
     if !UNICODE.contains(&charset) {
         return None;
     }
     let default = default_of(charset, &context.source.version);
     let collation = convert(context, &default, subject);
     if collation == default && default != default_of(charset, context.target_variable("version")) {
-        context.converted(Note::new("import-check-default-collation").with("collation", default), subject);
+        context.report_conversion(Note::new("import-check-default-collation").with("collation", default), subject);
     }
     Some(collation)
 }
@@ -99,12 +102,13 @@ pub(super) fn of_schema(context: &mut Context<'_>, schema: &Schema) -> (Option<S
         && let Some(inferred) = infer(schema, &context.source.version)
     {
         let collation = convert(context, &inferred, &schema.name);
-        context.converted(Note::new("import-check-schema-collation").with("collation", &collation), &schema.name);
+        context
+            .report_conversion(Note::new("import-check-schema-collation").with("collation", &collation), &schema.name);
         return (Some("utf8mb4".to_owned()), Some(collation));
     }
     let collation = match (&schema.collation, &charset) {
         (Some(collation), _) => Some(convert(context, collation, &schema.name)),
-        (None, Some(charset)) => implied(context, charset, &schema.name),
+        (None, Some(charset)) => implied_collation(context, charset, &schema.name),
         (None, None) => None,
     };
     (charset, collation)
@@ -170,7 +174,7 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
                     .outer(rest)
                     .take_while(|&next| !statement.is_any(next, &[",", ")"]))
                     .any(|next| statement.is_any(next, &["COLLATE", "BINARY"]));
-            if !has_collation && let Some(collation) = implied(context, &charset, subject) {
+            if !has_collation && let Some(collation) = implied_collation(context, &charset, subject) {
                 statement.replace(at, &format!("{charset} COLLATE {collation}"));
             }
         }

@@ -57,7 +57,7 @@ pub(super) fn convert(
         if !has_check {
             statement.insert(at.end, &json_check(&quote(&name)));
         }
-        context.converted(Note::new("import-check-json"), &subject);
+        context.report_conversion(Note::new("import-check-json"), &subject);
     }
     if statement.is(kind, "geomcollection") {
         statement.replace(kind, "geometrycollection");
@@ -80,7 +80,7 @@ pub(super) fn convert(
     let storage = storage.into_iter().map(|index| index..statement.value(index + 1) + 1);
     for range in storage.chain(not_secondary.map(|index| index..index + 2)).collect::<Vec<_>>() {
         statement.remove(range);
-        context.converted(Note::new("import-check-storage-options"), table);
+        context.report_conversion(Note::new("import-check-storage-options"), table);
     }
     if suspect_literals(statement, at).next().is_some() {
         context.warn(Note::new("import-check-lost-characters"), &subject);

@@ -35,11 +35,11 @@ fn target_default(context: &Context<'_>, charset: &str) -> String {
 }
 
 /// The converted default collation of the source, if the target's default differs.
-fn lost_default(context: &mut Context<'_>, subject: &str) -> Option<String> {
+fn differing_default(context: &mut Context<'_>, subject: &str) -> Option<String> {
     let default = target_default(context, CHARSET);
     let is_known = !context.source.version.is_empty();
     let differs = is_known && default_of(CHARSET, &context.source.version) != default;
-    differs.then(|| collations::implied(context, CHARSET, subject)).flatten()
+    differs.then(|| collations::implied_collation(context, CHARSET, subject)).flatten()
 }
 
 /// A view's strings keep the collation of its creator, whereas functions such as `DATE_FORMAT` use that of the querying
@@ -56,7 +56,7 @@ fn view_collation(context: &mut Context<'_>, statement: &mut Statement<'_>, orig
             }
         }
         let collation = target_default(context, "utf8mb3");
-        context.converted(Note::new("import-check-view-strings").with("collation", &collation), subject);
+        context.report_conversion(Note::new("import-check-view-strings").with("collation", &collation), subject);
         return collation;
     }
     let collation = if is_affected { default } else { collations::convert(context, original, subject) };
@@ -102,7 +102,7 @@ fn check_conversions(context: &mut Context<'_>, statement: &Statement<'_>, subje
         named.or(bare_cast).is_some_and(|close| !statement.is(close + 1, "COLLATE"))
     };
     if statement.all().skip(1).any(is_conversion)
-        && let Some(collation) = lost_default(context, subject)
+        && let Some(collation) = differing_default(context, subject)
     {
         let note = Note::new("import-check-view-conversion").with("collation", collation);
         context.warn(note.with("original", default_of(CHARSET, &context.source.version)), subject);
@@ -119,7 +119,7 @@ fn rewrite_program(context: &mut Context<'_>, statement: &mut Statement<'_>, con
         let is_dynamic =
             prepares && statement.is_kind(index, Kind::Text) && text.contains(CHARSET) && !text.contains("collate");
         let is_affected = (is_using || is_introducer || is_dynamic) && !statement.is_removed(index);
-        let Some(collation) = is_affected.then(|| lost_default(context, subject)).flatten() else { continue };
+        let Some(collation) = is_affected.then(|| differing_default(context, subject)).flatten() else { continue };
         let is_call = |at: usize| statement.is(at, "CONVERT (") && statement.inside(at + 1).end == index + 2;
         if is_using && (0..index).any(is_call) {
             statement.replace(index, ", CHAR CHARACTER SET");

@@ -74,7 +74,7 @@ impl<'a> Context<'a> {
         self.add(Severity::Warning, note, name);
     }
 
-    pub fn converted(&mut self, note: Note, name: &str) {
+    pub fn report_conversion(&mut self, note: Note, name: &str) {
         self.add(Severity::Conversion, note, name);
     }
 
@@ -82,7 +82,7 @@ impl<'a> Context<'a> {
         self.findings.entry((severity, note)).or_default().insert(name.to_owned());
     }
 
-    pub fn refused(&self) -> BTreeSet<String> {
+    pub fn refused_names(&self) -> BTreeSet<String> {
         let errors = self.findings.iter().filter(|((severity, _), _)| *severity == Severity::Error);
         errors.flat_map(|(_, names)| names).cloned().collect()
     }
@@ -92,7 +92,7 @@ impl<'a> Context<'a> {
         let finding = |((severity, note), names): ((Severity, Note), BTreeSet<String>)| match names.len() {
             0 => Finding { severity, note },
             // Each of these accounts needs the operator's action.
-            count if is_about_login(&note) => {
+            count if is_login_warning(&note) => {
                 Finding { severity, note: note.with("count", count).with("names", Vec::from_iter(names).join(", ")) }
             }
             count => Finding { severity, note: note.with("count", count).with("names", abbreviate(&names)) },
@@ -101,7 +101,7 @@ impl<'a> Context<'a> {
     }
 }
 
-pub(super) fn is_about_login(note: &Note) -> bool {
+pub(super) fn is_login_warning(note: &Note) -> bool {
     LOGIN_CODES.contains(&note.code.as_str())
 }
 

@@ -19,7 +19,7 @@ const NEW_IN_8: [&str; 7] =
     ["bin_to_uuid", "is_uuid", "regexp_instr", "regexp_like", "regexp_replace", "regexp_substr", "uuid_to_bin"];
 const NEVER: (u32, u32) = (u32::MAX, 0);
 /// Functions and operators, with the first release of MariaDB that has them.
-const MISSING: [(&str, (u32, u32)); 17] = [
+const MISSING_FUNCTIONS: [(&str, (u32, u32)); 17] = [
     ("any_value (", NEVER),
     ("bin_to_uuid (", NEVER),
     ("grouping (", NEVER),
@@ -56,8 +56,9 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
         }
         regexp::rewrite(context, statement, index, subject);
         if rewrite_call(statement, index) || rewrite_cast(statement, index) || rewrite_arrow(statement, index) {
-            context.converted(Note::new("import-check-expression"), subject);
-        } else if let Some((phrase, _)) = MISSING.iter().find(|it| target < it.1 && statement.is(index, it.0)) {
+            context.report_conversion(Note::new("import-check-expression"), subject);
+        } else if let Some((phrase, _)) = MISSING_FUNCTIONS.iter().find(|it| target < it.1 && statement.is(index, it.0))
+        {
             let name = phrase.trim_end_matches(" (").to_uppercase();
             if is_program && !["LATERAL", "MEMBER OF"].contains(&name.as_str()) {
                 context.warn(Note::new("import-check-function-in-program").with("function", name), subject);

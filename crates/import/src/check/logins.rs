@@ -5,14 +5,14 @@ use std::net::{IpAddr, Ipv4Addr};
 use wire::Note;
 use wire::database::import::Check;
 
-use super::context::{Context, is_about_login};
+use super::context::{Context, is_login_warning};
 use super::grants::matches;
 
 pub(super) const LOCAL_HOSTS: [&str; 3] = ["localhost", "127.0.0.1", "::1"];
 
 /// The findings about logins that fail after the cutover.
 pub fn login_warnings(check: &Check) -> Vec<Note> {
-    check.findings.iter().map(|finding| &finding.note).filter(|note| is_about_login(note)).cloned().collect()
+    check.findings.iter().map(|finding| &finding.note).filter(|note| is_login_warning(note)).cloned().collect()
 }
 
 /// `equivalents`: the hosts of all accounts with the same user, password and privileges, including `host`.

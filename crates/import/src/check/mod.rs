@@ -68,7 +68,7 @@ pub fn plan(catalog: &Catalog, target: &TargetFacts, options: &Options) -> Plan 
     if catalog.server.is_live {
         following::decide(&mut context, &mut plan, options, unfollowable);
     }
-    plan.refused = context.refused();
+    plan.refused = context.refused_names();
     plan.check.findings = context.into_findings();
     plan
 }

@@ -24,12 +24,12 @@ pub(super) struct Privileges {
     pub is_narrowed: bool,
 }
 
-fn on_schemas() -> impl Iterator<Item = &'static str> {
+fn schema_privileges() -> impl Iterator<Item = &'static str> {
     SCHEMA_PRIVILEGES.split(',').chain(["DELETE HISTORY"])
 }
 
-fn is_on_schemas(privilege: &str) -> bool {
-    privilege == ALL || on_schemas().any(|name| name == privilege)
+fn is_schema_privilege(privilege: &str) -> bool {
+    privilege == ALL || schema_privileges().any(|name| name == privilege)
 }
 
 impl Privileges {
@@ -41,7 +41,7 @@ impl Privileges {
             }
             if MONITORING.contains(&privilege.as_str()) {
                 self.keep(GLOBAL, privilege);
-            } else if is_on_schemas(privilege) {
+            } else if is_schema_privilege(privilege) {
                 self.is_narrowed = true;
             } else {
                 self.dropped.insert(privilege.clone());
@@ -52,10 +52,10 @@ impl Privileges {
             if granted.is_empty() && grants.global.is_empty() {
                 continue;
             }
-            for privilege in on_schemas().filter(|it| grants.has_on_schema(&catalog.server, &schema.name, it)) {
+            for privilege in schema_privileges().filter(|it| grants.has_on_schema(&catalog.server, &schema.name, it)) {
                 self.keep(&schema_pattern(&schema.name), privilege);
             }
-            self.dropped.extend(granted.into_iter().filter(|privilege| !is_on_schemas(privilege)));
+            self.dropped.extend(granted.into_iter().filter(|privilege| !is_schema_privilege(privilege)));
         }
         let find = |name: &str| catalog.schemas.iter().find(|schema| schema.name == name);
         self.is_narrowed |= grants.schemas.iter().any(|(pattern, _)| find(&pattern.replace('\\', "")).is_none());
@@ -82,7 +82,7 @@ impl Privileges {
         let prefix = grant.routine.as_ref().map(|routine| format!("{routine} ")).unwrap_or_default();
         let on = format!("{prefix}{}.{}", quote(&schema.name), quote(&grant.name));
         for (privilege, columns) in &grant.privileges {
-            if !is_on_schemas(privilege) {
+            if !is_schema_privilege(privilege) {
                 self.dropped.insert(privilege.clone());
             } else if columns.is_empty() {
                 self.keep(&on, privilege);

@@ -49,7 +49,8 @@ pub(super) fn convert(
         let (user, host) = SUBSTITUTE_DEFINER;
         statement.insert(clause.end, &format!(" DEFINER={}", account_sql(user, host)));
         statement.remove(clause);
-        context.converted(Note::new("import-check-definer").with("account", format!("{user}@{host}")), &subject);
+        context
+            .report_conversion(Note::new("import-check-definer").with("account", format!("{user}@{host}")), &subject);
     }
     let is_routine = matches!(object.kind, ObjectKind::Function | ObjectKind::Procedure);
     if is_routine && statement.find(statement.all(), "LANGUAGE JAVASCRIPT").is_some() {
@@ -65,7 +66,7 @@ pub(super) fn convert(
     let sql_mode = object.sql_mode.as_deref().map(|modes| {
         let (kept, removed) = settings::split_sql_mode(context, modes);
         for mode in removed {
-            context.converted(Note::new("import-check-sql-mode").with("mode", mode), &subject);
+            context.report_conversion(Note::new("import-check-sql-mode").with("mode", mode), &subject);
         }
         kept.join(",")
     });

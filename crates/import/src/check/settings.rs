@@ -8,13 +8,13 @@ use wire::database::import::{Flavor, Severity, SourceServer};
 use super::context::{Context, NAMED_TIME_ZONES, UTC_OFFSETS, release};
 
 /// Two sessions with equal values of all these are on the same server.
-const IDENTITY: &str = "bind_address datadir hostname port server_id server_uid version";
+const IDENTITY_VARIABLES: &str = "bind_address datadir hostname port server_id server_uid version";
 /// Settings that change the results of statements.
-const BEHAVIOUR: &str = "autocommit default_week_format div_precision_increment explicit_defaults_for_timestamp \
+const BEHAVIOUR_VARIABLES: &str = "autocommit default_week_format div_precision_increment explicit_defaults_for_timestamp \
     innodb_ft_min_token_size lc_time_names transaction_isolation";
 /// Settings that matter only if the target's value is lower.
-const LIMITS: &str = "group_concat_max_len innodb_lock_wait_timeout max_allowed_packet wait_timeout";
-const OTHERS: &str = "activate_all_roles_on_login binlog_expire_logs_seconds binlog_format binlog_row_value_options \
+const LIMIT_VARIABLES: &str = "group_concat_max_len innodb_lock_wait_timeout max_allowed_packet wait_timeout";
+const OTHER_VARIABLES: &str = "activate_all_roles_on_login binlog_expire_logs_seconds binlog_format binlog_row_value_options \
     binlog_storage_engine binlog_transaction_compression event_scheduler expire_logs_days group_replication_group_name \
     log_bin log_bin_compress log_replica_updates log_slave_updates lower_case_table_names mandatory_roles \
     max_connections partial_revokes sql_mode ssl_ca time_zone tx_isolation wsrep_cluster_address wsrep_on";
@@ -24,7 +24,9 @@ const ROUNDING_MODE: &str = "TIME_ROUND_FRACTIONAL";
 
 /// The global variables that the check reads from both servers.
 pub fn variable_names() -> impl Iterator<Item = &'static str> {
-    [IDENTITY, BEHAVIOUR, LIMITS, OTHERS].into_iter().flat_map(str::split_whitespace)
+    [IDENTITY_VARIABLES, BEHAVIOUR_VARIABLES, LIMIT_VARIABLES, OTHER_VARIABLES]
+        .into_iter()
+        .flat_map(str::split_whitespace)
 }
 
 /// Whether the definitions of a running server of this kind can be read.
@@ -44,7 +46,7 @@ pub(super) fn check_server(context: &mut Context<'_>) -> bool {
     }
     let is_equal = |name: &str| context.source_variable(name) == context.target_variable(name);
     let is_shared = |name: &str| is_equal(name) && !context.target_variable(name).is_empty();
-    let is_same_server = is_shared("hostname") && IDENTITY.split(' ').all(is_equal);
+    let is_same_server = is_shared("hostname") && IDENTITY_VARIABLES.split(' ').all(is_equal);
     let is_member = context.source_variable("wsrep_on") == "ON" && is_shared("wsrep_cluster_address");
     let is_replica = is_shared("ssl_ca")
         && source.upstreams.iter().any(|upstream| upstream.server_id == context.target_variable("server_id"));
@@ -78,7 +80,10 @@ pub(super) fn compare(context: &mut Context<'_>) {
         let (source, target) = values(name);
         matches!((source.parse::<u64>(), target.parse::<u64>()), (Ok(source), Ok(target)) if target < source)
     };
-    let changed = BEHAVIOUR.split_whitespace().filter(differs).chain(LIMITS.split_whitespace().filter(is_lower));
+    let changed = BEHAVIOUR_VARIABLES
+        .split_whitespace()
+        .filter(differs)
+        .chain(LIMIT_VARIABLES.split_whitespace().filter(is_lower));
     let mut settings: Vec<String> = changed.map(|name| format!("{name}: {}", values(name).0)).collect();
 
     if changed_modes(context).is_some() {
@@ -120,7 +125,7 @@ fn changed_modes<'a>(context: &Context<'a>) -> Option<Vec<&'a str>> {
     let (modes, _) = split_sql_mode(context, context.source_variable("sql_mode"));
     let mut target: Vec<&str> = context.target_variable("sql_mode").split(',').collect();
     target.retain(|mode| *mode != ROUNDING_MODE || !source_rounds(context));
-    (context.source.is_live && noticeable(&modes) != noticeable(&target)).then_some(modes)
+    (context.source.is_live && client_visible_modes(&modes) != client_visible_modes(&target)).then_some(modes)
 }
 
 /// The one value that all findings recommend, so that applying it resolves them all.
@@ -134,7 +139,7 @@ pub(super) fn recommended_sql_mode(context: &Context<'_>) -> String {
 }
 
 /// Without the modes that only affect administration.
-fn noticeable<'m>(modes: &[&'m str]) -> BTreeSet<&'m str> {
+fn client_visible_modes<'m>(modes: &[&'m str]) -> BTreeSet<&'m str> {
     modes.iter().copied().filter(|mode| !["", "NO_AUTO_CREATE_USER", "NO_ENGINE_SUBSTITUTION"].contains(mode)).collect()
 }
 

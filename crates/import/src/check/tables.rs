@@ -109,7 +109,7 @@ impl Converter<'_, '_, '_> {
             if CONVERTIBLE_ENGINES.contains(&engine.to_ascii_lowercase().as_str()) {
                 self.statement.replace(at, "InnoDB");
                 self.changes_engine = true;
-                self.context.converted(Note::new("import-check-engine").with("engine", engine), &self.subject);
+                self.context.report_conversion(Note::new("import-check-engine").with("engine", engine), &self.subject);
             } else if !engine.is_empty() {
                 self.context.refuse(Note::new("import-check-foreign-engine").with("engine", engine), &self.subject);
             }
@@ -136,7 +136,7 @@ impl Converter<'_, '_, '_> {
                     self.context.warn(Note::new("import-check-encryption"), &self.subject);
                 }
             } else if STORAGE_OPTIONS.iter().any(is_named) && !statement.is(value, "ENGINE") {
-                self.context.converted(Note::new("import-check-storage-options"), &self.subject);
+                self.context.report_conversion(Note::new("import-check-storage-options"), &self.subject);
             } else if !(statement.is(index, "ROW_FORMAT = FIXED")
                 || self.changes_engine && ENGINE_OPTIONS.iter().any(is_named))
             {
@@ -186,7 +186,7 @@ impl Converter<'_, '_, '_> {
         } else if find("CHECK").is_some() {
             if find("NOT ENFORCED").is_some() {
                 self.remove_element(&element);
-                self.context.converted(Note::new("import-check-not-enforced"), &self.subject);
+                self.context.report_conversion(Note::new("import-check-not-enforced"), &self.subject);
             }
         } else if let Some(open) = find("(").filter(|_| !statement.is(element.start, "PERIOD")) {
             self.convert_index(element, open);

@@ -7,7 +7,7 @@ use wire::Note;
 use super::utf16::{self, MalformedUtf16};
 
 /// Includes the signature of a tar archive.
-const HEAD: u64 = 512;
+const HEAD_BYTES: u64 = 512;
 /// Accepts the output of `zstd --long=31`.
 const ZSTD_WINDOW_LOG: u32 = 31;
 
@@ -45,7 +45,7 @@ pub(super) fn read_error(error: &io::Error) -> Note {
 /// The first bytes, and a reader that still starts with them.
 pub(super) fn peek<R: Read>(mut source: R) -> Result<(Vec<u8>, impl Read + use<R>), Note> {
     let mut head = Vec::new();
-    source.by_ref().take(HEAD).read_to_end(&mut head).map_err(|error| read_error(&error))?;
+    source.by_ref().take(HEAD_BYTES).read_to_end(&mut head).map_err(|error| read_error(&error))?;
     Ok((head.clone(), Cursor::new(head).chain(source)))
 }
 

@@ -14,17 +14,17 @@ pub(super) struct Cursor<'t, 's>(pub &'t [Token<'s>]);
 
 impl<'t, 's> Cursor<'t, 's> {
     /// Whether these space-separated words or symbols follow.
-    pub fn sees(&self, phrase: &str) -> bool {
+    pub fn is_at(&self, phrase: &str) -> bool {
         phrase.split(' ').enumerate().all(|(index, word)| self.0.get(index).is_some_and(|token| token.is(word)))
     }
 
-    pub fn sees_any(&self, phrases: &[&str]) -> bool {
-        phrases.iter().any(|phrase| self.sees(phrase))
+    pub fn is_at_any(&self, phrases: &[&str]) -> bool {
+        phrases.iter().any(|phrase| self.is_at(phrase))
     }
 
     /// Skips the phrase if it follows.
     pub fn eat(&mut self, phrase: &str) -> bool {
-        let is_next = self.sees(phrase);
+        let is_next = self.is_at(phrase);
         if is_next {
             self.0 = &self.0[phrase.split(' ').count()..];
         }
@@ -56,7 +56,7 @@ impl<'t, 's> Cursor<'t, 's> {
 
     /// Reads a parenthesized group, and returns its contents.
     pub fn group(&mut self) -> Option<Self> {
-        if !self.sees("(") {
+        if !self.is_at("(") {
             return None;
         }
         let (end, _) = self.with_depths().find(|(_, (token, depth))| *depth == 0 && token.is(")"))?;

@@ -11,11 +11,11 @@ use super::statement::State;
 use super::table::{Content, Definition};
 
 /// The number of tables that a finding names.
-const EXAMPLES: usize = 5;
+const MAX_NAMED_TABLES: usize = 5;
 
 /// The tables whose rows were written with doubtful settings, or after a trigger.
 #[derive(Default)]
-pub(super) struct Doubts {
+pub(super) struct SuspectTables {
     /// Their `TIMESTAMP` values are in an unstated time zone.
     zoneless: BTreeSet<TableId>,
     /// Their text was converted to `lossy_charset`.
@@ -25,7 +25,7 @@ pub(super) struct Doubts {
     pub triggered: BTreeSet<TableId>,
 }
 
-impl Doubts {
+impl SuspectTables {
     pub fn note_rows(&mut self, id: &TableId, definition: &Definition, settings: &Settings) {
         if settings.time_zone.is_none() && definition.columns().any(|column| column.data_type == "timestamp") {
             self.zoneless.insert(id.clone());
@@ -41,7 +41,7 @@ impl Doubts {
     }
 }
 
-pub(super) fn list(state: &State<'_>, is_complete: bool, doubts: &Doubts) -> Vec<Finding> {
+pub(super) fn list(state: &State<'_>, is_complete: bool, suspect_tables: &SuspectTables) -> Vec<Finding> {
     let State { contents, framing, settings, .. } = state;
     let (mut rounded, mut versioned) = (BTreeSet::new(), BTreeSet::new());
     for (id, table) in contents.tables().filter(|(_, table)| table.rows > 0) {
@@ -65,17 +65,20 @@ pub(super) fn list(state: &State<'_>, is_complete: bool, doubts: &Doubts) -> Vec
         (!missing.is_empty()).then(|| Note::new("import-dump-omits-objects").with("options", missing.join(" "))),
         with_tables(Note::new("import-dump-float"), &rounded),
         with_tables(Note::new("import-dump-history"), &versioned),
-        with_tables(Note::new("import-dump-trigger-before-rows"), &doubts.triggered),
-        with_tables(assumed_zone, &doubts.zoneless),
-        with_tables(Note::new("import-dump-lossy-charset").with("charset", &doubts.lossy_charset), &doubts.converted),
+        with_tables(Note::new("import-dump-trigger-before-rows"), &suspect_tables.triggered),
+        with_tables(assumed_zone, &suspect_tables.zoneless),
+        with_tables(
+            Note::new("import-dump-lossy-charset").with("charset", &suspect_tables.lossy_charset),
+            &suspect_tables.converted,
+        ),
     ];
     notes.into_iter().flatten().map(|note| Finding { severity: Severity::Warning, note }).collect()
 }
 
 fn with_tables(note: Note, tables: &BTreeSet<TableId>) -> Option<Note> {
-    let mut names: Vec<_> = tables.iter().take(EXAMPLES).map(ToString::to_string).collect();
-    if tables.len() > EXAMPLES {
-        names.push(format!("… (+{})", tables.len() - EXAMPLES));
+    let mut names: Vec<_> = tables.iter().take(MAX_NAMED_TABLES).map(ToString::to_string).collect();
+    if tables.len() > MAX_NAMED_TABLES {
+        names.push(format!("… (+{})", tables.len() - MAX_NAMED_TABLES));
     }
     (!names.is_empty()).then(|| note.with("tables", names.join(", ")))
 }

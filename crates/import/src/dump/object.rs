@@ -34,7 +34,7 @@ pub(super) fn parse(sql: &str, settings: &Settings) -> Option<(Option<String>, O
     rest.eat("IF NOT EXISTS");
     let Name { schema, name } = rest.qualified_name()?;
     // Without parameters, it would load a shared library.
-    if kind == ObjectKind::Function && !rest.sees("(") {
+    if kind == ObjectKind::Function && !rest.is_at("(") {
         return None;
     }
     let body = single_statement(kind, rest.0)?;

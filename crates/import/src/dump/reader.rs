@@ -7,7 +7,7 @@ use wire::database::import::{Batch, Catalog, Finding, InsertHead, OnDuplicate, S
 
 use super::contents::{Contents, DumpedSchema, Structure};
 use super::cursor::{Cursor, Name};
-use super::findings::{self, Doubts};
+use super::findings::{self, SuspectTables};
 use super::framing::Framing;
 use super::input::{Input, too_large};
 use super::lookalikes::Lookalikes;
@@ -31,7 +31,7 @@ const ROW_LIMIT: usize = 1000 << 20;
 /// How much of a refused statement or row is searched for a mistyped character.
 const SEARCH_LIMIT: usize = 64 << 10;
 /// The problems that a mistyped character or a missing `DELIMITER` can cause.
-const SYMPTOMS: [&str; 3] = ["import-dump-unsupported", "import-dump-not-literal", "import-dump-cut-statement"];
+const SYMPTOM_CODES: [&str; 3] = ["import-dump-unsupported", "import-dump-not-literal", "import-dump-cut-statement"];
 
 /// Reads the uncompressed text to its end, and passes all rows to `sink`. Memory use depends only on the definitions and
 /// on the largest row.
@@ -67,8 +67,8 @@ fn read_input<'r>(
 ) -> Result<Summary, DumpError> {
     let state =
         State { settings, framing: Framing::default(), contents: Contents::new(selection), lacks_delimiter: false };
-    let (doubts, lookalikes) = (Doubts::default(), Lookalikes::default());
-    let mut reader = Reader { input, state, sink, line: 1, doubts, lookalikes, open_block_line: None };
+    let (suspect_tables, lookalikes) = (SuspectTables::default(), Lookalikes::default());
+    let mut reader = Reader { input, state, sink, line: 1, suspect_tables, lookalikes, open_block_line: None };
     let is_complete = reader.read_all().map_err(|problem| reader.explain(problem))?;
     Ok(reader.finish(is_complete)?)
 }
@@ -94,7 +94,7 @@ struct Reader<'r> {
     sink: &'r mut dyn FnMut(Batch),
     /// The line at which the current statement or row starts.
     line: u64,
-    doubts: Doubts,
+    suspect_tables: SuspectTables,
     lookalikes: Lookalikes,
     /// The line of the first stored program that seems to lack a `DELIMITER`.
     open_block_line: Option<u64>,
@@ -140,14 +140,14 @@ impl Reader<'_> {
     /// Replaces a parser's problem with the mistyped character that has caused it, if there is one.
     fn blame_lookalike(&mut self, problem: Note) -> Note {
         let found = self.lookalikes.find(self.input.pending(SEARCH_LIMIT), &self.state.settings);
-        let (lines, cause) = found.filter(|_| SYMPTOMS.contains(&problem.code.as_str())).unwrap_or((0, problem));
+        let (lines, cause) = found.filter(|_| SYMPTOM_CODES.contains(&problem.code.as_str())).unwrap_or((0, problem));
         self.line += lines;
         cause
     }
 
     /// Without `DELIMITER`, the rest of a stored program fails as statements of the script.
     fn explain(&self, problem: Note) -> DumpError {
-        let is_symptom = SYMPTOMS.contains(&problem.code.as_str()) || problem.code == "import-dump-no-table";
+        let is_symptom = SYMPTOM_CODES.contains(&problem.code.as_str()) || problem.code == "import-dump-no-table";
         match self.open_block_line.filter(|_| is_symptom) {
             Some(line) => DumpError { line: Some(line), problem: Note::new("import-dump-no-delimiter") },
             None => DumpError { line: Some(self.line), problem },
@@ -178,9 +178,9 @@ impl Reader<'_> {
             Some(names) => names.iter().map(find).collect::<Result<_, _>>()?,
             None => definition.columns().filter(|column| !column.is_invisible).collect(),
         };
-        self.doubts.note_rows(&id, definition, settings);
+        self.suspect_tables.note_rows(&id, definition, settings);
         if !table.insert_triggers.is_empty() {
-            self.doubts.triggered.insert(id.clone());
+            self.suspect_tables.triggered.insert(id.clone());
         }
         let counter = definition.columns().find(|column| column.is_auto_increment);
         let omitted = counter.filter(|_| !columns.iter().any(|column| column.is_auto_increment));
@@ -271,7 +271,7 @@ impl Reader<'_> {
         if contents.schemas.values().all(DumpedSchema::is_empty) {
             return Err(Note::new("import-dump-empty"));
         }
-        let findings = findings::list(&self.state, is_complete, &self.doubts);
+        let findings = findings::list(&self.state, is_complete, &self.suspect_tables);
         let mut rows = Vec::new();
         for (id, table) in contents.tables() {
             let Structure::Sequence(sequence) = &table.structure else {
@@ -294,7 +294,7 @@ fn parse_head(sql: &str) -> Option<(Name, Option<Vec<String>>, Option<OnDuplicat
     let code = lexer::code(sql);
     let mut rest = Cursor(&code);
     while rest.eat_any(&["INSERT", "REPLACE", "LOW_PRIORITY", "HIGH_PRIORITY", "DELAYED", "IGNORE", "INTO"]) {}
-    let (replaces, modifiers) = (Cursor(&code).sees("REPLACE"), Cursor(&code[..code.len() - rest.0.len()]));
+    let (replaces, modifiers) = (Cursor(&code).is_at("REPLACE"), Cursor(&code[..code.len() - rest.0.len()]));
     let on_duplicate = (replaces || modifiers.has_outer("IGNORE")).then(|| OnDuplicate { replaces, keys: Vec::new() });
     let name = rest.qualified_name()?;
     let column = |mut part: Cursor<'_, '_>| part.name().filter(|_| part.0.is_empty());

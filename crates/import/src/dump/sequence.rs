@@ -37,7 +37,7 @@ impl Sequence {
         rest.eat("NOCYCLE");
         let engine = if rest.eat("ENGINE =") { word(&mut rest)? } else { "InnoDB".to_owned() };
         let values = [start, minimum, maximum, start, increment, cache, i128::from(cycles), 0];
-        (rest.0.is_empty() || rest.sees("COMMENT")).then_some(Self { engine, values })
+        (rest.0.is_empty() || rest.is_at("COMMENT")).then_some(Self { engine, values })
     }
 
     /// Applies the arguments of `SETVAL` that follow the name.

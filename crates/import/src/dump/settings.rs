@@ -7,7 +7,7 @@ use super::cursor::Cursor;
 use super::syntax::{CharsetOrigin, Syntax};
 
 /// A dump that saves this variable at its start restores it at its end.
-const BRACKET: &str = "old_character_set_client";
+const SAVED_CHARSET_VARIABLE: &str = "old_character_set_client";
 /// Modes that include `ANSI_QUOTES`.
 const ANSI_MODES: [&str; 7] = ["ANSI_QUOTES", "ANSI", "ORACLE", "POSTGRESQL", "MSSQL", "DB2", "MAXDB"];
 
@@ -66,7 +66,7 @@ impl Settings {
             self.collation = if rest.eat("COLLATE") { Some(rest.name()?) } else { None };
             return Some(());
         }
-        if rest.sees_any(&["GLOBAL", "@ @ GLOBAL", "TRANSACTION", "SESSION TRANSACTION"]) {
+        if rest.is_at_any(&["GLOBAL", "@ @ GLOBAL", "TRANSACTION", "SESSION TRANSACTION"]) {
             return Some(());
         }
         let is_system = eat_session_scope(&mut rest) || !rest.eat("@");
@@ -76,7 +76,7 @@ impl Settings {
         }
         let value = self.evaluate(rest);
         if !is_system {
-            if name == BRACKET {
+            if name == SAVED_CHARSET_VARIABLE {
                 self.is_restored = Some(false);
             }
             self.user_variables.insert(name, value.ok().flatten());
@@ -88,7 +88,7 @@ impl Settings {
             "collation_connection" => self.collation = value.ok()?,
             "character_set_client" => {
                 self.charset = value.ok()?;
-                if rest.0.iter().any(|token| token.is(BRACKET)) {
+                if rest.0.iter().any(|token| token.is(SAVED_CHARSET_VARIABLE)) {
                     self.is_restored = Some(true);
                 }
             }
@@ -108,7 +108,7 @@ impl Settings {
         }
         let is_system = eat_session_scope(&mut rest);
         let is_user = !is_system && rest.eat("@");
-        let is_default = rest.sees("DEFAULT");
+        let is_default = rest.is_at("DEFAULT");
         let word = rest.name().filter(|_| rest.0.is_empty()).ok_or(UnknownValue)?;
         Ok(match word.to_ascii_lowercase().as_str() {
             name if is_user => self.user_variables.get(name).cloned().flatten(),

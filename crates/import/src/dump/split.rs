@@ -122,10 +122,10 @@ fn ends_head(before: &[u8], word: &[u8]) -> bool {
 
 /// The dump tool's messages are in the file if its standard error was redirected too. Only harmless ones are skipped.
 fn tool_message_length(bytes: &[u8]) -> Result<Option<usize>, Stop> {
-    const SPEAKERS: [&str; 4] = ["mysqldump:", "mysqldump.exe:", "mariadb-dump:", "Warning:"];
+    const TOOL_PREFIXES: [&str; 4] = ["mysqldump:", "mysqldump.exe:", "mariadb-dump:", "Warning:"];
     const HARMLESS: [&str; 3] = ["Warning", "Deprecated program name", "when trying to dump tablespaces"];
     let first = &bytes[..skip(bytes, 0, |byte| byte.is_ascii_graphic() && byte != b';')?];
-    if !SPEAKERS.iter().any(|speaker| first.ends_with(speaker.as_bytes())) {
+    if !TOOL_PREFIXES.iter().any(|prefix| first.ends_with(prefix.as_bytes())) {
         return Ok(None);
     }
     let length = line_length(bytes)?;

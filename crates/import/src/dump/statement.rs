@@ -67,13 +67,13 @@ impl State<'_> {
         let mut rest = Cursor(&code);
         let refusal = || unsupported(code.first().map_or("", |first| &sql[first.start..]));
         // Under another delimiter, a second statement would otherwise be ignored together with the first.
-        if !rest.sees("CREATE") && code.iter().rev().skip(1).any(|token| token.is(";")) {
+        if !rest.is_at("CREATE") && code.iter().rev().skip(1).any(|token| token.is(";")) {
             return Err(refusal());
         }
-        if code.is_empty() || rest.sees_any(&IGNORED) || is_probe(rest) {
+        if code.is_empty() || rest.is_at_any(&IGNORED) || is_probe(rest) {
             return Ok(());
         }
-        if rest.sees_any(&ACCOUNTS) {
+        if rest.is_at_any(&ACCOUNTS) {
             self.contents.has_accounts = true;
             return Ok(());
         }
@@ -82,8 +82,8 @@ impl State<'_> {
         }
         let outcome = if rest.eat("SET") {
             Ok(self.settings.apply(rest))
-        } else if rest.sees_any(&["START TRANSACTION", "BEGIN", "COMMIT"]) {
-            self.framing.is_in_transaction = !rest.sees("COMMIT");
+        } else if rest.is_at_any(&["START TRANSACTION", "BEGIN", "COMMIT"]) {
+            self.framing.is_in_transaction = !rest.is_at("COMMIT");
             Ok((code.len() <= 2).then_some(()))
         } else if rest.eat("USE") {
             self.use_schema(rest)
@@ -93,9 +93,9 @@ impl State<'_> {
             // mysqldump names the original schema here, even in a dump that otherwise names none.
             let schema = rest.name().and_then(|name| self.contents.schemas.get_mut(&name));
             Ok(schema.map_or(Some(()), |schema| set_schema_options(schema, rest)))
-        } else if rest.sees_any(&["CREATE TABLE", "CREATE OR REPLACE TABLE", "ALTER TABLE"]) {
+        } else if rest.is_at_any(&["CREATE TABLE", "CREATE OR REPLACE TABLE", "ALTER TABLE"]) {
             self.define_table(&table::sanitize(&sql, self.settings.syntax.has_ansi_quotes)?)
-        } else if rest.sees_any(&INDEXES) {
+        } else if rest.is_at_any(&INDEXES) {
             self.create_index(&table::sanitize(&sql, self.settings.syntax.has_ansi_quotes)?)
         } else if rest.eat("CREATE SEQUENCE") {
             self.create_sequence(rest)
@@ -141,7 +141,7 @@ impl State<'_> {
         if is_new {
             return self.add_table(name, Definition::parse(sql, rest).map(Structure::Table));
         }
-        if rest.0.len() == 2 && rest.sees_any(&["DISABLE KEYS", "ENABLE KEYS"]) {
+        if rest.0.len() == 2 && rest.is_at_any(&["DISABLE KEYS", "ENABLE KEYS"]) {
             return Ok(Some(()));
         }
         Ok(match self.contents.table(name)?.map(|(_, table)| &mut table.structure) {
@@ -180,7 +180,7 @@ impl State<'_> {
         let table =
             DumpedTable { structure, time_zone, insert_triggers: BTreeSet::new(), next_id: 1, rows: 0, bytes: 0 };
         match schema.tables.insert(id.table.clone(), table) {
-            Some(_) => Err(redefined(id)),
+            Some(_) => Err(redefinition_error(id)),
             None => Ok(Some(())),
         }
     }
@@ -210,7 +210,7 @@ impl State<'_> {
             rest.eat("IF EXISTS");
             let Some(name) = rest.name() else { return Ok(None) };
             let is_defined = self.contents.schemas.get(&name).is_some_and(|schema| !schema.is_empty());
-            return if is_defined { Err(redefined(name)) } else { Ok(Some(())) };
+            return if is_defined { Err(redefinition_error(name)) } else { Ok(Some(())) };
         }
         let kind = object::kind(&mut rest);
         if kind.is_none() && !rest.eat_any(&["TABLE", "SEQUENCE"]) {
@@ -223,7 +223,7 @@ impl State<'_> {
             if let Some(kind) = kind {
                 schema.drop_object(kind, &id.table);
             } else if schema.tables.remove(&id.table).is_some_and(|table| table.rows > 0) {
-                return Err(redefined(id));
+                return Err(redefinition_error(id));
             }
         }
         Ok(Some(()))
@@ -232,7 +232,7 @@ impl State<'_> {
     fn truncate(&mut self, mut rest: Cursor<'_, '_>) -> Outcome {
         let Some(name) = rest.qualified_name() else { return Ok(None) };
         match self.contents.table(name)? {
-            Some((id, table)) if table.rows > 0 => Err(redefined(id)),
+            Some((id, table)) if table.rows > 0 => Err(redefinition_error(id)),
             _ => Ok(Some(())),
         }
     }
@@ -241,7 +241,7 @@ impl State<'_> {
 /// `None` if the statement is not understood.
 type Outcome = Result<Option<()>, Note>;
 
-fn redefined(name: impl ToString) -> Note {
+fn redefinition_error(name: impl ToString) -> Note {
     Note::new("import-dump-redefined").with("name", name)
 }
 
@@ -249,7 +249,7 @@ fn is_probe(statement: Cursor<'_, '_>) -> bool {
     let is_probed = |pair: &[Token<'_>]| {
         pair[0].is("@") && PROBED_VARIABLES.iter().any(|variable| pair[1].text.starts_with(variable))
     };
-    statement.sees_any(&["SELECT", "PREPARE", "EXECUTE"]) && statement.0.windows(2).any(is_probed)
+    statement.is_at_any(&["SELECT", "PREPARE", "EXECUTE"]) && statement.0.windows(2).any(is_probed)
 }
 
 fn set_schema_options(schema: &mut DumpedSchema, mut rest: Cursor<'_, '_>) -> Option<()> {

@@ -73,8 +73,8 @@ pub(super) fn sanitize(sql: &str, has_ansi_quotes: bool) -> Result<String, Note>
     let code = lexer::code(&text);
     let is_query = |index: usize| {
         let rest = Cursor(&code[index..]);
-        rest.sees_any(&[";", "SELECT", "LOAD_FILE"])
-            || (rest.sees("VALUES") && !rest.sees_any(&["VALUES LESS", "VALUES IN"]))
+        rest.is_at_any(&[";", "SELECT", "LOAD_FILE"])
+            || (rest.is_at("VALUES") && !rest.is_at_any(&["VALUES LESS", "VALUES IN"]))
     };
     if (0..code.len()).any(is_query) || code.iter().filter(|token| token.is("TABLE")).count() > 1 {
         return Err(Note::new("import-dump-table-query"));
@@ -87,7 +87,7 @@ impl Definition {
     pub fn parse(sql: &str, mut rest: Cursor<'_, '_>) -> Option<Self> {
         let open = rest.0.first()?;
         let tokens = rest.0;
-        let body = rest.group().filter(|body| !body.sees("LIKE"))?;
+        let body = rest.group().filter(|body| !body.is_at("LIKE"))?;
         let close = &tokens[body.0.len() + 1];
         let items = item_texts(sql, body, open.end(), close.start).into_iter().map(item).collect::<Option<Vec<_>>>()?;
         let mut definition = Self { items, options: sql[close.end()..].trim().to_owned() };
@@ -194,7 +194,7 @@ fn item_texts<'s>(sql: &'s str, tokens: Cursor<'_, '_>, mut start: usize, end: u
 fn item(text: &str) -> Option<(String, Option<Column>)> {
     let code = lexer::code(text);
     let mut rest = Cursor(&code);
-    if rest.sees_any(&CONSTRAINTS) {
+    if rest.is_at_any(&CONSTRAINTS) {
         return Some((text.to_owned(), None));
     }
     let (name, data_type) = (rest.name()?, rest.name()?.to_ascii_lowercase());
@@ -224,7 +224,7 @@ fn item(text: &str) -> Option<(String, Option<Column>)> {
 
 fn has_binary_charset(options: Cursor<'_, '_>) -> bool {
     let clauses = ["CHARSET binary", "CHARSET = binary", "CHARACTER SET binary", "CHARACTER SET = binary"];
-    (0..options.0.len()).any(|index| Cursor(&options.0[index..]).sees_any(&clauses))
+    (0..options.0.len()).any(|index| Cursor(&options.0[index..]).is_at_any(&clauses))
 }
 
 /// The name and the value of a table option.

@@ -9,13 +9,13 @@ use zeroize::Zeroizing;
 use super::decode::{backslash, decode, percent};
 
 /// Shorter values occur inside too many other words.
-const SHORTEST_SUBSTRING: usize = 4;
+const MIN_SUBSTRING_LENGTH: usize = 4;
 /// Shorter encoded forms occur in identifiers and digests by chance.
-const SHORTEST_ENCODED: usize = 6;
+const MIN_ENCODED_LENGTH: usize = 6;
 /// Such as a URL in a JSON document in a JSON log line.
 const ESCAPE_LEVELS: usize = 3;
 /// `base64` and PEM wrap their output, so a long encoded value is also searched for in pieces of this length.
-const PIECE: usize = 24;
+const FRAGMENT_LENGTH: usize = 24;
 /// Ends text that was cut to a maximum length, possibly inside a secret.
 const ELLIPSIS: &[u8] = "…".as_bytes();
 
@@ -43,13 +43,17 @@ impl KnownValues {
         }
         let hex: String = value.bytes().map(|byte| format!("{byte:02x}")).collect();
         let encoded = base64_forms(value.as_bytes()).into_iter().chain([hex.to_ascii_uppercase(), hex]);
-        for form in encoded.filter(|form| form.len() >= SHORTEST_ENCODED).map(Zeroizing::new) {
+        for form in encoded.filter(|form| form.len() >= MIN_ENCODED_LENGTH).map(Zeroizing::new) {
             self.insert_form(form.as_bytes());
         }
         let encoded = Zeroizing::new(STANDARD_NO_PAD.encode(value));
         // Lines of 64 and of 76 characters.
         for line in [64, 76].into_iter().filter(|width| encoded.len() > *width) {
-            encoded.as_bytes().chunks(line).filter(|piece| piece.len() >= PIECE).for_each(|it| self.insert_form(it));
+            encoded
+                .as_bytes()
+                .chunks(line)
+                .filter(|piece| piece.len() >= FRAGMENT_LENGTH)
+                .for_each(|it| self.insert_form(it));
         }
     }
 
@@ -85,9 +89,9 @@ impl KnownValues {
             for form in &self.buckets[index] {
                 let common = form.iter().zip(rest).take_while(|(one, other)| one == other).count();
                 let matches = if common < form.len() {
-                    common >= SHORTEST_SUBSTRING && is_cut(&rest[common..])
+                    common >= MIN_SUBSTRING_LENGTH && is_truncated(&rest[common..])
                 } else {
-                    common >= SHORTEST_SUBSTRING || !(is_word(start.checked_sub(1)) || is_word(Some(start + common)))
+                    common >= MIN_SUBSTRING_LENGTH || !(is_word(start.checked_sub(1)) || is_word(Some(start + common)))
                 };
                 if matches {
                     found.push(start..start + common);
@@ -99,7 +103,7 @@ impl KnownValues {
 }
 
 /// Whether the text was cut here, or inside the escape that begins here.
-fn is_cut(rest: &[u8]) -> bool {
+fn is_truncated(rest: &[u8]) -> bool {
     let reach = if matches!(rest.first(), Some(b'%' | b'\\')) { 6 } else { 1 };
     rest.windows(ELLIPSIS.len()).take(reach).any(|window| window == ELLIPSIS)
 }

@@ -28,7 +28,7 @@ const EXTENSIONS: [&str; 3] = [".yaml", ".yml", ".tpl"];
 /// As in `using password: YES`.
 const HARMLESS: [&str; 6] = ["yes", "no", "true", "false", "null", "none"];
 /// The next word or quoted string is a secret. In lower case. YAML reads an unquoted `*password` as an anchor's name.
-const INTRODUCTIONS: [&str; 6] =
+const SECRET_PREFIXES: [&str; 6] =
     ["bearer ", "identified by password ", "identified by ", "password(", "age-secret-key-", "unknown anchor "];
 /// The lines of the largest RSA keys, with room for other log lines between them.
 const KEY_LINES: usize = 400;
@@ -48,12 +48,12 @@ pub(super) fn find(line: &str) -> Vec<Range<usize>> {
     let mut found = assignments(line);
     found.extend(line.match_indices("://").filter_map(|(at, _)| userinfo(line, at + 3)));
     let lower = line.to_ascii_lowercase();
-    for introduction in INTRODUCTIONS {
+    for introduction in SECRET_PREFIXES {
         let starts = lower.match_indices(introduction).map(|(at, _)| at + introduction.len());
         found.extend(starts.map(|start| value(line, start, char::is_whitespace)));
     }
     // JSON Web Tokens, such as those of Kubernetes service accounts.
-    let tokens = line.match_indices("eyJ").map(|(at, _)| until(line, at, |c| !is_name(c)));
+    let tokens = line.match_indices("eyJ").map(|(at, _)| range_until(line, at, |c| !is_name(c)));
     found.extend(tokens.filter(|range| line[range.clone()].matches('.').count() >= 2));
     for word in ["密码", "口令"] {
         let rests = line.match_indices(word).map(|(at, _)| &line[at + word.len()..]);
@@ -67,7 +67,7 @@ fn is_name(c: char) -> bool {
     c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | '.')
 }
 
-fn until(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<usize> {
+fn range_until(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<usize> {
     start..line[start..].find(ends).map_or(line.len(), |length| start + length)
 }
 
@@ -75,7 +75,7 @@ fn until(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<usize> 
 fn assignments(line: &str) -> Vec<Range<usize>> {
     let (mut found, mut at) = (Vec::new(), 0);
     while let Some(skipped) = line[at..].find(is_name) {
-        let name = until(line, at + skipped, |c| !is_name(c));
+        let name = range_until(line, at + skipped, |c| !is_name(c));
         at = name.end;
         found.extend(assigned_value(line, name));
     }
@@ -98,7 +98,7 @@ fn assigned_value(line: &str, range: Range<usize>) -> Option<Range<usize>> {
         return None;
     }
     let start = line.len() - rest.trim_start().len();
-    let first_word = &line[until(line, start, |c| c.is_whitespace() || ",)}".contains(c))];
+    let first_word = &line[range_until(line, start, |c| c.is_whitespace() || ",)}".contains(c))];
     if HARMLESS.iter().any(|word| first_word.eq_ignore_ascii_case(word)) {
         return None;
     }
@@ -121,7 +121,7 @@ fn value(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<usize> 
     // Inside another string, the quotes are escaped.
     let depth = rest.len() - rest.trim_start_matches('\\').len();
     let Some(quote) = rest[depth..].chars().next().filter(|c| ['"', '\''].contains(c)) else {
-        return until(line, start, ends);
+        return range_until(line, start, ends);
     };
     let start = start + depth + 1;
     let closes = |at: &usize| {
@@ -134,7 +134,7 @@ fn value(line: &str, start: usize, ends: impl Fn(char) -> bool) -> Range<usize> 
 
 /// The password in `scheme://user:password@host`, or the token in `scheme://token@host`.
 fn userinfo(line: &str, start: usize) -> Option<Range<usize>> {
-    let url = &line[until(line, start, |c| c.is_whitespace() || c == '"')];
+    let url = &line[range_until(line, start, |c| c.is_whitespace() || c == '"')];
     let (credentials, host) = url.rsplit_once('@')?;
     let (user, password) = credentials.split_once(':').unwrap_or((credentials, credentials));
     let has_port = password.split_once('/').is_some_and(|(port, _)| port.parse::<u16>().is_ok());

@@ -5,7 +5,7 @@ use base64::engine::general_purpose::{STANDARD, URL_SAFE};
 
 use super::*;
 
-fn knowing(values: &[&str]) -> Redactor {
+fn redactor_with(values: &[&str]) -> Redactor {
     let mut redactor = Redactor::default();
     values.iter().for_each(|value| redactor.add(value));
     redactor
@@ -21,7 +21,7 @@ fn check(redactor: &Redactor, cases: &[(&str, &str)]) {
 #[test]
 fn known_values_are_found_in_every_escaping() {
     check(
-        &knowing(&["p/w \"é&😀\\z"]),
+        &redactor_with(&["p/w \"é&😀\\z"]),
         &[
             ("a p/w \"é&😀\\z b\r\nc\n", "a # b\r\nc\n"),
             ("a p%2Fw%20%22%C3%A9%26%F0%9F%98%80%5Cz b", "a # b"),
@@ -41,7 +41,7 @@ fn known_values_are_found_in_every_escaping() {
 #[test]
 fn known_values_are_found_in_base64_at_every_offset() {
     let value = "hunter2?>~correct";
-    let redactor = knowing(&[value]);
+    let redactor = redactor_with(&[value]);
     for engine in [STANDARD, URL_SAFE] {
         for (before, after) in [("", ""), ("", "\n"), ("u", "!"), ("u:", ""), ("us:", "@h")] {
             let redacted = redactor.redact(&engine.encode(format!("{before}{value}{after}")));
@@ -54,7 +54,7 @@ fn known_values_are_found_in_base64_at_every_offset() {
 #[test]
 fn short_overlapping_and_multiline_values() {
     check(
-        &knowing(&["", "x", "abc", "overlap", "lapping", "first line\n}\nsecond line\n"]),
+        &redactor_with(&["", "x", "abc", "overlap", "lapping", "first line\n}\nsecond line\n"]),
         &[
             ("x abc abcd (abc)", "x # abcd (#)"),
             ("an overlapping one", "an # one"),
@@ -124,7 +124,7 @@ fn learned_values_are_found_without_their_context() {
 #[test]
 fn no_combination_of_delimiters_panics_or_exposes_a_value() {
     let pieces = ["password", "=", ": ", "\"", "\\", "é", "%", "://", "@", "…", "-----BEGIN PRIVATE KEY", "\\u", "\n"];
-    let redactor = knowing(&["hünter2"]);
+    let redactor = redactor_with(&["hünter2"]);
     for number in 0..pieces.len().pow(4) {
         let [a, b, c, d] = [0, 1, 2, 3].map(|place| pieces[number / pieces.len().pow(place) % pieces.len()]);
         let text = format!("{a}{b}{c}hünter2{d}{a}{b}");

@@ -20,7 +20,7 @@ pub(super) fn rewrite(context: &mut Context<'_>, statement: &mut Statement<'_>, 
         context.refuse(Note::new("import-check-function").with("function", name), subject);
     } else if let Some(replacement) = arguments.get(2) {
         match rewrite_replacement(statement, replacement.clone()) {
-            Some(true) => context.converted(Note::new("import-check-expression"), subject),
+            Some(true) => context.report_conversion(Note::new("import-check-expression"), subject),
             Some(false) => {}
             None => context.warn(Note::new("import-check-regexp-replacement"), subject),
         }
