@@ -115,6 +115,13 @@ pub(crate) fn server_ports(cluster: &Cluster) -> Vec<Port> {
     vec![Port::Tcp(PORT, callers), Port::Tcp(model::REPLICATION_PORT, Caller::Host)]
 }
 
+/// A proxy's listen addresses on its host's own address. On a database member they omit [`PORT`], which the server binds.
+pub(super) fn proxy_host_addresses(cluster: &Cluster, host: &Host, ports: &[u16]) -> Vec<SocketAddr> {
+    let is_member = cluster.database_members().iter().any(|member| member.name == host.name);
+    let free = ports.iter().filter(|port| !(is_member && **port == PORT));
+    free.map(|port| SocketAddr::new(host.address, *port)).collect()
+}
+
 pub(crate) fn units() -> Vec<Resource> {
     vec![
         Resource::Unit { name: SOCKET_UNIT.to_owned(), enabled: false, active: false },

@@ -61,7 +61,10 @@ impl Component for Balancer {
             .map(|h| context! { name => h.name.as_str(), address => SocketAddr::new(h.address, server::PORT).to_string() })
             .collect();
         let binds = binds(at.cluster, at.host, model::DATABASE);
-        let own = own(at.cluster, at.host);
+        let own: BTreeSet<_> = of_host(at.cluster, at.host)
+            .flat_map(|(endpoint, _)| server::proxy_host_addresses(at.cluster, at.host, &endpoint.ports))
+            .map(|address| address.to_string())
+            .collect();
         let max_connections = 4096;
         let of_server = server::max_connections(at.cluster).map(connection_limit);
         vec![
@@ -145,16 +148,6 @@ fn binds(cluster: &Cluster, host: &Host, endpoint: &str) -> Vec<String> {
     of_host(cluster, host)
         .filter(|(e, _)| e.name == endpoint)
         .flat_map(|(e, vip)| e.ports.iter().map(|p| SocketAddr::new(vip.address, *p).to_string()))
-        .collect()
-}
-
-/// The published ports at the host's own address, except one that a local database server uses.
-fn own(cluster: &Cluster, host: &Host) -> BTreeSet<String> {
-    let server = cluster.database_members().iter().any(|h| h.name == host.name);
-    let ports = of_host(cluster, host).flat_map(|(e, _)| e.ports.iter().copied());
-    ports
-        .filter(|port| !(server && *port == server::PORT))
-        .map(|p| SocketAddr::new(host.address, p).to_string())
         .collect()
 }
 

@@ -38,9 +38,7 @@ const SESSION: &str = "SET SESSION wsrep_sync_wait = 1\n";
 fn binds(cluster: &Cluster, host: &Host, endpoint: &Endpoint) -> Vec<SocketAddr> {
     let at = |address: IpAddr| endpoint.ports.iter().map(move |port| SocketAddr::new(address, *port));
     let EndpointKind::Vip(vip) = &endpoint.kind else { return at(host.address).collect() };
-    let is_member = cluster.database_members().iter().any(|member| member.name == host.name);
-    let own = at(host.address).filter(|own| !(is_member && own.port() == server::PORT));
-    at(vip.address).chain(own).collect()
+    at(vip.address).chain(server::proxy_host_addresses(cluster, host, &endpoint.ports)).collect()
 }
 
 fn members(cluster: &Cluster) -> Vec<MaxscaleMember> {
