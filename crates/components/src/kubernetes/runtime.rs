@@ -14,7 +14,7 @@ use super::{
 };
 use crate::component::*;
 use crate::registry::{containerd, pair};
-pub(super) use crate::shared::addresses::proxy;
+use crate::shared::addresses::proxy;
 use crate::shared::ids::{self, CONTAINERD as ID};
 use crate::shared::units::CONTAINERD as UNIT;
 use crate::shared::{

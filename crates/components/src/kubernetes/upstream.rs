@@ -8,8 +8,8 @@ use model::{Cluster, RuntimeVersions, Version};
 use wire::upstream::{FOLDER, Install, ORIGIN, Project};
 use wire::{Resource, UnitEffect};
 
-use super::runtime::proxy;
 use crate::registry::pair;
+use crate::shared::addresses::proxy;
 use crate::shared::units::CONTAINERD as UNIT;
 use crate::shared::{plain_file, touch};
 
