@@ -8,7 +8,7 @@ use wire::Note;
 
 use super::installer::first;
 use super::site::{Handover, Site, text, unquoted};
-use super::{cloudpods_chart, ranges, replicas};
+use super::{cloudpods_chart, ranges};
 use crate::shared::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render;
 
@@ -115,6 +115,6 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         steps.push(Note::new("handover-cloudpods-bridge"));
     }
     steps.push(Note::new("handover-cloudpods-after").with("address", site.address(endpoint)));
-    steps.extend(((major, minor) >= SCRIPT).then(|| replicas::of_cloudpods("default", masters.len() + 1)));
+    steps.extend(((major, minor) >= SCRIPT).then(|| cloudpods_chart::of_cloudpods("default", masters.len() + 1)));
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
 }

@@ -4,10 +4,11 @@
 use minijinja::context;
 use model::{Cluster, EndpointKind};
 use secret::Secret;
-use wire::Note;
+use serde_json::json;
+use wire::{Note, shell};
 
 use super::installer::first;
-use super::replicas;
+use super::replicas::anti_affinity;
 use super::site::{Handover, Site, text, unquoted};
 use crate::shared::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render;
@@ -66,11 +67,28 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
         }
         .with("address", &address),
         Note::new("handover-chart-admin").with("lines", admin),
-        replicas::of_cloudpods("default-cloudpods", cluster.workers().len()),
+        of_cloudpods("default-cloudpods", cluster.workers().len()),
         Note::new("handover-chart-upgrade").with("lines", upgrade),
     ];
     let steps = unquoted(&database).into_iter().chain(steps).collect();
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
+}
+
+/// The step that replicates Cloudpods' web server and API gateway. Its operator reverts changes to the Deployments, but
+/// follows the OnecloudCluster called `name`.
+pub(super) fn of_cloudpods(name: &str, nodes: usize) -> Note {
+    if nodes < 2 {
+        return Note::new("handover-console-one-node");
+    }
+    let patch = |(key, app): (&str, &str)| {
+        let spec = json!({ "spec": { key: { "affinity": anti_affinity("app", app, nodes), "replicas": 2 } } });
+        format!(
+            "kubectl -n {NAMESPACE} patch onecloudcluster {name} --type merge -p {}",
+            shell::quote(&spec.to_string())
+        )
+    };
+    let lines = [("web", "web"), ("apiGateway", "apigateway")].map(patch).join("\n");
+    Note::new("handover-cloudpods-console").with("lines", lines)
 }
 
 /// The step for Cloudpods' own etcd. Its operator counts nodes by a label that Kubernetes no longer sets, and its

@@ -5,7 +5,7 @@ use secret::Secret;
 use serde_json::json;
 use wire::Note;
 
-use super::job::{MONITOR_SECRET, placeholders, release};
+use super::job::{MONITOR_SECRET, confirmed, placeholders, release};
 
 /// Whether the platform needs a release after this secret has changed.
 pub fn uses_secret(cluster: &Cluster, name: &str) -> bool {
@@ -18,13 +18,6 @@ pub fn uses_secret(cluster: &Cluster, name: &str) -> bool {
 /// Whether this is the first password of the administrator. The platform would not take up a new one.
 pub fn is_administrator_secret(cluster: &Cluster, name: &str) -> bool {
     super::of(cluster).is_some_and(|(definition, _)| definition.profile().administrator_secret == name)
-}
-
-/// The values that locate data and that the cluster file sets itself.
-pub(super) fn confirmed(cluster: &Cluster) -> Vec<String> {
-    let explicit = json!(cluster.install().map(|install| &install.values));
-    let pointers = super::of(cluster).into_iter().flat_map(|(definition, _)| definition.profile().data_values);
-    pointers.filter(|pointer| explicit.pointer(pointer).is_some()).map(|pointer| (*pointer).to_owned()).collect()
 }
 
 /// Refuses to point the platform to another database or storage class as a side effect of another key.

@@ -8,13 +8,16 @@ use wire::platform::Update;
 use wire::upstream::{HELM_ORIGIN, Install, Project};
 use wire::{Note, Resource};
 
-use super::job::{MONITOR_SECRET, bundle_url, job, preview};
+use super::job::{MONITOR_SECRET, bundle_url, job, preview, secrets};
 use crate::component::*;
-use crate::shared::addresses;
 use crate::shared::ids::{self, RELEASE as ID};
+use crate::shared::{addresses, secret_resource};
 
 pub struct Release;
 declare_component!(Release, DESCRIPTOR, [Preflight, FailureModel, Monitoring]);
+
+/// The monitoring account's password, which the login probe reads.
+pub(super) const PASSWORD_FILE: &str = "/etc/quorate/platform-monitor-password";
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
@@ -22,10 +25,8 @@ const DESCRIPTOR: Descriptor = Descriptor {
     ..Descriptor::stateless(ID, Rollout::NonDisruptive)
 };
 
-pub(super) fn secrets(cluster: &Cluster) -> Vec<&'static str> {
-    let of =
-        |(definition, _): (&dyn super::Definition, _)| vec![definition.profile().administrator_secret, MONITOR_SECRET];
-    super::of(cluster).map(of).unwrap_or_default()
+fn password_file() -> Resource {
+    secret_resource(PASSWORD_FILE, "root", 0o600, MONITOR_SECRET, vec![], vec![])
 }
 
 /// The Helm release that the control hosts download.
@@ -50,7 +51,7 @@ impl Component for Release {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        helm_install(at.cluster).map(Resource::Release).into_iter().chain([super::health::password_file()]).collect()
+        helm_install(at.cluster).map(Resource::Release).into_iter().chain([password_file()]).collect()
     }
 
     fn cluster_resources(&self, view: ClusterFacts<'_>) -> Option<ClusterResources> {

@@ -5,21 +5,15 @@
 
 use model::{Cluster, Endpoint, Host};
 use wire::platform::Check;
-use wire::{Note, Probe, ProbeKind, Resource};
+use wire::{Note, Probe, ProbeKind};
 
-use super::Release;
-use super::job::MONITOR_SECRET;
+use super::component::{PASSWORD_FILE, Release};
 use crate::component::*;
 use crate::shared::ids::RELEASE as ID;
-use crate::shared::{addresses, probe, secret_resource};
+use crate::shared::{addresses, probe};
 
-const PASSWORD_FILE: &str = "/etc/quorate/platform-monitor-password";
 /// Where the node daemon publishes the result of its logins.
 pub const LOGIN_RESULT: &str = "/run/quorate-platform-login.json";
-
-pub(super) fn password_file() -> Resource {
-    secret_resource(PASSWORD_FILE, "root", 0o600, MONITOR_SECRET, vec![], vec![])
-}
 
 /// The host name or address in a URL.
 pub fn url_host(url: &str) -> &str {

@@ -88,9 +88,14 @@ fn not_installed() -> Note {
     Note::new("platform-not-installed-by-apply")
 }
 
+pub(super) fn secrets(cluster: &Cluster) -> Vec<&'static str> {
+    let of = |(definition, _): (&dyn Definition, _)| vec![definition.profile().administrator_secret, MONITOR_SECRET];
+    super::of(cluster).map(of).unwrap_or_default()
+}
+
 pub(super) fn placeholders(cluster: &Cluster) -> BTreeMap<String, Secret> {
     let users = cluster.database.iter().flat_map(|database| database.logins()).map(|(user, _)| user.to_owned());
-    let own = super::component::secrets(cluster).into_iter().chain(crate::installers_login(cluster)).map(str::to_owned);
+    let own = secrets(cluster).into_iter().chain(crate::installers_login(cluster)).map(str::to_owned);
     let of_services = cluster.service_secrets().map(|(name, _)| name);
     let of_registries = cluster.image_registries().iter().flat_map(model::ImageRegistry::secrets);
     let names = users.chain(own).chain(of_services).chain(of_registries);
@@ -101,6 +106,13 @@ pub(super) fn placeholders(cluster: &Cluster) -> BTreeMap<String, Secret> {
 pub fn preview(cluster: &Cluster) -> Result<Release, Note> {
     let inputs = cluster.install().and_then(|install| install.inputs.as_ref());
     release(cluster, &placeholders(cluster), inputs.map_or(&[], |inputs| &inputs.values))
+}
+
+/// The values that locate data and that the cluster file sets itself.
+pub(super) fn confirmed(cluster: &Cluster) -> Vec<String> {
+    let explicit = json!(cluster.install().map(|install| &install.values));
+    let pointers = super::of(cluster).into_iter().flat_map(|(definition, _)| definition.profile().data_values);
+    pointers.filter(|pointer| explicit.pointer(pointer).is_some()).map(|pointer| (*pointer).to_owned()).collect()
 }
 
 pub fn job(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Result<Job, Note> {
@@ -117,7 +129,7 @@ pub fn job(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Result<Jo
         chart: chart.as_ref().map(|archive| STANDARD.encode(archive)),
         helm: install.helm.to_string(),
         upgrade_from: upgrade_from.clone(),
-        confirmed: super::changes::confirmed(cluster),
+        confirmed: confirmed(cluster),
         timeout_s: install.timeout_s,
         administrator: account(profile.administrator, profile.administrator_secret)?,
         monitor: account(MONITOR, MONITOR_SECRET)?,

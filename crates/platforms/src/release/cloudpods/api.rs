@@ -45,7 +45,7 @@ impl<'a> Keystone<'a> {
         let (service, object) = (require(kubernetes, &service_path(KEYSTONE))?, require(kubernetes, OBJECT)?);
         let port = items(&service["spec"]["ports"]).find(|port| port["name"] == "public").map(|port| &port["port"]);
         let address = service["spec"]["clusterIP"].as_str().zip(port);
-        let (address, port) = address.ok_or_else(|| super::rollout::pending(KEYSTONE))?;
+        let (address, port) = address.ok_or_else(|| super::pending(KEYSTONE))?;
         let (url, domain) = (format!("https://{address}:{port}/v3"), json!({ "id": "default" }));
         let password = &object["spec"]["keystone"]["bootstrapPassword"];
         let user = json!({ "name": "sysadmin", "password": password, "domain": domain });

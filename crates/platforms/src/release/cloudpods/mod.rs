@@ -55,9 +55,17 @@ fn chart_digest(version: Version) -> Option<&'static str> {
     }
 }
 
+fn pending(object: &str) -> Note {
+    Note::new("platform-cloudpods-pending").with("object", object)
+}
+
 /// Reads an object that the release or the operator creates.
 fn require(kubernetes: &dyn Kubernetes, path: &str) -> Result<Value, Note> {
-    kubernetes.get(path)?.ok_or_else(|| rollout::pending(path.rsplit('/').next().unwrap_or(path)))
+    kubernetes.get(path)?.ok_or_else(|| pending(path.rsplit('/').next().unwrap_or(path)))
+}
+
+fn deployment_path(name: &str) -> String {
+    format!("/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
 }
 
 fn service_path(name: &str) -> String {

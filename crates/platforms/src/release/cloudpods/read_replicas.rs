@@ -8,8 +8,7 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::platform::Release;
 
-use super::rollout::{deployment_path, pending};
-use super::{Kubernetes, OBJECT, items, require, services, settings};
+use super::{Kubernetes, OBJECT, deployment_path, items, pending, require, services};
 use crate::release::workload::is_rolled_out;
 
 pub(super) const OLDEST: Version = Version(4, 0, 2);
@@ -65,7 +64,7 @@ pub(super) fn keep_on_their_nodes(kubernetes: &dyn Kubernetes) -> Result<(), Not
     if inherited.iter().any(|toleration| toleration["effect"] == "NoExecute") {
         return Ok(());
     }
-    let tolerations = [inherited, settings::tolerations().into()].concat();
+    let tolerations = [inherited, services::tolerations().into()].concat();
     change_template(DEPLOYMENT, &json!({ "spec": { "tolerations": tolerations } }), kubernetes)
 }
 

@@ -6,16 +6,8 @@ use wire::platform::Release;
 
 use super::services::{self, Service};
 use super::settings::Settings;
-use super::{KIND, Kubernetes, NAMESPACE, OBJECT, read_replicas, require};
+use super::{KIND, Kubernetes, NAMESPACE, OBJECT, deployment_path, pending, read_replicas, require};
 use crate::release::{Replicas, spread};
-
-pub(super) fn pending(object: &str) -> Note {
-    Note::new("platform-cloudpods-pending").with("object", object)
-}
-
-pub(super) fn deployment_path(name: &str) -> String {
-    format!("/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
-}
 
 /// The gateway keeps its connections, so the services that it calls come before it.
 pub(super) fn replicas() -> Vec<Replicas> {

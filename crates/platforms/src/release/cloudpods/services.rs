@@ -3,7 +3,7 @@
 //! The source is `pkg/apis/onecloud/v1alpha1/defaults.go` of cloudpods-operator 3.11 and 4.0.
 
 use model::Version;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 pub(super) struct Service {
     /// Its key in the OnecloudCluster's `spec`.
@@ -54,6 +54,17 @@ pub(super) const REPLICATED: [&str; 4] = ["keystone", "apiGateway", "web", "yuni
 
 pub(super) fn replicated() -> impl Iterator<Item = &'static Service> {
     ALL.iter().filter(|service| REPLICATED.contains(&service.key))
+}
+
+/// Long enough for a reboot, after which no replica has to move back.
+const TOLERATION_S: u32 = 300;
+
+/// For a replica, which should wait for its node.
+pub(super) fn tolerations() -> [Value; 2] {
+    ["unreachable", "not-ready"].map(|state| {
+        let key = format!("node.kubernetes.io/{state}");
+        json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": TOLERATION_S })
+    })
 }
 
 /// The operator writes an empty string for a field that is not set.

@@ -14,8 +14,6 @@ const OLDEST: Version = Version(3, 11, 0);
 /// The image service writes to this directory of its node. Its volume claim holds no data, and only ties it to that node.
 const IMAGE_DIRECTORY: &str = "/opt/cloud/workspace/data/glance";
 const MOST_REPLICAS: usize = 3;
-/// Long enough for a reboot, after which no replica has to move back.
-const TOLERATION_S: u32 = 300;
 /// The name of the Service at the endpoint's address, as `handover` prints it.
 const CONSOLE: &str = "console";
 
@@ -41,21 +39,13 @@ fn storage_class(cluster: &Cluster) -> Option<&str> {
     cluster.kubernetes.as_ref()?.storage_class.as_deref().filter(|_| is_shared)
 }
 
-/// For a replica, which should wait for its node.
-pub(super) fn tolerations() -> [Value; 2] {
-    ["unreachable", "not-ready"].map(|state| {
-        let key = format!("node.kubernetes.io/{state}");
-        json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": TOLERATION_S })
-    })
-}
-
 fn cluster_patch() -> Patch {
     // With the default of 5 s, lookups that reach a lost node's CoreDNS can block all of the gateway's workers for 40 s.
     let dns = json!({ "options": [{ "name": "timeout", "value": "1" }, { "name": "attempts", "value": "5" }] });
     // With a replica on every node, a required rule would block each rolling update.
     let apart = |app: &str| crate::replicas::anti_affinity("app", app, 0);
     let spread = |service: &services::Service| {
-        let spec = json!({ "affinity": apart(service.name), "tolerations": tolerations(), "dnsConfig": dns });
+        let spec = json!({ "affinity": apart(service.name), "tolerations": services::tolerations(), "dnsConfig": dns });
         (service.key.to_owned(), spec)
     };
     let region = (read_replicas::KEYS.0.to_owned(), json!({ "affinity": apart(read_replicas::APP), "dnsConfig": dns }));

@@ -61,7 +61,7 @@ impl Objects {
     }
 
     fn roll_out(&self, deployment: &str) {
-        let path = rollout::deployment_path(deployment);
+        let path = deployment_path(deployment);
         let count = self.at(&path)["spec"]["replicas"].take();
         let status = json!({ "replicas": count, "updatedReplicas": count, "availableReplicas": count });
         self.merge(&path, &json!({ "status": status })).unwrap();
@@ -200,7 +200,7 @@ fn replicas_are_added_after_the_first_complete_pass() {
 fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
     let (objects, release) = (Objects::installed(), release("", ""));
     let converge = || Cloudpods.converge(&release, &objects).err().map(|note| note.args["object"].clone());
-    let (path, slaves) = (rollout::deployment_path, "default-cloudpods-region-slave");
+    let (path, slaves) = (deployment_path, "default-cloudpods-region-slave");
     let count = || objects.at(OBJECT)["spec"]["regionServer"]["slave_replicas"].take();
     let template = |name| objects.at(&path(name))["spec"]["template"].take();
     let known = json!({ "spec": { "regionServer": { "slave_replicas": 0 } }, "status": { "specChecksum": "a" } });
@@ -209,7 +209,7 @@ fn logins_read_from_replicas_of_region_that_an_upgrade_replaces_after_region() {
     objects.reconcile();
     objects.merge(&path(slaves), &json!({ "metadata": { "uid": "u" }, "spec": { "replicas": 3 } })).unwrap();
     assert_eq!(converge().unwrap(), slaves);
-    assert_eq!(template(slaves)["spec"]["tolerations"], json!(settings::tolerations()));
+    assert_eq!(template(slaves)["spec"]["tolerations"], json!(services::tolerations()));
 
     for name in [slaves].into_iter().chain(services::replicated().map(|service| service.deployment)) {
         assert_eq!(converge().unwrap(), name);
