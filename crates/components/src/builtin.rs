@@ -20,7 +20,7 @@ use crate::{
 pub(crate) const CATALOG: Catalog = Catalog(all);
 
 /// `-j` selects by position, so new components come at the end.
-const OWN: &[&dyn Component] = &[
+const BUILTIN: &[&dyn Component] = &[
     &names::Names,
     &kernel::Kernel,
     &identity::Identity,
@@ -54,7 +54,7 @@ const OWN: &[&dyn Component] = &[
     &registry::Sources,
     &runtime::Runtime,
     &kubernetes::balancer::Balancer,
-    &control_plane_nodes::Masters,
+    &control_plane_nodes::ControlPlaneNodes,
     &kubelet::Kubelet,
     &addons::Addons(CATALOG),
     &EtcdCluster { etcd: Etcd::OfKubernetes, catalog: CATALOG },
@@ -72,10 +72,10 @@ static ALL: OnceLock<Vec<&'static dyn Component>> = OnceLock::new();
 
 /// Every component; the position is the number that `-j` selects by.
 pub fn all() -> &'static [&'static dyn Component] {
-    ALL.get().map_or(OWN, Vec::as_slice)
+    ALL.get().map_or(BUILTIN, Vec::as_slice)
 }
 
 /// Appends a component of another crate. Call it before any query. Returns `false` if one was already added.
 pub fn add(component: &'static dyn Component) -> bool {
-    ALL.set(OWN.iter().copied().chain([component]).collect()).is_ok()
+    ALL.set(BUILTIN.iter().copied().chain([component]).collect()).is_ok()
 }

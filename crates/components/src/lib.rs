@@ -53,9 +53,9 @@ pub use agent::CONFIGURATION as AGENT_CONFIGURATION;
 pub use agent::recovery::UNIT as GALERA_RECOVERY_UNIT;
 pub use backup::RESTORE_ORPHANS;
 pub use backup::placement::{
-    backup_hosts as backup_keepers, keepers_down as backup_keepers_down,
+    backup_hosts as backup_keepers, backup_hosts_down_error as backup_keepers_down,
     kubernetes_not_backed_up as kubernetes_unsaved, local_backup_dir as backups_in, masters as backup_masters,
-    without_keepers as without_backups,
+    no_backup_hosts_error as without_backups,
 };
 pub use builtin::{add, all};
 pub use component::{

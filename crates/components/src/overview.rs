@@ -29,8 +29,9 @@ pub fn external_facts(at: At<'_>) -> Option<&external::Answer> {
 
 /// The external dependencies that are monitored, each with the component that probes it.
 pub fn watched_outside(cluster: &Cluster) -> Vec<(String, &'static str)> {
-    let storage = outside::storage(cluster).filter(|_| cluster.export().is_some()).map(|event| (event, MOUNT));
-    outside::database(cluster).map(|event| (event, ids::EXTERNAL)).into_iter().chain(storage).collect()
+    let storage =
+        outside::storage_dependency(cluster).filter(|_| cluster.export().is_some()).map(|event| (event, MOUNT));
+    outside::database_dependency(cluster).map(|event| (event, ids::EXTERNAL)).into_iter().chain(storage).collect()
 }
 
 /// The messages of all components, including shared ones.
@@ -179,14 +180,14 @@ impl Replicas<'_> {
             let probe = cluster.host(other).and_then(|other| crate::primary_link_probe(cluster, other));
             probe.is_none_or(|probe| works(&probe.component, other))
         };
-        let fate = self.fate(host);
-        let heir = fate.args.get("heir").map(|heir| HostName::from(heir.as_str()));
-        let Some(heir) = heir.filter(|heir| !has_link(heir)) else { return fate };
+        let loss_effect = self.loss_effect(host);
+        let successor = loss_effect.args.get("heir").map(|successor| HostName::from(successor.as_str()));
+        let Some(successor) = successor.filter(|successor| !has_link(successor)) else { return loss_effect };
         // Replicas follow no host during a failover, so a running server is enough.
         let mut running = self.all().filter(|(_, status)| status.is_some_and(|status| status.server.up));
         match running.find(|(other, _)| *other != host && has_link(other)) {
-            Some((other, _)) => Note::new("db-fate-hands-on").with("heir", heir).with("other", other),
-            None => Note::new("db-fate-no-link").with("heir", heir),
+            Some((other, _)) => Note::new("db-fate-hands-on").with("heir", successor).with("other", other),
+            None => Note::new("db-fate-no-link").with("heir", successor),
         }
     }
 }
@@ -206,7 +207,7 @@ with_catalog! {
     export(cluster: &Cluster, balancer: Balancer) -> Result<String, Note> = reach::export::export;
     handover(site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> = platform::handover::prepare;
     held_with_inbound_blocked(cluster: &Cluster, host: &HostName) -> Vec<(Capability, Held)> = vip::held_with_inbound_blocked;
-    openings(cluster: &Cluster, host: &Host) -> Vec<Opening> = firewall::openings;
+    openings(cluster: &Cluster, host: &Host) -> Vec<Opening> = firewall::firewall_rules;
     published(cluster: &Cluster) -> Vec<Published<'_>> = reach::published;
     service_clash(cluster: &Cluster) -> Option<(&Host, Note)> = service::clashes::in_file;
     used_by_hosts(cluster: &Cluster, endpoint: &Endpoint) -> bool = reach::used_by_hosts;

@@ -47,22 +47,22 @@ const RHEL_NFTABLES: &str = "/etc/sysconfig/nftables.conf";
 
 type Words = &'static [&'static str];
 
-const fn of_host(inputs: Words, command: Words, acceptance: Acceptance) -> Validator {
+const fn host_validator(inputs: Words, command: Words, acceptance: Acceptance) -> Validator {
     Validator { inputs, package: None, command, linked_program: None, requires: None, acceptance, reloads: None }
 }
 
-const fn of_package(package: &'static str, inputs: Words, command: Words) -> Validator {
-    Validator { package: Some(package), ..of_host(inputs, command, Acceptance::ExitStatus) }
+const fn package_validator(package: &'static str, inputs: Words, command: Words) -> Validator {
+    Validator { package: Some(package), ..host_validator(inputs, command, Acceptance::ExitStatus) }
 }
 
 const fn haproxy(unit: &'static str, inputs: Words, command: Words) -> Validator {
-    Validator { reloads: Some(unit), ..of_package("haproxy", inputs, command) }
+    Validator { reloads: Some(unit), ..package_validator("haproxy", inputs, command) }
 }
 
 /// After loading configuration and certificates, `nginx -t` binds addresses that a later step may provide.
 const fn nginx(unit: &'static str, inputs: Words, command: Words) -> Validator {
     let acceptance = Acceptance::Prints("syntax is ok");
-    Validator { reloads: Some(unit), acceptance, ..of_package(page::PACKAGE.name, inputs, command) }
+    Validator { reloads: Some(unit), acceptance, ..package_validator(page::PACKAGE.name, inputs, command) }
 }
 
 pub const ALL: &[Validator] = &[
@@ -82,52 +82,56 @@ pub const ALL: &[Validator] = &[
     Validator {
         requires: Some(wire::PROGRAM),
         acceptance: Acceptance::NoNewErrors(&[]),
-        ..of_package("keepalived", &[crate::vip::SETTINGS], &["keepalived", "-t", "-f", crate::vip::SETTINGS])
+        ..package_validator("keepalived", &[crate::vip::SETTINGS], &["keepalived", "-t", "-f", crate::vip::SETTINGS])
     },
     // The operator's own settings get a stricter check, which also refuses values that the server would adjust.
     Validator {
         acceptance: Acceptance::NoNewErrors(&["unknown variable", "unknown option", "while setting", "config file"]),
-        ..of_package(
+        ..package_validator(
             "mariadb-server",
             &["/etc/mysql/mariadb.conf.d/90-quorate"],
             &["mariadbd", "--user=mysql", "--verbose", "--help"],
         )
     },
-    of_package("chrony", &["/etc/chrony/quorate.conf"], &["chronyd", "-p", "-f", "/etc/chrony/quorate.conf"]),
-    of_package(
+    package_validator("chrony", &["/etc/chrony/quorate.conf"], &["chronyd", "-p", "-f", "/etc/chrony/quorate.conf"]),
+    package_validator(
         "chrony",
         &["/etc/chrony/quorate-start.conf"],
         &["chronyd", "-p", "-f", "/etc/chrony/quorate-start.conf"],
     ),
-    of_package(
+    package_validator(
         "bind9",
         &["/etc/bind/quorate.conf", "/etc/bind/quorate.key"],
         &["named-checkconf", "/etc/bind/quorate.conf"],
     ),
     // Owner names in both zones are relative, so any origin will do. `-i local` avoids DNS lookups.
-    of_package(
+    package_validator(
         "bind9",
         &["/etc/bind/quorate.zone"],
         &["named-checkzone", "-i", "local", "zone.invalid", "/etc/bind/quorate.zone"],
     ),
-    of_package(
+    package_validator(
         "bind9",
         &["/etc/bind/quorate-reverse.zone"],
         &["named-checkzone", "-i", "local", "zone.invalid", "/etc/bind/quorate-reverse.zone"],
     ),
     Validator {
         linked_program: Some("usr/libexec/containerd/containerd"),
-        ..of_package(
+        ..package_validator(
             "containerd",
             &["/etc/containerd/config.toml"],
             &["containerd", "--config", "/etc/containerd/config.toml", "config", "dump"],
         )
     },
-    of_host(&["/etc/nftables.conf"], &["nft", "--check", "--file", "/etc/nftables.conf"], Acceptance::ExitStatus),
-    of_host(&[RHEL_NFTABLES], &["nft", "--check", "--file", RHEL_NFTABLES], Acceptance::ExitStatus),
-    of_host(&["/etc/apt/apt.conf.d/"], &["apt-config", "dump"], Acceptance::NoNewErrors(&["E: "])),
+    host_validator(
+        &["/etc/nftables.conf"],
+        &["nft", "--check", "--file", "/etc/nftables.conf"],
+        Acceptance::ExitStatus,
+    ),
+    host_validator(&[RHEL_NFTABLES], &["nft", "--check", "--file", RHEL_NFTABLES], Acceptance::ExitStatus),
+    host_validator(&["/etc/apt/apt.conf.d/"], &["apt-config", "dump"], Acceptance::NoNewErrors(&["E: "])),
     // Unknown keys are ignored at run time, and programs may be in the engine image or come with a later step.
-    of_host(
+    host_validator(
         &[UNITS],
         &["systemd-analyze", "verify", "--man=no", "--", UNIT_NAME],
         Acceptance::NoNewErrors(&["bad unit file setting", "Refusing", "fatal error", "Invalid section header"]),

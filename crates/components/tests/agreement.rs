@@ -8,7 +8,7 @@ use wire::{Fact, FactQuery, Facts, Resource};
 const SHANGHAI: &str = "Asia/Shanghai";
 
 /// The value for each host (`!`: with a restart), then the distinct codes of warnings and refusals.
-fn agreed(component: &str, file: &str, facts: [Facts; 3]) -> String {
+fn agreement_summary(component: &str, file: &str, facts: [Facts; 3]) -> String {
     let cluster = model::parse(file).unwrap();
     let facts = cluster.hosts.iter().map(|host| host.name.clone()).zip(facts).collect();
     let view = ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None };
@@ -28,7 +28,7 @@ fn agreed(component: &str, file: &str, facts: [Facts; 3]) -> String {
 }
 
 /// A host in a zone, with a deployed server in another one or without any.
-fn zoned((host, server): (&str, Option<&str>)) -> Facts {
+fn facts_with_zones((host, server): (&str, Option<&str>)) -> Facts {
     let zone = |name: &str| Zone { name: name.to_owned(), offsets: vec![if name == "UTC" { 0 } else { 28_800 }; 12] };
     let installed = [SHANGHAI, "PRC"].map(str::to_owned).into();
     let zones = ZoneFacts { host: zone(host), server: zone(server.unwrap_or(host)), installed };
@@ -59,7 +59,11 @@ fn only_the_cluster_file_changes_the_zone_of_a_member() {
             ("replication", &include_str!("../../../examples/three-node.yaml").replace("galera:", "replication:")),
         ] {
             let file = example.replace("    schemas:", &format!("    {key}\n    schemas:"));
-            assert_eq!(agreed(component, &file, hosts.map(zoned)).replace(SHANGHAI, "S"), expected, "{key} {hosts:?}");
+            assert_eq!(
+                agreement_summary(component, &file, hosts.map(facts_with_zones)).replace(SHANGHAI, "S"),
+                expected,
+                "{key} {hosts:?}"
+            );
         }
     }
 }
@@ -80,7 +84,7 @@ fn a_service_has_one_uid_on_all_hosts() {
         let file = model::preset(model::Preset::ThreeNode).to_owned() + &service;
         let facts = users
             .map(|(name, id)| Facts { users: [(name.to_owned(), AccountId::both(id))].into(), ..Facts::default() });
-        assert_eq!(agreed("service", &file, facts), expected, "{key} {users:?}");
+        assert_eq!(agreement_summary("service", &file, facts), expected, "{key} {users:?}");
     }
 }
 
@@ -95,8 +99,8 @@ fn a_service_without_a_zone_needs_hosts_in_one_zone() {
     ] {
         let service = format!("  services: [{{ name: web, role: control, run: {{ command: [/a], {key} }} }}]\n");
         let file = model::preset(model::Preset::ThreeNode).to_owned() + &service;
-        let facts = [SHANGHAI, SHANGHAI, third].map(|zone| zoned((zone, None)));
-        assert_eq!(agreed("service", &file, facts).contains("service-zones-differ"), warns, "{key} {third}");
+        let facts = [SHANGHAI, SHANGHAI, third].map(|zone| facts_with_zones((zone, None)));
+        assert_eq!(agreement_summary("service", &file, facts).contains("service-zones-differ"), warns, "{key} {third}");
         let cluster = model::parse(&file).unwrap();
         let queries = components::by_id("service").unwrap().queries(&cluster, &cluster.hosts[0]);
         assert_eq!(queries.contains(&FactQuery::TimeZone), key.is_empty(), "{key}");

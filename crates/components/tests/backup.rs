@@ -28,13 +28,13 @@ fn files(cluster: &Cluster, component: &str, host: usize) -> String {
 
 #[test]
 fn all_members_back_up_to_s3_but_only_one_to_a_directory() {
-    let makers = |to: &str| -> Vec<String> {
+    let backup_hosts = |to: &str| -> Vec<String> {
         let cluster = cluster(to);
         components::by_id("backup").unwrap().hosts(&cluster).iter().map(|h| h.name.to_string()).collect()
     };
-    assert_eq!(makers(STORE), ["node1", "node2", "node3"]);
-    assert_eq!(makers("{ directory: { path: /mnt/backup } }"), ["node3"]);
-    assert_eq!(makers("{ directory: { path: /mnt/backup, host: node2 } }"), ["node2"]);
+    assert_eq!(backup_hosts(STORE), ["node1", "node2", "node3"]);
+    assert_eq!(backup_hosts("{ directory: { path: /mnt/backup } }"), ["node3"]);
+    assert_eq!(backup_hosts("{ directory: { path: /mnt/backup, host: node2 } }"), ["node2"]);
 }
 
 #[test]

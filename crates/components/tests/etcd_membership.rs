@@ -28,9 +28,9 @@ enum Host {
     /// With data, left in the middle of a restore.
     LocalOnly,
     /// With data, and it reports these members as having ever started.
-    Tells(&'static [&'static str]),
+    Lists(&'static [&'static str]),
 }
-use Host::{Absent, Alone, Damaged, Data, Empty, Gone, LocalOnly, Stopped, Tells};
+use Host::{Absent, Alone, Damaged, Data, Empty, Gone, Lists, LocalOnly, Stopped};
 
 /// The start of every reached member, in a word.
 fn starts(preset: Preset, hosts: &[Host]) -> String {
@@ -39,7 +39,7 @@ fn starts(preset: Preset, hosts: &[Host]) -> String {
 
 /// Like [`starts`], with the member that the operator has chosen for recovery.
 fn recovered(preset: Preset, hosts: &[Host], with: Option<&str>) -> String {
-    decided(cluster(preset), hosts, with)
+    start_summary(cluster(preset), hosts, with)
 }
 
 fn five_members() -> model::Cluster {
@@ -48,7 +48,7 @@ fn five_members() -> model::Cluster {
     model::parse(&model::preset(Preset::ThreeNode).replace("  endpoints:\n", &more)).unwrap()
 }
 
-fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> String {
+fn start_summary(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> String {
     let with = with.map(model::HostName::from);
     let etcd = components::by_id("etcd").unwrap();
     let members = etcd.hosts(&cluster);
@@ -76,7 +76,7 @@ fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> Strin
                 FactQuery::File(_) => Fact::File((*seen == Damaged).then(|| "hash".to_owned())),
                 FactQuery::Exists(_) => Fact::Exists(!matches!(seen, Empty | Gone)),
                 FactQuery::EtcdMembers { .. } => Fact::EtcdMembers(match seen {
-                    Tells(started) => Ok(known(started)),
+                    Lists(started) => Ok(known(started)),
                     Alone => {
                         let own =
                             known(&[member.name.as_str()]).into_iter().filter(|m: &EtcdMember| m.name == member.name.0);
@@ -88,7 +88,7 @@ fn decided(cluster: model::Cluster, hosts: &[Host], with: Option<&str>) -> Strin
             };
             facts.get_mut(&member.name).unwrap().answers.insert(query.key(), fact);
         }
-        if matches!(seen, Gone | Stopped | Tells(_)) {
+        if matches!(seen, Gone | Stopped | Lists(_)) {
             facts.get_mut(&member.name).unwrap().came_up.push("etcd.service".to_owned());
         }
         if *seen == Absent {
@@ -137,7 +137,7 @@ fn three_members() {
             "node1 (etcd-bootstrap-needs-all absent=node3), node2 (etcd-bootstrap-needs-all absent=node3)",
         ),
         ("new hosts, two not reached", [Absent, Empty, Absent], "node2 (etcd-bootstrap-needs-all absent=node1, node3)"),
-        ("a cluster that runs", [Tells(ALL), Tells(ALL), Tells(ALL)], "node1 plain, node2 plain, node3 plain"),
+        ("a cluster that runs", [Lists(ALL), Lists(ALL), Lists(ALL)], "node1 plain, node2 plain, node3 plain"),
         ("after a power cut", [Data, Data, Data], "node1 plain, node2 plain, node3 plain"),
         ("after a power cut, one still off", [Data, Absent, Data], "node1 plain, node3 plain"),
         ("alone after a power cut", [Absent, Data, Absent], "node2 plain"),
@@ -149,7 +149,7 @@ fn three_members() {
         ),
         (
             "a founding that got to two, which run",
-            [Tells(&["node1", "node2"]), Tells(&["node1", "node2"]), Empty],
+            [Lists(&["node1", "node2"]), Lists(&["node1", "node2"]), Empty],
             "node1 plain, node2 plain, node3 founds",
         ),
         (
@@ -159,10 +159,10 @@ fn three_members() {
         ),
         (
             "the rest of a founding while one is away",
-            [Tells(&["node1", "node2"]), Absent, Empty],
+            [Lists(&["node1", "node2"]), Absent, Empty],
             "node1 plain, node3 founds",
         ),
-        ("a member that lost its disk", [Tells(ALL), Tells(ALL), Empty], "node1 plain, node2 plain, node3 joins"),
+        ("a member that lost its disk", [Lists(ALL), Lists(ALL), Empty], "node1 plain, node2 plain, node3 joins"),
         (
             "a member that lost its disk while the others are stopped",
             [Data, Data, Empty],
@@ -170,7 +170,7 @@ fn three_members() {
         ),
         (
             "two that lost their disks, and the third says that they had voted",
-            [Tells(ALL), Empty, Empty],
+            [Lists(ALL), Empty, Empty],
             "node1 plain, node2 (etcd-member-lost-data component=etcd host=node2), node3 (etcd-member-lost-data component=etcd host=node3)",
         ),
         (
@@ -202,10 +202,10 @@ fn a_member_recovers_alone_only_if_no_quorum_is_possible() {
     let with_node1 = |hosts: [Host; 3]| recovered(Preset::ThreeNode, &hosts, Some("node1"));
     let plain = "node1 plain, node2 plain, node3 plain";
     assert_eq!(with_node1([Data, Data, Data]), plain, "after a power cut they are starting, and nobody answers yet");
-    assert_eq!(with_node1([Tells(ALL), Tells(ALL), Tells(ALL)]), plain, "it was meant for the database");
+    assert_eq!(with_node1([Lists(ALL), Lists(ALL), Lists(ALL)]), plain, "it was meant for the database");
     assert_eq!(with_node1([Data, Absent, Data]), "node1 plain, node3 plain");
     assert!(with_node1([Stopped, Empty, Empty]).starts_with("node1 goes on alone, node2 (etcd-recovery-follows"));
-    assert!(with_node1([Tells(ALL), Empty, Empty]).starts_with("node1 goes on alone"));
+    assert!(with_node1([Lists(ALL), Empty, Empty]).starts_with("node1 goes on alone"));
 }
 
 #[test]
@@ -217,22 +217,22 @@ fn an_interrupted_restore_resumes_only_on_request() {
     assert_eq!(starts(Preset::Single, &[LocalOnly]), refused);
     assert!(recovered(Preset::ThreeNode, &[LocalOnly, Gone, Gone], Some("node1")).starts_with("node1 goes on alone"));
     assert_eq!(recovered(Preset::Single, &[LocalOnly], Some("node1")), "node1 goes on alone");
-    let outlived = starts(Preset::ThreeNode, &[LocalOnly, Tells(ALL), Tells(ALL)]);
+    let outlived = starts(Preset::ThreeNode, &[LocalOnly, Lists(ALL), Lists(ALL)]);
     assert_eq!(outlived, "node1 joins, node2 plain, node3 plain", "the others went on without it");
-    let two_of_five = [LocalOnly, Tells(FIVE), Empty, Empty, Empty];
-    assert!(decided(five_members(), &two_of_five, None).starts_with(refused), "one that answers is no quorum");
-    assert!(decided(five_members(), &two_of_five, Some("node1")).starts_with("node1 goes on alone"));
+    let two_of_five = [LocalOnly, Lists(FIVE), Empty, Empty, Empty];
+    assert!(start_summary(five_members(), &two_of_five, None).starts_with(refused), "one that answers is no quorum");
+    assert!(start_summary(five_members(), &two_of_five, Some("node1")).starts_with("node1 goes on alone"));
 }
 
 #[test]
 fn the_operator_chooses_between_two_working_clusters() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
-    let split = [Alone, Tells(ALL), Tells(ALL)];
+    let split = [Alone, Lists(ALL), Lists(ALL)];
     let with = |host| recovered(Preset::ThreeNode, &split, host);
     assert_eq!(with(None).matches("(etcd-two-clusters one=node1 other=node2)").count(), 3);
     assert_eq!(with(Some("node3")), "node1 clears, node2 plain, node3 plain");
     assert_eq!(with(Some("node1")), "node1 plain, node2 clears, node3 clears");
-    let outvoted = starts(Preset::ThreeNode, &[Tells(ALL), Alone, Gone]);
+    let outvoted = starts(Preset::ThreeNode, &[Lists(ALL), Alone, Gone]);
     assert_eq!(outvoted, "node1 clears, node2 plain, node3 joins", "one of three is no cluster");
     assert!(starts(Preset::ThreeNode, &[Absent, Gone, Gone]).contains("etcd-data-elsewhere absent=node1"));
 }
@@ -242,7 +242,7 @@ const FIVE: &[&str] = &["node1", "node2", "node3", "node4", "node5"];
 #[test]
 fn all_voters_without_data_are_removed_before_one_rejoins() {
     assert_eq!(
-        decided(five_members(), &[Tells(FIVE), Gone, Tells(FIVE), Gone, Tells(FIVE)], None),
+        start_summary(five_members(), &[Lists(FIVE), Gone, Lists(FIVE), Gone, Lists(FIVE)], None),
         "node1 plain, node2 etcdLeave:node4 and joins, node3 plain, node4 joins after node2, node5 plain"
     );
 }
@@ -251,7 +251,7 @@ fn all_voters_without_data_are_removed_before_one_rejoins() {
 fn a_damaged_member_rejoins_and_is_a_recovery_source_only_as_the_last_copy() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let waits = "node1 (etcd-damaged evidence=hash)";
-    assert_eq!(starts(Preset::ThreeNode, &[Damaged, Tells(ALL), Tells(ALL)]), "node1 joins, node2 plain, node3 plain");
+    assert_eq!(starts(Preset::ThreeNode, &[Damaged, Lists(ALL), Lists(ALL)]), "node1 joins, node2 plain, node3 plain");
     assert_eq!(starts(Preset::ThreeNode, &[Damaged, Stopped, Stopped]), format!("{waits}, node2 plain, node3 plain"));
     assert!(recovered(Preset::ThreeNode, &[Damaged, Stopped, Empty], Some("node1")).starts_with(waits));
     let last_copy = [Damaged, Empty, Absent];
@@ -362,7 +362,7 @@ fn joining(seen: impl Fn(&model::Host) -> Option<EtcdMember>, with_data: &[&str]
     etcd.membership().plan(ClusterFacts { cluster: &after, facts: &facts, recover_with: None })
 }
 
-fn acts(membership: &components::MembershipPlan, host: &str) -> (bool, Vec<String>) {
+fn start_actions(membership: &components::MembershipPlan, host: &str) -> (bool, Vec<String>) {
     let host = model::HostName::from(host);
     let joins = matches!(membership.starts.get(&host), Some(Start::With { .. }));
     (joins, membership.then.get(&host).into_iter().flatten().map(Resource::key).collect())
@@ -379,15 +379,18 @@ fn new_members_join_one_after_another_and_then_vote() {
     };
     let votes = |name: &str| vec![format!("etcdVote:{name}")];
     let new = joining(|_| None, &[]);
-    assert_eq!((acts(&new, "node4"), acts(&new, "node5")), ((true, votes("node4")), (true, votes("node5"))));
+    assert_eq!(
+        (start_actions(&new, "node4"), start_actions(&new, "node5")),
+        ((true, votes("node4")), (true, votes("node5")))
+    );
     let Some(Start::With { after, .. }) = new.starts.get(&"node5".into()) else { panic!() };
     assert_eq!(after, &[model::HostName::from("node4")]);
     assert_eq!(new.remarks[0].to_string(), "plan-etcd-joins hosts=node4, node5");
     // Runs that were interrupted after the member was added, and before it was promoted.
     let let_in = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "", true)), &[]);
-    assert_eq!(acts(&let_in, "node4"), (true, votes("node4")));
+    assert_eq!(start_actions(&let_in, "node4"), (true, votes("node4")));
     let learns = joining(|h| (h.name.as_str() == "node4").then(|| member(h, "node4", true)), &["node4"]);
-    assert_eq!((acts(&learns, "node4"), acts(&learns, "node5").0), ((false, votes("node4")), true));
+    assert_eq!((start_actions(&learns, "node4"), start_actions(&learns, "node5").0), ((false, votes("node4")), true));
     // A learner that was added, never started, and is not in the cluster file.
     let strange = EtcdMember {
         id: "9".to_owned(),
@@ -400,5 +403,5 @@ fn new_members_join_one_after_another_and_then_vote() {
     assert!(in_the_way.strangers.is_empty());
     assert!(in_the_way.then.values().flatten().any(|act| act.key() == "etcdLeave:"));
     // The data of a previously removed member is useless.
-    assert_eq!(acts(&joining(|_| None, &["node4"]), "node4"), (true, votes("node4")));
+    assert_eq!(start_actions(&joining(|_| None, &["node4"]), "node4"), (true, votes("node4")));
 }

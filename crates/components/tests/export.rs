@@ -22,13 +22,13 @@ fn mounts() -> &'static dyn Component {
     components::by_id(components::MOUNT).unwrap()
 }
 
-fn well() -> Found {
+fn healthy_export() -> Found {
     let disk = Disk { size: 100 << 30, free: 50 << 30, ..Disk::default() };
     Found { version: "4.1".to_owned(), root_stays: true, locks: Locks::Exclusive, disk, round_trip_us: 400 }
 }
 
 /// The findings other than `export-mounts`, and whether the host is refused.
-fn said(cluster: &Cluster, examined: Option<Examined>) -> (String, bool) {
+fn findings_summary(cluster: &Cluster, examined: Option<Examined>) -> (String, bool) {
     let host = &cluster.hosts[0];
     let facts = Facts { answers: [("export".to_owned(), Fact::Export(examined))].into(), ..Facts::default() };
     let findings = mounts().preflight().host_findings(At { cluster, host, facts: &facts }).into_iter();
@@ -46,26 +46,29 @@ fn data_loss_risks_are_errors_and_other_problems_are_warnings() {
     let cluster = model::parse(FILE).unwrap();
     let tight = Disk { size: 100 << 30, free: 1 << 30, ..Disk::default() };
     for (found, words, refused) in [
-        (well(), "Info export-locks", false),
-        (Found { root_stays: false, ..well() }, "Warning export-squashes, Info export-locks", false),
-        (Found { locks: Locks::Doubled, ..well() }, "Error export-locks-doubled", true),
-        (Found { locks: Locks::Refused(String::new()), ..well() }, "Error export-no-locks", true),
-        (Found { locks: Locks::Granted, ..well() }, "Info export-locks-alone", false),
-        (Found { locks: Locks::Untried, ..well() }, "Warning export-locks-untried", false),
+        (healthy_export(), "Info export-locks", false),
+        (Found { root_stays: false, ..healthy_export() }, "Warning export-squashes, Info export-locks", false),
+        (Found { locks: Locks::Doubled, ..healthy_export() }, "Error export-locks-doubled", true),
+        (Found { locks: Locks::Refused(String::new()), ..healthy_export() }, "Error export-no-locks", true),
+        (Found { locks: Locks::Granted, ..healthy_export() }, "Info export-locks-alone", false),
+        (Found { locks: Locks::Untried, ..healthy_export() }, "Warning export-locks-untried", false),
         (
-            Found { disk: tight, round_trip_us: 9000, ..well() },
+            Found { disk: tight, round_trip_us: 9000, ..healthy_export() },
             "Info export-locks, Warning export-filling, Warning export-far",
             false,
         ),
-        (Found { disk: Disk::default(), ..well() }, "Info export-locks", false),
+        (Found { disk: Disk::default(), ..healthy_export() }, "Info export-locks", false),
     ] {
-        assert_eq!(said(&cluster, Some(Ok(found))), (words.to_owned(), refused));
+        assert_eq!(findings_summary(&cluster, Some(Ok(found))), (words.to_owned(), refused));
     }
-    assert_eq!(said(&cluster, Some(Err(Note::new("export-denied")))), ("Error export-denied".to_owned(), true));
-    assert_eq!(said(&cluster, None), (String::new(), false), "one that is in use holds no other work up");
+    assert_eq!(
+        findings_summary(&cluster, Some(Err(Note::new("export-denied")))),
+        ("Error export-denied".to_owned(), true)
+    );
+    assert_eq!(findings_summary(&cluster, None), (String::new(), false), "one that is in use holds no other work up");
     let rainbond = include_str!("../../../examples/rainbond-5.17-external.yaml");
     let rainbond = model::parse(&rainbond.replace("nas.example.com", "nas.example.com, export: /")).unwrap();
-    assert!(said(&rainbond, Some(Ok(Found { root_stays: false, ..well() }))).1, "R517-7");
+    assert!(findings_summary(&rainbond, Some(Ok(Found { root_stays: false, ..healthy_export() }))).1, "R517-7");
 }
 
 #[test]

@@ -20,7 +20,7 @@ fn example(name: &str, changes: &[(&str, &str)]) -> String {
     })
 }
 
-fn prepared(name: &str, changes: &[(&str, &str)]) -> Result<Handover, Vec<String>> {
+fn prepare(name: &str, changes: &[(&str, &str)]) -> Result<Handover, Vec<String>> {
     let cluster = model::parse(&example(name, changes)).unwrap();
     let logins =
         cluster.database.iter().flat_map(|d| d.logins()).map(|(user, _)| user).chain(components::secrets(&cluster));
@@ -36,7 +36,7 @@ fn prepared(name: &str, changes: &[(&str, &str)]) -> Result<Handover, Vec<String
     let handover = handover.map_err(|notes| notes.iter().map(ToString::to_string).collect::<Vec<_>>())?;
     assert!(handover.steps.iter().all(|step| !step.to_string().contains('密')), "steps are printed");
     for (file, text) in &handover.files {
-        assert_eq!(installers::faults(file, text.expose()), [""; 0], "{file} of {name}");
+        assert_eq!(installers::schema_violations(file, text.expose()), [""; 0], "{file} of {name}");
     }
     Ok(handover)
 }
@@ -52,7 +52,7 @@ fn commands(handover: &Handover) -> String {
 #[test]
 fn ocboot_gets_masters_workers_and_the_database_by_their_virtual_ips() {
     let workers = "    - { name: node6, address: 10.88.0.16, roles: [compute] }\n\n  endpoints:";
-    let config = yaml(&prepared("cloudpods-5", &[("\n  endpoints:", workers)]).unwrap(), "config.yml");
+    let config = yaml(&prepare("cloudpods-5", &[("\n  endpoints:", workers)]).unwrap(), "config.yml");
     let node = |n: u8| json!({ "hostname": format!("10.88.0.{n}"), "user": "root", "port": 22, "host_networks": format!("eth0/br0/10.88.0.{n}") });
     let expected = json!({
         "primary_master_node": {
@@ -68,10 +68,10 @@ fn ocboot_gets_masters_workers_and_the_database_by_their_virtual_ips() {
         "worker_nodes": { "controlplane_host": "10.88.0.100", "controlplane_port": "6443", "as_host": true, "as_host_on_vm": true, "hosts": [node(16)] },
     });
     assert_eq!(config, expected);
-    let single = prepared("cloudpods-4", &[(" by: platform", " portsBy: platform")]).unwrap();
-    let said: Vec<_> = single.steps.iter().map(|step| step.code.as_str()).collect();
+    let single = prepare("cloudpods-4", &[(" by: platform", " portsBy: platform")]).unwrap();
+    let output: Vec<_> = single.steps.iter().map(|step| step.code.as_str()).collect();
     assert_eq!(
-        said[..4],
+        output[..4],
         ["handover-password", "handover-cloudpods-virtual", "handover-cloudpods", "handover-cloudpods-name"]
     );
     let single = yaml(&single, "config.yml");
@@ -91,7 +91,7 @@ fn two_keepalived_never_share_a_router_id() {
 
 #[test]
 fn rke_and_helm_get_the_hosts_and_what_is_outside() {
-    let handover = prepared("rainbond-5.17-external", &[]).unwrap();
+    let handover = prepare("rainbond-5.17-external", &[]).unwrap();
     let (rke, values) = (yaml(&handover, "cluster.yml"), yaml(&handover, "values.yaml"));
     let first = json!({ "address": "10.88.0.11", "hostname_override": "node1", "user": "root", "port": "22", "role": ["controlplane", "etcd", "worker"] });
     assert_eq!((&rke["nodes"][0], &rke["ingress"]["provider"]), (&first, &json!("none")));
@@ -109,11 +109,11 @@ fn rke_and_helm_get_the_hosts_and_what_is_outside() {
 
 #[test]
 fn on_quorates_kubernetes_only_helm_is_left() {
-    let with_class = prepared("rainbond-5.17-kubernetes", &[]).unwrap();
+    let with_class = prepare("rainbond-5.17-kubernetes", &[]).unwrap();
     assert_eq!(yaml(&with_class, "values.yaml")["Cluster"]["RWX"]["config"]["storageClassName"], "shared");
     assert!(!commands(&with_class).contains("nfs"));
     let by_nfs = [(", storageClass: shared", ""), ("  storage:\n", "  storage:\n    export: { vip: 10.88.0.106 }\n")];
-    let handover = prepared("rainbond-5.17-kubernetes", &by_nfs).unwrap();
+    let handover = prepare("rainbond-5.17-kubernetes", &by_nfs).unwrap();
     assert_eq!(handover.files.iter().map(|(name, _)| *name).collect::<Vec<_>>(), ["values.yaml"]);
     let values = yaml(&handover, "values.yaml");
     let members = ["10.88.0.11:2479", "10.88.0.12:2479", "10.88.0.13:2479"];
@@ -128,7 +128,7 @@ fn on_quorates_kubernetes_only_helm_is_left() {
 #[test]
 fn cloudpods_chart_gets_the_database_and_the_address_of_quorates_kubernetes() {
     let with = |changes: &[(&str, &str)]| {
-        let handover = prepared("cloudpods-kubernetes", changes).unwrap();
+        let handover = prepare("cloudpods-kubernetes", changes).unwrap();
         (yaml(&handover, "cloudpods-values.yaml"), commands(&handover))
     };
     let (values, lines) = with(&[]);
@@ -146,7 +146,7 @@ fn cloudpods_chart_gets_the_database_and_the_address_of_quorates_kubernetes() {
 
     let (values, lines) = with(&[("vip: 10.88.0.100", "external: { address: lb.example.com }")]);
     assert!(values["ingress"]["enabled"] == true && !lines.contains("--external-ip"), "{lines}");
-    assert_eq!(prepared("cloudpods-kubernetes", &[("3.11.9", "3.11")]).unwrap_err(), ["handover-cloudpods-version"]);
+    assert_eq!(prepare("cloudpods-kubernetes", &[("3.11.9", "3.11")]).unwrap_err(), ["handover-cloudpods-version"]);
 }
 
 fn codes(handover: &Handover) -> Vec<&str> {
@@ -154,14 +154,14 @@ fn codes(handover: &Handover) -> Vec<&str> {
 }
 
 /// The commands, followed by the files.
-fn everything(handover: &Handover) -> String {
+fn commands_and_files(handover: &Handover) -> String {
     let files: Vec<_> = handover.files.iter().map(|(name, text)| format!("\n== {name}\n{}", text.expose())).collect();
     commands(handover) + &files.concat()
 }
 
 #[test]
 fn rainbond_6_gets_shared_volumes_and_two_consoles() {
-    let handover = prepared("rainbond-6", &[]).unwrap();
+    let handover = prepare("rainbond-6", &[]).unwrap();
     let values = yaml(&handover, "rainbond-values.yaml");
     assert_eq!(values["operator"]["env"][1], json!({ "name": "STORAGE_CLASS_NAME", "value": "shared" }));
     assert_eq!(
@@ -169,13 +169,13 @@ fn rainbond_6_gets_shared_volumes_and_two_consoles() {
         [&json!(2), &json!(PASSWORD)]
     );
     assert!(!components::wants_etcd_secret(&model::parse(&example("rainbond-6", &[])).unwrap()));
-    insta::assert_snapshot!(everything(&handover));
+    insta::assert_snapshot!(commands_and_files(&handover));
 }
 
 #[test]
 fn only_rainbond_5_gets_a_warning_about_mariadb() {
     let warns = |name| {
-        let handover = prepared(name, &[("install: {}", "")]).unwrap();
+        let handover = prepare(name, &[("install: {}", "")]).unwrap();
         handover.steps.iter().any(|step| step.code == "handover-rainbond-mariadb")
     };
     assert_eq!(["install/rainbond-5.17", "install/rainbond-6"].map(warns), [true, false]);
@@ -193,7 +193,7 @@ fn rainbond_6_reports_why_its_console_or_volumes_are_not_redundant() {
         (&[("6.9.3", "6.3.4")], None, "handover-rainbond-one-console"),
     ];
     for (changes, class, console) in cases {
-        let handover = prepared("rainbond-6", changes).unwrap();
+        let handover = prepare("rainbond-6", changes).unwrap();
         let (values, codes) = (yaml(&handover, "rainbond-values.yaml"), codes(&handover));
         assert_eq!(values["operator"]["env"][1]["value"].as_str(), class, "{changes:?}");
         assert_eq!(codes.contains(&"handover-rainbond6-local"), class.is_none(), "{changes:?}");
@@ -201,9 +201,10 @@ fn rainbond_6_reports_why_its_console_or_volumes_are_not_redundant() {
     }
     let built_in = ("capability: artifacts", "capability: control");
     let mirror = ("storageClass:", "registryMirrors: { goodrain.me: 'http://goodrain.me' }, storageClass:");
-    let asks = |changes: &[_]| codes(&prepared("rainbond-6", changes).unwrap()).contains(&"handover-rainbond6-mirror");
-    assert_eq!([asks(&[]), asks(&[built_in]), asks(&[built_in, mirror])], [false, true, false]);
-    let handover = prepared("rainbond-6", &[built_in]).unwrap();
+    let needs_mirror =
+        |changes: &[_]| codes(&prepare("rainbond-6", changes).unwrap()).contains(&"handover-rainbond6-mirror");
+    assert_eq!([needs_mirror(&[]), needs_mirror(&[built_in]), needs_mirror(&[built_in, mirror])], [false, true, false]);
+    let handover = prepare("rainbond-6", &[built_in]).unwrap();
     assert_eq!(yaml(&handover, "rainbond-registry-volume.yaml")["spec"]["accessModes"], json!(["ReadWriteMany"]));
     assert_eq!(yaml(&handover, "rainbond-values.yaml")["Cluster"]["nodesForGateway"][0]["internalIP"], "10.88.0.100");
 }
@@ -211,18 +212,18 @@ fn rainbond_6_reports_why_its_console_or_volumes_are_not_redundant() {
 #[test]
 fn rainbond_6_is_refused_without_kubernetes_or_with_etcd_on_its_gateways_port() {
     assert_eq!(
-        prepared("rainbond-5.17-external", &[("version: 5.17", "version: 6.9")]).unwrap_err(),
+        prepare("rainbond-5.17-external", &[("version: 5.17", "version: 6.9")]).unwrap_err(),
         ["handover-needs-kubernetes"]
     );
     assert_eq!(
-        prepared("rainbond-6", &[("  storage:\n", "  etcd: { clientPort: 12379 }\n  storage:\n")]).unwrap_err(),
+        prepare("rainbond-6", &[("  storage:\n", "  etcd: { clientPort: 12379 }\n  storage:\n")]).unwrap_err(),
         ["platform-ports-etcd ports=12379"]
     );
 }
 
 #[test]
 fn rancher_2_is_served_at_the_virtual_ip_without_an_ingress_controller() {
-    let handover = prepared("rancher-2", &[]).unwrap();
+    let handover = prepare("rancher-2", &[]).unwrap();
     let expected = json!({
         "hostname": "rancher.example.com", "bootstrapPassword": PASSWORD, "replicas": 3, "antiAffinity": "required",
         "tls": "external", "privateCA": true, "ingress": { "enabled": false },
@@ -232,7 +233,7 @@ fn rancher_2_is_served_at_the_virtual_ip_without_an_ingress_controller() {
     assert_eq!([&webhook["replicaCount"], &fleet["controller"]["replicas"]], [3, 2]);
     assert_eq!(values, expected);
     assert_eq!(yaml(&handover, "rancher-service.yaml")["spec"]["externalIPs"], json!(["10.88.0.100"]));
-    insta::assert_snapshot!(everything(&handover));
+    insta::assert_snapshot!(commands_and_files(&handover));
 }
 
 #[test]
@@ -242,7 +243,7 @@ fn rancher_2_follows_the_sites_load_balancer_registry_and_proxy() {
         "  services: [{ name: hub, external: { address: hub.example.com }, capability: artifacts }]\n  endpoints:";
     let proxy = ("kind: rancher,", "kind: rancher, proxy: 'http://proxy.example.com:3128',");
     let with =
-        |version| prepared("rancher-2", &[balancer, ("  endpoints:", registry), proxy, ("2.15.0", version)]).unwrap();
+        |version| prepare("rancher-2", &[balancer, ("  endpoints:", registry), proxy, ("2.15.0", version)]).unwrap();
     let handover = with("2.15");
     let values = yaml(&handover, "rancher-values.yaml");
     assert_eq!([&values["hostname"], &values["systemDefaultRegistry"]], ["lb.example.com", "hub.example.com"]);
@@ -257,7 +258,7 @@ fn rancher_2_follows_the_sites_load_balancer_registry_and_proxy() {
 #[test]
 fn ocboot_is_named_by_the_tag_that_installs_the_expected_kubernetes() {
     for (version, line) in [("3.10.15", "plain"), ("3.11.7", "plain"), ("3.11.9", "master"), ("4.0.3", "master")] {
-        let handover = prepared("cloudpods-3", &[("3.11.9", version)]).unwrap();
+        let handover = prepare("cloudpods-3", &[("3.11.9", version)]).unwrap();
         let step = handover.steps.iter().find(|step| step.code == "handover-cloudpods").unwrap();
         assert_eq!([&step.args["line"], &step.args["version"]], [line, &format!("v{version}")]);
     }
@@ -265,9 +266,9 @@ fn ocboot_is_named_by_the_tag_that_installs_the_expected_kubernetes() {
 
 #[test]
 fn cloudpods_console_is_replicated_through_its_operator() {
-    insta::assert_snapshot!(commands(&prepared("cloudpods-3", &[("3.11.9", "4.0.3")]).unwrap()));
+    insta::assert_snapshot!(commands(&prepare("cloudpods-3", &[("3.11.9", "4.0.3")]).unwrap()));
     let two = ("13, roles: [control, compute,", "13, roles: [control,");
-    let lines = commands(&prepared("cloudpods-kubernetes", &[("3.11.9", "4.0.3"), two]).unwrap());
+    let lines = commands(&prepare("cloudpods-kubernetes", &[("3.11.9", "4.0.3"), two]).unwrap());
     assert!(lines.contains("preferredDuring") && !lines.contains("requiredDuring"), "updates would block: {lines}");
 }
 
@@ -276,20 +277,20 @@ fn grctl_adds_managers_before_the_others() {
     let nas = ("glusterfs: { replicas: 2 }", "external: { address: nas.example.com }");
     let shared = [nas, ("compute, storage", "compute")];
     let own = ("etcd: { by: platform }", "");
-    let refused = prepared("rainbond-5.1-shared", &[own]).unwrap_err();
+    let refused = prepare("rainbond-5.1-shared", &[own]).unwrap_err();
     assert_eq!(refused, ["handover-rainbond-etcd hosts=manage1, manage2, manage3"]);
     let apart = ("\n  endpoints:", "    - { name: etcd1, address: 10.88.0.16, roles: [etcd] }\n\n  endpoints:");
-    let handover = prepared("rainbond-5.1-shared", &[shared[0], shared[1], own, apart]).unwrap();
-    assert_eq!(prepared("rainbond-5.1-shared", &shared).unwrap(), handover);
+    let handover = prepare("rainbond-5.1-shared", &[shared[0], shared[1], own, apart]).unwrap();
+    assert_eq!(prepare("rainbond-5.1-shared", &shared).unwrap(), handover);
     assert_eq!(handover.files[0].1.expose(), PASSWORD);
-    let refused = prepared("rainbond-5.1-shared", &[shared[0], shared[1], ("user: root", "user: ops")]);
+    let refused = prepare("rainbond-5.1-shared", &[shared[0], shared[1], ("user: root", "user: ops")]);
     assert_eq!(refused.unwrap_err(), ["handover-grctl-login host=manage1"]);
     insta::assert_snapshot!(commands(&handover));
 }
 
 #[test]
 fn rancher_gets_its_database_by_name_and_its_password_from_a_file() {
-    let handover = prepared("rancher-1.6", &[]).unwrap();
+    let handover = prepare("rancher-1.6", &[]).unwrap();
     assert!(handover.files[0].1.expose().contains("\nCATTLE_GLOBAL_POOL_TESTONBORROW=true\n"));
     assert!(handover.files[0].1.expose().ends_with(&format!("CATTLE_DB_CATTLE_PASSWORD={PASSWORD}\n")));
     insta::assert_snapshot!(commands(&handover));
@@ -297,7 +298,7 @@ fn rancher_gets_its_database_by_name_and_its_password_from_a_file() {
 
 #[test]
 fn an_invalid_handover_is_refused_with_all_reasons() {
-    let refused = |name, change| prepared(name, &[change]).unwrap_err();
+    let refused = |name, change| prepare(name, &[change]).unwrap_err();
     assert_eq!(
         refused("cloudpods-3", (" by: platform,", "")),
         [
@@ -336,7 +337,7 @@ fn no_example_has_a_component_at_a_port_of_its_platform() {
         "rancher-1.6",
         "rancher-2",
     ] {
-        let refusals = prepared(name, &[]).err().unwrap_or_default();
+        let refusals = prepare(name, &[]).err().unwrap_or_default();
         assert!(refusals.iter().all(|refusal| !refusal.starts_with("platform-ports")), "{name}: {refusals:?}");
     }
 }
@@ -345,7 +346,7 @@ fn no_example_has_a_component_at_a_port_of_its_platform() {
 fn dces_two_files_mirror_each_other() {
     let odd = ("/home/offline", "\"/home/离线 'v1' #2\"");
     let handover =
-        prepared("dce-5", &[odd, ("vip: 10.88.0.102,", "vip: 10.88.0.102, ports: [5443, 8082, 9002],")]).unwrap();
+        prepare("dce-5", &[odd, ("vip: 10.88.0.102,", "vip: 10.88.0.102, ports: [5443, 8082, 9002],")]).unwrap();
     let (primary, mut standby) = (yaml(&handover, "clusterConfig.yaml"), yaml(&handover, "clusterConfig-standby.yaml"));
     let node = |n: u8| json!({ "nodeName": format!("node{n}"), "ip": format!("10.88.0.1{n}"), "ansibleUser": "root", "ansibleSSHPort": "22" });
     let expected = json!({
@@ -373,9 +374,9 @@ fn dces_two_files_mirror_each_other() {
 fn dce_by_dns_alone_or_with_something_missing() {
     let dns = ("vip: 10.88.0.102, names: [bootstrap.example.com]", "dns: { name: seed.example.com }");
     let alone = [dns, ("compute, bootstrap", "compute"), ("    - { name: insight", "    # { name: insight")];
-    let handover = prepared("dce-5", &alone).unwrap();
-    let said: Vec<_> = handover.steps.iter().map(|step| step.code.as_str()).collect();
-    assert_eq!((handover.files.len(), said), (1, vec!["handover-dce-dns", "handover-dce", "handover-dce-upgrade"]));
+    let handover = prepare("dce-5", &alone).unwrap();
+    let output: Vec<_> = handover.steps.iter().map(|step| step.code.as_str()).collect();
+    assert_eq!((handover.files.len(), output), (1, vec!["handover-dce-dns", "handover-dce", "handover-dce-upgrade"]));
     let spec = &yaml(&handover, "clusterConfig.yaml")["spec"];
     assert_eq!(
         (&spec["bootstrapNode"], &spec["loadBalancer"]),
@@ -386,50 +387,50 @@ fn dce_by_dns_alone_or_with_something_missing() {
         (("12, roles: [control, compute", "12, roles: [control, compute, bootstrap"), "handover-dce-hosts"),
         (("address: 10.88.0.101", "address: insight.example.com"), "handover-dce-metallb"),
     ] {
-        assert_eq!(prepared("dce-5", &[change]).unwrap_err(), [why]);
+        assert_eq!(prepare("dce-5", &[change]).unwrap_err(), [why]);
     }
 }
 
 #[test]
 fn pod_and_service_ranges_avoid_the_host_networks() {
-    let ocboot = yaml(&prepared("cloudpods-3", &[("10.88.", "10.100.")]).unwrap(), "config.yml");
+    let ocboot = yaml(&prepare("cloudpods-3", &[("10.88.", "10.100.")]).unwrap(), "config.yml");
     let primary = &ocboot["primary_master_node"];
     assert_eq!([&primary["pod_network_cidr"], &primary["service_cidr"]], ["10.240.0.0/16", "10.241.0.0/16"]);
     let [with_database, without] = [0, 1].map(|n| &ocboot["master_nodes"]["hosts"][n]["enable_hugepage"]);
     assert_eq!([&primary["enable_hugepage"], with_database, without], [&json!(false), &json!(false), &Value::Null]);
     let wide = ("10.88.0.0/24", "10.0.0.0/8");
-    let rke = &yaml(&prepared("rainbond-5.17-external", &[wide]).unwrap(), "cluster.yml")["services"];
+    let rke = &yaml(&prepare("rainbond-5.17-external", &[wide]).unwrap(), "cluster.yml")["services"];
     let ranges = json!({ "cluster_cidr": "172.24.0.0/16", "service_cluster_ip_range": "172.25.0.0/16" });
     assert_eq!((&rke["kube-controller"], &rke["kubelet"]["cluster_dns_server"]), (&ranges, &json!("172.25.0.10")));
-    let dce = yaml(&prepared("dce-5", &[("10.88.", "10.233.")]).unwrap(), "clusterConfig.yaml");
+    let dce = yaml(&prepare("dce-5", &[("10.88.", "10.233.")]).unwrap(), "clusterConfig.yaml");
     assert_eq!(dce["spec"]["network"]["clusterCIDR"], "10.240.0.0/16");
 }
 
 #[test]
 fn rainbond_is_given_the_export_that_was_checked() {
     let export = ("nas.example.com }", "nas.example.com, export: /rbd, version: 4.1, options: [noresvport] }");
-    let said = commands(&prepared("rainbond-5.17-external", &[export]).unwrap());
-    assert!(said.contains("nfs.path=/rbd --set 'nfs.mountOptions={vers=4.1,noatime,noresvport}'"), "{said}");
+    let output = commands(&prepare("rainbond-5.17-external", &[export]).unwrap());
+    assert!(output.contains("nfs.path=/rbd --set 'nfs.mountOptions={vers=4.1,noatime,noresvport}'"), "{output}");
 }
 
 #[test]
 fn rainbond_is_given_the_single_nfs_server() {
     let changes = [("external: { address: nas.example.com }", "nfs: {}"), ("13, roles: [", "13, roles: [storage, ")];
-    let said = commands(&prepared("rainbond-5.17-external", &changes).unwrap());
+    let output = commands(&prepare("rainbond-5.17-external", &changes).unwrap());
     assert!(
-        said.contains("nfs.server=10.88.0.13 --set-literal nfs.path=/ --set 'nfs.mountOptions={vers=4.1,"),
-        "{said}"
+        output.contains("nfs.server=10.88.0.13 --set-literal nfs.path=/ --set 'nfs.mountOptions={vers=4.1,"),
+        "{output}"
     );
 }
 
 #[test]
 fn rainbond_is_given_the_clusters_own_export() {
     let own = ("external: { address: nas.example.com }", "glusterfs: {}\n    export: { vip: 10.88.0.106 }");
-    let said =
-        commands(&prepared("rainbond-5.17-external", &[own, ("roles: [control", "roles: [storage, control")]).unwrap());
+    let output =
+        commands(&prepare("rainbond-5.17-external", &[own, ("roles: [control", "roles: [storage, control")]).unwrap());
     assert!(
-        said.contains("nfs.server=10.88.0.106 --set-literal nfs.path=/ --set 'nfs.mountOptions={vers=4.1,"),
-        "{said}"
+        output.contains("nfs.server=10.88.0.106 --set-literal nfs.path=/ --set 'nfs.mountOptions={vers=4.1,"),
+        "{output}"
     );
 }
 
@@ -437,7 +438,7 @@ fn rainbond_is_given_the_clusters_own_export() {
 fn rainbond_is_given_the_account_of_its_registry() {
     let account =
         ("capability: artifacts", "capability: artifacts, account: { user: robot$a, passwordFrom: { env: A } }");
-    let handover = prepared("rainbond-5.17-external", &[account]).unwrap();
+    let handover = prepare("rainbond-5.17-external", &[account]).unwrap();
     let hub = &yaml(&handover, "values.yaml")["Cluster"]["imageHub"];
     assert_eq!((&hub["username"], &hub["password"]), (&json!("robot$a"), &json!(PASSWORD)));
     assert!(handover.steps.iter().all(|step| step.code != "handover-rainbond-registry"));
@@ -445,18 +446,18 @@ fn rainbond_is_given_the_account_of_its_registry() {
 
 #[test]
 fn grctl_mounts_nothing_over_what_quorate_has_mounted() {
-    let said = commands(&prepared("rainbond-5.1-shared", &[]).unwrap());
-    assert!(said.contains("--storage-args 'quorate-mount /grdata none noauto 0 0'"), "{said}");
+    let output = commands(&prepare("rainbond-5.1-shared", &[]).unwrap());
+    assert!(output.contains("--storage-args 'quorate-mount /grdata none noauto 0 0'"), "{output}");
     let some = ("{ replicas: 2 }", "{ replicas: 2 }\n    mounts: [{ path: /grdata, roles: [control] }]");
     assert_eq!(
-        prepared("rainbond-5.1-shared", &[some]).unwrap_err(),
+        prepare("rainbond-5.1-shared", &[some]).unwrap_err(),
         ["handover-grctl-mounts hosts=compute1, compute2"]
     );
 }
 
 #[test]
 fn virtual_hosts_are_prepared_before_ocboot_runs() {
-    let steps: Vec<_> = prepared("cloudpods-3", &[]).unwrap().steps.into_iter().map(|step| step.code).collect();
+    let steps: Vec<_> = prepare("cloudpods-3", &[]).unwrap().steps.into_iter().map(|step| step.code).collect();
     assert!(steps.join(" ").contains("handover-cloudpods-virtual handover-cloudpods "), "CP-8: {steps:?}");
 }
 
@@ -488,7 +489,7 @@ fn no_example_has_a_path_a_unit_or_an_address_of_its_platform() {
         ("rainbond-5.1-split", &grctl),
         ("dce-5", &["/etc/ssl/etcd", "/etc/etcd.env"]),
     ] {
-        prepared(name, &[]).unwrap();
+        prepare(name, &[]).unwrap();
         let cluster = model::parse(&example(name, &[])).unwrap();
         let held = cluster.vips().filter(|(endpoint, _)| endpoint.address_by == model::Owner::Platform);
         let held: Vec<_> = held
@@ -499,9 +500,11 @@ fn no_example_has_a_path_a_unit_or_an_address_of_its_platform() {
             for resource in components::on(&cluster, host).flat_map(|component| component.desired(at)) {
                 let key = resource.key();
                 let path = key.split_once(":/").map_or(key.clone(), |(_, path)| format!("/{path}"));
-                let theirs =
-                    KUBERNETES.iter().chain(own).find(|theirs| std::path::Path::new(&path).starts_with(theirs));
-                assert_eq!(theirs, None, "{name}: {key}");
+                let platform_path = KUBERNETES
+                    .iter()
+                    .chain(own)
+                    .find(|platform_path| std::path::Path::new(&path).starts_with(platform_path));
+                assert_eq!(platform_path, None, "{name}: {key}");
                 if let wire::Resource::File { content, .. } = &resource {
                     assert!(
                         !path.contains("keepalived") || !held.iter().any(|it| content.contains(it)),

@@ -16,26 +16,26 @@ const DCE: &str = include_str!("../../../examples/dce-5.yaml");
 
 /// Mock answers: the host or `*`, a substring of the query, and the answer. The first match wins. Failures begin with
 /// `!`, and HTTP answers with their status.
-type World<'w> = [(&'w str, &'w str, &'w str)];
+type MockAnswers<'w> = [(&'w str, &'w str, &'w str)];
 
-fn answer(world: &World<'_>, host: &HostName, query: &FactQuery) -> Fact {
+fn answer(world: &MockAnswers<'_>, host: &HostName, query: &FactQuery) -> Fact {
     let fits = |(on, part, _): &&(&str, &str, &str)| ["*", host.as_str()].contains(on) && query.key().contains(part);
     let found = world.iter().find(fits).map(|(.., answer)| (*answer).to_owned());
-    let said = found.clone().ok_or_else(|| "refused".to_owned()).and_then(|text| match text.strip_prefix('!') {
+    let output = found.clone().ok_or_else(|| "refused".to_owned()).and_then(|text| match text.strip_prefix('!') {
         Some(words) => Err(words.to_owned()),
         None => Ok(text),
     });
     match query {
         FactQuery::Exists(_) => Fact::Exists(found.is_some()),
         FactQuery::File(_) => Fact::File(found),
-        FactQuery::Printed { .. } => Fact::Printed(said),
-        FactQuery::Page(_) => Fact::Page(said.map(|text| (text[..3].parse().unwrap(), text[3..].trim().to_owned()))),
+        FactQuery::Printed { .. } => Fact::Printed(output),
+        FactQuery::Page(_) => Fact::Page(output.map(|text| (text[..3].parse().unwrap(), text[3..].trim().to_owned()))),
         other => panic!("{other:?}"),
     }
 }
 
 /// Each check with its numbers, and below it the notes.
-fn seen(file: &str, world: &World<'_>) -> Vec<String> {
+fn inspect(file: &str, world: &MockAnswers<'_>) -> Vec<String> {
     let cluster = &model::parse(file).unwrap();
     let mut facts: BTreeMap<HostName, Facts> = BTreeMap::new();
     for round in 0..2 {
@@ -73,9 +73,9 @@ fn nodes(ready: &[&str]) -> String {
 #[test]
 fn an_uninstalled_platform_has_no_checks() {
     for file in [CLOUDPODS, RAINBOND, RANCHER, DCE] {
-        assert_eq!(seen(file, &[("*", "exists:/usr/", ""), ("*", "page:", "404")]), [""; 0]);
+        assert_eq!(inspect(file, &[("*", "exists:/usr/", ""), ("*", "page:", "404")]), [""; 0]);
     }
-    assert_eq!(seen(RANCHER, &[("*", "page:", "200 somebody else")]), [""; 0]);
+    assert_eq!(inspect(RANCHER, &[("*", "page:", "200 somebody else")]), [""; 0]);
 }
 
 #[test]
@@ -88,10 +88,10 @@ fn nodes_pages_and_kubelets_of_cloudpods() {
         ("*", "sed", "https://10.88.0.100:6443\n"),
         ("*", "page:https://10.88.0.100/api/v1/auth/regions", r#"200 {"regions":["region0"]}"#),
     ];
-    assert_eq!(seen(CLOUDPODS, &installed), ["api 3/3", "nodes 3/3", "pages 1/1", "addresses 3/3"]);
-    let static_page = seen(CLOUDPODS, &[&[("*", "page:", "200 <!DOCTYPE html>")], &installed[..]].concat());
+    assert_eq!(inspect(CLOUDPODS, &installed), ["api 3/3", "nodes 3/3", "pages 1/1", "addresses 3/3"]);
+    let static_page = inspect(CLOUDPODS, &[&[("*", "page:", "200 <!DOCTYPE html>")], &installed[..]].concat());
     assert_eq!(static_page[2], "pages 0/1");
-    let all_fail = |said| seen(CLOUDPODS, &[&[("*", "get --raw", said)], &installed[..]].concat());
+    let all_fail = |output| inspect(CLOUDPODS, &[&[("*", "get --raw", output)], &installed[..]].concat());
     assert_eq!(all_fail("!")[..2], ["api 0/3", "platform-api-down"]);
     assert_eq!(all_fail("!Forbidden")[..2], ["api 0/3", "node1 platform-program-fails program=kubectl said=Forbidden"]);
     let wrong = [
@@ -115,7 +115,7 @@ fn nodes_pages_and_kubelets_of_cloudpods() {
         &format!("node1 {tied} to=node2"),
         &format!("node3 {tied} to=node1"),
     ];
-    assert_eq!(seen(CLOUDPODS, &[&wrong[..], &installed].concat()), expected);
+    assert_eq!(inspect(CLOUDPODS, &[&wrong[..], &installed].concat()), expected);
 }
 
 #[test]
@@ -138,7 +138,7 @@ fn grctl_output_and_etcd_endpoint_lists_are_checked() {
         ("manage1", "10-calico.conf", "{ \"etcd_endpoints\": \"http://127.0.0.1:2379\" }"),
         ("manage1", "file:/etc/hosts", "10.88.0.100 goodrain.me\n"),
     ];
-    assert_eq!(seen(RAINBOND, &installed), ["api 0/0", "grctl 3/3", "addresses 3/3"]);
+    assert_eq!(inspect(RAINBOND, &installed), ["api 0/0", "grctl 3/3", "addresses 3/3"]);
     let wrong = [
         ("manage1", "grctl cluster", "The current cluster api server is not working properly."),
         ("*", "grctl cluster", &*ill),
@@ -154,7 +154,7 @@ fn grctl_output_and_etcd_endpoint_lists_are_checked() {
             "10.88.0.11 goodrain.me repo.goodrain.me\n10.88.0.100 goodrain.me lang.goodrain.me\n",
         ),
     ];
-    insta::assert_snapshot!(seen(RAINBOND, &[&wrong[..], &installed].concat()).join("\n"));
+    insta::assert_snapshot!(inspect(RAINBOND, &[&wrong[..], &installed].concat()).join("\n"));
 }
 
 #[test]
@@ -162,9 +162,9 @@ fn each_server_of_rancher_is_pinged() {
     let cluster = model::parse(RANCHER).unwrap();
     let servers = cluster.with_role(model::Role::Control);
     let url = format!("http://{}:8080/ping", servers[0].address);
-    let said = seen(RANCHER, &[("*", &url, "200 pong")]);
-    assert_eq!(said[0], format!("pages 1/{}", servers.len()));
-    assert!(said[1].starts_with(&format!("{} platform-page-silent", servers[1].name)), "{said:?}");
+    let output = inspect(RANCHER, &[("*", &url, "200 pong")]);
+    assert_eq!(output[0], format!("pages 1/{}", servers.len()));
+    assert!(output[1].starts_with(&format!("{} platform-page-silent", servers[1].name)), "{output:?}");
 }
 
 #[test]
@@ -188,11 +188,11 @@ fn both_bootstrap_hosts_serve_and_dns_leads_to_the_first() {
         &format!("node2 platform-name-unknown {about}"),
         &format!("node3 platform-name-pinned {about}"),
     ];
-    assert_eq!(seen(&file, &world), expected);
+    assert_eq!(inspect(&file, &world), expected);
     let unserved = [&[("*", "page:https://seed.example.com", "500")], &world[..]].concat();
-    assert_eq!(seen(&file, &unserved)[..2], ["sources 7/9", "platform-sources-down"]);
+    assert_eq!(inspect(&file, &unserved)[..2], ["sources 7/9", "platform-sources-down"]);
     let unknown = [&[("*", "page:https://seed.example.com", "404")], &world[..]].concat();
-    assert!(!seen(&file, &unknown).contains(&"platform-sources-down".to_owned()));
+    assert!(!inspect(&file, &unknown).contains(&"platform-sources-down".to_owned()));
 }
 
 #[test]
@@ -219,8 +219,8 @@ fn coredns_has_no_address_of_its_own_for_the_bootstrap_name() {
             ("*", "exists:/etc/kubernetes", ""),
             ("*", "exists:/usr/bin", ""),
         ];
-        assert_eq!(seen(&own, &world), expected, "{corefile}");
-        let of_dce = seen(&by_dns(DCE), &world);
+        assert_eq!(inspect(&own, &world), expected, "{corefile}");
+        let of_dce = inspect(&by_dns(DCE), &world);
         assert!(expected.iter().all(|line| of_dce.iter().any(|seen| seen == line)), "{of_dce:?}");
     }
 }

@@ -36,14 +36,14 @@ fn local(names: &[&str]) -> SourceContents {
     SourceContents::Local { root: "dist".into(), listing: listing(names) }
 }
 
-fn uploading(files: &str, contents: &SourceContents) -> Cluster {
+fn cluster_with_uploads(files: &str, contents: &SourceContents) -> Cluster {
     let mut cluster = cluster(&format!("run: {{ command: [/opt/run], files: {{ {files} }} }}"));
     cluster.services[0].run.as_mut().unwrap().sources.values_mut().for_each(|it| it.contents = contents.clone());
     cluster
 }
 
 /// A host that has these names under `/opt`.
-fn having(names: &[&str]) -> Facts {
+fn facts_with_files(names: &[&str]) -> Facts {
     let index = json!({ "/opt": listing(names) }).to_string();
     let answers = [(FactQuery::from(uploads::index_query("web")).key(), Fact::File(Some(index)))].into();
     Facts { answers, ..Facts::default() }
@@ -56,8 +56,9 @@ fn the_private_files_of_a_host_are_known_without_the_local_source() {
         (true, &[""][..], &["/opt"][..]),
         (false, &["/", "a"][..], &[][..]),
     ] {
-        let cluster = uploading(&format!("/opt: {{ source: dist, private: {private} }}"), &SourceContents::Unknown);
-        let files = uploads::private_files(&having(names), &cluster.services[0]);
+        let cluster =
+            cluster_with_uploads(&format!("/opt: {{ source: dist, private: {private} }}"), &SourceContents::Unknown);
+        let files = uploads::private_files(&facts_with_files(names), &cluster.services[0]);
         assert_eq!(Vec::from_iter(files.iter().map(|(_, path)| path.to_str().unwrap())), expected);
     }
 }
@@ -76,7 +77,8 @@ fn a_host_gets_the_local_version_or_keeps_its_own() {
             Entry::Index(_) => "index".to_owned(),
         })
     };
-    let (new, old, peer) = (Facts::default(), having(&["/", "old"]), SourceContents::Deployed(listing(&["/", "peer"])));
+    let (new, old, peer) =
+        (Facts::default(), facts_with_files(&["/", "old"]), SourceContents::Deployed(listing(&["/", "peer"])));
     for (files, contents, facts, expected) in [
         (SOURCE, &local(&["/", "a", "run"]), &new, "opt/ a:root:644 run:root:755 index"),
         (SOURCE, &local(&[""]), &new, "opt:root:644 index"),
@@ -88,19 +90,19 @@ fn a_host_gets_the_local_version_or_keeps_its_own() {
         (SOURCE, &peer, &old, "opt/ old:root:644 index"),
         (SOURCE, &peer, &new, "opt/ peer:root:644 index"),
         (SOURCE, &SourceContents::Unknown, &old, "opt/ old:root:644 index"),
-        (SOURCE, &SourceContents::Unknown, &having(&["/", "../etc/passwd"]), ""),
+        (SOURCE, &SourceContents::Unknown, &facts_with_files(&["/", "../etc/passwd"]), ""),
     ] {
-        let resources = desired(components::SERVICE, &uploading(files, contents), facts);
+        let resources = desired(components::SERVICE, &cluster_with_uploads(files, contents), facts);
         assert_eq!(resources.into_iter().filter_map(show).collect::<Vec<_>>().join(" "), expected, "{files}");
     }
 }
 
 #[test]
 fn conflicting_paths_are_found() {
-    let cluster = uploading("/opt: { source: dist }, /opt/a: inline", &local(&["/", "a"]));
+    let cluster = cluster_with_uploads("/opt: { source: dist }, /opt/a: inline", &local(&["/", "a"]));
     assert_eq!(components::service_clash(&cluster).unwrap().1.args["what"], "/opt/a");
-    assert_eq!(uploads::changed_kind(&having(&["/", "a/"]), &cluster.services[0]), Some("/opt/a".into()));
-    assert_eq!(uploads::changed_kind(&having(&["/", "a", "b/"]), &cluster.services[0]), None);
+    assert_eq!(uploads::changed_kind(&facts_with_files(&["/", "a/"]), &cluster.services[0]), Some("/opt/a".into()));
+    assert_eq!(uploads::changed_kind(&facts_with_files(&["/", "a", "b/"]), &cluster.services[0]), None);
 }
 
 fn content(component: &str, cluster: &Cluster, name: &str) -> String {

@@ -135,12 +135,12 @@ pub struct Texts {
 
 impl Texts {
     /// Selects the requested language, or else that of the locale variables.
-    pub fn choose(asked: Option<&str>) -> Self {
+    pub fn choose(requested: Option<&str>) -> Self {
         let from_environment = ["LC_ALL", "LC_MESSAGES", "LANG"]
             .iter()
             .find_map(|name| std::env::var(name).ok().filter(|v| !v.is_empty()))
             .unwrap_or_default();
-        let wanted = asked.map_or(from_environment, str::to_owned).to_lowercase();
+        let wanted = requested.map_or(from_environment, str::to_owned).to_lowercase();
         let language = if wanted.starts_with("zh") { Language::Chinese } else { Language::English };
         Self { language, revise: None, control: Arc::default() }
     }
@@ -437,8 +437,8 @@ mod tests {
     #[test]
     fn counts_select_the_plural_form() {
         let texts = Texts::choose(Some("en"));
-        let said = |hosts: &str| texts.get("plan-empty", &[("hosts", hosts.to_owned())]);
-        assert_eq!([said("1"), said("3")], ["nothing to change on 1 host", "nothing to change on 3 hosts"]);
+        let text = |hosts: &str| texts.get("plan-empty", &[("hosts", hosts.to_owned())]);
+        assert_eq!([text("1"), text("3")], ["nothing to change on 1 host", "nothing to change on 3 hosts"]);
     }
 
     #[test]
@@ -531,8 +531,8 @@ mod tests {
         assert!(english.note(&fenced).contains("(its lease has expired)"), "{}", english.note(&fenced));
         assert!(english.note(&unit).starts_with("nginx failed to start"), "{}", english.note(&unit));
         let chinese = Texts::choose(Some("zh"));
-        for (note, said) in [(fenced, "租约已到期"), (silent, "请求超时"), (unit, "nginx 启动失败")] {
-            assert!(chinese.note(&note).contains(said), "{}", chinese.note(&note));
+        for (note, text) in [(fenced, "租约已到期"), (silent, "请求超时"), (unit, "nginx 启动失败")] {
+            assert!(chinese.note(&note).contains(text), "{}", chinese.note(&note));
         }
         let killed = Note::new("history-server-killed").with("trigger", "server-silent");
         assert!(english.note(&killed).contains("unresponsive"), "a code that selects a variant is not worded");

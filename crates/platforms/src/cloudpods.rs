@@ -6,8 +6,8 @@ use model::{EndpointKind, Host, Owner, Platform, Role};
 use secret::Secret;
 use wire::Note;
 
-use super::installer::first;
-use super::site::{Handover, Site, text, unquoted};
+use super::installer::installer_host;
+use super::site::{Handover, Site, quoting_warning, yaml_string};
 use super::{cloudpods_chart, ranges};
 use crate::shared::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render;
@@ -16,11 +16,11 @@ const FILE: &str = "config.yml";
 /// Earlier versions installed each master manually.
 const OLDEST: (u32, u32) = (3, 4);
 /// The first version that starts ocboot with a shell script.
-pub(super) const SCRIPT: (u32, u32) = (3, 11);
+pub(super) const SHELL_SCRIPT_SINCE: (u32, u32) = (3, 11);
 
 /// Whether ocboot installs k3s instead of Kubernetes 1.15, which is the default after 3.11.7.
 pub(super) fn on_k3s(platform: Platform) -> bool {
-    release(platform).is_none_or(|release| release > (SCRIPT, 7))
+    release(platform).is_none_or(|release| release > (SHELL_SCRIPT_SINCE, 7))
 }
 
 /// Without a patch number, the newest release of the minor version.
@@ -31,15 +31,15 @@ fn release(platform: Platform) -> Option<((u32, u32), u32)> {
 /// The newest Debian that ocboot accepts, for the known releases.
 pub(super) fn newest_debian(platform: Platform) -> Option<u32> {
     match release(platform)? {
-        (version, _) if version < SCRIPT => Some(11),
-        (SCRIPT, ..12) => Some(12),
+        (version, _) if version < SHELL_SCRIPT_SINCE => Some(11),
+        (SHELL_SCRIPT_SINCE, ..12) => Some(12),
         (version, _) => (version <= (4, 0)).then_some(13),
     }
 }
 
 /// Whether ocboot switches Debian and Ubuntu hosts to cgroup v1, which takes a reboot.
 pub(super) fn needs_cgroup_v1(platform: Platform) -> bool {
-    matches!(release(platform), Some(((3, 10), 14..) | (SCRIPT, 1..12)))
+    matches!(release(platform), Some(((3, 10), 14..) | (SHELL_SCRIPT_SINCE, 1..12)))
 }
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
@@ -71,11 +71,12 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let computes = |host: &Host| host.roles.contains(&Role::Compute);
     let node = |host: &Host| {
         let interface = site.at(host).and_then(|at| Some(at.interface()?.to_owned())).filter(|name| name != "br0");
-        let networks = interface.filter(|_| computes(host)).map(|name| text(format!("{name}/br0/{}", host.address)));
+        let networks =
+            interface.filter(|_| computes(host)).map(|name| yaml_string(format!("{name}/br0/{}", host.address)));
         let database = cluster.database_members().iter().any(|member| member.name == host.name);
-        context! { address => text(host.address), user => text(&host.ssh.user), port => host.ssh.port, networks, database }
+        context! { address => yaml_string(host.address), user => yaml_string(&host.ssh.user), port => host.ssh.port, networks, database }
     };
-    let (primary, masters) = (first(cluster)?, cluster.with_role(Role::Control).split_off(1));
+    let (primary, masters) = (installer_host(cluster)?, cluster.with_role(Role::Control).split_off(1));
     if masters.len() == 1 {
         return Err(Note::new("handover-cloudpods-two"));
     }
@@ -87,20 +88,20 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     let content = render(
         include_str!("ocboot.yml.j2"),
         context! {
-            cluster => cluster.name.as_str(), version => text(&version),
-            endpoint => text(site.address(endpoint)), moves => moves.to_string(), minio => (!masters.is_empty()).to_string(),
+            cluster => cluster.name.as_str(), version => yaml_string(&version),
+            endpoint => yaml_string(site.address(endpoint)), moves => moves.to_string(), minio => (!masters.is_empty()).to_string(),
             primary => node(primary), primary_computes => computes(primary).to_string(),
             masters => masters.iter().map(|host| node(host)).collect::<Vec<_>>(),
             masters_compute => masters.iter().any(|host| computes(host)).to_string(),
             workers => workers.iter().map(|host| node(host)).collect::<Vec<_>>(),
-            db_host => text(&database.host), db_port => text(database.port), db_user => text(database.user),
-            ranges => ranges::instead_of(ranges::OCBOOT, cluster),
-            db_password => text(database.password.expose()),
+            db_host => yaml_string(&database.host), db_port => yaml_string(database.port), db_user => yaml_string(database.user),
+            ranges => ranges::alternative_to(ranges::OCBOOT, cluster),
+            db_password => yaml_string(database.password.expose()),
         },
     );
     let k3s = on_k3s(platform);
-    let install = format!("./ocboot.{} install {FILE}", if (major, minor) >= SCRIPT { "sh" } else { "py" });
-    let mut steps: Vec<_> = unquoted(&database).into_iter().collect();
+    let install = format!("./ocboot.{} install {FILE}", if (major, minor) >= SHELL_SCRIPT_SINCE { "sh" } else { "py" });
+    let mut steps: Vec<_> = quoting_warning(&database).into_iter().collect();
     // CP-8. This cannot be checked from a host.
     steps.push(Note::new("handover-cloudpods-virtual"));
     // ocboot has two lines of tags, and in 3.11 only the `master-` line installs k3s.
@@ -115,6 +116,9 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
         steps.push(Note::new("handover-cloudpods-bridge"));
     }
     steps.push(Note::new("handover-cloudpods-after").with("address", site.address(endpoint)));
-    steps.extend(((major, minor) >= SCRIPT).then(|| cloudpods_chart::of_cloudpods("default", masters.len() + 1)));
+    steps.extend(
+        ((major, minor) >= SHELL_SCRIPT_SINCE)
+            .then(|| cloudpods_chart::console_replicas_step("default", masters.len() + 1)),
+    );
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
 }

@@ -7,9 +7,9 @@ use secret::Secret;
 use serde_json::json;
 use wire::{Note, shell};
 
-use super::installer::first;
+use super::installer::installer_host;
 use super::replicas::anti_affinity;
-use super::site::{Handover, Site, text, unquoted};
+use super::site::{Handover, Site, quoting_warning, yaml_string};
 use crate::shared::database::accounts::INSTALLER as ACCOUNT;
 use crate::shared::render;
 
@@ -17,7 +17,7 @@ const FILE: &str = "cloudpods-values.yaml";
 const CHART: &str = "charts/cloudpods";
 pub(super) const NAMESPACE: &str = "onecloud";
 /// The name of the console's Service. The chart prefixes all names with the release name.
-pub(super) const WEB: &str = "default-cloudpods-web";
+pub(super) const WEB_SERVICE: &str = "default-cloudpods-web";
 
 pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
     let cluster = site.cluster;
@@ -29,10 +29,10 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
     let content = render(
         include_str!("cloudpods-values.yaml.j2"),
         context! {
-            cluster => cluster.name.as_str(), version => text(version), endpoint => text(&address),
+            cluster => cluster.name.as_str(), version => yaml_string(version), endpoint => yaml_string(&address),
             ingress => (!direct).to_string(),
-            host => text(&database.host), port => database.port, user => text(database.user),
-            password => text(database.password.expose()),
+            host => yaml_string(&database.host), port => database.port, user => yaml_string(database.user),
+            password => yaml_string(database.password.expose()),
         },
     );
     let (release, values) =
@@ -46,8 +46,8 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
         {kubectl} apply --server-side --force-conflicts -f -"
     );
     let expose = format!(
-        "until {kubectl} get service {WEB}; do sleep 10; done\n\
-        {kubectl} expose service {WEB} --name console --labels app=console --port 443 --external-ip {address}"
+        "until {kubectl} get service {WEB_SERVICE}; do sleep 10; done\n\
+        {kubectl} expose service {WEB_SERVICE} --name console --labels app=console --port 443 --external-ip {address}"
     );
     let climc = [
         "user-create --enabled --password PASSWORD admin",
@@ -57,7 +57,7 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
     let admin =
         climc.map(|words| format!("{kubectl} exec deployment/default-cloudpods-climc -- climc {words}")).join("\n");
     let steps = [
-        Note::new("handover-chart-ready").with("host", &first(cluster)?.name).with("version", version),
+        Note::new("handover-chart-ready").with("host", &installer_host(cluster)?.name).with("version", version),
         etcd_step(cluster),
         Note::new("handover-chart-install").with("lines", install),
         if direct {
@@ -67,16 +67,16 @@ pub(super) fn prepare(site: Site<'_>, version: &str) -> Result<Handover, Note> {
         }
         .with("address", &address),
         Note::new("handover-chart-admin").with("lines", admin),
-        of_cloudpods("default-cloudpods", cluster.workers().len()),
+        console_replicas_step("default-cloudpods", cluster.workers().len()),
         Note::new("handover-chart-upgrade").with("lines", upgrade),
     ];
-    let steps = unquoted(&database).into_iter().chain(steps).collect();
+    let steps = quoting_warning(&database).into_iter().chain(steps).collect();
     Ok(Handover { files: vec![(FILE, Secret::new(content))], steps })
 }
 
 /// The step that replicates Cloudpods' web server and API gateway. Its operator reverts changes to the Deployments, but
 /// follows the OnecloudCluster called `name`.
-pub(super) fn of_cloudpods(name: &str, nodes: usize) -> Note {
+pub(super) fn console_replicas_step(name: &str, nodes: usize) -> Note {
     if nodes < 2 {
         return Note::new("handover-console-one-node");
     }

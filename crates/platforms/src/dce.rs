@@ -7,9 +7,9 @@ use model::{Cluster, EndpointKind, Host, Role};
 use secret::Secret;
 use wire::{Note, shell};
 
-use super::installer::{first, is_node};
+use super::installer::{installer_host, is_node};
 use super::ranges;
-use super::site::{Handover, Site, text};
+use super::site::{Handover, Site, yaml_string};
 use crate::shared::{addresses, render};
 
 const FILE: &str = "clusterConfig.yaml";
@@ -18,15 +18,15 @@ const STANDBY_FILE: &str = "clusterConfig-standby.yaml";
 pub(super) const INSIGHT: &str = "insight";
 
 /// The address that MetalLB announces for an endpoint.
-fn announced(cluster: &Cluster, endpoint: &str) -> Option<String> {
+fn announced_address(cluster: &Cluster, endpoint: &str) -> Option<String> {
     let EndpointKind::External { address } = &cluster.endpoint(endpoint)?.kind else { return None };
     let address: IpAddr = address.parse().ok()?;
-    Some(text(format!("{address}/{}", if address.is_ipv4() { 32 } else { 128 })))
+    Some(yaml_string(format!("{address}/{}", if address.is_ipv4() { 32 } else { 128 })))
 }
 
 pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
     let cluster = site.cluster;
-    let (primary, pair) = (first(cluster)?, cluster.with_role(Role::Bootstrap));
+    let (primary, pair) = (installer_host(cluster)?, cluster.with_role(Role::Bootstrap));
     if pair.len() > 2 {
         return Err(Note::new("handover-dce-hosts"));
     }
@@ -36,12 +36,12 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
     let endpoint = site.endpoint(model::BOOTSTRAP)?;
     let [images, charts, files, console] = model::bootstrap_ports(&endpoint.ports).unwrap_or_default();
     let offline = cluster.offline.as_ref().ok_or_else(|| Note::new("handover-dce-offline"))?;
-    let balancer = announced(cluster, model::PLATFORM).zip(announced(cluster, INSIGHT));
+    let balancer = announced_address(cluster, model::PLATFORM).zip(announced_address(cluster, INSIGHT));
     if balancer.is_none() && cluster.endpoint(INSIGHT).is_some() {
         return Err(Note::new("handover-dce-metallb"));
     }
     let node = |host: &Host| {
-        context! { name => text(&host.name), address => text(host.address), user => text(&host.ssh.user), port => text(host.ssh.port) }
+        context! { name => yaml_string(&host.name), address => yaml_string(host.address), user => yaml_string(&host.ssh.user), port => yaml_string(host.ssh.port) }
     };
     let (masters, workers): (Vec<&Host>, Vec<&Host>) = cluster
         .hosts
@@ -51,10 +51,10 @@ pub(super) fn prepare(site: Site<'_>) -> Result<Handover, Note> {
     let nodes = |hosts: &[&Host]| hosts.iter().map(|host| node(host)).collect::<Vec<_>>();
     let file = |host: &Host, known_as: String, also: String| {
         let values = context! {
-            cluster => text(&cluster.name), host => host.name.as_str(), known_as => text(known_as), also => text(also),
+            cluster => yaml_string(&cluster.name), host => host.name.as_str(), known_as => yaml_string(known_as), also => yaml_string(also),
             images, charts, files, console, balancer => balancer.clone(), masters => nodes(&masters), workers => nodes(&workers),
-            ranges => ranges::instead_of(ranges::DCE, cluster),
-            directory => text(&offline.directory), iso => text(&offline.iso), packages => text(&offline.packages),
+            ranges => ranges::alternative_to(ranges::DCE, cluster),
+            directory => yaml_string(&offline.directory), iso => yaml_string(&offline.iso), packages => yaml_string(&offline.packages),
         };
         Secret::new(render(include_str!("dce.yaml.j2"), values))
     };

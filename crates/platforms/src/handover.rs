@@ -8,15 +8,15 @@ use wire::query::{self, Output, Query};
 use wire::shell;
 use wire::{FactQuery, Note};
 
-use super::installer::{self, first};
-use super::site::{Handover, KEY, Site};
+use super::installer::{self, installer_host};
+use super::site::{Handover, SSH_KEY, Site};
 use super::{cloudpods, dce, ports, rainbond, rainbond6, rancher, rancher2};
 use crate::shared::{Catalog, placement};
 
 /// Returns the installer's input, or every problem that would make the installer fail. `file` is the path of the
 /// cluster file, for commands that need it.
 pub fn prepare(catalog: Catalog, site: Site<'_>, file: &str) -> Result<Handover, Vec<Note>> {
-    let mut obstacles = ports::overlaps(catalog, site.cluster);
+    let mut obstacles = ports::port_conflicts(catalog, site.cluster);
     match for_installer(site) {
         Ok(mut handover) if obstacles.is_empty() => {
             let closed = (site.cluster.firewall == Firewall::Managed).then(|| Note::new("handover-firewall"));
@@ -56,8 +56,8 @@ pub(super) fn missing_setting(catalog: Catalog, cluster: &Cluster) -> Option<Not
 
 /// Queries in addition to preflight: whether the installer host can log in to the nodes (CP-11).
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    let asks = first(cluster).is_ok_and(|first| first.name == host.name);
-    if asks { ssh_targets(cluster).map(|to| login(cluster, to).into()).collect() } else { vec![] }
+    let runs_installer = installer_host(cluster).is_ok_and(|first| first.name == host.name);
+    if runs_installer { ssh_targets(cluster).map(|to| login(cluster, to).into()).collect() } else { vec![] }
 }
 
 /// The hosts that the installer logs in to. Rancher's servers are started manually, and Helm needs only the API.
@@ -73,17 +73,17 @@ fn destination(host: &Host) -> String {
 
 fn login(cluster: &Cluster, host: &Host) -> Query<Output> {
     let (port, to) = (host.ssh.port.to_string(), destination(host));
-    // ocboot uses any key that ssh finds; the other installers use `KEY`.
+    // ocboot uses any key that ssh finds; the other installers use `SSH_KEY`.
     let one_key = cluster.platform.is_some_and(|platform| platform.kind != PlatformKind::Cloudpods);
     // With `-i`, ssh would fall back to its default keys if this one is missing.
-    let file = format!("IdentityFile={KEY}");
+    let file = format!("IdentityFile={SSH_KEY}");
     let key = ["-F", "/dev/null", "-o", &file, "-o", "IdentitiesOnly=yes"].into_iter().filter(|_| one_key);
     let rest = ["-o", "BatchMode=yes", "-o", "ConnectTimeout=3", "-p", &port, "--", &to, "true"];
     query::printed(["ssh"].into_iter().chain(key).chain(rest).map(str::to_owned).collect(), None)
 }
 
 fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
-    let first = first(site.cluster).ok()?;
+    let first = installer_host(site.cluster).ok()?;
     let refused =
         |host: &&Host| site.at(first).is_some_and(|at| at.fact(&login(site.cluster, host)).is_some_and(Result::is_err));
     let on = |host: &Host| format!("quorate exec -f {} {} --", shell::quote(file), host.name);
@@ -98,12 +98,14 @@ fn logins_missing(site: Site<'_>, file: &str) -> Option<Note> {
             format!("[{}]:{}", host.address, host.ssh.port)
         };
         format!(
-            "{there} cat {KEY}.pub </dev/null | {here} runuser -u {user} -- sh -c 'umask 077; mkdir -p ~/.ssh; (echo; cat) >> ~/.ssh/authorized_keys'\n\
+            "{there} cat {SSH_KEY}.pub </dev/null | {here} runuser -u {user} -- sh -c 'umask 077; mkdir -p ~/.ssh; (echo; cat) >> ~/.ssh/authorized_keys'\n\
              {here} 'sed \"s/^/{known} /\" /etc/ssh/ssh_host_*_key.pub' </dev/null | {there} 'cat >> /root/.ssh/known_hosts'"
         )
     };
     let admitted: Vec<_> = ssh_targets(site.cluster).filter(refused).map(admit).collect();
-    let lines =
-        format!("{there} 'test -e {KEY} || ssh-keygen -q -t rsa -N \"\" -f {KEY}' </dev/null\n{}", admitted.join("\n"));
+    let lines = format!(
+        "{there} 'test -e {SSH_KEY} || ssh-keygen -q -t rsa -N \"\" -f {SSH_KEY}' </dev/null\n{}",
+        admitted.join("\n")
+    );
     (!admitted.is_empty()).then(|| Note::new("handover-logins").with("host", &first.name).with("lines", lines))
 }

@@ -7,9 +7,9 @@ use crate::component::Capability;
 use crate::shared::Catalog;
 
 /// The port of Rainbond's console.
-pub(super) const CONSOLE: u16 = 7070;
+pub(super) const RAINBOND_CONSOLE_PORT: u16 = 7070;
 /// Rancher's ports for users and agents, for its peers, and for Prometheus (RA16-12, RA16-14).
-pub(super) const RANCHER: [u16; 3] = [8080, 9345, 9108];
+pub(super) const RANCHER_PORTS: [u16; 3] = [8080, 9345, 9108];
 
 /// The platform, if it has its own installer.
 pub fn platform(cluster: &Cluster) -> Option<Platform> {
@@ -43,7 +43,7 @@ pub(super) fn is_node(cluster: &Cluster, host: &Host) -> bool {
 }
 
 /// The host on which the installer runs.
-pub(super) fn first(cluster: &Cluster) -> Result<&Host, Note> {
+pub(super) fn installer_host(cluster: &Cluster) -> Result<&Host, Note> {
     let (role, lacks) = match cluster.platform.map(|platform| platform.kind) {
         Some(PlatformKind::Dce) => (Role::Bootstrap, "handover-dce-hosts"),
         _ => (Role::Control, "handover-no-platform"),

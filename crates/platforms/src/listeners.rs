@@ -21,7 +21,7 @@ pub fn listener(endpoint: &Endpoint, port: u16) -> String {
     format!("listens-{}-{port}", endpoint.name)
 }
 
-fn expected(catalog: Catalog, cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
+fn listener_probes(catalog: Catalog, cluster: &Cluster, host: &Host, notes: bool) -> Vec<Probe> {
     let probe = |endpoint: &Endpoint, port: u16| {
         let (address, seen) = (SocketAddr::new(host.address, port), Path::new(wire::SEEN_DIR).join(port.to_string()));
         Probe {
@@ -82,7 +82,7 @@ impl FailureModel for Listeners {
 
 impl Monitoring for Listeners {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        expected(self.0, cluster, host, false).into_iter().chain(holder_probes(self.0, cluster, host)).collect()
+        listener_probes(self.0, cluster, host, false).into_iter().chain(holder_probes(self.0, cluster, host)).collect()
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
@@ -97,7 +97,8 @@ impl Monitoring for Listeners {
             name: "here".to_owned(),
             kind: ProbeKind::Holds { address: host.address },
         };
-        let probes = expected(self.0, cluster, host, true).into_iter().chain(holder_probes(self.0, cluster, host));
+        let probes =
+            listener_probes(self.0, cluster, host, true).into_iter().chain(holder_probes(self.0, cluster, host));
         probes.map(|probe| (None, probe)).chain([(Some(ID), here)]).collect()
     }
 

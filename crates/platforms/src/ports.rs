@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use model::{Cluster, ETCD_PORTS, Host, Kubernetes, Platform, PlatformKind, Role};
 use wire::Note;
 
-use super::installer::{self, CONSOLE, RANCHER, is_node, platform};
+use super::installer::{self, RAINBOND_CONSOLE_PORT, RANCHER_PORTS, is_node, platform};
 use super::{cloudpods, rancher2};
 use crate::component::{Deployable, Port};
 use crate::shared::{Catalog, ids};
@@ -16,7 +16,7 @@ const OLD_CONTROL_PLANE: [u16; 2] = [10251, 10252];
 pub(super) const KUBELET: u16 = Kubernetes::KUBELET_PORT;
 const WEB: [u16; 2] = [80, 443];
 /// Rainbond's WebSocket, console and API ports (R517-2).
-pub(super) const RAINBOND: [u16; 3] = [6060, CONSOLE, 8443];
+pub(super) const RAINBOND: [u16; 3] = [6060, RAINBOND_CONSOLE_PORT, 8443];
 /// The gateway's internal ports. Rainbond's operator does not use a node as a gateway if one of them is taken.
 const RAINBOND_GATEWAY: [u16; 3] = [10254, 18080, 18081];
 /// The other ports of the gateway of Rainbond 6: APISIX, its controller, and the controller's embedded etcd.
@@ -50,7 +50,7 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
         Some(PlatformKind::Rancher) if cluster.kubernetes.is_some() => {
             vec![(control && rancher2::uses_host_addresses(cluster), &[443])]
         }
-        Some(PlatformKind::Rancher) => vec![(control, &RANCHER)],
+        Some(PlatformKind::Rancher) => vec![(control, &RANCHER_PORTS)],
         Some(PlatformKind::Kubernetes) | None => vec![],
     };
     let own = table.into_iter().filter(|(here, _)| *here).flat_map(|(_, ports)| ports);
@@ -60,23 +60,23 @@ pub(super) fn ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeSe
 }
 
 /// The ports that both the platform and one of Quorate's components need on a host, each with that component.
-pub(super) fn shared(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
-    let theirs = ports(catalog, cluster, host);
+pub(super) fn shared_ports(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<(&'static str, u16)> {
+    let platform_ports = ports(catalog, cluster, host);
     let ours = catalog.on(cluster, host).filter(|c| c.deployable(cluster, host) == Deployable::Now);
     // A service may be the platform's own server.
     let ours = ours.filter(|c| c.id() != ids::SERVICE);
     let ours = ours.flat_map(|c| c.ports(cluster, host).into_iter().map(move |port| (c.id(), port)));
     ours.filter_map(|(id, port)| match port {
-        Port::Tcp(port, _) if theirs.contains(&port) => Some((id, port)),
+        Port::Tcp(port, _) if platform_ports.contains(&port) => Some((id, port)),
         _ => None,
     })
     .collect()
 }
 
 /// The port conflicts between Quorate's components and the platform, from the cluster file alone.
-pub(super) fn overlaps(catalog: Catalog, cluster: &Cluster) -> Vec<Note> {
+pub(super) fn port_conflicts(catalog: Catalog, cluster: &Cluster) -> Vec<Note> {
     let mut found: BTreeMap<&str, BTreeSet<u16>> = BTreeMap::new();
-    for (id, port) in cluster.hosts.iter().flat_map(|host| shared(catalog, cluster, host)) {
+    for (id, port) in cluster.hosts.iter().flat_map(|host| shared_ports(catalog, cluster, host)) {
         found.entry(id).or_default().insert(port);
     }
     let note = |(id, ports): (&str, BTreeSet<u16>)| {

@@ -7,7 +7,7 @@ use wire::query::{self, Query};
 use wire::{FactQuery, Note};
 
 use super::installer::platform;
-use super::ports::{KUBELET, RAINBOND, overlaps, ports, shared};
+use super::ports::{KUBELET, RAINBOND, port_conflicts, ports, shared_ports};
 use super::{prerequisites, registry, versions};
 use crate::component::{At, Finding, Severity};
 use crate::shared::Catalog;
@@ -61,10 +61,10 @@ pub fn findings(catalog: Catalog, at: At<'_>) -> Vec<Finding> {
     if at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name) {
         let of_file = super::handover::missing_setting(catalog, at.cluster)
             .into_iter()
-            .chain(prerequisites::of_file(at.cluster))
+            .chain(prerequisites::unmet_in_file(at.cluster))
             .chain(super::rainbond6::exposed_ports(at.cluster))
             .chain(versions::unsupported_kubernetes(at.cluster));
-        found.extend(overlaps(catalog, at.cluster).into_iter().chain(of_file).map(|note| Finding {
+        found.extend(port_conflicts(catalog, at.cluster).into_iter().chain(of_file).map(|note| Finding {
             severity: Severity::Warning,
             note,
             of_cluster: true,
@@ -83,8 +83,9 @@ fn ports_in_use(catalog: Catalog, at: At<'_>) -> Vec<Note> {
     if gateway || (kubelet && at.cluster.kubernetes.is_none()) {
         return vec![];
     }
-    let (theirs, ours) = (ports(catalog, at.cluster, at.host), shared(catalog, at.cluster, at.host));
-    let others = listening.iter().filter(|l| theirs.contains(&l.port) && ours.iter().all(|(_, port)| *port != l.port));
+    let (platform_ports, shared) = (ports(catalog, at.cluster, at.host), shared_ports(catalog, at.cluster, at.host));
+    let others =
+        listening.iter().filter(|l| platform_ports.contains(&l.port) && shared.iter().all(|(_, port)| *port != l.port));
     let rancher = platform(at.cluster).is_some_and(|platform| platform.kind == PlatformKind::Rancher);
     let others = others.filter(|l| l.process != "docker-proxy" || !rancher);
     let others: BTreeMap<u16, &str> = others.map(|l| (l.port, l.process.as_str())).collect();
@@ -111,7 +112,7 @@ mod tests {
     #[test]
     fn unmet_kubernetes_prerequisites_are_reported() {
         let cluster = model::parse(include_str!("../../../examples/rainbond-5.17-external.yaml")).unwrap();
-        let said = |answer: Option<(FactQuery, Fact)>, listening: &[(u16, &str)]| {
+        let warnings = |answer: Option<(FactQuery, Fact)>, listening: &[(u16, &str)]| {
             let listens = |(port, process): &(u16, &str)| Listening {
                 address: [0, 0, 0, 0].into(),
                 port: *port,
@@ -124,17 +125,17 @@ mod tests {
             found.into_iter().map(|finding| finding.note.code).collect::<Vec<_>>().join(" ")
         };
         let file = |query: Query<_>, text: &str| Some((query.into(), Fact::File(Some(text.to_owned()))));
-        assert_eq!(said(file(swaps(), "Filename\n"), &[(22, "sshd")]), "");
-        assert_eq!(said(file(swaps(), "Filename\n/swap\n"), &[]), "platform-swap");
-        let answers = |page| said(Some((registry::query(&cluster).unwrap(), Fact::Page(page))), &[]);
+        assert_eq!(warnings(file(swaps(), "Filename\n"), &[(22, "sshd")]), "");
+        assert_eq!(warnings(file(swaps(), "Filename\n/swap\n"), &[]), "platform-swap");
+        let answers = |page| warnings(Some((registry::query(&cluster).unwrap(), Fact::Page(page))), &[]);
         assert_eq!(
             [200, 401, 404].map(|status| answers(Ok((status, String::new())))),
             ["", "", "platform-registry-other"]
         );
         assert_eq!(answers(Err("no connection".to_owned())), "platform-registry-silent");
-        assert_eq!(said(file(forwarding(), "0\n"), &[]), "platform-forwarding");
-        assert_eq!(said(Some((modules().into(), Fact::Obstacle(Some(Note::new("a"))))), &[]), "platform-kernel");
-        assert_eq!(said(None, &[(6443, "socat")]), "platform-port-taken");
-        assert_eq!(said(None, &[(6443, "kube-apiserver"), (KUBELET, "kubelet")]), "", "it is installed");
+        assert_eq!(warnings(file(forwarding(), "0\n"), &[]), "platform-forwarding");
+        assert_eq!(warnings(Some((modules().into(), Fact::Obstacle(Some(Note::new("a"))))), &[]), "platform-kernel");
+        assert_eq!(warnings(None, &[(6443, "socat")]), "platform-port-taken");
+        assert_eq!(warnings(None, &[(6443, "kube-apiserver"), (KUBELET, "kubelet")]), "", "it is installed");
     }
 }

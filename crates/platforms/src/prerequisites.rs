@@ -74,8 +74,8 @@ pub(super) fn unmet_prerequisites(at: At<'_>) -> Vec<Note> {
     let control = at.host.roles.contains(&Role::Control);
     let found = match platform.kind {
         PlatformKind::Cloudpods if at.cluster.kubernetes.is_some() => vec![],
-        PlatformKind::Cloudpods => of_ocboot(at, platform).into(),
-        _ if platform.by_grctl() => of_grctl(at, control).into(),
+        PlatformKind::Cloudpods => unmet_for_ocboot(at, platform).into(),
+        _ if platform.by_grctl() => unmet_for_grctl(at, control).into(),
         PlatformKind::Dce => vec![undersized(at, "platform-dce-small", 1, if control { 1500 } else { 1024 })],
         // The usable memory of an 8 GB host.
         PlatformKind::Rancher if control && !platform.is_rancher_2() => {
@@ -86,7 +86,7 @@ pub(super) fn unmet_prerequisites(at: At<'_>) -> Vec<Note> {
     found.into_iter().flatten().collect()
 }
 
-fn of_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 6] {
+fn unmet_for_ocboot(at: At<'_>, platform: Platform) -> [Option<Note>; 6] {
     let name = at.facts.hostname.to_lowercase();
     let unnamed = name.starts_with("localhost") || name.starts_with(|c: char| c.is_ascii_digit());
     let rename = format!("hostnamectl set-hostname {}", at.host.name);
@@ -122,7 +122,7 @@ fn reboot_by_ocboot(at: At<'_>, platform: Platform) -> Option<Note> {
     })
 }
 
-fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
+fn unmet_for_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
     let first = at.cluster.with_role(Role::Control).first().is_some_and(|first| first.name == at.host.name);
     let known = ["debian", "ubuntu", "centos", "rhel"].contains(&at.facts.os.as_str());
     let root = at.fact(&root_size()).and_then(|printed| printed.as_ref().ok()?.split_whitespace().last());
@@ -143,7 +143,7 @@ fn of_grctl(at: At<'_>, control: bool) -> [Option<Note>; 5] {
 }
 
 /// An installer prerequisite that the cluster file as a whole does not meet.
-pub(super) fn of_file(cluster: &Cluster) -> Option<Note> {
+pub(super) fn unmet_in_file(cluster: &Cluster) -> Option<Note> {
     let servers = u32::try_from(cluster.with_role(Role::Control).len()).ok()?;
     match (platform(cluster)?.kind, cluster.database.as_ref().map(|database| &database.mode)) {
         (PlatformKind::Dce, _) => (servers % 2 == 0).then(|| Note::new("platform-dce-even").with("masters", servers)),
@@ -180,7 +180,7 @@ mod tests {
     const RAINBOND_6: &str = include_str!("../../../examples/rainbond-6.yaml");
 
     /// The warnings for the first control host, which is valid except for the change that `wrong` makes.
-    fn said(file: &str, wrong: impl Fn(&mut Facts)) -> String {
+    fn warnings(file: &str, wrong: impl Fn(&mut Facts)) -> String {
         let cluster = model::parse(file).unwrap();
         let (os, os_version, hostname) = ("debian".to_owned(), "10".to_owned(), "node1".to_owned());
         let mut facts = Facts { os, os_version, hostname, memory_mib: 8000, ..Facts::default() };
@@ -191,7 +191,7 @@ mod tests {
             unmet_prerequisites(At { cluster: &cluster, host: cluster.with_role(Role::Control)[0], facts: &facts });
         notes
             .into_iter()
-            .chain(of_file(&cluster))
+            .chain(unmet_in_file(&cluster))
             .chain(unsupported_kubernetes(&cluster))
             .map(|note| note.to_string())
             .collect::<Vec<_>>()
@@ -255,10 +255,10 @@ mod tests {
             (&few, |_| (), "platform-rancher-connections allowed=150 wanted=151"),
         ];
         for (file, wrong, expected) in cases {
-            let said = said(file, wrong);
+            let warnings = warnings(file, wrong);
             assert!(
-                said.contains(expected) && said.is_empty() == expected.is_empty() && !said.contains("; "),
-                "{expected}: {said}"
+                warnings.contains(expected) && warnings.is_empty() == expected.is_empty() && !warnings.contains("; "),
+                "{expected}: {warnings}"
             );
         }
     }

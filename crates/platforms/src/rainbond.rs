@@ -8,9 +8,9 @@ use secret::Secret;
 use wire::storage::nfs::Export;
 use wire::{Note, shell};
 
-use super::installer::{first, is_node};
+use super::installer::{installer_host, is_node};
 use super::ranges;
-use super::site::{Handover, KEY, Login, Site, text, unquoted};
+use super::site::{Handover, Login, SSH_KEY, Site, quoting_warning, yaml_string};
 use crate::shared::{addresses, nfs, render};
 
 const GRDATA: &str = "/grdata";
@@ -22,18 +22,18 @@ pub(super) const NAMESPACE: &str = "rbd-system";
 pub(super) const CHARTS: &str = "https://openchart.goodrain.com/goodrain/rainbond";
 pub(super) const VALUES_TEMPLATE: &str = include_str!("rainbond-values.yaml.j2");
 /// The last release of 5.17.
-pub(super) const LATEST: u32 = 3;
+pub(super) const LATEST_PATCH: u32 = 3;
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
     match platform.version {
-        Some((5, 1)) => by_grctl(site),
-        Some((5, 17)) => by_helm(site, platform.patch.unwrap_or(LATEST)),
+        Some((5, 1)) => prepare_grctl(site),
+        Some((5, 17)) => prepare_helm(site, platform.patch.unwrap_or(LATEST_PATCH)),
         _ => Err(Note::new("handover-rainbond-version")),
     }
 }
 
 /// The NFS server that somebody else keeps. The one that comes with the platform runs on one host (R517-6).
-fn storage(site: Site<'_>) -> Result<Export, Note> {
+fn external_export(site: Site<'_>) -> Result<Export, Note> {
     let Some(Storage::External { address, .. }) = &site.cluster.storage else {
         return Err(Note::new("handover-needs-storage"));
     };
@@ -42,19 +42,19 @@ fn storage(site: Site<'_>) -> Result<Export, Note> {
 }
 
 /// Whether the export's path in the steps is the file's, or the guide's.
-fn path(site: Site<'_>) -> &'static str {
+fn export_path_origin(site: Site<'_>) -> &'static str {
     let external = matches!(site.cluster.storage, Some(Storage::External { .. }));
     if external && nfs::of(site.cluster).is_none() { "guessed" } else { "known" }
 }
 
 /// What the platform mounts it with.
-fn options(export: &Export) -> String {
+fn mount_options(export: &Export) -> String {
     nfs::options(export).join(",")
 }
 
 /// The line that grctl adds to /etc/fstab before it runs `mount -a`. Where Quorate has mounted its directory, that must do
 /// nothing; without a line grctl would make an NFS server on one host.
-fn fstab(site: Site<'_>) -> Result<String, Note> {
+fn fstab_line(site: Site<'_>) -> Result<String, Note> {
     let mounts = |host: &&Host| site.cluster.storage.as_ref().and_then(|s| s.mount_on(&host.name)) == Some(GRDATA);
     let users =
         site.cluster.hosts.iter().filter(|h| [Role::Control, Role::Compute].iter().any(|r| h.roles.contains(r)));
@@ -66,8 +66,8 @@ fn fstab(site: Site<'_>) -> Result<String, Note> {
         let hosts: Vec<_> = lacking.iter().map(|host| host.name.as_str()).collect();
         return Err(Note::new("handover-grctl-mounts").with("hosts", hosts.join(", ")));
     }
-    let export = nfs::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
-    Ok(format!("{} {GRDATA} nfs {} 0 0", export.source(), options(&export)))
+    let export = nfs::for_containers(site.cluster).map_or_else(|| external_export(site), Ok)?;
+    Ok(format!("{} {GRDATA} nfs {} 0 0", export.source(), mount_options(&export)))
 }
 
 /// The words of an installer for the roles that a host has.
@@ -87,7 +87,7 @@ pub(super) fn overwrites_etcd(cluster: &Cluster) -> Option<Note> {
     (!shared.is_empty()).then(|| Note::new("handover-rainbond-etcd").with("hosts", shared.join(", ")))
 }
 
-fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
+fn prepare_grctl(site: Site<'_>) -> Result<Handover, Note> {
     let cluster = site.cluster;
     if !matches!(cluster.database.as_ref().map(|d| &d.mode), Some(DatabaseMode::External { .. })) {
         return Err(Note::new("handover-rainbond-mysql"));
@@ -99,7 +99,7 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     {
         return Err(Note::new("handover-grctl-login").with("host", &host.name));
     }
-    let (first, database, fstab) = (first(cluster)?, site.login("")?, fstab(site)?);
+    let (first, database, fstab) = (installer_host(cluster)?, site.login("")?, fstab_line(site)?);
     let gateway = site.address(site.endpoint(model::PLATFORM)?);
     let roles = |host: &Host| {
         roles(host, &[(&[Role::Control], "manage"), (&[Role::Gateway], "gateway"), (&[Role::Compute], "compute")])
@@ -124,8 +124,9 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     let mut others: Vec<_> =
         cluster.hosts.iter().filter(|host| host.name != first.name && !roles(host).is_empty()).collect();
     others.sort_by_key(|host| !host.roles.contains(&Role::Control));
-    let add =
-        |host: &&Host| format!("./grctl node add --iip {} --key {KEY} --role {} --install", host.address, roles(host));
+    let add = |host: &&Host| {
+        format!("./grctl node add --iip {} --key {SSH_KEY} --role {} --install", host.address, roles(host))
+    };
     let adds: Vec<_> = others.iter().map(add).chain(["./grctl cluster".to_owned()]).collect();
     let members = cluster.with_role(Role::Control).into_iter();
     let members: Vec<_> =
@@ -133,33 +134,33 @@ fn by_grctl(site: Site<'_>) -> Result<Handover, Note> {
     let steps = [
         Note::new("handover-grctl")
             .with("host", &first.name)
-            .with("path", path(site))
+            .with("path", export_path_origin(site))
             .with("lines", init.join(" \\\n")),
         Note::new("handover-grctl-add").with("lines", adds.join("\n")),
         Note::new("handover-grctl-region").with("lines", "quorate handover --update-region"),
         Note::new("handover-grctl-etcd").with("lines", members.join(",")),
         Note::new("handover-grctl-console"),
     ];
-    let steps = unquoted(&database).into_iter().chain(steps).collect();
+    let steps = quoting_warning(&database).into_iter().chain(steps).collect();
     Ok(Handover { files: vec![(PASSWORD, database.password.clone())], steps })
 }
 
 /// The step that makes a storage class over an NFS export.
-pub(super) fn provisioner(site: Site<'_>) -> Result<Note, Note> {
-    let storage = nfs::for_containers(site.cluster).map_or_else(|| storage(site), Ok)?;
+pub(super) fn provisioner_step(site: Site<'_>) -> Result<Note, Note> {
+    let storage = nfs::for_containers(site.cluster).map_or_else(|| external_export(site), Ok)?;
     let lines = format!(
         "helm repo add {PROVISIONER} https://kubernetes-sigs.github.io/{PROVISIONER}\n\
          helm install nfs {PROVISIONER}/{PROVISIONER} -n kube-system \\\n  --set-literal {} --set-literal {} --set {}",
         shell::quote(&format!("nfs.server={}", storage.server)),
         shell::quote(&format!("nfs.path={}", storage.path)),
-        shell::quote(&format!("nfs.mountOptions={{{}}}", options(&storage))),
+        shell::quote(&format!("nfs.mountOptions={{{}}}", mount_options(&storage))),
     );
-    Ok(Note::new("handover-rainbond-storage").with("path", path(site)).with("lines", lines))
+    Ok(Note::new("handover-rainbond-storage").with("path", export_path_origin(site)).with("lines", lines))
 }
 
 /// The user and password of the external registry.
 fn registry_account(site: Site<'_>) -> Option<(&str, &str)> {
-    let (service, _) = super::registry::of(site.cluster)?;
+    let (service, _) = super::registry::registry_service(site.cluster)?;
     let password = site.passwords.get(&service.secret(model::ACCOUNT_SECRET))?;
     Some((&service.account.as_ref()?.user, password.expose()))
 }
@@ -169,7 +170,7 @@ pub(super) fn storage_class(cluster: &Cluster) -> Option<&str> {
 }
 
 pub(super) fn has_built_in_registry(cluster: &Cluster) -> bool {
-    super::registry::of(cluster).is_none()
+    super::registry::registry_service(cluster).is_none()
 }
 
 /// The highly available address of the built-in registry. The operator maps the registry's name to the first gateway's
@@ -192,21 +193,21 @@ pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
             (&[Role::Gateway, Role::Compute, Role::Build], "worker"),
         ];
         context! {
-            name => text(&host.name), address => text(host.address), outside => text(host.ssh_address()),
-            user => text(&host.ssh.user), port => text(host.ssh.port), roles => roles(host, &words).join(", "),
+            name => yaml_string(&host.name), address => yaml_string(host.address), outside => yaml_string(host.ssh_address()),
+            user => yaml_string(&host.ssh.user), port => yaml_string(host.ssh.port), roles => roles(host, &words).join(", "),
         }
     };
     let nodes = |hosts: Vec<&Host>| hosts.into_iter().map(node).collect::<Vec<_>>();
     let login = |login: &Login<'_>| {
-        context! { host => text(&login.host), port => login.port, user => text(login.user), password => text(login.password.expose()) }
+        context! { host => yaml_string(&login.host), port => login.port, user => yaml_string(login.user), password => yaml_string(login.password.expose()) }
     };
-    let registry = super::registry::of(cluster).map(|(_, address)| address);
+    let registry = super::registry::registry_service(cluster).map(|(_, address)| address);
     let (user, password) = registry_account(site).unwrap_or_default();
     let builders = [Role::Build, Role::Compute, Role::Gateway].map(|role| cluster.with_role(role));
     Ok(context! {
-        cluster => cluster.name.as_str(), endpoint => text(site.address(endpoint)),
-        registry_address => registry_address(cluster).map(text),
-        registry => registry.map(text), user => text(user), password => text(password),
+        cluster => cluster.name.as_str(), endpoint => yaml_string(site.address(endpoint)),
+        registry_address => registry_address(cluster).map(yaml_string),
+        registry => registry.map(yaml_string), user => yaml_string(user), password => yaml_string(password),
         nodes => nodes(cluster.hosts.iter().filter(|host| is_node(cluster, host)).collect()), gateways => nodes(cluster.gateways()),
         builders => nodes(builders.into_iter().find(|hosts| !hosts.is_empty()).unwrap_or_default()),
         region => login(&region), console => login(&console),
@@ -214,8 +215,8 @@ pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
 }
 
 /// What the operator must know about the registry and the database before installing either chart.
-pub(super) fn cautions(site: Site<'_>) -> impl Iterator<Item = Note> + use<> {
-    let anonymous = super::registry::of(site.cluster).filter(|_| registry_account(site).is_none());
+pub(super) fn install_warnings(site: Site<'_>) -> impl Iterator<Item = Note> + use<> {
+    let anonymous = super::registry::registry_service(site.cluster).filter(|_| registry_account(site).is_none());
     let registry = anonymous.map(|(_, address)| Note::new("handover-rainbond-registry").with("registry", address));
     // Version 6 has been run on MariaDB.
     let is_untested = !site.cluster.platform.is_some_and(model::Platform::is_rainbond_6);
@@ -232,8 +233,8 @@ fn context_5(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<Value, N
     let members = cluster.with_role(Role::Control).into_iter().map(|host| SocketAddr::new(host.address, port));
     Ok(context! {
         six => false, containerd => ours, secret => wire::kubernetes::ETCD_SECRET[1],
-        class => class.map_or_else(|| NFS_CLASS.to_owned(), text), version => text(format!("v5.17.{patch}-release")),
-        ranges => ranges::instead_of(ranges::RKE, cluster), members => members.map(text).collect::<Vec<_>>(), ..common
+        class => class.map_or_else(|| NFS_CLASS.to_owned(), yaml_string), version => yaml_string(format!("v5.17.{patch}-release")),
+        ranges => ranges::alternative_to(ranges::RKE, cluster), members => members.map(yaml_string).collect::<Vec<_>>(), ..common
     })
 }
 
@@ -242,10 +243,10 @@ pub(super) fn values(site: Site<'_>, patch: u32, class: Option<&str>) -> Result<
     Ok(render(VALUES_TEMPLATE, context_5(site, patch, class)?))
 }
 
-fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
+fn prepare_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
     let (cluster, class) = (site.cluster, storage_class(site.cluster));
-    let (first, context) = (first(cluster)?, context_5(site, patch, class)?);
-    let provisioner = class.is_none().then(|| provisioner(site)).transpose()?;
+    let (first, context) = (installer_host(cluster)?, context_5(site, patch, class)?);
+    let provisioner = class.is_none().then(|| provisioner_step(site)).transpose()?;
     let ours = cluster.kubernetes.is_some();
     let file = |template| Secret::new(render(template, context.clone()));
     let rke = (!ours).then(|| ("cluster.yml", file(include_str!("rke.yml.j2"))));
@@ -259,7 +260,7 @@ fn by_helm(site: Site<'_>, patch: u32) -> Result<Handover, Note> {
             .with("host", &first.name),
     ];
     steps.extend(provisioner);
-    steps.extend(cautions(site));
+    steps.extend(install_warnings(site));
     // The charts of version 6 do not read these values.
     let install = format!(
         "helm repo add rainbond {CHARTS}\nhelm install rainbond rainbond/rainbond-cluster --version '<6' -n rbd-system -f values.yaml"

@@ -6,10 +6,10 @@ use secret::Secret;
 use serde_json::{Value, json};
 use wire::{Note, shell};
 
-use super::installer::{chart_version, first};
+use super::installer::{chart_version, installer_host};
 use super::rainbond::{self, NAMESPACE, has_built_in_registry};
 use super::replicas;
-use super::site::{Handover, Site, text};
+use super::site::{Handover, Site, yaml_string};
 use crate::shared::render;
 
 const VALUES: &str = "rainbond-values.yaml";
@@ -24,26 +24,29 @@ pub(super) const REGISTRY: &str = "rbd-hub";
 /// The name and size in GiB of its claim. The operator creates a ReadWriteOnce claim unless this one exists.
 pub(super) const REGISTRY_CLAIM: (&str, u32) = (REGISTRY, 200);
 /// The first operator that reads `STORAGE_CLASS_NAME`.
-const CHOOSES_CLASS: (u32, u32) = (6, 4);
+const STORAGE_CLASS_SINCE: (u32, u32) = (6, 4);
 /// The first operator that gives all console pods one key for login tokens. Earlier pods derive it from their address.
-pub(super) const SHARES_TOKEN_KEY: (u32, u32) = (6, 9);
+pub(super) const SHARED_TOKEN_KEY_SINCE: (u32, u32) = (6, 9);
 
 /// The values for the chart, as YAML.
 pub(super) fn values(site: Site<'_>, class: Option<&str>) -> Result<String, Note> {
     let (replicas, common) = (site.cluster.workers().len().min(2), rainbond::chart_context(site)?);
-    Ok(render(rainbond::VALUES_TEMPLATE, context! { six => true, class => class.map(text), replicas, ..common }))
+    Ok(render(rainbond::VALUES_TEMPLATE, context! { six => true, class => class.map(yaml_string), replicas, ..common }))
 }
 
 /// A ReadWriteMany claim with this name and size in GiB, as YAML.
 pub(super) fn shared_claim(cluster: &Cluster, (claim, gib): (&str, u32), class: &str) -> String {
-    let context = context! { cluster => cluster.name.as_str(), claim, gib, class => text(class) };
+    let context = context! { cluster => cluster.name.as_str(), claim, gib, class => yaml_string(class) };
     render(include_str!("rainbond-volume.yaml.j2"), context)
 }
 
 /// Separates the registry's replicas. The pods of the Job that edits /etc/hosts have its labels too, and need every node.
 pub(super) fn registry_affinity(nodes: usize) -> Value {
     let not_the_job = json!({ "key": "rainbond.io/hosts-job", "operator": "DoesNotExist" });
-    replicas::apart(&json!({ "matchLabels": { "name": REGISTRY }, "matchExpressions": [not_the_job] }), nodes)
+    replicas::anti_affinity_for_selector(
+        &json!({ "matchLabels": { "name": REGISTRY }, "matchExpressions": [not_the_job] }),
+        nodes,
+    )
 }
 
 /// No value or patch closes the gateway's admin ports: the operator fixes the command that opens the second one.
@@ -55,9 +58,10 @@ pub(super) fn exposed_ports(cluster: &Cluster) -> Option<Note> {
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
     let cluster = site.cluster;
     let kubernetes = cluster.kubernetes.as_ref().ok_or_else(|| Note::new("handover-needs-kubernetes"))?;
-    let chooses_class = platform.version >= Some(CHOOSES_CLASS);
+    let chooses_class = platform.version >= Some(STORAGE_CLASS_SINCE);
     // Shared storage is optional: the operator falls back to local volumes.
-    let provisioner = rainbond::provisioner(site).ok().filter(|_| chooses_class && kubernetes.storage_class.is_none());
+    let provisioner =
+        rainbond::provisioner_step(site).ok().filter(|_| chooses_class && kubernetes.storage_class.is_none());
     let class = kubernetes.storage_class.as_deref().or(provisioner.as_ref().map(|_| rainbond::NFS_CLASS));
     let class = class.filter(|_| chooses_class);
     let nodes = cluster.workers().len();
@@ -73,7 +77,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
 
     let console = if nodes < 2 {
         Note::new("handover-console-one-node")
-    } else if platform.version < Some(SHARES_TOKEN_KEY) {
+    } else if platform.version < Some(SHARED_TOKEN_KEY_SINCE) {
         Note::new("handover-rainbond-one-console")
     } else if class.is_none() {
         Note::new("handover-rainbond6-console-storage")
@@ -86,11 +90,11 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
          helm install rainbond rainbond/rainbond --version {} -n {NAMESPACE} --create-namespace -f {VALUES}",
         chart_version(platform)
     );
-    let mut steps = vec![Note::new("handover-rainbond6-ready").with("host", &first(cluster)?.name)];
+    let mut steps = vec![Note::new("handover-rainbond6-ready").with("host", &installer_host(cluster)?.name)];
     steps.extend(provisioner);
     steps.extend(class.is_none().then(|| Note::new("handover-rainbond6-local")));
     steps.extend(lacks_mirror(cluster).then(|| Note::new("handover-rainbond6-mirror")));
-    steps.extend(rainbond::cautions(site));
+    steps.extend(rainbond::install_warnings(site));
     steps.extend(registry);
     steps.extend([
         Note::new("handover-rainbond6-admin-ports"),

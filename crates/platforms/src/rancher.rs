@@ -6,18 +6,18 @@ use model::{Cluster, Platform, PlatformKind, Program, Role, Service};
 use secret::Secret;
 use wire::{Note, shell};
 
-use super::installer::RANCHER;
-use super::site::{Handover, Site, unquoted};
+use super::installer::RANCHER_PORTS;
+use super::site::{Handover, Site, quoting_warning};
 
 const IMAGE: &str = "rancher/server";
 const FILE: &str = "rancher.env";
 const SCHEMA: &str = "cattle";
 /// The last release of 1.6.
-const LATEST: u32 = 30;
+const LATEST_PATCH: u32 = 30;
 /// The first release with `--db-strict-enforcing`, which Galera needs.
-const STRICT: u32 = 11;
+const STRICT_ENFORCING_SINCE: u32 = 11;
 /// The database's host name in the containers. Rancher's guide requires a name (RA16-13).
-const NAME: &str = "cattledb";
+const DATABASE_HOST: &str = "cattledb";
 
 fn has_galera(cluster: &Cluster) -> bool {
     cluster.database.as_ref().is_some_and(|database| database.mode.is_multi_primary())
@@ -37,9 +37,11 @@ pub fn too_old(cluster: &Cluster, service: &Service) -> Option<Note> {
         None if tag.is_empty() => vec![1, 6, cluster.platform.filter(|it| it.kind == PlatformKind::Rancher)?.patch?],
         None => return None,
     };
-    let old = has_galera(cluster) && version.len() == 3 && version < vec![1, 6, STRICT];
+    let old = has_galera(cluster) && version.len() == 3 && version < vec![1, 6, STRICT_ENFORCING_SINCE];
     old.then(|| {
-        Note::new("platform-rancher-image").with("service", &service.name).with("oldest", format!("1.6.{STRICT}"))
+        Note::new("platform-rancher-image")
+            .with("service", &service.name)
+            .with("oldest", format!("1.6.{STRICT_ENFORCING_SINCE}"))
     })
 }
 
@@ -62,18 +64,18 @@ fn migration() -> Note {
 
 pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, Note> {
     let cluster = site.cluster;
-    let patch = platform.patch.unwrap_or(LATEST);
+    let patch = platform.patch.unwrap_or(LATEST_PATCH);
     let galera = has_galera(cluster);
-    if galera && patch < STRICT {
-        return Err(Note::new("handover-rancher-version").with("oldest", format!("1.6.{STRICT}")));
+    if galera && patch < STRICT_ENFORCING_SINCE {
+        return Err(Note::new("handover-rancher-version").with("oldest", format!("1.6.{STRICT_ENFORCING_SINCE}")));
     }
     let database = site.login_to(SCHEMA)?;
     // A container does not read its host's /etc/hosts.
     let (name, known) = match database.host.parse::<IpAddr>() {
-        Ok(address) => (NAME.to_owned(), format!(" --add-host {NAME}:{address}")),
+        Ok(address) => (DATABASE_HOST.to_owned(), format!(" --add-host {DATABASE_HOST}:{address}")),
         Err(_) => (shell::quote(&database.host), String::new()),
     };
-    let [web, peers, metrics] = RANCHER;
+    let [web, peers, metrics] = RANCHER_PORTS;
     let step = |(place, host): (usize, &model::Host)| {
         let exporter = if place == 0 {
             format!(" -p {metrics}:{metrics} -e CATTLE_PROMETHEUS_EXPORTER=true")
@@ -102,7 +104,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     );
     let mut steps = cluster.with_role(Role::Control).into_iter().enumerate().map(step);
     let first = steps.next().into_iter().chain((!cluster.database_members().is_empty()).then(migration));
-    let steps = unquoted(&database)
+    let steps = quoting_warning(&database)
         .into_iter()
         .chain(first)
         .chain(steps)

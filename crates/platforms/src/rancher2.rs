@@ -10,9 +10,9 @@ use model::{Cluster, EndpointKind, Kubernetes, Platform};
 use secret::Secret;
 use wire::Note;
 
-use super::installer::{chart_version, first};
+use super::installer::{chart_version, installer_host};
 use super::registry;
-use super::site::{Handover, Site, text};
+use super::site::{Handover, Site, yaml_string};
 use crate::shared::{addresses, render};
 
 pub(super) const NAMESPACE: &str = "cattle-system";
@@ -25,7 +25,7 @@ pub(super) const CHARTS: &str = "https://releases.rancher.com/server-charts/late
 pub(super) const PASSWORD: &str = "rancher/bootstrap-password";
 const MAX_REPLICAS: usize = 3;
 /// The first version whose webhook chart has a number of replicas.
-pub(super) const REPLICATED_WEBHOOK: (u32, u32) = (2, 15);
+pub(super) const REPLICATED_WEBHOOK_SINCE: (u32, u32) = (2, 15);
 /// The first minor version of Kubernetes that enables `matchLabelKeys` in pod affinity by default.
 const AFFINITY_PER_REVISION: u32 = 31;
 
@@ -48,7 +48,7 @@ pub(super) fn hostname(cluster: &Cluster) -> Result<String, Note> {
 }
 
 fn is_air_gapped(cluster: &Cluster) -> bool {
-    registry::of(cluster).is_some() || cluster.bootstrap.is_some()
+    registry::registry_service(cluster).is_some() || cluster.bootstrap.is_some()
 }
 
 fn no_proxy(cluster: &Cluster, kubernetes: &Kubernetes, hostname: &str) -> String {
@@ -68,21 +68,21 @@ pub(super) fn files(site: Site<'_>) -> Result<[Secret; 2], Note> {
     let password =
         site.passwords.get(PASSWORD).ok_or_else(|| Note::new("handover-no-password").with("user", "admin"))?;
     let (hostname, replicas) = (hostname(cluster)?, cluster.workers().len().min(MAX_REPLICAS));
-    let registry = registry::of(cluster).map(|(_, address)| address);
+    let registry = registry::registry_service(cluster).map(|(_, address)| address);
     // Before 2.12.3, the chart does not apply `systemDefaultRegistry` to Rancher's own image.
     let needs_image = (platform.version, platform.patch.unwrap_or(u32::MAX)) < (Some((2, 12)), 3);
     let addresses: Vec<_> = if uses_host_addresses(cluster) {
-        cluster.masters().iter().map(|host| text(host.address)).collect()
+        cluster.masters().iter().map(|host| yaml_string(host.address)).collect()
     } else {
-        vec![text(site.address(endpoint))]
+        vec![yaml_string(site.address(endpoint))]
     };
     let values = context! {
-        cluster => cluster.name.as_str(), hostname => text(&hostname), password => text(password.expose()),
-        replicas, air_gapped => is_air_gapped(cluster), registry => registry.map(text),
-        webhook => platform.version >= Some(REPLICATED_WEBHOOK), fleet => platform.version >= Some((2, 13)),
+        cluster => cluster.name.as_str(), hostname => yaml_string(&hostname), password => yaml_string(password.expose()),
+        replicas, air_gapped => is_air_gapped(cluster), registry => registry.map(yaml_string),
+        webhook => platform.version >= Some(REPLICATED_WEBHOOK_SINCE), fleet => platform.version >= Some((2, 13)),
         per_revision => kubernetes.minor >= AFFINITY_PER_REVISION,
-        image => registry.filter(|_| needs_image).map(|address| text(format!("{address}/rancher/rancher"))),
-        proxy => kubernetes.proxy.as_ref().map(text), no_proxy => text(no_proxy(cluster, kubernetes, &hostname)),
+        image => registry.filter(|_| needs_image).map(|address| yaml_string(format!("{address}/rancher/rancher"))),
+        proxy => kubernetes.proxy.as_ref().map(yaml_string), no_proxy => yaml_string(no_proxy(cluster, kubernetes, &hostname)),
         namespace => NAMESPACE, release => RELEASE, addresses => addresses.join(", "),
     };
     let templates = [include_str!("rancher-values.yaml.j2"), include_str!("rancher-service.yaml.j2")];
@@ -100,7 +100,8 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     );
     let forward = matches!(endpoint.kind, EndpointKind::External { .. })
         .then(|| Note::new("handover-rancher2-forward").with("address", site.address(endpoint)));
-    let mut steps = vec![Note::new("handover-rancher2-ca").with("host", &first(cluster)?.name).with("lines", ca())];
+    let mut steps =
+        vec![Note::new("handover-rancher2-ca").with("host", &installer_host(cluster)?.name).with("lines", ca())];
     steps.extend(is_air_gapped(cluster).then(|| Note::new("handover-rancher2-air-gapped")));
     steps.push(Note::new("handover-rancher2-install").with("lines", install));
     steps.extend((cluster.workers().len() < 2).then(|| Note::new("handover-console-one-node")));

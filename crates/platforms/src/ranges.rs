@@ -19,7 +19,7 @@ const fn range(first: u8, second: u8, bits: u8) -> Ipv4Net {
 }
 
 /// If a default overlaps a network of the cluster file, returns two free ranges and the cluster DNS address.
-pub(super) fn instead_of(usual: DefaultRanges, cluster: &Cluster) -> Option<Value> {
+pub(super) fn alternative_to(usual: DefaultRanges, cluster: &Cluster) -> Option<Value> {
     let networks: Vec<_> = cluster.networks.iter().map(|network| network.cidr).collect();
     let free = |range: &Ipv4Net| {
         let range = IpNet::V4(*range);

@@ -7,7 +7,7 @@ use wire::{FactQuery, Note};
 use crate::component::At;
 
 /// The service that represents the registry, and its address.
-pub(super) fn of(cluster: &Cluster) -> Option<(&Service, &String)> {
+pub(super) fn registry_service(cluster: &Cluster) -> Option<(&Service, &String)> {
     cluster.services.iter().find_map(|service| match &service.place {
         ServicePlace::External { address } if service.capability == Capability::Artifacts => Some((service, address)),
         _ => None,
@@ -17,7 +17,8 @@ pub(super) fn of(cluster: &Cluster) -> Option<(&Service, &String)> {
 /// The registry's `/v2/` URL and its query. `None` with an image proxy, because the host may have no direct route.
 fn page(cluster: &Cluster) -> Option<(String, Query<Page>)> {
     cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && !platform.by_grctl())?;
-    let (_, address) = of(cluster).filter(|_| cluster.kubernetes.as_ref().is_none_or(|it| it.proxy.is_none()))?;
+    let (_, address) =
+        registry_service(cluster).filter(|_| cluster.kubernetes.as_ref().is_none_or(|it| it.proxy.is_none()))?;
     // containerd is configured for it, so the host's CAs do not matter.
     if let Some(registry) = cluster.image_registry(address).filter(|registry| registry.has_own_transport()) {
         let url = format!("{}/v2/", registry.url());

@@ -4,11 +4,11 @@ use serde_json::{Value, json};
 
 /// Keeps two pods with this label apart, on a cluster with this many schedulable nodes.
 pub(super) fn anti_affinity(label: &str, value: &str, nodes: usize) -> Value {
-    apart(&json!({ "matchLabels": { label: value } }), nodes)
+    anti_affinity_for_selector(&json!({ "matchLabels": { label: value } }), nodes)
 }
 
 /// [`anti_affinity`] for any label selector.
-pub(super) fn apart(selector: &Value, nodes: usize) -> Value {
+pub(super) fn anti_affinity_for_selector(selector: &Value, nodes: usize) -> Value {
     let term = json!({ "labelSelector": selector, "topologyKey": "kubernetes.io/hostname" });
     // A rolling update starts a third pod before it stops one. On two nodes, a hard rule would block it forever.
     let rule = if nodes > 2 {

@@ -10,7 +10,7 @@ use crate::component::At;
 use crate::shared::addresses;
 
 /// The SSH key with which installers log in to the other hosts.
-pub(super) const KEY: &str = "/root/.ssh/id_rsa";
+pub(super) const SSH_KEY: &str = "/root/.ssh/id_rsa";
 
 /// The files and steps for a platform's installer.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,7 +76,7 @@ impl<'a> Site<'a> {
 
 /// Warns about a password that needs quoting. ocboot, its chart, grctl and Rancher's image insert it unquoted into
 /// scripts and YAML.
-pub(super) fn unquoted(login: &Login<'_>) -> Option<Note> {
+pub(super) fn quoting_warning(login: &Login<'_>) -> Option<Note> {
     let password = login.password.expose();
     let is_text = !password.starts_with(['@', '%', ',']) && password.parse::<f64>().is_err();
     let harmless = is_text && password.chars().all(|c| c.is_ascii_alphanumeric() || "._-+=@%,".contains(c));
@@ -84,6 +84,6 @@ pub(super) fn unquoted(login: &Login<'_>) -> Option<Note> {
 }
 
 /// Quotes any text as a YAML string.
-pub(super) fn text(value: impl ToString) -> String {
+pub(super) fn yaml_string(value: impl ToString) -> String {
     serde_json::Value::String(value.to_string()).to_string()
 }

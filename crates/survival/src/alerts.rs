@@ -214,7 +214,7 @@ pub fn of_cluster(expression: &str, cluster: &str) -> String {
 pub fn alerts(cluster: &Cluster) -> Vec<Alert> {
     let mut alerts: Vec<Alert> = components::all()
         .iter()
-        .flat_map(|c| c.parts(cluster).into_iter().flat_map(|part| of_part(cluster, *c, part)))
+        .flat_map(|c| c.parts(cluster).into_iter().flat_map(|part| part_alerts(cluster, *c, part)))
         .collect();
     for scope in components::scopes(cluster).iter().filter(|scope| scope.subject.service.is_some()) {
         add_dependencies(&mut alerts, scope);
@@ -226,7 +226,7 @@ pub fn alerts(cluster: &Cluster) -> Vec<Alert> {
 fn add_dependencies(alerts: &mut [Alert], scope: &Scope) {
     let service = scope.subject.id();
     let without_margin = |alert: &Alert| {
-        let needed = needed([&scope.rule], &alert.component, &alert.hosts)?;
+        let needed = required_members([&scope.rule], &alert.component, &alert.hosts)?;
         Some(fewer_than(&alert.component, needed + 1))
     };
     let others = alerts.iter().filter(|alert| alert.level == Level::NoMargin && alert.component != service);
@@ -237,7 +237,7 @@ fn add_dependencies(alerts: &mut [Alert], scope: &Scope) {
     }
 }
 
-fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String, Vec<&model::Host>)) -> Vec<Alert> {
+fn part_alerts(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String, Vec<&model::Host>)) -> Vec<Alert> {
     let monitoring = component.monitoring();
     let hosts: Vec<HostName> = hosts
         .into_iter()
@@ -249,11 +249,11 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
     if total == 0 {
         return vec![];
     }
-    let for_clients = needed(components::capabilities(cluster).iter().map(|(_, rule)| rule), &leaf, &hosts);
+    let for_clients = required_members(components::capabilities(cluster).iter().map(|(_, rule)| rule), &leaf, &hosts);
     let needed = for_clients.unwrap_or(1);
     let alert = |level, below: usize, hold_s| {
         let outage = level == Level::Lost && for_clients.is_some();
-        let serving = (outage && below > 1).then(|| serving(cluster, component)).flatten();
+        let serving = (outage && below > 1).then(|| serving_condition(cluster, component)).flatten();
         Alert {
             component: leaf.clone(),
             level,
@@ -284,7 +284,7 @@ fn of_part(cluster: &Cluster, component: &dyn Component, (leaf, hosts): (String,
 
 /// The engine's own proof of a quorum. Thresholds assume the membership of the cluster file, and the actual group may be
 /// smaller.
-fn serving(cluster: &Cluster, component: &dyn Component) -> Option<String> {
+fn serving_condition(cluster: &Cluster, component: &dyn Component) -> Option<String> {
     let probes = component.monitoring().probes(cluster, component.hosts(cluster).first()?);
     if let Some(probe) = probes.iter().find(|probe| matches!(probe.kind, ProbeKind::Etcd { .. })) {
         return Some(format!("quorate_probe_ok{{component=\"{}\",name=\"{}\"}} == 1", probe.component, probe.name));
@@ -301,7 +301,7 @@ fn serving(cluster: &Cluster, component: &dyn Component) -> Option<String> {
 }
 
 /// How many members of a component must work in the worst case to satisfy all rules. `None` if no rule depends on it.
-fn needed<'r>(rules: impl IntoIterator<Item = &'r Rule>, id: &str, hosts: &[HostName]) -> Option<usize> {
+fn required_members<'r>(rules: impl IntoIterator<Item = &'r Rule>, id: &str, hosts: &[HostName]) -> Option<usize> {
     rules
         .into_iter()
         .filter(|rule| rule.leaves().iter().any(|(c, _)| *c == id))
@@ -399,7 +399,7 @@ mod tests {
         assert_eq!(["QuorateBackupLost", "QuorateMariadbLost"].map(rule), [(60, true), (5, false)]);
     }
 
-    fn of(preset: model::Preset, component: &str) -> Vec<Alert> {
+    fn component_alerts(preset: model::Preset, component: &str) -> Vec<Alert> {
         let cluster = model::parse(model::preset(preset)).unwrap();
         alerts(&cluster).into_iter().filter(|a| a.component == component).collect()
     }
@@ -413,7 +413,7 @@ mod tests {
     fn a_quorum_of_three_is_lost_with_one_and_without_margin_with_two() {
         use Level::{Lost, NoMargin};
         for component in ["etcd", "galera"] {
-            let levels = levels(&of(model::Preset::ThreeNode, component));
+            let levels = levels(&component_alerts(model::Preset::ThreeNode, component));
             assert_eq!(levels, [Some(Lost), Some(Lost), Some(NoMargin), None], "{component}");
         }
     }
@@ -422,14 +422,14 @@ mod tests {
     fn one_of_three_gateways_is_enough() {
         use Level::{Lost, NoMargin, Reduced};
         for component in ["gateway", "vip", "balancer"] {
-            let levels = levels(&of(model::Preset::ThreeNode, component));
+            let levels = levels(&component_alerts(model::Preset::ThreeNode, component));
             assert_eq!(levels, [Some(Lost), Some(NoMargin), Some(Reduced), None], "{component}");
         }
     }
 
     #[test]
     fn a_single_database_has_only_the_lost_level() {
-        assert_eq!(levels(&of(model::Preset::Single, "mariadb")), [Some(Level::Lost), None]);
+        assert_eq!(levels(&component_alerts(model::Preset::Single, "mariadb")), [Some(Level::Lost), None]);
     }
 
     #[test]
@@ -445,8 +445,8 @@ mod tests {
     fn only_components_that_clients_need_report_an_outage() {
         let file = format!("{}  time: {{}}\n", model::preset(model::Preset::ThreeNode));
         let all = alerts(&model::parse(&file).unwrap());
-        let said = |name: &str| all.iter().find(|alert| alert.name() == name).unwrap().note().code;
-        assert_eq!(["QuorateEtcdLost", "QuorateTimeLost"].map(said), ["alert-lost", "alert-stopped"]);
+        let code = |name: &str| all.iter().find(|alert| alert.name() == name).unwrap().note().code;
+        assert_eq!(["QuorateEtcdLost", "QuorateTimeLost"].map(code), ["alert-lost", "alert-stopped"]);
     }
 
     #[test]
@@ -464,7 +464,7 @@ mod tests {
 
     #[test]
     fn vanished_exporters_count_as_lost_members() {
-        let alert = of(model::Preset::ThreeNode, "etcd").pop().unwrap();
+        let alert = component_alerts(model::Preset::ThreeNode, "etcd").pop().unwrap();
         assert_eq!(alert.name(), "QuorateEtcdLost");
         assert_eq!(
             alert.expression(),

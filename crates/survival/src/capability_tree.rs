@@ -42,13 +42,13 @@ pub fn capability_tree(
     rule: &Rule,
     without: &[HostName],
     losses: Losses,
-    grain: Granularity,
+    granularity: Granularity,
 ) -> Result<CapabilityTree, TreeError> {
     // A host that has already failed is a house event.
     let hosts = without.iter().map(|h| (h.clone(), Input::Constant(true))).collect();
     let by_name = cluster.hosts.iter().map(|h| (&h.name, h)).collect();
     let mut made =
-        TreeBuilder { cluster, by_name, losses, grain, builder: Builder::new(name), known: Vec::new(), hosts };
+        TreeBuilder { cluster, by_name, losses, granularity, builder: Builder::new(name), known: Vec::new(), hosts };
     let top = made.failure(rule);
     let tree = made.builder.finish(top)?;
     Ok(CapabilityTree { tree, losses: made.known })
@@ -58,7 +58,7 @@ struct TreeBuilder<'a> {
     cluster: &'a Cluster,
     by_name: HashMap<&'a HostName, &'a Host>,
     losses: Losses,
-    grain: Granularity,
+    granularity: Granularity,
     builder: Builder,
     known: Vec<Loss>,
     /// The input that is true when a host is down for any reason.
@@ -80,14 +80,14 @@ impl TreeBuilder<'_> {
         }
         match rule {
             Rule::Up { component, host } => self.down(component, host),
-            Rule::Outside(what) if self.grain != Granularity::Hosts => self.event(Loss::Outside(what.clone())),
+            Rule::Outside(what) if self.granularity != Granularity::Hosts => self.event(Loss::Outside(what.clone())),
             _ => Input::Constant(false),
         }
     }
 
     fn down(&mut self, component: &str, host: &HostName) -> Input {
         let lost = self.host(host);
-        if self.grain != Granularity::Everything {
+        if self.granularity != Granularity::Everything {
             return lost;
         }
         let own = self.event(Loss::Component { component: component.to_owned(), host: host.clone() });
@@ -99,7 +99,7 @@ impl TreeBuilder<'_> {
             return *known;
         }
         let mut causes = vec![self.event(Loss::Host(name.clone()))];
-        if self.grain != Granularity::Hosts
+        if self.granularity != Granularity::Hosts
             && let Some(host) = self.by_name.get(name).copied()
         {
             for (kind, name) in &host.failure_domain {
@@ -118,7 +118,7 @@ impl TreeBuilder<'_> {
             Loss::Host(name) => self.by_name.get(name).copied(),
             _ => None,
         };
-        let probability = rates::of_known(self.cluster, &loss, host).unavailability();
+        let probability = rates::with_host(self.cluster, &loss, host).unavailability();
         let input = self.builder.event(loss.to_string(), probability);
         if let Input::Event(id) = input
             && id.0 == self.known.len()

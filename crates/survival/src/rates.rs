@@ -49,11 +49,11 @@ pub fn of(cluster: &Cluster, loss: &Loss) -> Rate {
         Loss::Host(name) => cluster.host(name),
         _ => None,
     };
-    of_known(cluster, loss, host)
+    with_host(cluster, loss, host)
 }
 
 /// Like [`of`], for callers that have already looked up the host.
-pub(crate) fn of_known(cluster: &Cluster, loss: &Loss, host: Option<&Host>) -> Rate {
+pub(crate) fn with_host(cluster: &Cluster, loss: &Loss, host: Option<&Host>) -> Rate {
     let configured = &cluster.availability;
     let (own, general, default) = match loss {
         Loss::Host(_) => (host.and_then(|h| h.availability), configured.host, HOST),

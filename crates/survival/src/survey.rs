@@ -104,71 +104,82 @@ pub struct SinglePoint {
 ///
 /// # Errors
 /// If a tree exceeds the memory that `Limits` allows.
-pub fn survey(cluster: &Cluster, question: &SurveyOptions) -> Result<Survey, AnalysisError> {
-    survey_with_limits(cluster, question, Limits { nodes: MAX_NODES, ..Limits::default() })
+pub fn survey(cluster: &Cluster, options: &SurveyOptions) -> Result<Survey, AnalysisError> {
+    survey_with_limits(cluster, options, Limits { nodes: MAX_NODES, ..Limits::default() })
 }
 
-fn survey_with_limits(cluster: &Cluster, question: &SurveyOptions, limits: Limits) -> Result<Survey, AnalysisError> {
+fn survey_with_limits(cluster: &Cluster, options: &SurveyOptions, limits: Limits) -> Result<Survey, AnalysisError> {
     let rules = components::capabilities(cluster);
     let mut capabilities = Vec::new();
     let mut single_points = Vec::new();
     for (capability, rule) in &rules {
-        let (found, singles) = of_capability(cluster, *capability, rule, question, limits)?;
+        let (found, singles) = survey_capability(cluster, *capability, rule, options, limits)?;
         capabilities.push(found);
         single_points.extend(singles);
     }
     Ok(Survey {
         cluster: cluster.name.clone(),
-        without: question.without.clone(),
+        without: options.without.clone(),
         capabilities,
         single_points,
         single_parts: components::all().iter().flat_map(|c| c.failure_model().single_parts(cluster)).collect(),
-        cuts: domain_cuts_without(cluster, &question.without.iter().cloned().collect()),
+        cuts: domain_cuts_without(cluster, &options.without.iter().cloned().collect()),
         split_brains: components::all().iter().flat_map(|c| c.failure_model().split_brains(cluster)).collect(),
         data_loss_risks: components::all().iter().flat_map(|c| c.failure_model().data_loss_risks(cluster)).collect(),
     })
 }
 
 /// The margin is searched up to this many host failures, unless a higher order is requested.
-const MARGIN: usize = 4;
+const MARGIN_SEARCH_DEPTH: usize = 4;
 /// Limits a tree to about 120 MB and to seconds instead of minutes. A thousand hosts need a hundredth of it.
 pub const MAX_NODES: usize = 4_000_000;
 /// How many events the importance ranking lists.
 const MAX_RANKED_EVENTS: usize = 10;
 
-fn of_capability(
+fn survey_capability(
     cluster: &Cluster,
     capability: Capability,
     rule: &Rule,
-    question: &SurveyOptions,
+    options: &SurveyOptions,
     limits: Limits,
 ) -> Result<(CapabilitySurvey, Vec<SinglePoint>), AnalysisError> {
-    let without: BTreeSet<&HostName> = question.without.iter().collect();
+    let without: BTreeSet<&HostName> = options.without.iter().collect();
     let left = |_: &str, host: &HostName| !without.contains(host);
     let works = rule.holds(Losses::AtOnce, &left);
     // If the earlier failures would break a group when simultaneous, do not assume that they were sequential.
     let rule = &if works { rule.as_settled(&left) } else { rule.clone() };
-    let ask = |losses, grain| {
-        LossAnalysis::new(TreeRequest { cluster, capability, rule, without: &question.without, losses, grain, limits })
+    let analyze = |losses, granularity| {
+        LossAnalysis::new(TreeRequest {
+            cluster,
+            capability,
+            rule,
+            without: &options.without,
+            losses,
+            granularity,
+            limits,
+        })
     };
 
     let margin = |losses| -> Result<Option<usize>, AnalysisError> {
-        let mut hosts = ask(losses, Granularity::Hosts)?;
+        let mut hosts = analyze(losses, Granularity::Hosts)?;
         Ok(hosts
             .analysis
-            .cut_set_counts(Some(question.order.max(MARGIN)))?
+            .cut_set_counts(Some(options.order.max(MARGIN_SEARCH_DEPTH)))?
             .smallest()
             .map(|order| order.saturating_sub(1)))
     };
     let (at_once, settled) = (margin(Losses::AtOnce)?, margin(Losses::Settled)?);
-    let mut smallest =
-        ask(Losses::AtOnce, Granularity::Sites)?.sets(question.order.max(MARGIN), question.order, question.most)?;
+    let mut smallest = analyze(Losses::AtOnce, Granularity::Sites)?.sets(
+        options.order.max(MARGIN_SEARCH_DEPTH),
+        options.order,
+        options.most,
+    )?;
     // Hosts first: a set with a rack in place of one of its hosts adds no information.
     let not_hosts = |set: &[Loss]| set.iter().filter(|l| !matches!(l, Loss::Host(_))).count();
     smallest.sort_by_key(|set| (set.len(), not_hosts(set)));
 
-    let mut all = ask(Losses::AtOnce, Granularity::Everything)?;
-    let counts = all.analysis.cut_set_counts(Some(question.order))?;
+    let mut all = analyze(Losses::AtOnce, Granularity::Everything)?;
+    let counts = all.analysis.cut_set_counts(Some(options.order))?;
     let unavailability = match all.analysis.probability() {
         Err(AnalysisError::TooLarge { .. }) => None,
         other => Some(other?),
@@ -247,7 +258,7 @@ struct TreeRequest<'a> {
     rule: &'a Rule,
     without: &'a [HostName],
     losses: Losses,
-    grain: Granularity,
+    granularity: Granularity,
     limits: Limits,
 }
 
@@ -258,9 +269,10 @@ struct LossAnalysis {
 }
 
 impl LossAnalysis {
-    fn new(asking: TreeRequest<'_>) -> Result<Self, AnalysisError> {
-        let TreeRequest { cluster, capability, rule, without, losses, grain, limits } = asking;
-        let CapabilityTree { tree, losses } = capability_tree(cluster, capability.id(), rule, without, losses, grain)?;
+    fn new(request: TreeRequest<'_>) -> Result<Self, AnalysisError> {
+        let TreeRequest { cluster, capability, rule, without, losses, granularity, limits } = request;
+        let CapabilityTree { tree, losses } =
+            capability_tree(cluster, capability.id(), rule, without, losses, granularity)?;
         Ok(Self { losses, analysis: Analysis::new(&tree, limits)? })
     }
 

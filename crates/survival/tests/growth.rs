@@ -38,10 +38,10 @@ fn processor_seconds(hosts: usize) -> f64 {
 #[test]
 fn time_grows_no_faster_than_n_log_n() {
     /// More hosts fit the processor's caches less well.
-    const CACHES: f64 = 1.3;
+    const CACHE_SLOWDOWN: f64 = 1.3;
     let best = |hosts, runs| (0..runs).map(|_| processor_seconds(hosts)).fold(f64::INFINITY, f64::min);
     let n_log_n = |n: f64| n * n.ln();
     let (few, many) = (best(625, 3), best(10_000, 2));
     println!("{few:.3} s for 625 hosts, {many:.3} s for 10,000");
-    assert!(many / few < CACHES * n_log_n(10_000.0) / n_log_n(625.0));
+    assert!(many / few < CACHE_SLOWDOWN * n_log_n(10_000.0) / n_log_n(625.0));
 }

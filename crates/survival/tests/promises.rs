@@ -9,7 +9,7 @@ use survival::margin;
 use Capability::{Artifacts, Control, Coordination, Database, Ingress, Reads, Storage, Workloads};
 
 /// The number of simultaneous failures that are tried, which exceeds that of any claim.
-const MOST: usize = 3;
+const MAX_FAILURES: usize = 3;
 
 /// The cluster under test.
 struct Plan {
@@ -46,7 +46,7 @@ impl Plan {
     /// The tolerance in one line: `1: a+b a+c` is a margin of one, followed by the fatal sets.
     fn survives(&self, capability: Capability, losses: Losses) -> String {
         let hosts: Vec<HostName> = self.cluster.hosts.iter().map(|h| h.name.clone()).collect();
-        let margin = margin(&self.rule(capability), &hosts, losses, &|_, _| true, MOST);
+        let margin = margin(&self.rule(capability), &hosts, losses, &|_, _| true, MAX_FAILURES);
         assert!(margin.works, "{} works while nothing is lost", capability.id());
         let set = |s: &Vec<HostName>| s.iter().map(HostName::as_str).collect::<Vec<_>>().join("+");
         let sets: Vec<String> = margin.smallest.iter().map(set).collect();
@@ -59,14 +59,14 @@ impl Plan {
     }
 
     /// A capability's external dependencies.
-    fn outside(&self, capability: Capability) -> Vec<String> {
+    fn external_dependencies(&self, capability: Capability) -> Vec<String> {
         let mut found = Vec::new();
         collect(&self.rule(capability), &mut found);
         found
     }
 
     /// What `apply` cannot deploy yet, and where.
-    fn later(&self) -> String {
+    fn undeployable(&self) -> String {
         let of = |(c, hosts): &(&dyn components::Component, Vec<&model::Host>)| {
             format!("{} {}", c.id(), hosts.iter().map(|h| h.name.as_str()).collect::<Vec<_>>().join(","))
         };
@@ -100,7 +100,7 @@ fn claim(requirement: &str, plan: &Plan, capability: Capability, expected: &str)
 
 /// Asserts its tolerance of sequential failures.
 #[track_caller]
-fn settled(requirement: &str, plan: &Plan, capability: Capability, expected: &str) {
+fn claim_sequential(requirement: &str, plan: &Plan, capability: Capability, expected: &str) {
     assert_eq!(plan.survives(capability, Losses::Settled), expected, "{requirement}: {} settled", capability.id());
 }
 
@@ -123,10 +123,10 @@ fn cloudpods_on_three_hosts() {
     // node3 has etcd's third vote, so there are more fatal sets than the document lists.
     claim("CP-2", &plan, Control, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-2", &plan, Database, "1: node1+node2 node1+node3 node2+node3");
-    settled("CP-2", &plan, Control, "1: node1+node2 node1+node3 node2+node3");
+    claim_sequential("CP-2", &plan, Control, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-1", &plan, Artifacts, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-2", &plan, Workloads, "2: node1+node2+node3");
-    assert_eq!(plan.later(), "", "CP-2 can be deployed today");
+    assert_eq!(plan.undeployable(), "", "CP-2 can be deployed today");
 }
 
 #[test]
@@ -135,7 +135,7 @@ fn an_air_gapped_site_survives_either_bootstrap_host() {
     let plan = plan("offline");
     claim("DCE-1", &plan, Artifacts, "1: node1+node2");
     claim("DCE-2", &by_dns, Artifacts, "1: node1+node2");
-    assert_eq!(plan.later(), "", "it can be deployed today");
+    assert_eq!(plan.undeployable(), "", "it can be deployed today");
 }
 
 #[test]
@@ -143,7 +143,7 @@ fn kubernetes_survives_any_one_host() {
     let plan = plan("kubernetes");
     claim("R517-1", &plan, Control, "1: node1+node2 node1+node3 node2+node3");
     claim("RA16-10", &plan, Workloads, "1: node4+node5");
-    assert_eq!(plan.later(), "", "it can be deployed today");
+    assert_eq!(plan.undeployable(), "", "it can be deployed today");
 }
 
 #[test]
@@ -153,7 +153,7 @@ fn rainbond_on_quorates_kubernetes_survives_any_one_host() {
         claim(requirement, &plan, capability, "1: node1+node2 node1+node3 node2+node3");
     }
     claim("R517-4", &plan, Ingress, "2: node1+node2+node3");
-    assert_eq!(plan.later(), "", "it can be deployed today");
+    assert_eq!(plan.undeployable(), "", "it can be deployed today");
 }
 
 #[test]
@@ -162,7 +162,7 @@ fn cloudpods_on_quorates_kubernetes_survives_any_one_host() {
     for capability in [Control, Database] {
         claim("CP-12", &plan, capability, "1: node1+node2 node1+node3 node2+node3");
     }
-    assert_eq!(plan.later(), "", "it can be deployed today");
+    assert_eq!(plan.undeployable(), "", "it can be deployed today");
 }
 
 #[test]
@@ -172,7 +172,7 @@ fn the_infrastructure_of_rainbond_6_and_rancher_2_survives_any_one_host() {
         [("rainbond-6", &rainbond, Control), ("rainbond-6", &rainbond, Storage), ("rancher-2", &rancher, Control)]
     {
         claim(name, plan, capability, "1: node1+node2 node1+node3 node2+node3");
-        assert_eq!(plan.later(), "", "it can be deployed today");
+        assert_eq!(plan.undeployable(), "", "it can be deployed today");
     }
 }
 
@@ -181,7 +181,7 @@ fn dce_with_a_standby_for_its_bootstrap_host() {
     let plan = plan("dce-5");
     claim("DCE-1", &plan, Artifacts, "1: node4+node1");
     claim("DCE-15", &plan, Coordination, "1: node1+node2 node1+node3 node2+node3");
-    assert_eq!(plan.later(), "", "it can be deployed today");
+    assert_eq!(plan.undeployable(), "", "it can be deployed today");
 }
 
 #[test]
@@ -196,10 +196,10 @@ fn cloudpods_on_four_hosts() {
     claim("CP-4", &plan, Database, "0: node4");
     claim("CP-4", &plan, Ingress, "2: node1+node2+node3");
     claim("CP-4", &plan, Coordination, "1: node1+node2 node1+node3 node2+node3");
-    settled("CP-4", &plan, Control, "0: node4");
+    claim_sequential("CP-4", &plan, Control, "0: node4");
     claim("CP-1", &plan, Artifacts, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-4", &plan, Workloads, "2: node1+node2+node3");
-    assert_eq!(plan.later(), "", "CP-4 can be deployed today");
+    assert_eq!(plan.undeployable(), "", "CP-4 can be deployed today");
 }
 
 #[test]
@@ -215,12 +215,12 @@ fn cloudpods_on_five_hosts() {
         }
     }
     claim("CP-5", &plan, Control, "1: node1+node2 node1+node3 node2+node3 db1+db2");
-    settled("CP-5", &plan, Control, "1: node1+node2 node1+node3 node2+node3 db1+db2");
+    claim_sequential("CP-5", &plan, Control, "1: node1+node2 node1+node3 node2+node3 db1+db2");
     claim("CP-5", &plan, Database, "1: node1+node2 node1+node3 node2+node3 db1+db2");
     claim("CP-5", &plan, Ingress, "2: node1+node2+node3");
     claim("CP-1", &plan, Artifacts, "1: node1+node2 node1+node3 node2+node3");
     claim("CP-5", &plan, Workloads, "2: node1+node2+node3");
-    assert_eq!(plan.later(), "", "CP-5 can be deployed today");
+    assert_eq!(plan.undeployable(), "", "CP-5 can be deployed today");
 }
 
 #[test]
@@ -234,7 +234,7 @@ fn a_third_database_host_tolerates_no_more_simultaneous_failures() {
     // acknowledged write alone.
     claim("CP-5 with three", &plan, Database, "1: node1+node2 node1+node3 node2+node3 db1+db2 db1+db3 db2+db3");
     // With sequential failures, the third host becomes synchronous in between, and the last one continues alone.
-    settled("CP-5 with three", &plan, Database, "1: node1+node2 node1+node3 node2+node3");
+    claim_sequential("CP-5 with three", &plan, Database, "1: node1+node2 node1+node3 node2+node3");
 }
 
 #[test]
@@ -242,7 +242,7 @@ fn writes_that_wait_for_a_replica_stop_with_the_last_one() {
     let block = ("replication: {}", "replication: { onReplicaLoss: block }");
     let plan = changed("cloudpods-5", block.0, block.1);
     claim("CP-5 with block", &plan, Database, "0: db1 db2");
-    settled("CP-5 with block", &plan, Database, "0: db1 db2");
+    claim_sequential("CP-5 with block", &plan, Database, "0: db1 db2");
 }
 
 #[test]
@@ -258,10 +258,14 @@ fn rainbond_5_1_with_shared_roles() {
     claim("R51-4", &plan, Storage, "1: manage1+compute1 manage1+compute2 compute1+compute2");
     let alone = changed("rainbond-5.1-shared", "{ replicas: 2 }", "{ replicas: 2, arbiters: [] }");
     claim("R51-4 without an arbiter", &alone, Storage, "1: compute1+compute2");
-    assert_eq!(plan.outside(Control), ["database: 10.88.0.201:3306"], "R51-5: the database's HA is its keeper's");
+    assert_eq!(
+        plan.external_dependencies(Control),
+        ["database: 10.88.0.201:3306"],
+        "R51-5: the database's HA is its keeper's"
+    );
     assert_eq!(plan.cluster.vips().count(), 1, "R51-17: one VIP where managers and gateways share hosts");
     assert_eq!(plan.cluster.endpoint("platform").unwrap().names.len(), 6, "R51-19: six names on the VIP");
-    assert_eq!(plan.later(), "");
+    assert_eq!(plan.undeployable(), "");
 }
 
 #[test]
@@ -279,12 +283,12 @@ fn rainbond_5_1_with_split_roles() {
         }
     }
     assert!(plan.works_without(Control, &["gateway1", "gateway2", "gateway3"]), "R51-17: managers have their own VIP");
-    assert_eq!(plan.outside(Control), ["database: 10.88.0.201:3306"], "R51-5");
-    assert_eq!(plan.later(), "");
+    assert_eq!(plan.external_dependencies(Control), ["database: 10.88.0.201:3306"], "R51-5");
+    assert_eq!(plan.undeployable(), "");
     let unsaid = changed("rainbond-5.1-split", "      portsBy: platform\n", "");
-    assert_eq!(unsaid.later(), plan.later(), "the managers' address follows who listens");
+    assert_eq!(unsaid.undeployable(), plan.undeployable(), "the managers' address follows who listens");
     let ours = changed("rainbond-5.1-split", "      portsBy: platform\n", "      portsBy: quorate\n");
-    assert_eq!(ours.later(), "vip manage1,manage2,manage3");
+    assert_eq!(ours.undeployable(), "vip manage1,manage2,manage3");
 }
 
 #[test]
@@ -346,7 +350,7 @@ fn rainbond_5_17_with_its_own_services() {
     claim("R517-12", &plan, Database, "0: node2");
     claim("R517-13", &plan, Control, "0: node1 node2");
     claim("R517-1", &plan, Workloads, "2: node1+node2+node3");
-    assert_eq!(plan.later(), "", "nothing of it is Quorate's to deploy later");
+    assert_eq!(plan.undeployable(), "", "nothing of it is Quorate's to deploy later");
 
     let two = text("rainbond-5.17")
         .replace("    - { name: node3, address: 10.88.0.13, roles: [control, gateway, compute, build] }\n", "");
@@ -367,16 +371,16 @@ fn rainbond_5_17_with_external_services() {
     }
     let ports = &plan.cluster.endpoint("platform").unwrap().ports;
     assert_eq!(*ports, [80, 443, 6060, 7070, 8443], "R517-2");
-    assert_eq!(plan.outside(Ingress), ["platform: 10.88.0.200:80"], "R517-2");
-    assert_eq!(plan.outside(Storage), ["storage: nas.example.com"], "R517-7");
-    assert_eq!(plan.outside(Artifacts), ["registry: registry.example.com"], "R517-11");
-    assert_eq!(plan.outside(Database), ["database: mysql.example.com:3306"], "R517-12");
+    assert_eq!(plan.external_dependencies(Ingress), ["platform: 10.88.0.200:80"], "R517-2");
+    assert_eq!(plan.external_dependencies(Storage), ["storage: nas.example.com"], "R517-7");
+    assert_eq!(plan.external_dependencies(Artifacts), ["registry: registry.example.com"], "R517-11");
+    assert_eq!(plan.external_dependencies(Database), ["database: mysql.example.com:3306"], "R517-12");
     assert_eq!(
-        plan.outside(Control),
+        plan.external_dependencies(Control),
         ["database: mysql.example.com:3306", "platform: 10.88.0.200:80"],
         "R517-2, R517-12"
     );
-    assert_eq!(plan.later(), "");
+    assert_eq!(plan.undeployable(), "");
 }
 
 #[test]
@@ -398,16 +402,16 @@ fn rancher_1_6_with_one_maxscale() {
         (&["cattledb".to_owned()][..], &[4105][..]),
         "RA16-7, RA16-13"
     );
-    assert_eq!(plan.later(), "", "RA16-7: MaxScale where its package is");
+    assert_eq!(plan.undeployable(), "", "RA16-7: MaxScale where its package is");
 }
 
 #[test]
 fn rancher_1_6_with_a_maxscale_pair() {
     let plan = changed("rancher-1.6", "host: db1, through", "vip: 10.88.0.101, candidates: [db1, db2], through");
     claim("RA16-8", &plan, Database, "1: db1+db2 db1+db3 db2+db3");
-    settled("RA16-8", &plan, Database, "1: db1+db2 db1+db3 db2+db3");
+    claim_sequential("RA16-8", &plan, Database, "1: db1+db2 db1+db3 db2+db3");
     claim("RA16-8", &plan, Control, "1: lvs1+lvs2 nginx1+nginx2 server1+server2 db1+db2 db1+db3 db2+db3");
-    assert_eq!(plan.later(), "");
+    assert_eq!(plan.undeployable(), "");
 }
 
 /// The arbitrator's vote counts like a member's, so any two simultaneous failures among the three are fatal.
@@ -419,8 +423,8 @@ fn galera_on_two_hosts_with_an_arbitrator() {
     claim("galera-arbitrator", &plan, Coordination, pairs);
     claim("galera-arbitrator", &plan, Ingress, "1: node1+node2");
     // Sequential failures also need two remaining votes: the last data host never continues alone.
-    settled("RA16-2 with two", &plan, Database, pairs);
-    assert_eq!(plan.later(), "", "galera-arbitrator can be deployed today");
+    claim_sequential("RA16-2 with two", &plan, Database, pairs);
+    assert_eq!(plan.undeployable(), "", "galera-arbitrator can be deployed today");
 
     // Four members and an arbitrator tolerate the loss of any two votes.
     let hosts = "    - { name: db3, address: 10.88.0.16, roles: [database] }\n    - { name: db4, address: 10.88.0.17, roles: [database] }\n";
@@ -446,7 +450,7 @@ fn presets() {
     claim("the primary's own address", &direct, Database, "1: node1+node2 node1+node3 node2+node3");
     claim("the primary's own address", &direct, Reads, "1: node1+node2 node1+node3 node2+node3 node4+node5");
     for name in ["single", "three-node", "five-node", "replication", "replication-balanced"] {
-        assert_eq!(plan(name).later(), "", "{name} can be deployed today");
+        assert_eq!(plan(name).undeployable(), "", "{name} can be deployed today");
     }
 }
 

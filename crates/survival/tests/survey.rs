@@ -46,7 +46,7 @@ fn without(cluster: &Cluster, lost: &[&str]) -> Survey {
     survey(cluster, &SurveyOptions { without: names(lost), ..SurveyOptions::default() }).unwrap()
 }
 
-fn of(survey: &Survey, capability: Capability) -> &CapabilitySurvey {
+fn result_of(survey: &Survey, capability: Capability) -> &CapabilitySurvey {
     survey.capabilities.iter().find(|c| c.capability == capability).unwrap()
 }
 
@@ -60,7 +60,7 @@ fn only_replica_memory_is_reported_as_a_data_loss_risk() {
 }
 
 /// Hosts with all roles, each in its own rack.
-fn alike(count: usize) -> Cluster {
+fn uniform_cluster(count: usize) -> Cluster {
     let host = |n: usize| {
         let rack = format!("failureDomain: {{ rack: r{n} }}");
         format!("    - {{ name: n{n}, address: 10.0.0.{n}, roles: [control, gateway, database], {rack} }}\n")
@@ -77,14 +77,14 @@ fn alike(count: usize) -> Cluster {
 
 #[test]
 fn margins_for_simultaneous_and_sequential_failures() {
-    let five = without(&alike(5), &[]);
-    let margins = |s: &Survey, c| (of(s, c).margin, of(s, c).margin_settled);
+    let five = without(&uniform_cluster(5), &[]);
+    let margins = |s: &Survey, c| (result_of(s, c).margin, result_of(s, c).margin_settled);
     // Galera recounts its votes down to two; etcd never does.
     assert_eq!(margins(&five, Database), (Some(2), Some(3)));
     assert_eq!(margins(&five, Coordination), (Some(2), Some(2)));
     // Margins of four and more are reported only if a higher order is requested.
     assert_eq!(margins(&five, Ingress), (None, None));
-    let five = survey(&alike(5), &SurveyOptions { order: 5, ..SurveyOptions::default() }).unwrap();
+    let five = survey(&uniform_cluster(5), &SurveyOptions { order: 5, ..SurveyOptions::default() }).unwrap();
     assert_eq!(margins(&five, Ingress), (Some(4), Some(4)));
     let three = without(&example("three-node"), &[]);
     assert_eq!(
@@ -107,7 +107,7 @@ fn tolerance_of_one_and_two_failures_is_reported() {
     ];
     for (name, capability, one, two) in cases {
         let survey = without(&example(name), &[]);
-        let found = of(&survey, capability);
+        let found = result_of(&survey, capability);
         assert_eq!((found.survives_any_one, found.survives_any_two), (one, two), "{name} {}", capability.id());
     }
 }
@@ -119,10 +119,10 @@ fn a_survey_agrees_with_the_margins_of_status() {
         let hosts: Vec<HostName> = cluster.hosts.iter().map(|h| h.name.clone()).collect();
         let survey = without(&cluster, &[]);
         for (capability, rule) in components::capabilities(&cluster) {
-            let found = of(&survey, capability);
-            for (losses, told) in [(Losses::AtOnce, found.margin), (Losses::Settled, found.margin_settled)] {
+            let found = result_of(&survey, capability);
+            for (losses, reported) in [(Losses::AtOnce, found.margin), (Losses::Settled, found.margin_settled)] {
                 let expected = margin(&rule, &hosts, losses, &|_, _| true, 3).survives;
-                assert_eq!(told, expected, "{name} {} {losses:?}", capability.id());
+                assert_eq!(reported, expected, "{name} {} {losses:?}", capability.id());
             }
         }
     }
@@ -131,11 +131,11 @@ fn a_survey_agrees_with_the_margins_of_status() {
 /// The single points of a capability in one line, each with what runs there.
 fn single_points(survey: &Survey, capability: Capability) -> String {
     let points = survey.single_points.iter().filter(|p| p.capability == capability);
-    let told = points.map(|p| match p.components.as_slice() {
+    let reported = points.map(|p| match p.components.as_slice() {
         [] => p.loss.to_string(),
         components => format!("{} ({})", p.loss, components.join(", ")),
     });
-    told.collect::<Vec<_>>().join("; ")
+    reported.collect::<Vec<_>>().join("; ")
 }
 
 #[test]
@@ -172,12 +172,12 @@ fn an_external_dependency_is_a_single_point_of_failure() {
     let found = without(&example("rainbond-5.17-external"), &[]);
     let points = single_points(&found, Database);
     assert!(points.starts_with("outside database: mysql.example.com"), "{points}");
-    assert!(of(&found, Database).works);
+    assert!(result_of(&found, Database).works);
     // No host of the cluster matters to it.
-    assert_eq!((of(&found, Database).margin, of(&found, Database).survives_any_two), (None, true));
+    assert_eq!((result_of(&found, Database).margin, result_of(&found, Database).survives_any_two), (None, true));
     let outside = Rate { mtbf_hours: 999.0, mttr_hours: 1.0 }.unavailability();
     assert_eq!(rates::of(&example("single"), &Loss::Outside("x".into())).unavailability(), outside);
-    close(1.0 - of(&found, Database).availability.unwrap().availability, outside, "database");
+    assert_close(1.0 - result_of(&found, Database).availability.unwrap().availability, outside, "database");
 }
 
 #[test]
@@ -185,9 +185,9 @@ fn failed_hosts_reduce_the_margin_and_are_in_no_cut_set() {
     let three = example("three-node");
     let one = without(&three, &["node2"]);
     assert_eq!(one.without, names(&["node2"]));
-    assert!(of(&one, Coordination).works);
+    assert!(result_of(&one, Coordination).works);
     assert_eq!(
-        (of(&one, Coordination).margin, of(&one, Database).margin, of(&one, Ingress).margin),
+        (result_of(&one, Coordination).margin, result_of(&one, Database).margin, result_of(&one, Ingress).margin),
         (Some(0), Some(0), Some(1))
     );
     assert_eq!(single_points(&one, Coordination), "host node1 (etcd); host node3 (etcd)");
@@ -199,7 +199,7 @@ fn failed_hosts_reduce_the_margin_and_are_in_no_cut_set() {
 fn capabilities_broken_by_failed_hosts_are_reported_as_lost() {
     let two = without(&example("three-node"), &["node2", "node3"]);
     for (capability, works) in [(Coordination, false), (Database, false), (Ingress, true)] {
-        let found = of(&two, capability);
+        let found = result_of(&two, capability);
         assert_eq!((found.works, found.margin), (works, Some(0)), "{}", capability.id());
         assert!(!found.survives_any_one);
         assert_eq!(found.availability.unwrap().availability > 0.0, works);
@@ -209,17 +209,17 @@ fn capabilities_broken_by_failed_hosts_are_reported_as_lost() {
 #[test]
 fn losses_in_the_past_leave_galera_a_smaller_group() {
     // Three of five are left, and they are the group now.
-    let found = without(&alike(5), &["n1", "n2"]);
-    assert_eq!((of(&found, Database).works, of(&found, Database).margin), (true, Some(1)));
-    assert_eq!((of(&found, Coordination).works, of(&found, Coordination).margin), (true, Some(0)));
+    let found = without(&uniform_cluster(5), &["n1", "n2"]);
+    assert_eq!((result_of(&found, Database).works, result_of(&found, Database).margin), (true, Some(1)));
+    assert_eq!((result_of(&found, Coordination).works, result_of(&found, Coordination).margin), (true, Some(0)));
     // Three of five failures are not assumed to have been sequential, so the database counts as lost.
-    let found = without(&alike(5), &["n1", "n2", "n3"]);
-    let database = of(&found, Database);
+    let found = without(&uniform_cluster(5), &["n1", "n2", "n3"]);
+    let database = result_of(&found, Database);
     assert_eq!((database.works, database.margin, database.margin_settled), (false, Some(0), Some(0)));
     assert_eq!(database.availability.unwrap().availability, 0.0);
 }
 
-fn close(found: f64, expected: f64, what: &str) {
+fn assert_close(found: f64, expected: f64, what: &str) {
     assert!((found - expected).abs() < 1e-12, "{what}: {found} is not {expected}");
 }
 
@@ -236,7 +236,7 @@ fn host_down(cluster: &Cluster, host: &HostName) -> f64 {
 
 /// The chance that a rule does not hold, by adding up every state of its hosts and components. No two hosts share a
 /// failure domain.
-fn enumerated(cluster: &Cluster, rule: &Rule) -> f64 {
+fn brute_force_unavailability(cluster: &Cluster, rule: &Rule) -> f64 {
     let leaves: BTreeSet<(&str, &HostName)> = rule.leaves().into_iter().collect();
     let mut parts: BTreeMap<(&str, &HostName), f64> = BTreeMap::new();
     for (component, host) in leaves {
@@ -260,11 +260,11 @@ fn availability_equals_the_sum_over_every_state() {
     for cluster in [example("three-node"), example("single")] {
         let survey = without(&cluster, &[]);
         for (capability, rule) in components::capabilities(&cluster) {
-            let found = of(&survey, capability).availability.unwrap();
-            let down = enumerated(&cluster, &rule);
-            close(1.0 - found.availability, down, capability.id());
-            close(found.minutes_per_year / 525_949.2, down, "minutes");
-            close(found.nines.unwrap(), -down.log10(), "nines");
+            let found = result_of(&survey, capability).availability.unwrap();
+            let down = brute_force_unavailability(&cluster, &rule);
+            assert_close(1.0 - found.availability, down, capability.id());
+            assert_close(found.minutes_per_year / 525_949.2, down, "minutes");
+            assert_close(found.nines.unwrap(), -down.log10(), "nines");
         }
     }
 }
@@ -277,7 +277,7 @@ fn the_availability_of_a_quorum_by_hand() {
     let p = 1.0 - up.iter().product::<f64>();
     let survey = without(&example("three-node"), &[]);
     let found = survey.capabilities.iter().find(|c| c.capability == Coordination).unwrap();
-    close(1.0 - found.availability.unwrap().availability, 3.0 * p * p * (1.0 - p) + p.powi(3), "two of three");
+    assert_close(1.0 - found.availability.unwrap().availability, 3.0 * p * p * (1.0 - p) + p.powi(3), "two of three");
 }
 
 #[test]
@@ -299,8 +299,12 @@ fn the_rates_of_the_file_are_used() {
     assert_eq!(rates::of(&cluster, &Loss::Domain { kind: rack.0, name: rack.1 }), rates::DOMAIN);
     let survey = without(&cluster, &[]);
     for (capability, rule) in components::capabilities(&cluster) {
-        let found = of(&survey, capability);
-        close(1.0 - found.availability.unwrap().availability, enumerated(&cluster, &rule), capability.id());
+        let found = result_of(&survey, capability);
+        assert_close(
+            1.0 - found.availability.unwrap().availability,
+            brute_force_unavailability(&cluster, &rule),
+            capability.id(),
+        );
         assert_eq!(found.importance[0].loss, Loss::Host("node1".into()), "{}", capability.id());
     }
 }
@@ -356,7 +360,7 @@ fn each_side_of_a_partition_is_evaluated_separately() {
 
 #[test]
 fn quorum_capabilities_never_serve_on_both_sides() {
-    for cluster in [example("three-node"), example("five-node"), alike(5)] {
+    for cluster in [example("three-node"), example("five-node"), uniform_cluster(5)] {
         let hosts = &cluster.hosts;
         for near in 1..(1_u32 << hosts.len()) - 1 {
             let members = (0..hosts.len()).filter(|h| near >> h & 1 == 1).map(|h| hosts[h].name.clone()).collect();
@@ -412,23 +416,23 @@ proptest! {
             prop_assert_eq!(&found, &expected);
 
             // The margin in `status` follows from the smallest of them.
-            let told = margin(&rule, &hosts, losses, &|_, h| left(h), 5);
-            prop_assert_eq!(told.works, !expected.contains(&0));
-            if told.works {
+            let reported = margin(&rule, &hosts, losses, &|_, h| left(h), 5);
+            prop_assert_eq!(reported.works, !expected.contains(&0));
+            if reported.works {
                 let smallest = expected.iter().map(|s| s.count_ones() as usize).min();
-                prop_assert_eq!(told.survives, smallest.map(|s| s - 1));
+                prop_assert_eq!(reported.survives, smallest.map(|s| s - 1));
             }
         }
     }
 
     #[test]
     fn the_probability_of_a_tree_is_that_of_its_rule(rule in rules()) {
-        let cluster = alike(5);
+        let cluster = uniform_cluster(5);
         // The same rule over hosts that share no rack.
         let rule = renamed(&rule);
         let made = capability_tree(&cluster, "t", &rule, &[], Losses::AtOnce, Granularity::Everything).unwrap();
         let found = Analysis::new(&made.tree, Limits::default()).unwrap().probability().unwrap();
-        let expected = enumerated(&cluster, &rule);
+        let expected = brute_force_unavailability(&cluster, &rule);
         prop_assert!((found - expected).abs() < 1e-12, "{found} is not {expected}");
     }
 }

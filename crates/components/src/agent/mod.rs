@@ -65,10 +65,10 @@ impl Component for Agent {
         let notes = installer::served_endpoints(self.0, at.cluster, at.host).next().is_some()
             || services::has_unmanaged(at.cluster, at.host);
         let mut program = restart();
-        program.extend(recovers.then(recovery::touch));
-        program.extend(notify::touch(at.cluster, at.host));
+        program.extend(recovers.then(recovery::restart_trigger));
+        program.extend(notify::restart_trigger(at.cluster, at.host));
         let watchdog = watchdog::config(at.cluster, at.host);
-        program.extend(watchdog.is_some().then(watchdog::touch));
+        program.extend(watchdog.is_some().then(watchdog::restart_trigger));
         let mut resources = vec![
             Resource::User { name: credentials::AGENT_ACCOUNT.to_owned() },
             directory(AGENT_CERTIFICATES, "root", credentials::AGENT_ACCOUNT, 0o750),
@@ -116,10 +116,11 @@ impl Membership for Agent {
         if !mode::is_replicated(view.cluster) {
             return MembershipPlan::default();
         }
-        let foreign = |host: &HostName| membership::facts(view, host).is_some_and(|f| membership::foreign(f).is_some());
+        let foreign =
+            |host: &HostName| membership::facts(view, host).is_some_and(|f| membership::foreign_schemas(f).is_some());
         let mut starts = membership::decide(view).starts;
         // The agent stops a former single server, which must then become the primary at once.
-        let alone = membership::serves_alone(view);
+        let alone = membership::former_single_server(view);
         starts.retain(|host, start| match start {
             Start::Refused(_) => foreign(host),
             Start::Waits(_) => alone.as_ref() == Some(host),
@@ -216,7 +217,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
             probes.entry(verdict).or_default().push(probe);
         }
     }
-    let reach = reach::of_agent(catalog, at.cluster, at.host);
+    let reach = reach::agent_settings(catalog, at.cluster, at.host);
     probes.entry(None).or_default().extend(reach::balancer_probes(catalog, at.cluster).filter(|_| reach.is_some()));
     // Define the health checks of components on other hosts too. They answer that this host lacks the component.
     let watched =
@@ -224,7 +225,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
     let elsewhere = memo::get(at.cluster, "agent.verdicts", || {
         catalog.all().iter().filter_map(watched).flatten().map(|(verdict, _)| verdict).collect::<Vec<_>>()
     });
-    let asked: BTreeSet<HealthCheck> = elsewhere.iter().chain(probes.keys()).copied().flatten().collect();
+    let health_checks: BTreeSet<HealthCheck> = elsewhere.iter().chain(probes.keys()).copied().flatten().collect();
     let mut of = |verdict| probes.remove(&verdict).unwrap_or_default();
     let metric = |id: &str, m: &Metric| agent_config::Metric {
         component: id.to_owned(),
@@ -233,7 +234,7 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
         reading: m.reading.to_owned(),
     };
     let writer = |h: &&Host| agent_config::Writer { name: h.name.to_string(), address: h.address };
-    let reserve = server::reserve(at.cluster, at.host).map(|(address, account)| {
+    let reserve = server::reserved_login(at.cluster, at.host).map(|(address, account)| {
         let (ca, certificate, key) = agent_certificate();
         agent_config::Reserve { address, account: account.to_owned(), ca, certificate, key }
     });
@@ -245,13 +246,13 @@ fn configuration(catalog: Catalog, at: At<'_>) -> String {
         writers: mode::galera_members(at.cluster).iter().map(writer).collect(),
         replication: replication::agent_settings(at),
         reach,
-        links: link::monitored(at.cluster, at.host),
+        links: link::monitored_links(at.cluster, at.host),
         network_peers: network::peers(catalog, at.cluster, at.host),
         reserve,
         bootstrap_witness: servers::witness_settings(at),
         behind_maxscale: mode::uses_maxscale(at.cluster),
         maxscale: maxscale::settings(at.cluster, at.host),
-        verdicts: asked
+        verdicts: health_checks
             .into_iter()
             .filter(|verdict| *verdict != model::DATABASE)
             .map(|verdict| (verdict.to_owned(), of(Some(verdict))))

@@ -9,7 +9,7 @@ use wire::AGENT_PORT;
 use crate::shared::{Catalog, ids, memo};
 
 /// The components in which one impaired member can disrupt the others. The order keeps the database in one group.
-const SENSITIVE: [&str; 7] =
+const SENSITIVE_COMPONENTS: [&str; 7] =
     [ids::GALERA, ids::ARBITRATOR, ids::REPLICATION, ids::ETCD, ids::KUBE_ETCD, ids::VIP, ids::GLUSTERFS];
 /// Attributing a fault takes two other hosts.
 pub(super) const SMALLEST_GROUP: usize = 3;
@@ -18,14 +18,15 @@ const LARGEST_GROUP: usize = 12;
 
 /// The other agents in a host's group; empty if the host is not measured.
 pub(super) fn peers(catalog: Catalog, cluster: &Cluster, host: &Host) -> BTreeMap<String, SocketAddr> {
-    let measured = memo::get(cluster, "agent.network", || measured(catalog, cluster));
+    let measured = memo::get(cluster, "agent.network", || measured_agents(catalog, cluster));
     let is_own = |(name, _): &(String, SocketAddr)| name == host.name.as_str();
     let group = groups(&measured).find(|group| group.iter().any(is_own));
     group.into_iter().flatten().filter(|peer| !is_own(peer)).cloned().collect()
 }
 
-fn measured(catalog: Catalog, cluster: &Cluster) -> Vec<(String, SocketAddr)> {
-    let components = SENSITIVE.iter().filter_map(|id| catalog.all().iter().find(|component| component.id() == *id));
+fn measured_agents(catalog: Catalog, cluster: &Cluster) -> Vec<(String, SocketAddr)> {
+    let components =
+        SENSITIVE_COMPONENTS.iter().filter_map(|id| catalog.all().iter().find(|component| component.id() == *id));
     let members = components.flat_map(|component| component.hosts(cluster)).map(|host| (host, true));
     let mut measured = Vec::new();
     for (host, is_member) in members.chain(cluster.hosts.iter().map(|host| (host, false))) {

@@ -19,14 +19,15 @@ pub fn runs(cluster: &Cluster, host: &Host) -> bool {
 }
 
 /// Restarts the daemon when its binary or configuration changes.
-pub fn touch() -> Touch {
+pub fn restart_trigger() -> Touch {
     Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }
 }
 
 /// The daemon with its configuration.
 pub fn desired(at: At<'_>) -> Vec<Resource> {
     let unit = render(include_str!("quorate-galera-recover.service"), context! {});
-    let mut resources = vec![plain_file("/etc/quorate/galera-recover.json", configuration(at), vec![touch()])];
+    let mut resources =
+        vec![plain_file("/etc/quorate/galera-recover.json", configuration(at), vec![restart_trigger()])];
     resources.extend(own_unit(UNIT, unit, UnitEffect::Restart));
     resources
 }
@@ -37,6 +38,6 @@ fn configuration(at: At<'_>) -> String {
         members: mode::galera_members(at.cluster).iter().map(|h| h.name.to_string()).collect(),
         etcd: etcd_access(at.cluster),
         flag: group::FLAG.into(),
-        lead: group::LEAD.to_owned(),
+        lead: group::BOOTSTRAP_OPTION.to_owned(),
     })
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 use model::{Cluster, Host};
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
-use super::jobs::{self, FILES, folder, none_yet, target_config, timer_probe, without_timers};
+use super::jobs::{self, FILES_JOB, folder, has_no_backup_yet, target_config, timer_probe, without_timers};
 use super::placement::{self, local_backup_dir};
 use crate::component::*;
 use crate::shared::ids::{self, FILES_BACKUP as ID};
@@ -33,7 +33,7 @@ impl Component for Files {
         let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(mount.map(Path::new)).collect();
         let config = (!placement::snapshot_hosts(at.cluster).contains(&at.host)).then(|| target_config(at));
         let when = format!("OnCalendar={}", settings.schedule.on_calendar());
-        config.into_iter().flatten().chain(FILES.files(&when, &uses)).chain([FILES.timer()]).collect()
+        config.into_iter().flatten().chain(FILES_JOB.files(&when, &uses)).chain([FILES_JOB.timer()]).collect()
     }
 }
 
@@ -44,7 +44,7 @@ impl Monitoring for Files {
             name: "fresh".to_owned(),
             kind: ProbeKind::FilesBackup { interval_s: settings.schedule.interval_s(), directory: folder(cluster) },
         };
-        cluster.files_backup.iter().map(probe).chain([timer_probe(ID, FILES.unit)]).collect()
+        cluster.files_backup.iter().map(probe).chain([timer_probe(ID, FILES_JOB.unit)]).collect()
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
@@ -56,6 +56,6 @@ impl Monitoring for Files {
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-        none_yet(reports, ID, "files").then(|| Note::new("files-none-yet")).into_iter().collect()
+        has_no_backup_yet(reports, ID, "files").then(|| Note::new("files-none-yet")).into_iter().collect()
     }
 }

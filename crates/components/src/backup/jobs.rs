@@ -12,19 +12,22 @@ use crate::component::{At, HealthCheck, Reports};
 use crate::shared::{credentials, directory, plain_file, render};
 
 const DIRECTORY: &str = "/etc/quorate/backup";
-pub(super) const TAKE: &str = "quorate-backup";
-pub(super) const SHIP: &str = "quorate-binlogs";
-pub(super) const FILES: Job =
-    Job { unit: "quorate-backup-files", word: "files", what: "a backup of the shared files", limit: "24h" };
+pub(super) const BACKUP_UNIT: &str = "quorate-backup";
+pub(super) const BINLOG_UNIT: &str = "quorate-binlogs";
+pub(super) const FILES_JOB: Job = Job {
+    unit: "quorate-backup-files",
+    subcommand: "files",
+    description: "a backup of the shared files",
+    timeout: "24h",
+};
 
 /// A job that a timer starts.
 pub(super) struct Job {
     pub unit: &'static str,
-    /// The subcommand.
-    pub word: &'static str,
-    pub what: &'static str,
+    pub subcommand: &'static str,
+    pub description: &'static str,
     /// The systemd timeout.
-    pub limit: &'static str,
+    pub timeout: &'static str,
 }
 
 impl Job {
@@ -34,15 +37,15 @@ impl Job {
 
     /// `uses`: the operator's directories that the job reads or writes.
     pub fn files(&self, when: &str, uses: &[&Path]) -> [Resource; 2] {
-        let description = format!("Quorate: {}", self.what);
+        let description = format!("Quorate: {}", self.description);
         // The unit's sandbox must not hide these directories.
         let below = |roots: &[&str]| uses.iter().any(|path| roots.iter().any(|root| path.starts_with(root)));
         let service = context! {
-            description => &description, program => wire::PROGRAM, work => self.word, limit => self.limit,
+            description => &description, program => wire::PROGRAM, work => self.subcommand, limit => self.timeout,
             homes => below(&["/home", "/root"]), temporary => below(&["/var/tmp"]),
         };
         // Shipping runs every few minutes, so a missed run needs no catch-up.
-        let persistent = if self.unit == SHIP { "no" } else { "yes" };
+        let persistent = if self.unit == BINLOG_UNIT { "no" } else { "yes" };
         let timer = context! { description => &description, when => when, persistent => persistent };
         let path = |kind: &str| format!("/etc/systemd/system/{}.{kind}", self.unit);
         let restart = Touch { unit: format!("{}.timer", self.unit), effect: UnitEffect::Restart };
@@ -55,7 +58,7 @@ impl Job {
 
 /// The timer settings for an interval. `OnCalendar` can express only divisors of an hour or a day; other intervals use
 /// a monotonic timer.
-pub(super) fn every(minutes: u32) -> String {
+pub(super) fn timer_interval(minutes: u32) -> String {
     match minutes {
         m if 60 % m == 0 && m < 60 => format!("OnCalendar=*-*-* *:00/{m}:00 UTC"),
         m if m % 60 == 0 && 1440 % m == 0 && m < 1440 => format!("OnCalendar=*-*-* 00/{}:00:00 UTC", m / 60),
@@ -133,7 +136,7 @@ pub(super) fn without_timers(probes: Vec<Probe>) -> Vec<(Option<HealthCheck>, Pr
 }
 
 /// Whether no backup exists yet. Until the first one is due, the probe passes without this reading.
-pub(super) fn none_yet(reports: &Reports, component: &str, reading: &str) -> bool {
+pub(super) fn has_no_backup_yet(reports: &Reports, component: &str, reading: &str) -> bool {
     let own: Vec<_> = reports.values().flatten().filter(|report| report.component == component).collect();
     !own.is_empty() && own.iter().all(|report| report.ok && !report.readings.contains_key(reading))
 }

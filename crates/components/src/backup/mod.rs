@@ -16,7 +16,10 @@ use wire::{FactQuery, Note, Probe, ProbeKind, Resource};
 
 use crate::component::*;
 use crate::shared::ids::{self, BACKUP as ID};
-use jobs::{FILES, Job, SHIP, TAKE, every, folder, none_yet, queries, target_config, timer_probe, without_timers};
+use jobs::{
+    BACKUP_UNIT, BINLOG_UNIT, FILES_JOB, Job, folder, has_no_backup_yet, queries, target_config, timer_interval,
+    timer_probe, without_timers,
+};
 use placement::{database_hosts, local_backup_dir, settings};
 
 pub struct Backup;
@@ -50,18 +53,26 @@ impl Component for Backup {
         resources.extend(target_config(at));
         let scheduled = format!("OnCalendar={}", settings.schedule.on_calendar());
         let mut works = vec![
-            (Job { unit: TAKE, word: "take", what: "a backup of the database", limit: "12h" }, scheduled.clone()),
             (
-                Job { unit: SHIP, word: "ship", what: "the database's binary logs, brought over", limit: "6h" },
-                every(settings.binlog_every),
+                Job { unit: BACKUP_UNIT, subcommand: "take", description: "a backup of the database", timeout: "12h" },
+                scheduled.clone(),
+            ),
+            (
+                Job {
+                    unit: BINLOG_UNIT,
+                    subcommand: "ship",
+                    description: "the database's binary logs, brought over",
+                    timeout: "6h",
+                },
+                timer_interval(settings.binlog_every),
             ),
         ];
         if settings.files.contains(&at.host.name) {
-            works.push((FILES, scheduled));
+            works.push((FILES_JOB, scheduled));
         }
         let mount = at.cluster.storage.as_ref().and_then(|storage| storage.mount_on(&at.host.name));
         for (work, when) in &works {
-            let reads = mount.filter(|_| work.unit == FILES.unit).map(Path::new);
+            let reads = mount.filter(|_| work.unit == FILES_JOB.unit).map(Path::new);
             let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().chain(reads).collect();
             resources.extend(work.files(when, &uses));
         }
@@ -73,9 +84,9 @@ impl Component for Backup {
 impl Monitoring for Backup {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let Some(settings) = settings(cluster) else { return vec![] };
-        let mut probes = vec![probe(cluster, settings), timer_probe(ID, TAKE), timer_probe(ID, SHIP)];
+        let mut probes = vec![probe(cluster, settings), timer_probe(ID, BACKUP_UNIT), timer_probe(ID, BINLOG_UNIT)];
         if settings.files.contains(&host.name) {
-            probes.push(timer_probe(ID, FILES.unit));
+            probes.push(timer_probe(ID, FILES_JOB.unit));
         }
         probes
     }
@@ -90,7 +101,7 @@ impl Monitoring for Backup {
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-        none_yet(reports, ID, "latest").then(|| Note::new("backup-none-yet")).into_iter().collect()
+        has_no_backup_yet(reports, ID, "latest").then(|| Note::new("backup-none-yet")).into_iter().collect()
     }
 }
 

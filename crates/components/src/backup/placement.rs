@@ -34,9 +34,10 @@ pub(crate) fn database_hosts(cluster: &Cluster) -> Vec<&Host> {
 
 /// The control plane nodes that take snapshots of etcd.
 pub(crate) fn snapshot_hosts(cluster: &Cluster) -> Vec<&Host> {
-    let (mut masters, makers) = (cluster.masters(), database_hosts(cluster));
+    let (mut masters, of_database) = (cluster.masters(), database_hosts(cluster));
     // The database hosts take the snapshots of the cluster's own etcd.
-    let taken = masters.iter().any(|master| makers.contains(master)) || (cluster.shares_etcd() && !makers.is_empty());
+    let taken =
+        masters.iter().any(|master| of_database.contains(master)) || (cluster.shares_etcd() && !of_database.is_empty());
     masters.retain(|master| match cluster.backup_destination().filter(|_| !taken) {
         Some(BackupTo::Directory { host, .. }) => *host == master.name,
         Some(BackupTo::S3 { .. }) => true,
@@ -68,12 +69,12 @@ pub fn kubernetes_not_backed_up(cluster: &Cluster) -> Option<Note> {
 }
 
 /// Why no host has any backups.
-pub fn without_keepers(cluster: &Cluster) -> Note {
+pub fn no_backup_hosts_error(cluster: &Cluster) -> Note {
     kubernetes_not_backed_up(cluster).unwrap_or_else(|| Note::new("backup-not-asked-for"))
 }
 
 /// The error if `hosts`, the only ones with access to the backups, are down.
-pub fn keepers_down(cluster: &Cluster, hosts: &str) -> Note {
+pub fn backup_hosts_down_error(cluster: &Cluster, hosts: &str) -> Note {
     match cluster.database.as_ref().and_then(|database| database.backup.as_ref()).map(|backup| &backup.to) {
         None => Note::new("kubernetes-snapshots-down").with("hosts", hosts),
         Some(BackupTo::Directory { path, .. }) => {

@@ -3,7 +3,7 @@
 use model::{Cluster, Host};
 use wire::{FactQuery, Probe, ProbeKind, Resource};
 
-use super::jobs::{self, Job, every, folder, target_config, timer_probe, without_timers};
+use super::jobs::{self, Job, folder, target_config, timer_interval, timer_probe, without_timers};
 use super::placement::{local_backup_dir, snapshot_hosts};
 use crate::component::*;
 use crate::shared::ids::{self, KUBE_SNAPSHOTS as ID};
@@ -12,8 +12,9 @@ pub struct Snapshots;
 declare_component!(Snapshots, DESCRIPTOR, [Monitoring]);
 
 /// How often a node checks whether it is its turn.
-const MINUTES: u32 = 5;
-const JOB: Job = Job { unit: "quorate-snapshots", word: "snapshots", what: "a snapshot of etcd", limit: "1h" };
+const CHECK_INTERVAL_MINUTES: u32 = 5;
+const JOB: Job =
+    Job { unit: "quorate-snapshots", subcommand: "snapshots", description: "a snapshot of etcd", timeout: "1h" };
 
 const DESCRIPTOR: Descriptor = Descriptor {
     order: Order {
@@ -38,7 +39,7 @@ impl Component for Snapshots {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let uses: Vec<_> = local_backup_dir(at.cluster, at.host).into_iter().collect();
         // Take the first snapshot immediately.
-        let when = format!("OnActiveSec=0\n{}", every(MINUTES));
+        let when = format!("OnActiveSec=0\n{}", timer_interval(CHECK_INTERVAL_MINUTES));
         target_config(at).into_iter().chain(JOB.files(&when, &uses)).chain([JOB.timer()]).collect()
     }
 }

@@ -31,7 +31,7 @@ pub(crate) const DROP_IN_DIR: &str = "/etc/systemd/system/mariadb.service.d";
 /// Settings that define the storage format. If they change, the server does not start or finds no tables.
 pub const STORAGE_FORMAT_SETTINGS: [&str; 3] = ["innodb_data_file_path", "innodb_page_size", "lower_case_table_names"];
 /// Client options for the tools that Debian's unit runs, such as the upgrade of the system tables.
-const MAINTENANCE: &str = "# For programs that look after the server on this host, through its socket.\n\
+const MAINTENANCE_OPTIONS: &str = "# For programs that look after the server on this host, through its socket.\n\
                            [client]\nuser = root\nskip-ssl\n";
 /// The command that creates the system tables.
 pub const INSTALL_DB: &[&str] = &[
@@ -57,7 +57,7 @@ pub(crate) const PACKAGES: &[Package] = &[
         directories: "d /var/lib/mysql 0755 mysql mysql -\nd /var/log/mysql 2750 mysql adm -\n\
                       d /run/mysqld 0755 mysql root -\nL /etc/mysql/my.cnf - - - - /etc/mysql/mariadb.cnf\n",
         configuration: &["mysql"],
-        written: &[("mysql/debian.cnf", MAINTENANCE)],
+        written: &[("mysql/debian.cnf", MAINTENANCE_OPTIONS)],
         first: Some(("/var/lib/mysql/mysql", INSTALL_DB)),
         ..Package::plain("mariadb-server")
     },
@@ -102,7 +102,7 @@ pub(crate) fn missing_fix(version: (u32, u32, u32), fixes: &[(u32, u32, u32)]) -
 }
 
 /// The writer election, if there are several candidates.
-pub(crate) fn writer(candidates: Vec<Candidate>) -> Option<Choice> {
+pub(crate) fn writer_election(candidates: Vec<Candidate>) -> Option<Choice> {
     let (name, verdict) = ("writer".to_owned(), model::DATABASE.to_owned());
     (candidates.len() > 1).then_some(Choice { name, verdict, address: None, by_ports: false, candidates })
 }
@@ -158,13 +158,13 @@ pub(crate) fn checksum_account(cluster: &Cluster, member: &Host) -> Resource {
 }
 
 /// The drop-in that reloads certificates. `group` includes those of Galera's traffic.
-pub(crate) fn reload(group: bool) -> Resource {
+pub(crate) fn reload_drop_in(group: bool) -> Resource {
     let content = render(include_str!("reload.conf.j2"), context! { group => group });
     plain_file(&format!("{DROP_IN_DIR}/quorate-reload.conf"), content, vec![])
 }
 
 /// The agents' accounts. One uses socket authentication. The others authenticate by host address and certificate, for
-/// the [`reserve`] port.
+/// the extra port ([`reserved_login`]).
 pub(crate) fn agent_accounts(hosts: &[&Host], grants: &[Grant]) -> Vec<Resource> {
     let account = |host: String, auth| Resource::SqlAccount {
         user: AGENT_ACCOUNT.to_owned(),
@@ -178,10 +178,10 @@ pub(crate) fn agent_accounts(hosts: &[&Host], grants: &[Grant]) -> Vec<Resource>
 }
 
 /// The number of connections on the extra port, which clients cannot use up.
-pub(crate) const RESERVED: u32 = 16;
+pub(crate) const RESERVED_CONNECTIONS: u32 = 16;
 
 /// The address and account that the agent uses when clients have exhausted the connections.
-pub(crate) fn reserve(cluster: &Cluster, host: &Host) -> Option<(SocketAddr, &'static str)> {
+pub(crate) fn reserved_login(cluster: &Cluster, host: &Host) -> Option<(SocketAddr, &'static str)> {
     cluster.database_members().iter().find(|h| h.name == host.name)?;
     // A replicated server listens on all addresses. Its agent needs all privileges, so it connects over loopback only.
     Some(if mode::is_replicated(cluster) {

@@ -17,7 +17,7 @@ struct Member<'f> {
     existing: bool,
 }
 
-fn prevailing<'z>(zones: impl Iterator<Item = &'z Zone>) -> Option<&'z Zone> {
+fn most_common_zone<'z>(zones: impl Iterator<Item = &'z Zone>) -> Option<&'z Zone> {
     most_common(&zones.collect::<Vec<_>>(), |zone| &zone.offsets)
 }
 
@@ -30,11 +30,12 @@ pub(crate) fn agreement(component: &dyn Component, view: ClusterFacts<'_>) -> Ag
     });
     let members: Vec<_> = members.collect();
     let existing = || members.iter().filter(|member| member.existing);
-    let (Some(database), Some(of_hosts)) = (&view.cluster.database, prevailing(members.iter().map(|m| &m.zones.host)))
+    let (Some(database), Some(of_hosts)) =
+        (&view.cluster.database, most_common_zone(members.iter().map(|m| &m.zones.host)))
     else {
         return agreement;
     };
-    let common = prevailing(existing().map(|member| &member.zones.server)).unwrap_or(of_hosts);
+    let common = most_common_zone(existing().map(|member| &member.zones.server)).unwrap_or(of_hosts);
     for &Member { host, zones, existing } in &members {
         let current = &zones.server.name;
         let zone = database.time_zone.as_ref().unwrap_or(if existing { current } else { &common.name });

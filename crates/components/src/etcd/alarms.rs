@@ -24,7 +24,7 @@ pub(super) fn alert_rules() -> [AlertRule; 2] {
 }
 
 /// The note of the first member that reports an alarm.
-pub(super) fn active(component: &str, reports: &Reports) -> Option<Note> {
+pub(super) fn active_alarm(component: &str, reports: &Reports) -> Option<Note> {
     let mut members = reports.values().flatten().filter(|report| report.component == component);
     members.find(|report| [FULL, CORRUPT].iter().any(|alarm| report.readings.contains_key(alarm.reading)))?.note.clone()
 }

@@ -18,7 +18,7 @@ pub(super) struct Group<'a> {
     /// The source member of an unfinished restore or recovery.
     pub local_only: Option<&'a Host>,
     /// The members that run in another cluster than the surviving one.
-    pub astray: Vec<&'a HostName>,
+    pub in_other_cluster: Vec<&'a HostName>,
     /// The refusal if two clusters have a quorum and the operator has not chosen one.
     pub split: Option<Note>,
     /// The member list of a running member. It includes peers that the member cannot reach.
@@ -26,9 +26,9 @@ pub(super) struct Group<'a> {
 }
 
 /// The state of one host's member.
-pub(super) enum Case<'a> {
+pub(super) enum MemberState<'a> {
     /// etcd has another host under this name, or at this address.
-    Other(Note),
+    IdentityConflict(Note),
     Unreachable,
     /// A member that has its data.
     Member {
@@ -37,35 +37,45 @@ pub(super) enum Case<'a> {
     /// A new host, or one that has lost the data of the given member.
     Newcomer(Option<&'a EtcdMember>),
     /// Its data is gone, and no member list is available.
-    Emptied,
+    DataLost,
     /// It is not known to have ever had data.
     Blank,
 }
 
 impl<'a> Group<'a> {
-    pub fn of(etcd: Etcd, view: ClusterFacts<'a>) -> Self {
+    pub fn new(etcd: Etcd, view: ClusterFacts<'a>) -> Self {
         let members = etcd.members(view.cluster);
         let listed = |host: &Host| view.fact(&host.name, &etcd.members_query(view.cluster, host))?.as_deref().ok();
         let lists: Vec<_> = members.iter().filter_map(|h| Some((*h, listed(h)?))).collect();
         let working = split::with_quorum(&lists);
         let chosen = working.iter().find(|(host, _)| Some(&host.name) == view.recover_with);
-        let goes_on = chosen.or(working.first());
-        let known = goes_on.or(lists.first()).map(|(_, known)| *known);
-        let of_another = |(_, own): &&MemberList<'_>| goes_on.is_some_and(|(_, known)| !split::same(own, known));
+        let surviving = chosen.or(working.first());
+        let known = surviving.or(lists.first()).map(|(_, known)| *known);
+        let of_another =
+            |(_, own): &&MemberList<'_>| surviving.is_some_and(|(_, known)| !split::is_same_cluster(own, known));
         let rival = working.iter().find(of_another).filter(|_| chosen.is_none());
         let split =
             working.first().zip(rival).map(|((one, _), (other, _))| split::two_clusters(&one.name, &other.name));
-        let astray: Vec<_> = lists.iter().filter(of_another).map(|(host, _)| &host.name).collect();
+        let in_other_cluster: Vec<_> = lists.iter().filter(of_another).map(|(host, _)| &host.name).collect();
         let has_data = |h: &&Host| {
             view.fact(&h.name, &etcd.data_query(view.cluster)) == Some(&true)
-                && !astray.contains(&&h.name)
+                && !in_other_cluster.contains(&&h.name)
                 && etcd.damage(view, &h.name).is_none()
         };
         let is_local_only =
             |h: &&Host| etcd.local_only_query().is_some_and(|query| view.fact(&h.name, &query) == Some(&true));
         let (local_only, populated): (Vec<_>, Vec<_>) =
             members.iter().copied().filter(has_data).partition(is_local_only);
-        let mut group = Self { etcd, view, members, populated, local_only: None, astray: astray.clone(), split, known };
+        let mut group = Self {
+            etcd,
+            view,
+            members,
+            populated,
+            local_only: None,
+            in_other_cluster: in_other_cluster.clone(),
+            split,
+            known,
+        };
         // If the others have a quorum without it, its data belongs to another cluster.
         if !local_only.is_empty() && !group.has_voter_majority() {
             group.populated = group.members.iter().copied().filter(has_data).collect();
@@ -78,29 +88,29 @@ impl<'a> Group<'a> {
         self.known.into_iter().flatten()
     }
 
-    fn reached(&self, host: &HostName) -> bool {
+    fn is_reachable(&self, host: &HostName) -> bool {
         self.view.facts.contains_key(host)
     }
 
-    pub fn case(&self, host: &Host) -> Case<'a> {
-        if let Some(refusal) = self.known.and_then(|known| self.other_identity(host, known)) {
-            return Case::Other(refusal);
+    pub fn member_state(&self, host: &Host) -> MemberState<'a> {
+        if let Some(refusal) = self.known.and_then(|known| self.identity_refusal(host, known)) {
+            return MemberState::IdentityConflict(refusal);
         }
-        let member = self.all().find(|m| is(m, host));
+        let member = self.all().find(|m| has_name_of(m, host));
         // It has been added, but has not started yet.
         let expected = self.all().any(|m| m.name.is_empty() && self.is_at(m, host));
         let has_data = self.populated.iter().any(|h| h.name == host.name);
         match self.known {
-            _ if !self.reached(&host.name) => Case::Unreachable,
-            None if has_data => Case::Member { learner: false },
-            None if self.view.came_up(&host.name, self.etcd.unit()) => Case::Emptied,
-            None => Case::Blank,
+            _ if !self.is_reachable(&host.name) => MemberState::Unreachable,
+            None if has_data => MemberState::Member { learner: false },
+            None if self.view.came_up(&host.name, self.etcd.unit()) => MemberState::DataLost,
+            None => MemberState::Blank,
             Some(_) if has_data && (member.is_some() || expected) => {
-                Case::Member { learner: member.is_some_and(|m| m.learner) }
+                MemberState::Member { learner: member.is_some_and(|m| m.learner) }
             }
-            Some(_) if member.is_none_or(|m| !m.client_urls.is_empty()) => Case::Newcomer(member),
+            Some(_) if member.is_none_or(|m| !m.client_urls.is_empty()) => MemberState::Newcomer(member),
             // An initial member that has not started yet.
-            Some(_) => Case::Blank,
+            Some(_) => MemberState::Blank,
         }
     }
 
@@ -113,15 +123,16 @@ impl<'a> Group<'a> {
     }
 
     /// Members that the file does not name.
-    pub fn strangers(&self) -> Vec<String> {
-        let named = |m: &&EtcdMember| self.members.iter().any(|h| is(m, h) || self.is_at(m, h));
+    pub fn unknown_members(&self) -> Vec<String> {
+        let named = |m: &&EtcdMember| self.members.iter().any(|h| has_name_of(m, h) || self.is_at(m, h));
         self.all().filter(|m| !named(m) && !m.name.is_empty()).map(|m| m.name.clone()).collect()
     }
 
     /// Removes learners that are unreachable or not in the file. etcd allows one learner, so they block other joins.
     pub fn remove_stale_learners(&self) -> Vec<Resource> {
-        let comes =
-            |m: &&EtcdMember| self.members.iter().any(|h| (is(m, h) || self.is_at(m, h)) && self.reached(&h.name));
+        let comes = |m: &&EtcdMember| {
+            self.members.iter().any(|h| (has_name_of(m, h) || self.is_at(m, h)) && self.is_reachable(&h.name))
+        };
         let through: Vec<_> = self.populated.iter().map(|h| self.etcd.client(self.view.cluster, h)).collect();
         let leaves = |m: &EtcdMember| {
             let change = EtcdChange::Leave { peer_url: m.peer_urls.first()?.clone() };
@@ -132,30 +143,31 @@ impl<'a> Group<'a> {
 
     /// Removes the other voters that have lost their data, because etcd adds no member while a voter is missing.
     pub fn remove_dataless_voters(&self, joining: &Host) -> Vec<Resource> {
-        let emptied =
-            |h: &&&Host| h.name != joining.name && matches!(self.case(h), Case::Newcomer(Some(m)) if !m.learner);
+        let emptied = |h: &&&Host| {
+            h.name != joining.name && matches!(self.member_state(h), MemberState::Newcomer(Some(m)) if !m.learner)
+        };
         let leaves =
             |h: &&Host| self.change(h, EtcdChange::Leave { peer_url: self.etcd.peer_url(self.view.cluster, h) });
         self.members.iter().filter(emptied).map(leaves).collect()
     }
 
     /// The members in join order: existing learners first.
-    pub fn in_order(&self) -> Vec<&'a Host> {
-        let let_in = |h: &&Host| self.all().any(|m| m.learner && (is(m, h) || self.is_at(m, h)));
-        let (first, then): (Vec<_>, Vec<_>) = self.members.iter().copied().partition(let_in);
+    pub fn join_order(&self) -> Vec<&'a Host> {
+        let is_learner = |h: &&Host| self.all().any(|m| m.learner && (has_name_of(m, h) || self.is_at(m, h)));
+        let (first, then): (Vec<_>, Vec<_>) = self.members.iter().copied().partition(is_learner);
         [first, then].concat()
     }
 
     /// Whether the voters with data form a quorum.
     pub fn has_voter_majority(&self) -> bool {
         let votes = self.all().filter(|m| !m.learner).count();
-        let agree = self.populated.iter().filter(|h| self.all().any(|m| is(m, h) && !m.learner)).count();
+        let agree = self.populated.iter().filter(|h| self.all().any(|m| has_name_of(m, h) && !m.learner)).count();
         agree * 2 > votes
     }
 
     /// Voters that cannot be reached: etcd takes new members only while every present one is connected.
     pub fn unreachable_voters(&self) -> Vec<&'a str> {
-        let reached = |m: &&EtcdMember| self.members.iter().any(|h| is(m, h) && self.reached(&h.name));
+        let reached = |m: &&EtcdMember| self.members.iter().any(|h| has_name_of(m, h) && self.is_reachable(&h.name));
         self.all().filter(|m| !m.learner && !reached(m)).map(|m| m.name.as_str()).collect()
     }
 
@@ -192,8 +204,8 @@ impl<'a> Group<'a> {
     }
 
     /// The refusal if the host's name or address differs from its member's.
-    fn other_identity(&self, host: &Host, known: &[EtcdMember]) -> Option<Note> {
-        let note = match known.iter().find(|m| is(m, host)) {
+    fn identity_refusal(&self, host: &Host, known: &[EtcdMember]) -> Option<Note> {
+        let note = match known.iter().find(|m| has_name_of(m, host)) {
             Some(member) if self.is_at(member, host) => return None,
             Some(member) => Note::new("etcd-member-moved").with("was", member.peer_urls.join(", ")),
             None => {
@@ -205,6 +217,6 @@ impl<'a> Group<'a> {
     }
 }
 
-fn is(member: &EtcdMember, host: &Host) -> bool {
+fn has_name_of(member: &EtcdMember, host: &Host) -> bool {
     member.name == host.name.as_str()
 }

@@ -16,7 +16,7 @@ use wire::facts::EtcdMember;
 use wire::kubernetes::Work;
 use wire::{EtcdChange, Note, Resource};
 
-use super::group::{Case, Group};
+use super::group::{Group, MemberState};
 use super::instance::{Etcd, LOCAL_ONLY};
 use crate::component::{ClusterFacts, HostWork, MembershipPlan, Start};
 use crate::shared::placement;
@@ -30,7 +30,7 @@ pub(super) const FORCE_NEW_CLUSTER: &str = "ETCD_FORCE_NEW_CLUSTER=true";
 
 /// Decides for every reached member how it starts.
 pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
-    let group = Group::of(etcd, view);
+    let group = Group::new(etcd, view);
     if let Some(split) = &group.split {
         let reached = group.members.iter().filter(|host| view.facts.contains_key(&host.name));
         let starts = reached.map(|host| (host.name.clone(), Start::Refused(split.clone()))).collect();
@@ -43,10 +43,10 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     }
     if let Some(host) = group.local_only.filter(|_| group.lost_quorum()) {
         let mut membership = wait_for(&group, host);
-        membership.starts.insert(host.name.clone(), Start::Refused(unfinished(host.name.as_str())));
+        membership.starts.insert(host.name.clone(), Start::Refused(unfinished_restore_note(host.name.as_str())));
         return membership;
     }
-    let mut membership = MembershipPlan { strangers: group.strangers(), ..MembershipPlan::default() };
+    let mut membership = MembershipPlan { strangers: group.unknown_members(), ..MembershipPlan::default() };
     let removals = group.remove_stale_learners();
     if let Some(host) = group.populated.first().filter(|_| !removals.is_empty()) {
         membership.then.insert(host.name.clone(), removals);
@@ -55,25 +55,25 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     let mut damaged: Vec<&str> = vec![];
     let mut room_made = false;
     let absent: Vec<_> = view.absent(&group.members).iter().map(|host| host.name.as_str()).collect();
-    for host in group.in_order() {
+    for host in group.join_order() {
         let damage = etcd.damage(view, &host.name);
         if let Some(note) = damage.clone().filter(|_| !group.has_voter_majority()) {
             membership.starts.insert(host.name.clone(), Start::Waits(note));
             continue;
         }
-        let start = match group.case(host) {
-            Case::Unreachable => continue,
-            Case::Other(refusal) => Start::Refused(refusal),
+        let start = match group.member_state(host) {
+            MemberState::Unreachable => continue,
+            MemberState::IdentityConflict(refusal) => Start::Refused(refusal),
             // It joins in the next pass of the run.
-            _ if group.astray.contains(&&host.name) => {
+            _ if group.in_other_cluster.contains(&&host.name) => {
                 Start::Clear(vec![etcd.runs(false), group.change(host, EtcdChange::SetAside { restored: false })])
             }
-            Case::Member { learner: false } => Start::Plain,
-            Case::Member { learner: true } => {
+            MemberState::Member { learner: false } => Start::Plain,
+            MemberState::Member { learner: true } => {
                 joining.push(host.name.clone());
                 Start::Plain
             }
-            Case::Newcomer(former) => match join(&group, host, former, joining.last(), room_made) {
+            MemberState::Newcomer(former) => match join(&group, host, former, joining.last(), room_made) {
                 Ok(start) => {
                     room_made = true;
                     let rejoining = if damage.is_some() { &mut damaged } else { &mut lost };
@@ -83,17 +83,17 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
                 }
                 Err(start) => start,
             },
-            Case::Emptied if group.populated.is_empty() && !absent.is_empty() => Start::Refused(
+            MemberState::DataLost if group.populated.is_empty() && !absent.is_empty() => Start::Refused(
                 Note::new("etcd-data-elsewhere").with("host", &host.name).with("absent", absent.join(", ")),
             ),
             // The filesystem may merely be unmounted, and a bootstrap would then create a second cluster.
-            Case::Emptied => Start::Refused(
+            MemberState::DataLost => Start::Refused(
                 Note::new("etcd-data-gone")
                     .with("host", &host.name)
                     .with("path", etcd.data_dir(view.cluster))
                     .with("component", etcd.id()),
             ),
-            Case::Blank => bootstrap(&group, host),
+            MemberState::Blank => bootstrap(&group, host),
         };
         if joining.last() == Some(&host.name) {
             let vote = group.change(host, EtcdChange::Vote);
@@ -103,12 +103,12 @@ pub fn decide(etcd: Etcd, view: ClusterFacts<'_>) -> MembershipPlan {
     }
     let new: Vec<_> =
         joining.iter().map(HostName::as_str).filter(|name| !lost.contains(name) && !damaged.contains(name)).collect();
-    let astray = group.astray.iter().map(|host| host.as_str()).collect();
+    let in_other_cluster = group.in_other_cluster.iter().map(|host| host.as_str()).collect();
     let remarks = [
         ("plan-etcd-joins", new),
         ("plan-etcd-rejoins", lost),
         ("plan-etcd-damaged", damaged),
-        ("plan-etcd-astray", astray),
+        ("plan-etcd-astray", in_other_cluster),
     ]
     .into_iter()
     .filter(|(_, h)| !h.is_empty());
@@ -161,7 +161,7 @@ fn bootstrap(group: &Group<'_>, host: &Host) -> Start {
     }
 }
 
-pub(super) fn unfinished(host: &str) -> Note {
+pub(super) fn unfinished_restore_note(host: &str) -> Note {
     Note::new("etcd-restore-unfinished").with("host", host)
 }
 
@@ -180,7 +180,7 @@ fn recover(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     let &Group { etcd, view, .. } = group;
     let mut membership = wait_for(group, survivor);
     // etcd would remove all other members, and then exit because it has no voter.
-    if matches!(group.case(survivor), Case::Member { learner: true }) {
+    if matches!(group.member_state(survivor), MemberState::Member { learner: true }) {
         let refusal = Note::new("etcd-recovery-learner").with("host", &survivor.name);
         membership.starts.insert(survivor.name.clone(), Start::Refused(refusal));
         return membership;
@@ -194,7 +194,11 @@ fn recover(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
     } else {
         membership.starts.insert(survivor.name.clone(), Start::With { flags: before, after: vec![] });
     }
-    membership.then.entry(survivor.name.clone()).or_default().push(disarm(etcd, view.cluster, survivor));
+    membership.then.entry(survivor.name.clone()).or_default().push(disarm_corruption_alarm(
+        etcd,
+        view.cluster,
+        survivor,
+    ));
     membership.remarks.push(Note::new("plan-etcd-recovers").with("host", &survivor.name));
     membership.remarks.extend(damaged.then(|| Note::new("plan-etcd-recovers-damaged").with("host", &survivor.name)));
     membership.remarks.extend(etcd.carries_kubernetes(view.cluster).then(|| Note::new("plan-etcd-recovers-nodes")));
@@ -203,7 +207,7 @@ fn recover(group: &Group<'_>, survivor: &Host) -> MembershipPlan {
 
 /// The CORRUPT alarm survives a recovery and a restore. It would reject all writes, although a single member cannot differ
 /// from its peers.
-fn disarm(etcd: Etcd, cluster: &Cluster, survivor: &Host) -> Resource {
+fn disarm_corruption_alarm(etcd: Etcd, cluster: &Cluster, survivor: &Host) -> Resource {
     etcd.member(survivor.name.to_string(), vec![etcd.client(cluster, survivor)], EtcdChange::Disarm)
 }
 
@@ -263,13 +267,14 @@ pub fn restore_steps(
     let others = members.iter().filter(|member| member.name != *host);
     steps.extend(others.map(|member| (member.name.clone(), vec![etcd.runs(false), aside(member, false)])));
     let prepare = prepare_single_member(etcd, cluster, first, Some(aside(first, true)), ETCD_EXISTING);
-    steps.push((host.clone(), [prepare, vec![etcd.runs(true), disarm(etcd, cluster, first)]].concat()));
+    steps
+        .push((host.clone(), [prepare, vec![etcd.runs(true), disarm_corruption_alarm(etcd, cluster, first)]].concat()));
     steps
 }
 
 /// The members that have data, and whether etcd has a quorum.
 pub fn with_data(etcd: Etcd, view: ClusterFacts<'_>) -> (Vec<HostName>, bool) {
-    let group = Group::of(etcd, view);
+    let group = Group::new(etcd, view);
     // A member also lists peers that it cannot reach.
     (
         group.populated.iter().map(|host| host.name.clone()).collect(),

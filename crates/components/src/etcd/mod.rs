@@ -327,7 +327,7 @@ impl Monitoring for EtcdCluster {
     }
 
     fn plan_warning(&self, reports: &Reports) -> Option<Note> {
-        alarms::active(self.etcd.id(), reports)
+        alarms::active_alarm(self.etcd.id(), reports)
     }
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
@@ -372,7 +372,9 @@ pub fn own_data(settings: &str) -> &'static str {
 
 /// The note that the member with these [`instance::SETTINGS`] is [`LOCAL_ONLY`].
 pub fn own_local_only(settings: &str) -> Note {
-    membership::unfinished(settings.lines().find_map(|line| line.strip_prefix("ETCD_NAME=")).unwrap_or("HOST"))
+    membership::unfinished_restore_note(
+        settings.lines().find_map(|line| line.strip_prefix("ETCD_NAME=")).unwrap_or("HOST"),
+    )
 }
 
 /// The local member's loopback address, from the contents of its [`instance::SETTINGS`].

@@ -10,7 +10,7 @@ use crate::component::Reports;
 pub(super) type MemberList<'a> = (&'a Host, &'a [EtcdMember]);
 
 /// Whether two lists belong to the same cluster. Member IDs differ between clusters.
-pub(super) fn same(one: &[EtcdMember], other: &[EtcdMember]) -> bool {
+pub(super) fn is_same_cluster(one: &[EtcdMember], other: &[EtcdMember]) -> bool {
     one.iter().any(|member| other.iter().any(|o| o.id == member.id))
 }
 
@@ -18,7 +18,9 @@ pub(super) fn same(one: &[EtcdMember], other: &[EtcdMember]) -> bool {
 pub(super) fn with_quorum<'a>(lists: &[MemberList<'a>]) -> Vec<MemberList<'a>> {
     let has_quorum = |(_, list): &&MemberList<'a>| {
         let voters = || list.iter().filter(|member| !member.learner);
-        let runs = |m: &&EtcdMember| lists.iter().any(|(host, own)| host.name.as_str() == m.name && same(own, list));
+        let runs = |m: &&EtcdMember| {
+            lists.iter().any(|(host, own)| host.name.as_str() == m.name && is_same_cluster(own, list))
+        };
         voters().filter(runs).count() * 2 > voters().count()
     };
     lists.iter().filter(has_quorum).copied().collect()

@@ -19,7 +19,7 @@ pub(super) fn trusted_cas() -> Resource {
 
 /// The release, if there is one, and the unit that runs it.
 pub(super) fn resources(cluster: &Cluster) -> impl Iterator<Item = Resource> + use<> {
-    let version = upstream::etcd(cluster);
+    let version = upstream::etcd_version(cluster);
     let directory = version.map_or_else(|| "/usr/bin".to_owned(), |it| upstream::directory(Project::Etcd, it));
     let unit = plain_file(
         &format!("/etc/systemd/system/{KUBERNETES_UNIT}"),
@@ -39,7 +39,7 @@ pub(super) fn check_change(view: ClusterFacts<'_>, membership: &mut MembershipPl
     let Some(first) = with_data.first() else { return };
     let installed: Vec<_> = with_data.iter().filter_map(|host| Installed::etcd(view.facts.get(&host.name)?)).collect();
     let absent: Vec<_> = view.absent(&members).iter().map(|host| host.name.as_str()).collect();
-    match upgrade_path::etcd(upstream::etcd(cluster), &installed, &absent) {
+    match upgrade_path::check_etcd_change(upstream::etcd_version(cluster), &installed, &absent) {
         Ok(announcement) => membership.remarks.extend(announcement),
         Err(refusal) => drop(membership.starts.insert(first.name.clone(), Start::Refused(refusal))),
     }

@@ -17,12 +17,12 @@ pub struct Firewall(pub Catalog);
 declare_component!(Firewall, DESCRIPTOR, [Monitoring]);
 
 /// The traffic that a host must accept or forward.
-pub fn openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
+pub fn firewall_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let here = catalog.on(cluster, host);
-    port_openings(catalog, cluster, host).into_iter().chain(here.flat_map(|it| it.routed_traffic(cluster))).collect()
+    port_rules(catalog, cluster, host).into_iter().chain(here.flat_map(|it| it.routed_traffic(cluster))).collect()
 }
 
-fn port_openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
+fn port_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let mut ports: BTreeMap<Caller, BTreeSet<u16>> = BTreeMap::new();
     let (mut udp, mut vrrp) = (BTreeSet::new(), false);
     for component in catalog.on(cluster, host) {
@@ -68,7 +68,7 @@ fn port_openings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Openin
             openings.extend((!from.is_empty()).then(|| Opening::required(Traffic::Vrrp, from)));
         }
     }
-    openings.extend(link::openings(cluster, host));
+    openings.extend(link::firewall_rules(cluster, host));
     openings
 }
 
@@ -85,7 +85,10 @@ impl Component for Firewall {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let managed = at.cluster.firewall == model::Firewall::Managed;
-        managed.then(|| Resource::Openings { openings: openings(self.0, at.cluster, at.host) }).into_iter().collect()
+        managed
+            .then(|| Resource::Openings { openings: firewall_rules(self.0, at.cluster, at.host) })
+            .into_iter()
+            .collect()
     }
 }
 
@@ -94,7 +97,7 @@ impl Monitoring for Firewall {
         let vips =
             cluster.vips().map(|(_, vip)| vip.address).chain(cluster.service_vips().map(|(_, vip)| vip)).collect();
         // Routed traffic may bypass the rules, so `status` evaluates them only after a survey has failed.
-        let kind = ProbeKind::Firewall { openings: port_openings(self.0, cluster, host), vips };
+        let kind = ProbeKind::Firewall { openings: port_rules(self.0, cluster, host), vips };
         vec![Probe { component: ID.to_owned(), name: "lets-in".to_owned(), kind }]
     }
 
@@ -121,9 +124,9 @@ mod tests {
     use crate::builtin::CATALOG;
 
     #[test]
-    fn openings_follow_from_the_components_on_a_host() {
+    fn rules_follow_from_the_components_on_a_host() {
         let cluster = model::parse(model::preset(model::Preset::ThreeNode)).unwrap();
-        let shown: Vec<String> = openings(CATALOG, &cluster, &cluster.hosts[0])
+        let shown: Vec<String> = firewall_rules(CATALOG, &cluster, &cluster.hosts[0])
             .into_iter()
             .map(|o| {
                 let from: Vec<_> = o.from.iter().map(|a| a.to_string().replace("10.88.0.", "")).collect();

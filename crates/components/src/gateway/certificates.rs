@@ -16,13 +16,13 @@ pub(super) const EXPIRY: Metric = Metric {
 
 pub(super) const DIRECTORY: &str = "/etc/quorate/gateway";
 
-fn is_given(endpoint: &Endpoint) -> bool {
+fn has_site_certificate(endpoint: &Endpoint) -> bool {
     endpoint.site_certificate().is_some()
 }
 
 /// The certificate path in HAProxy's configuration. For an issued certificate, HAProxy finds the key next to it.
 pub fn file(endpoint: &Endpoint) -> String {
-    if is_given(endpoint) {
+    if has_site_certificate(endpoint) {
         format!("{DIRECTORY}/{}.pem", endpoint.name)
     } else {
         format!("{DIRECTORY}/issued/gateway.crt")
@@ -30,16 +30,16 @@ pub fn file(endpoint: &Endpoint) -> String {
 }
 
 /// Without the key, for the agent.
-fn public(endpoint: &Endpoint) -> String {
+fn public_path(endpoint: &Endpoint) -> String {
     format!("{DIRECTORY}/{}-public.pem", endpoint.name)
 }
 
 pub(super) fn probe(endpoint: &Endpoint) -> Option<ProbeKind> {
-    is_given(endpoint).then(|| ProbeKind::Expiry { certificate: public(endpoint).into() })
+    has_site_certificate(endpoint).then(|| ProbeKind::Expiry { certificate: public_path(endpoint).into() })
 }
 
 pub(super) fn alert_rule(cluster: &Cluster) -> Option<AlertRule> {
-    cluster.endpoints.iter().any(is_given).then(|| site_certificate::alert(&EXPIRY))
+    cluster.endpoints.iter().any(has_site_certificate).then(|| site_certificate::alert(&EXPIRY))
 }
 
 pub(super) fn expiry_warning(report: &ProbeReport) -> Option<Note> {
@@ -51,7 +51,7 @@ pub(super) fn desired(at: At<'_>, reload: &Touch) -> Vec<Resource> {
     let (mut resources, mut issued) = (Vec::new(), Vec::new());
     for endpoint in secured {
         if let Some(site) = endpoint.site_certificate() {
-            let (private, public) = (file(endpoint), public(endpoint));
+            let (private, public) = (file(endpoint), public_path(endpoint));
             resources.extend(site_certificate::files(site, (&private, &public), None, vec![reload.clone()]));
         } else {
             issued.push(endpoint);

@@ -108,7 +108,7 @@ fn routes<'c>(cluster: &'c Cluster, endpoint: &Endpoint, port: u16) -> Vec<(Stri
 
 /// The backend selection rules, in order: gRPC, which no HTTP route can serve; then exact host, wildcard and any host;
 /// then the longest path.
-fn choices(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
+fn backend_rules(routes: &[(String, &Service, &Route)]) -> Vec<Value> {
     let mut choices = Vec::new();
     for (backend, _, route) in routes {
         let (any, grpc) = ([String::new()], route.protocol == Protocol::Grpc);
@@ -161,7 +161,7 @@ fn frontend(at: At<'_>, endpoint: &Endpoint, port: u16) -> Value {
         .filter(|tls| tls.redirect && speaks == FrontendProtocol::Http)
         .and_then(|tls| tls.ports.first());
     context! {
-        name => format!("{}:{port}", endpoint.name), binds, tcp => speaks == FrontendProtocol::Tcp, choices => choices(&routes),
+        name => format!("{}:{port}", endpoint.name), binds, tcp => speaks == FrontendProtocol::Tcp, choices => backend_rules(&routes),
         certificate => (speaks == FrontendProtocol::Https).then(|| certificates::file(endpoint)),
         redirect => redirect.is_some(),
         redirect_port => redirect.filter(|port| **port != 443).map(|port| format!(":{port}")).unwrap_or_default(),

@@ -7,7 +7,7 @@ use model::{Cluster, Host, NetworkPlugin};
 use wire::kubernetes::{self, Check, Work};
 use wire::{FactQuery, Note, Opening, Probe, ProbeKind};
 
-use super::nodes::{act, delegated, roles, seen};
+use super::nodes::{delegated, reachable_nodes, roles, work_resource};
 use super::{configuration, encryption, joining, labels, manifests, pod_network, volumes};
 use crate::component::*;
 use crate::platform::{installer, preflight, registry};
@@ -28,7 +28,7 @@ impl Component for Addons {
     }
 
     fn routed_traffic(&self, cluster: &Cluster) -> Vec<Opening> {
-        pod_network::openings(cluster)
+        pod_network::firewall_rules(cluster)
     }
 }
 
@@ -46,13 +46,16 @@ impl Membership for Addons {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let (cluster, mut membership) = (view.cluster, MembershipPlan::default());
         let Some(wanted) = &cluster.kubernetes else { return membership };
-        let Some((through, has)) = seen(view, cluster.masters()).min_by_key(|(_, has)| has.cluster.is_none()) else {
+        let Some((through, has)) =
+            reachable_nodes(view, cluster.masters()).min_by_key(|(_, has)| has.cluster.is_none())
+        else {
             return membership;
         };
         let manifest = if let NetworkPlugin::Manifest(place) = &wanted.plugin { Some(place.clone()) } else { None };
-        let addons = kubernetes::Addons { kubeadm: configuration::of_addons(cluster, wanted), manifest };
-        let nodes: BTreeMap<_, _> =
-            seen(view, cluster.nodes()).map(|(host, _)| (host.name.to_string(), roles(cluster, host))).collect();
+        let addons = kubernetes::Addons { kubeadm: configuration::addons_configuration(cluster, wanted), manifest };
+        let nodes: BTreeMap<_, _> = reachable_nodes(view, cluster.nodes())
+            .map(|(host, _)| (host.name.to_string(), roles(cluster, host)))
+            .collect();
         let is_so = |has: &kubernetes::ApiFacts| {
             has.addons.as_ref() == Some(&addons) && nodes.iter().all(|(name, roles)| has.roles.get(name) == Some(roles))
         };
@@ -61,9 +64,10 @@ impl Membership for Addons {
         // A failed query must not let a CA rotation skip the pods.
         let lags = |of: fn(&kubernetes::ApiFacts) -> bool| has.cluster.as_ref().map_or(has.replaced, of);
         // Any control plane node may run the active controllers, so all must have the files first.
-        let alike = seen(view, cluster.masters()).all(|(_, other)| other.authorities == has.authorities);
-        let tell = alike && lags(|has| has.untold_pods);
-        let restart = tell || (secret && has.master.is_some()) || lags(|has| has.outdated_pods);
+        let same_authorities =
+            reachable_nodes(view, cluster.masters()).all(|(_, other)| other.authorities == has.authorities);
+        let update_pods = same_authorities && lags(|has| has.untold_pods);
+        let restart = update_pods || (secret && has.master.is_some()) || lags(|has| has.outdated_pods);
         let classes = volumes::classes(cluster, has.cluster.as_ref()).unwrap_or_else(|why| {
             membership.starts.insert(through.name.clone(), Start::Refused(why));
             vec![]
@@ -80,14 +84,14 @@ impl Membership for Addons {
             secret.then_some(Work::EtcdSecret),
             encryption::rewrite(view),
             lags(|has| has.former_authorities).then_some(Work::ForgetAuthorities),
-            tell.then_some(Work::TellPods),
+            update_pods.then_some(Work::TellPods),
             restart.then_some(Work::RestartPods),
         ];
         // Labels and taints precede the first pod, and manifests may depend on everything else.
         let work = labels.into_iter().chain(work.into_iter().flatten()).chain(classes).chain(manifests);
-        membership.then.insert(through.name.clone(), work.map(act).collect());
+        membership.then.insert(through.name.clone(), work.map(work_resource).collect());
         let further = cluster.masters().into_iter().filter(|host| joining::follows_initial_member(view, host));
-        membership.then.extend(further.map(|host| (host.name.clone(), vec![act(Work::Joined)])));
+        membership.then.extend(further.map(|host| (host.name.clone(), vec![work_resource(Work::Joined)])));
         membership
     }
 }
@@ -117,7 +121,7 @@ impl Monitoring for Addons {
     }
 
     fn status_remark(&self, reports: &SurveyReports) -> Option<Note> {
-        pod_network::unchecked(reports)
+        pod_network::unchecked_nodes_note(reports)
     }
 
     fn has_member_alerts(&self, _cluster: &Cluster, _host: &Host) -> bool {

@@ -20,7 +20,7 @@ pub(super) fn server(cluster: &Cluster, master: &Host) -> SocketAddr {
     SocketAddr::new(master.address, port(cluster))
 }
 
-fn place(cluster: &Cluster) -> Option<String> {
+fn endpoint_host(cluster: &Cluster) -> Option<String> {
     Some(match &cluster.endpoint(model::CONTROL)?.kind {
         EndpointKind::Vip(vip) => vip.address.to_string(),
         EndpointKind::Host { host } => cluster.host(host)?.address.to_string(),
@@ -30,7 +30,7 @@ fn place(cluster: &Cluster) -> Option<String> {
 
 /// The API endpoint for clients, as `HOST:PORT`.
 pub fn endpoint(cluster: &Cluster) -> String {
-    let (place, port) = (place(cluster).unwrap_or_default(), port(cluster));
+    let (place, port) = (endpoint_host(cluster).unwrap_or_default(), port(cluster));
     if place.contains(':') { format!("[{place}]:{port}") } else { format!("{place}:{port}") }
 }
 
@@ -40,7 +40,7 @@ pub fn kubeconfig(cluster: &str, server: &str, user: &str, [ca, certificate, key
     render(include_str!("kubeconfig.j2"), context! { cluster, server, user, ca, certificate, key })
 }
 
-fn api(kubernetes: &Kubernetes) -> &'static str {
+fn kubeadm_api_version(kubernetes: &Kubernetes) -> &'static str {
     match kubernetes.minor {
         ..22 => "v1beta2",
         22..31 => "v1beta3",
@@ -49,8 +49,8 @@ fn api(kubernetes: &Kubernetes) -> &'static str {
 }
 
 /// The add-ons' configuration. They are applied again when it changes.
-pub(super) fn of_addons(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
-    of_cluster(cluster, kubernetes, &[])
+pub(super) fn addons_configuration(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
+    cluster_configuration(cluster, kubernetes, &[])
 }
 
 /// A YAML string that reaches the program unchanged. The kubelet expands `$(NAME)` in a command, and `$$` to `$`.
@@ -59,7 +59,7 @@ fn quoted(value: &str) -> String {
 }
 
 /// The part that is the same on all control plane nodes.
-fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod]) -> String {
+fn cluster_configuration(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod]) -> String {
     let program = |pod: &Pod| {
         let flags: Vec<_> = pod.flags.iter().map(|(name, value)| (quoted(name), quoted(value))).collect();
         let volumes: Vec<_> = pod.volumes.iter().map(|volume| serde_json::json!(volume).to_string()).collect();
@@ -70,7 +70,7 @@ fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod]) -> Strin
     render(
         include_str!("kubeadm.yaml.j2"),
         context! {
-            api => api(kubernetes), cluster => cluster.name.as_str(), version => kubernetes.version(), programs,
+            api => kubeadm_api_version(kubernetes), cluster => cluster.name.as_str(), version => kubernetes.version(), programs,
             endpoint => endpoint(cluster), repository => kubernetes.image_repository.as_str(),
             pods => kubernetes.pods.to_string(), services => kubernetes.services.to_string(),
             bridge => kubernetes.plugin == NetworkPlugin::Bridge,
@@ -82,11 +82,11 @@ fn of_cluster(cluster: &Cluster, kubernetes: &Kubernetes, pods: &[Pod]) -> Strin
 pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes, verifies_kubelets: bool, timing: FailoverTiming) -> Master {
     let At { cluster, host, .. } = at;
     let values = context! {
-        api => api(kubernetes), name => host.name.as_str(), address => host.address.to_string(), port => port(cluster),
+        api => kubeadm_api_version(kubernetes), name => host.name.as_str(), address => host.address.to_string(), port => port(cluster),
     };
     let names = cluster.endpoint(model::CONTROL).into_iter().flat_map(|endpoint| &endpoint.names);
     let mut subjects = credentials::subjects(at);
-    subjects.extend(place(cluster).into_iter().chain(names.map(|name| name.to_ascii_lowercase())));
+    subjects.extend(endpoint_host(cluster).into_iter().chain(names.map(|name| name.to_ascii_lowercase())));
     subjects.push(kubernetes.service(1).to_string());
     subjects
         .extend(["", ".default", ".default.svc", ".default.svc.cluster.local"].map(|rest| format!("kubernetes{rest}")));
@@ -100,7 +100,8 @@ pub(super) fn master(at: At<'_>, kubernetes: &Kubernetes, verifies_kubelets: boo
     Master {
         cluster: cluster.name.clone(),
         version: kubernetes.version(),
-        kubeadm: of_cluster(cluster, kubernetes, &pods) + &render(include_str!("kubeadm-master.yaml.j2"), values),
+        kubeadm: cluster_configuration(cluster, kubernetes, &pods)
+            + &render(include_str!("kubeadm-master.yaml.j2"), values),
         address: server(cluster, host),
         failover: timing,
         endpoint: endpoint(cluster),

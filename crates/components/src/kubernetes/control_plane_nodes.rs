@@ -12,7 +12,7 @@ use wire::maintenance::Drain;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code};
 
 use super::authorities::{self, replace};
-use super::nodes::{act, among, pki_file, seen};
+use super::nodes::{contains_host, pki_file, reachable_nodes, work_resource};
 use super::{configuration, encryption, failover, joining, kubelet_certificates, skew};
 use crate::backup::placement;
 use crate::component::authorities::OwnAuthorities;
@@ -21,8 +21,8 @@ use crate::etcd::instance::Etcd;
 use crate::shared::ids::{self, KUBE_ETCD as OF_KUBERNETES, KUBERNETES as ID};
 use crate::shared::{directory, probe, running};
 
-pub struct Masters;
-declare_component!(Masters, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
+pub struct ControlPlaneNodes;
+declare_component!(ControlPlaneNodes, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 /// The components that run alongside the API server, with the loopback ports of their health endpoints.
 pub const HEALTH_PORTS: [(&str, u16); 2] = [
@@ -33,7 +33,8 @@ const SECONDS_LEFT: &str = "quorate_kubernetes_certificate_seconds_left";
 const SIZE: &str = "quorate_kubernetes_etcd_size_bytes";
 const QUOTA: &str = "quorate_kubernetes_etcd_quota_bytes";
 /// The local etcd member's address that needs no client certificate.
-const MEMBER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), model::places::KUBE_ETCD_PORTS[2]);
+const LOCAL_ETCD_MEMBER: SocketAddr =
+    SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), model::places::KUBE_ETCD_PORTS[2]);
 pub(super) const OWN_AUTHORITIES: OwnAuthorities = OwnAuthorities {
     names: &AUTHORITIES,
     complete: authorities::complete,
@@ -47,8 +48,8 @@ pub(super) const OWN_AUTHORITIES: OwnAuthorities = OwnAuthorities {
     incomplete_key_rotation: encryption::incomplete_rotation,
 };
 
-fn quota() -> Probe {
-    probe(ID, "quota", ProbeKind::Kubernetes(Check::Quota { address: MEMBER }))
+fn quota_probe() -> Probe {
+    probe(ID, "quota", ProbeKind::Kubernetes(Check::Quota { address: LOCAL_ETCD_MEMBER }))
 }
 
 fn health_probes() -> [Probe; 2] {
@@ -80,7 +81,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
     ..Descriptor::stateless(ID, Rollout::OneByOne)
 };
 
-impl Component for Masters {
+impl Component for ControlPlaneNodes {
     fn hosts<'c>(&self, cluster: &'c Cluster) -> Vec<&'c Host> {
         cluster.masters()
     }
@@ -104,7 +105,7 @@ impl Component for Masters {
     }
 }
 
-impl Preflight for Masters {
+impl Preflight for ControlPlaneNodes {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         vec![skew::offered_etcd().into()]
     }
@@ -122,7 +123,7 @@ impl Preflight for Masters {
     }
 }
 
-impl Membership for Masters {
+impl Membership for ControlPlaneNodes {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let (cluster, mut membership) = (view.cluster, MembershipPlan::default());
         let Some(kubernetes) = &cluster.kubernetes else { return membership };
@@ -130,7 +131,7 @@ impl Membership for Masters {
         let timing = failover::timing(view, kubernetes);
         membership.remarks.extend(failover::remark(view, timing));
         membership.remarks.extend(failover::unfenced_in_plan(view, timing));
-        for (host, has) in seen(view, cluster.masters()) {
+        for (host, has) in reachable_nodes(view, cluster.masters()) {
             let Some(facts) = view.facts.get(&host.name) else { continue };
             let at = At { cluster, host, facts };
             // One at a time, so that a failure of the first one is not repeated on the others.
@@ -139,7 +140,7 @@ impl Membership for Masters {
             {
                 membership.starts.insert(host.name.clone(), Start::With { flags: vec![], after: vec![before] });
             }
-            if let Some(note) = skew::etcd(at) {
+            if let Some(note) = skew::etcd_refusal(at) {
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
             }
             let master = configuration::master(at, kubernetes, kubelet_certificates::are_verified(view), timing);
@@ -148,9 +149,9 @@ impl Membership for Masters {
                 // The kubelet runs the static pods, and is itself changed only after them.
                 let kubelet = joining::registration(view, host).into_iter().chain([running(KUBELET)]);
                 let work = if joining::follows_initial_member(view, host) {
-                    act(Work::Join { master })
+                    work_resource(Work::Join { master })
                 } else {
-                    act(Work::Master { master, restarts: has.master.is_some(), write_key })
+                    work_resource(Work::Master { master, restarts: has.master.is_some(), write_key })
                 };
                 membership
                     .then
@@ -158,7 +159,7 @@ impl Membership for Masters {
             }
         }
         membership.remarks.extend(encryption::remarks(view));
-        match (skew::upgrade(view, kubernetes), seen(view, cluster.masters()).next()) {
+        match (skew::check_upgrade(view, kubernetes), reachable_nodes(view, cluster.masters()).next()) {
             (Err(note), Some((first, _))) => {
                 membership.starts.insert(first.name.clone(), Start::Refused(note));
             }
@@ -170,18 +171,21 @@ impl Membership for Masters {
             }
             _ => {}
         }
-        if kubernetes.shares_etcd && seen(view, cluster.masters()).all(|(_, has)| has.master.is_none()) {
+        if kubernetes.shares_etcd && reachable_nodes(view, cluster.masters()).all(|(_, has)| has.master.is_none()) {
             membership.remarks.push(Note::new("kubernetes-shares"));
         }
         membership
     }
 
     fn remove_member(&self, cluster: &Cluster, leaving: &HostName) -> Vec<Resource> {
-        among(&cluster.nodes(), leaving).then(|| act(Work::Leave { node: leaving.to_string() })).into_iter().collect()
+        contains_host(&cluster.nodes(), leaving)
+            .then(|| work_resource(Work::Leave { node: leaving.to_string() }))
+            .into_iter()
+            .collect()
     }
 }
 
-impl Disruption for Masters {
+impl Disruption for ControlPlaneNodes {
     fn drains(&self, cluster: &Cluster, hosts: &[HostName]) -> Vec<(HostName, Drain)> {
         let goes = |host: &&Host| hosts.contains(&host.name);
         // If all workers stop, no pod can move and no disruption budget can be met.
@@ -190,7 +194,7 @@ impl Disruption for Masters {
     }
 }
 
-impl FailureModel for Masters {
+impl FailureModel for ControlPlaneNodes {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let Some(endpoint) = cluster.endpoint(model::CONTROL).filter(|_| cluster.kubernetes.is_some()) else {
             return vec![];
@@ -211,24 +215,24 @@ impl FailureModel for Masters {
     }
 }
 
-impl Monitoring for Masters {
+impl Monitoring for ControlPlaneNodes {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let writes = Check::Writes { address: configuration::server(cluster, host) };
         std::iter::once(probe(ID, "api", ProbeKind::Kubernetes(writes)))
             .chain(health_probes())
-            .chain([quota()])
+            .chain([quota_probe()])
             .collect()
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
         let serves = ProbeKind::Kubernetes(Check::Serves { address: configuration::server(cluster, host) });
         // A stopped etcd member fails the check at once, unlike one that is in an election.
-        let member = ProbeKind::Listens { address: MEMBER };
+        let member = ProbeKind::Listens { address: LOCAL_ETCD_MEMBER };
         let expiry = probe(ID, "certificate", ProbeKind::Expiry { certificate: format!("{PKI}/apiserver.crt").into() });
         let verdict = [probe(ID, "api", serves), probe(ID, "etcd", member)].map(|probe| (Some(ID), probe));
         verdict
             .into_iter()
-            .chain(health_probes().into_iter().chain([expiry, quota()]).map(|probe| (None, probe)))
+            .chain(health_probes().into_iter().chain([expiry, quota_probe()]).map(|probe| (None, probe)))
             .collect()
     }
 

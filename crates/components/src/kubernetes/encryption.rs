@@ -11,7 +11,7 @@ use wire::encryption::{FLAG, KEYRING, Keyring, WriteKey};
 use wire::kubernetes::{NodeFacts, Work, secret};
 use wire::state::ClusterSecrets;
 
-use super::nodes::seen;
+use super::nodes::reachable_nodes;
 use crate::component::ClusterFacts;
 use crate::component::authorities::SuppliedSecrets;
 
@@ -70,7 +70,7 @@ pub fn retire_keys(secrets: &mut ClusterSecrets, in_use: &str) -> Result<(), Not
 
 /// The reachable nodes that have a control plane.
 fn deployed(view: ClusterFacts<'_>) -> impl Iterator<Item = &NodeFacts> {
-    seen(view, view.cluster.masters()).map(|(_, has)| has).filter(|has| has.master.is_some())
+    reachable_nodes(view, view.cluster.masters()).map(|(_, has)| has).filter(|has| has.master.is_some())
 }
 
 /// The current key, if every API server can decrypt with it. An unreachable node may return with an older configuration.

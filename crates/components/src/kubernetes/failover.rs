@@ -5,7 +5,7 @@ use wire::Note;
 use wire::kubernetes::{EVICTION_WITHHELD, FailoverTiming, UNFENCED_CLAIMS};
 use wire::registry::abbreviated_list;
 
-use super::nodes::seen;
+use super::nodes::reachable_nodes;
 use crate::component::{ClusterFacts, SurveyReports};
 
 /// Kubelets renew their lease four times per duration. The controller manager ignores the duration itself, so this does not
@@ -28,7 +28,7 @@ pub(super) fn timing(view: ClusterFacts<'_>, kubernetes: &Kubernetes) -> Failove
 }
 
 fn deployed(view: ClusterFacts<'_>) -> impl Iterator<Item = FailoverTiming> {
-    seen(view, view.cluster.masters()).filter_map(|(_, facts)| Some(facts.master.as_ref()?.failover))
+    reachable_nodes(view, view.cluster.masters()).filter_map(|(_, facts)| Some(facts.master.as_ref()?.failover))
 }
 
 /// Announces a change, which affects existing pods only in part.
@@ -40,13 +40,17 @@ pub(super) fn remark(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<N
 
 /// Names the volumes to which a faster failover could add a second writer.
 pub(super) fn unfenced_in_plan(view: ClusterFacts<'_>, wanted: FailoverTiming) -> Option<Note> {
-    let api = seen(view, view.cluster.masters()).find_map(|(_, facts)| facts.cluster.as_ref())?;
+    let api = reachable_nodes(view, view.cluster.masters()).find_map(|(_, facts)| facts.cluster.as_ref())?;
     (wanted.seconds.is_some() && !api.unfenced_claims.is_empty())
-        .then(|| unfenced(&abbreviated_list(&api.unfenced_claims)))
+        .then(|| unfenced_claims_note(&abbreviated_list(&api.unfenced_claims)))
 }
 
 pub(super) fn unfenced_in_status(reports: &SurveyReports) -> Option<Note> {
-    reports.values().find_map(|report| report.readings.get(UNFENCED_CLAIMS)).map(String::as_str).map(unfenced)
+    reports
+        .values()
+        .find_map(|report| report.readings.get(UNFENCED_CLAIMS))
+        .map(String::as_str)
+        .map(unfenced_claims_note)
 }
 
 pub(super) fn withheld_in_status(reports: &SurveyReports) -> Option<Note> {
@@ -54,7 +58,7 @@ pub(super) fn withheld_in_status(reports: &SurveyReports) -> Option<Note> {
     Some(Note::new("kubernetes-eviction-withheld").with("nodes", nodes))
 }
 
-fn unfenced(claims: &str) -> Note {
+fn unfenced_claims_note(claims: &str) -> Note {
     Note::new("kubernetes-volumes-unfenced").with("claims", claims)
 }
 

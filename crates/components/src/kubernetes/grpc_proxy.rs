@@ -8,7 +8,7 @@ use wire::resource::Certificate;
 use wire::{FactQuery, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::balancer::{ETCD_BEHIND_PROXY, WORKERS_ETCD};
-use super::nodes::{among, delegated};
+use super::nodes::{contains_host, delegated};
 use crate::component::*;
 use crate::etcd::instance;
 use crate::shared::ids::{self, KUBE_ETCD_PROXY as ID};
@@ -19,11 +19,11 @@ pub struct GrpcProxy;
 declare_component!(GrpcProxy, DESCRIPTOR, [Preflight, Membership, Monitoring]);
 
 const FOLDER: &str = "/etc/quorate/kube-etcd-proxy";
-const PACKAGED: &str = instance::UNITS[0];
+const PACKAGED_UNIT: &str = instance::UNITS[0];
 
 /// On such a host, the packaged unit runs the cluster's etcd on other ports.
 fn is_member(cluster: &Cluster, host: &Host) -> bool {
-    among(&cluster.etcd_members(), &host.name)
+    contains_host(&cluster.etcd_members(), &host.name)
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -45,7 +45,7 @@ impl Component for GrpcProxy {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![FactQuery::Unit(PACKAGED.to_owned())]
+        vec![FactQuery::Unit(PACKAGED_UNIT.to_owned())]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -67,7 +67,7 @@ impl Component for GrpcProxy {
             plain_file(&format!("/etc/systemd/system/{UNIT}"), unit, restart()),
         ]);
         if !is_member(at.cluster, at.host) {
-            let additions = format!("/etc/systemd/system/{PACKAGED}.d");
+            let additions = format!("/etc/systemd/system/{PACKAGED_UNIT}.d");
             let off = render(include_str!("packaged-etcd.conf.j2"), context! { folder => FOLDER });
             resources.push(directory(&additions, "root", "root", 0o755));
             resources.push(plain_file(&format!("{additions}/quorate-off.conf"), off, vec![]));
@@ -92,7 +92,7 @@ impl Preflight for GrpcProxy {
 impl Membership for GrpcProxy {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let runs = |host: &&Host| {
-            let unit = view.fact(&host.name, &query::unit(PACKAGED));
+            let unit = view.fact(&host.name, &query::unit(PACKAGED_UNIT));
             !is_member(view.cluster, host) && unit.is_some_and(|unit| unit.active == "active")
         };
         let refused = |host: &Host| (host.name.clone(), Start::Refused(Note::new("kubernetes-proxy-beside-etcd")));

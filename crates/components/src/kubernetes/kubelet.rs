@@ -14,7 +14,7 @@ use wire::relocation::HostMove;
 use wire::{FactQuery, Fault, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
 use super::balancer::{self, BALANCER};
-use super::nodes::{act, among, pki_file_in, roles, seen};
+use super::nodes::{contains_host, pki_file_in, reachable_nodes, roles, work_resource};
 use super::{image, joining, kubelet_certificates, kubelet_settings, labels, relocation, runtime};
 use crate::component::*;
 use crate::shared::ids::{self, KUBELET as ID};
@@ -24,8 +24,8 @@ pub struct Kubelet;
 declare_component!(Kubelet, DESCRIPTOR, [Preflight, Membership, Disruption, FailureModel, Monitoring]);
 
 pub const PORT: u16 = model::Kubernetes::KUBELET_PORT;
-const HEALTH: u16 = model::places::KUBELET_HEALTH_PORT;
-pub const HEALTH_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), HEALTH);
+const HEALTH_PORT: u16 = model::places::KUBELET_HEALTH_PORT;
+pub const HEALTH_ADDRESS: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), HEALTH_PORT);
 const RESOLVER: &str = "/etc/resolv.conf";
 const RESOLVED: &str = "/run/systemd/resolve/resolv.conf";
 const OWN_RESOLVER: &str = "/etc/quorate/kubernetes/resolv.conf";
@@ -47,7 +47,7 @@ fn resolver(at: At<'_>) -> &'static str {
     [RESOLVER, RESOLVED].into_iter().find(usable).unwrap_or(OWN_RESOLVER)
 }
 
-fn healthy() -> Probe {
+fn health_probe() -> Probe {
     probe(ID, "healthy", ProbeKind::Kubernetes(Check::Kubelet { address: HEALTH_ADDRESS }))
 }
 
@@ -75,7 +75,7 @@ impl Component for Kubelet {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(kubernetes) = &at.cluster.kubernetes else { return vec![] };
         let values = context! {
-            name => at.host.name.as_str(), address => at.host.address.to_string(), pki => PKI, health => HEALTH,
+            name => at.host.name.as_str(), address => at.host.address.to_string(), pki => PKI, health => HEALTH_PORT,
             release => format!("{RELEASES}/{CURRENT}"), balancer => BALANCER.to_string(), identity => KUBELET_IDENTITY,
             dns => kubernetes.service(10).to_string(), resolver => resolver(at), minor => kubernetes.minor,
             taints => labels::registration_taints(at.cluster, at.host), lease_s => super::failover::NODE_LEASE_S,
@@ -118,7 +118,7 @@ impl Component for Kubelet {
     }
 
     fn ports(&self, _cluster: &Cluster, _host: &Host) -> Vec<Port> {
-        vec![Port::Tcp(PORT, Caller::Peers), Port::Tcp(HEALTH, Caller::Host)]
+        vec![Port::Tcp(PORT, Caller::Peers), Port::Tcp(HEALTH_PORT, Caller::Host)]
     }
 }
 
@@ -152,7 +152,7 @@ impl Membership for Kubelet {
         let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
         let workers = view.cluster.workers();
         membership.remarks.extend(kubelet_certificates::remarks(view));
-        for (host, has) in seen(view, view.cluster.nodes()) {
+        for (host, has) in reachable_nodes(view, view.cluster.nodes()) {
             // On a control plane node, the control plane's step starts the kubelet.
             if !has.kubelet_runs
                 && !roles(view.cluster, host).master
@@ -164,10 +164,11 @@ impl Membership for Kubelet {
                 continue;
             };
             // Pods survive a patch upgrade, and those of the only worker cannot move.
-            let drain = minor(runs) != Some(kubernetes.minor) && (workers.len() > 1 || !among(&workers, &host.name));
+            let drain =
+                minor(runs) != Some(kubernetes.minor) && (workers.len() > 1 || !contains_host(&workers, &host.name));
             membership
                 .then
-                .insert(host.name.clone(), vec![act(Work::Kubelet { version: kubernetes.version(), drain })]);
+                .insert(host.name.clone(), vec![work_resource(Work::Kubelet { version: kubernetes.version(), drain })]);
             // Finish a node that was left drained before draining another.
             if has.switching {
                 membership.first.push((host.name.clone(), KUBELET.to_owned()));
@@ -180,7 +181,7 @@ impl Membership for Kubelet {
 impl Disruption for Kubelet {
     fn also_disrupts(&self, cluster: &Cluster, host: &HostName, act: &Resource) -> Option<&'static str> {
         let switches = matches!(act, Resource::Kubernetes(Work::Kubelet { .. }));
-        (switches && among(&cluster.masters(), host)).then_some(ids::KUBERNETES)
+        (switches && contains_host(&cluster.masters(), host)).then_some(ids::KUBERNETES)
     }
 }
 
@@ -200,7 +201,7 @@ impl Monitoring for Kubelet {
     fn probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
         // Without containerd the node starts no pod, long before it is reported as not ready.
         let runtime = probe(ID, "runtime", ProbeKind::Unit { unit: crate::shared::units::CONTAINERD.to_owned() });
-        vec![healthy(), probe(ID, "ready", ProbeKind::Kubernetes(Check::Ready)), runtime]
+        vec![health_probe(), probe(ID, "ready", ProbeKind::Kubernetes(Check::Ready)), runtime]
     }
 
     fn readiness_probes(&self, cluster: &Cluster, _host: &Host) -> Vec<Probe> {
@@ -210,7 +211,7 @@ impl Monitoring for Kubelet {
             return vec![probe(ID, "healthy", ProbeKind::Kubernetes(stable))];
         }
         // A node is ready only with its network plugin, which may come with the add-ons.
-        vec![healthy()]
+        vec![health_probe()]
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
@@ -222,7 +223,7 @@ impl Monitoring for Kubelet {
             name: format!("{}-{}", probe.component, probe.name),
             ..probe
         };
-        below.chain([healthy()]).map(|probe| (None, named(probe))).collect()
+        below.chain([health_probe()]).map(|probe| (None, named(probe))).collect()
     }
 
     fn has_member_alerts(&self, cluster: &Cluster, host: &Host) -> bool {
@@ -242,9 +243,9 @@ impl Monitoring for Kubelet {
         // A list of versions must not suggest that the other nodes run no kubelet.
         let unknown = (!versions.is_empty() && !unknown.is_empty())
             .then(|| Note::new("kubernetes-kubelets-unknown").with("hosts", abbreviated_list(&unknown)));
-        let told = |(version, hosts): (&String, Vec<String>)| {
+        let version_note = |(version, hosts): (&String, Vec<String>)| {
             Note::new("kubernetes-kubelets").with("version", version).with("hosts", abbreviated_list(&hosts))
         };
-        versions.into_iter().map(told).chain(unknown).collect()
+        versions.into_iter().map(version_note).chain(unknown).collect()
     }
 }

@@ -7,7 +7,7 @@ use wire::Note;
 use wire::kubernetes::{NodeFacts, Work};
 use wire::registry::abbreviated_list;
 
-use super::nodes::seen;
+use super::nodes::reachable_nodes;
 use crate::component::ClusterFacts;
 
 pub(super) const VERIFY_FLAG: &str = "kubelet-certificate-authority";
@@ -19,8 +19,9 @@ pub(super) fn enrolment(host: &Host, has: &NodeFacts) -> Option<Work> {
 }
 
 /// The unreachable nodes for which verification is postponed: they may return with a self-signed certificate.
-fn awaited(view: ClusterFacts<'_>) -> Vec<String> {
-    let deployed: Vec<_> = seen(view, view.cluster.masters()).filter_map(|(_, has)| has.master.as_ref()).collect();
+fn awaited_nodes(view: ClusterFacts<'_>) -> Vec<String> {
+    let deployed: Vec<_> =
+        reachable_nodes(view, view.cluster.masters()).filter_map(|(_, has)| has.master.as_ref()).collect();
     if deployed.is_empty() || deployed.iter().any(|master| master.kubeadm.contains(VERIFY_FLAG)) {
         return vec![];
     }
@@ -29,14 +30,14 @@ fn awaited(view: ClusterFacts<'_>) -> Vec<String> {
 }
 
 pub(super) fn are_verified(view: ClusterFacts<'_>) -> bool {
-    awaited(view).is_empty()
+    awaited_nodes(view).is_empty()
 }
 
 pub(super) fn remarks(view: ClusterFacts<'_>) -> impl Iterator<Item = Note> {
-    let self_signed = seen(view, view.cluster.nodes()).filter(|(_, has)| has.self_signed);
+    let self_signed = reachable_nodes(view, view.cluster.nodes()).filter(|(_, has)| has.self_signed);
     let self_signed: Vec<_> = self_signed.map(|(host, _)| host.name.to_string()).collect();
     let note =
         |code, hosts: Vec<String>| (!hosts.is_empty()).then(|| Note::new(code).with("hosts", abbreviated_list(&hosts)));
     let migration = note("plan-kubelet-certificates", self_signed);
-    migration.into_iter().chain(note("plan-kubelet-verification-postponed", awaited(view)))
+    migration.into_iter().chain(note("plan-kubelet-verification-postponed", awaited_nodes(view)))
 }

@@ -12,7 +12,7 @@ use crate::component::ClusterFacts;
 /// Rainbond's operator finds candidates for its gateways and builders by these labels, with an empty value (R517-5).
 const RAINBOND: [(Role, &str); 2] = [(Role::Gateway, "rainbond.io/gateway"), (Role::Build, "rainbond.io/chaos")];
 
-pub(super) fn of(cluster: &Cluster, host: &Host) -> NodeLabels {
+pub(super) fn desired_labels(cluster: &Cluster, host: &Host) -> NodeLabels {
     let mut labels = BTreeMap::new();
     for kind in ["region", "zone"] {
         let name = host.failure_domain.get(kind).filter(|name| is_label_value(name));
@@ -30,7 +30,11 @@ pub(super) fn of(cluster: &Cluster, host: &Host) -> NodeLabels {
 /// The value of the kubelet's `--register-with-taints`.
 pub(super) fn registration_taints(cluster: &Cluster, host: &Host) -> String {
     let of_role = (!roles(cluster, host).worker).then(|| "node-role.kubernetes.io/control-plane:NoSchedule".to_owned());
-    of_role.into_iter().chain(of(cluster, host).taints.iter().map(Taint::to_string)).collect::<Vec<_>>().join(",")
+    of_role
+        .into_iter()
+        .chain(desired_labels(cluster, host).taints.iter().map(Taint::to_string))
+        .collect::<Vec<_>>()
+        .join(",")
 }
 
 fn entries(of: &NodeLabels) -> BTreeSet<String> {
@@ -51,7 +55,7 @@ fn changes(node: &str, has: &ObservedLabels, wanted: &NodeLabels) -> Option<Note
 pub(super) fn plan(view: ClusterFacts<'_>, api: Option<&ApiFacts>) -> (Vec<Work>, Vec<Note>) {
     let (mut work, mut remarks, unlabelled) = (Vec::new(), Vec::new(), ObservedLabels::default());
     for host in view.cluster.nodes() {
-        let (node, wanted) = (host.name.to_string(), of(view.cluster, host));
+        let (node, wanted) = (host.name.to_string(), desired_labels(view.cluster, host));
         let registered = api.and_then(|api| api.labels.get(&node));
         let facts = view.fact(&host.name, &wire::query::kubernetes());
         let has = registered.unwrap_or(&unlabelled);
@@ -81,7 +85,7 @@ mod tests {
 
     #[test]
     fn zones_and_rainbond_roles_become_labels() {
-        let labels = |cluster: &Cluster, host: usize| of(cluster, &cluster.hosts[host]).labels;
+        let labels = |cluster: &Cluster, host: usize| desired_labels(cluster, &cluster.hosts[host]).labels;
         assert_eq!(labels(&cluster("failureDomain: { zone: a }"), 3)["topology.kubernetes.io/zone"], "a");
         let explicit = cluster("failureDomain: { zone: a }, labels: { topology.kubernetes.io/zone: b }");
         assert_eq!(labels(&explicit, 3)["topology.kubernetes.io/zone"], "b");
@@ -94,7 +98,7 @@ mod tests {
     fn the_plan_lists_what_is_added_and_removed() {
         let [before, after] = ["labels: { a: x, b: x }", "labels: { b: x }, taints: ['c=d:NoSchedule']"]
             .map(cluster)
-            .map(|cluster| of(&cluster, &cluster.hosts[3]));
+            .map(|cluster| desired_labels(&cluster, &cluster.hosts[3]));
         let has = ObservedLabels { recorded: before.clone(), present: before };
         assert_eq!(changes("node4", &has, &after).unwrap().args["changes"], "-a=x, +c=d:NoSchedule");
     }
@@ -102,7 +106,7 @@ mod tests {
     #[test]
     fn changes_and_drift_are_planned_and_evictions_announced() {
         let (tainted, plain) = (cluster("taints: ['a=b:NoExecute']"), cluster("taints: []"));
-        let (applied, none) = (of(&tainted, &tainted.hosts[3]), NodeLabels::default());
+        let (applied, none) = (desired_labels(&tainted, &tainted.hosts[3]), NodeLabels::default());
         for (cluster, recorded, present, expected) in [
             (&tainted, &none, &none, (1, 2)),
             (&tainted, &applied, &applied, (0, 0)),

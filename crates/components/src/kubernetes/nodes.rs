@@ -8,25 +8,25 @@ use crate::component::ClusterFacts;
 use crate::shared::secret_resource;
 
 /// The reachable hosts among these, with their node facts.
-pub(super) fn seen<'c>(
+pub(super) fn reachable_nodes<'c>(
     view: ClusterFacts<'c>,
     hosts: Vec<&'c Host>,
 ) -> impl Iterator<Item = (&'c Host, &'c NodeFacts)> {
     hosts.into_iter().filter_map(move |host| Some((host, view.fact(&host.name, &query::kubernetes())?.as_ref())))
 }
 
-pub(super) fn among(hosts: &[&Host], name: &HostName) -> bool {
+pub(super) fn contains_host(hosts: &[&Host], name: &HostName) -> bool {
     hosts.iter().any(|host| host.name == *name)
 }
 
 pub(super) fn roles(cluster: &Cluster, host: &Host) -> wire::kubernetes::Roles {
     wire::kubernetes::Roles {
-        master: among(&cluster.masters(), &host.name),
-        worker: among(&cluster.workers(), &host.name),
+        master: contains_host(&cluster.masters(), &host.name),
+        worker: contains_host(&cluster.workers(), &host.name),
     }
 }
 
-pub(super) fn act(work: Work) -> Resource {
+pub(super) fn work_resource(work: Work) -> Resource {
     Resource::Kubernetes(work)
 }
 

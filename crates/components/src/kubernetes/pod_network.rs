@@ -16,7 +16,7 @@ const PLUGIN_TCP_PORTS: [u16; 3] = [179, 4240, 5473];
 /// VXLAN of Calico, and of flannel and Cilium.
 const PLUGIN_UDP_PORTS: [u16; 2] = [4789, 8472];
 
-pub(super) fn openings(cluster: &Cluster) -> Vec<Opening> {
+pub(super) fn firewall_rules(cluster: &Cluster) -> Vec<Opening> {
     let Some(kubernetes) = &cluster.kubernetes else { return vec![] };
     let nodes: BTreeSet<_> = cluster.nodes().iter().map(|node| node.address).collect();
     // Another plugin may add its own rules or bypass netfilter, and the cluster file does not say which ports it uses.
@@ -36,7 +36,7 @@ pub(super) fn openings(cluster: &Cluster) -> Vec<Opening> {
 /// Announces these openings to a cluster of an earlier release, which is recognized by its lack of the probe.
 pub(super) fn firewall_remark(cluster: &Cluster, api: Option<&wire::kubernetes::ApiFacts>) -> Option<Note> {
     let is_due = cluster.firewall == model::Firewall::Managed && api?.lacks_network_probe;
-    is_due.then(|| Note::new("plan-kubernetes-firewall").with("what", wire::firewall::what(&openings(cluster))))
+    is_due.then(|| Note::new("plan-kubernetes-firewall").with("what", wire::firewall::what(&firewall_rules(cluster))))
 }
 
 pub(super) fn install_probe(kubernetes: &Kubernetes) -> Work {
@@ -51,7 +51,7 @@ pub(super) fn network_probe(kubernetes: &Kubernetes) -> Probe {
 
 pub(super) fn survey(cluster: &Cluster) -> Option<Survey> {
     let probe = network_probe(cluster.kubernetes.as_ref()?);
-    let mut openings = openings(cluster);
+    let mut openings = firewall_rules(cluster);
     openings.retain(|opening| !matches!(opening.what, Traffic::PodsToHost(_)));
     Some(Survey {
         name: "network",
@@ -65,7 +65,7 @@ pub(super) fn survey(cluster: &Cluster) -> Option<Survey> {
 }
 
 /// Names the ready nodes that could not take part.
-pub(super) fn unchecked(reports: &SurveyReports) -> Option<Note> {
+pub(super) fn unchecked_nodes_note(reports: &SurveyReports) -> Option<Note> {
     let without_pod = reports.iter().filter(|(_, report)| report.readings.contains_key(NO_PROBE_POD));
     let nodes: Vec<_> = without_pod.map(|(host, _)| host.to_string()).collect();
     (!nodes.is_empty()).then(|| Note::new("kubernetes-pods-unchecked").with("nodes", abbreviated_list(&nodes)))
@@ -179,17 +179,18 @@ mod tests {
             (HostName::from(node), ProbeReport { component, name, ok: true, note: None, readings, took_ms: 1 })
         };
         let mut reports = SurveyReports::from([("a", PEERS_REACHED), ("b", NO_PROBE_POD)].map(report));
-        assert_eq!(unchecked(&reports).unwrap().args["nodes"], "b");
+        assert_eq!(unchecked_nodes_note(&reports).unwrap().args["nodes"], "b");
         assert_eq!(evaluate(&reports).hosts.len(), 1);
         reports.remove(&HostName::from("b"));
-        assert_eq!(unchecked(&reports), None);
+        assert_eq!(unchecked_nodes_note(&reports), None);
     }
 
     #[test]
-    fn only_the_bridge_plugin_has_required_openings() {
+    fn only_the_bridge_plugin_has_required_firewall_rules() {
         let mut cluster = model::parse(include_str!("../../../../examples/kubernetes.yaml")).unwrap();
         let described = |cluster: &Cluster| {
-            let (optional, required): (Vec<_>, Vec<_>) = openings(cluster).into_iter().partition(|it| it.optional);
+            let (optional, required): (Vec<_>, Vec<_>) =
+                firewall_rules(cluster).into_iter().partition(|it| it.optional);
             [required, optional].map(|openings| wire::firewall::what(&openings).replace("10.244.0.0/16", "pods"))
         };
         assert_eq!(described(&cluster), ["pods (FORWARD)", "pods (INPUT)"]);
@@ -199,6 +200,6 @@ mod tests {
             ["", "179, 4240, 5473, 4789/udp, 8472/udp, pods (FORWARD), pods (INPUT), IP-in-IP"]
         );
         cluster.kubernetes = None;
-        assert!(openings(&cluster).is_empty() && survey(&cluster).is_none());
+        assert!(firewall_rules(&cluster).is_empty() && survey(&cluster).is_none());
     }
 }

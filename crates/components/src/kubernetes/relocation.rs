@@ -5,7 +5,7 @@ use wire::kubernetes::Work;
 use wire::relocation::{HostMove, names};
 use wire::{Note, query};
 
-use super::nodes::{act, roles};
+use super::nodes::{roles, work_resource};
 use super::{configuration, failover, kubelet_certificates};
 use crate::component::{ClusterFacts, Relocation};
 
@@ -31,7 +31,7 @@ pub(super) fn plan(view: ClusterFacts<'_>, moves: &[HostMove]) -> Relocation {
         let master =
             roles(view.cluster, at.host).master.then(|| configuration::master(*at, kubernetes, verifies, timing));
         let work = Work::Readdress { node: at.host.name.to_string(), master };
-        relocation.before_stop.push((at.host.name.clone(), vec![act(work)]));
+        relocation.before_stop.push((at.host.name.clone(), vec![work_resource(work)]));
     }
     if !nodes.is_empty() {
         let hosts = names(nodes.iter().map(|(_, host)| *host));

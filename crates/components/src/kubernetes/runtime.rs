@@ -7,7 +7,7 @@ use wire::kubernetes::{BRIDGE, FOLDER, KEEPER, Node, PACKAGES, PAUSE, PKI, Proxy
 use wire::upstream::Project;
 use wire::{FactQuery, Facts, Note, Probe, ProbeKind, Resource, UnitEffect, query};
 
-use super::nodes::{self, act, pki_file, roles, seen};
+use super::nodes::{self, pki_file, reachable_nodes, roles, work_resource};
 use super::upgrade_path::{self, Installed};
 use super::{
     configuration, cpu_weights, host_network, image, kubelet_certificates, registries, skew, upstream, volumes,
@@ -37,7 +37,7 @@ fn kernel_modules() -> query::Query<Option<Note>> {
     query::kernel((3, 10), ["overlay", "br_netfilter", "nft_compat", "xt_conntrack"].map(str::to_owned).into())
 }
 
-fn programs(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
+fn binaries_url(cluster: &Cluster, kubernetes: &Kubernetes) -> String {
     let of_pair = || Some(format!("https://{}/files/{FOLDER}", pair::service(cluster)?));
     kubernetes.programs.clone().or_else(of_pair).unwrap_or_else(|| Kubernetes::PROGRAMS.to_owned())
 }
@@ -64,14 +64,14 @@ fn node(cluster: &Cluster, kubernetes: &Kubernetes, host: &Host) -> Node {
 }
 
 /// The image repository of the release that runs on a host.
-fn pulled_from(facts: &Facts) -> Option<&str> {
+fn running_image_repository(facts: &Facts) -> Option<&str> {
     let has = facts.get(&query::kubernetes())?;
     let runs = has.releases.iter().find(|release| Some(&release.version) == has.kubelet.as_ref());
     runs.map(|release| release.repository.as_str())
 }
 
 /// Runs a command unless a path exists.
-fn unless(name: &str, path: &str, run: &[&str]) -> Resource {
+fn run_unless_exists(name: &str, path: &str, run: &[&str]) -> Resource {
     let list = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect();
     Resource::Command {
         name: name.to_owned(),
@@ -98,7 +98,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     let plugins = of_upstream.as_deref().unwrap_or(plugins);
     let subnet = kubernetes.pod_subnet(at.host.address).filter(|_| kubernetes.plugin == NetworkPlugin::Bridge);
     // No pod starts without the pause image, so a new repository is used only after the host has pulled from it.
-    let repository = pulled_from(at.facts).unwrap_or(&kubernetes.image_repository);
+    let repository = running_image_repository(at.facts).unwrap_or(&kubernetes.image_repository);
     let values = context! {
         pause => format!("{repository}/{PAUSE}"), program => wire::PROGRAM, bridge => BRIDGE, plugins,
         mtu => host_network::pod_mtu(at), keepalive_s => pod_keepalive_s(at.cluster),
@@ -123,7 +123,11 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     resources.extend([
         file("/etc/modules-load.d/quorate-kubernetes.conf", include_str!("modules.conf"), vec![]),
         // Without it, traffic between pods on one node bypasses the Service rules.
-        unless("module/br_netfilter", "/proc/sys/net/bridge/bridge-nf-call-iptables", &["modprobe", "br_netfilter"]),
+        run_unless_exists(
+            "module/br_netfilter",
+            "/proc/sys/net/bridge/bridge-nf-call-iptables",
+            &["modprobe", "br_netfilter"],
+        ),
         file(
             &format!("{DROP_IN_DIR}/quorate.conf"),
             include_str!("containerd.conf.j2"),
@@ -147,7 +151,7 @@ fn resources(at: At<'_>, packages: &[&str], plugins: &str) -> Vec<Resource> {
     if subnet.is_none() {
         resources.extend(["/opt/cni", "/opt/cni/bin"].map(|path| directory(path, "root", "root", 0o755)));
         // Other plugins need the standard ones. These are copies, because their installers overwrite them.
-        resources.push(unless(
+        resources.push(run_unless_exists(
             "cni/plugins",
             "/opt/cni/bin/loopback",
             &["cp", "-Ln", "-r", &format!("{plugins}/."), "/opt/cni/bin"],
@@ -176,7 +180,7 @@ impl Component for Runtime {
     }
 
     fn queries(&self, cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        let replaced = matches!(cluster.engines, Some(Engines::Image { .. })).then(skew::containerds);
+        let replaced = matches!(cluster.engines, Some(Engines::Image { .. })).then(skew::containerd_queries);
         let has_bridge = cluster.kubernetes.as_ref().is_some_and(|it| it.plugin == NetworkPlugin::Bridge);
         [FactQuery::Kubernetes, host_network::network_manager().into(), upgrade_path::packages().into()]
             .into_iter()
@@ -198,7 +202,7 @@ impl Component for Runtime {
     }
 
     fn in_use(&self, facts: &Facts) -> Vec<String> {
-        let registry = pulled_from(facts).and_then(|repository| repository.split('/').next());
+        let registry = running_image_repository(facts).and_then(|repository| repository.split('/').next());
         registry.map(containerd::mirror_keys).unwrap_or_default()
     }
 }
@@ -206,7 +210,7 @@ impl Component for Runtime {
 impl Preflight for Runtime {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
         [
-            skew::containerds().to_vec(),
+            skew::containerd_queries().to_vec(),
             cgroups::queries().to_vec(),
             vec![forwarding::sysctl_conf().into(), kernel_modules().into()],
         ]
@@ -219,7 +223,7 @@ impl Preflight for Runtime {
             note,
             of_cluster: true,
         });
-        skew::containerd(at)
+        skew::containerd_refusal(at)
             .into_iter()
             .chain(cgroups::lacking(at, &["cpu", "cpuset", "memory", "pids"], "kubelet"))
             .chain(at.fact(&kernel_modules()).cloned().flatten())
@@ -234,7 +238,7 @@ impl Preflight for Runtime {
     }
 
     fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
-        skew::of_image(at, image)
+        skew::image_refusal(at, image)
     }
 
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
@@ -263,7 +267,7 @@ impl Preflight for Runtime {
         }
         let stays = |was: &Host| {
             let same = after.hosts.iter().find(|host| host.name == was.name || host.address == was.address);
-            same.is_none_or(|host| nodes::among(&after.nodes(), &host.name))
+            same.is_none_or(|host| nodes::contains_host(&after.nodes(), &host.name))
         };
         before
             .nodes()
@@ -277,7 +281,7 @@ impl Membership for Runtime {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let mut membership = MembershipPlan::default();
         let Some(kubernetes) = &view.cluster.kubernetes else { return membership };
-        for (host, facts) in seen(view, view.cluster.nodes()) {
+        for (host, facts) in reachable_nodes(view, view.cluster.nodes()) {
             if let Some(path) = &facts.foreign {
                 let note = Note::new("kubernetes-foreign").with("path", path);
                 membership.starts.insert(host.name.clone(), Start::Refused(note));
@@ -293,9 +297,11 @@ impl Membership for Runtime {
                 plan_containerd_version(At { cluster: view.cluster, host, facts }, lacks, &mut membership)
             });
             let recover = (version_changes && facts.cluster.is_some()).then_some(Work::AwaitControlPlane);
-            let fetch = lacks.then(|| Work::Fetch { release, from: programs(view.cluster, kubernetes) });
+            let fetch = lacks.then(|| Work::Fetch { release, from: binaries_url(view.cluster, kubernetes) });
             let enrol = kubelet_certificates::enrolment(host, facts);
-            membership.then.insert(host.name.clone(), recover.into_iter().chain(fetch).chain(enrol).map(act).collect());
+            membership
+                .then
+                .insert(host.name.clone(), recover.into_iter().chain(fetch).chain(enrol).map(work_resource).collect());
         }
         membership
     }
@@ -306,8 +312,8 @@ impl Membership for Runtime {
 fn plan_containerd_version(at: At<'_>, kubernetes_changes: bool, membership: &mut MembershipPlan) -> bool {
     let Some(kubernetes) = &at.cluster.kubernetes else { return false };
     let (wanted, has) = (kubernetes.upstream.runtime.map(|it| it.containerd), Installed::containerd(at.facts));
-    let unfit = wanted.and_then(|_| skew::containerd(at));
-    match unfit.map_or_else(|| upgrade_path::containerd(wanted, has), Err) {
+    let unfit = wanted.and_then(|_| skew::containerd_refusal(at));
+    match unfit.map_or_else(|| upgrade_path::check_containerd_change(wanted, has), Err) {
         Ok(change) => {
             let warning =
                 upgrade_path::unsupported_on(kubernetes, has).filter(|_| kubernetes_changes || change.is_some());

@@ -6,7 +6,7 @@ use wire::kubernetes::minor;
 use wire::query::{self, Output, Query, Versions};
 use wire::{FactQuery, Note};
 
-use super::nodes::{roles, seen};
+use super::nodes::{reachable_nodes, roles};
 use super::{upgrade_path, upstream};
 use crate::component::{At, ClusterFacts};
 
@@ -22,19 +22,19 @@ pub(super) fn offered_etcd() -> Query<Versions> {
 }
 
 /// Why a control plane node's etcd version is unsupported.
-pub(super) fn etcd(at: At<'_>) -> Option<Note> {
-    if let Some(version) = upstream::etcd(at.cluster) {
-        return too_old(at, &version.to_string());
+pub(super) fn etcd_refusal(at: At<'_>) -> Option<Note> {
+    if let Some(version) = upstream::etcd_version(at.cluster) {
+        return etcd_too_old(at, &version.to_string());
     }
     let text = at.fact(&installed_etcd())?.as_ref().ok()?;
-    too_old(at, text.lines().next()?.rsplit(' ').next()?)
+    etcd_too_old(at, text.lines().next()?.rsplit(' ').next()?)
 }
 
 /// The same check for the version that the node would install.
 pub(super) fn offered_etcd_refusal(at: At<'_>) -> Option<Note> {
-    let offered = at.fact(&offered_etcd()).filter(|_| upstream::etcd(at.cluster).is_none())?;
-    let decided = etcd(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
-    too_old(at, offered.get(ETCD).filter(|_| !decided)?)
+    let offered = at.fact(&offered_etcd()).filter(|_| upstream::etcd_version(at.cluster).is_none())?;
+    let decided = etcd_refusal(at).is_some() || matches!(at.cluster.engines, Some(Engines::Image { .. }));
+    etcd_too_old(at, offered.get(ETCD).filter(|_| !decided)?)
 }
 
 fn numbers(version: &str) -> Vec<u32> {
@@ -50,7 +50,7 @@ fn offered_containerd() -> Query<Versions> {
 }
 
 /// The queries for a node's installed and available containerd versions.
-pub(super) fn containerds() -> [FactQuery; 2] {
+pub(super) fn containerd_queries() -> [FactQuery; 2] {
     [installed_containerd().into(), offered_containerd().into()]
 }
 
@@ -65,8 +65,8 @@ fn installed_containerd_version(at: At<'_>) -> Option<String> {
 }
 
 /// Why a node's containerd and kubelet would have no CRI version in common.
-pub(super) fn containerd(at: At<'_>) -> Option<Note> {
-    unfit(at, &expected_containerd(at)?)
+pub(super) fn containerd_refusal(at: At<'_>) -> Option<Note> {
+    cri_mismatch(at, &expected_containerd(at)?)
 }
 
 /// A warning if containerd's maintainers do not support the pair.
@@ -76,7 +76,7 @@ pub(super) fn unsupported_containerd(at: At<'_>) -> Option<Note> {
 }
 
 fn expected_containerd(at: At<'_>) -> Option<String> {
-    match upstream::runtime(at.cluster) {
+    match upstream::runtime_versions(at.cluster) {
         Some(versions) => Some(versions.containerd.to_string()),
         // The image may provide another version.
         None if matches!(at.cluster.engines, Some(Engines::Image { .. })) => None,
@@ -89,24 +89,24 @@ fn hosts_containerd(at: At<'_>) -> Option<String> {
 }
 
 /// Why an image's etcd or containerd cannot be used. A newer containerd on the host may have migrated its database.
-pub(super) fn of_image(at: At<'_>, image: &Image) -> Option<Note> {
+pub(super) fn image_refusal(at: At<'_>, image: &Image) -> Option<Note> {
     let runtime = || {
-        if upstream::runtime(at.cluster).is_some() {
+        if upstream::runtime_versions(at.cluster).is_some() {
             return None;
         }
-        let Some(comes) = image.version(CONTAINERD) else { return unfit(at, &hosts_containerd(at)?) };
+        let Some(comes) = image.version(CONTAINERD) else { return cri_mismatch(at, &hosts_containerd(at)?) };
         let newer = installed_containerd_version(at).filter(|here| numbers(here).get(..2) > numbers(&comes).get(..2));
         let older = |here| Note::new("kubernetes-containerd-newer").with("has", here).with("comes", &comes);
-        newer.map(older).or_else(|| unfit(at, &comes))
+        newer.map(older).or_else(|| cri_mismatch(at, &comes))
     };
     image
         .version(ETCD)
-        .filter(|_| roles(at.cluster, at.host).master && upstream::etcd(at.cluster).is_none())
-        .and_then(|version| too_old(at, &version))
+        .filter(|_| roles(at.cluster, at.host).master && upstream::etcd_version(at.cluster).is_none())
+        .and_then(|version| etcd_too_old(at, &version))
         .or_else(runtime)
 }
 
-fn unfit(at: At<'_>, version: &str) -> Option<Note> {
+fn cri_mismatch(at: At<'_>, version: &str) -> Option<Note> {
     let kubernetes = at.cluster.kubernetes.as_ref()?;
     let [major, its_minor, ..] = numbers(version)[..] else { return None };
     let needs = match (kubernetes.minor, major, its_minor) {
@@ -122,7 +122,7 @@ fn unfit(at: At<'_>, version: &str) -> Option<Note> {
     )
 }
 
-fn too_old(at: At<'_>, version: &str) -> Option<Note> {
+fn etcd_too_old(at: At<'_>, version: &str) -> Option<Note> {
     let kubernetes = at.cluster.kubernetes.as_ref()?;
     let oldest = match kubernetes.minor {
         ..31 => [3, 4, 13],
@@ -136,8 +136,8 @@ fn too_old(at: At<'_>, version: &str) -> Option<Note> {
 }
 
 /// The version that the control plane changes from, if any, or why the change is refused.
-pub(super) fn upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Option<String>, Note> {
-    let masters: Vec<_> = seen(view, view.cluster.masters()).collect();
+pub(super) fn check_upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Option<String>, Note> {
+    let masters: Vec<_> = reachable_nodes(view, view.cluster.masters()).collect();
     let versions: Vec<&str> =
         masters.iter().filter_map(|(_, has)| Some(has.master.as_ref()?.version.as_str())).collect();
     let minors = || versions.iter().filter_map(|version| minor(version));
@@ -181,7 +181,7 @@ pub(super) fn upgrade(view: ClusterFacts<'_>, wanted: &Kubernetes) -> Result<Opt
 
 /// Whether no kubelet has this minor version yet, which means that no run has seen it on all control plane nodes.
 fn all_kubelets_lag(view: ClusterFacts<'_>, wanted: &Kubernetes) -> bool {
-    let masters = seen(view, view.cluster.masters()).filter(|(_, has)| has.master.is_some());
+    let masters = reachable_nodes(view, view.cluster.masters()).filter(|(_, has)| has.master.is_some());
     let mut minors = masters.filter_map(|(_, has)| minor(has.kubelet.as_ref()?)).peekable();
     minors.peek().is_some() && minors.all(|its| its < wanted.minor)
 }

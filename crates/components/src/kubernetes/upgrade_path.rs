@@ -41,7 +41,10 @@ impl Installed {
 }
 
 /// A packaged version is usually older, and could not read the data.
-fn stays_upstream(project: Project, installed: impl IntoIterator<Item = Installed>) -> Result<Option<Note>, Note> {
+fn refuse_return_to_package(
+    project: Project,
+    installed: impl IntoIterator<Item = Installed>,
+) -> Result<Option<Note>, Note> {
     let note = |has: Installed| {
         Note::new("kubernetes-upstream-stays").with("project", project.name()).with("version", has.version)
     };
@@ -49,8 +52,12 @@ fn stays_upstream(project: Project, installed: impl IntoIterator<Item = Installe
 }
 
 /// The announcement of a change of the Kubernetes etcd, or why it is refused. `members`: the reachable ones that have data.
-pub(crate) fn etcd(wanted: Option<Version>, members: &[Installed], absent: &[&str]) -> Result<Option<Note>, Note> {
-    let Some(wanted) = wanted else { return stays_upstream(Project::Etcd, members.iter().copied()) };
+pub(crate) fn check_etcd_change(
+    wanted: Option<Version>,
+    members: &[Installed],
+    absent: &[&str],
+) -> Result<Option<Note>, Note> {
+    let Some(wanted) = wanted else { return refuse_return_to_package(Project::Etcd, members.iter().copied()) };
     // The cluster keeps the data format of its oldest member, so an unfinished upgrade can be reverted.
     let Some(oldest) = members.iter().map(|member| member.version).min() else { return Ok(None) };
     let refuse = |why: &str| {
@@ -78,8 +85,8 @@ pub(crate) fn etcd(wanted: Option<Version>, members: &[Installed], absent: &[&st
 }
 
 /// The same for containerd on one node.
-pub(super) fn containerd(wanted: Option<Version>, has: Option<Installed>) -> Result<Option<Note>, Note> {
-    let Some(wanted) = wanted else { return stays_upstream(Project::Containerd, has) };
+pub(super) fn check_containerd_change(wanted: Option<Version>, has: Option<Installed>) -> Result<Option<Note>, Note> {
+    let Some(wanted) = wanted else { return refuse_return_to_package(Project::Containerd, has) };
     let Some(from) = has.map(|has| has.version).filter(|version| *version != wanted) else { return Ok(None) };
     let note = |code: &str| Note::new(code).with("from", from).with("to", wanted);
     // Version 2 migrates the metadata database.
@@ -130,8 +137,8 @@ mod tests {
         }
     }
 
-    fn verdict(judged: Result<Option<Note>, Note>, key: &str) -> String {
-        match judged {
+    fn verdict(result: Result<Option<Note>, Note>, key: &str) -> String {
+        match result {
             Ok(note) => note.map_or_else(String::new, |note| format!("{key}={}", note.args[key])),
             Err(note) => note.args.get("why").cloned().unwrap_or(note.code),
         }
@@ -155,8 +162,8 @@ mod tests {
             ("v3.6.5 v3.6.5", "3.5.30", false, "back"),
         ] {
             let has: Vec<_> = members.split_whitespace().map(installed).collect();
-            let judged = etcd(Version::parse(wanted), &has, if absent { &["node3"] } else { &[] });
-            assert_eq!(verdict(judged, "minor"), expected, "{members} to {wanted}");
+            let result = check_etcd_change(Version::parse(wanted), &has, if absent { &["node3"] } else { &[] });
+            assert_eq!(verdict(result, "minor"), expected, "{members} to {wanted}");
         }
     }
 
@@ -173,8 +180,8 @@ mod tests {
             ("v2.1.9", "1.7.33", "kubernetes-containerd-back"),
             ("v2.1.9", "", "kubernetes-upstream-stays"),
         ] {
-            let judged = containerd(Version::parse(wanted), Some(installed(has)));
-            assert_eq!(verdict(judged, "supported"), expected, "{has} to {wanted}");
+            let result = check_containerd_change(Version::parse(wanted), Some(installed(has)));
+            assert_eq!(verdict(result, "supported"), expected, "{has} to {wanted}");
         }
     }
 

@@ -14,19 +14,19 @@ use crate::shared::units::CONTAINERD as UNIT;
 use crate::shared::{plain_file, touch};
 
 /// The packages that upstream releases replace.
-const REPLACED: [&str; 2] = ["containerd", "containernetworking-plugins"];
+const REPLACED_PACKAGES: [&str; 2] = ["containerd", "containernetworking-plugins"];
 const CTR: &str = "/usr/local/bin/ctr";
 
-pub(crate) fn etcd(cluster: &Cluster) -> Option<Version> {
+pub(crate) fn etcd_version(cluster: &Cluster) -> Option<Version> {
     cluster.kubernetes.as_ref()?.upstream.etcd
 }
 
-pub(super) fn runtime(cluster: &Cluster) -> Option<RuntimeVersions> {
+pub(super) fn runtime_versions(cluster: &Cluster) -> Option<RuntimeVersions> {
     cluster.kubernetes.as_ref()?.upstream.runtime
 }
 
 pub(super) fn replaces(cluster: &Cluster, package: &str) -> bool {
-    runtime(cluster).is_some() && REPLACED.contains(&package)
+    runtime_versions(cluster).is_some() && REPLACED_PACKAGES.contains(&package)
 }
 
 pub(crate) fn directory(project: Project, version: Version) -> String {
@@ -48,7 +48,7 @@ fn releases(versions: RuntimeVersions) -> [(Project, Version); 3] {
 
 /// What the packages would provide: the programs, the unit, and `ctr` on the search path.
 pub(super) fn runtime_resources(cluster: &Cluster) -> Vec<Resource> {
-    let Some(versions) = runtime(cluster) else { return vec![] };
+    let Some(versions) = runtime_versions(cluster) else { return vec![] };
     let installs = releases(versions).map(|(project, version)| install(cluster, project, version));
     let unit = plain_file(
         &format!("{}/{UNIT}", wire::LOCAL_UNITS),
@@ -72,7 +72,7 @@ pub(super) fn runtime_resources(cluster: &Cluster) -> Vec<Resource> {
 
 /// The values for containerd's drop-in, if it comes from upstream.
 pub(super) fn unit_settings(cluster: &Cluster) -> Option<Value> {
-    let versions = runtime(cluster)?;
+    let versions = runtime_versions(cluster)?;
     let links =
         releases(versions).map(|(project, version)| format!("{} {}", directory(project, version), project.link()));
     Some(context! {

@@ -19,7 +19,7 @@ pub struct Links;
 declare_component!(Links, DESCRIPTOR, [Preflight, Membership, FailureModel, Monitoring]);
 
 /// The number of peers that a host probes on each link. Two are needed to locate a silent loss.
-const PEERS: usize = 5;
+const PROBED_PEERS: usize = 5;
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
@@ -31,20 +31,21 @@ fn service_networks(cluster: &Cluster) -> impl Iterator<Item = &Network> {
 }
 
 /// The hosts on a network, each with its address there.
-fn attached<'c>(cluster: &'c Cluster, network: &'c Network) -> impl Iterator<Item = (&'c Host, IpAddr)> {
+fn attached_hosts<'c>(cluster: &'c Cluster, network: &'c Network) -> impl Iterator<Item = (&'c Host, IpAddr)> {
     cluster.hosts.iter().filter_map(|host| Some((host, host.address_on(network)?)))
 }
 
 fn addresses_on(cluster: &Cluster, network: &Network) -> BTreeSet<IpAddr> {
-    attached(cluster, network).map(|(_, address)| address).collect()
+    attached_hosts(cluster, network).map(|(_, address)| address).collect()
 }
 
 /// The links that a host's agent monitors: its service links, and then its cluster link. Empty without service links.
-pub(crate) fn monitored(cluster: &Cluster, host: &Host) -> Vec<MonitoredLink> {
+pub(crate) fn monitored_links(cluster: &Cluster, host: &Host) -> Vec<MonitoredLink> {
     let vips = || cluster.vips().map(|(_, vip)| vip.address).chain(cluster.service_vips().map(|(_, vip)| vip));
     let (mut links, mut cluster_peers) = (Vec::new(), BTreeMap::new());
     for ServiceLink { network, address } in cluster.service_links(host) {
-        let peers: Vec<_> = attached(cluster, network).filter(|(peer, _)| peer.name != host.name).take(PEERS).collect();
+        let peers: Vec<_> =
+            attached_hosts(cluster, network).filter(|(peer, _)| peer.name != host.name).take(PROBED_PEERS).collect();
         cluster_peers.extend(peers.iter().map(|(peer, _)| (peer.name.to_string(), peer.address)));
         links.push(MonitoredLink {
             network: Some(network.name.clone()),
@@ -72,7 +73,7 @@ fn link_probe(ServiceLink { network, address }: ServiceLink<'_>) -> Probe {
 }
 
 /// The agents probe each other on every service network.
-pub(crate) fn openings(cluster: &Cluster, host: &Host) -> Vec<Opening> {
+pub(crate) fn firewall_rules(cluster: &Cluster, host: &Host) -> Vec<Opening> {
     let opening = |link: ServiceLink<'_>| {
         Opening::required(Traffic::Tcp([AGENT_PORT].into()), addresses_on(cluster, link.network))
     };
@@ -104,7 +105,7 @@ impl Component for Links {
     }
 
     fn parts<'c>(&self, cluster: &'c Cluster) -> Vec<(String, Vec<&'c Host>)> {
-        let hosts = |network| attached(cluster, network).map(|(host, _)| host).collect();
+        let hosts = |network| attached_hosts(cluster, network).map(|(host, _)| host).collect();
         service_networks(cluster).map(|network| (link_leaf(&network.name), hosts(network))).collect()
     }
 }

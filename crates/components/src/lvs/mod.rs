@@ -16,11 +16,14 @@ use crate::shared::{Catalog, own_unit, placement};
 pub struct Lvs(pub Catalog);
 declare_component!(Lvs, DESCRIPTOR, [Membership, FailureModel, Monitoring]);
 
-const DIRECTOR: &str = "quorate-director.service";
+const DIRECTOR_UNIT: &str = "quorate-director.service";
 /// The port of the IPVS connection sync daemon.
 const SYNC_PORT: u16 = 8848;
 
-fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c Endpoint, &'c Vip, &'c model::Lvs)> {
+fn candidate_endpoints<'c>(
+    cluster: &'c Cluster,
+    host: &Host,
+) -> impl Iterator<Item = (&'c Endpoint, &'c Vip, &'c model::Lvs)> {
     placement::lvs_endpoints(cluster).filter(|(_, vip, _)| vip.candidates.contains(&host.name))
 }
 
@@ -49,7 +52,7 @@ pub(crate) fn virtual_servers(cluster: &Cluster, host: &Host) -> Vec<Value> {
         };
         endpoint.ports.iter().map(of_port).collect::<Vec<_>>()
     };
-    of_host(cluster, host).flat_map(of_endpoint).collect()
+    candidate_endpoints(cluster, host).flat_map(of_endpoint).collect()
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -65,7 +68,8 @@ impl Component for Lvs {
     }
 
     fn queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        let schedulers = of_host(cluster, host).map(|(_, _, lvs)| format!("ip_vs_{}", lvs.scheduler.word()));
+        let schedulers =
+            candidate_endpoints(cluster, host).map(|(_, _, lvs)| format!("ip_vs_{}", lvs.scheduler.word()));
         vec![FactQuery::Kernel {
             oldest: (3, 10),
             modules: std::iter::once("ip_vs".to_owned()).chain(schedulers).collect(),
@@ -73,7 +77,7 @@ impl Component for Lvs {
     }
 
     fn desired(&self, _at: At<'_>) -> Vec<Resource> {
-        let unit = own_unit(DIRECTOR, include_str!("director.service").to_owned(), UnitEffect::Reload);
+        let unit = own_unit(DIRECTOR_UNIT, include_str!("director.service").to_owned(), UnitEffect::Reload);
         std::iter::once(Resource::package("ipvsadm")).chain(unit).collect()
     }
 
@@ -113,7 +117,7 @@ impl Monitoring for Lvs {
         let of = |(e, vip, _): (&Endpoint, &Vip, _)| {
             e.ports.iter().map(|p| SocketAddr::new(vip.address, *p)).collect::<Vec<_>>()
         };
-        let kind = ProbeKind::Director { services: of_host(cluster, host).flat_map(of).collect() };
+        let kind = ProbeKind::Director { services: candidate_endpoints(cluster, host).flat_map(of).collect() };
         vec![Probe { component: ID.to_owned(), name: "forwards".to_owned(), kind }]
     }
 

@@ -17,7 +17,7 @@ fn full_name(cluster: &Cluster, host: &Host) -> String {
 }
 
 /// The lines in `/etc/hosts`, which are the same on all hosts.
-fn block(cluster: &Cluster) -> String {
+fn hosts_block(cluster: &Cluster) -> String {
     let hosts: Vec<_> =
         cluster.hosts.iter().map(|h| format!("{} {} {}", h.address, full_name(cluster, h), h.name)).collect();
     let endpoints: Vec<_> = named(cluster).map(|(address, names)| format!("{address} {}", names.join(" "))).collect();
@@ -35,7 +35,7 @@ impl Component for Names {
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
-        let content = memo::get(at.cluster, "names.block", || block(at.cluster));
+        let content = memo::get(at.cluster, "names.block", || hosts_block(at.cluster));
         vec![Resource::Block { path: HOSTS_FILE.into(), marker: at.cluster.name.clone(), content: content.to_string() }]
     }
 }

@@ -58,7 +58,7 @@ pub fn secret_file(name: &str) -> PathBuf {
 }
 
 /// The restart that a new binary requires, if the host runs a notifier.
-pub(crate) fn touch(cluster: &Cluster, host: &Host) -> Option<Touch> {
+pub(crate) fn restart_trigger(cluster: &Cluster, host: &Host) -> Option<Touch> {
     let here = memo::runs_on(&Notify, cluster, host);
     here.then(|| Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart })
 }
@@ -96,7 +96,7 @@ pub fn redacted(cluster: &Cluster) -> Cluster {
 
 /// The daemon and its configuration. Deployed in the agent's steps, which install the binary that both run.
 pub(crate) fn desired(at: At<'_>) -> Vec<Resource> {
-    let Some(touch) = touch(at.cluster, at.host) else { return vec![] };
+    let Some(touch) = restart_trigger(at.cluster, at.host) else { return vec![] };
     let cluster = redacted(at.cluster);
     let secret = |(name, _): (String, _)| {
         secret_resource(secret_file(&name), ACCOUNT, 0o640, &name, vec![], vec![touch.clone()])

@@ -30,10 +30,10 @@ impl Component for Outside {
 impl FailureModel for Outside {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let mut found: Vec<(Capability, String)> = Vec::new();
-        found.extend(database(cluster).map(|what| (Capability::Database, what)));
-        found.extend(storage(cluster).map(|what| (Capability::Storage, what)));
+        found.extend(database_dependency(cluster).map(|what| (Capability::Database, what)));
+        found.extend(storage_dependency(cluster).map(|what| (Capability::Storage, what)));
         for endpoint in cluster.endpoints.iter().filter(|it| !(it.pair && dns::answers_for_its_name(cluster))) {
-            let further = of_endpoint(endpoint).map(|what| (self.0.behind(endpoint), what));
+            let further = endpoint_dependency(endpoint).map(|what| (self.0.behind(endpoint), what));
             // An external database's endpoint may duplicate the database's own entry.
             found.extend(further.filter(|f| !found.contains(f)));
         }
@@ -42,7 +42,7 @@ impl FailureModel for Outside {
 }
 
 /// The external database, as the rules name it.
-pub(crate) fn database(cluster: &Cluster) -> Option<String> {
+pub(crate) fn database_dependency(cluster: &Cluster) -> Option<String> {
     match cluster.database.as_ref().map(|d| &d.mode) {
         Some(DatabaseMode::External { host, port, .. }) => Some(format!("database: {host}:{port}")),
         _ => None,
@@ -50,13 +50,13 @@ pub(crate) fn database(cluster: &Cluster) -> Option<String> {
 }
 
 /// The external storage, as the rules name it.
-pub(crate) fn storage(cluster: &Cluster) -> Option<String> {
+pub(crate) fn storage_dependency(cluster: &Cluster) -> Option<String> {
     let Some(Storage::External { address, .. }) = &cluster.storage else { return None };
     Some(format!("storage: {address}"))
 }
 
 /// The external load balancer or DNS name of an endpoint, as the rules name it.
-fn of_endpoint(endpoint: &Endpoint) -> Option<String> {
+fn endpoint_dependency(endpoint: &Endpoint) -> Option<String> {
     let address = match &endpoint.kind {
         EndpointKind::External { address } => address,
         EndpointKind::Dns { name } => name,

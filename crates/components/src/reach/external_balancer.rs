@@ -21,7 +21,7 @@ pub fn hosts<'c>(catalog: Catalog, cluster: &'c Cluster, endpoint: &Endpoint) ->
 }
 
 /// A host name that clients use, or else the balancer's address.
-fn site(cluster: &Cluster, endpoint: &Endpoint) -> String {
+fn client_host_name(cluster: &Cluster, endpoint: &Endpoint) -> String {
     let routes = cluster.routes().filter(|(_, route)| route.endpoint == endpoint.name);
     let mut names = routes.flat_map(|(_, route)| &route.hosts).chain(&endpoint.names);
     names.find(|name| !name.starts_with('*')).cloned().unwrap_or_else(|| addresses::address(cluster, endpoint))
@@ -31,7 +31,7 @@ fn site(cluster: &Cluster, endpoint: &Endpoint) -> String {
 fn expected_response(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, port: u16) -> Option<ExpectedResponse> {
     let gateways = hosts(catalog, cluster, endpoint).len();
     let page = |path: &str, tls| ExpectedResponse::Page {
-        site: site(cluster, endpoint),
+        site: client_host_name(cluster, endpoint),
         path: path.to_owned(),
         tls,
         cluster: cluster.name.clone(),
@@ -53,7 +53,7 @@ fn expected_response(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint, p
     })
 }
 
-pub(crate) fn function(
+pub(crate) fn functional_probe(
     catalog: Catalog,
     cluster: &Cluster,
     endpoint: &Endpoint,

@@ -18,7 +18,7 @@ use crate::shared::{Catalog, memo};
 
 /// The number of agents that exchange results, unless there are more candidates. A message per second to every host of
 /// a large cluster would cost too much.
-const WITNESSES: usize = 5;
+const MIN_WITNESSES: usize = 5;
 
 /// A port that clients use, with a functional probe of it.
 #[derive(Clone, Debug, PartialEq)]
@@ -32,10 +32,10 @@ pub struct Published<'c> {
 /// Every port published at one of the cluster's addresses. External addresses count only if they lead to its hosts.
 pub fn published(catalog: Catalog, cluster: &Cluster) -> Vec<Published<'_>> {
     let ports = cluster.endpoints.iter().flat_map(|endpoint| endpoint.ports.iter().map(move |port| (endpoint, *port)));
-    ports.filter_map(|(endpoint, port)| place(catalog, cluster, endpoint, port)).collect()
+    ports.filter_map(|(endpoint, port)| published_port(catalog, cluster, endpoint, port)).collect()
 }
 
-fn place<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Published<'c>> {
+fn published_port<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: u16) -> Option<Published<'c>> {
     let own = |address: SocketAddr| (probe_kind(catalog, endpoint, cluster, address), address.into());
     // The response of a control plane from another installer is unknown.
     let known = endpoint.proxied || cluster.kubernetes.is_some() || catalog.behind(endpoint) != Capability::Control;
@@ -44,7 +44,7 @@ fn place<'c>(catalog: Catalog, cluster: &Cluster, endpoint: &'c Endpoint, port: 
         EndpointKind::Host { host } if known => own((cluster.host(host)?.address, port).into()),
         EndpointKind::External { address } => {
             let address = Address { host: address.clone(), port };
-            (external_balancer::function(catalog, cluster, endpoint, &address)?, address)
+            (external_balancer::functional_probe(catalog, cluster, endpoint, &address)?, address)
         }
         EndpointKind::Host { .. } | EndpointKind::Dns { .. } => return None,
     };
@@ -83,26 +83,26 @@ pub fn gateways_of<'c>(cluster: &'c Cluster, endpoint: &'c Endpoint) -> impl Ite
     cluster.hosts.iter().filter(answers).map(|host| &host.name)
 }
 
-fn choices(catalog: Catalog, cluster: &Cluster) -> Vec<Choice> {
+fn elections(catalog: Catalog, cluster: &Cluster) -> Vec<Choice> {
     catalog.all().iter().flat_map(|c| c.monitoring().elections(cluster)).collect()
 }
 
-/// The hosts whose agents exchange results: all candidates, and others up to [`WITNESSES`].
+/// The hosts whose agents exchange results: all candidates, and others up to [`MIN_WITNESSES`].
 fn witnesses(cluster: &Cluster, choices: &[Choice]) -> Vec<HostName> {
     let chosen = |h: &&Host| choices.iter().flat_map(|c| &c.candidates).any(|c| c.host == h.name.as_str());
     let (mut candidates, others): (Vec<&Host>, Vec<&Host>) = cluster.hosts.iter().partition(chosen);
-    let missing = WITNESSES.saturating_sub(candidates.len());
+    let missing = MIN_WITNESSES.saturating_sub(candidates.len());
     candidates.extend(others.into_iter().take(missing));
     candidates.into_iter().map(|h| h.name.clone()).collect()
 }
 
 /// The reachability configuration of a host's agent; `None` if it does not take part.
-pub(crate) fn of_agent(catalog: Catalog, cluster: &Cluster, host: &Host) -> Option<Reach> {
-    let witnesses = memo::get(cluster, "reach.witnesses", || witnesses(cluster, &choices(catalog, cluster)));
+pub(crate) fn agent_settings(catalog: Catalog, cluster: &Cluster, host: &Host) -> Option<Reach> {
+    let witnesses = memo::get(cluster, "reach.witnesses", || witnesses(cluster, &elections(catalog, cluster)));
     if !witnesses.contains(&host.name) {
         return None;
     }
-    let (choices, published) = (choices(catalog, cluster), published(catalog, cluster));
+    let (choices, published) = (elections(catalog, cluster), published(catalog, cluster));
     if choices.is_empty() && published.is_empty() {
         return None;
     }

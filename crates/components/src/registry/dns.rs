@@ -53,27 +53,27 @@ pub(super) fn unit(cluster: &Cluster) -> Option<&'static str> {
     settings(cluster).filter(|dns| dns.server.is_none()).map(|_| UNIT)
 }
 
-fn needed(cluster: &Cluster) -> impl Iterator<Item = (&'static str, Query<bool>)> {
+fn required_packages(cluster: &Cluster) -> impl Iterator<Item = (&'static str, Query<bool>)> {
     let packages = settings(cluster).map(|_| CLIENT).into_iter().chain(unit(cluster).map(|_| SERVER));
     packages.map(|(package, program)| (package, query::exists(program)))
 }
 
 pub(super) fn queries(cluster: &Cluster) -> impl Iterator<Item = FactQuery> {
-    needed(cluster)
+    required_packages(cluster)
         .map(|(_, query)| query.into())
         .chain(unit(cluster).map(|_| FactQuery::Unit(PACKAGED_UNIT.to_owned())))
 }
 
-fn missing(at: At<'_>) -> Vec<&'static str> {
-    needed(at.cluster)
+fn missing_packages(at: At<'_>) -> Vec<&'static str> {
+    required_packages(at.cluster)
         .filter(|(package, query)| at.fact(query) != Some(&true) || package::is_taken(package, &at.facts.owned))
         .map(|(package, _)| package)
         .collect()
 }
 
 /// The refusal if neither the host nor the image has a required package.
-pub(super) fn lacks(at: At<'_>, image: &Image) -> Option<Note> {
-    let missing: Vec<_> = missing(at).into_iter().filter(|package| !image.has(package)).collect();
+pub(super) fn missing_package_refusal(at: At<'_>, image: &Image) -> Option<Note> {
+    let missing: Vec<_> = missing_packages(at).into_iter().filter(|package| !image.has(package)).collect();
     (!missing.is_empty()).then(|| Note::new("bootstrap-no-bind").with("packages", missing.join(", ")))
 }
 
@@ -82,7 +82,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     let own = dns.server.is_none();
     let restart = || if own { touch(UNIT, UnitEffect::Restart) } else { vec![] };
     let key = dns.server.as_ref().map_or(KEY, |server| &server.key);
-    let mut resources: Vec<_> = missing(at).into_iter().map(Resource::package).collect();
+    let mut resources: Vec<_> = missing_packages(at).into_iter().map(Resource::package).collect();
     resources.push(secret_resource(
         key_file(dns),
         if own { "bind" } else { "root" },

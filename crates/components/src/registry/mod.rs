@@ -70,8 +70,9 @@ pub fn remarks(cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let note = Note::new(code::BOOTSTRAP_ON_STANDBY).with("standby", &standby.name).with("primary", &primary.name);
         notes.push(note.with("minutes", minutes).with("seconds", seconds.unwrap_or(0)));
     }
-    let lacks =
-        |(_, told): &(_, &Vec<ProbeReport>)| told.iter().any(|report| report.readings.contains_key(NO_REVERSE_DNS));
+    let lacks = |(_, reports): &(_, &Vec<ProbeReport>)| {
+        reports.iter().any(|report| report.readings.contains_key(NO_REVERSE_DNS))
+    };
     let hosts: Vec<_> = reports.iter().filter(lacks).map(|(host, _)| host.to_string()).collect();
     notes.extend(reading(NO_REVERSE_DNS).next().map(|address| {
         Note::new("bootstrap-nameless").with("address", address).with("hosts", abbreviated_list(&hosts))
@@ -127,12 +128,12 @@ fn clash(pair: &Pair, cluster: &Cluster, host: &Host) -> Option<Note> {
 
 /// A foreign nginx or BIND on one of the pair's ports. Preflight would accept it by its process name, and two BINDs
 /// would even share the port.
-fn taken(pair: &Pair, At { cluster, host, facts }: At<'_>) -> Option<Note> {
+fn foreign_listener(pair: &Pair, At { cluster, host, facts }: At<'_>) -> Option<Note> {
     let own = pair.ports(cluster, host);
     let in_the_way = |found: &&wire::facts::Listening| {
         let bound = found.address.is_unspecified() || found.address == host.address || cluster.is_vip(found.address);
-        let theirs = !found.unit.is_empty() && !facts.owned.contains(&format!("unit:{}", found.unit));
-        bound && theirs && own.iter().any(|port| matches!(port, Port::Tcp(port, _) if *port == found.port))
+        let is_foreign = !found.unit.is_empty() && !facts.owned.contains(&format!("unit:{}", found.unit));
+        bound && is_foreign && own.iter().any(|port| matches!(port, Port::Tcp(port, _) if *port == found.port))
     };
     let found = facts.listening.iter().find(in_the_way)?;
     Some(
@@ -216,7 +217,7 @@ impl Component for Pair {
 
 impl Preflight for Pair {
     fn image_refusal(&self, at: At<'_>, image: &Image) -> Option<Note> {
-        dns::lacks(at, image)
+        dns::missing_package_refusal(at, image)
     }
 }
 
@@ -224,7 +225,10 @@ impl Membership for Pair {
     fn plan(&self, view: ClusterFacts<'_>) -> MembershipPlan {
         let refused = |host: &Host| {
             let at = At { cluster: view.cluster, host, facts: view.facts.get(&host.name)? };
-            Some((host.name.clone(), Start::Refused(clash(self, view.cluster, host).or_else(|| taken(self, at))?)))
+            Some((
+                host.name.clone(),
+                Start::Refused(clash(self, view.cluster, host).or_else(|| foreign_listener(self, at))?),
+            ))
         };
         MembershipPlan {
             starts: view.cluster.pair().into_iter().filter_map(refused).collect(),
@@ -259,10 +263,10 @@ impl FailureModel for Pair {
 
 impl Monitoring for Pair {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let keeper = probe(ID, "keeper", ProbeKind::Unit { unit: servers::KEEPER_UNIT.to_owned() });
+        let sync_daemon = probe(ID, "keeper", ProbeKind::Unit { unit: servers::SYNC_DAEMON_UNIT.to_owned() });
         let room = probe(ID, "room", ProbeKind::Disk { directory: DIRECTORY.into() });
         let name = dns::unit(cluster).map(|unit| probe(ID, "dns", ProbeKind::Unit { unit: unit.to_owned() }));
-        fetch_probe(cluster, host).into_iter().chain([integrity_probe(), keeper, room]).chain(name).collect()
+        fetch_probe(cluster, host).into_iter().chain([integrity_probe(), sync_daemon, room]).chain(name).collect()
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {

@@ -23,14 +23,14 @@ use crate::shared::{
 };
 
 pub(crate) const REGISTRY_UNIT: &str = "quorate-bootstrap-registry.service";
-pub(super) const KEEPER_UNIT: &str = "quorate-bootstrap-keeper.service";
+pub(super) const SYNC_DAEMON_UNIT: &str = "quorate-bootstrap-keeper.service";
 /// The package's own unit, which would accept pushes on port 5000.
 pub(super) const PACKAGED_REGISTRY_UNIT: &str = "docker-registry.service";
 const CONFIGURATION: &str = "/etc/quorate/bootstrap";
 /// Listens on loopback.
 pub(super) const REGISTRY_PORT: u16 = 9349;
 /// The number of other hosts that are queried for the latest generation and uploads.
-const WITNESSES: usize = 5;
+const MAX_WITNESSES: usize = 5;
 
 pub(super) const REGISTRY: Package = Package {
     units: &[REGISTRY_UNIT],
@@ -87,7 +87,7 @@ pub(super) fn desired(at: At<'_>, service: &Service) -> Vec<Resource> {
     }
     resources.extend(disable_if_inactive(at, page::UNIT).filter(|_| !placement::has_page(at.cluster, at.host)));
     resources.extend(disable_if_inactive(at, PACKAGED_REGISTRY_UNIT));
-    resources.extend(own_unit(KEEPER_UNIT, text(include_str!("keeper.service.j2")), UnitEffect::Restart));
+    resources.extend(own_unit(SYNC_DAEMON_UNIT, text(include_str!("keeper.service.j2")), UnitEffect::Restart));
     resources.extend(own_unit(REGISTRY_UNIT, text(include_str!("registry.service.j2")), UnitEffect::Restart));
     resources.extend(own_unit(WEB_UNIT, text(include_str!("web.service.j2")), UnitEffect::Restart));
     resources
@@ -131,7 +131,7 @@ fn settings(At { cluster, host, .. }: At<'_>, service: &Service) -> Settings {
 
 fn witnesses(cluster: &model::Cluster) -> impl Iterator<Item = &model::Host> {
     let pair = cluster.pair();
-    cluster.hosts.iter().filter(move |other| !pair.iter().any(|member| member.name == other.name)).take(WITNESSES)
+    cluster.hosts.iter().filter(move |other| !pair.iter().any(|member| member.name == other.name)).take(MAX_WITNESSES)
 }
 
 /// `None` unless the host is a witness of two bootstrap hosts that accept uploads.

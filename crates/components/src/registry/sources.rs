@@ -20,7 +20,7 @@ declare_component!(Sources, DESCRIPTOR, [Preflight, Monitoring]);
 
 const KEYRING: &str = "/etc/quorate/bootstrap.asc";
 
-fn apt() -> Query<bool> {
+fn apt_query() -> Query<bool> {
     query::exists("/usr/bin/apt-get")
 }
 
@@ -31,10 +31,10 @@ fn resolver_warning(at: At<'_>) -> Option<Finding> {
     let resolv_conf = text(RESOLV_CONF).filter(|_| at.facts.owned.is_empty())?;
     let servers = resolvers::effective(resolv_conf, text(RESOLVED_UPSTREAM).unwrap_or_default());
     let pair: Vec<_> = at.cluster.pair().iter().map(|host| host.address.to_string()).collect();
-    let asks = servers.iter().any(|resolver| pair.contains(&resolver.to_string()));
+    let queries_pair = servers.iter().any(|resolver| pair.contains(&resolver.to_string()));
     let note = Note::new("bootstrap-to-be-asked").with("name", service(at.cluster)?.name);
     let note = note.with("resolvers", pair.join(", "));
-    (dns::unit(at.cluster).is_some() && !asks).then_some(Finding {
+    (dns::unit(at.cluster).is_some() && !queries_pair).then_some(Finding {
         severity: Severity::Warning,
         note,
         of_cluster: true,
@@ -53,7 +53,7 @@ pub fn fetch_by_name_probe(cluster: &Cluster) -> Option<Probe> {
 }
 
 /// Installs the CA as a symlink, so that it follows a CA rotation.
-fn authority_in(certificates: &str, service: &Service) -> [Resource; 2] {
+fn ca_link(certificates: &str, service: &Service) -> [Resource; 2] {
     let (place, list) =
         (format!("{certificates}/{service}"), |words: &[&str]| words.iter().map(|w| (*w).to_owned()).collect());
     let link = format!("{place}/quorate.crt");
@@ -89,7 +89,7 @@ impl Component for Sources {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![apt().into()]
+        vec![apt_query().into()]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -104,15 +104,15 @@ impl Component for Sources {
         };
         let file = |path, template| plain_file(path, render(template, values(None)), vec![]);
         let mut resources = Vec::new();
-        if pair.packages && at.fact(&apt()) != Some(&false) {
+        if pair.packages && at.fact(&apt_query()) != Some(&false) {
             resources.extend([
                 plain_file(KEYRING, signer::keyring(&pair.signer).unwrap_or_default(), vec![]),
                 file("/etc/apt/apt.conf.d/90quorate-bootstrap", include_str!("apt.conf.j2")),
                 file("/etc/apt/sources.list.d/quorate-bootstrap.sources", include_str!("apt.sources.j2")),
             ]);
         }
-        resources.extend(authority_in("/etc/containers/certs.d", &service));
-        resources.extend(authority_in("/etc/docker/certs.d", &service));
+        resources.extend(ca_link("/etc/containers/certs.d", &service));
+        resources.extend(ca_link("/etc/docker/certs.d", &service));
         let is_node = at.cluster.nodes().iter().any(|node| node.name == at.host.name);
         let leads = |registry: Option<&str>| {
             let origin = registry.filter(|_| is_node).map(|name| origin(at.cluster, name)).unwrap_or_default();
@@ -141,8 +141,8 @@ impl Preflight for Sources {
             let path = hosts_toml(registry);
             let there = at.fact(&query::exists(&path)) == Some(&true);
             let note = Note::new("bootstrap-replaces").with("path", &path).with("registry", registry);
-            let theirs = there && !at.facts.owned.contains(&format!("file:{path}"));
-            theirs.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
+            let is_foreign = there && !at.facts.owned.contains(&format!("file:{path}"));
+            is_foreign.then_some(Finding { severity: Severity::Warning, note, of_cluster: false })
         };
         mirrors(at.cluster).filter_map(replaced).chain(resolver_warning(at)).collect()
     }

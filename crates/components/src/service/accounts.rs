@@ -14,13 +14,13 @@ use crate::shared::ids::{self, SERVICE as ID, service_leaf as leaf};
 use crate::shared::services;
 
 /// Neither useradd nor systemd allocates from this range, and it fits a container with 65536 ids.
-const RANGE: Range<u32> = 60_706..61_184;
+const ID_RANGE: Range<u32> = 60_706..61_184;
 
 /// The order depends only on the name, so a rebuilt cluster owns the files that it restores. Do not change it.
 fn candidates(name: &str) -> impl Iterator<Item = AccountId> {
-    let size = RANGE.end - RANGE.start;
-    let first = RANGE.start + name.bytes().fold(0, |hash, byte| (hash * 31 + u32::from(byte)) % size);
-    (first..RANGE.end).chain(RANGE.start..first).map(AccountId::both)
+    let size = ID_RANGE.end - ID_RANGE.start;
+    let first = ID_RANGE.start + name.bytes().fold(0, |hash, byte| (hash * 31 + u32::from(byte)) % size);
+    (first..ID_RANGE.end).chain(ID_RANGE.start..first).map(AccountId::both)
 }
 
 /// Another user or group on the host that has one of these numbers.
@@ -63,7 +63,7 @@ pub(super) fn agreement(view: ClusterFacts<'_>) -> Agreement {
             let unit = services::enabled(service).filter(|_| current.is_some_and(|current| current != id));
             let touches = Vec::from_iter(unit.map(|unit| Touch { unit, effect: UnitEffect::Restart }));
             let account = Resource::ServiceUser { name: name.clone(), id, touches };
-            if current.is_none() && !RANGE.contains(&id.uid) {
+            if current.is_none() && !ID_RANGE.contains(&id.uid) {
                 // Before a package or another component allocates the same number.
                 agreement.resources.push((ids::IDENTITY, host.clone(), account.clone()));
             }

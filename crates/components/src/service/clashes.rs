@@ -20,11 +20,11 @@ pub fn in_file(catalog: Catalog, cluster: &Cluster) -> Option<(&Host, Note)> {
         let services: Vec<_> = checked(cluster, host).map(|service| service.name.clone()).collect();
         !services.is_empty() && kinds.insert((services, host.roles.clone()))
     });
-    differ.find_map(|host| Some((host, on(catalog, At { cluster, host, facts: &facts })?)))
+    differ.find_map(|host| Some((host, on_host(catalog, At { cluster, host, facts: &facts })?)))
 }
 
 /// The first port, unit or file that is used twice, or a version that cannot work with the database.
-pub(super) fn on(catalog: Catalog, at: At<'_>) -> Option<Note> {
+pub(super) fn on_host(catalog: Catalog, at: At<'_>) -> Option<Note> {
     let At { cluster, host, .. } = at;
     if let Some(note) = checked(cluster, host).find_map(|service| rancher::too_old(cluster, service)) {
         return Some(note);

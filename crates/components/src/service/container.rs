@@ -29,7 +29,7 @@ pub(super) fn packages(at: At<'_>, runtime: Runtime) -> impl Iterator<Item = Res
 }
 
 /// Quorate never installs Docker: it rewrites the host's packet filter, and platforms need specific versions.
-pub(super) fn lacking(at: At<'_>, service: &Service) -> Option<Note> {
+pub(super) fn missing_runtime(at: At<'_>, service: &Service) -> Option<Note> {
     service.run.as_ref()?.runtime().filter(|runtime| *runtime == Runtime::Docker)?;
     let there = at.fact(&query::unit(DOCKER_UNIT)).is_some_and(|unit| unit.exists);
     (!there).then(|| Note::new("service-no-docker").with("service", &service.name))

@@ -19,7 +19,7 @@ fn tls(settings: &BackendTls) -> Tls {
 /// The service's own check, and a handshake for each route with TLS that this does not cover. So a version with a
 /// certificate that the gateways would reject is rolled back.
 pub(super) fn check(of: Values<'_>) -> Check {
-    let mut checks = vec![own(of)];
+    let mut checks = vec![configured_check(of)];
     for route in &of.service.routes {
         let Some(settings) = route.backend_tls.as_ref().map(tls) else { continue };
         let (at, settings) = (SocketAddr::new(of.host.address, of.port(route.port)), Some(settings));
@@ -38,7 +38,7 @@ fn connection(of: Values<'_>, port: u16) -> Exchange {
     if grpc { Exchange::Ping } else { Exchange::Handshake }
 }
 
-fn own(of: Values<'_>) -> Check {
+fn configured_check(of: Values<'_>) -> Check {
     let address = |port: u16| SocketAddr::new(of.host.address, of.port(port));
     let session = |port: u16, exchange| match (of.service.tls_at(port), exchange) {
         (None, Exchange::Handshake) => Check::Tcp(address(port)),

@@ -15,14 +15,14 @@ use crate::shared::services::checked;
 use crate::storage::ganesha;
 
 /// The packages of a service that an image can provide. A packaged unit needs the package's install scripts.
-fn of(service: &Service) -> &[String] {
+fn image_packages(service: &Service) -> &[String] {
     let run = service.run.as_ref().filter(|run| matches!(run.program, Program::Command(_)));
     run.map_or(&[], |run| &run.packages)
 }
 
 /// The packages of all services that an image can provide.
 pub fn own_packages(cluster: &Cluster) -> BTreeSet<String> {
-    cluster.services.iter().flat_map(of).cloned().collect()
+    cluster.services.iter().flat_map(image_packages).cloned().collect()
 }
 
 /// The root in this image that has all of a server's packages.
@@ -30,7 +30,7 @@ fn root(at: At<'_>, service: &Service, image: &Image) -> Option<&'static str> {
     if service.is_export() {
         return ganesha::GLUSTER.is_from(at, image).then_some("");
     }
-    let packages = of(service);
+    let packages = image_packages(service);
     (!packages.is_empty() && packages.iter().all(|name| image.of_services.contains(name))).then_some(OF_SERVICES)
 }
 
@@ -39,12 +39,17 @@ pub(super) fn refusal(at: At<'_>, image: &Image) -> Option<Note> {
     let (inside, outside): (Vec<_>, Vec<_>) =
         checked(at.cluster, at.host).partition(|service| root(at, service, image).is_some());
     outside.into_iter().find_map(|service| {
-        let (has, lacks): (Vec<_>, Vec<_>) = of(service).iter().partition(|name| image.of_services.contains(*name));
+        let (has, lacks): (Vec<_>, Vec<_>) =
+            image_packages(service).iter().partition(|name| image.of_services.contains(*name));
         if let Some(name) = lacks.first().filter(|_| !has.is_empty()) {
             return Some(Note::new("engines-lack").with("package", name));
         }
-        let both =
-            service.run.as_ref()?.packages.iter().find(|name| inside.iter().any(|other| of(other).contains(name)))?;
+        let both = service
+            .run
+            .as_ref()?
+            .packages
+            .iter()
+            .find(|name| inside.iter().any(|other| image_packages(other).contains(name)))?;
         Some(Note::new("service-package-twice").with("service", &service.name).with("package", both))
     })
 }

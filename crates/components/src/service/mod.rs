@@ -54,10 +54,12 @@ fn probe(service: &Service, notes: bool) -> Probe {
 }
 
 /// The hosts on which an unmanaged service has never worked, and whether it has worked on any other.
-fn awaited<'r>(service: &Service, reports: &'r Reports) -> (Vec<&'r HostName>, bool) {
+fn awaited_hosts<'r>(service: &Service, reports: &'r Reports) -> (Vec<&'r HostName>, bool) {
     let leaf = leaf(&service.name);
-    let told = reports.iter().filter_map(|(host, reports)| Some((host, reports.iter().find(|r| r.component == leaf)?)));
-    let (not_yet, installed): (Vec<_>, Vec<_>) = told.partition(|(_, report)| report.readings.contains_key(AWAITED));
+    let service_reports =
+        reports.iter().filter_map(|(host, reports)| Some((host, reports.iter().find(|r| r.component == leaf)?)));
+    let (not_yet, installed): (Vec<_>, Vec<_>) =
+        service_reports.partition(|(_, report)| report.readings.contains_key(AWAITED));
     (not_yet.into_iter().map(|(host, _)| host).collect(), !installed.is_empty())
 }
 
@@ -74,7 +76,7 @@ pub fn routes_cut_off<'s, 'r>(service: &'s Service, reports: &'r Reports) -> Vec
 }
 
 /// A service on this host whose memory is limited.
-fn limited<'c>(cluster: &'c Cluster, host: &'c Host) -> Option<&'c Service> {
+fn memory_limited_service<'c>(cluster: &'c Cluster, host: &'c Host) -> Option<&'c Service> {
     checked(cluster, host).find(|service| service.run.as_ref().is_some_and(|run| run.memory_mib.is_some()))
 }
 
@@ -103,8 +105,9 @@ fn resources(at: At<'_>, of_server: impl Fn(Values<'_>) -> Vec<Resource>) -> Vec
     let units = checked(cluster, host).filter_map(services::enabled);
     resources.extend(units.map(|name| Resource::Unit { name, enabled: true, active: true }));
     // An interrupted run may have left a spare server running.
-    let beside = checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).on_spare_port());
-    resources.extend(beside.filter_map(server::unit_of).map(|name| Resource::Unit {
+    let on_spare_port =
+        checked(cluster, host).filter_map(|service| Values::new(cluster, host, service).on_spare_port());
+    resources.extend(on_spare_port.filter_map(server::unit_of).map(|name| Resource::Unit {
         name,
         enabled: false,
         active: false,
@@ -210,7 +213,7 @@ impl Component for Services {
 
 impl Preflight for Services {
     fn extra_queries(&self, cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-        let limits = limited(cluster, host).into_iter().flat_map(|_| cgroups::queries());
+        let limits = memory_limited_service(cluster, host).into_iter().flat_map(|_| cgroups::queries());
         limits
             .chain(zone_files(cluster, host).map(|(_, query)| query.into()))
             .chain(prerequisites::queries(cluster, host))
@@ -218,8 +221,8 @@ impl Preflight for Services {
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
-        let lacks =
-            limited(at.cluster, at.host).and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
+        let lacks = memory_limited_service(at.cluster, at.host)
+            .and_then(|service| cgroups::lacking(at, &["memory"], &leaf(&service.name)));
         let zones = zone_files(at.cluster, at.host).filter(|(_, query)| at.fact(query) == Some(&false));
         let zones =
             zones.map(|(zone, _)| Note::new("preflight-zone-missing").with("zone", zone).with("host", &at.host.name));
@@ -252,9 +255,13 @@ impl Membership for Services {
             let after: Vec<_> = runs().filter(|service| new && service.uses_database()).filter_map(first).collect();
             let login = values::login(cluster).filter(|_| new && runs().any(Service::uses_database));
             let obstacle = |at| {
-                clashes::on(self.0, at).or_else(|| runs().find_map(|s| uploads::unavailable(at, s))).or_else(|| {
-                    runs().find_map(|s| container::lacking(at, s).or_else(|| keeper::running_unit_refusal(at, s)))
-                })
+                clashes::on_host(self.0, at).or_else(|| runs().find_map(|s| uploads::unavailable(at, s))).or_else(
+                    || {
+                        runs().find_map(|s| {
+                            container::missing_runtime(at, s).or_else(|| keeper::running_unit_refusal(at, s))
+                        })
+                    },
+                )
             };
             match view.facts.get(&host.name).and_then(|facts| obstacle(At { cluster, host, facts })) {
                 Some(note) => Start::Refused(note),
@@ -263,7 +270,7 @@ impl Membership for Services {
             }
         };
         let hosts = self.hosts(cluster).into_iter().filter(|host| checked(cluster, host).next().is_some());
-        let held = |host| checked(cluster, host).filter(move |service| keeper::holds(view, host, service));
+        let held = |host| checked(cluster, host).filter(move |service| keeper::may_run_on(view, host, service));
         let first =
             hosts.clone().flat_map(|host| held(host).map(|s| (host.name.clone(), wire::singleton::keeper(&s.name))));
         let first = first.collect();
@@ -370,7 +377,7 @@ impl Monitoring for Services {
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
         let of = |service: &Service| {
-            let (not_yet, installed) = awaited(service, reports);
+            let (not_yet, installed) = awaited_hosts(service, reports);
             let note = Note::new("service-not-yet").with("service", &service.name).with("part", leaf(&service.name));
             not_yet.into_iter().filter(move |_| installed).map(move |host| (host.clone(), note.clone()))
         };
@@ -385,7 +392,8 @@ impl Monitoring for Services {
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-        let nowhere = |service: &&Service| matches!(awaited(service, reports), (hosts, false) if !hosts.is_empty());
+        let nowhere =
+            |service: &&Service| matches!(awaited_hosts(service, reports), (hosts, false) if !hosts.is_empty());
         let awaited =
             cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name));
         let place = |s: &Service| {

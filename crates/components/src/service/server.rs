@@ -130,7 +130,7 @@ fn files(of: Values<'_>, run: &Run, restart: &[Touch]) -> Vec<Resource> {
 }
 
 /// Quotes one word of a unit's command line.
-fn word(text: &str) -> String {
+fn quote_word(text: &str) -> String {
     if !text.is_empty() && text.chars().all(|c| c.is_ascii_alphanumeric() || "/._-=:,@+".contains(c)) {
         return text.to_owned();
     }
@@ -168,7 +168,7 @@ fn units(at: At<'_>, of: Values<'_>, run: &Run, unit: &str, restart: &[Touch]) -
     let values = context! {
         name => name.as_str(), service => service.name.as_str(), container => container::name(&name), kind, unit, drain => drain.as_str(), volumes, published, program => wire::PROGRAM,
         agent => units::AGENT, environment => environment_files(&name).to_vec(), memory => run.memory_mib,
-        command => command(at, of, run).iter().map(|text| word(text)).collect::<Vec<_>>().join(" "),
+        command => command(at, of, run).iter().map(|text| quote_word(text)).collect::<Vec<_>>().join(" "),
         user => account(service, run).or(run.user.clone()), zone => run.time_zone.as_deref(),
         privileged_port => service.ports.iter().any(|port| of.port(*port) < 1024), start_s => run.start_s, drain_s => run.drain_s,
         names => of.names(run), owner => run.user.as_deref().filter(|user| user.bytes().all(|b| b.is_ascii_digit() || b == b':')),

@@ -77,9 +77,9 @@ impl<'a> Values<'a> {
             Variable::DatabaseHost | Variable::DatabaseUrl(_) => self.cluster.endpoint(model::DATABASE),
             _ => None,
         });
-        let told: Vec<_> = endpoints.map(|endpoint| name_of(self.cluster, endpoint)).collect();
+        let endpoint_names: Vec<_> = endpoints.map(|endpoint| name_of(self.cluster, endpoint)).collect();
         let line = |(address, names): (_, Vec<String>)| {
-            Some(format!("{address} {}", names.iter().find(|name| told.contains(name))?))
+            Some(format!("{address} {}", names.iter().find(|name| endpoint_names.contains(name))?))
         };
         addresses::named(self.cluster).filter_map(line).collect()
     }
@@ -88,7 +88,7 @@ impl<'a> Values<'a> {
     pub fn pieces(self, template: &Template, escape: Escape) -> Vec<Piece> {
         let pieces = template.0.iter().flat_map(|part| match part {
             Part::Text(text) => vec![Piece::Text(text.clone())],
-            Part::Variable(variable) => self.of(variable),
+            Part::Variable(variable) => self.expand_variable(variable),
         });
         let escaped = |piece| match piece {
             Piece::Text(text) => Piece::Text(escape.of(&text)),
@@ -113,7 +113,7 @@ impl<'a> Values<'a> {
         user.cloned().unwrap_or_default()
     }
 
-    fn of(self, variable: &Variable) -> Vec<Piece> {
+    fn expand_variable(self, variable: &Variable) -> Vec<Piece> {
         let Self { cluster, host, service, .. } = self;
         let database = database(cluster).unwrap_or_default();
         let text = match variable {

@@ -18,7 +18,7 @@ use crate::shared::{packages, placement, plain_file, render};
 pub struct Fence;
 declare_component!(Fence, DESCRIPTOR, [Membership, Monitoring]);
 
-fn nft() -> Query<bool> {
+fn nft_query() -> Query<bool> {
     query::exists("/usr/sbin/nft")
 }
 
@@ -39,14 +39,14 @@ impl Component for Fence {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![nft().into()]
+        vec![nft_query().into()]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let unit = render(include_str!("fence.service.j2"), context! { program => wire::PROGRAM, brick => BRICK_UNIT });
         // A reload restarts it, and the kernel keeps its rules meanwhile.
         let reload = vec![Touch { unit: FENCE_UNIT.to_owned(), effect: UnitEffect::Reload }];
-        let package = (at.fact(&nft()) != Some(&true)).then(|| Resource::package(packages::NFTABLES.name));
+        let package = (at.fact(&nft_query()) != Some(&true)).then(|| Resource::package(packages::NFTABLES.name));
         let own = [
             plain_file(FENCE, site::configuration(at), vec![]),
             plain_file(&format!("/etc/systemd/system/{FENCE_UNIT}"), unit, reload),
@@ -87,8 +87,9 @@ impl Monitoring for Fence {
     }
 
     fn cross_host_faults(&self, _cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
-        let told = reports.values().flatten().filter_map(|report| report.readings.get(FENCED));
-        let mut fenced: Vec<_> = told.flat_map(|all| all.split(' ')).filter_map(|one| one.split_once('/')).collect();
+        let readings = reports.values().flatten().filter_map(|report| report.readings.get(FENCED));
+        let mut fenced: Vec<_> =
+            readings.flat_map(|all| all.split(' ')).filter_map(|one| one.split_once('/')).collect();
         fenced.sort_unstable();
         fenced.dedup();
         let note =

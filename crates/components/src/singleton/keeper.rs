@@ -12,9 +12,9 @@ use crate::shared::ids::service_leaf as leaf;
 use crate::shared::{plain_file, render};
 
 /// Seconds in addition to the drain time; a server has 30 to stop.
-const STOP_S: u32 = 45;
+const STOP_TIMEOUT_S: u32 = 45;
 
-fn packaged(service: &Service) -> Option<&String> {
+fn packaged_unit(service: &Service) -> Option<&String> {
     match &service.run {
         Some(Run { once: true, program: Program::Unit(unit), .. }) => Some(unit),
         _ => None,
@@ -26,7 +26,7 @@ pub(crate) fn queries(service: &Service) -> impl Iterator<Item = FactQuery> {
         .is_singleton()
         .then(|| query(service).into())
         .into_iter()
-        .chain(packaged(service).cloned().map(FactQuery::Unit))
+        .chain(packaged_unit(service).cloned().map(FactQuery::Unit))
 }
 
 fn query(service: &Service) -> Query<bool> {
@@ -34,17 +34,20 @@ fn query(service: &Service) -> Query<bool> {
 }
 
 /// Whether its server may run on this host now.
-pub(crate) fn holds(view: ClusterFacts<'_>, host: &Host, service: &Service) -> bool {
+pub(crate) fn may_run_on(view: ClusterFacts<'_>, host: &Host, service: &Service) -> bool {
     service.is_singleton() && view.fact(&host.name, &query(service)) == Some(&true)
 }
 
 /// The active host, according to its own report or, if that host was not probed, to the standbys.
 pub fn served_by(service: &Service, reports: &Reports) -> Option<HostName> {
     let leaf = leaf(&service.name);
-    let mut told = reports.iter().filter_map(|(host, all)| Some((host, all.iter().find(|r| r.component == leaf)?)));
-    let own = told.clone().find(|(_, report)| report.readings.get(wire::LEADS) == Some(&lead(&service.name)));
+    let mut service_reports =
+        reports.iter().filter_map(|(host, all)| Some((host, all.iter().find(|r| r.component == leaf)?)));
+    let own =
+        service_reports.clone().find(|(_, report)| report.readings.get(wire::LEADS) == Some(&lead(&service.name)));
     own.map(|(host, _)| host.clone()).or_else(|| {
-        let named = told.find_map(|(_, report)| report.readings.get(STANDBY).filter(|host| !host.is_empty()))?;
+        let named =
+            service_reports.find_map(|(_, report)| report.readings.get(STANDBY).filter(|host| !host.is_empty()))?;
         Some(HostName::from(named.as_str()))
             .filter(|host| !reports.contains_key(host) || !service.hosts().contains(host))
     })
@@ -53,7 +56,7 @@ pub fn served_by(service: &Service, reports: &Reports) -> Option<HostName> {
 pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[Touch]) -> Resource {
     let values = context! {
         name => service.name.as_str(), program => wire::PROGRAM, server, start_s => run.start_s,
-        stop_s => run.drain_s + STOP_S, vip => service.vip.map(|vip| vip.to_string()),
+        stop_s => run.drain_s + STOP_TIMEOUT_S, vip => service.vip.map(|vip| vip.to_string()),
         mount => wire::storage::MOUNT_UNIT, reloads => service.is_export(),
     };
     let unit = render(include_str!("keeper.service.j2"), values);
@@ -62,10 +65,10 @@ pub(crate) fn unit(service: &Service, run: &Run, server: &str, restart: &[Touch]
 
 /// Refuses a packaged unit that runs without its lease controller: no etcd key tells the bricks about it.
 pub(crate) fn running_unit_refusal(at: At<'_>, service: &Service) -> Option<Note> {
-    let unit = packaged(service)?;
-    let kept = at.facts.came_up.contains(&keeper(&service.name)) || at.fact(&query(service)) == Some(&true);
+    let unit = packaged_unit(service)?;
+    let has_controller = at.facts.came_up.contains(&keeper(&service.name)) || at.fact(&query(service)) == Some(&true);
     let runs = at.fact(&query::unit(unit)).is_some_and(|found| found.active == "active");
-    (runs && !kept).then(|| Note::new("once-runs-already").with("service", &service.name).with("unit", unit))
+    (runs && !has_controller).then(|| Note::new("once-runs-already").with("service", &service.name).with("unit", unit))
 }
 
 /// Refuses to turn a deployed service into a singleton: an unreachable host would return with its server running.

@@ -49,7 +49,7 @@ fn is_listed(reports: &Reports, reading: &str, host: &HostName) -> bool {
     lists.flat_map(|list| list.split(' ')).any(|name| name == host.as_str())
 }
 
-fn listens(host: &Host) -> Probe {
+fn listener_probe(host: &Host) -> Probe {
     probe(ID, "listens", ProbeKind::Listens { address: SocketAddr::new(host.address, PORT) })
 }
 
@@ -96,7 +96,7 @@ impl Component for Bricks {
         };
         let file = |name: &str, content, touches| plain_file(&format!("{BRICK_DIR}/{name}"), content, touches);
         let client = |kind| volume::client(at, volume, BRICK_DIR, kind);
-        let mut resources = volume::basics(at, volume, BRICK_DIR, vec![restart.clone(), reload.clone()]);
+        let mut resources = volume::common_resources(at, volume, BRICK_DIR, vec![restart.clone(), reload.clone()]);
         resources.extend([
             file(
                 "brick.vol",
@@ -107,8 +107,8 @@ impl Component for Bricks {
             file(JOIN, client(Client::Join), vec![]),
             file(CLIENT, client(Client::Files), vec![]),
         ]);
-        let set = volume::place(volume, &at.host.name).into_iter().flat_map(|(set, _)| set.bricks());
-        let others = set.filter(|host| **host != at.host.name).filter_map(|host| volume::place(volume, host));
+        let set = volume::brick_position(volume, &at.host.name).into_iter().flat_map(|(set, _)| set.bricks());
+        let others = set.filter(|host| **host != at.host.name).filter_map(|host| volume::brick_position(volume, host));
         resources.extend(others.map(|(_, place)| file(&alone(place), client(Client::Alone(place)), vec![])));
         let values = context! {
             program => wire::PROGRAM, dir => BRICK_DIR, directory => volume.directory.as_str(), volume => VOLUME,
@@ -153,7 +153,7 @@ impl Membership for Bricks {
 
     fn liveness_probe(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
         // Peers would heal it instead of its successor, because both have the same position in the volume.
-        Some(listens(lost))
+        Some(listener_probe(lost))
     }
 }
 
@@ -189,7 +189,7 @@ impl Monitoring for Bricks {
 
     fn readiness_probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
         // Healing takes as long as there are files, and the guard waits for it.
-        vec![listens(host)]
+        vec![listener_probe(host)]
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

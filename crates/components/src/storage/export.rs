@@ -28,7 +28,7 @@ fn examination(cluster: &Cluster, host: &Host) -> Option<Examination> {
     })
 }
 
-fn statd() -> Query<bool> {
+fn statd_query() -> Query<bool> {
     query::exists("/usr/sbin/rpc.statd")
 }
 
@@ -37,24 +37,24 @@ pub(super) fn queries(cluster: &Cluster, host: &Host) -> Option<Vec<FactQuery>> 
     if cluster.nfs_server().is_some() {
         return Some(vec![query::kernel((0, 0), vec!["nfsv4".to_owned()]).into()]);
     }
-    Some(vec![FactQuery::Export(examination(cluster, host)?), statd().into()])
+    Some(vec![FactQuery::Export(examination(cluster, host)?), statd_query().into()])
 }
 
 pub(super) fn findings(at: At<'_>) -> Vec<Finding> {
-    let Some(asked) = examination(at.cluster, at.host) else { return vec![] };
+    let Some(request) = examination(at.cluster, at.host) else { return vec![] };
     let finding = |severity, note, of_cluster| Finding { severity, note, of_cluster };
-    let found = match at.fact(&query::export(asked.clone())) {
+    let found = match at.fact(&query::export(request.clone())) {
         Some(Some(Ok(found))) => found,
         Some(Some(Err(note))) => return vec![finding(Severity::Error, note.clone(), false)],
         _ => return vec![],
     };
-    let note = |code: &str| Note::new(code).with("export", asked.export.source());
+    let note = |code: &str| Note::new(code).with("export", request.export.source());
     let mut all = vec![finding(Severity::Info, note("export-mounts").with("version", &found.version), true)];
     if !found.root_stays {
         let needed = at.cluster.platform.is_some_and(|platform| platform.kind == PlatformKind::Rainbond);
         all.push(finding(if needed { Severity::Error } else { Severity::Warning }, note("export-squashes"), false));
     }
-    all.extend(match (&found.locks, &asked.partner) {
+    all.extend(match (&found.locks, &request.partner) {
         (Locks::Refused(error), _) => {
             Some(finding(Severity::Error, note("export-no-locks").with("error", error), false))
         }
@@ -85,7 +85,7 @@ pub(super) fn desired(at: At<'_>, export: &Export, path: &str) -> Vec<Resource> 
         program => wire::PROGRAM, path, watch => MOUNT_WATCH_UNIT, statd => old.then_some(STATD), local_server,
     };
     let unit = render(include_str!("export.service.j2"), values);
-    let package = (old && at.fact(&statd()) != Some(&true)).then(|| Resource::package(PACKAGE));
+    let package = (old && at.fact(&statd_query()) != Some(&true)).then(|| Resource::package(PACKAGE));
     let own = [
         directory(MOUNT_DIR, "root", "root", 0o755),
         watcher::configuration(at, MOUNT_DIR),

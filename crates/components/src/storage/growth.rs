@@ -8,12 +8,12 @@ use wire::query::{self, Query};
 use wire::storage::{CLIENT, Growth, HELD, MOUNT_DIR, MOUNT_UNIT, STOPPED};
 use wire::{Facts, Note, Resource};
 
-use super::volume::listed;
+use super::volume::join_names;
 use crate::component::{At, ClusterFacts, MembershipPlan, Start};
 use crate::shared::placement;
 
 /// Occurs once per replica set in a volume file.
-const SET: &str = "type cluster/replicate";
+const REPLICA_SET_MARKER: &str = "type cluster/replicate";
 
 pub(super) fn queries() -> [Query<Option<String>>; 2] {
     [format!("{MOUNT_DIR}/{CLIENT}"), HELD.to_owned()].map(query::file)
@@ -21,7 +21,7 @@ pub(super) fn queries() -> [Query<Option<String>>; 2] {
 
 /// The state of a host's mount during the expansion.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Mount {
+enum MountState {
     /// It may be running with this number of sets.
     Former(usize),
     /// It is stopped, and prevented from starting.
@@ -35,41 +35,41 @@ fn has_unit(facts: &Facts) -> bool {
     facts.owned.contains(&format!("unit:{MOUNT_UNIT}"))
 }
 
-fn of(at: At<'_>, volume: &Glusterfs) -> Mount {
+fn mount_state(at: At<'_>, volume: &Glusterfs) -> MountState {
     let [file, held] = queries().map(|query| at.fact(&query)?.as_deref());
-    let sets = file.map_or(0, |file| file.matches(SET).count());
+    let sets = file.map_or(0, |file| file.matches(REPLICA_SET_MARKER).count());
     match held {
-        Some(STOPPED) => Mount::Held,
-        _ if (1..volume.sets.len()).contains(&sets) => Mount::Former(sets),
+        Some(STOPPED) => MountState::Held,
+        _ if (1..volume.sets.len()).contains(&sets) => MountState::Former(sets),
         // An interrupted stop.
-        Some(_) => Mount::Former(volume.sets.len()),
+        Some(_) => MountState::Former(volume.sets.len()),
         // The number of sets that it started with is unknown.
-        None if sets == 0 && volume.sets.len() > 1 && has_unit(at.facts) => Mount::Former(volume.sets.len()),
-        None if at.facts.came_up.iter().any(|unit| unit == MOUNT_UNIT) => Mount::Current,
-        None => Mount::New,
+        None if sets == 0 && volume.sets.len() > 1 && has_unit(at.facts) => MountState::Former(volume.sets.len()),
+        None if at.facts.came_up.iter().any(|unit| unit == MOUNT_UNIT) => MountState::Current,
+        None => MountState::New,
     }
 }
 
 /// The volume, limited to the sets that this host's mount may use.
-pub(super) fn known(at: At<'_>, volume: &Glusterfs) -> Glusterfs {
+pub(super) fn usable_volume(at: At<'_>, volume: &Glusterfs) -> Glusterfs {
     let mut known = volume.clone();
-    if let Mount::Former(sets) = of(at, volume) {
+    if let MountState::Former(sets) = mount_state(at, volume) {
         known.sets.truncate(sets);
     }
     known
 }
 
 /// The reachable hosts with a mount, and its state.
-fn mounts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<(&'c Host, Mount)> {
+fn mounts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<(&'c Host, MountState)> {
     let cluster = view.cluster;
-    let seen = |host| Some((host, of(At { cluster, host, facts: view.facts.get(&host.name)? }, volume)));
+    let seen = |host| Some((host, mount_state(At { cluster, host, facts: view.facts.get(&host.name)? }, volume)));
     placement::mount_hosts(cluster).into_iter().filter_map(seen).collect()
 }
 
 /// The unreachable hosts with a mount or a brick that the expansion waits for.
 fn awaited_hosts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c HostName> {
     // A mount that runs with all sets proves that every host was ready.
-    let begun = mounts(view, volume).iter().any(|(_, mount)| *mount == Mount::Current);
+    let begun = mounts(view, volume).iter().any(|(_, mount)| *mount == MountState::Current);
     let with_mount = placement::mount_hosts(view.cluster);
     let concerned = |host: &&Host| with_mount.contains(host) || volume.bricks().any(|brick| *brick == host.name);
     let names = view.cluster.hosts.iter().filter(concerned).map(|host| &host.name);
@@ -78,12 +78,12 @@ fn awaited_hosts<'c>(view: ClusterFacts<'c>, volume: &Glusterfs) -> Vec<&'c Host
 
 /// The steps for a brick that was labelled for `sets` sets and gets the label `place`. Directories created after its
 /// scan would lack their attributes, so it scans again once all mounts have stopped, which is then fast.
-pub(super) fn of_brick(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, place: String) -> Vec<Resource> {
+pub(super) fn brick_steps(view: ClusterFacts<'_>, volume: &Glusterfs, sets: usize, place: String) -> Vec<Resource> {
     let (mounts, directory) = (mounts(view, volume), PathBuf::from(&volume.directory));
-    let in_use = mounts.iter().any(|(_, mount)| *mount == Mount::Current);
+    let in_use = mounts.iter().any(|(_, mount)| *mount == MountState::Current);
     let mark = (sets == 1 && !in_use).then(|| Growth::Mark { directory: directory.clone() });
-    let quiet =
-        awaited_hosts(view, volume).is_empty() && !mounts.iter().any(|(_, mount)| matches!(mount, Mount::Former(_)));
+    let quiet = awaited_hosts(view, volume).is_empty()
+        && !mounts.iter().any(|(_, mount)| matches!(mount, MountState::Former(_)));
     mark.into_iter().chain(quiet.then_some(Growth::Place { directory, place })).map(Resource::Growth).collect()
 }
 
@@ -99,15 +99,15 @@ pub(super) fn decide(
     let (hosts, mounts) = (placement::mount_hosts(cluster), mounts(view, volume));
     let absent: Vec<_> = cluster.hosts.iter().map(|h| &h.name).filter(|name| !view.facts.contains_key(name)).collect();
     let begins = before.and_then(Cluster::glusterfs).is_some_and(|was| was.sets.len() < volume.sets.len());
-    let needs_all = Note::new("growth-needs-all").with("absent", listed(absent.iter().copied()));
+    let needs_all = Note::new("growth-needs-all").with("absent", join_names(absent.iter().copied()));
     if let Some((first, _)) = mounts.first().filter(|_| begins && !absent.is_empty()) {
         membership.starts.insert(first.name.clone(), Start::Refused(needs_all));
         return;
     }
-    let is_former = |mount: &Mount| matches!(mount, Mount::Former(_));
+    let is_former = |mount: &MountState| matches!(mount, MountState::Former(_));
     let former: Vec<_> = mounts.iter().filter(|(_, mount)| is_former(mount)).map(|(host, _)| &host.name).collect();
     let any = |wanted| mounts.iter().any(|(_, mount)| *mount == wanted);
-    if former.is_empty() && !any(Mount::Held) && !has_grown {
+    if former.is_empty() && !any(MountState::Held) && !has_grown {
         return;
     }
     // A mount that the file drops is removed at the end of the run, and the new mounts would wait for it.
@@ -120,31 +120,31 @@ pub(super) fn decide(
         return;
     }
     // Do not stop the mounts if they could not start again.
-    if !absent.is_empty() && !any(Mount::Held) && !any(Mount::Current) {
-        let new = mounts.iter().filter(|(_, mount)| *mount == Mount::New);
+    if !absent.is_empty() && !any(MountState::Held) && !any(MountState::Current) {
+        let new = mounts.iter().filter(|(_, mount)| *mount == MountState::New);
         membership.starts.extend(new.map(|(host, _)| (host.name.clone(), Start::Waits(needs_all.clone()))));
         membership.remarks.push(needs_all);
         return;
     }
     let awaited = awaited_hosts(view, volume);
     let waits = if !former.is_empty() {
-        Some(Note::new("growth-waits").with("hosts", listed(former.iter().copied())))
+        Some(Note::new("growth-waits").with("hosts", join_names(former.iter().copied())))
     } else {
-        (!awaited.is_empty()).then(|| Note::new("growth-unproved").with("absent", listed(awaited.into_iter())))
+        (!awaited.is_empty()).then(|| Note::new("growth-unproved").with("absent", join_names(awaited.into_iter())))
     };
     for (host, mount) in &mounts {
         let start = match (mount, &waits) {
-            (Mount::Former(_), _) => Start::Clear(vec![Resource::Growth(Growth::Hold)]),
-            (Mount::Held | Mount::New, Some(note)) => Start::Waits(note.clone()),
-            (Mount::Held | Mount::New, None) => {
+            (MountState::Former(_), _) => Start::Clear(vec![Resource::Growth(Growth::Hold)]),
+            (MountState::Held | MountState::New, Some(note)) => Start::Waits(note.clone()),
+            (MountState::Held | MountState::New, None) => {
                 Start::With { flags: vec![Resource::Growth(Growth::Release)], after: vec![] }
             }
-            (Mount::Current, _) => continue,
+            (MountState::Current, _) => continue,
         };
         membership.starts.entry(host.name.clone()).or_insert(start);
     }
     if !former.is_empty() {
         let note = Note::new("plan-growth").with("sets", volume.sets.len());
-        membership.remarks.push(note.with("hosts", listed(former.into_iter())));
+        membership.remarks.push(note.with("hosts", join_names(former.into_iter())));
     }
 }

@@ -9,7 +9,7 @@ use wire::storage::{BRICK_DIR, BRICK_UNIT, BrickFacts, DATA, NewBrick, subvolume
 use wire::{Note, Resource};
 
 use super::growth;
-use super::volume::{self, listed};
+use super::volume::{self, join_names};
 use crate::component::{At, ClusterFacts, MembershipPlan, Start};
 
 pub(super) fn query(volume: &Glusterfs) -> Query<BrickFacts> {
@@ -56,26 +56,26 @@ pub(super) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     for (number, set) in volume.sets.iter().enumerate() {
         let members = members(view, volume, number);
         for member in &members {
-            let start = match unfit(volume, member, &members) {
+            let start = match brick_refusal(volume, member, &members) {
                 // Repairing the rest of a cluster must not wait for a disk.
                 Some(note) if member.has_served && !member.brick.prepared => Start::Waits(note),
                 Some(note) => Start::Refused(note),
                 None if member.brick.prepared && member.brick.filled => Start::Plain,
-                None => empty(view, volume, set, member, &members),
+                None => start_empty_brick(view, volume, set, member, &members),
             };
             if matches!(&start, Start::With { after, .. } if !after.is_empty()) {
                 membership.remarks.push(Note::new("plan-brick-copies").with("host", member.name()));
             }
-            if let Some(sets) = fewer_sets(volume, member).filter(|_| start == Start::Plain) {
+            if let Some(sets) = former_set_count(volume, member).filter(|_| start == Start::Plain) {
                 membership
                     .then
-                    .insert(member.name().clone(), growth::of_brick(view, volume, sets, label(volume, member)));
+                    .insert(member.name().clone(), growth::brick_steps(view, volume, sets, label(volume, member)));
             }
             membership.starts.insert(member.name().clone(), start);
         }
         if let Some(arbiter) = members.iter().find(|m| m.arbiter && !m.has_served) {
             let note = Note::new("plan-arbiter").with("host", arbiter.name());
-            membership.remarks.push(note.with("copies", listed(set.copies.iter())));
+            membership.remarks.push(note.with("copies", join_names(set.copies.iter())));
         }
     }
     membership
@@ -91,24 +91,24 @@ fn label_among(bricks: usize, volume: &Glusterfs, member: &Member<'_>) -> String
 }
 
 /// The former number of replica sets, if the brick was labelled for this position before the volume grew.
-fn fewer_sets(volume: &Glusterfs, member: &Member<'_>) -> Option<usize> {
+fn former_set_count(volume: &Glusterfs, member: &Member<'_>) -> Option<usize> {
     let each = volume.sets.first()?.bricks().count();
     (1..volume.sets.len()).find(|sets| member.brick.place == Some(label_among(sets * each, volume, member)))
 }
 
 fn is_in_place(volume: &Glusterfs, member: &Member<'_>) -> bool {
     let now = member.brick.place == Some(label(volume, member));
-    member.brick.prepared && (now || fewer_sets(volume, member).is_some())
+    member.brick.prepared && (now || former_set_count(volume, member).is_some())
 }
 
 /// Whether a brick's label predates the added replica sets.
 pub(super) fn has_grown(view: ClusterFacts<'_>, volume: &Glusterfs) -> bool {
     let mut all = (0..volume.sets.len()).flat_map(|number| members(view, volume, number));
-    all.any(|member| fewer_sets(volume, &member).is_some())
+    all.any(|member| former_set_count(volume, &member).is_some())
 }
 
 /// The highest generation that any member has recorded for this member's position.
-fn latest(member: &Member<'_>, members: &[Member<'_>]) -> u64 {
+fn latest_generation(member: &Member<'_>, members: &[Member<'_>]) -> u64 {
     members.iter().filter_map(|other| other.brick.generations.get(&subvolume(member.place))).copied().max().unwrap_or(0)
 }
 
@@ -117,7 +117,7 @@ fn lacks_arbiters(volume: &Glusterfs) -> bool {
 }
 
 /// Why a host cannot serve its directory, whatever the others do.
-fn unfit(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]) -> Option<Note> {
+fn brick_refusal(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]) -> Option<Note> {
     let (brick, directory) = (member.brick, &volume.directory);
     let data = |code: &str| Note::new(code).with("path", format!("{directory}/{DATA}"));
     let label = label(volume, member);
@@ -128,7 +128,7 @@ fn unfit(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]) -> Opt
         Some(Note::new("brick-unmounted").with("mount", mount.display()))
     } else if brick.filled && !is_in_place(volume, member) {
         Some(data("brick-of-another").with("found", brick.place.as_deref().unwrap_or("none")).with("wanted", label))
-    } else if brick.filled && (brick.generation < latest(member, members) || newcomer) {
+    } else if brick.filled && (brick.generation < latest_generation(member, members) || newcomer) {
         Some(data("brick-outdated"))
     } else if brick.system_disk && !brick.prepared && !member.arbiter && !volume.system_disk {
         Some(match member.has_served {
@@ -136,12 +136,12 @@ fn unfit(volume: &Glusterfs, member: &Member<'_>, members: &[Member<'_>]) -> Opt
             false => Note::new("brick-on-system-disk").with("directory", directory),
         })
     } else {
-        volume::lacks(member.at)
+        volume::missing_prerequisite(member.at)
     }
 }
 
 /// How a brick without files starts.
-fn empty(
+fn start_empty_brick(
     view: ClusterFacts<'_>,
     volume: &Glusterfs,
     set: &ReplicaSet,
@@ -149,19 +149,19 @@ fn empty(
     members: &[Member<'_>],
 ) -> Start {
     // If it was prepared for this position, the peers with files have already marked it.
-    if is_in_place(volume, member) && member.brick.generation >= latest(member, members) {
+    if is_in_place(volume, member) && member.brick.generation >= latest_generation(member, members) {
         return Start::Plain;
     }
     let absent: Vec<_> = set.bricks().filter(|host| members.iter().all(|m| m.name() != *host)).collect();
     if !absent.is_empty() {
-        return Start::Waits(Note::new("brick-needs-all").with("absent", listed(absent.into_iter())));
+        return Start::Waits(Note::new("brick-needs-all").with("absent", join_names(absent.into_iter())));
     }
     let start = |sources: Vec<&Member<'_>>| {
         let brick = NewBrick {
             directory: volume.directory.clone().into(),
             place: label(volume, member),
             subvolume: subvolume(member.place),
-            generation: if sources.is_empty() { 0 } else { latest(member, members) + 1 },
+            generation: if sources.is_empty() { 0 } else { latest_generation(member, members) + 1 },
             sources: sources.iter().map(|source| subvolume(source.place)).collect(),
         };
         Start::With {
@@ -177,7 +177,7 @@ fn empty(
         view.recover_with.is_some_and(|host| set.copies.contains(host)) && members.iter().all(|m| !m.brick.filled);
     if lost && !given_up {
         let note =
-            Note::new("bricks-lost").with("hosts", listed(set.copies.iter())).with("directory", &volume.directory);
+            Note::new("bricks-lost").with("hosts", join_names(set.copies.iter())).with("directory", &volume.directory);
         return Start::Waits(note.with("host", set.copies.first().map_or("", HostName::as_str)));
     }
     start(vec![])
@@ -200,8 +200,8 @@ pub(super) fn change_refusal(before: &Cluster, after: &Cluster) -> Option<Note> 
     }
     let size = |of: &Glusterfs| of.sets.first().map(|set| set.bricks().count());
     let other = size(was) != size(is) || is.sets.len() < was.sets.len() || was.bricks().zip(is.bricks()).any(moved);
-    let arbiters = listed(was.sets.iter().filter_map(|set| set.arbiter.as_ref()));
-    let copies = listed(was.sets.iter().flat_map(|set| &set.copies));
+    let arbiters = join_names(was.sets.iter().filter_map(|set| set.arbiter.as_ref()));
+    let copies = join_names(was.sets.iter().flat_map(|set| &set.copies));
     let arbiters = if arbiters.is_empty() { "none".to_owned() } else { arbiters };
     other.then(|| Note::new("glusterfs-places-fixed").with("copies", copies).with("arbiters", arbiters))
 }

@@ -34,17 +34,17 @@ fn path<'c>(cluster: &'c Cluster, host: &Host) -> Option<&'c str> {
     cluster.storage.as_ref()?.mount_on(&host.name)
 }
 
-fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
+fn glusterfs_resources(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
     let values = context! {
         program => wire::PROGRAM, path, source => SOURCE, volfile => format!("{MOUNT_DIR}/{CLIENT}"),
         watch => MOUNT_WATCH_UNIT, brick => BRICK_UNIT,
     };
     let unit = render(include_str!("quorate-mount.service.j2"), values);
-    let client = volume::client(at, &growth::known(at, volume), MOUNT_DIR, Client::Mount);
-    let names = volume::names(at.cluster, volume);
+    let client = volume::client(at, &growth::usable_volume(at, volume), MOUNT_DIR, Client::Mount);
+    let names = volume::hosts_lines(at.cluster, volume);
     // The client reads its certificates for each connection. Its volume file changes only with a release, which does
     // not justify breaking open files, so it takes effect at the next mount.
-    let mut resources = volume::basics(at, volume, MOUNT_DIR, vec![]);
+    let mut resources = volume::common_resources(at, volume, MOUNT_DIR, vec![]);
     resources.extend([
         plain_file(&format!("{MOUNT_DIR}/{CLIENT}"), client, vec![]),
         Resource::Block { path: HOSTS_FILE.into(), marker: NAMES_MARKER.to_owned(), content: names.clone() },
@@ -61,9 +61,9 @@ fn of_volume(at: At<'_>, volume: &Glusterfs, path: &str) -> Vec<Resource> {
 }
 
 /// Why a host cannot mount it.
-fn obstacle(at: At<'_>) -> Option<Note> {
+fn mount_refusal(at: At<'_>) -> Option<Note> {
     let refused = export::findings(at).into_iter().find(|finding| finding.severity == Severity::Error);
-    refused.map(|finding| finding.note).or_else(|| volume::lacks(at))
+    refused.map(|finding| finding.note).or_else(|| volume::missing_prerequisite(at))
 }
 
 const DESCRIPTOR: Descriptor = Descriptor {
@@ -94,7 +94,7 @@ impl Component for Mounts {
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let mut resources = match (path(at.cluster, at.host), at.cluster.glusterfs(), export::of(at.cluster)) {
-            (Some(path), Some(volume), _) => of_volume(at, volume, path),
+            (Some(path), Some(volume), _) => glusterfs_resources(at, volume, path),
             (Some(path), _, Some(export)) => export::desired(at, &export, path),
             _ => return vec![],
         };
@@ -129,7 +129,7 @@ impl Membership for Mounts {
         let same = before.as_ref().is_some_and(|before| export::of(before) == export::of(cluster));
         let mut moved = Vec::new();
         for at in reached {
-            membership.starts.extend(obstacle(at).map(|note| (at.host.name.clone(), Start::Refused(note))));
+            membership.starts.extend(mount_refusal(at).map(|note| (at.host.name.clone(), Start::Refused(note))));
             let was = before.as_ref().and_then(|before| path(before, at.host));
             moved
                 .extend(was.filter(|was| !same || Some(*was) != path(cluster, at.host)).map(|_| at.host.name.as_str()));

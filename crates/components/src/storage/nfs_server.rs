@@ -48,7 +48,7 @@ fn clients(cluster: &Cluster, server: &NfsServer) -> Vec<String> {
     cluster.hosts.iter().filter(is_client).map(|host| host.address.to_string()).collect()
 }
 
-fn answers(host: &Host) -> Probe {
+fn nfs_probe(host: &Host) -> Probe {
     probe(ID, "answers", ProbeKind::Nfs { address: SocketAddr::new(host.address, NFS_PORT) })
 }
 
@@ -157,7 +157,7 @@ impl Membership for Nfs {
 
     fn liveness_probe(&self, _cluster: &Cluster, lost: &Host) -> Option<Probe> {
         // Clients would keep writing to it until they are remounted.
-        Some(answers(lost))
+        Some(nfs_probe(lost))
     }
 }
 
@@ -174,11 +174,11 @@ impl FailureModel for Nfs {
 impl Monitoring for Nfs {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let disk = cluster.nfs_server().map(|server| capacity::disk(ID, &server.directory));
-        std::iter::once(answers(host)).chain(disk).collect()
+        std::iter::once(nfs_probe(host)).chain(disk).collect()
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        vec![answers(host)]
+        vec![nfs_probe(host)]
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {

@@ -14,23 +14,23 @@ use crate::shared::{credentials, directory, images, placement, render};
 pub(super) const PACKAGE: Package =
     Package { directories: "d /var/log/glusterfs 0755 root root\n", ..Package::plain(wire::storage::PACKAGE) };
 /// Seconds after which clients give up on an unresponsive brick. The default of 42 stalls all writers for a minute.
-const PING_TIMEOUT: u32 = 5;
+const PING_TIMEOUT_S: u32 = 5;
 
-fn installed() -> Query<bool> {
+fn client_query() -> Query<bool> {
     query::exists(CLIENT_PROGRAM)
 }
 
-fn fuse() -> Query<bool> {
+fn fuse_query() -> Query<bool> {
     query::exists("/dev/fuse")
 }
 
 pub(super) fn queries() -> [FactQuery; 2] {
-    [installed().into(), fuse().into()]
+    [client_query().into(), fuse_query().into()]
 }
 
 /// Why GlusterFS cannot run on a host.
-pub(super) fn lacks(at: At<'_>) -> Option<Note> {
-    (at.fact(&fuse()) == Some(&false)).then(|| Note::new("glusterfs-no-fuse"))
+pub(super) fn missing_prerequisite(at: At<'_>) -> Option<Note> {
+    (at.fact(&fuse_query()) == Some(&false)).then(|| Note::new("glusterfs-no-fuse"))
 }
 
 /// Makes the units run the image's binaries if the host has none of its own. `remark` is appended to the unit files.
@@ -55,17 +55,17 @@ pub(super) fn in_image(resources: Vec<Resource>, image: &Image, packages: &[Pack
 }
 
 /// The replica set of a host's brick, and the brick's position in the volume.
-pub(super) fn place<'v>(volume: &'v Glusterfs, host: &HostName) -> Option<(&'v ReplicaSet, usize)> {
+pub(super) fn brick_position<'v>(volume: &'v Glusterfs, host: &HostName) -> Option<(&'v ReplicaSet, usize)> {
     let place = volume.bricks().position(|brick| brick == host)?;
     Some((volume.sets.get(place / volume.sets.first()?.bricks().count())?, place))
 }
 
 /// The resources that both bricks and mounts need in `dir`.
-pub(super) fn basics(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Touch>) -> Vec<Resource> {
+pub(super) fn common_resources(at: At<'_>, volume: &Glusterfs, dir: &str, touches: Vec<Touch>) -> Vec<Resource> {
     let certificate =
         || credentials::certificate(at, (dir, CERTIFICATE), "root", format!("{}.{CERTIFICATE}", at.host.name), touches);
     // A host keeps its own GlusterFS even if there is an image, because switching would break every open file.
-    let has_own = at.fact(&installed()) == Some(&true) && !PACKAGE.is_taken(&at.facts.owned);
+    let has_own = at.fact(&client_query()) == Some(&true) && !PACKAGE.is_taken(&at.facts.owned);
     let package = (!has_own).then(|| Resource::package(PACKAGE.name));
     let mut resources: Vec<_> = package.into_iter().collect();
     resources.push(directory(dir, "root", "root", 0o755));
@@ -79,7 +79,7 @@ pub(super) fn file(template: &str, at: At<'_>, volume: &Glusterfs, dir: &str, mo
     let family = if at.host.address.is_ipv6() { "inet6" } else { "inet" };
     let transport =
         render(include_str!("transport.vol.j2"), context! { tls => volume.tls, dir, name => CERTIFICATE, family });
-    let node = place(volume, &at.host.name).map(|(_, place)| format!("{}{place:012x}", &VOLUME_ID[..24]));
+    let node = brick_position(volume, &at.host.name).map(|(_, place)| format!("{}{place:012x}", &VOLUME_ID[..24]));
     let transport = transport.trim_end();
     let values = context! { volume => VOLUME, id => VOLUME_ID, port => PORT, tls => volume.tls, transport, node, more };
     render(template, values)
@@ -89,7 +89,7 @@ pub(super) fn file(template: &str, at: At<'_>, volume: &Glusterfs, dir: &str, mo
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Client {
     Files,
-    /// Like `Files`, but addresses bricks by [`names`], because a mount outlives their hosts.
+    /// Like `Files`, but addresses bricks by name ([`hosts_lines`]), because a mount outlives their hosts.
     Mount,
     /// The self-heal daemon of this host's replica set.
     Heal,
@@ -121,16 +121,16 @@ pub(super) fn client(at: At<'_>, volume: &Glusterfs, dir: &str, kind: Client) ->
     let wanted = |(number, _): &(usize, &ReplicaSet)| own.is_none_or(|own| own == *number);
     let sets: Vec<_> = volume.sets.iter().enumerate().filter(wanted).map(set).collect();
     let top = alone.map(subvolume).or(own.map(replicate)).unwrap_or_else(|| format!("{VOLUME}-md-cache"));
-    let more = context! { sets, heal, join, whole, top, alone => alone.is_some(), ping_timeout => PING_TIMEOUT };
+    let more = context! { sets, heal, join, whole, top, alone => alone.is_some(), ping_timeout => PING_TIMEOUT_S };
     file(include_str!("client.vol.j2"), at, volume, dir, more)
 }
 
 /// Lines for /etc/hosts.
-pub(super) fn names(cluster: &Cluster, volume: &Glusterfs) -> String {
+pub(super) fn hosts_lines(cluster: &Cluster, volume: &Glusterfs) -> String {
     let line = |(place, host)| Some(format!("{} {}\n", cluster.host(host)?.address, name(place)));
     volume.bricks().enumerate().filter_map(line).collect()
 }
 
-pub(super) fn listed<'h>(hosts: impl Iterator<Item = &'h HostName>) -> String {
+pub(super) fn join_names<'h>(hosts: impl Iterator<Item = &'h HostName>) -> String {
     hosts.map(HostName::as_str).collect::<Vec<_>>().join(", ")
 }

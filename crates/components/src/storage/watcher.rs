@@ -9,7 +9,7 @@ use crate::component::At;
 use crate::shared::{agent_config, placement, plain_file, render, touch};
 
 /// The minimum average interval between write probes, across all mounts.
-const WRITE_MS: u64 = 50;
+const MIN_WRITE_INTERVAL_MS: u64 = 50;
 
 /// The configuration of the watcher in `dir`.
 pub(super) fn configuration(at: At<'_>, dir: &str) -> Resource {
@@ -21,7 +21,7 @@ pub(super) fn configuration(at: At<'_>, dir: &str) -> Resource {
         bricks: bricks().map(HostName::to_string).collect(),
         sets: volume.filter(|volume| volume.sets.len() > 1).map(placement::replica_sets).unwrap_or_default(),
         directory: volume.map(|volume| volume.directory.clone()).unwrap_or_default().into(),
-        every_ms: (placement::mount_host_names(at.cluster).count() as u64 * WRITE_MS).max(1000),
+        every_ms: (placement::mount_host_names(at.cluster).count() as u64 * MIN_WRITE_INTERVAL_MS).max(1000),
         addresses: bricks().filter_map(|host| Some(at.cluster.host(host)?.address)).collect(),
         arbiters: arbiters.filter_map(|arbiter| bricks().position(|host| host == arbiter)).collect(),
     };

@@ -26,7 +26,7 @@ const ACCOUNT: &str = "_chrony";
 /// The secret with which the hosts authenticate NTP packets.
 const KEY: &str = "time/key";
 /// The stratum of a source that follows no server. Servers at or above it are ignored, and local servers often use 10.
-const ORPHAN: u8 = 13;
+const ORPHAN_STRATUM: u8 = 13;
 const STRATUM_METRIC: &str = "quorate_clock_stratum";
 /// Time services that Debian starts by itself.
 const DEBIAN_TIME_UNITS: [&str; 2] = ["chrony.service", "systemd-timesyncd.service"];
@@ -44,17 +44,17 @@ const PACKAGE: Package = Package {
     ..Package::plain("chrony")
 };
 
-fn replaced() -> impl Iterator<Item = &'static str> {
+fn replaced_units() -> impl Iterator<Item = &'static str> {
     DEBIAN_TIME_UNITS.into_iter().chain(OTHER_TIME_UNITS)
 }
 
-fn container() -> Query<bool> {
+fn container_query() -> Query<bool> {
     query::exists("/run/systemd/container")
 }
 
 /// A container shares its host's clock, and must not set it.
 fn is_container(at: At<'_>) -> bool {
-    at.fact(&container()) == Some(&true)
+    at.fact(&container_query()) == Some(&true)
 }
 
 fn conflicting_packages() -> Query<Versions> {
@@ -66,12 +66,12 @@ fn is_source(cluster: &Cluster, host: &Host) -> bool {
 }
 
 /// The addresses of the time sources, except the host itself.
-fn others(cluster: &Cluster, host: &Host) -> Vec<IpAddr> {
+fn other_sources(cluster: &Cluster, host: &Host) -> Vec<IpAddr> {
     cluster.time_sources().into_iter().filter(|source| source.name != host.name).map(|source| source.address).collect()
 }
 
 /// The address of a host's own chronyd.
-fn own(cluster: &Cluster, host: &Host) -> IpAddr {
+fn chronyd_address(cluster: &Cluster, host: &Host) -> IpAddr {
     if is_source(cluster, host) { host.address } else { Ipv4Addr::LOCALHOST.into() }
 }
 
@@ -100,7 +100,7 @@ impl Component for Time {
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        vec![container().into(), conflicting_packages().into()]
+        vec![container_query().into(), conflicting_packages().into()]
     }
 
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
@@ -110,10 +110,10 @@ impl Component for Time {
         networks.retain(|_| source);
         let text = |template: &str, first: bool| {
             let values = context! {
-                first, source, networks => networks.clone(), directory => DIRECTORY, account => ACCOUNT, orphan => ORPHAN, container => is_container(at),
-                servers => if source { servers(cluster).to_vec() } else { vec![] }, own => own(cluster, at.host).to_string(),
-                replaced => replaced().collect::<Vec<_>>().join(" "),
-                others => others(cluster, at.host).iter().map(IpAddr::to_string).collect::<Vec<_>>(),
+                first, source, networks => networks.clone(), directory => DIRECTORY, account => ACCOUNT, orphan => ORPHAN_STRATUM, container => is_container(at),
+                servers => if source { servers(cluster).to_vec() } else { vec![] }, own => chronyd_address(cluster, at.host).to_string(),
+                replaced => replaced_units().collect::<Vec<_>>().join(" "),
+                others => other_sources(cluster, at.host).iter().map(IpAddr::to_string).collect::<Vec<_>>(),
             };
             render(template, values)
         };
@@ -144,7 +144,7 @@ impl Component for Time {
             ),
         ];
         // Each is stopped explicitly, so that `destroy` knows which one to start again.
-        resources.extend(replaced().map(|unit| Resource::Unit {
+        resources.extend(replaced_units().map(|unit| Resource::Unit {
             name: unit.to_owned(),
             enabled: false,
             active: false,
@@ -164,12 +164,12 @@ impl Component for Time {
 
 impl Preflight for Time {
     fn extra_queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-        replaced().map(|unit| FactQuery::Unit(unit.to_owned())).collect()
+        replaced_units().map(|unit| FactQuery::Unit(unit.to_owned())).collect()
     }
 
     fn host_findings(&self, at: At<'_>) -> Vec<Finding> {
         let runs = |unit: &&str| at.fact(&query::unit(*unit)).is_some_and(|unit| unit.active == "active");
-        let replaced = replaced().find(runs).filter(|_| servers(at.cluster).is_empty());
+        let replaced = replaced_units().find(runs).filter(|_| servers(at.cluster).is_empty());
         let replaced = replaced.map(|unit| (Severity::Warning, Note::new("time-replaces").with("unit", unit)));
         let shared = is_container(at).then(|| (Severity::Info, Note::new("time-container")));
         replaced
@@ -209,21 +209,21 @@ impl Monitoring for Time {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let at = |address| SocketAddr::new(address, PORT);
         let kind = ProbeKind::Clock {
-            own: at(own(cluster, host)),
-            sources: others(cluster, host).into_iter().map(at).collect(),
+            own: at(chronyd_address(cluster, host)),
+            sources: other_sources(cluster, host).into_iter().map(at).collect(),
         };
         vec![Probe { component: ID.to_owned(), name: "agrees".to_owned(), kind }]
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
-        let expression = format!("min({STRATUM_METRIC}) >= {ORPHAN}");
+        let expression = format!("min({STRATUM_METRIC}) >= {ORPHAN_STRATUM}");
         let alone = AlertRule { name: "alone", expression, hold_s: 3600, critical: false };
         (!servers(cluster).is_empty()).then_some(alone).into_iter().collect()
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let best = reports.values().flatten().filter_map(|r| r.readings.get(STRATUM)?.parse::<u8>().ok()).min();
-        let alone = !servers(cluster).is_empty() && best.is_some_and(|stratum| stratum >= ORPHAN);
+        let alone = !servers(cluster).is_empty() && best.is_some_and(|stratum| stratum >= ORPHAN_STRATUM);
         alone.then(|| Note::new("time-alone").with("servers", servers(cluster).join(", "))).into_iter().collect()
     }
 }

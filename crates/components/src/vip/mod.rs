@@ -43,7 +43,7 @@ fn service(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static
 }
 
 /// The agent's health check for an endpoint. HAProxy and MaxScale share one.
-fn verdict(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
+fn health_check(catalog: Catalog, cluster: &Cluster, endpoint: &Endpoint) -> &'static str {
     match service(catalog, cluster, endpoint) {
         ids::MAXSCALE => ids::BALANCER,
         other => other,
@@ -57,7 +57,7 @@ fn managed_vips(cluster: &Cluster) -> impl Iterator<Item = (&Endpoint, &model::V
 }
 
 /// The virtual IPs for which this host is a candidate.
-fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> Vec<(&'c Endpoint, &'c model::Vip)> {
+fn candidate_vips<'c>(cluster: &'c Cluster, host: &Host) -> Vec<(&'c Endpoint, &'c model::Vip)> {
     managed_vips(cluster).filter(|(_, v)| v.candidates.contains(&host.name)).collect()
 }
 
@@ -85,14 +85,14 @@ pub fn held_with_inbound_blocked(catalog: Catalog, cluster: &Cluster, host: &Hos
     managed_vips(cluster).filter_map(captured).collect()
 }
 
-fn running() -> Vec<Probe> {
+fn unit_probes() -> Vec<Probe> {
     vec![probe(ID, "keepalived", ProbeKind::Unit { unit: UNIT.to_owned() })]
 }
 
 /// Whether keepalived's configuration still names the interfaces that have the host's addresses.
-fn interfaces(cluster: &Cluster, host: &Host) -> Vec<Probe> {
+fn interface_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     let own: BTreeSet<_> =
-        of_host(cluster, host).iter().map(|(_, vip)| cluster.address_alongside(host, vip.address)).collect();
+        candidate_vips(cluster, host).iter().map(|(_, vip)| cluster.address_alongside(host, vip.address)).collect();
     let names = |address: IpAddr| {
         let name = if address == host.address { "interface".to_owned() } else { format!("interface-{address}") };
         probe(ID, &name, ProbeKind::Interface { address, named_in: SETTINGS.into() })
@@ -106,7 +106,7 @@ fn ports(endpoint: &Endpoint) -> &[u16] {
 }
 
 /// The name of an endpoint's election, by which keepalived queries the agent.
-fn choice(endpoint: &Endpoint) -> String {
+fn election_name(endpoint: &Endpoint) -> String {
     format!("{ID}-{}", endpoint.name)
 }
 
@@ -151,8 +151,12 @@ impl Component for Vip {
 
     fn deployable(&self, cluster: &Cluster, host: &Host) -> Deployable {
         // The agent has no health check for the platform's own servers yet, and an address must not stay on a dead one.
-        let judged = |e: &Endpoint| service(self.0, cluster, e) != ids::PLATFORM;
-        if of_host(cluster, host).iter().all(|(e, _)| judged(e)) { Deployable::Now } else { Deployable::Later }
+        let has_health_check = |e: &Endpoint| service(self.0, cluster, e) != ids::PLATFORM;
+        if candidate_vips(cluster, host).iter().all(|(e, _)| has_health_check(e)) {
+            Deployable::Now
+        } else {
+            Deployable::Later
+        }
     }
 
     fn queries(&self, _cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
@@ -162,7 +166,7 @@ impl Component for Vip {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let interface = at.interface().unwrap_or("interface-not-found");
         let interface_for = |vip: &model::Vip| at.interface_for(vip.address).unwrap_or("interface-not-found");
-        let mine = of_host(at.cluster, at.host);
+        let mine = candidate_vips(at.cluster, at.host);
         let instances: Vec<_> = mine
             .iter()
             .map(|(endpoint, vip)| {
@@ -176,14 +180,15 @@ impl Component for Vip {
                     .collect();
                 context! {
                     name => endpoint.tag(), vrid => vip.vrid, priority => 200 - place.min(150),
-                    address => host_prefix(vip.address), peers, choice => choice(endpoint),
+                    address => host_prefix(vip.address), peers, choice => election_name(endpoint),
                     interface => interface_for(vip), own => at.cluster.address_alongside(at.host, vip.address).to_string(),
                 }
             })
             .collect();
         // An endpoint's old and new address share one script, and a host may be a candidate for only one of them.
         let mut defined = BTreeSet::new();
-        let scripts: Vec<_> = mine.iter().map(|(e, _)| choice(e)).filter(|name| defined.insert(name.clone())).collect();
+        let scripts: Vec<_> =
+            mine.iter().map(|(e, _)| election_name(e)).filter(|name| defined.insert(name.clone())).collect();
         let (program, directed) = (wire::PROGRAM, lvs::virtual_servers(at.cluster, at.host));
         vec![
             Resource::package("keepalived"),
@@ -211,7 +216,7 @@ impl Component for Vip {
     }
 
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        let shared = of_host(cluster, host).iter().any(|(_, vip)| vip.candidates.len() > 1);
+        let shared = candidate_vips(cluster, host).iter().any(|(_, vip)| vip.candidates.len() > 1);
         shared.then_some(Port::Vrrp).into_iter().collect()
     }
 }
@@ -254,18 +259,22 @@ impl FailureModel for Vip {
 
 impl Monitoring for Vip {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        let mut probes = running();
-        for (endpoint, vip) in of_host(cluster, host) {
+        let mut probes = unit_probes();
+        for (endpoint, vip) in candidate_vips(cluster, host) {
             probes.push(probe(ID, &format!("holds-{}", endpoint.tag()), ProbeKind::Holds { address: vip.address }));
         }
         // A host that yields its addresses because peers cannot reach it does not count as a standby.
-        let choices = of_host(cluster, host).iter().map(|(e, _)| choice(e)).collect();
+        let choices = candidate_vips(cluster, host).iter().map(|(e, _)| election_name(e)).collect();
         let agent = SocketAddr::new(host.address, AGENT_PORT);
         let ports = |e: &Endpoint| e.ports.iter().map(|port| SocketAddr::new(host.address, *port)).collect();
-        let theirs = of_host(cluster, host).into_iter().filter(|(e, _)| e.ports_by == Owner::Platform);
-        let kind = ProbeKind::Reached { agent, choices, theirs: theirs.map(|(e, _)| (choice(e), ports(e))).collect() };
+        let platform_vips = candidate_vips(cluster, host).into_iter().filter(|(e, _)| e.ports_by == Owner::Platform);
+        let kind = ProbeKind::Reached {
+            agent,
+            choices,
+            theirs: platform_vips.map(|(e, _)| (election_name(e), ports(e))).collect(),
+        };
         probes.push(Probe { component: ID.to_owned(), name: "reached".to_owned(), kind });
-        probes.extend(interfaces(cluster, host));
+        probes.extend(interface_probes(cluster, host));
         // A host without its cluster link gives up its addresses, although it still hears the other candidates.
         let cluster_link = || probe(ID, "cluster-link", ProbeKind::Link { address: host.address });
         probes.extend((!host.service_addresses.is_empty()).then(cluster_link));
@@ -273,7 +282,7 @@ impl Monitoring for Vip {
     }
 
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        running()
+        unit_probes()
     }
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
@@ -300,8 +309,8 @@ impl Monitoring for Vip {
 
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
         let choice = |(endpoint, vip): (&Endpoint, &model::Vip)| Choice {
-            name: choice(endpoint),
-            verdict: verdict(self.0, cluster, endpoint).to_owned(),
+            name: election_name(endpoint),
+            verdict: health_check(self.0, cluster, endpoint).to_owned(),
             address: Some(vip.address),
             by_ports: endpoint.ports_by == Owner::Platform,
             candidates: candidates(vip.candidates.iter().filter_map(|c| cluster.host(c)), ports(endpoint)),

@@ -65,7 +65,7 @@ pub(crate) fn config(cluster: &Cluster, host: &Host) -> Option<Config> {
     Some(Config { address: host.address, virtual_ips, service_addresses, units })
 }
 
-pub(crate) fn touch() -> Touch {
+pub(crate) fn restart_trigger() -> Touch {
     Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }
 }
 

@@ -6,7 +6,7 @@
 use serde_json::Value;
 
 /// The schema violations in the named file. Files that are not YAML have none.
-pub fn faults(file: &str, text: &str) -> Vec<String> {
+pub fn schema_violations(file: &str, text: &str) -> Vec<String> {
     let types = match file {
         "config.yml" => include_str!("ocboot.yaml"),
         "cloudpods-values.yaml" => include_str!("cloudpods-chart.yaml"),
@@ -22,10 +22,10 @@ pub fn faults(file: &str, text: &str) -> Vec<String> {
         "database-password" | "rancher.env" => return vec![],
         _ => panic!("no installer is known to read {file}"),
     };
-    compared(&serde_saphyr::from_str(types).unwrap(), &serde_saphyr::from_str(text).unwrap(), "")
+    compare(&serde_saphyr::from_str(types).unwrap(), &serde_saphyr::from_str(text).unwrap(), "")
 }
 
-fn compared(wanted: &Value, found: &Value, path: &str) -> Vec<String> {
+fn compare(wanted: &Value, found: &Value, path: &str) -> Vec<String> {
     let fits = |kind: &str| match kind {
         "any" => true,
         "text" => found.is_string(),
@@ -35,11 +35,11 @@ fn compared(wanted: &Value, found: &Value, path: &str) -> Vec<String> {
     };
     match (wanted, found) {
         (Value::String(kinds), _) if kinds.split(" | ").any(fits) => vec![],
-        (Value::Array(item), Value::Array(items)) => items.iter().flat_map(|it| compared(&item[0], it, path)).collect(),
+        (Value::Array(item), Value::Array(items)) => items.iter().flat_map(|it| compare(&item[0], it, path)).collect(),
         (Value::Object(keys), Value::Object(given)) => {
             let missing = keys.keys().filter_map(|key| key.strip_suffix('!')).filter(|key| !given.contains_key(*key));
             let each = given.iter().flat_map(|(key, value)| match keys.get(key).or(keys.get(&format!("{key}!"))) {
-                Some(wanted) => compared(wanted, value, &format!("{path}.{key}")),
+                Some(wanted) => compare(wanted, value, &format!("{path}.{key}")),
                 None => vec![format!("{path}.{key} is not read")],
             });
             missing.map(|key| format!("{path}.{key} is missing")).chain(each).collect()
@@ -51,7 +51,7 @@ fn compared(wanted: &Value, found: &Value, path: &str) -> Vec<String> {
 #[test]
 fn a_key_that_is_missing_unknown_or_of_another_type_is_found() {
     assert_eq!(
-        faults("cluster.yml", "nodes: [{ address: a, port: 22, role: [etcd, master], ip: b }]"),
+        schema_violations("cluster.yml", "nodes: [{ address: a, port: 22, role: [etcd, master], ip: b }]"),
         [".nodes.user is missing", ".nodes.ip is not read", ".nodes.port is 22", ".nodes.role is \"master\""]
     );
 }

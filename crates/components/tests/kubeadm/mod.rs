@@ -8,7 +8,7 @@ use wire::{Fact, FactQuery, Facts, Resource};
 const EXAMPLE: &str = include_str!("../../../model/tests/fixtures/kubernetes-packages.yaml");
 
 /// The paths below a value that do not fit its type.
-fn misfits(types: &Value, (path, value): (&str, &Value), kind: &str) -> Vec<String> {
+fn type_mismatches(types: &Value, (path, value): (&str, &Value), kind: &str) -> Vec<String> {
     let is_duration =
         |text: &str| text.trim_end_matches(['h', 'm', 's']).parse::<u32>().is_ok() && text.parse::<u32>().is_err();
     let fits = match (kind, value) {
@@ -16,11 +16,15 @@ fn misfits(types: &Value, (path, value): (&str, &Value), kind: &str) -> Vec<Stri
         ("int", Value::Number(number)) => number.is_i64(),
         ("duration", Value::String(text)) => is_duration(text),
         (_, Value::Array(items)) if kind.starts_with("[]") => {
-            return items.iter().flat_map(|item| misfits(types, (path, item), &kind[2..])).collect();
+            return items.iter().flat_map(|item| type_mismatches(types, (path, item), &kind[2..])).collect();
         }
         (_, Value::Object(fields)) if types[kind].is_object() => {
             let field = |(name, value): (&String, _)| {
-                misfits(types, (&format!("{path}.{name}"), value), types[kind][name].as_str().unwrap_or("unknown"))
+                type_mismatches(
+                    types,
+                    (&format!("{path}.{name}"), value),
+                    types[kind][name].as_str().unwrap_or("unknown"),
+                )
             };
             return fields.iter().flat_map(field).collect();
         }
@@ -32,7 +36,11 @@ fn misfits(types: &Value, (path, value): (&str, &Value), kind: &str) -> Vec<Stri
 fn check(document: &Value) -> Vec<String> {
     let published: Value = serde_saphyr::from_str(include_str!("types.yaml")).unwrap();
     let [version, kind] = ["apiVersion", "kind"].map(|key| document[key].as_str().unwrap());
-    misfits(&published["types"], (kind, document), published["kinds"][format!("{version} {kind}")].as_str().unwrap())
+    type_mismatches(
+        &published["types"],
+        (kind, document),
+        published["kinds"][format!("{version} {kind}")].as_str().unwrap(),
+    )
 }
 
 /// The configuration of kubeadm and the kubelet on the first control plane node.

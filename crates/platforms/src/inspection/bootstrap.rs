@@ -7,12 +7,12 @@ use model::{Cluster, Host, PlatformKind, Role};
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, is, reached, run};
+use super::check::{Check, is_platform, reachable_hosts, run};
 use super::{coredns, single_host};
 use crate::component::ClusterFacts;
 
 fn name(cluster: &Cluster) -> Option<&str> {
-    coredns::name(cluster).filter(|_| is(cluster, PlatformKind::Dce))
+    coredns::name(cluster).filter(|_| is_platform(cluster, PlatformKind::Dce))
 }
 
 fn query(name: &str) -> Query<Output> {
@@ -40,5 +40,5 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
         };
         Some(Some((host.name.clone(), note.with("name", name).with("address", primary.address))))
     };
-    Check::of("name", reached(view).filter_map(wrong))
+    Check::of("name", reachable_hosts(view).filter_map(wrong))
 }

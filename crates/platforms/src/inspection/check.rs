@@ -75,18 +75,18 @@ impl Check {
     }
 }
 
-pub(super) fn is(cluster: &Cluster, kind: PlatformKind) -> bool {
+pub(super) fn is_platform(cluster: &Cluster, kind: PlatformKind) -> bool {
     cluster.platform.is_some_and(|platform| platform.kind == kind)
 }
 
 /// The hosts that answered.
-pub(super) fn reached<'c>(view: ClusterFacts<'c>) -> impl Iterator<Item = &'c Host> {
+pub(super) fn reachable_hosts<'c>(view: ClusterFacts<'c>) -> impl Iterator<Item = &'c Host> {
     view.cluster.hosts.iter().filter(move |host| view.facts.contains_key(&host.name))
 }
 
 /// The host that runs the checks that need only one host.
-pub(super) fn witness<'c>(view: ClusterFacts<'c>) -> Option<&'c Host> {
-    reached(view).min_by_key(|host| !is_manager(host))
+pub(super) fn checking_host<'c>(view: ClusterFacts<'c>) -> Option<&'c Host> {
+    reachable_hosts(view).min_by_key(|host| !is_manager(host))
 }
 
 pub(super) fn is_manager(host: &Host) -> bool {
@@ -97,7 +97,7 @@ pub(super) fn exists(path: &str) -> FactQuery {
     FactQuery::Exists(path.into())
 }
 
-pub(super) fn has(view: ClusterFacts<'_>, host: &Host, path: &str) -> bool {
+pub(super) fn has_path(view: ClusterFacts<'_>, host: &Host, path: &str) -> bool {
     view.fact(&host.name, &query::exists(path)) == Some(&true)
 }
 
@@ -107,17 +107,17 @@ pub(super) fn run(words: &[&str]) -> Query<Output> {
 }
 
 /// The note for a failed command, with its error output.
-pub(super) fn failed(program: &str, said: &str) -> Note {
-    if said.is_empty() {
+pub(super) fn command_error(program: &str, output: &str) -> Note {
+    if output.is_empty() {
         Note::new("platform-program-late")
     } else {
-        Note::new("platform-program-fails").with("said", said)
+        Note::new("platform-program-fails").with("said", output)
     }
     .with("program", program)
 }
 
 /// Sanitises and truncates external text for a terminal.
-pub(super) fn plain(text: &str) -> String {
+pub(super) fn sanitize(text: &str) -> String {
     text.trim().chars().filter(|c| !c.is_control()).take(200).collect()
 }
 

@@ -8,7 +8,7 @@ use model::{Cluster, EndpointKind, Host};
 use serde::Deserialize;
 use wire::{FactQuery, Note};
 
-use super::check::{Check, reached};
+use super::check::{Check, reachable_hosts};
 use super::kubernetes;
 use crate::component::ClusterFacts;
 
@@ -44,7 +44,7 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
         let text = view.fact(&host.name, &kubernetes::get(view, host, SETTINGS)?)?.as_ref().ok()?;
         Some((host.name.clone(), serde_json::from_str::<ConfigMap>(text).ok()?))
     };
-    let (host, settings) = reached(view).find_map(settings)?;
+    let (host, settings) = reachable_hosts(view).find_map(settings)?;
     let pinned = settings.data.values().flat_map(|text| text.lines()).any(|line| pins(line, name));
     Check::of("coredns", [pinned.then(|| (host, Note::new("platform-name-in-coredns").with("name", name)))])
 }

@@ -4,7 +4,7 @@ use model::{Cluster, Host, HostName, Platform};
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, cluster_host, exists, failed, has, is_manager, plain, reached, run};
+use super::check::{Check, cluster_host, command_error, exists, has_path, is_manager, reachable_hosts, run, sanitize};
 use crate::component::ClusterFacts;
 
 const PROGRAM: &str = "/usr/local/bin/grctl";
@@ -13,7 +13,7 @@ pub(super) fn is_used(cluster: &Cluster) -> bool {
     cluster.platform.is_some_and(Platform::by_grctl)
 }
 
-pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+pub(super) fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     (is_used(cluster) && is_manager(host)).then(|| exists(PROGRAM)).into_iter().collect()
 }
 
@@ -22,7 +22,10 @@ fn query() -> Query<Output> {
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    (has(view, host, PROGRAM) && super::kubernetes::is_installed(view)).then(|| query().into()).into_iter().collect()
+    (has_path(view, host, PROGRAM) && super::kubernetes::is_installed(view))
+        .then(|| query().into())
+        .into_iter()
+        .collect()
 }
 
 pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
@@ -30,33 +33,33 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
         Some(match view.fact(&host.name, &query())? {
             Ok(text) => Some(rows(view.cluster, &host.name, text))
                 .filter(|rows| !rows.is_empty())
-                .ok_or_else(|| (host.name.clone(), failed("grctl cluster", &plain(text)))),
-            Err(said) => Err((host.name.clone(), failed("grctl cluster", said))),
+                .ok_or_else(|| (host.name.clone(), command_error("grctl cluster", &sanitize(text)))),
+            Err(message) => Err((host.name.clone(), command_error("grctl cluster", message))),
         })
     };
-    let (tables, failures): (Vec<_>, Vec<_>) = reached(view).filter_map(of).partition(Result::is_ok);
+    let (tables, failures): (Vec<_>, Vec<_>) = reachable_hosts(view).filter_map(of).partition(Result::is_ok);
     let table = tables.into_iter().flatten().next().unwrap_or_default();
     Check::of("grctl", table.into_iter().chain(failures.into_iter().map(Result::err)))
 }
 
 /// The problem, if any, in each row of the two tables.
-fn rows(cluster: &Cluster, asked: &HostName, text: &str) -> Vec<Option<(HostName, Note)>> {
-    let text = uncoloured(text);
+fn rows(cluster: &Cluster, queried: &HostName, text: &str) -> Vec<Option<(HostName, Note)>> {
+    let text = strip_colours(text);
     let row = |line: &str| {
         let cells: Vec<&str> = line.trim().strip_prefix('|')?.strip_suffix('|')?.split('|').map(str::trim).collect();
         match cells[..] {
             ["Service" | "Uid", ..] => None,
             [_, address, name, _, .., status] if address.parse::<std::net::IpAddr>().is_ok() => {
-                let host = cluster_host(cluster, address).map_or(asked, |host| &host.name).clone();
-                let note = Note::new("platform-grctl-node").with("node", plain(name)).with("said", plain(status));
+                let host = cluster_host(cluster, address).map_or(queried, |host| &host.name).clone();
+                let note = Note::new("platform-grctl-node").with("node", sanitize(name)).with("said", sanitize(status));
                 Some((!["running", "running(unschedulable)"].contains(&status)).then_some((host, note)))
             }
             [service, count, ref message @ ..] => {
                 let whole =
                     count.split_once('/').map_or(count != "unavailable" && count != "unhealthy", |(up, all)| up == all);
-                let said = plain(&format!("{count} {}", message.join("|")));
-                let note = Note::new("platform-grctl-service").with("service", plain(service)).with("said", said);
-                Some((!whole || !message.concat().is_empty()).then(|| (asked.clone(), note)))
+                let detail = sanitize(&format!("{count} {}", message.join("|")));
+                let note = Note::new("platform-grctl-service").with("service", sanitize(service)).with("said", detail);
+                Some((!whole || !message.concat().is_empty()).then(|| (queried.clone(), note)))
             }
             _ => None,
         }
@@ -65,7 +68,7 @@ fn rows(cluster: &Cluster, asked: &HostName, text: &str) -> Vec<Option<(HostName
 }
 
 /// grctl prints colour codes even if its output is not a terminal.
-fn uncoloured(text: &str) -> String {
+fn strip_colours(text: &str) -> String {
     let mut parts = text.split("\x1b[");
     let first = parts.next().unwrap_or_default();
     std::iter::once(first).chain(parts.map(|part| part.split_once('m').map_or(part, |(_, rest)| rest))).collect()

@@ -5,14 +5,14 @@ use serde::Deserialize;
 use wire::query::{Output, Query};
 use wire::{FactQuery, Note};
 
-use super::check::{Check, exists, failed, has, is_manager, plain, reached, run};
-use crate::cloudpods_chart::{NAMESPACE, WEB};
+use super::check::{Check, command_error, exists, has_path, is_manager, reachable_hosts, run, sanitize};
+use crate::cloudpods_chart::{NAMESPACE, WEB_SERVICE};
 use crate::component::ClusterFacts;
-use crate::installer::{CONSOLE, is_node, on_our_kubernetes, platform};
+use crate::installer::{RAINBOND_CONSOLE_PORT, is_node, on_our_kubernetes, platform};
 use crate::rancher2;
 
 /// The kubeconfigs of kubeadm and kubespray, k3s, Rainbond 5.1, and RKE.
-pub(crate) const ACCESS: [&str; 4] = [
+pub(crate) const KUBECONFIGS: [&str; 4] = [
     wire::kubernetes::ADMIN_CONFIG,
     "/etc/rancher/k3s/k3s.yaml",
     "/opt/rainbond/etc/kubernetes/kubecfg/admin.kubeconfig",
@@ -21,7 +21,7 @@ pub(crate) const ACCESS: [&str; 4] = [
 pub(crate) const KUBECTL: [&str; 2] = ["/usr/local/bin/kubectl", "/usr/bin/kubectl"];
 /// With a raw API path, kubectl writes no cache on the host.
 const NODES: &str = "/api/v1/nodes?limit=500";
-const SILENT: &str = "platform-api-silent";
+const API_UNRESPONSIVE: &str = "platform-api-silent";
 
 #[derive(Deserialize)]
 struct Nodes {
@@ -73,51 +73,53 @@ impl Node {
 
     fn unready(&self) -> Option<Note> {
         let ready = self.status.conditions.iter().find(|condition| condition.r#type == "Ready");
-        let said = ready.map_or_else(|| "-".to_owned(), |ready| plain(&ready.message));
-        ready.is_none_or(|ready| ready.status != "True").then(|| Note::new("platform-node-unready").with("said", said))
+        let message = ready.map_or_else(|| "-".to_owned(), |ready| sanitize(&ready.message));
+        ready
+            .is_none_or(|ready| ready.status != "True")
+            .then(|| Note::new("platform-node-unready").with("said", message))
     }
 }
 
 /// The marker file that a host writes once the platform's console listens.
-fn console() -> String {
-    format!("{}/{CONSOLE}", wire::SEEN_DIR)
+fn console_marker() -> String {
+    format!("{}/{RAINBOND_CONSOLE_PORT}", wire::SEEN_DIR)
 }
 
 /// Reads the Service of a console that kube-proxy serves, so that no host has a listener on its port.
-fn web(cluster: &Cluster) -> Option<Query<Output>> {
+fn web_service_query(cluster: &Cluster) -> Option<Query<Output>> {
     let (namespace, name) = match platform(cluster)?.kind {
-        PlatformKind::Cloudpods => (NAMESPACE, WEB),
+        PlatformKind::Cloudpods => (NAMESPACE, WEB_SERVICE),
         PlatformKind::Rancher => (rancher2::NAMESPACE, rancher2::RELEASE),
         PlatformKind::Rainbond | PlatformKind::Dce | PlatformKind::Kubernetes => return None,
     };
     let path = format!("/api/v1/namespaces/{namespace}/services/{name}");
-    Some(run(&[KUBECTL[0], "--kubeconfig", ACCESS[0], "get", "--raw", &path]))
+    Some(run(&[KUBECTL[0], "--kubeconfig", KUBECONFIGS[0], "get", "--raw", &path]))
 }
 
-pub(super) fn present(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+pub(super) fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     // Quorate's own Kubernetes has its probes.
     if on_our_kubernetes(cluster) {
-        let web = web(cluster).map(|web| is_manager(host).then(|| web.into()));
-        return web.unwrap_or_else(|| Some(exists(&console()))).into_iter().collect();
+        let web = web_service_query(cluster).map(|web| is_manager(host).then(|| web.into()));
+        return web.unwrap_or_else(|| Some(exists(&console_marker()))).into_iter().collect();
     }
     let brings = platform(cluster).is_some_and(|platform| platform.kind.uses_etcd());
-    ACCESS.iter().chain(&KUBECTL).filter(|_| brings && is_manager(host)).map(|path| exists(path)).collect()
+    KUBECONFIGS.iter().chain(&KUBECTL).filter(|_| brings && is_manager(host)).map(|path| exists(path)).collect()
 }
 
 pub(super) fn is_installed(view: ClusterFacts<'_>) -> bool {
-    let web = web(view.cluster);
+    let web = web_service_query(view.cluster);
     let has_service = |host: &Host| web.as_ref().and_then(|web| view.fact(&host.name, web)).is_some_and(Result::is_ok);
-    let has_console = |host: &Host| has(view, host, &console()) || has_service(host);
-    reached(view).any(|host| has_console(host) || ACCESS.iter().any(|path| has(view, host, path)))
+    let has_console = |host: &Host| has_path(view, host, &console_marker()) || has_service(host);
+    reachable_hosts(view).any(|host| has_console(host) || KUBECONFIGS.iter().any(|path| has_path(view, host, path)))
 }
 
 /// An API request that uses the host's own kubectl and kubeconfig.
 pub(super) fn get(view: ClusterFacts<'_>, host: &Host, what: &str) -> Option<Query<Output>> {
     let first = |paths: &[&'static str]| match view.cluster.kubernetes {
         Some(_) => is_manager(host).then_some(paths[0]),
-        None => paths.iter().copied().find(|path| has(view, host, path)),
+        None => paths.iter().copied().find(|path| has_path(view, host, path)),
     };
-    Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&ACCESS)?, "get", "--raw", what]))
+    Some(run(&[first(&KUBECTL)?, "--kubeconfig", first(&KUBECONFIGS)?, "get", "--raw", what]))
 }
 
 fn query(view: ClusterFacts<'_>, host: &Host) -> Option<Query<Output>> {
@@ -129,19 +131,19 @@ pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
 }
 
 /// The node list or the error from each queried host.
-fn lists(view: ClusterFacts<'_>) -> impl Iterator<Item = (&Host, Result<Nodes, Note>)> {
-    reached(view).filter_map(move |host| {
+fn node_lists(view: ClusterFacts<'_>) -> impl Iterator<Item = (&Host, Result<Nodes, Note>)> {
+    reachable_hosts(view).filter_map(move |host| {
         let list = match view.fact(&host.name, &query(view, host)?)? {
-            Ok(text) => serde_json::from_str(text).map_err(|_| failed("kubectl", &plain(text))),
-            Err(said) if said.is_empty() => Err(Note::new(SILENT)),
-            Err(said) => Err(failed("kubectl", said)),
+            Ok(text) => serde_json::from_str(text).map_err(|_| command_error("kubectl", &sanitize(text))),
+            Err(message) if message.is_empty() => Err(Note::new(API_UNRESPONSIVE)),
+            Err(message) => Err(command_error("kubectl", message)),
         };
         Some((host, list))
     })
 }
 
-pub(super) fn api(view: ClusterFacts<'_>) -> Option<Check> {
-    let unasked = || {
+pub(super) fn check_api(view: ClusterFacts<'_>) -> Option<Check> {
+    let not_queried = || {
         (is_installed(view) && !on_our_kubernetes(view.cluster)).then(|| Check {
             check: "api",
             healthy: 0,
@@ -152,16 +154,17 @@ pub(super) fn api(view: ClusterFacts<'_>) -> Option<Check> {
             impairment: None,
         })
     };
-    let Some(check) = Check::of("api", lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?)))) else {
-        return unasked();
+    let Some(check) = Check::of("api", node_lists(view).map(|(host, list)| Some((host.name.clone(), list.err()?))))
+    else {
+        return not_queried();
     };
     // A refusal may be due to the host's own kubeconfig, and other probes detect a closed port.
-    let silent = check.healthy == 0 && check.notes.iter().all(|(_, note)| note.code == SILENT);
+    let silent = check.healthy == 0 && check.notes.iter().all(|(_, note)| note.code == API_UNRESPONSIVE);
     Some(Check { outage: silent.then(|| (Capability::Control, Note::new("platform-api-down"))), ..check })
 }
 
-pub(super) fn nodes(view: ClusterFacts<'_>) -> Option<Check> {
-    let nodes = lists(view).find_map(|(_, list)| list.ok())?;
+pub(super) fn check_nodes(view: ClusterFacts<'_>) -> Option<Check> {
+    let nodes = node_lists(view).find_map(|(_, list)| list.ok())?;
     let wrong = |host: &Host| {
         let note = match nodes.items.iter().find(|node| node.is(host)) {
             Some(node) => node.unready(),

@@ -19,7 +19,7 @@ use crate::component::ClusterFacts;
 
 pub use super::installer::platform;
 pub use check::{Check, Impairment};
-pub(super) use kubernetes::{ACCESS, KUBECTL};
+pub(super) use kubernetes::{KUBECONFIGS, KUBECTL};
 
 /// Whether the cluster may have anything to inspect.
 pub fn applies_to(cluster: &Cluster) -> bool {
@@ -28,7 +28,12 @@ pub fn applies_to(cluster: &Cluster) -> bool {
 
 /// The first round of queries: what is installed.
 pub fn discovery_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    [kubernetes::present(cluster, host), grctl::present(cluster, host), single_host::present(cluster, host)].concat()
+    [
+        kubernetes::discovery_queries(cluster, host),
+        grctl::discovery_queries(cluster, host),
+        single_host::discovery_queries(cluster, host),
+    ]
+    .concat()
 }
 
 /// The second round of queries, based on all hosts' answers to the first.
@@ -47,11 +52,11 @@ pub fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
 /// Evaluates the answers to both rounds.
 pub fn checks(view: ClusterFacts<'_>) -> Vec<Check> {
     let installed = is_installed(view);
-    let sources = pages::of_bootstrap(view);
+    let sources = pages::check_bootstrap(view);
     let name = sources.as_ref().and_then(|_| bootstrap::check(view));
     let checks = [
-        kubernetes::api(view),
-        kubernetes::nodes(view),
+        kubernetes::check_api(view),
+        kubernetes::check_nodes(view),
         grctl::check(view),
         pages::check(view, installed),
         sources,

@@ -3,47 +3,49 @@
 use model::{Capability, Cluster, Endpoint, EndpointKind, Host, HostName, PlatformKind, Role};
 use wire::{FactQuery, Note, query};
 
-use super::check::{Check, endpoints, host_of, in_url, is, witness};
+use super::check::{Check, checking_host, endpoints, host_of, in_url, is_platform};
 use super::grctl;
 use crate::component::ClusterFacts;
 use crate::dce;
-use crate::installer::{CONSOLE, RANCHER, platform};
+use crate::installer::{RAINBOND_CONSOLE_PORT, RANCHER_PORTS, platform};
 use crate::shared::addresses;
 
-/// A health page. `of` is set if one specific host serves it, and `says` is the expected start of the body.
+/// A health page. `host` is set if one specific host serves it, and `body_prefix` is the expected start of the body.
 struct Page {
     url: String,
-    of: Option<HostName>,
-    says: &'static str,
+    host: Option<HostName>,
+    body_prefix: &'static str,
 }
 
-fn of_platform(cluster: &Cluster) -> Vec<Page> {
+fn platform_pages(cluster: &Cluster) -> Vec<Page> {
     // The login probe reports the same faults.
     if crate::release::of(cluster).is_some() {
         return vec![];
     }
     let (managers, gateways) = endpoints(cluster);
     let at = |address: Option<String>, scheme: &str, port: &str| {
-        let page = |address| Page { url: format!("{scheme}://{}{port}/", in_url(address)), of: None, says: "" };
+        let page =
+            |address| Page { url: format!("{scheme}://{}{port}/", in_url(address)), host: None, body_prefix: "" };
         address.map(page).into_iter().collect()
     };
     let ping = |host: &Host| Page {
-        url: format!("http://{}:{}/ping", in_url(host.address), RANCHER[0]),
-        of: Some(host.name.clone()),
-        says: "pong",
+        url: format!("http://{}:{}/ping", in_url(host.address), RANCHER_PORTS[0]),
+        host: Some(host.name.clone()),
+        body_prefix: "pong",
     };
     match platform(cluster).map(|platform| platform.kind) {
         // nginx serves `/` from files. The API gateway answers this path only if keystone can read its database.
         Some(PlatformKind::Cloudpods) => {
             let url = |address| format!("https://{}/api/v1/auth/regions", in_url(address));
-            managers.map(|address| Page { url: url(address), of: None, says: "{" }).into_iter().collect()
+            managers.map(|address| Page { url: url(address), host: None, body_prefix: "{" }).into_iter().collect()
         }
         // DCE's node ports are not known in advance.
         Some(PlatformKind::Dce) => at(gateways.filter(|_| cluster.endpoint(dce::INSIGHT).is_some()), "https", ""),
         // In 5.1, the console runs on the first manager, and the grctl check covers it.
-        Some(PlatformKind::Rainbond) if !grctl::is_used(cluster) => of_rainbond(cluster, gateways),
+        Some(PlatformKind::Rainbond) if !grctl::is_used(cluster) => rainbond_pages(cluster, gateways),
         Some(PlatformKind::Rancher) if cluster.kubernetes.is_some() => {
-            let page = |address| Page { url: format!("https://{}/ping", in_url(address)), of: None, says: "pong" };
+            let page =
+                |address| Page { url: format!("https://{}/ping", in_url(address)), host: None, body_prefix: "pong" };
             managers.map(page).into_iter().collect()
         }
         Some(PlatformKind::Rancher) => cluster.with_role(Role::Control).into_iter().map(ping).collect(),
@@ -52,30 +54,32 @@ fn of_platform(cluster: &Cluster) -> Vec<Page> {
 }
 
 /// The console's page, which reads its database, and the region API's health page.
-fn of_rainbond(cluster: &Cluster, gateways: Option<String>) -> Vec<Page> {
-    const REGION_HEALTH: u16 = 8889;
+fn rainbond_pages(cluster: &Cluster, gateways: Option<String>) -> Vec<Page> {
+    const REGION_HEALTH_PORT: u16 = 8889;
     let Some(address) = gateways.map(in_url) else { return vec![] };
-    let page = |port, path, says| Page { url: format!("http://{address}:{port}{path}"), of: None, says };
+    let page =
+        |port, path, body_prefix| Page { url: format!("http://{address}:{port}{path}"), host: None, body_prefix };
     // An external load balancer forwards only the endpoint's ports.
     let reaches =
-        |it: &Endpoint| !matches!(it.kind, EndpointKind::External { .. }) || it.ports.contains(&REGION_HEALTH);
-    let region = cluster.endpoint(model::PLATFORM).is_some_and(reaches).then(|| page(REGION_HEALTH, "/healthz", "ok"));
-    [page(CONSOLE, "/console/config/info", "{")].into_iter().chain(region).collect()
+        |it: &Endpoint| !matches!(it.kind, EndpointKind::External { .. }) || it.ports.contains(&REGION_HEALTH_PORT);
+    let region =
+        cluster.endpoint(model::PLATFORM).is_some_and(reaches).then(|| page(REGION_HEALTH_PORT, "/healthz", "ok"));
+    [page(RAINBOND_CONSOLE_PORT, "/console/config/info", "{")].into_iter().chain(region).collect()
 }
 
 /// The image, chart and file servers, on each bootstrap host and under the endpoint's name.
-fn of_sources(cluster: &Cluster) -> Vec<Page> {
-    let Some(endpoint) = cluster.endpoint(model::BOOTSTRAP).filter(|_| is(cluster, PlatformKind::Dce)) else {
+fn source_pages(cluster: &Cluster) -> Vec<Page> {
+    let Some(endpoint) = cluster.endpoint(model::BOOTSTRAP).filter(|_| is_platform(cluster, PlatformKind::Dce)) else {
         return vec![];
     };
     let Some([images, charts, files, _]) = model::bootstrap_ports(&endpoint.ports) else { return vec![] };
-    let three = |(at, of): (String, Option<HostName>)| {
+    let three = |(at, host): (String, Option<HostName>)| {
         [
             format!("https://{at}:{images}/v2/"),
             format!("http://{at}:{charts}/health"),
             format!("http://{at}:{files}/minio/health/live"),
         ]
-        .map(|url| Page { url, of: of.clone(), says: "" })
+        .map(|url| Page { url, host: host.clone(), body_prefix: "" })
     };
     let each =
         cluster.with_role(Role::Bootstrap).into_iter().map(|host| (in_url(host.address), Some(host.name.clone())));
@@ -83,40 +87,40 @@ fn of_sources(cluster: &Cluster) -> Vec<Page> {
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    if witness(view).is_none_or(|witness| witness.name != host.name) {
+    if checking_host(view).is_none_or(|checker| checker.name != host.name) {
         return vec![];
     }
-    of_platform(view.cluster)
+    platform_pages(view.cluster)
         .into_iter()
-        .chain(of_sources(view.cluster))
+        .chain(source_pages(view.cluster))
         .map(|page| FactQuery::Page(page.url))
         .collect()
 }
 
 fn check_pages(view: ClusterFacts<'_>, id: &'static str, pages: Vec<Page>) -> Option<Check> {
-    let witness = &witness(view)?.name;
-    let wrong = |Page { url, of, says }| {
-        let answer = view.fact(witness, &query::page(url.clone()))?;
+    let checker = &checking_host(view)?.name;
+    let wrong = |Page { url, host, body_prefix }| {
+        let answer = view.fact(checker, &query::page(url.clone()))?;
         let note = match answer {
             // A 401 shows that the server is reachable.
-            Ok((..=399 | 401, body)) if body.starts_with(says) => return Some(None),
+            Ok((..=399 | 401, body)) if body.starts_with(body_prefix) => return Some(None),
             Ok((..=399 | 401, _)) => Note::new("platform-page-stranger"),
             Ok((status, _)) => Note::new("platform-page-status").with("status", status),
             Err(error) => Note::new("platform-page-silent").with("error", error),
         };
-        Some(Some((of.unwrap_or_else(|| witness.clone()), note.with("url", url))))
+        Some(Some((host.unwrap_or_else(|| checker.clone()), note.with("url", url))))
     };
     Check::of(id, pages.into_iter().filter_map(wrong))
 }
 
 pub(super) fn check(view: ClusterFacts<'_>, installed: bool) -> Option<Check> {
     // Rancher leaves no file on the host, but its response identifies it.
-    let answers = |check: &Check| check.healthy > 0 && is(view.cluster, PlatformKind::Rancher);
-    check_pages(view, "pages", of_platform(view.cluster)).filter(|check| installed || answers(check))
+    let answers = |check: &Check| check.healthy > 0 && is_platform(view.cluster, PlatformKind::Rancher);
+    check_pages(view, "pages", platform_pages(view.cluster)).filter(|check| installed || answers(check))
 }
 
-pub(super) fn of_bootstrap(view: ClusterFacts<'_>) -> Option<Check> {
-    let check = check_pages(view, "sources", of_sources(view.cluster))?;
+pub(super) fn check_bootstrap(view: ClusterFacts<'_>) -> Option<Check> {
+    let check = check_pages(view, "sources", source_pages(view.cluster))?;
     let name = addresses::known_as(view.cluster, view.cluster.endpoint(model::BOOTSTRAP)?);
     let by_name = |(_, note): &(HostName, Note)| note.args.get("url").is_some_and(|url| host_of(url) == name);
     let outage = (Capability::Artifacts, Note::new("platform-sources-down").with("name", &name));

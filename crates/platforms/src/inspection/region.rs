@@ -7,7 +7,7 @@ use secret::Secret;
 use wire::Note;
 use wire::database::external::{ExternalServer, Rows, Statement};
 
-use super::check::{Check, cluster_host, endpoints, is, plain, with_host};
+use super::check::{Check, cluster_host, endpoints, is_platform, sanitize, with_host};
 use crate::shared::database::mode;
 use crate::site::Site;
 
@@ -26,7 +26,7 @@ pub struct SingleHostRegion {
 pub fn listing(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Option<Statement> {
     let facts = BTreeMap::new();
     let site = Site { cluster, passwords, facts: &facts };
-    let login = site.login_to("console").ok().filter(|_| is(cluster, PlatformKind::Rainbond))?;
+    let login = site.login_to("console").ok().filter(|_| is_platform(cluster, PlatformKind::Rainbond))?;
     let (tls, verify) = mode::external(cluster).map_or((None, None), |server| (server.tls, server.verify));
     let user = login.user.to_owned();
     let mut server = ExternalServer { host: login.host, port: login.port, user, tls, verify, password: None };
@@ -78,26 +78,26 @@ impl SingleHostRegion {
     /// A note with the region and the SQL statement to run manually.
     pub fn note(&self, code: &str) -> Note {
         let (text, values) = self.parts();
-        let quoted = values.iter().map(|value| wire::sql::quoted_string(&plain(value)));
+        let quoted = values.iter().map(|value| wire::sql::quoted_string(&sanitize(value)));
         let typed: String =
             text.split('?').zip(quoted.chain([";".to_owned()])).map(|(text, value)| text.to_owned() + &value).collect();
-        Note::new(code).with("region", plain(&self.region)).with("to", &self.host).with("lines", typed)
+        Note::new(code).with("region", sanitize(&self.region)).with("to", &self.host).with("lines", typed)
     }
 }
 
-/// `asked` is the host that read the records, or failed to.
-pub fn check(cluster: &Cluster, asked: &HostName, listed: Result<&Rows, &Note>) -> Option<Check> {
+/// `queried` is the host that read the records, or failed to.
+pub fn check(cluster: &Cluster, queried: &HostName, listed: Result<&Rows, &Note>) -> Option<Check> {
     let listed = match listed {
         Ok(listed) => listed,
         Err(why) => {
             return Check::of(
                 "regions",
-                [Some((asked.clone(), Note::new("platform-regions-unread").with_note("why", why)))],
+                [Some((queried.clone(), Note::new("platform-regions-unread").with_note("why", why)))],
             );
         }
     };
     let notes = single_host_regions(cluster, listed)
         .into_iter()
-        .map(|tied| Some((asked.clone(), tied.note("platform-region-tied"))));
+        .map(|region| Some((queried.clone(), region.note("platform-region-tied"))));
     Check::of("regions", notes.chain(std::iter::repeat(None)).take(listed.rows.len()))
 }

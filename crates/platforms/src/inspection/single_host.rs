@@ -8,7 +8,8 @@ use wire::query::{self, Output, Query};
 use wire::{FactQuery, Note};
 
 use super::check::{
-    Check, cluster_host, endpoints, exists, has, host_of, is, is_manager, plain, reached, run, with_host,
+    Check, cluster_host, endpoints, exists, has_path, host_of, is_manager, is_platform, reachable_hosts, run, sanitize,
+    with_host,
 };
 use super::grctl;
 use crate::component::ClusterFacts;
@@ -26,14 +27,14 @@ const NAMES: [&str; 6] = [
 ];
 const CALICO: &str = "/opt/rainbond/etc/cni/10-calico.conf";
 /// The files of Rainbond 5.1 that list etcd's members, each with the key that precedes the list.
-const LISTS: [(&str, &str); 3] = [
+const ETCD_LISTS: [(&str, &str); 3] = [
     ("/opt/rainbond/scripts/start-etcd-proxy.sh", "--endpoints"),
     ("/opt/rainbond/scripts/start-node.sh", "--etcd"),
     (CALICO, "etcd_endpoints"),
 ];
 
-pub(super) fn present(cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
-    let lists = LISTS.iter().filter(|_| grctl::is_used(cluster)).map(|(path, _)| FactQuery::File(path.into()));
+pub(super) fn discovery_queries(cluster: &Cluster, _host: &Host) -> Vec<FactQuery> {
+    let lists = ETCD_LISTS.iter().filter(|_| grctl::is_used(cluster)).map(|(path, _)| FactQuery::File(path.into()));
     lists.chain([exists(KUBELET), FactQuery::File(HOSTS_FILE.into())]).collect()
 }
 
@@ -43,7 +44,7 @@ fn api_server() -> Query<Output> {
 }
 
 pub(super) fn queries(view: ClusterFacts<'_>, host: &Host) -> Vec<FactQuery> {
-    has(view, host, KUBELET).then(|| api_server().into()).into_iter().collect()
+    has_path(view, host, KUBELET).then(|| api_server().into()).into_iter().collect()
 }
 
 fn text<'f>(view: ClusterFacts<'f>, host: &Host, path: &str) -> Option<&'f str> {
@@ -59,7 +60,7 @@ pub(super) fn in_hosts_file<'f>(view: ClusterFacts<'f>, host: &Host, name: &str)
 }
 
 /// The cluster host that a URL resolves to on `host`, unless that is `host` itself.
-fn other<'c>(view: ClusterFacts<'c>, host: &Host, url: &str) -> Option<&'c Host> {
+fn other_host<'c>(view: ClusterFacts<'c>, host: &Host, url: &str) -> Option<&'c Host> {
     let to = cluster_host(view.cluster, in_hosts_file(view, host, host_of(url)).unwrap_or(url))?;
     (to.name != host.name).then_some(to)
 }
@@ -75,7 +76,7 @@ fn list<'t>(text: &'t str, key: &str) -> Option<Vec<&'t str>> {
     (!list.contains('$')).then(|| list.split(',').collect())
 }
 
-fn of_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str]) -> Option<Note> {
+fn check_etcd_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str]) -> Option<Note> {
     let managers = cluster.with_role(Role::Control);
     let named = |manager: &&Host| {
         entries.iter().any(|url| cluster_host(cluster, url).is_some_and(|to| to.name == manager.name))
@@ -96,28 +97,30 @@ fn of_list(cluster: &Cluster, (path, key): (&str, &str), entries: &[&str]) -> Op
 }
 
 /// The problem, if any, with each checked address of a host.
-fn of_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
+fn check_host(view: ClusterFacts<'_>, host: &Host) -> Vec<Option<Note>> {
     let (cluster, (managers, gateways)) = (view.cluster, endpoints(view.cluster));
     let tied = |code: &str, to: &Host, instead: &Option<String>| {
         Note::new(code).with("to", &to.name).with("instead", instead.as_deref().unwrap_or("-"))
     };
     let mut found = Vec::new();
     if let Some(Ok(url)) = view.fact(&host.name, &api_server()) {
-        let url = plain(url).replace('"', "");
+        let url = sanitize(url).replace('"', "");
         let instead = managers.as_ref().map(|managers| with_host(&url, managers));
-        found.push(other(view, host, &url).map(|to| tied("platform-kubelet-tied", to, &instead).with("path", KUBELET)));
+        found.push(
+            other_host(view, host, &url).map(|to| tied("platform-kubelet-tied", to, &instead).with("path", KUBELET)),
+        );
     }
-    if is(cluster, PlatformKind::Rainbond) {
+    if is_platform(cluster, PlatformKind::Rainbond) {
         let instead = if grctl::is_used(cluster) { &managers } else { &gateways };
         let listed: Vec<_> = NAMES.into_iter().filter(|name| in_hosts_file(view, host, name).is_some()).collect();
-        let to_one: Vec<_> = listed.iter().filter_map(|name| Some((*name, other(view, host, name)?))).collect();
+        let to_one: Vec<_> = listed.iter().filter_map(|name| Some((*name, other_host(view, host, name)?))).collect();
         let names = to_one.iter().map(|(name, _)| *name).collect::<Vec<_>>().join(" ");
         let note = to_one.first().map(|(_, to)| tied("platform-names-tied", to, instead).with("names", names));
         found.extend((!listed.is_empty()).then_some(note));
     }
-    for (path, key) in LISTS {
+    for (path, key) in ETCD_LISTS {
         let entries = text(view, host, path).and_then(|text| list(text, key));
-        found.extend(entries.map(|entries| of_list(cluster, (path, key), &entries)));
+        found.extend(entries.map(|entries| check_etcd_list(cluster, (path, key), &entries)));
     }
     found
 }
@@ -127,7 +130,7 @@ pub(super) fn check(view: ClusterFacts<'_>) -> Option<Check> {
     view.cluster.hosts.iter().filter(|host| is_manager(host)).nth(1)?;
     let of = |host: &Host| {
         let name = host.name.clone();
-        of_host(view, host).into_iter().map(move |note| Some((name.clone(), note?)))
+        check_host(view, host).into_iter().map(move |note| Some((name.clone(), note?)))
     };
-    Check::of("addresses", reached(view).flat_map(of).collect::<Vec<_>>())
+    Check::of("addresses", reachable_hosts(view).flat_map(of).collect::<Vec<_>>())
 }

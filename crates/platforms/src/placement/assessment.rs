@@ -89,7 +89,7 @@ impl Placement {
 impl Workload {
     fn assess(cluster: &Cluster, workload: placement::Workload) -> Self {
         let placement::Workload { namespace, name, kind, pods, quorum } = workload;
-        let (scope, capability) = scope::of(cluster, &namespace, &name);
+        let (scope, capability) = scope::classify(cluster, &namespace, &name);
         let needs = quorum.map_or(1, |quorum| quorum.needs);
         let ready = count_by_host(&pods, |pod| pod.ready);
         let workload = Self {

@@ -6,9 +6,9 @@ use wire::Note;
 use super::assessment::{Effect, Placement, Workload};
 
 /// The most workloads that a message about stopping hosts lists.
-const LISTED: usize = 20;
+const MAX_LISTED: usize = 20;
 /// The same in the table of capabilities.
-const LISTED_BRIEFLY: usize = 2;
+const MAX_LISTED_BRIEFLY: usize = 2;
 
 /// The consequences of stopping hosts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -45,20 +45,24 @@ impl Placement {
             self.workloads.iter().filter(is_there).filter(|it| it.effect_of(&stopped) == Some(effect)).collect()
         };
         let mut sets = with_effect(Effect::QuorumLost);
-        let mut notes: Vec<_> = sets.iter().take(LISTED).filter_map(|it| quorum_loss(it, &stopped)).collect();
-        notes.extend(listing(Note::new("placement-stop-more-quorums"), sets.get(LISTED..).unwrap_or_default(), LISTED));
-        notes.extend(listing(Note::new("placement-stop-down"), &with_effect(Effect::Down), LISTED));
-        notes.extend(listing(Note::new("placement-stop-interrupted"), &with_effect(Effect::Interrupted), LISTED));
+        let mut notes: Vec<_> = sets.iter().take(MAX_LISTED).filter_map(|it| quorum_loss(it, &stopped)).collect();
+        notes.extend(listing(
+            Note::new("placement-stop-more-quorums"),
+            sets.get(MAX_LISTED..).unwrap_or_default(),
+            MAX_LISTED,
+        ));
+        notes.extend(listing(Note::new("placement-stop-down"), &with_effect(Effect::Down), MAX_LISTED));
+        notes.extend(listing(Note::new("placement-stop-interrupted"), &with_effect(Effect::Interrupted), MAX_LISTED));
         notes.extend(self.notes.iter().cloned());
         sets.retain(|it| it.is_protected());
         let refusal = Note::new("placement-stop-refused").with("hosts", stopped.join(", "));
-        Impact { notes, refusal: listing(refusal, &sets, LISTED) }
+        Impact { notes, refusal: listing(refusal, &sets, MAX_LISTED) }
     }
 
     /// The protected quorum sets that have no quorum now.
     pub fn lost_quorums(&self) -> Option<Note> {
         let lost: Vec<_> = self.workloads.iter().filter(|it| it.is_protected() && it.margin.is_none()).collect();
-        listing(Note::new("placement-no-quorum"), &lost, LISTED)
+        listing(Note::new("placement-no-quorum"), &lost, MAX_LISTED)
     }
 
     /// The workloads of a capability that do not recover by themselves from the loss of hosts.
@@ -78,7 +82,7 @@ impl Placement {
             it.capability == Some(capability) && it.is_exposed() && it.effect == Some(Effect::Interrupted)
         };
         let interrupted: Vec<_> = self.workloads.iter().filter(is_interrupted).collect();
-        listing(Note::new("placement-limits"), &lower, LISTED_BRIEFLY)
-            .or_else(|| listing(Note::new("placement-interrupts"), &interrupted, LISTED_BRIEFLY))
+        listing(Note::new("placement-limits"), &lower, MAX_LISTED_BRIEFLY)
+            .or_else(|| listing(Note::new("placement-interrupts"), &interrupted, MAX_LISTED_BRIEFLY))
     }
 }

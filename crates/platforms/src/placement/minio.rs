@@ -24,7 +24,7 @@ impl Pool {
     }
 
     /// How many servers can fail while writes succeed, and while reads do.
-    fn spare_servers(self, parity: Option<usize>) -> Option<(usize, usize)> {
+    fn tolerated_failures(self, parity: Option<usize>) -> Option<(usize, usize)> {
         let drives = self.servers.checked_mul(self.drives_per_server)?;
         let divides = |divisor: usize, number: usize| number.checked_rem(divisor) == Some(0);
         let is_symmetric = |size: usize| divides(size, self.servers) || divides(self.servers, size);
@@ -71,7 +71,7 @@ pub(super) fn quorum(container: &Value) -> Option<Quorum> {
     let parity = variable("MINIO_STORAGE_CLASS_STANDARD").and_then(|class| class.strip_prefix("EC:")?.parse().ok());
     let members = pools.iter().try_fold(0_usize, |sum, pool| sum.checked_add(pool.servers))?;
     // Which pods form a set is not known, so all failures are assumed to hit the weakest one.
-    let spare: Vec<_> = pools.iter().map(|pool| pool.spare_servers(parity)).collect::<Option<_>>()?;
+    let spare: Vec<_> = pools.iter().map(|pool| pool.tolerated_failures(parity)).collect::<Option<_>>()?;
     let (writes, reads) = (spare.iter().map(|it| it.0).min()?, spare.iter().map(|it| it.1).min()?);
     (members > 1).then(|| Quorum {
         basis: Basis::Minio,

@@ -15,7 +15,7 @@ mod volumes;
 use model::{Cluster, Host, Role};
 use wire::placement::{Access, Source};
 
-use super::inspection::{ACCESS, KUBECTL};
+use super::inspection::{KUBECONFIGS, KUBECTL};
 use super::installer::platform;
 
 pub use assessment::{Effect, Placement, Workload};
@@ -29,7 +29,10 @@ pub fn source(cluster: &Cluster) -> Option<Source> {
         Access::Own
     } else {
         platform(cluster).filter(|platform| platform.kind.uses_etcd())?;
-        Access::Kubectl { programs: KUBECTL.map(str::to_owned).into(), kubeconfigs: ACCESS.map(str::to_owned).into() }
+        Access::Kubectl {
+            programs: KUBECTL.map(str::to_owned).into(),
+            kubeconfigs: KUBECONFIGS.map(str::to_owned).into(),
+        }
     };
     let mounts = cluster.storage.iter().flat_map(|storage| storage.mounts());
     Some(Source { access, shared_paths: mounts.map(|mount| mount.path.clone()).collect() })

@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use crate::cloudpods_chart::NAMESPACE as CLOUDPODS;
 
-const SYSTEM: [&str; 7] = [
+const SYSTEM_NAMESPACES: [&str; 7] = [
     "calico-system",
     "ingress-nginx",
     "kube-flannel",
@@ -24,10 +24,10 @@ pub enum Scope {
     Other,
 }
 
-pub(super) fn of(cluster: &Cluster, namespace: &str, workload: &str) -> (Scope, Option<Capability>) {
+pub(super) fn classify(cluster: &Cluster, namespace: &str, workload: &str) -> (Scope, Option<Capability>) {
     use PlatformKind::{Cloudpods, Dce, Rainbond, Rancher};
     let capability = match (cluster.platform.map(|platform| platform.kind), namespace) {
-        _ if SYSTEM.contains(&namespace) => return (Scope::System, None),
+        _ if SYSTEM_NAMESPACES.contains(&namespace) => return (Scope::System, None),
         (Some(Cloudpods), CLOUDPODS)
         | (Some(Rainbond), "rbd-system")
         | (Some(Rancher), "cattle-system")

@@ -5,7 +5,7 @@ use secret::Secret;
 use serde_json::json;
 use wire::Note;
 
-use super::job::{MONITOR_SECRET, confirmed, placeholders, release};
+use super::job::{MONITOR_SECRET, confirmed_data_values, placeholders, release};
 
 /// Whether the platform needs a release after this secret has changed.
 pub fn uses_secret(cluster: &Cluster, name: &str) -> bool {
@@ -23,8 +23,8 @@ pub fn is_administrator_secret(cluster: &Cluster, name: &str) -> bool {
 /// Refuses to point the platform to another database or storage class as a side effect of another key.
 ///
 /// It compares Quorate's own values: one that the previous file set may never have been released, so the job checks that.
-pub(super) fn moves_data(before: &Cluster, after: &Cluster) -> Option<Note> {
-    let (profile, confirmed) = (super::of(after)?.0.profile(), confirmed(after));
+pub(super) fn data_move_refusal(before: &Cluster, after: &Cluster) -> Option<Note> {
+    let (profile, confirmed) = (super::of(after)?.0.profile(), confirmed_data_values(after));
     let mut before = before.clone();
     let install = before.kubernetes.as_mut()?.install.as_mut()?;
     let mut values = json!(install.values);
@@ -57,7 +57,8 @@ mod tests {
     #[test]
     fn a_new_database_address_must_be_confirmed() {
         let moved = ("vip: 10.88.0.101", "vip: 10.88.0.111");
-        let key = |edits: &[_]| moves_data(&cloudpods(&[]), &cloudpods(edits)).map(|note| note.args["key"].clone());
+        let key =
+            |edits: &[_]| data_move_refusal(&cloudpods(&[]), &cloudpods(edits)).map(|note| note.args["key"].clone());
         assert_eq!(key(&[]), None);
         assert_eq!(key(&[moved]).as_deref(), Some("cluster.mysql.host"));
         assert_eq!(
@@ -66,11 +67,11 @@ mod tests {
         );
         assert_eq!(key(&[("storageClass: shared", "storageClass: other")]).as_deref(), Some("cluster.storageClass"));
         let mistyped = cloudpods(&[("install: {}", "install: { values: { cluster: { storageClass: shraed } } }")]);
-        assert_eq!(confirmed(&mistyped), ["/cluster/storageClass"]);
-        assert_eq!(moves_data(&mistyped, &cloudpods(&[])), None);
+        assert_eq!(confirmed_data_values(&mistyped), ["/cluster/storageClass"]);
+        assert_eq!(data_move_refusal(&mistyped, &cloudpods(&[])), None);
         let pinned =
             cloudpods(&[("install: {}", "install: { values: { cluster: { mysql: { host: 10.88.0.101 } } } }")]);
-        assert!(moves_data(&pinned, &cloudpods(&[moved])).is_some());
+        assert!(data_move_refusal(&pinned, &cloudpods(&[moved])).is_some());
     }
 
     #[test]

@@ -70,7 +70,7 @@ impl Component for Release {
 
 impl Preflight for Release {
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        super::changes::moves_data(before, after)
+        super::changes::data_move_refusal(before, after)
     }
 
     fn file_findings(&self, cluster: &Cluster) -> Vec<(Severity, Note)> {

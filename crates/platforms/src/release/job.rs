@@ -109,7 +109,7 @@ pub fn preview(cluster: &Cluster) -> Result<Release, Note> {
 }
 
 /// The values that locate data and that the cluster file sets itself.
-pub(super) fn confirmed(cluster: &Cluster) -> Vec<String> {
+pub(super) fn confirmed_data_values(cluster: &Cluster) -> Vec<String> {
     let explicit = json!(cluster.install().map(|install| &install.values));
     let pointers = super::of(cluster).into_iter().flat_map(|(definition, _)| definition.profile().data_values);
     pointers.filter(|pointer| explicit.pointer(pointer).is_some()).map(|pointer| (*pointer).to_owned()).collect()
@@ -129,7 +129,7 @@ pub fn job(cluster: &Cluster, passwords: &BTreeMap<String, Secret>) -> Result<Jo
         chart: chart.as_ref().map(|archive| STANDARD.encode(archive)),
         helm: install.helm.to_string(),
         upgrade_from: upgrade_from.clone(),
-        confirmed: confirmed(cluster),
+        confirmed: confirmed_data_values(cluster),
         timeout_s: install.timeout_s,
         administrator: account(profile.administrator, profile.administrator_secret)?,
         monitor: account(MONITOR, MONITOR_SECRET)?,

@@ -52,7 +52,7 @@ impl Counts {
         product
     }
 
-    fn cut(&mut self, order: Option<usize>) {
+    fn truncate(&mut self, order: Option<usize>) {
         if let Some(order) = order {
             self.counts.truncate((order + 1).saturating_sub(self.lowest));
         }
@@ -85,7 +85,7 @@ pub fn counts(modules: &[ModuleSets], order: Option<usize>, most: usize) -> Resu
                 Leaf::Module(inner) => of_modules[inner].times(&of[high]),
             };
             sum.add(&of[low], 0);
-            sum.cut(order);
+            sum.truncate(order);
             held += sum.counts.len();
             of[at] = sum;
             for child in [high, low] {

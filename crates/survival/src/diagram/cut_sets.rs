@@ -33,14 +33,14 @@ pub fn from_diagrams(
     limit: usize,
 ) -> Result<Vec<ModuleSets>, NodeLimitReached> {
     let family = |module: &Module| match order {
-        None => whole(module, limit),
-        Some(order) => up_to(module, order, limit),
+        None => all_cut_sets(module, limit),
+        Some(order) => cut_sets_up_to(module, order, limit),
     };
     modules.iter().map(|module| Ok(ModuleSets { leaves: module.leaves.clone(), family: family(module)? })).collect()
 }
 
 /// The cut sets of an edge's function, from those of plain nodes: a negated edge is true without any event.
-fn of_edge(edge: u32, of_node: impl Fn(usize) -> u32) -> u32 {
+fn edge_cut_sets(edge: u32, of_node: impl Fn(usize) -> u32) -> u32 {
     let edge = Edge(edge);
     match (edge.is_negated(), edge.node()) {
         (true, _) => UNIT,
@@ -49,25 +49,25 @@ fn of_edge(edge: u32, of_node: impl Fn(usize) -> u32) -> u32 {
     }
 }
 
-fn whole(module: &Module, limit: usize) -> Result<Family, NodeLimitReached> {
+fn all_cut_sets(module: &Module, limit: usize) -> Result<Family, NodeLimitReached> {
     let mut sets = Zbdd::new(limit);
     let mut of = vec![NONE; module.diagram.nodes.len()];
     for (at, node) in module.diagram.nodes.iter().enumerate().skip(1) {
-        let low = of_edge(node.low, |n| of[n]);
-        let high = of_edge(node.high, |n| of[n]);
+        let low = edge_cut_sets(node.low, |n| of[n]);
+        let high = edge_cut_sets(node.high, |n| of[n]);
         let high = sets.without(high, low)?;
         of[at] = sets.node(node.level, high, low)?;
     }
-    let root = of_edge(module.diagram.root.0, |n| of[n]);
+    let root = edge_cut_sets(module.diagram.root.0, |n| of[n]);
     Ok(sets.extract(root))
 }
 
-fn up_to(module: &Module, order: usize, limit: usize) -> Result<Family, NodeLimitReached> {
+fn cut_sets_up_to(module: &Module, order: usize, limit: usize) -> Result<Family, NodeLimitReached> {
     let nodes = &module.diagram.nodes;
     // Compute the complete family if the order prunes nothing, or if a table per order would exceed the budget. Larger
     // sets are then dropped during counting.
     if order >= module.leaves.len() || nodes.len().saturating_mul(order + 1) > limit.saturating_mul(4) {
-        return whole(module, limit);
+        return all_cut_sets(module, limit);
     }
     // Per node, the size of its smallest cut set.
     let mut least = vec![u32::MAX; nodes.len()];
@@ -80,20 +80,20 @@ fn up_to(module: &Module, order: usize, limit: usize) -> Result<Family, NodeLimi
     }
     // Per node, the remaining orders that are needed.
     let width = order + 1;
-    let mut asked = vec![false; nodes.len().saturating_mul(width)];
-    let ask = |asked: &mut [bool], edge: u32, order: usize| {
+    let mut needed = vec![false; nodes.len().saturating_mul(width)];
+    let mark_needed = |needed: &mut [bool], edge: u32, order: usize| {
         let (edge, at) = (Edge(edge), Edge(edge).node());
         if !edge.is_negated() && at > 0 && least[at] as usize <= order {
-            asked[at * width + order] = true;
+            needed[at * width + order] = true;
         }
     };
-    ask(&mut asked, module.diagram.root.0, order);
+    mark_needed(&mut needed, module.diagram.root.0, order);
     for at in (1..nodes.len()).rev() {
         for order in 0..width {
-            if asked[at * width + order] {
-                ask(&mut asked, nodes[at].low, order);
+            if needed[at * width + order] {
+                mark_needed(&mut needed, nodes[at].low, order);
                 if order > 0 {
-                    ask(&mut asked, nodes[at].high, order - 1);
+                    mark_needed(&mut needed, nodes[at].high, order - 1);
                 }
             }
         }
@@ -102,15 +102,15 @@ fn up_to(module: &Module, order: usize, limit: usize) -> Result<Family, NodeLimi
     let mut of = vec![NONE; nodes.len() * width];
     for (at, node) in nodes.iter().enumerate().skip(1) {
         for order in 0..width {
-            if asked[at * width + order] {
-                let low = of_edge(node.low, |n| of[n * width + order]);
-                let high = if order == 0 { NONE } else { of_edge(node.high, |n| of[n * width + order - 1]) };
+            if needed[at * width + order] {
+                let low = edge_cut_sets(node.low, |n| of[n * width + order]);
+                let high = if order == 0 { NONE } else { edge_cut_sets(node.high, |n| of[n * width + order - 1]) };
                 let high = sets.without(high, low)?;
                 of[at * width + order] = sets.node(node.level, high, low)?;
             }
         }
     }
-    let root = of_edge(module.diagram.root.0, |n| of[n * width + order]);
+    let root = edge_cut_sets(module.diagram.root.0, |n| of[n * width + order]);
     Ok(sets.extract(root))
 }
 
@@ -147,7 +147,7 @@ pub fn from_gates(
             };
             // Not at least k of n: at least n - k + 1 are not.
             let k = if negated[node] { inputs.len() + 1 - k } else { k };
-            let family = combined(&mut sets, k, inputs, order)?;
+            let family = at_least_cut_sets(&mut sets, k, inputs, order)?;
             of.insert(node, family);
         }
         let family = of.get(root).copied().unwrap_or(NONE);
@@ -158,7 +158,7 @@ pub fn from_gates(
 }
 
 /// The cut sets of "at least `k` of the inputs", up to an order.
-fn combined(sets: &mut Zbdd, k: usize, mut inputs: Vec<u32>, order: u32) -> Result<u32, NodeLimitReached> {
+fn at_least_cut_sets(sets: &mut Zbdd, k: usize, mut inputs: Vec<u32>, order: u32) -> Result<u32, NodeLimitReached> {
     let place = |sets: &Zbdd, family: u32| {
         let node = sets.store.nodes[family as usize];
         (node.level, sets.store.nodes[node.low as usize].level)

@@ -51,7 +51,7 @@ pub fn list(modules: &[ModuleSets], order: usize, most: usize) -> Vec<Vec<EventI
     let top_orders = orders[top][modules[top].family.root as usize];
     let mut listed = Vec::new();
     for order in (0..=order.min(HIGHEST_ORDER)).filter(|order| top_orders >> order & 1 == 1) {
-        let mut sets = of_order(modules, &orders, order, most - listed.len());
+        let mut sets = sets_of_order(modules, &orders, order, most - listed.len());
         sets.sort_unstable();
         listed.append(&mut sets);
     }
@@ -78,7 +78,7 @@ fn orders(modules: &[ModuleSets]) -> Vec<Vec<Orders>> {
     all
 }
 
-fn of_order(modules: &[ModuleSets], orders: &[Vec<Orders>], order: usize, most: usize) -> Vec<Vec<EventId>> {
+fn sets_of_order(modules: &[ModuleSets], orders: &[Vec<Orders>], order: usize, most: usize) -> Vec<Vec<EventId>> {
     let top = modules.len() - 1;
     let root = modules[top].family.root;
     let mut sets = Vec::new();

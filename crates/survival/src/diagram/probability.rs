@@ -53,13 +53,13 @@ fn evaluate(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> (Vec<Vec<C
         of.push(Chance { yes: 0.0, no: 1.0 });
         for node in &module.diagram.nodes[1..] {
             let variable = leaf(module.leaves[node.level as usize], event, &roots);
-            let (high, low) = (at(&of, node.high), at(&of, node.low));
+            let (high, low) = (edge_chance(&of, node.high), edge_chance(&of, node.low));
             of.push(Chance {
                 yes: variable.yes * high.yes + variable.no * low.yes,
                 no: variable.yes * high.no + variable.no * low.no,
             });
         }
-        roots.push(at(&of, module.diagram.root.0));
+        roots.push(edge_chance(&of, module.diagram.root.0));
         nodes.push(of);
     }
     (nodes, roots)
@@ -72,7 +72,7 @@ fn leaf(leaf: Leaf, event: &dyn Fn(EventId) -> Chance, roots: &[Chance]) -> Chan
     }
 }
 
-fn at(of: &[Chance], edge: u32) -> Chance {
+fn edge_chance(of: &[Chance], edge: u32) -> Chance {
     let edge = Edge(edge);
     of[edge.node()].negated_if(edge.is_negated())
 }
@@ -83,7 +83,7 @@ pub fn top(modules: &[Module], event: &dyn Fn(EventId) -> Chance) -> Chance {
 }
 
 /// Below this share of P, P₁ and P₀ are recomputed, because the difference would suffer catastrophic cancellation.
-const CANCELLED: f64 = 1e-6;
+const CANCELLATION_THRESHOLD: f64 = 1e-6;
 
 /// The importance of every event that the top depends on, by event; `negated` says that the top is the negation of the
 /// last module's root. One walk up and one down over the diagrams, however many events there are.
@@ -105,7 +105,7 @@ pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> 
             let weight: f64 = by_node[number];
             let level = node.level as usize;
             let variable = leaf(module.leaves[level], event, &roots);
-            by_level[level] += weight * (at(of, node.high).yes - at(of, node.low).yes);
+            by_level[level] += weight * (edge_chance(of, node.high).yes - edge_chance(of, node.low).yes);
             for (edge, share) in [(Edge(node.high), variable.yes), (Edge(node.low), variable.no)] {
                 by_node[edge.node()] += if edge.is_negated() { -weight * share } else { weight * share };
             }
@@ -125,9 +125,9 @@ pub fn importance(modules: &[Module], negated: bool, event: &dyn Fn(EventId) -> 
     let complete = |(id, birnbaum): (EventId, f64)| {
         let chance = event(id);
         let with = total + chance.no * birnbaum;
-        let with = if with < total * CANCELLED { given(id, true) } else { with };
+        let with = if with < total * CANCELLATION_THRESHOLD { given(id, true) } else { with };
         let without = total - chance.yes * birnbaum;
-        let without = if without < total * CANCELLED { given(id, false) } else { without };
+        let without = if without < total * CANCELLATION_THRESHOLD { given(id, false) } else { without };
         let share = |part: f64| if total > 0.0 { part / total } else { 0.0 };
         Importance {
             event: id,

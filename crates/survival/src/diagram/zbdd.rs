@@ -140,7 +140,7 @@ impl Zbdd {
     }
 
     /// Pushes the cached result and returns true, or schedules caching of the result of the following tasks.
-    fn known(&mut self, operation: u32, a: u32, b: u32) -> bool {
+    fn push_cached(&mut self, operation: u32, a: u32, b: u32) -> bool {
         if let Some(result) = self.store.cached(operation, a, b) {
             self.values.push(result);
             return true;
@@ -170,7 +170,7 @@ impl Zbdd {
         if q == NONE || q == p {
             return self.values.push(if q == NONE { p } else { NONE });
         }
-        if self.known(WITHOUT, p, q) {
+        if self.push_cached(WITHOUT, p, q) {
             return;
         }
         // The last task pushed is done first: low, then high.
@@ -196,7 +196,7 @@ impl Zbdd {
             return self.values.push(UNIT);
         }
         let (p, q) = (p.min(q), p.max(q));
-        if self.known(UNION, p, q) {
+        if self.push_cached(UNION, p, q) {
             return;
         }
         let (a, b) = (self.store.nodes[p as usize], self.store.nodes[q as usize]);
@@ -217,7 +217,7 @@ impl Zbdd {
         if p == UNIT && self.sizes(q).most <= order {
             return self.values.push(q);
         }
-        if self.known(PRODUCT + order, p, q) {
+        if self.push_cached(PRODUCT + order, p, q) {
             return;
         }
         let less = if order == ANY_ORDER { order } else { order - 1 };

@@ -12,7 +12,7 @@ pub struct Builder {
     by_name: HashMap<String, EventId>,
     gates: Vec<Gate>,
     /// Deduplicates anonymous gates by kind and inputs.
-    alike: HashMap<(GateKind, Vec<Input>), Input>,
+    anonymous_gates: HashMap<(GateKind, Vec<Input>), Input>,
     /// The first event that was added with two different probabilities.
     conflict: Option<TreeError>,
 }
@@ -63,11 +63,11 @@ impl Builder {
 
     fn anonymous(&mut self, kind: GateKind, inputs: impl IntoIterator<Item = Input>) -> Input {
         let key = (kind, inputs.into_iter().collect::<Vec<_>>());
-        if let Some(known) = self.alike.get(&key) {
+        if let Some(known) = self.anonymous_gates.get(&key) {
             return *known;
         }
         let gate = self.gate(format!("{} {}", kind.word(), self.gates.len() + 1), kind, key.1.iter().copied());
-        self.alike.insert(key, gate);
+        self.anonymous_gates.insert(key, gate);
         gate
     }
 

@@ -42,7 +42,7 @@ fn write_tree(
     });
     let events = events.collect();
     let mut writer = Writer { text, gates, events, taken, aliases: Vec::new() };
-    let _ = writeln!(writer.text, "  <define-fault-tree name=\"{}\">", mangled(&tree.name, "tree"));
+    let _ = writeln!(writer.text, "  <define-fault-tree name=\"{}\">", mangle(&tree.name, "tree"));
     label(&mut writer.text, "    ", &tree.name);
     match tree.top {
         // The top is the gate that no other depends on.
@@ -198,7 +198,7 @@ fn label(text: &mut String, indent: &str, original: &str) {
 }
 
 /// Converts to a valid name: letters, digits and underscores, with single hyphens inside.
-fn mangled(name: &str, otherwise: &str) -> String {
+fn mangle(name: &str, otherwise: &str) -> String {
     let mut result = String::with_capacity(name.len());
     for c in name.chars() {
         match c {
@@ -221,7 +221,7 @@ fn mangled(name: &str, otherwise: &str) -> String {
 
 /// A mangled name that is not taken yet.
 fn unique(name: &str, otherwise: &str, taken: &mut HashSet<String>) -> String {
-    let plain = mangled(name, otherwise);
+    let plain = mangle(name, otherwise);
     let mut candidate = plain.clone();
     let mut number = 1;
     while !taken.insert(candidate.clone()) {

@@ -22,16 +22,16 @@ declare_component!(Arbitrator, DESCRIPTOR, [FailureModel, Monitoring]);
 
 const UNIT: &str = "quorate-arbitrator.service";
 /// Ends a group in which only the arbitrator remains.
-const ALONE: &str = "quorate-arbitrator-alone";
+const LONE_ARBITRATOR_UNIT: &str = "quorate-arbitrator-alone";
 /// Stops an arbitrator that has left its group but has not exited.
-const WATCH: &str = "quorate-arbitrator-watch.service";
+const WATCH_UNIT: &str = "quorate-arbitrator-watch.service";
 /// The distribution's own unit, which its package enables.
-const PACKAGED: &str = "garb.service";
+const PACKAGED_UNIT: &str = "garb.service";
 const ACCOUNT: &str = "quorate-arbitrator";
 const CERTIFICATES: &str = "/etc/quorate/arbitrator";
 const CERTIFICATE: &str = "arbitrator";
 /// The directory under `/var/lib` that holds the saved view.
-const STATE: &str = "quorate-arbitrator";
+const STATE_DIRECTORY: &str = "quorate-arbitrator";
 
 const DESCRIPTOR: Descriptor = Descriptor {
     messages: Messages { english: include_str!("words/en.ftl"), chinese: include_str!("words/zh-CN.ftl") },
@@ -59,16 +59,16 @@ impl Component for Arbitrator {
         let configuration = render(
             include_str!("garbd.cnf.j2"),
             context! {
-                cluster => at.cluster.name.as_str(), members => members.join(","), listen, times => group::TIMES,
-                encryption => group::encryption(CERTIFICATES, CERTIFICATE), state => STATE,
+                cluster => at.cluster.name.as_str(), members => members.join(","), listen, times => group::TIMING_OPTIONS,
+                encryption => group::encryption_options(CERTIFICATES, CERTIFICATE), state => STATE_DIRECTORY,
             },
         );
         let unit = |template: &str| {
             let port = group::GROUP_PORT;
-            render(template, context! { account => ACCOUNT, state => STATE, unit => UNIT, port })
+            render(template, context! { account => ACCOUNT, state => STATE_DIRECTORY, unit => UNIT, port })
         };
         let path = |name: &str| format!("/etc/systemd/system/{name}");
-        let (watch, end) = (format!("{ALONE}.path"), format!("{ALONE}.service"));
+        let (watch, end) = (format!("{LONE_ARBITRATOR_UNIT}.path"), format!("{LONE_ARBITRATOR_UNIT}.service"));
         vec![
             Resource::package("galera-arbitrator-4"),
             Resource::User { name: ACCOUNT.to_owned() },
@@ -84,11 +84,11 @@ impl Component for Arbitrator {
             plain_file(&path(UNIT), unit(include_str!("quorate-arbitrator.service.j2")), again(UNIT)),
             plain_file(&path(&end), unit(include_str!("quorate-arbitrator-alone.service.j2")), vec![]),
             plain_file(&path(&watch), unit(include_str!("quorate-arbitrator-alone.path.j2")), again(&watch)),
-            plain_file(&path(WATCH), unit(include_str!("quorate-arbitrator-watch.service.j2")), again(WATCH)),
-            Resource::Unit { name: PACKAGED.to_owned(), enabled: false, active: false },
+            plain_file(&path(WATCH_UNIT), unit(include_str!("quorate-arbitrator-watch.service.j2")), again(WATCH_UNIT)),
+            Resource::Unit { name: PACKAGED_UNIT.to_owned(), enabled: false, active: false },
             Resource::Unit { name: UNIT.to_owned(), enabled: true, active: true },
             Resource::Unit { name: watch, enabled: true, active: true },
-            Resource::Unit { name: WATCH.to_owned(), enabled: true, active: true },
+            Resource::Unit { name: WATCH_UNIT.to_owned(), enabled: true, active: true },
         ]
     }
 

@@ -61,7 +61,7 @@ impl Component for Balancer {
             .map(|h| context! { name => h.name.as_str(), address => SocketAddr::new(h.address, server::PORT).to_string() })
             .collect();
         let binds = binds(at.cluster, at.host, model::DATABASE);
-        let own: BTreeSet<_> = of_host(at.cluster, at.host)
+        let own: BTreeSet<_> = candidate_endpoints(at.cluster, at.host)
             .flat_map(|(endpoint, _)| server::proxy_host_addresses(at.cluster, at.host, &endpoint.ports))
             .map(|address| address.to_string())
             .collect();
@@ -87,7 +87,7 @@ impl Component for Balancer {
     }
 
     fn ports(&self, cluster: &Cluster, host: &Host) -> Vec<Port> {
-        let ports = of_host(cluster, host).flat_map(|(e, _)| e.ports.iter());
+        let ports = candidate_endpoints(cluster, host).flat_map(|(e, _)| e.ports.iter());
         ports.map(|port| Port::Tcp(*port, Caller::Clients)).collect()
     }
 }
@@ -124,11 +124,11 @@ impl Monitoring for Balancer {
     }
 
     fn readiness_probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
-        alive(cluster, host)
+        liveness_probes(cluster, host)
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {
-        alive(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
+        liveness_probes(cluster, host).into_iter().map(|probe| (Some(ID), probe)).collect()
     }
 }
 
@@ -139,20 +139,20 @@ fn connection_limit(server: u32) -> u32 {
 }
 
 /// The endpoints for which a host's HAProxy answers while it holds their addresses.
-fn of_host<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c Endpoint, &'c Vip)> {
+fn candidate_endpoints<'c>(cluster: &'c Cluster, host: &Host) -> impl Iterator<Item = (&'c Endpoint, &'c Vip)> {
     cluster.balanced().filter(|(_, vip)| vip.candidates.contains(&host.name))
 }
 
 /// HAProxy's listen addresses for an endpoint. Empty if the host is not a candidate for it.
 fn binds(cluster: &Cluster, host: &Host, endpoint: &str) -> Vec<String> {
-    of_host(cluster, host)
+    candidate_endpoints(cluster, host)
         .filter(|(e, _)| e.name == endpoint)
         .flat_map(|(e, vip)| e.ports.iter().map(|p| SocketAddr::new(vip.address, *p).to_string()))
         .collect()
 }
 
 /// Probes HAProxy itself and ignores its backends: a database failover is no reason to move the virtual IP.
-pub(crate) fn alive(cluster: &Cluster, host: &Host) -> Vec<Probe> {
+pub(crate) fn liveness_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
     if !Balancer.hosts(cluster).iter().any(|h| h.name == host.name) {
         return vec![];
     }

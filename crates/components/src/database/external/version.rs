@@ -75,9 +75,9 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
     use Family::{Lookalike, MariaDb, MySql};
     use Support::{Allowed, Depends, Refused, Unnamed};
     /// The default without a documented requirement: versions that have utf8mb4 and are not long obsolete.
-    const ANY: &str = "MySQL 5.6+, MariaDB 10+";
-    const OLD: &str = "MySQL 5.6, 5.7";
-    const NEW: &str = "MySQL 5.7, 8.0";
+    const DEFAULT_SERVERS: &str = "MySQL 5.6+, MariaDB 10+";
+    const MYSQL_5_6_OR_5_7: &str = "MySQL 5.6, 5.7";
+    const MYSQL_5_7_OR_8_0: &str = "MySQL 5.7, 8.0";
     const RANCHER: &str = "MySQL 5.6, 5.7, MariaDB 10";
     const CLOUDPODS: &str = "MariaDB 5.5+, MySQL 5.7, 8.0";
     let Server { family, version } = server;
@@ -94,16 +94,16 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
                 (8, 0) if new => Allowed,
                 (5, 6) | (8, 0) if !old && !new => Depends,
                 // Rainbond 6 ships MySQL 8.0, and does not exclude later versions.
-                (8.., _) if platform.is_some_and(Platform::is_rainbond_6) => Unnamed(NEW),
-                _ if old => Refused(OLD),
-                _ if new => Refused(NEW),
+                (8.., _) if platform.is_some_and(Platform::is_rainbond_6) => Unnamed(MYSQL_5_7_OR_8_0),
+                _ if old => Refused(MYSQL_5_6_OR_5_7),
+                _ if new => Refused(MYSQL_5_7_OR_8_0),
                 _ => Refused("MySQL 5.6, 5.7, 8.0"),
             }
         }
         // The vendor does not list it, but it has been run.
         (_, MariaDb) if platform.is_some_and(Platform::is_rainbond_6) && version == (10, 11) => Allowed,
         (Some(PlatformKind::Rainbond), MariaDb | Lookalike(_)) => {
-            Unnamed(if profile == Some((5, 1)) { OLD } else { NEW })
+            Unnamed(if profile == Some((5, 1)) { MYSQL_5_6_OR_5_7 } else { MYSQL_5_7_OR_8_0 })
         }
         (Some(PlatformKind::Rancher), MySql) if version.0 >= 8 => Refused(RANCHER),
         (Some(PlatformKind::Rancher), MySql) if version >= (5, 6) => Allowed,
@@ -115,8 +115,8 @@ pub fn verdict(platform: Option<Platform>, server: Server) -> Support {
         (Some(PlatformKind::Cloudpods), _) => Unnamed(CLOUDPODS),
         (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MySql) if version >= (5, 6) => Allowed,
         (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MariaDb) if version.0 >= 10 => Allowed,
-        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MySql | MariaDb) => Refused(ANY),
-        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, Lookalike(_)) => Unnamed(ANY),
+        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, MySql | MariaDb) => Refused(DEFAULT_SERVERS),
+        (Some(PlatformKind::Kubernetes | PlatformKind::Dce) | None, Lookalike(_)) => Unnamed(DEFAULT_SERVERS),
     }
 }
 
@@ -127,7 +127,7 @@ mod tests {
     #[test]
     fn servers_are_identified_by_their_version_strings() {
         use Family::{Lookalike, MariaDb, MySql};
-        let told = [
+        let cases = [
             ("5.5.5-10.11.6-MariaDB-0+deb12u1", "Debian 12", MariaDb, (10, 11)),
             ("10.11.6-MariaDB-log", "mariadb.org binary distribution", MariaDb, (10, 11)),
             ("11.4.2-MariaDB", "", MariaDb, (11, 4)),
@@ -145,7 +145,7 @@ mod tests {
             ("5.7.25-OceanBase-v4.2.1.0", "OceanBase", Lookalike("OceanBase"), (5, 7)),
             ("8.0.30-Vitess", "", Lookalike("Vitess"), (8, 0)),
         ];
-        for (version, comment, family, numbers) in told {
+        for (version, comment, family, numbers) in cases {
             assert_eq!(Server::of(version, comment), Some(Server { family, version: numbers }), "{version}");
         }
         assert_eq!(Server::of("", ""), None);

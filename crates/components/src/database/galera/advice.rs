@@ -8,7 +8,7 @@ use serde::Serialize;
 use wire::facts::GaleraPosition;
 use wire::{Note, code};
 
-use super::membership::{Reached, can_lead, leader, reached, waits};
+use super::membership::{ReachableMembers, bootstrap_member, can_bootstrap, is_waiting, reachable_members};
 use crate::component::ClusterFacts;
 use crate::database::mode;
 use crate::database::server::UNIT;
@@ -31,18 +31,20 @@ pub fn seqno(position: &GaleraPosition) -> Option<i64> {
     position.seqno.or(position.start_seqno)
 }
 
-/// `None` while a reachable member is in a primary component. `silent` has the reason for each member without facts.
-pub fn recovery(view: ClusterFacts<'_>, silent: &BTreeMap<HostName, Note>) -> Option<Recovery> {
+/// `None` while a reachable member is in a primary component. `unreachable` has the reason for each member without facts.
+pub fn recovery(view: ClusterFacts<'_>, unreachable: &BTreeMap<HostName, Note>) -> Option<Recovery> {
     // A recovery stops the waiting members, and then finds the positions that they started with.
-    let positions: Vec<_> =
-        reached(view).into_iter().map(|(host, p)| (host, GaleraPosition { seqno: seqno(p), ..p.clone() })).collect();
+    let positions: Vec<_> = reachable_members(view)
+        .into_iter()
+        .map(|(host, p)| (host, GaleraPosition { seqno: seqno(p), ..p.clone() }))
+        .collect();
     let reached: Vec<_> = positions.iter().map(|(host, position)| (*host, position)).collect();
     if reached.iter().any(|(_, p)| p.primary) {
         return None;
     }
     let absent = view.absent(&mode::galera_members(view.cluster));
     // A host that refuses the login or has another host key is running, and its member may be serving clients.
-    let refuses = |host: &&Host| silent.get(&host.name).is_some_and(|note| note.code == code::HOST_REFUSES);
+    let refuses = |host: &&Host| unreachable.get(&host.name).is_some_and(|note| note.code == code::HOST_REFUSES);
     if let Some(hosts) = names(absent.iter().copied().filter(refuses)) {
         let advice = Note::new("galera-advice-refused").with("hosts", hosts);
         return Some(Recovery { most_advanced: None, recover_with: None, advice, risks: vec![] });
@@ -51,7 +53,7 @@ pub fn recovery(view: ClusterFacts<'_>, silent: &BTreeMap<HostName, Note>) -> Op
     let select = |wanted: &dyn Fn(&Host, &GaleraPosition) -> bool| {
         names(reached.iter().filter(|(host, p)| wanted(host, p)).map(|(host, _)| *host))
     };
-    let is_unranked = |p: &GaleraPosition| can_lead(p) && (p.uuid.is_none() || p.seqno.is_none());
+    let is_unranked = |p: &GaleraPosition| can_bootstrap(p) && (p.uuid.is_none() || p.seqno.is_none());
     let empty = select(&|host, p| !p.formed && !p.given_up && view.came_up(&host.name, UNIT));
     let unranked = select(&|_, p| is_unranked(p));
     let running = select(&|_, p| p.running);
@@ -61,12 +63,12 @@ pub fn recovery(view: ClusterFacts<'_>, silent: &BTreeMap<HostName, Note>) -> Op
     if absent.is_none() && empty.is_none() {
         // A plain `apply` does not stop a running member, and only a stopped one can bootstrap.
         let stop = running.map(|hosts| Note::new("galera-advice-stop").with("hosts", hosts));
-        let advice = match leader(view, &reached) {
+        let advice = match bootstrap_member(view, &reached) {
             Ok(host) => {
                 Some((stop.unwrap_or_else(|| Note::new("galera-advice-apply").with("host", &host)), Some(host)))
             }
             Err(_) if reached.iter().all(|(_, p)| !p.formed) => Some((Note::new("galera-advice-deploy"), None)),
-            Err(_) if unranked.is_some() && reached.iter().all(|(_, p)| !is_unranked(p) || waits(p)) => {
+            Err(_) if unranked.is_some() && reached.iter().all(|(_, p)| !is_unranked(p) || is_waiting(p)) => {
                 Some((stop.unwrap_or_else(|| Note::new("galera-advice-compare")), None))
             }
             Err(_) => None,
@@ -79,8 +81,8 @@ pub fn recovery(view: ClusterFacts<'_>, silent: &BTreeMap<HostName, Note>) -> Op
     risks.extend(absent.map(|hosts| Note::new("galera-risk-unreachable").with("hosts", hosts)));
     risks.extend(empty.map(|hosts| Note::new("galera-risk-empty").with("hosts", hosts)));
     risks.extend(unranked.map(|hosts| Note::new("galera-risk-unranked").with("hosts", hosts)));
-    let ranked: Vec<_> = reached.iter().copied().filter(|(_, p)| can_lead(p) && !is_unranked(p)).collect();
-    let (advice, host) = match forced_leader(view, &ranked) {
+    let ranked: Vec<_> = reached.iter().copied().filter(|(_, p)| can_bootstrap(p) && !is_unranked(p)).collect();
+    let (advice, host) = match forced_bootstrap_member(view, &ranked) {
         Ok(host) => (Note::new("galera-advice-recover-with").with("host", &host), Some(host)),
         Err(note) => (note, None),
     };
@@ -100,8 +102,8 @@ fn etcd_risk(cluster: &Cluster, host: &HostName) -> Option<Note> {
     })
 }
 
-fn forced_leader(view: ClusterFacts<'_>, ranked: &Reached<'_>) -> Result<HostName, Note> {
-    if ranked.is_empty() { Err(Note::new("galera-advice-none")) } else { leader(view, ranked) }
+fn forced_bootstrap_member(view: ClusterFacts<'_>, ranked: &ReachableMembers<'_>) -> Result<HostName, Note> {
+    if ranked.is_empty() { Err(Note::new("galera-advice-none")) } else { bootstrap_member(view, ranked) }
 }
 
 fn names<'h>(hosts: impl IntoIterator<Item = &'h Host>) -> Option<String> {
@@ -176,8 +178,9 @@ mod tests {
                 "refuses" => Some((host.name.clone(), Note::new(code::HOST_REFUSES))),
                 _ => None,
             };
-            let silent = cluster.hosts.iter().zip(members.split(' ')).filter_map(reason).collect();
-            let recovery = recovery(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None }, &silent);
+            let unreachable = cluster.hosts.iter().zip(members.split(' ')).filter_map(reason).collect();
+            let recovery =
+                recovery(ClusterFacts { cluster: &cluster, facts: &facts, recover_with: None }, &unreachable);
             let forced = recovery.as_ref().is_some_and(|it| it.recover_with.is_some());
             assert_eq!(forced, expected.starts_with("advice-recover-with"), "{members}");
             let notes = recovery.iter().flat_map(|it| std::iter::once(&it.advice).chain(&it.risks));
@@ -224,7 +227,8 @@ mod tests {
                 }
                 let facts = facts(&cluster, &states.join(" "));
                 let view = ClusterFacts { cluster: &cluster, facts: &facts, recover_with: recover_with.as_ref() };
-                let is_stopped = reached(view).iter().any(|(member, p)| member.name == host && !p.unit_active);
+                let is_stopped =
+                    reachable_members(view).iter().any(|(member, p)| member.name == host && !p.unit_active);
                 (decide(view).starts, is_stopped)
             };
             let (first, _) =

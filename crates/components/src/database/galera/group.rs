@@ -13,7 +13,7 @@ pub const REDUCED_GROUP: &str = "galera-cluster-small";
 /// If a member that hears only one peer accuses the other, that peer evicts both, and the quorum is lost. Behind an MTU black
 /// hole, a member must therefore lose its direct and its relayed connection before it suspects anyone. That takes up to
 /// twice `peer_timeout` plus 1.5 s. The keepalive period suits members of earlier releases, which suspect a peer after 1 s.
-pub(crate) const TIMES: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_period=PT0.1S;evs.suspect_timeout=PT4S;\
+pub(crate) const TIMING_OPTIONS: &str = "evs.keepalive_period=PT0.3S;evs.inactive_check_period=PT0.1S;evs.suspect_timeout=PT4S;\
     evs.inactive_timeout=PT10S;evs.install_timeout=PT7S;evs.join_retrans_period=PT0.2S;gmcast.peer_timeout=PT1S;\
     gmcast.time_wait=PT1S;pc.announce_timeout=PT1S";
 /// Identifies the configuration of those releases.
@@ -21,12 +21,12 @@ pub(super) const FORMER_TIMEOUT: &str = "evs.suspect_timeout=PT1S;";
 
 /// The name of a member's option file.
 const SETTINGS: &str = "90-quorate-galera.cnf";
-/// The environment file with options for the unit's next start. `LEAD` in it requests a bootstrap.
+/// The environment file with options for the unit's next start. `BOOTSTRAP_OPTION` in it requests a bootstrap.
 pub const FLAG: &str = "/run/quorate/galera-bootstrap.env";
-pub(crate) const LEAD: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
+pub(crate) const BOOTSTRAP_OPTION: &str = "_WSREP_NEW_CLUSTER=--wsrep-new-cluster\n";
 
 /// Provider options that encrypt group traffic and require a cluster certificate.
-pub(crate) fn encryption(certificates: &str, name: &str) -> String {
+pub(crate) fn encryption_options(certificates: &str, name: &str) -> String {
     format!(
         "socket.ssl=yes;socket.ssl_ca={certificates}/ca.crt;socket.ssl_cert={certificates}/{name}.crt;\
          socket.ssl_key={certificates}/{name}.key"
@@ -34,7 +34,7 @@ pub(crate) fn encryption(certificates: &str, name: &str) -> String {
 }
 
 /// The members and the arbitrator, sorted by address so that reordering the cluster file changes nothing.
-pub(crate) fn votes(cluster: &Cluster) -> Vec<&Host> {
+pub(crate) fn voters(cluster: &Cluster) -> Vec<&Host> {
     if mode::galera(cluster).is_none() {
         return vec![];
     }

@@ -9,7 +9,7 @@ use model::{Host, HostName};
 use wire::facts::GaleraPosition;
 use wire::{Note, Resource, query};
 
-use super::group::{FLAG, FORMER_TIMEOUT, LEAD, settings_path};
+use super::group::{BOOTSTRAP_OPTION, FLAG, FORMER_TIMEOUT, settings_path};
 use crate::component::{COPY_LIMIT, ClusterFacts, MembershipPlan, Start};
 use crate::database::mode;
 use crate::database::server::UNIT;
@@ -27,12 +27,12 @@ fn position<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a GaleraPos
 }
 
 /// The members that answered, in the order of the cluster file.
-pub(super) fn reached<'a>(view: ClusterFacts<'a>) -> Vec<(&'a Host, &'a GaleraPosition)> {
+pub(super) fn reachable_members<'a>(view: ClusterFacts<'a>) -> Vec<(&'a Host, &'a GaleraPosition)> {
     members(view).into_iter().filter_map(|host| Some((host, position(view, &host.name)?))).collect()
 }
 
 /// Whether a cluster can be bootstrapped from this member's data.
-pub(super) fn can_lead(position: &GaleraPosition) -> bool {
+pub(super) fn can_bootstrap(position: &GaleraPosition) -> bool {
     position.formed && !position.given_up
 }
 
@@ -44,14 +44,14 @@ fn members<'a>(view: ClusterFacts<'a>) -> Vec<&'a Host> {
 pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let members = members(view);
     let absent = view.absent(&members);
-    let reached = reached(view);
+    let reached = reachable_members(view);
     let mut settings = members.iter().filter_map(|host| view.fact(&host.name, &super::settings_file())?.as_ref());
     let has_former_timeouts = settings.any(|text| text.contains(FORMER_TIMEOUT));
     let mut remarks = Vec::from_iter(has_former_timeouts.then(|| Note::new("plan-galera-timeouts")));
     let starts = if reached.iter().any(|(_, p)| p.primary) {
         join(view, &reached)
     } else if let Some(leader) = view.recover_with {
-        let furthest = furthest(leader, &reached);
+        let furthest = most_advanced(leader, &reached);
         remarks.push(Note::new("plan-galera-recovers").with("host", furthest));
         remarks.extend(
             (furthest != leader).then(|| Note::new("plan-galera-ahead").with("host", furthest).with("named", leader)),
@@ -59,18 +59,21 @@ pub fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
         recover_with(furthest, &reached)
     } else if !absent.is_empty() {
         let names: Vec<_> = absent.iter().map(|h| h.name.as_str()).collect();
-        all(&reached, &Start::Waits(Note::new("galera-bootstrap-needs-all").with("absent", names.join(", "))))
+        same_start_for_all(
+            &reached,
+            &Start::Waits(Note::new("galera-bootstrap-needs-all").with("absent", names.join(", "))),
+        )
     } else if reached.iter().all(|(_, p)| !p.formed) {
         match former_single_server(view, &reached) {
             Some(host) => {
                 remarks.push(Note::new("plan-galera-grows").with("host", &host));
                 // Stopping the unit deletes the start flag, so stop it first.
                 let ended = Resource::Unit { name: UNIT.to_owned(), enabled: true, active: false };
-                follow(&host, vec![ended, lead()], &reached)
+                join_in_order(&host, vec![ended, bootstrap_flag()], &reached)
             }
             None => seed_all(&members, &reached),
         }
-    } else if reached.iter().any(|(_, p)| waits(p)) {
+    } else if reached.iter().any(|(_, p)| is_waiting(p)) {
         restart_stuck(&reached)
     } else {
         recover(view, &reached)
@@ -92,32 +95,32 @@ pub fn start_timeout_s(view: ClusterFacts<'_>, host: &HostName, start: &Start) -
     Some(if follows || members(view).iter().any(serves) { COPY_LIMIT } else { FORM_TIMEOUT_S })
 }
 
-pub(super) type Reached<'a> = [(&'a Host, &'a GaleraPosition)];
+pub(super) type ReachableMembers<'a> = [(&'a Host, &'a GaleraPosition)];
 type Starts = std::collections::BTreeMap<HostName, Start>;
 
-fn all(reached: &Reached<'_>, start: &Start) -> Starts {
+fn same_start_for_all(reached: &ReachableMembers<'_>, start: &Start) -> Starts {
     reached.iter().map(|(host, _)| (host.name.clone(), start.clone())).collect()
 }
 
-pub(super) fn waits(position: &GaleraPosition) -> bool {
+pub(super) fn is_waiting(position: &GaleraPosition) -> bool {
     position.unit_active && !position.running
 }
 
 /// The refusal for a server that has never been a member and holds foreign data.
-fn foreign((host, position): &(&Host, &GaleraPosition)) -> Option<Note> {
+fn foreign_data_refusal((host, position): &(&Host, &GaleraPosition)) -> Option<Note> {
     let schemas = &position.foreign_schemas;
     let note = || Note::new("galera-foreign-data").with("hosts", &host.name).with("schemas", schemas.join(", "));
     (!position.formed && !schemas.is_empty()).then(note)
 }
 
 /// Joins every member to the running primary component, whose data replaces the member's own.
-fn join(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
+fn join(view: ClusterFacts<'_>, reached: &ReachableMembers<'_>) -> Starts {
     // An interrupted state transfer looks like foreign data, but can only be on a host configured as a member.
     let settings = format!("file:{}", settings_path());
     let ours = |host: &Host| view.facts.get(&host.name).is_some_and(|f| f.owned.contains(&settings));
     // New members join one at a time: each votes before it has data, and aborts if its state transfer stalls.
     let mut coming: Vec<HostName> = vec![];
-    let mut start = |member: &(&Host, &GaleraPosition)| match foreign(member) {
+    let mut start = |member: &(&Host, &GaleraPosition)| match foreign_data_refusal(member) {
         Some(note) if !ours(member.0) => Start::Refused(note),
         _ if member.1.formed || member.1.primary => Start::Plain,
         _ => {
@@ -130,16 +133,16 @@ fn join(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
 }
 
 /// The host that an earlier cluster file ran as a single server. Its data seeds the cluster.
-fn former_single_server(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Option<HostName> {
+fn former_single_server(view: ClusterFacts<'_>, reached: &ReachableMembers<'_>) -> Option<HostName> {
     let mut with_data = reached.iter().filter(|(_, p)| !p.foreign_schemas.is_empty());
     let (host, _) = with_data.next()?;
     (with_data.next().is_none() && view.came_up(&host.name, UNIT)).then(|| host.name.clone())
 }
 
 /// A new cluster: every member is seeded and all start together.
-fn seed_all(members: &[&Host], reached: &Reached<'_>) -> Starts {
-    if let Some(first) = reached.iter().find_map(foreign) {
-        let refusal = |member| Start::Refused(foreign(member).unwrap_or_else(|| first.clone()));
+fn seed_all(members: &[&Host], reached: &ReachableMembers<'_>) -> Starts {
+    if let Some(first) = reached.iter().find_map(foreign_data_refusal) {
+        let refusal = |member| Start::Refused(foreign_data_refusal(member).unwrap_or_else(|| first.clone()));
         return reached.iter().map(|member| (member.0.name.clone(), refusal(member))).collect();
     }
     let names: Vec<String> = members.iter().map(|h| h.name.to_string()).collect();
@@ -151,12 +154,12 @@ fn seed_all(members: &[&Host], reached: &Reached<'_>) -> Starts {
 }
 
 /// Handles members that wait for each other, as after a power cut. Stuck ones are killed, so that one can bootstrap.
-fn restart_stuck(reached: &Reached<'_>) -> Starts {
-    let stuck = reached.iter().filter(|(_, p)| waits(p)).all(|(_, p)| p.waiting_ms > STUCK_MS);
+fn restart_stuck(reached: &ReachableMembers<'_>) -> Starts {
+    let stuck = reached.iter().filter(|(_, p)| is_waiting(p)).all(|(_, p)| p.waiting_ms > STUCK_MS);
     reached
         .iter()
         .map(|(host, position)| {
-            let start = match (stuck, waits(position)) {
+            let start = match (stuck, is_waiting(position)) {
                 (true, true) => Start::Clear(vec![Resource::Kill { unit: UNIT.to_owned() }]),
                 (true, false) => Start::Waits(Note::new("galera-recovery-follows")),
                 (false, _) => Start::Plain,
@@ -167,17 +170,20 @@ fn restart_stuck(reached: &Reached<'_>) -> Starts {
 }
 
 /// `--recover-with` only writes off lost members: a reachable member that is ahead of the named one is preferred.
-fn furthest<'a>(named: &'a HostName, reached: &Reached<'a>) -> &'a HostName {
-    let fit = || reached.iter().filter(|(_, p)| can_lead(p) && p.seqno.is_some());
+fn most_advanced<'a>(named: &'a HostName, reached: &ReachableMembers<'a>) -> &'a HostName {
+    let fit = || reached.iter().filter(|(_, p)| can_bootstrap(p) && p.seqno.is_some());
     let Some((_, own)) = fit().find(|(host, _)| host.name == *named) else { return named };
     let ahead = fit().filter(|(_, p)| p.uuid == own.uuid && p.seqno > own.seqno);
     ahead.max_by_key(|(_, p)| p.seqno).map_or(named, |(host, _)| &host.name)
 }
 
 /// `--recover-with`: stops the active members, then bootstraps from `leader`.
-fn recover_with(leader: &HostName, reached: &Reached<'_>) -> Starts {
-    if !reached.iter().any(|(host, p)| host.name == *leader && can_lead(p)) {
-        return all(reached, &Start::Refused(Note::new("galera-recover-with-unfit").with("host", leader)));
+fn recover_with(leader: &HostName, reached: &ReachableMembers<'_>) -> Starts {
+    if !reached.iter().any(|(host, p)| host.name == *leader && can_bootstrap(p)) {
+        return same_start_for_all(
+            reached,
+            &Start::Refused(Note::new("galera-recover-with-unfit").with("host", leader)),
+        );
     }
     if reached.iter().any(|(_, p)| p.unit_active) {
         let start = |p: &GaleraPosition| match (p.unit_active, p.running) {
@@ -188,27 +194,27 @@ fn recover_with(leader: &HostName, reached: &Reached<'_>) -> Starts {
         };
         return reached.iter().map(|(host, p)| (host.name.clone(), start(p))).collect();
     }
-    led_by(leader, true, reached)
+    bootstrap_from(leader, true, reached)
 }
 
 /// No member is running: the one with the highest position bootstraps, and the others join it.
-fn recover(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Starts {
-    match leader(view, reached) {
-        Err(note) => all(reached, &Start::Waits(note)),
-        Ok(leader) => led_by(&leader, false, reached),
+fn recover(view: ClusterFacts<'_>, reached: &ReachableMembers<'_>) -> Starts {
+    match bootstrap_member(view, reached) {
+        Err(note) => same_start_for_all(reached, &Start::Waits(note)),
+        Ok(leader) => bootstrap_from(&leader, false, reached),
     }
 }
 
-fn led_by(leader: &HostName, anew: bool, reached: &Reached<'_>) -> Starts {
-    follow(leader, vec![Resource::GaleraLead { member: leader.to_string(), anew }, lead()], reached)
+fn bootstrap_from(leader: &HostName, anew: bool, reached: &ReachableMembers<'_>) -> Starts {
+    join_in_order(leader, vec![Resource::GaleraLead { member: leader.to_string(), anew }, bootstrap_flag()], reached)
 }
 
-fn lead() -> Resource {
-    Resource::Flag { path: FLAG.into(), content: LEAD.to_owned() }
+fn bootstrap_flag() -> Resource {
+    Resource::Flag { path: FLAG.into(), content: BOOTSTRAP_OPTION.to_owned() }
 }
 
 /// The others join one at a time, because a view change can abort a member that is catching up.
-fn follow(leader: &HostName, flags: Vec<Resource>, reached: &Reached<'_>) -> Starts {
+fn join_in_order(leader: &HostName, flags: Vec<Resource>, reached: &ReachableMembers<'_>) -> Starts {
     let followers = reached.iter().map(|(host, _)| &host.name).filter(|name| *name != leader);
     let mut before = vec![leader.clone()];
     let mut starts = Starts::from([(leader.clone(), Start::With { flags, after: vec![] })]);
@@ -220,7 +226,7 @@ fn follow(leader: &HostName, flags: Vec<Resource>, reached: &Reached<'_>) -> Sta
 }
 
 /// The member with the latest writes. A tie goes to the first in the cluster file.
-pub(super) fn leader(view: ClusterFacts<'_>, reached: &Reached<'_>) -> Result<HostName, Note> {
+pub(super) fn bootstrap_member(view: ClusterFacts<'_>, reached: &ReachableMembers<'_>) -> Result<HostName, Note> {
     let positions: Vec<_> = reached
         .iter()
         .map(|(host, p)| {

@@ -9,7 +9,7 @@ mod monitoring;
 
 use std::net::IpAddr;
 
-use group::{FLAG, LEAD, settings_path};
+use group::{BOOTSTRAP_OPTION, FLAG, settings_path};
 use minijinja::context;
 use model::{Charset, Cluster, Host, HostName, OWN_SCHEMA};
 use monitoring::MEMBER;
@@ -19,7 +19,7 @@ use wire::{AGENT_PORT, FactQuery, Fault, Grant, Note, Probe, ProbeKind, Resource
 
 use super::server::{
     self, CERTIFICATES, DATA, PORT, UNIT, agent_accounts, application_accounts, certificate, server_ports, units,
-    writer,
+    writer_election,
 };
 use super::tables::Tables;
 use super::{accounts, mode, settings, time_zone};
@@ -80,7 +80,7 @@ impl Component for Galera {
     fn desired(&self, at: At<'_>) -> Vec<Resource> {
         let Some(settings) = mode::galera(at.cluster) else { return vec![] };
         let restart = || vec![Touch { unit: UNIT.to_owned(), effect: UnitEffect::Restart }];
-        let votes: Vec<_> = group::votes(at.cluster).iter().map(|h| h.address.to_string()).collect();
+        let votes: Vec<_> = group::voters(at.cluster).iter().map(|h| h.address.to_string()).collect();
         let name = group::node_name(at.host.name.as_str(), self.hosts(at.cluster).iter().map(|h| h.name.as_str()));
         let mut resources = packages();
         resources.push(directory(CERTIFICATES, "root", "mysql", 0o755));
@@ -94,9 +94,9 @@ impl Component for Galera {
                     address => at.host.address.to_string(), port => PORT, votes => votes.join(","),
                     certificates => CERTIFICATES, buffer_pool => settings.buffer_pool_mib,
                     gcache => settings.gcache_mib, max_connections => settings.max_connections,
-                    extra_port => model::REPLICATION_PORT, reserved => server::RESERVED,
-                    binlogs => binlogs(at), times => group::TIMES,
-                    encryption => group::encryption(CERTIFICATES, server::CERTIFICATE),
+                    extra_port => model::REPLICATION_PORT, reserved => server::RESERVED_CONNECTIONS,
+                    binlogs => binlogs(at), times => group::TIMING_OPTIONS,
+                    encryption => group::encryption_options(CERTIFICATES, server::CERTIFICATE),
                 },
             ),
             restart(),
@@ -104,7 +104,7 @@ impl Component for Galera {
             vec!["wsrep_cluster_address =".to_owned()],
         ));
         resources.push(directory(server::DROP_IN_DIR, "root", "root", 0o755));
-        resources.push(server::reload(true));
+        resources.push(server::reload_drop_in(true));
         resources.push(plain_file(
             &format!("{}/quorate-start.conf", server::DROP_IN_DIR),
             render(
@@ -186,7 +186,7 @@ impl Membership for Galera {
     }
 
     fn is_bootstrap_flag(&self, flag: &Resource) -> bool {
-        matches!(flag, Resource::Flag { content, .. } if content == LEAD)
+        matches!(flag, Resource::Flag { content, .. } if content == BOOTSTRAP_OPTION)
     }
 }
 
@@ -220,7 +220,7 @@ impl FailureModel for Galera {
 impl Monitoring for Galera {
     fn probes(&self, cluster: &Cluster, host: &Host) -> Vec<Probe> {
         let _ = host;
-        let member = probe(ID, MEMBER, ProbeKind::Galera { members: group::votes(cluster).len() });
+        let member = probe(ID, MEMBER, ProbeKind::Galera { members: group::voters(cluster).len() });
         let left = [capacity::disk(ID, DATA), capacity::connections(ID)];
         std::iter::once(member).chain(left).chain(server::content_probes(ID, cluster)).collect()
     }
@@ -231,7 +231,7 @@ impl Monitoring for Galera {
 
     fn alert_rules(&self, cluster: &Cluster) -> Vec<AlertRule> {
         let members = self.hosts(cluster).len();
-        if members == 0 { vec![] } else { monitoring::alert_rules(group::votes(cluster).len(), members) }
+        if members == 0 { vec![] } else { monitoring::alert_rules(group::voters(cluster).len(), members) }
     }
 
     fn cross_host_faults(&self, cluster: &Cluster, reports: &Reports) -> Vec<(HostName, Note)> {
@@ -240,7 +240,7 @@ impl Monitoring for Galera {
 
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
         // A proxy's host connects to both the agent and the server.
-        writer(candidates(self.hosts(cluster), &[PORT, AGENT_PORT])).into_iter().collect()
+        writer_election(candidates(self.hosts(cluster), &[PORT, AGENT_PORT])).into_iter().collect()
     }
 }
 

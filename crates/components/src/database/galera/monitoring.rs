@@ -25,8 +25,8 @@ pub fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>
         .iter()
         .filter_map(|h| Some((&h.name, reports.get(&h.name)?.iter().find(|r| is_member(r) && r.ok)?)))
         .collect();
-    let mut notes = one_group(&seen);
-    notes.extend(canary(&seen));
+    let mut notes = check_single_group(&seen);
+    notes.extend(check_heartbeats(&seen));
     notes.extend(foreign_members(members, &seen));
     notes
 }
@@ -50,7 +50,7 @@ fn is_member(report: &ProbeReport) -> bool {
 type Reports<'a> = [(&'a HostName, &'a ProbeReport)];
 
 /// All members that report a primary component must be in the same one.
-fn one_group(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
+fn check_single_group(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let mut groups: BTreeMap<(&str, &str), Vec<&HostName>> = BTreeMap::new();
     for (host, report) in seen {
         let reading = |name: &str| report.readings.get(name).map_or("", String::as_str);
@@ -65,7 +65,7 @@ fn one_group(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     apart.map(|host| ((*host).clone(), note.clone().with("others", names.join(", ")))).collect()
 }
 
-fn canary(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
+fn check_heartbeats(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let beats: Vec<(&HostName, u64)> =
         seen.iter().filter_map(|(h, r)| Some((*h, r.readings.get("writerBeat")?.parse().ok()?))).collect();
     let newest = beats.iter().map(|(_, beat)| *beat).max().unwrap_or(0);

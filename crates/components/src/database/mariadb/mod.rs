@@ -47,7 +47,7 @@ impl Component for Mariadb {
             directory(server::CERTIFICATES, "root", "mysql", 0o755),
             server::certificate(at, false),
             directory(server::DROP_IN_DIR, "root", "root", 0o755),
-            server::reload(false),
+            server::reload_drop_in(false),
         ];
         resources.push(plain_file(
             &format!("{}/90-quorate.cnf", server::OPTIONS),
@@ -56,7 +56,7 @@ impl Component for Mariadb {
                 context! {
                     address => at.host.address.to_string(), port => server::PORT,
                     binlogs => placement::wants_binlogs(at.cluster), max_connections => MAX_CONNECTIONS,
-                    extra_port => model::REPLICATION_PORT, reserved => server::RESERVED,
+                    extra_port => model::REPLICATION_PORT, reserved => server::RESERVED_CONNECTIONS,
                 },
             ),
             vec![Touch { unit: server::UNIT.to_owned(), effect: UnitEffect::Restart }],
@@ -122,10 +122,10 @@ impl FailureModel for Mariadb {
     fn rules(&self, cluster: &Cluster) -> Vec<(Capability, Rule)> {
         let hosts = self.hosts(cluster);
         // HAProxy routes writes by the agent's health check. Without HAProxy, clients connect directly.
-        let asked = !cluster.balancers().is_empty();
+        let has_balancers = !cluster.balancers().is_empty();
         let rule = |h: &&Host| {
             let up = Rule::up(ID, &h.name);
-            if asked { Rule::All(vec![up, Rule::up(ids::AGENT, &h.name)]) } else { up }
+            if has_balancers { Rule::All(vec![up, Rule::up(ids::AGENT, &h.name)]) } else { up }
         };
         hosts.first().map(|h| vec![(Capability::Database, rule(h))]).unwrap_or_default()
     }

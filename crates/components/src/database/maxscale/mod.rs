@@ -31,7 +31,7 @@ const PASSWORD_FILE: &str = "/etc/quorate/maxscale.password";
 const SESSION_FILE: &str = "/etc/maxscale-session.sql";
 /// Members apply writes asynchronously, so a client that reads from another member could miss its own write. MaxScale runs
 /// every line as a statement, which rules out a comment.
-const SESSION: &str = "SET SESSION wsrep_sync_wait = 1\n";
+const SESSION_SQL: &str = "SET SESSION wsrep_sync_wait = 1\n";
 
 /// Where an instance listens. Behind a virtual IP it also listens on its host's address, which the other agents probe: a
 /// holder yields the address only to a candidate that they reach.
@@ -63,13 +63,13 @@ pub(crate) fn password_file(cluster: &Cluster, host: &Host) -> Option<Resource> 
     settings(cluster, host).map(|_| secret_resource(PASSWORD_FILE, AGENT_ACCOUNT, 0o640, ACCOUNT, vec![], vec![]))
 }
 
-fn alive() -> Probe {
+fn liveness_probe() -> Probe {
     probe(ID, "alive", ProbeKind::Unit { unit: UNIT.to_owned() })
 }
 
 /// The probes that decide whether this host may hold the virtual IP.
 fn health_probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
-    let routes = |settings| [alive(), probe(ID, "routes", ProbeKind::Maxscale { settings })];
+    let routes = |settings| [liveness_probe(), probe(ID, "routes", ProbeKind::Maxscale { settings })];
     settings(cluster, host).into_iter().flat_map(routes).collect()
 }
 
@@ -116,7 +116,7 @@ impl Component for Maxscale {
             Resource::package("maxscale"),
             directory(DROP_IN_DIR, "root", "root", 0o755),
             plain_file(&format!("{DROP_IN_DIR}/quorate.conf"), include_str!("maxscale.conf").to_owned(), restart()),
-            plain_file(SESSION_FILE, SESSION.to_owned(), restart()),
+            plain_file(SESSION_FILE, SESSION_SQL.to_owned(), restart()),
             Resource::SecretFile {
                 path: "/etc/maxscale.cnf".into(),
                 owner: "root".to_owned(),
@@ -172,7 +172,7 @@ impl Monitoring for Maxscale {
 
     /// Its database account may not exist yet.
     fn readiness_probes(&self, _cluster: &Cluster, _host: &Host) -> Vec<Probe> {
-        vec![alive()]
+        vec![liveness_probe()]
     }
 
     fn agent_probes(&self, cluster: &Cluster, host: &Host) -> Vec<(Option<HealthCheck>, Probe)> {

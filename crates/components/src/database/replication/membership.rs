@@ -17,12 +17,12 @@ pub(crate) fn facts<'a>(view: ClusterFacts<'a>, host: &HostName) -> Option<&'a R
 }
 
 /// The server's schemas, if they do not belong to the replicated database. The agent must not touch them.
-pub(crate) fn foreign(facts: &ReplicaFacts) -> Option<Vec<String>> {
+pub(crate) fn foreign_schemas(facts: &ReplicaFacts) -> Option<Vec<String>> {
     (!facts.data && !facts.foreign_schemas.is_empty()).then(|| facts.foreign_schemas.clone())
 }
 
 /// The refusal for a host with foreign data.
-fn refusal(host: &HostName, schemas: &[String]) -> Start {
+fn foreign_data_refusal(host: &HostName, schemas: &[String]) -> Start {
     Start::Refused(Note::new("replication-foreign-data").with("hosts", host).with("schemas", schemas.join(", ")))
 }
 
@@ -39,24 +39,24 @@ pub(super) fn has_known_primary(view: ClusterFacts<'_>) -> bool {
     view.facts.keys().any(|host| facts(view, host).is_some_and(leader))
 }
 
-fn reached(view: ClusterFacts<'_>) -> Vec<(&HostName, &ReplicaFacts)> {
+fn reachable_members(view: ClusterFacts<'_>) -> Vec<(&HostName, &ReplicaFacts)> {
     mode::replication_members(view.cluster).into_iter().filter_map(|h| Some((&h.name, facts(view, &h.name)?))).collect()
 }
 
 /// The host that an earlier cluster file ran as a single server. Its data seeds the replicas.
-pub(crate) fn serves_alone(view: ClusterFacts<'_>) -> Option<HostName> {
-    let reached = reached(view);
+pub(crate) fn former_single_server(view: ClusterFacts<'_>) -> Option<HostName> {
+    let reached = reachable_members(view);
     if reached.iter().any(|(_, facts)| facts.agent.as_ref().is_some_and(|agent| agent.record.is_some())) {
         return None;
     }
-    let mut with_data = reached.iter().filter(|(_, facts)| foreign(facts).is_some());
+    let mut with_data = reached.iter().filter(|(_, facts)| foreign_schemas(facts).is_some());
     let (host, _) = with_data.next()?;
     (with_data.next().is_none() && view.came_up(host, UNIT)).then(|| (*host).clone())
 }
 
 /// Decides for every reached member how it starts.
 pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
-    let (members, reached) = (mode::replication_members(view.cluster), reached(view));
+    let (members, reached) = (mode::replication_members(view.cluster), reachable_members(view));
     let agents = || reached.iter().filter_map(|(_, f)| f.agent.as_ref());
     let recorded = agents().any(|a| a.record.is_some());
     let unrecorded = !recorded && agents().any(|a| a.coordinated);
@@ -64,9 +64,9 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let etcd_recovers = view.recover_with.is_some() && !agents().any(|a| a.coordinated);
     let with_data: Vec<&str> = reached.iter().filter(|(_, f)| f.data).map(|(h, _)| h.as_str()).collect();
     let absent: Vec<&str> = view.absent(&members).iter().map(|h| h.name.as_str()).collect();
-    let single = serves_alone(view);
-    let foreign = |host: &HostName, facts| foreign(facts).filter(|_| single.as_ref() != Some(host));
-    let in_the_way = reached.iter().find_map(|(host, f)| Some(refusal(host, &foreign(host, f)?)));
+    let single = former_single_server(view);
+    let foreign = |host: &HostName, facts| foreign_schemas(facts).filter(|_| single.as_ref() != Some(host));
+    let in_the_way = reached.iter().find_map(|(host, f)| Some(foreign_data_refusal(host, &foreign(host, f)?)));
 
     let mut membership = MembershipPlan { last: primary(view), ..MembershipPlan::default() };
     if let Some(host) = &single {
@@ -75,7 +75,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
     let initial_member = single.clone().or_else(|| reached.first().map(|(host, _)| (*host).clone()));
     for (host, facts) in &reached {
         let start = if let Some(schemas) = foreign(host, facts) {
-            refusal(host, &schemas)
+            foreign_data_refusal(host, &schemas)
         } else if etcd_recovers && !with_data.is_empty() {
             Start::Waits(Note::new("replication-after-etcd"))
         } else if recorded {
@@ -106,7 +106,8 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
         // It may have writes that no other host has.
         let note = Note::new("replication-log-unread").with("host", host);
         membership.starts.values_mut().for_each(|start| *start = Start::Waits(note.clone()));
-    } else if let Some((host, _)) = view.recover_with.filter(|_| unrecorded).and_then(|named| furthest(named, &reached))
+    } else if let Some((host, _)) =
+        view.recover_with.filter(|_| unrecorded).and_then(|named| most_advanced(named, &reached))
     {
         // The log positions decide, whichever host the operator named.
         let found = Resource::Flag { path: BOOTSTRAP_FLAG.into(), content: String::new() };
@@ -118,7 +119,7 @@ pub(crate) fn decide(view: ClusterFacts<'_>) -> MembershipPlan {
 }
 
 /// The host with the most advanced log. A diverged replica comes last, unless the operator has named it.
-fn furthest<'a>(named: &HostName, reached: &[(&'a HostName, &'a ReplicaFacts)]) -> Option<(&'a HostName, u64)> {
+fn most_advanced<'a>(named: &HostName, reached: &[(&'a HostName, &'a ReplicaFacts)]) -> Option<(&'a HostName, u64)> {
     let with_data = reached.iter().filter(|(_, facts)| facts.data);
     let logs = with_data.filter_map(|(host, facts)| Some((*host, facts.furthest()?)));
     let diverged =

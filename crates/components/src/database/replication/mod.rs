@@ -37,7 +37,7 @@ const MEMORY_TABLES: Tables = Tables { engines: "engine = 'MEMORY'", note: || No
 const COPY_PORT: u16 = 9347;
 const HANDOVER_UNIT: &str = "quorate-database-handover.service";
 /// Binary log retention: one week. A replica that was offline for longer needs a full copy.
-const LOG_SECONDS: u32 = 7 * 24 * 3600;
+const BINLOG_RETENTION_S: u32 = 7 * 24 * 3600;
 
 /// Writes, and reads if there is a read endpoint. A replica without a source gets no reads, so both need a primary.
 fn capabilities(cluster: &Cluster) -> Vec<Capability> {
@@ -99,7 +99,7 @@ impl Component for Replication {
                 render(include_str!("mariadb.service.j2"), context! { role => ROLE_FILE }),
                 vec![],
             ),
-            server::reload(false),
+            server::reload_drop_in(false),
         ];
         resources.extend(["mariadb-server", "mariadb-backup", "nftables"].map(Resource::package));
         resources.push(directory(server::CERTIFICATES, "root", "mysql", 0o755));
@@ -110,9 +110,9 @@ impl Component for Replication {
                 include_str!("90-quorate-replication.cnf.j2"),
                 context! {
                     bind => if at.host.address.is_ipv4() { "0.0.0.0" } else { "::" }, port => PORT,
-                    replication_port => REPLICATION_PORT, reserved => server::RESERVED, max_connections => settings.max_connections,
+                    replication_port => REPLICATION_PORT, reserved => server::RESERVED_CONNECTIONS, max_connections => settings.max_connections,
                     buffer_pool => settings.buffer_pool_mib, server_id => at.host.server_id(),
-                    log_seconds => LOG_SECONDS, certificates => server::CERTIFICATES,
+                    log_seconds => BINLOG_RETENTION_S, certificates => server::CERTIFICATES,
                 },
             ),
         ));
@@ -260,7 +260,7 @@ impl Monitoring for Replication {
 
     fn elections(&self, cluster: &Cluster) -> Vec<Choice> {
         // A replica accepts readers on the client port, so peers can test whether it is reachable.
-        server::writer(candidates(self.hosts(cluster), &[server::PORT, AGENT_PORT])).into_iter().collect()
+        server::writer_election(candidates(self.hosts(cluster), &[server::PORT, AGENT_PORT])).into_iter().collect()
     }
 }
 

@@ -115,9 +115,9 @@ impl<'a> Replicas<'a> {
         let synchronous = self.record().into_iter().flat_map(|r| &r.sync).map(|h| HostName::from(h.as_str()));
         let others = synchronous.chain(self.hosts.iter().cloned());
         let candidates = others.filter(|other| !leaving.contains(other) && self.follows(other));
-        let heir =
+        let successor =
             candidates.min_by_key(|other| (self.lost_links.contains(other), self.maintenance_of(other).is_some()));
-        heir.map(Some).ok_or_else(|| Note::new("remove-no-heir").with("host", host))
+        successor.map(Some).ok_or_else(|| Note::new("remove-no-heir").with("host", host))
     }
 
     /// Whether there is a record, and no agent reaches etcd.
@@ -126,10 +126,10 @@ impl<'a> Replicas<'a> {
     }
 
     /// The effect of losing this host now, considering only the database hosts.
-    pub(crate) fn fate(&self, host: &HostName) -> Note {
+    pub(crate) fn loss_effect(&self, host: &HostName) -> Note {
         let Some(record) = self.record() else { return Note::new("db-fate-unknown") };
         if record.primary == host.0 {
-            return self.succession(host, record);
+            return self.primary_loss_effect(host, record);
         }
         if !record.sync.contains(&host.0) {
             return Note::new("db-fate-nothing");
@@ -143,27 +143,29 @@ impl<'a> Replicas<'a> {
     }
 
     /// The effect of losing the last primary: a synchronous replica takes over once it has applied what it received.
-    fn succession(&self, last: &HostName, record: &RecordSummary) -> Note {
+    fn primary_loss_effect(&self, last: &HostName, record: &RecordSummary) -> Note {
         let synchronous = || record.sync.iter().filter_map(|h| self.statuses.get_key_value(&HostName(h.clone())));
         if self.primary() != Some(last) && self.unreachable_primary().is_none() {
             // The primary is already lost or closed, so no replica follows it. Judge by each replica's state.
             let eligible = |s: &Status| s.server.up && s.why.as_deref() != Some("not-eligible");
             let able =
                 |s: &Status| s.state == MemberState::Promoting || (s.state == MemberState::Following && eligible(s));
-            let heir = synchronous().find(|(_, s)| able(s));
-            return match heir {
-                Some((heir, _)) => Note::new("db-fate-taking-over").with("heir", heir).with("host", last),
+            let successor = synchronous().find(|(_, s)| able(s));
+            return match successor {
+                Some((successor, _)) => Note::new("db-fate-taking-over").with("heir", successor).with("host", last),
                 None => Note::new("db-fate-down").with("host", last),
             };
         }
-        let heirs = synchronous().filter(|(h, _)| self.follows(h));
-        let Some((heir, status)) = heirs.min_by_key(|(_, s)| s.server.lag_ms.unwrap_or(u64::MAX)) else {
+        let successors = synchronous().filter(|(h, _)| self.follows(h));
+        let Some((successor, status)) = successors.min_by_key(|(_, s)| s.server.lag_ms.unwrap_or(u64::MAX)) else {
             return Note::new("db-fate-down").with("host", last);
         };
         match status.server.lag_ms {
-            Some(lag) if lag < NEGLIGIBLE_LAG_MS => Note::new("db-fate-takes-over").with("heir", heir),
-            Some(lag) => Note::new("db-fate-takes-over-late").with("heir", heir).with("seconds", lag.div_ceil(1000)),
-            None => Note::new("db-fate-takes-over-applied").with("heir", heir),
+            Some(lag) if lag < NEGLIGIBLE_LAG_MS => Note::new("db-fate-takes-over").with("heir", successor),
+            Some(lag) => {
+                Note::new("db-fate-takes-over-late").with("heir", successor).with("seconds", lag.div_ceil(1000))
+            }
+            None => Note::new("db-fate-takes-over-applied").with("heir", successor),
         }
     }
 
@@ -245,9 +247,9 @@ impl<'a> Replicas<'a> {
             return Err(Note::new("db-has-primary").with("host", primary));
         }
         // Stopped replicas report no position, but a rolled-back primary knows from etcd which of them is ahead.
-        let troubles = || self.statuses.values().filter_map(|status| status.trouble.as_ref());
+        let errors = || self.statuses.values().filter_map(|status| status.trouble.as_ref());
         let is_ahead =
-            |host: &HostName| troubles().any(|n| n.code == ROLLED_BACK && n.args.get("ahead") == Some(&host.0));
+            |host: &HostName| errors().any(|n| n.code == ROLLED_BACK && n.args.get("ahead") == Some(&host.0));
         // A stopped synchronous replica applies the acknowledged writes in its relay log when it starts.
         let will_replay =
             |host: &HostName, s: &Status| !s.server.up && self.record().is_some_and(|r| r.sync.contains(&host.0));

@@ -53,50 +53,50 @@ const C: (&str, MemberState, &str, &str) = ("c", MemberState::Following, "a", "0
 
 #[test]
 fn the_effect_of_losing_a_host_depends_on_its_role() {
-    let fate = |hosts: &[_], sync: &[&str], host: &str| {
+    let loss_effect = |hosts: &[_], sync: &[&str], host: &str| {
         let statuses = statuses(hosts, sync);
-        replicas(&statuses).fate(&host.into()).to_string()
+        replicas(&statuses).loss_effect(&host.into()).to_string()
     };
-    assert_eq!(fate(&[A, B, C], &["b"], "a"), "db-fate-takes-over heir=b");
-    assert_eq!(fate(&[A, B, C], &["b"], "b"), "db-fate-replaced other=c");
-    assert_eq!(fate(&[A, B, C], &["b"], "c"), "db-fate-nothing");
-    assert_eq!(fate(&[A, B], &["b"], "b"), "db-fate-alone primary=a");
+    assert_eq!(loss_effect(&[A, B, C], &["b"], "a"), "db-fate-takes-over heir=b");
+    assert_eq!(loss_effect(&[A, B, C], &["b"], "b"), "db-fate-replaced other=c");
+    assert_eq!(loss_effect(&[A, B, C], &["b"], "c"), "db-fate-nothing");
+    assert_eq!(loss_effect(&[A, B], &["b"], "b"), "db-fate-alone primary=a");
     let blocked = statuses(&[A, B], &["b"]);
-    assert_eq!(Replicas { blocks: true, ..replicas(&blocked) }.fate(&"b".into()).to_string(), "db-fate-waits");
-    assert_eq!(fate(&[A, C], &[], "a"), "db-fate-down host=a");
+    assert_eq!(Replicas { blocks: true, ..replicas(&blocked) }.loss_effect(&"b".into()).to_string(), "db-fate-waits");
+    assert_eq!(loss_effect(&[A, C], &[], "a"), "db-fate-down host=a");
     // Listed as synchronous, but unreachable.
-    assert_eq!(fate(&[A, C], &["b"], "a"), "db-fate-down host=a");
-    assert_eq!(fate(&[], &[], "a"), "db-fate-unknown");
+    assert_eq!(loss_effect(&[A, C], &["b"], "a"), "db-fate-down host=a");
+    assert_eq!(loss_effect(&[], &[], "a"), "db-fate-unknown");
 }
 
 #[test]
 fn the_failover_prediction_uses_the_replicas_lag_and_state() {
-    let fate = |change: &dyn Fn(&mut BTreeMap<HostName, Status>)| {
+    let loss_effect = |change: &dyn Fn(&mut BTreeMap<HostName, Status>)| {
         let mut statuses = statuses(&[A, B, C], &["b"]);
         change(&mut statuses);
-        replicas(&statuses).fate(&"a".into()).to_string()
+        replicas(&statuses).loss_effect(&"a".into()).to_string()
     };
     let lag = |ms| move |t: &mut BTreeMap<HostName, Status>| t.get_mut(&"b".into()).unwrap().server.lag_ms = ms;
-    assert_eq!(fate(&lag(Some(400))), "db-fate-takes-over heir=b");
-    assert_eq!(fate(&lag(Some(14_200))), "db-fate-takes-over-late heir=b seconds=15");
-    assert_eq!(fate(&lag(None)), "db-fate-takes-over-applied heir=b");
+    assert_eq!(loss_effect(&lag(Some(400))), "db-fate-takes-over heir=b");
+    assert_eq!(loss_effect(&lag(Some(14_200))), "db-fate-takes-over-late heir=b seconds=15");
+    assert_eq!(loss_effect(&lag(None)), "db-fate-takes-over-applied heir=b");
 
     // The primary is down: the synchronous replica has every write, although it no longer replicates.
     let dead = |state: MemberState, up: bool| {
         move |t: &mut BTreeMap<HostName, Status>| {
             t.remove(&HostName::from("a"));
-            let heir = t.get_mut(&"b".into()).unwrap();
-            (heir.state, heir.server.io, heir.server.up) = (state, false, up);
+            let successor = t.get_mut(&"b".into()).unwrap();
+            (successor.state, successor.server.io, successor.server.up) = (state, false, up);
         }
     };
-    assert_eq!(fate(&dead(MemberState::Following, true)), "db-fate-taking-over heir=b host=a");
-    assert_eq!(fate(&dead(MemberState::Promoting, false)), "db-fate-taking-over heir=b host=a");
-    assert_eq!(fate(&dead(MemberState::Following, false)), "db-fate-down host=a");
+    assert_eq!(loss_effect(&dead(MemberState::Following, true)), "db-fate-taking-over heir=b host=a");
+    assert_eq!(loss_effect(&dead(MemberState::Promoting, false)), "db-fate-taking-over heir=b host=a");
+    assert_eq!(loss_effect(&dead(MemberState::Following, false)), "db-fate-down host=a");
     let restarted = |t: &mut BTreeMap<HostName, Status>| {
         dead(MemberState::Following, true)(t);
         t.get_mut(&"b".into()).unwrap().why = Some("not-eligible".to_owned());
     };
-    assert_eq!(fate(&restarted), "db-fate-down host=a");
+    assert_eq!(loss_effect(&restarted), "db-fate-down host=a");
 }
 
 #[test]
@@ -243,12 +243,15 @@ fn a_switchover_waits_only_for_a_late_agent_that_it_needs() {
 #[test]
 fn the_synchronous_replica_succeeds_a_removed_primary_if_it_stays() {
     let statuses = statuses(&[A, B, C], &["c"]);
-    let heir = |leaving: &[&str]| {
+    let successor = |leaving: &[&str]| {
         let leaving: Vec<_> = leaving.iter().map(|host| HostName::from(*host)).collect();
         replicas(&statuses).successor(&leaving[0], &leaving).map_err(|note| note.code)
     };
-    assert_eq!([heir(&["a"]), heir(&["a", "c"]), heir(&["b"])], [Ok(Some("c".into())), Ok(Some("b".into())), Ok(None)]);
-    assert_eq!(heir(&["a", "b", "c"]), Err("remove-no-heir".to_owned()));
+    assert_eq!(
+        [successor(&["a"]), successor(&["a", "c"]), successor(&["b"])],
+        [Ok(Some("c".into())), Ok(Some("b".into())), Ok(None)]
+    );
+    assert_eq!(successor(&["a", "b", "c"]), Err("remove-no-heir".to_owned()));
 }
 
 #[test]
@@ -285,13 +288,13 @@ fn a_refused_switchover_reports_the_fault_of_the_replica() {
 
 #[test]
 fn a_primary_that_its_replicas_follow_is_not_called_lost() {
-    for (connected, fate, refusal) in [
+    for (connected, loss_effect, refusal) in [
         (true, "db-fate-takes-over heir=b", "db-primary-unreachable host=a"),
         (false, "db-fate-taking-over heir=b host=a", "db-no-primary"),
     ] {
         let mut statuses = statuses(&[B, C], &["b"]);
         statuses.get_mut(&"b".into()).unwrap().server.io = connected;
-        assert_eq!(replicas(&statuses).fate(&"a".into()).to_string(), fate);
+        assert_eq!(replicas(&statuses).loss_effect(&"a".into()).to_string(), loss_effect);
         assert_eq!(replicas(&statuses).switchover(None).unwrap_err().to_string(), refusal);
     }
     let mut reconnecting = statuses(&[B, C], &["b"]);

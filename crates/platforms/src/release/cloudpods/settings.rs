@@ -8,12 +8,12 @@ use wire::platform::{Patch, Release};
 
 use super::{Configuration, KIND, NAMESPACE, read_replicas, services};
 use crate::shared::database::accounts::INSTALLER;
-use crate::site::{Site, text, unquoted};
+use crate::site::{Site, quoting_warning, yaml_string};
 
 const OLDEST: Version = Version(3, 11, 0);
 /// The image service writes to this directory of its node. Its volume claim holds no data, and only ties it to that node.
 const IMAGE_DIRECTORY: &str = "/opt/cloud/workspace/data/glance";
-const MOST_REPLICAS: usize = 3;
+const MAX_REPLICAS: usize = 3;
 /// The name of the Service at the endpoint's address, as `handover` prints it.
 const CONSOLE: &str = "console";
 
@@ -74,7 +74,7 @@ pub(super) fn configure(site: Site<'_>, version: Version) -> Result<Configuratio
     let is_direct = matches!(endpoint.kind, EndpointKind::Vip(_) | EndpointKind::Host { .. });
     // The chart inserts the password into YAML without quotes.
     let password = database.password.expose();
-    let password = if unquoted(&database).is_some() { text(password) } else { password.to_owned() };
+    let password = if quoting_warning(&database).is_some() { yaml_string(password) } else { password.to_owned() };
     let values = json!({
         // With `syncUser`, the operator drops and recreates every service's database account about twice a minute.
         "operator": { "image": { "tag": tag, "pullPolicy": "IfNotPresent" }, "syncUser": false },
@@ -92,7 +92,7 @@ pub(super) fn configure(site: Site<'_>, version: Version) -> Result<Configuratio
     });
     let workers: Vec<_> = cluster.workers().iter().map(|host| host.name.to_string()).collect();
     let settings = Settings {
-        replicas: workers.len().min(MOST_REPLICAS),
+        replicas: workers.len().min(MAX_REPLICAS),
         etcd_nodes: workers.get(..3).unwrap_or_default().to_vec(),
     };
     let objects = is_direct.then(|| console(&address)).into_iter().collect();

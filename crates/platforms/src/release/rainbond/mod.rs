@@ -14,7 +14,7 @@ use wire::Note;
 use wire::platform::{Account, Chart, Job, Release, Source};
 
 use super::{Configuration, Definition, Http, Kubernetes, Profile, Session, items};
-use crate::installer::CONSOLE as CONSOLE_PORT;
+use crate::installer::RAINBOND_CONSOLE_PORT;
 use crate::rainbond::NAMESPACE;
 use crate::rainbond6::{CONSOLE, REGISTRY};
 use crate::shared::addresses;
@@ -94,13 +94,13 @@ impl Definition for Rainbond {
     fn url(&self, cluster: &Cluster) -> Result<String, Note> {
         let missing = || Note::new("handover-needs-endpoint").with("endpoint", model::PLATFORM);
         let address = addresses::address(cluster, cluster.endpoint(model::PLATFORM).ok_or_else(missing)?);
-        Ok(format!("http://{address}:{CONSOLE_PORT}"))
+        Ok(format!("http://{address}:{RAINBOND_CONSOLE_PORT}"))
     }
 
     fn configure(&self, site: Site<'_>, version: Version) -> Result<Configuration, Note> {
         match self {
-            Self::V5 => settings::of_5(site, version),
-            Self::V6 => settings::of_6(site, version),
+            Self::V5 => settings::configure_5(site, version),
+            Self::V6 => settings::configure_6(site, version),
         }
     }
 

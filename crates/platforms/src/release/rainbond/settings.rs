@@ -16,8 +16,8 @@ use crate::site::Site;
 /// The value with 5.17's ReadWriteMany storage class.
 pub(super) const CLASS_5: &str = "/Cluster/RWX/config/storageClassName";
 /// Older charts of 5.17 are not published for each release.
-const OLDEST_5: Version = Version(5, 17, rainbond::LATEST);
-const OLDEST_6: Version = Version(rainbond6::SHARES_TOKEN_KEY.0, rainbond6::SHARES_TOKEN_KEY.1, 0);
+const OLDEST_5: Version = Version(5, 17, rainbond::LATEST_PATCH);
+const OLDEST_6: Version = Version(rainbond6::SHARED_TOKEN_KEY_SINCE.0, rainbond6::SHARED_TOKEN_KEY_SINCE.1, 0);
 const OPERATOR: &str = "rainbond-operator";
 
 fn require_version(version: Version, oldest: Version) -> Result<(), Note> {
@@ -74,7 +74,7 @@ fn common(
     Ok(Configuration { values, objects: vec![], patches, settings: json!({ "replicas": replicas, "claims": claims }) })
 }
 
-pub(super) fn of_6(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
+pub(super) fn configure_6(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
     require_version(version, OLDEST_6)?;
     let (cluster, class) = (site.cluster, storage_class(site.cluster));
     let mut values = parse(&rainbond6::values(site, class)?)?;
@@ -109,7 +109,7 @@ pub(super) fn of_6(site: Site<'_>, version: Version) -> Result<Configuration, No
 }
 
 /// The RbdComponents of 5.17 have no affinity, so only the scheduler's default spreading separates their replicas.
-pub(super) fn of_5(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
+pub(super) fn configure_5(site: Site<'_>, version: Version) -> Result<Configuration, Note> {
     require_version(version, OLDEST_5)?;
     let cluster = site.cluster;
     let written = json!(cluster.install().map(|install| &install.values));

@@ -43,7 +43,7 @@ pub(super) fn require_known(cluster: &Cluster, version: Version) -> Result<(), N
     Err(Note::new("platform-rancher2-images").with("version", version).with("names", NAMES.join(", ")))
 }
 
-pub(super) fn of(release: &Release) -> BTreeSet<String> {
+pub(super) fn for_release(release: &Release) -> BTreeSet<String> {
     let images: Vec<_> = if let Some(listed) = release.values[OVERRIDE].as_array() {
         listed.iter().filter_map(Value::as_str).map(str::to_owned).collect()
     } else {

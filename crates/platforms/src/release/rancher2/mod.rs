@@ -16,7 +16,7 @@ use wire::Note;
 use wire::platform::{Account, Chart, Job, Release, Source};
 
 use super::{Configuration, Definition, Http, Kubernetes, Profile, Session};
-use crate::rancher2::{self as shared, NAMESPACE, RELEASE, REPLICATED_WEBHOOK};
+use crate::rancher2::{self as shared, NAMESPACE, RELEASE, REPLICATED_WEBHOOK_SINCE};
 use crate::site::Site;
 
 pub(super) struct Rancher2;
@@ -38,16 +38,16 @@ const MANAGEMENT: &str = "/apis/management.cattle.io/v3";
 const WEBHOOK: &str = "rancher-webhook";
 const WEBHOOK_RULES: &str = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations/rancher.cattle.io";
 
-fn awaited(what: &str) -> Note {
+fn pending(what: &str) -> Note {
     Note::new("platform-rancher2-awaited").with("what", what)
 }
 
 /// An object that Rancher creates while it starts.
 fn require(kubernetes: &dyn Kubernetes, path: &str) -> Result<Value, Note> {
-    kubernetes.get(path)?.ok_or_else(|| awaited(path))
+    kubernetes.get(path)?.ok_or_else(|| pending(path))
 }
 
-fn deployment(name: &str) -> String {
+fn deployment_path(name: &str) -> String {
     format!("/apis/apps/v1/namespaces/{NAMESPACE}/deployments/{name}")
 }
 
@@ -83,12 +83,12 @@ impl Definition for Rancher2 {
     }
 
     fn hidden_images(&self, release: &Release, _objects: &[&Value]) -> BTreeSet<String> {
-        images::of(release)
+        images::for_release(release)
     }
 
     fn single_parts(&self, cluster: &Cluster) -> Vec<&'static str> {
         let is_alone = cluster.workers().len() < 2;
-        let is_old = cluster.platform.and_then(|platform| platform.version) < Some(REPLICATED_WEBHOOK);
+        let is_old = cluster.platform.and_then(|platform| platform.version) < Some(REPLICATED_WEBHOOK_SINCE);
         let parts = [
             (RELEASE, is_alone),
             (WEBHOOK, is_alone || is_old),
@@ -108,7 +108,7 @@ impl Definition for Rancher2 {
     }
 
     fn installed_version(&self, release: &Value, kubernetes: &dyn Kubernetes) -> Result<Option<Version>, Note> {
-        let server = kubernetes.get(&deployment(RELEASE))?.unwrap_or_default();
+        let server = kubernetes.get(&deployment_path(RELEASE))?.unwrap_or_default();
         let image = server["spec"]["template"]["spec"]["containers"][0]["image"].as_str();
         let tag = image.and_then(|image| image.split('@').next()?.rsplit(':').next());
         let chart = release["chart"]["metadata"]["version"].as_str();
@@ -143,17 +143,17 @@ impl Definition for Rancher2 {
         let app = require(kubernetes, &format!("/apis/catalog.cattle.io/v1/namespaces/{NAMESPACE}/apps/{WEBHOOK}"))?;
         let version = setting["value"].as_str().unwrap_or_default();
         if !version.is_empty() && app["spec"]["chart"]["metadata"]["version"] != version {
-            return Err(awaited(&format!("{WEBHOOK} {version}")));
+            return Err(pending(&format!("{WEBHOOK} {version}")));
         }
-        let webhook = require(kubernetes, &deployment(WEBHOOK))?;
-        let is_scalable = Version::parse(&release.version).is_some_and(|it| it.series() >= REPLICATED_WEBHOOK);
+        let webhook = require(kubernetes, &deployment_path(WEBHOOK))?;
+        let is_scalable = Version::parse(&release.version).is_some_and(|it| it.series() >= REPLICATED_WEBHOOK_SINCE);
         if let Some(wanted) = release.values["webhook"]["replicaCount"].as_u64().filter(|_| is_scalable)
             && webhook["spec"]["replicas"] != wanted
         {
-            return Err(awaited(&format!("{WEBHOOK} replicaCount={wanted}")));
+            return Err(pending(&format!("{WEBHOOK} replicaCount={wanted}")));
         }
         // The chart creates this object empty. Until the webhook fills it in, a password would be stored unhashed.
-        if require(kubernetes, WEBHOOK_RULES)?["webhooks"][0].is_null() { Err(awaited(WEBHOOK_RULES)) } else { Ok(()) }
+        if require(kubernetes, WEBHOOK_RULES)?["webhooks"][0].is_null() { Err(pending(WEBHOOK_RULES)) } else { Ok(()) }
     }
 
     /// Rancher creates `admin` with the generated password itself. `first-login` stays set: it opens no registration,
@@ -161,7 +161,7 @@ impl Definition for Rancher2 {
     fn create_accounts(&self, job: &Job, kubernetes: &dyn Kubernetes, _http: Http<'_>) -> Result<(), Note> {
         // Rancher would never create its administrator if the monitoring account were the first user.
         if require(kubernetes, &format!("{MANAGEMENT}/users?limit=1"))?["items"][0].is_null() {
-            return Err(awaited(PROFILE.administrator));
+            return Err(pending(PROFILE.administrator));
         }
         // Registered clusters depend on this URL, so an existing one stays.
         let server_url = format!("{MANAGEMENT}/settings/server-url");

@@ -108,7 +108,7 @@ fn images_follow_the_version_the_registry_and_the_operators_list() {
         ("2.15.0", "{ quorateImages: ['rancher/shell:v9'] }", 1, Some("rancher/shell:v9")),
         ("2.15.99", "{}", 0, None),
     ] {
-        let images = images::of(&preview(&cluster(version, values)).unwrap());
+        let images = images::for_release(&preview(&cluster(version, values)).unwrap());
         assert!(images.len() == count && expected.is_none_or(|image| images.contains(image)), "{images:?}");
     }
 }
@@ -141,9 +141,9 @@ fn a_release_waits_for_the_new_webhook() {
                 &format!("{app}/apps/{WEBHOOK}"),
                 json!({ "spec": { "chart": { "metadata": { "version": chart } } } }),
             )
-            .with(&deployment(WEBHOOK), json!({ "spec": { "replicas": replicas } }))
+            .with(&deployment_path(WEBHOOK), json!({ "spec": { "replicas": replicas } }))
             .with(WEBHOOK_RULES, json!({ "webhooks": rules }));
-        assert_eq!(Rancher2.converge(&release("2.15.0"), &api).err(), expected.map(awaited));
+        assert_eq!(Rancher2.converge(&release("2.15.0"), &api).err(), expected.map(pending));
     }
 }
 
@@ -151,7 +151,7 @@ fn a_release_waits_for_the_new_webhook() {
 fn the_installed_version_is_the_newer_of_chart_and_image() {
     for (image, minor) in [("hub:5000/rancher/rancher:v2.15.4@sha256:00", 15), ("rancher/rancher:head", 14)] {
         let server = json!({ "spec": { "template": { "spec": { "containers": [{ "image": image }] } } } });
-        let api = Api::default().with(&deployment(RELEASE), server);
+        let api = Api::default().with(&deployment_path(RELEASE), server);
         let stored = json!({ "chart": { "metadata": { "version": "2.14.4" } } });
         assert_eq!(Rancher2.installed_version(&stored, &api), Ok(Some(Version(2, minor, 4))));
     }
@@ -172,7 +172,7 @@ fn accounts_follow_the_administrator_and_keep_an_existing_server_url() {
     };
     let (users, setting) = (format!("{MANAGEMENT}/users?limit=1"), format!("{MANAGEMENT}/settings/server-url"));
     let create = |api: &Api| Rancher2.create_accounts(&job, api, &|_| panic!("no request is needed"));
-    assert_eq!(create(&Api::default().with(&users, json!({ "items": [] }))), Err(awaited("admin")));
+    assert_eq!(create(&Api::default().with(&users, json!({ "items": [] }))), Err(pending("admin")));
     for (before, after) in [("", URL), ("https://chosen", "https://chosen")] {
         let api = Api::default().with(&users, json!({ "items": [{}] })).with(&setting, json!({ "value": before }));
         create(&api).and_then(|()| create(&api)).unwrap();
