@@ -118,7 +118,7 @@ pub use shared::units::{
     AGENT as AGENT_UNIT, BALANCER as BALANCER_UNIT, GATEWAY as GATEWAY_UNIT, IMPORT as IMPORT_UNIT,
 };
 pub use shared::{agent_config, directory, plain_file, render};
-pub use singleton::keeper::served_by;
+pub use singleton::lease_controller::served_by;
 pub use singleton::site::Site as OnceSite;
 pub use storage::class::storage_class;
 pub use storage::mounts::VERDICT as STORAGE_VERDICT;

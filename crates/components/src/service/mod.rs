@@ -33,7 +33,7 @@ use crate::shared::links::with_links;
 use crate::shared::placement::named_hosts;
 use crate::shared::services::{self, checked};
 use crate::shared::{Catalog, cgroups, directory};
-use crate::singleton::keeper;
+use crate::singleton::lease_controller;
 use crate::storage::ganesha;
 
 /// A service that Quorate does not start has no `drainSeconds`.
@@ -152,7 +152,7 @@ impl Component for Services {
                     let servers = std::iter::once(of).chain(of.on_spare_port());
                     let own = std::iter::once(spec)
                         .chain(servers.map(|of| uploads::index_query(&of.name()).into()))
-                        .chain(keeper::queries(service))
+                        .chain(lease_controller::queries(service))
                         .chain(time_zone::depends_on_host(service).then_some(FactQuery::TimeZone))
                         .chain(service.is_export().then(|| ganesha::GLUSTER.installed().into()));
                     own.chain(run.runtime().into_iter().flat_map(container::queries)).collect()
@@ -239,7 +239,7 @@ impl Preflight for Services {
     }
 
     fn change_refusal(&self, before: &Cluster, after: &Cluster) -> Option<Note> {
-        keeper::conversion_refusal(before, after)
+        lease_controller::conversion_refusal(before, after)
     }
 }
 
@@ -258,7 +258,7 @@ impl Membership for Services {
                 clashes::on_host(self.0, at).or_else(|| runs().find_map(|s| uploads::unavailable(at, s))).or_else(
                     || {
                         runs().find_map(|s| {
-                            container::missing_runtime(at, s).or_else(|| keeper::running_unit_refusal(at, s))
+                            container::missing_runtime(at, s).or_else(|| lease_controller::running_unit_refusal(at, s))
                         })
                     },
                 )
@@ -270,7 +270,8 @@ impl Membership for Services {
             }
         };
         let hosts = self.hosts(cluster).into_iter().filter(|host| checked(cluster, host).next().is_some());
-        let held = |host| checked(cluster, host).filter(move |service| keeper::may_run_on(view, host, service));
+        let held =
+            |host| checked(cluster, host).filter(move |service| lease_controller::may_run_on(view, host, service));
         let first =
             hosts.clone().flat_map(|host| held(host).map(|s| (host.name.clone(), wire::singleton::keeper(&s.name))));
         let first = first.collect();
@@ -397,7 +398,11 @@ impl Monitoring for Services {
         let awaited =
             cluster.services.iter().filter(nowhere).map(|s| Note::new("service-awaited").with("service", &s.name));
         let place = |s: &Service| {
-            Some(Note::new("once-runs-on").with("service", &s.name).with("host", keeper::served_by(s, reports)?))
+            Some(
+                Note::new("once-runs-on")
+                    .with("service", &s.name)
+                    .with("host", lease_controller::served_by(s, reports)?),
+            )
         };
         awaited
             .chain(cluster.services.iter().filter(|s| s.is_singleton()).filter_map(place))

@@ -13,7 +13,7 @@ use super::values::{self, Values};
 use super::{container, health, uploads};
 use crate::component::At;
 use crate::shared::{agent_config, directory, plain_file, render, services, units};
-use crate::singleton::keeper;
+use crate::singleton::lease_controller;
 use crate::storage::ganesha;
 
 const UNITS: &str = "/etc/systemd/system";
@@ -35,7 +35,7 @@ pub(super) fn desired(at: At<'_>, of: Values<'_>) -> Vec<Resource> {
     let mut resources = of.service.run.as_ref().map(|run| prerequisites(at, of.service, run)).unwrap_or_default();
     resources.extend(server(at, of, &restart));
     if let Some((run, unit)) = of.service.run.as_ref().filter(|run| run.once).zip(services::unit(of.service)) {
-        resources.push(keeper::unit(of.service, run, &unit, &restart));
+        resources.push(lease_controller::unit(of.service, run, &unit, &restart));
     }
     // The spare server restarts for each replacement, so its files trigger no restart.
     resources.extend(of.on_spare_port().into_iter().flat_map(|beside| server(at, beside, &[])));
