@@ -158,7 +158,7 @@ fn three_members() {
             "node1 plain, node3 (etcd-quorum-first host=node3)",
         ),
         (
-            "the rest of a founding while one is away",
+            "an interrupted bootstrap while one member is unreachable",
             [Lists(&["node1", "node2"]), Absent, Empty],
             "node1 plain, node3 founds",
         ),
@@ -169,7 +169,7 @@ fn three_members() {
             "node1 plain, node2 plain, node3 (etcd-quorum-first host=node3)",
         ),
         (
-            "two that lost their disks, and the third says that they had voted",
+            "two that lost their disks, and the third reports that they had voted",
             [Lists(ALL), Empty, Empty],
             "node1 plain, node2 (etcd-member-lost-data component=etcd host=node2), node3 (etcd-member-lost-data component=etcd host=node3)",
         ),
@@ -185,7 +185,7 @@ fn three_members() {
              node3 (etcd-data-gone component=etcd host=node3 path=/var/lib/etcd/quorate)",
         ),
         (
-            "disks that are not mounted, beside a replaced host",
+            "disks that are not mounted, alongside a replaced host",
             [Gone, Gone, Empty],
             "node1 (etcd-data-gone component=etcd host=node1 path=/var/lib/etcd/quorate), \
              node2 (etcd-data-gone component=etcd host=node2 path=/var/lib/etcd/quorate), node3 (etcd-quorum-first host=node3)",
@@ -201,7 +201,7 @@ fn a_member_recovers_alone_only_if_no_quorum_is_possible() {
     const ALL: &[&str] = &["node1", "node2", "node3"];
     let with_node1 = |hosts: [Host; 3]| recovered(Preset::ThreeNode, &hosts, Some("node1"));
     let plain = "node1 plain, node2 plain, node3 plain";
-    assert_eq!(with_node1([Data, Data, Data]), plain, "after a power cut they are starting, and nobody answers yet");
+    assert_eq!(with_node1([Data, Data, Data]), plain, "after a power cut they are starting, and no member answers yet");
     assert_eq!(with_node1([Lists(ALL), Lists(ALL), Lists(ALL)]), plain, "it was meant for the database");
     assert_eq!(with_node1([Data, Absent, Data]), "node1 plain, node3 plain");
     assert!(with_node1([Stopped, Empty, Empty]).starts_with("node1 goes on alone, node2 (etcd-recovery-follows"));

@@ -65,7 +65,11 @@ fn data_loss_risks_are_errors_and_other_problems_are_warnings() {
         findings_summary(&cluster, Some(Err(Note::new("export-denied")))),
         ("Error export-denied".to_owned(), true)
     );
-    assert_eq!(findings_summary(&cluster, None), (String::new(), false), "one that is in use holds no other work up");
+    assert_eq!(
+        findings_summary(&cluster, None),
+        (String::new(), false),
+        "an export that is in use blocks no other work"
+    );
     let rainbond = include_str!("../../../examples/rainbond-5.17-external.yaml");
     let rainbond = model::parse(&rainbond.replace("nas.example.com", "nas.example.com, export: /")).unwrap();
     assert!(findings_summary(&rainbond, Some(Ok(Found { root_stays: false, ..healthy_export() }))).1, "R517-7");

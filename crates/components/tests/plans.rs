@@ -39,7 +39,7 @@ fn resources(cluster: &Cluster) -> Vec<(&'static str, Resource)> {
 fn a_database_on_one_host_has_a_name_and_no_balancer() {
     let cluster = parse(&CLOUDPODS_4.replace(" by: platform,", ""));
     assert_eq!(hosts(&cluster, "mariadb"), "node4");
-    assert_eq!(hosts(&cluster, "balancer"), "", "nothing stands between");
+    assert_eq!(hosts(&cluster, "balancer"), "", "clients connect directly");
     assert_eq!(hosts(&cluster, "vip"), "node1 node2 node3", "the platform's address alone");
     assert_eq!(hosts(&cluster, "etcd"), "node1 node2 node3");
     let named = resources(&cluster).into_iter().find_map(|(_, r)| match r {
@@ -104,7 +104,7 @@ fn capabilities_include_their_transitive_dependencies() {
         |text: &str, capability| components::foundation(&parse(text), capability).into_iter().collect::<Vec<_>>();
     assert_eq!(foundation(CLOUDPODS_5, Control), [Control, Coordination, Database, Ingress]);
     assert_eq!(foundation(CLOUDPODS_5, Database), [Coordination, Database], "replication needs etcd's quorum");
-    assert_eq!(foundation(BALANCED, Reads), [Coordination, Reads], "whoever follows nobody is not read from");
+    assert_eq!(foundation(BALANCED, Reads), [Coordination, Reads], "a replica without a source gets no reads");
     assert_eq!(foundation(CLOUDPODS_4, Database), [Database]);
     assert_eq!(foundation(RANCHER, Control), [Control, Database, Ingress], "Rancher 1.6 keeps nothing in etcd");
     assert_eq!(foundation(RANCHER, Workloads), [Workloads]);

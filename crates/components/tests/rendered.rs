@@ -132,7 +132,7 @@ fn snapshots_of(cluster: &Cluster, directory: &str, wanted: fn(&str) -> bool) {
         .map(|e| e.unwrap().file_name().into_string().unwrap())
         .filter(|name| name.ends_with(".snap"))
         .collect();
-    assert_eq!(there, names, "snapshots that no file stands behind: delete them");
+    assert_eq!(there, names, "snapshots without a rendered file: delete them");
 }
 
 #[test]
@@ -307,7 +307,7 @@ fn sections(text: &str) -> BTreeMap<&str, BTreeMap<&str, &str>> {
         match line.strip_prefix('[').and_then(|l| l.strip_suffix(']')) {
             Some(name) => {
                 section = name;
-                assert!(all.insert(name, BTreeMap::new()).is_none(), "{name} stands there twice");
+                assert!(all.insert(name, BTreeMap::new()).is_none(), "{name} occurs twice");
             }
             None => {
                 let (key, value) = line.split_once('=').unwrap();

@@ -15,7 +15,7 @@ use crate::shared::{addresses, nfs, render};
 
 const GRDATA: &str = "/grdata";
 const PASSWORD: &str = "database-password";
-/// Its storage class is `nfs-client`, as the guide wants it (R517-8).
+/// Its storage class is `nfs-client`, as the guide requires (R517-8).
 const PROVISIONER: &str = "nfs-subdir-external-provisioner";
 pub(super) const NFS_CLASS: &str = "nfs-client";
 pub(super) const NAMESPACE: &str = "rbd-system";
@@ -32,7 +32,7 @@ pub(super) fn prepare(site: Site<'_>, platform: Platform) -> Result<Handover, No
     }
 }
 
-/// The NFS server that somebody else keeps. The one that comes with the platform runs on one host (R517-6).
+/// The export of the external NFS server. The platform's built-in server runs on one host (R517-6).
 fn external_export(site: Site<'_>) -> Result<Export, Note> {
     let Some(Storage::External { address, .. }) = &site.cluster.storage else {
         return Err(Note::new("handover-needs-storage"));
@@ -41,19 +41,18 @@ fn external_export(site: Site<'_>) -> Result<Export, Note> {
     Ok(nfs::of(site.cluster).unwrap_or_else(guides))
 }
 
-/// Whether the export's path in the steps is the file's, or the guide's.
+/// Whether the export's path in the steps is `known` from the cluster file, or `guessed` from the guide.
 fn export_path_origin(site: Site<'_>) -> &'static str {
     let external = matches!(site.cluster.storage, Some(Storage::External { .. }));
     if external && nfs::of(site.cluster).is_none() { "guessed" } else { "known" }
 }
 
-/// What the platform mounts it with.
 fn mount_options(export: &Export) -> String {
     nfs::options(export).join(",")
 }
 
 /// The line that grctl adds to /etc/fstab before it runs `mount -a`. Where Quorate has mounted its directory, that must do
-/// nothing; without a line grctl would make an NFS server on one host.
+/// nothing; without a line grctl would create an NFS server on one host.
 fn fstab_line(site: Site<'_>) -> Result<String, Note> {
     let mounts = |host: &&Host| site.cluster.storage.as_ref().and_then(|s| s.mount_on(&host.name)) == Some(GRDATA);
     let users =
@@ -70,7 +69,7 @@ fn fstab_line(site: Site<'_>) -> Result<String, Note> {
     Ok(format!("{} {GRDATA} nfs {} 0 0", export.source(), mount_options(&export)))
 }
 
-/// The words of an installer for the roles that a host has.
+/// An installer's names for a host's roles.
 fn roles(host: &Host, words: &[(&[Role], &'static str)]) -> Vec<&'static str> {
     words
         .iter()
@@ -79,7 +78,7 @@ fn roles(host: &Host, words: &[(&[Role], &'static str)]) -> Vec<&'static str> {
         .collect()
 }
 
-/// Where grctl would write its unit over that of Quorate's etcd. It can be repaired only before the first `apply`.
+/// The error if grctl would overwrite the unit of Quorate's etcd. It can be fixed only before the first `apply`.
 pub(super) fn overwrites_etcd(cluster: &Cluster) -> Option<Note> {
     cluster.platform.filter(|platform| platform.kind == PlatformKind::Rainbond && platform.version == Some((5, 1)))?;
     let shared: Vec<_> =
@@ -120,7 +119,7 @@ fn prepare_grctl(site: Site<'_>) -> Result<Handover, Note> {
         ),
         format!("  --storage nas --storage-args {}", shell::quote(&fstab)),
     ];
-    // Managers first, so that etcd never rests at two members. The guide names the public key for them by mistake.
+    // Managers first, so that etcd never stays at two members. The guide names the public key for them by mistake.
     let mut others: Vec<_> =
         cluster.hosts.iter().filter(|host| host.name != first.name && !roles(host).is_empty()).collect();
     others.sort_by_key(|host| !host.roles.contains(&Role::Control));
@@ -145,7 +144,7 @@ fn prepare_grctl(site: Site<'_>) -> Result<Handover, Note> {
     Ok(Handover { files: vec![(PASSWORD, database.password.clone())], steps })
 }
 
-/// The step that makes a storage class over an NFS export.
+/// The step that creates a storage class over an NFS export.
 pub(super) fn provisioner_step(site: Site<'_>) -> Result<Note, Note> {
     let storage = nfs::for_containers(site.cluster).map_or_else(|| external_export(site), Ok)?;
     let lines = format!(
@@ -214,7 +213,7 @@ pub(super) fn chart_context(site: Site<'_>) -> Result<Value, Note> {
     })
 }
 
-/// What the operator must know about the registry and the database before installing either chart.
+/// Warnings about the registry and the database, for both charts.
 pub(super) fn install_warnings(site: Site<'_>) -> impl Iterator<Item = Note> + use<> {
     let anonymous = super::registry::registry_service(site.cluster).filter(|_| registry_account(site).is_none());
     let registry = anonymous.map(|(_, address)| Note::new("handover-rainbond-registry").with("registry", address));

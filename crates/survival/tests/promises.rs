@@ -261,7 +261,7 @@ fn rainbond_5_1_with_shared_roles() {
     assert_eq!(
         plan.external_dependencies(Control),
         ["database: 10.88.0.201:3306"],
-        "R51-5: the database's HA is its keeper's"
+        "R51-5: the database's HA is its administrator's responsibility"
     );
     assert_eq!(plan.cluster.vips().count(), 1, "R51-17: one VIP where managers and gateways share hosts");
     assert_eq!(plan.cluster.endpoint("platform").unwrap().names.len(), 6, "R51-19: six names on the VIP");

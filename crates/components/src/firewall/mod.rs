@@ -64,7 +64,7 @@ fn port_rules(catalog: Catalog, cluster: &Cluster, host: &Host) -> Vec<Opening> 
         for link in cluster.service_links(host) {
             let others = cluster.hosts.iter().filter(|h| h.name != host.name);
             let from: BTreeSet<_> = others.filter_map(|h| h.address_on(link.network)).collect();
-            // An opening without sources would allow any address.
+            // A rule without sources would allow any address.
             openings.extend((!from.is_empty()).then(|| Opening::required(Traffic::Vrrp, from)));
         }
     }

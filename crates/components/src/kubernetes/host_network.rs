@@ -18,7 +18,7 @@ pub(super) fn routes() -> Query<Option<String>> {
     query::file("/proc/net/route")
 }
 
-/// The MTU for pods, if the way to other nodes or to the default gateway needs a smaller one than the default.
+/// The MTU for pods, if the path to other nodes or to the default gateway needs a smaller one than the default.
 /// Jumbo frames are not passed on, because other networks rarely carry them.
 pub(super) fn pod_mtu(at: At<'_>) -> Option<u32> {
     let outbound = at.fact(&routes()).and_then(|table| default_interface(table.as_ref()?));

@@ -33,7 +33,7 @@ pub(super) fn firewall_rules(cluster: &Cluster) -> Vec<Opening> {
     openings
 }
 
-/// Announces these openings to a cluster of an earlier release, which is recognized by its lack of the probe.
+/// Announces these firewall rules to a cluster of an earlier release, which is recognized by its lack of the probe.
 pub(super) fn firewall_remark(cluster: &Cluster, api: Option<&wire::kubernetes::ApiFacts>) -> Option<Note> {
     let is_due = cluster.firewall == model::Firewall::Managed && api?.lacks_network_probe;
     is_due.then(|| Note::new("plan-kubernetes-firewall").with("what", wire::firewall::what(&firewall_rules(cluster))))

@@ -1,5 +1,5 @@
 //! How nodes reach registries: mirrors, private CAs, plain HTTP and accounts. containerd reads its files at each pull, and
-//! asks the registry itself if a mirror fails.
+//! falls back to the registry itself if a mirror fails.
 
 use std::collections::BTreeSet;
 

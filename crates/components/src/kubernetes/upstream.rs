@@ -46,7 +46,7 @@ fn releases(versions: RuntimeVersions) -> [(Project, Version); 3] {
     [(Project::Containerd, containerd), (Project::Runc, runc), (Project::CniPlugins, cni_plugins)]
 }
 
-/// What the packages would provide: the programs, the unit, and `ctr` on the search path.
+/// The replacements for the packages: the binaries, the unit, and `ctr` on the search path.
 pub(super) fn runtime_resources(cluster: &Cluster) -> Vec<Resource> {
     let Some(versions) = runtime_versions(cluster) else { return vec![] };
     let installs = releases(versions).map(|(project, version)| install(cluster, project, version));

@@ -12,7 +12,7 @@ fn listed(text: &str) -> impl Iterator<Item = IpAddr> {
     lines.filter_map(|address| address.parse().ok())
 }
 
-/// The resolvers that the C library asks: the first three (DCE-16).
+/// The resolvers that the C library queries: the first three (DCE-16).
 pub fn direct(resolv_conf: &str) -> Vec<IpAddr> {
     listed(resolv_conf).take(3).collect()
 }

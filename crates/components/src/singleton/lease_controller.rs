@@ -33,7 +33,7 @@ fn query(service: &Service) -> Query<bool> {
     query::exists(permit(&service.name))
 }
 
-/// Whether its server may run on this host now.
+/// Whether the service's server may run on this host now.
 pub(crate) fn may_run_on(view: ClusterFacts<'_>, host: &Host, service: &Service) -> bool {
     service.is_singleton() && view.fact(&host.name, &query(service)) == Some(&true)
 }

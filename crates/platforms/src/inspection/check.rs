@@ -79,7 +79,6 @@ pub(super) fn is_platform(cluster: &Cluster, kind: PlatformKind) -> bool {
     cluster.platform.is_some_and(|platform| platform.kind == kind)
 }
 
-/// The hosts that answered.
 pub(super) fn reachable_hosts<'c>(view: ClusterFacts<'c>) -> impl Iterator<Item = &'c Host> {
     view.cluster.hosts.iter().filter(move |host| view.facts.contains_key(&host.name))
 }

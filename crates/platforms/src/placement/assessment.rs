@@ -11,7 +11,7 @@ use wire::placement::{self, Basis, Constraint, Inventory, Node, Pod, Quorum};
 use super::collector::DEPLOYMENT;
 use super::scope::{self, Scope};
 
-/// What the loss of hosts does to a workload. The worst is last.
+/// The effect of losing hosts on a workload. The worst is last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Effect {
