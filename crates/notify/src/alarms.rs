@@ -4,11 +4,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::Published;
 use model::{Cluster, HostName, Owner};
-use survival::alerts::{Alert, Level, ReadingAlert, alerts, reading_alerts};
+use survival::alerts::{Alert, Level, ReadingAlert, alerts};
 use wire::{Note, code};
 
 use crate::Error;
-use crate::promql::{self, Expr, INSTANCE, Metrics};
+use crate::promql::{INSTANCE, Metrics, Vector};
+use crate::rules::{Rule, RuleSet};
 
 /// Seconds that an outage must last: longer than a failover, during which no member counts as working.
 const OUTAGE_S: u64 = 15;
@@ -62,8 +63,7 @@ pub type Alarms = BTreeMap<String, Alarm>;
 /// All alerts of a cluster.
 pub struct Evaluator<'c> {
     cluster: &'c Cluster,
-    members: Vec<(Alert, Expr)>,
-    readings: Vec<(ReadingAlert, Expr)>,
+    rules: RuleSet,
     /// The outage conditions that have been false at least once. While a change is applied, the others belong to something
     /// that is being deployed and has no clients yet.
     pub established: BTreeSet<String>,
@@ -73,17 +73,9 @@ pub struct Evaluator<'c> {
 
 impl<'c> Evaluator<'c> {
     pub fn new(cluster: &'c Cluster, established: BTreeSet<String>) -> Result<Self, Error> {
-        let parse = |text: &str| promql::parse(text).ok_or_else(|| Error::Expression(text.to_owned()));
-        let members = alerts(cluster).into_iter().map(|alert| parse(&alert.condition()).map(|expr| (alert, expr)));
-        let readings =
-            reading_alerts(cluster).into_iter().map(|alert| parse(&alert.watch.expression).map(|expr| (alert, expr)));
-        Ok(Self {
-            cluster,
-            members: members.collect::<Result<_, _>>()?,
-            readings: readings.collect::<Result<_, _>>()?,
-            established,
-            retired: BTreeSet::new(),
-        })
+        // Maintenance is handled here, host by host.
+        let (rules, errors) = RuleSet::parse(cluster, Rule::condition);
+        errors.into_iter().next().map_or(Ok(Self { cluster, rules, established, retired: BTreeSet::new() }), Err)
     }
 
     /// Silences the members and ports that `next` removes. They can stop long before `apply` restarts this notifier.
@@ -107,10 +99,17 @@ impl<'c> Evaluator<'c> {
             down: BTreeSet::new(),
             alarms: Alarms::new(),
         };
-        round.count_members(&self.members);
+        let (mut members, mut readings) = (Vec::new(), Vec::new());
+        for (rule, firing) in self.rules.evaluate(metrics) {
+            match rule {
+                Rule::Members(alert) => members.push((alert, !firing.is_empty())),
+                Rule::Reading(alert) => readings.push((alert, firing)),
+            }
+        }
+        round.count_members(&members);
         round.check_ports();
-        for (alert, expr) in &self.readings {
-            round.check_reading(alert, expr);
+        for (alert, firing) in &readings {
+            round.check_reading(alert, firing);
         }
         round.alarms.retain(|name, _| !self.retired.contains(name));
         self.established = round.established;
@@ -169,11 +168,10 @@ impl Round<'_> {
         self.alarms.insert(format!("{IN_MAINTENANCE}:{host}"), alarm);
     }
 
-    fn count_members(&mut self, members: &[(Alert, Expr)]) {
+    fn count_members(&mut self, members: &[(&Alert, bool)]) {
         // The alerts are in ascending order of severity, so the most severe one overwrites the others.
         let mut gravest = BTreeMap::new();
-        for (alert, expr) in members {
-            let fires = !self.metrics.query(expr).is_empty();
+        for &(alert, fires) in members {
             let deploying = alert.outage && self.track(format!("{}<{}", alert.name(), alert.below), fires);
             gravest.extend(fires.then_some((&alert.component, (alert, deploying))));
         }
@@ -252,8 +250,8 @@ impl Round<'_> {
         }
     }
 
-    fn check_reading(&mut self, alert: &ReadingAlert, expr: &Expr) {
-        let (id, watch, firing) = (alert.id(), &alert.watch, self.metrics.query(expr));
+    fn check_reading(&mut self, alert: &ReadingAlert, firing: &Vector) {
+        let (id, watch) = (alert.id(), &alert.watch);
         let severity = if OUTAGES.contains(&id.as_str()) {
             Severity::Outage
         } else if ADVISORIES.contains(&watch.name) {

@@ -1,5 +1,8 @@
+use survival::alerts::reading_alerts;
+
 use super::*;
 use crate::debounce::Debouncer;
+use crate::promql::Expr;
 
 const STORAGE: &str = "  storage: { glusterfs: {} }\n";
 
@@ -116,12 +119,10 @@ fn the_notifier_reports_every_alert_of_every_example() {
     for cluster in &clusters {
         let redacted = components::notify::redacted(cluster);
         let mut evaluator = Evaluator::new(&redacted, BTreeSet::new()).unwrap();
-        let members: Vec<_> = evaluator.members.drain(..).map(|(alert, _)| alert).collect();
-        let readings: Vec<_> = evaluator.readings.drain(..).map(|(alert, _)| alert).collect();
-        assert_eq!((&members, &readings), (&alerts(cluster), &reading_alerts(cluster)));
+        assert_eq!(Vec::from_iter(evaluator.rules.rules().cloned()), Vec::from_iter(Rule::all(cluster)));
         let metrics = scrape(cluster, &vec![""; cluster.hosts.len()]);
-        for alert in readings.into_iter().filter(|alert| alert.id() != "vip-unreached") {
-            evaluator.readings = vec![(alert.clone(), Expr::Number(1.0))];
+        for alert in reading_alerts(cluster).into_iter().filter(|alert| alert.id() != "vip-unreached") {
+            evaluator.rules.parsed = vec![(Rule::Reading(alert.clone()), Expr::Number(1.0))];
             let alarm = &evaluator.alarms(&metrics, false)[&alert.name()];
             assert!(alarm.hold_s.is_some() && alarm.note.is_some(), "{alert:?}");
         }

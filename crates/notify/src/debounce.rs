@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::alarms::Alarms;
+use crate::rules::HoldTimers;
 
 /// Seconds without any change before a recovery is reported, because components recover one by one.
 const STEADY_S: u64 = 30;
@@ -14,9 +15,9 @@ const CLEARED_S: u64 = 300;
 #[derive(Debug, Default)]
 pub struct Debouncer {
     /// Since when each alarm has been due for a message of its own.
-    since: BTreeMap<String, u64>,
+    due: HoldTimers<String, u64>,
     /// Since when each alarm has been firing.
-    firing: BTreeMap<String, u64>,
+    firing: HoldTimers<String, u64>,
     /// Since when each reported alarm has been clear.
     cleared: BTreeMap<String, u64>,
     /// Alarms that last fired without a line in a message. Their end is reported only as part of the all-clear.
@@ -29,23 +30,19 @@ impl Debouncer {
     /// Whether a notification is due. `told` are the alarms in the last one. A notification lists all firing alarms,
     /// even those that are still within their hold time, so these cause no second one.
     pub fn should_notify(&mut self, alarms: &Alarms, told: &BTreeSet<String>, now_s: u64) -> bool {
-        self.since.retain(|name, _| alarms.get(name).is_some_and(|alarm| alarm.hold_s.is_some()));
+        self.firing.update(alarms.keys().cloned(), now_s);
+        self.due.update(alarms.iter().filter(|(_, alarm)| alarm.hold_s.is_some()).map(|(name, _)| name.clone()), now_s);
         self.cleared.retain(|name, _| told.contains(name) && !alarms.contains_key(name));
         self.quiet.retain(|name| told.contains(name) && !alarms.contains_key(name));
         if !alarms.keys().eq(&self.steady.0) {
             self.steady = (alarms.keys().cloned().collect(), now_s);
         }
-        self.firing.retain(|name, _| alarms.contains_key(name));
-        let (mut news, mut transient) = (false, false);
-        for (name, alarm) in alarms {
-            transient |= now_s - *self.firing.entry(name.clone()).or_insert(now_s) < STEADY_S;
-            let Some(hold_s) = alarm.hold_s else {
-                self.quiet.extend((!alarm.has_line()).then(|| name.clone()));
-                continue;
-            };
-            let lasted = now_s - *self.since.entry(name.clone()).or_insert(now_s);
-            news |= !told.contains(name) && lasted >= hold_s;
-        }
+        let unlisted = alarms.iter().filter(|(_, alarm)| alarm.hold_s.is_none() && !alarm.has_line());
+        self.quiet.extend(unlisted.map(|(name, _)| name.clone()));
+        let transient = self.firing.iter().any(|(_, since_s)| now_s - since_s < STEADY_S);
+        let mut news = self.due.iter().any(|(name, since_s)| {
+            !told.contains(name) && alarms[name].hold_s.is_some_and(|hold_s| now_s - since_s >= hold_s)
+        });
         for name in told.difference(&self.steady.0).filter(|name| alarms.is_empty() || !self.quiet.contains(*name)) {
             let clear_s = now_s - *self.cleared.entry(name.clone()).or_insert(now_s);
             news |= now_s - self.steady.1 >= STEADY_S || (clear_s >= ROLLING_S && !transient) || clear_s >= CLEARED_S;

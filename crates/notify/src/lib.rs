@@ -12,6 +12,7 @@ mod ledger;
 mod message;
 mod peers;
 pub mod promql;
+pub mod rules;
 mod send;
 mod smtp;
 mod smtp_tls;

@@ -7,8 +7,9 @@ use std::time::Duration;
 
 use messages::Texts;
 use model::{Cluster, HostName};
-use notify::promql::{self, Expr, INSTANCE, Labels, Metrics};
-use survival::alerts::{Alert, Level, ReadingAlert, alerts, reading_alerts};
+use notify::promql::{self, INSTANCE, Labels, Metrics};
+use notify::rules::{HoldTimers, Rule, RuleSet};
+use survival::alerts::{Alert, Level};
 use tokio::sync::watch;
 
 use super::down_since;
@@ -23,51 +24,19 @@ const MAX_GAP: Duration = Duration::from_secs(30);
 /// How long the first evaluation waits for the history, whose dates tell pending alerts from firing ones.
 const FIRST_DATES: Duration = Duration::from_secs(5);
 
-enum Rule {
-    Members(Alert),
-    Reading(ReadingAlert),
+fn severity(rule: &Rule) -> Severity {
+    match rule {
+        Rule::Members(Alert { level: Level::Reduced, .. }) => Severity::Info,
+        Rule::Members(Alert { level: Level::Lost, .. }) => Severity::Critical,
+        Rule::Reading(alert) if alert.watch.critical => Severity::Critical,
+        _ => Severity::Warning,
+    }
 }
 
-impl Rule {
-    fn all(cluster: &Cluster) -> impl Iterator<Item = Self> + use<> {
-        alerts(cluster).into_iter().map(Self::Members).chain(reading_alerts(cluster).into_iter().map(Self::Reading))
-    }
-
-    fn name(&self) -> String {
-        match self {
-            Self::Members(alert) => alert.name(),
-            Self::Reading(alert) => alert.name(),
-        }
-    }
-
-    fn expression(&self) -> String {
-        match self {
-            Self::Members(alert) => alert.expression(),
-            Self::Reading(alert) => alert.expression(),
-        }
-    }
-
-    fn hold_ms(&self) -> u64 {
-        1000 * match self {
-            Self::Members(alert) => alert.hold_s,
-            Self::Reading(alert) => alert.watch.hold_s,
-        }
-    }
-
-    fn severity(&self) -> Severity {
-        match self {
-            Self::Members(Alert { level: Level::Reduced, .. }) => Severity::Info,
-            Self::Members(Alert { level: Level::Lost, .. }) => Severity::Critical,
-            Self::Reading(alert) if alert.watch.critical => Severity::Critical,
-            _ => Severity::Warning,
-        }
-    }
-
-    fn summary(&self, texts: &Texts) -> String {
-        match self {
-            Self::Members(alert) => texts.note(&alert.note()),
-            Self::Reading(alert) => texts.plain(&format!("watch-{}", alert.id())),
-        }
+fn summary(rule: &Rule, texts: &Texts) -> String {
+    match rule {
+        Rule::Members(alert) => texts.note(&alert.note()),
+        Rule::Reading(alert) => texts.plain(&format!("watch-{}", alert.id())),
     }
 }
 
@@ -90,9 +59,9 @@ impl Evaluation {
     }
 }
 
-/// One series for which a condition holds.
+/// When a condition began to hold for one series.
 #[derive(Clone, Copy)]
-struct Series {
+struct Onset {
     first_seen_ms: i64,
     /// Whether the condition was seen not to hold just before.
     began_then: bool,
@@ -100,7 +69,9 @@ struct Series {
 
 struct Evaluator {
     cluster: Arc<Cluster>,
-    rules: Vec<(Rule, Expr, BTreeMap<Labels, Series>)>,
+    rules: RuleSet,
+    /// The series of each rule, in the same order.
+    held: Vec<HoldTimers<Labels, Onset>>,
     /// The words in the rules. Other metrics are not kept.
     words: BTreeSet<String>,
     metrics: Metrics,
@@ -111,11 +82,14 @@ struct Evaluator {
 
 impl Evaluator {
     fn new(cluster: Arc<Cluster>) -> Self {
-        let parsed = |rule: Rule| promql::parse(&rule.expression()).map(|expr| (rule, expr, BTreeMap::new()));
-        let rules: Vec<_> = Rule::all(&cluster).filter_map(parsed).collect();
-        let text: Vec<_> = rules.iter().map(|(rule, ..)| rule.expression()).collect();
+        let (rules, errors) = RuleSet::parse(&cluster, Rule::expression);
+        for error in errors {
+            tracing::error!("{error}");
+        }
+        let text: Vec<_> = rules.rules().map(Rule::expression).collect();
         let words = text.iter().flat_map(|text| text.split(ends_name)).map(str::to_owned).collect();
-        Self { cluster, rules, words, metrics: Metrics::default(), firing: BTreeSet::new(), previous: None }
+        let held = rules.rules().map(|_| HoldTimers::default()).collect();
+        Self { cluster, rules, held, words, metrics: Metrics::default(), firing: BTreeSet::new(), previous: None }
     }
 
     fn continues(&self, cluster: &Cluster) -> bool {
@@ -129,25 +103,21 @@ impl Evaluator {
             scraped.into_iter().map(|(host, text)| (host, text.lines().filter(is_used).collect::<Vec<_>>().join("\n")));
         self.metrics.record(used, u64::try_from(now_ms / 1000).unwrap_or_default());
         let mut active = BTreeMap::new();
-        for (rule, expr, held) in &mut self.rules {
-            let result = self.metrics.query(expr);
-            held.retain(|labels, _| result.contains_key(labels));
-            for labels in result.into_keys() {
-                held.entry(labels).or_insert(Series { first_seen_ms: now_ms, began_then });
-            }
-            let Some(oldest) = held.values().min_by_key(|series| series.first_seen_ms) else { continue };
+        for ((rule, series), held) in self.rules.evaluate(&self.metrics).zip(&mut self.held) {
+            held.update(series.into_keys(), Onset { first_seen_ms: now_ms, began_then });
+            let Some(oldest) = held.iter().map(|(_, onset)| onset).min_by_key(|it| it.first_seen_ms) else { continue };
             let mut since_ms = oldest.began_then.then_some(oldest.first_seen_ms);
-            let hosts: BTreeSet<String> = match &*rule {
+            let hosts: BTreeSet<String> = match rule {
                 Rule::Members(alert) => {
                     let failed = failed_members(alert, &self.metrics);
                     since_ms = since_ms.or_else(|| below_since_ms(alert, &failed, seen));
                     failed.into_iter().map(ToString::to_string).collect()
                 }
-                Rule::Reading(_) => held.keys().filter_map(|labels| labels.get(INSTANCE).cloned()).collect(),
+                Rule::Reading(_) => held.iter().filter_map(|(labels, _)| labels.get(INSTANCE).cloned()).collect(),
             };
             // A condition of unknown age may have held for days.
             let has_lasted = since_ms
-                .is_none_or(|ms| ms.min(oldest.first_seen_ms).saturating_add_unsigned(rule.hold_ms()) <= now_ms);
+                .is_none_or(|ms| ms.min(oldest.first_seen_ms).saturating_add_unsigned(1000 * rule.hold_s()) <= now_ms);
             // A date that arrives late does not take an alert back.
             let is_firing = has_lasted || self.firing.contains(&rule.name());
             let state = if is_firing { AlertState::Firing } else { AlertState::Pending };
@@ -217,11 +187,11 @@ pub(super) fn view(cluster: &Cluster, evaluation: Option<&Evaluation>, texts: &T
         let name = rule.name();
         let active = evaluation.and_then(|evaluation| evaluation.active.get(&name));
         AlertView {
-            severity: rule.severity(),
+            severity: severity(&rule),
             state: active.map_or(AlertState::Inactive, |active| active.state),
             since_ms: active.and_then(|active| active.since_ms),
             hosts: active.map(|active| active.hosts.clone()).unwrap_or_default(),
-            summary: rule.summary(texts),
+            summary: summary(&rule, texts),
             runbook: report::runbook::entry(&name, texts).unwrap_or_default(),
             name,
         }
