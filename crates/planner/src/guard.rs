@@ -2,12 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use components::{AFFECTED, Losses, Requirement, Rule, Subject, is_part, requirements, scopes};
+use components::{AFFECTED, Losses, Requirement, Rule, Subject, is_part, requirements};
 use model::{Cluster, HostName};
 use wire::backup::RESTORE_UNDER_WAY;
 use wire::{Note, Probe, ProbeReport};
 
-use crate::health::{ClusterReports, probes};
+use crate::health::probes;
+use crate::outage::with_dependents;
+use crate::reports::ClusterReports;
 
 pub(crate) const REFUSED: &str = "guard-refused";
 pub(crate) const RELIES_ON_MAINTENANCE: &str = "guard-maintenance";
@@ -81,19 +83,6 @@ pub fn guard(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Resu
         }
     }
     Ok(())
-}
-
-/// The subjects that would go down: the `causes`, and those that depend on them and whose whole rule `is_lost`.
-pub(crate) fn with_dependents(
-    cluster: &Cluster,
-    causes: &[&Subject],
-    is_lost: &dyn Fn(&Rule) -> bool,
-) -> BTreeSet<Subject> {
-    let dependents = scopes(cluster).into_iter().filter(|scope| {
-        causes.iter().any(|cause| cause.service.is_none() && scope.foundation.contains(&cause.capability))
-            && is_lost(&scope.rule)
-    });
-    dependents.map(|scope| scope.subject).chain(causes.iter().copied().cloned()).collect()
 }
 
 /// Adds the subject of a refusal to its note, with everything that would go down with it.

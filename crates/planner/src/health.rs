@@ -4,140 +4,22 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use components::inspection::Check;
 use components::placement::Placement;
-use components::{Capability, Component, Losses, REDUCED_GROUP, Rule, Scope};
+use components::{Capability, Losses, Rule, Scope};
 use model::{Cluster, HostName};
 use serde::Serialize;
 use wire::backup::{RESTORE_FAILED, RESTORE_INTERRUPTED, RESTORE_REPLACED, RESTORE_UNDER_WAY};
-use wire::{AWAITED, BEHIND, BLOCKS_CLUSTER, COPY, NOT_JOINED, Note, ProbeReport, code};
+use wire::{BLOCKS_CLUSTER, Note, ProbeReport, code};
 
-use crate::outage::is_unconfirmed;
-use crate::reached::{Finding, findings};
+use crate::finding::Finding;
+use crate::reached::findings;
+pub use crate::reports::ClusterReports;
+use crate::reports::{is_unconfirmed, probed};
 
 /// The note code for a host in maintenance that yields a role to other hosts.
 pub(crate) const MAINTENANCE: &str = "maintenance-yields";
 
 /// The highest failure tolerance that is calculated; anything above it counts as "many".
 pub(crate) const MARGIN_LIMIT: usize = 4;
-
-/// The results of one probe round.
-#[derive(Clone, Copy)]
-pub struct ClusterReports<'a> {
-    pub cluster: &'a Cluster,
-    /// The reports of every reachable host.
-    pub reports: &'a BTreeMap<HostName, Vec<ProbeReport>>,
-    /// The unreachable hosts, each with the reason.
-    pub absent: &'a BTreeMap<HostName, Note>,
-    /// While virtual IPs change: the cluster with both the old and the new addresses ([`crate::moving::between`]).
-    pub moving: Option<&'a Cluster>,
-}
-
-impl ClusterReports<'_> {
-    /// Whether a component works on a host and is current enough to take over from another member.
-    pub fn up(&self, component: &str, host: &HostName) -> bool {
-        self.runs(component, host) && !self.is_behind(component, host)
-    }
-
-    /// The hosts with a faulty link, and both ends of a faulty path. Their members may pass their probes, but a quorum that
-    /// needs them is unstable.
-    fn impaired_hosts(&self) -> BTreeSet<&str> {
-        let reports = self.reports.iter().flat_map(|(host, reports)| reports.iter().map(move |report| (host, report)));
-        let warnings = reports.filter_map(|(host, report)| Some((host, report.note.as_ref()?)));
-        warnings.flat_map(|(host, note)| wire::network::implicated(note, host.as_str())).collect()
-    }
-
-    /// Whether the member on `host` is impaired, and the one on `stopped` is a reliable member of the same stateful group.
-    pub(crate) fn is_poor_substitute(&self, component: &str, host: &HostName, stopped: &HostName) -> bool {
-        let is_member = || self.reports.get(stopped).into_iter().flatten().any(|report| report.component == component);
-        let only_host_is_impaired = || {
-            let impaired = self.impaired_hosts();
-            impaired.contains(host.as_str()) && !impaired.contains(stopped.as_str())
-        };
-        components::of_leaf(component).is_some_and(|it| it.data_unit().is_some())
-            && is_member()
-            && self.up(component, stopped)
-            && only_host_is_impaired()
-    }
-
-    /// The rule for the groups as they are now. A group that is growing, or whose other members left gracefully, has a
-    /// quorum with fewer members than the cluster file implies, and then needs all of them.
-    pub(crate) fn effective(&self, rule: &Rule) -> Rule {
-        let up = |c: &str, h: &HostName| self.up(c, h);
-        let reduced = |r: &ProbeReport| {
-            r.readings.contains_key(NOT_JOINED) || r.note.as_ref().is_some_and(|note| note.code == REDUCED_GROUP)
-        };
-        let has_quorum = |(component, host): (&str, &HostName)| {
-            up(component, host)
-                && self.reports.get(host).into_iter().flatten().any(|r| r.component == component && reduced(r))
-        };
-        match rule {
-            Rule::All(of) => Rule::All(of.iter().map(|rule| self.effective(rule)).collect()),
-            Rule::Quorum { of, .. }
-                if !rule.holds(Losses::Settled, &up) && rule.leaves().into_iter().any(has_quorum) =>
-            {
-                Rule::All(of.iter().filter(|member| member.holds(Losses::AtOnce, &up)).cloned().collect())
-            }
-            _ => rule.as_settled(&up),
-        }
-    }
-
-    /// Whether a working member only reports that the unreachable hosts are missing from its group.
-    fn repeats_absence(&self, note: &Note) -> bool {
-        let number = |name: &str| note.args.get(name).and_then(|value| value.parse::<usize>().ok());
-        let voters = self.cluster.database_members().into_iter().chain(self.cluster.arbitrator());
-        let absent = voters.filter(|host| !self.reports.contains_key(&host.name)).count();
-        note.code == REDUCED_GROUP
-            && number("size").zip(number("members")).is_some_and(|(size, all)| size + absent >= all)
-    }
-
-    /// Whether other members report that this host's copy of the data lacks writes.
-    fn is_behind(&self, component: &str, host: &HostName) -> bool {
-        let mut own = self.reports.get(host).into_iter().flatten();
-        let mut named =
-            self.reports.values().flatten().filter_map(|r| r.readings.get(BEHIND)).flat_map(|all| all.split(' '));
-        own.any(|r| r.component == component && r.readings.contains_key(COPY))
-            && named.any(|name| name == host.as_str())
-    }
-
-    /// Whether a component works on a host: the host is reachable, and all of the component's probes there passed. A
-    /// component without probes, such as one from another installer, counts as working if its host is reachable.
-    pub fn runs(&self, component: &str, host: &HostName) -> bool {
-        self.reports.get(host).is_some_and(|reports| {
-            let mut of_component = reports.iter().filter(|r| r.component == component).peekable();
-            match of_component.peek() {
-                Some(_) => of_component.all(|r| r.ok && !(r.readings.contains_key(AWAITED) && self.installed(&r.name))),
-                None => !self.has_probes(component, host),
-            }
-        })
-    }
-
-    /// Whether this probe has found another installer's server on any host. From then on, clients depend on it.
-    pub(crate) fn installed(&self, probe: &str) -> bool {
-        self.reports.values().flatten().any(|r| r.name == probe && !r.readings.contains_key(AWAITED))
-    }
-
-    /// Whether an external dependency works for at least one host that probes it. True if it is not probed.
-    fn external_works(&self, what: &str) -> bool {
-        let mut watched = components::watched_outside(self.cluster).into_iter().filter(|(event, _)| event == what);
-        watched.all(|(_, id)| {
-            let hosts = components::by_id(id).map(|c| c.hosts(self.cluster)).unwrap_or_default();
-            hosts.iter().any(|h| self.up(id, &h.name))
-        })
-    }
-
-    /// Whether a component has probes on a host.
-    fn has_probes(&self, component: &str, host: &HostName) -> bool {
-        let host = self.cluster.host(host);
-        match (components::of_leaf(component), host) {
-            (Some(of), Some(host)) => probed(of, component, self.cluster, host),
-            _ => true,
-        }
-    }
-}
-
-/// Whether a component, or this part of it, has probes on a host.
-fn probed(component: &dyn Component, leaf: &str, cluster: &Cluster, host: &model::Host) -> bool {
-    component.monitoring().probes(cluster, host).iter().any(|probe| leaf == component.id() || probe.component == leaf)
-}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]

@@ -8,7 +8,7 @@ use components::{Capability, Losses, Rule};
 use model::HostName;
 use wire::{FAILSAFE, Note, ProbeReport, READ_ONLY};
 
-use crate::health::ClusterReports;
+use crate::reports::ClusterReports;
 
 /// The reports with read-only members counted as working, if there are any and the capability only needs leases from them.
 pub(crate) fn reports_for(

@@ -7,6 +7,7 @@
 pub mod check;
 pub mod confirmation;
 pub mod desired;
+mod finding;
 pub mod guard;
 pub mod health;
 pub mod instances;
@@ -26,6 +27,7 @@ mod reached;
 pub mod regression;
 pub mod relocation;
 mod remarks;
+mod reports;
 pub mod restart;
 pub mod select;
 pub mod slow;

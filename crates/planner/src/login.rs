@@ -1,13 +1,11 @@
-//! What the platform's login probe means for the cluster's health, and for a run that waits for it.
+//! What the platform's login probe means for a run that waits for it.
 
-use components::release::login_endpoint;
 use components::{Capability, RELEASE};
-use model::{Cluster, HostName};
+use model::Cluster;
+use wire::ProbeReport;
 use wire::platform::login;
-use wire::{Note, ProbeReport};
 
-use crate::health::{ClusterReports, Health};
-use crate::reached::{Finding, holders};
+use crate::health::Health;
 
 /// How long a run waits if everything but the platform works.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -23,26 +21,6 @@ pub enum PlatformWait {
 /// Whether the next round of probes will have the result of a login.
 pub fn is_pending(report: &ProbeReport) -> bool {
     report.note.as_ref().is_some_and(|note| note.code == login::PENDING)
-}
-
-/// Each host's login reaches its own node's pods, and users reach those of the host with the endpoint's address.
-pub(crate) fn finding(seen: ClusterReports<'_>) -> Option<Finding> {
-    let note_of = |host: &HostName| {
-        seen.reports.get(host)?.iter().filter(|report| report.component == RELEASE).find_map(|it| it.note.as_ref())
-    };
-    let fails =
-        |host: &HostName| note_of(host).is_some_and(|it| [login::FAILED, login::DOWN].contains(&it.code.as_str()));
-    // If no host can log in, the capability's rule reports the outage.
-    if !seen.reports.keys().any(|host| seen.runs(RELEASE, host)) {
-        return None;
-    }
-    let holders = login_endpoint(seen.cluster).map(|endpoint| holders(seen, endpoint)).unwrap_or_default();
-    if !holders.is_empty() && holders.iter().all(|holder| fails(&holder.as_str().into())) {
-        return Some(Finding::Lost(Note::new("platform-logins-holder").with("hosts", holders.join(", "))));
-    }
-    // A probe that passes with a note has no recent successful login to show, or lacks a replica.
-    let is_unsteady = |host: &HostName| fails(host) || (seen.runs(RELEASE, host) && note_of(host).is_some());
-    seen.reports.keys().any(is_unsteady).then(|| Finding::Degraded(Note::new("platform-logins-unsteady")))
 }
 
 impl Health {

@@ -6,12 +6,11 @@
 
 use std::collections::BTreeSet;
 
-use components::{AFFECTED, Capability, Losses, Requirement, Rule, Subject, is_part, requirements};
+use components::{AFFECTED, Capability, Losses, Requirement, Rule, Subject, is_part, requirements, scopes};
 use model::{Cluster, HostName};
-use wire::{Note, TAKEOVER_REQUIRES, code};
+use wire::{Note, TAKEOVER_REQUIRES};
 
-use crate::guard::with_dependents;
-use crate::health::ClusterReports;
+use crate::reports::{ClusterReports, is_unconfirmed};
 
 /// Why hosts cannot simply be stopped.
 #[derive(Clone, Debug, PartialEq)]
@@ -121,18 +120,25 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
     Err(Box::new(Refusal { note, cause }))
 }
 
+/// The subjects that would go down: the `causes`, and those that depend on them and whose whole rule `is_lost`.
+pub(crate) fn with_dependents(
+    cluster: &Cluster,
+    causes: &[&Subject],
+    is_lost: &dyn Fn(&Rule) -> bool,
+) -> BTreeSet<Subject> {
+    let dependents = scopes(cluster).into_iter().filter(|scope| {
+        causes.iter().any(|cause| cause.service.is_none() && scope.foundation.contains(&cause.capability))
+            && is_lost(&scope.rule)
+    });
+    dependents.map(|scope| scope.subject).chain(causes.iter().copied().cloned()).collect()
+}
+
 /// Whether a requirement describes data on more than one host. An arbitrator or a witness counts: it has a vote.
 fn is_replicated(requirement: &Requirement) -> bool {
     let leaves = requirement.rule.leaves();
     let members = leaves.iter().filter(|(leaf, _)| is_part(leaf, requirement.component));
     let members: BTreeSet<_> = members.map(|(_, host)| *host).chain(requirement.rule.contenders()).collect();
     requirement.stateful && members.len() > 1
-}
-
-/// Whether `component` is a link on which the host reaches no peer, and no third host shows whose link has failed.
-pub(crate) fn is_unconfirmed(seen: ClusterReports<'_>, component: &str, host: &HostName) -> bool {
-    let reports = seen.reports.get(host).into_iter().flatten().filter(|r| r.component == component);
-    reports.filter_map(|r| r.note.as_ref()).any(|note| note.code == code::LINK_UNCONFIRMED)
 }
 
 /// An asynchronous replica cannot take over while the synchronous one does not work.

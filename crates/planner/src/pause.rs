@@ -7,8 +7,8 @@ use model::HostName;
 use wire::database::pause::{NOTE, UNAVAILABLE, WRITER};
 use wire::{Note, ProbeReport};
 
-use crate::health::ClusterReports;
-use crate::reached::Finding;
+use crate::finding::Finding;
+use crate::reports::ClusterReports;
 
 type Reports = BTreeMap<HostName, Vec<ProbeReport>>;
 

@@ -4,25 +4,16 @@ mod balancer;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use components::{FENCE, MOUNT, Published, capability_of, gateways_of, link_to, listener, published, routes_cut_off};
+use components::release::login_endpoint;
+use components::{
+    FENCE, MOUNT, Published, RELEASE, capability_of, gateways_of, link_to, listener, published, routes_cut_off,
+};
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
+use wire::platform::login;
 use wire::{HOSTS_ONLY, Note, ProbeReport, code};
 
-use crate::health::ClusterReports;
-use crate::outage::is_unconfirmed;
-
-/// The effect on a capability that needs the endpoint.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Finding {
-    /// No client gets a reply.
-    Lost(Note),
-    /// Some clients get no reply, or something needs attention.
-    Degraded(Note),
-    /// At most this many additional hosts may fail before no client gets a reply.
-    Tolerates(usize),
-    /// Not a fault: for example, only the operator's machine gets no reply, and it may be on another network.
-    Remark(Note),
-}
+use crate::finding::Finding;
+use crate::reports::{ClusterReports, is_unconfirmed};
 
 /// Findings for the endpoints of these capabilities and for the relevant services. `from_operator` has the probe
 /// results of the operator's machine, if any.
@@ -46,7 +37,7 @@ pub(crate) fn findings(
     let found = found.chain(services.flat_map(|s| [of_service(seen, s), of_singleton(seen, s)]).flatten());
     let found = found.chain(foundation.contains(&Capability::Storage).then(|| of_mounts(seen)).flatten());
     let found = found.chain(foundation.contains(&Capability::Artifacts).then(|| of_sources(seen)).flatten());
-    let found = found.chain(foundation.contains(&Capability::Platform).then(|| crate::login::finding(seen)).flatten());
+    let found = found.chain(foundation.contains(&Capability::Platform).then(|| of_logins(seen)).flatten());
     let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
     found.chain(remarks.map(|e| Finding::Remark(Note::new(code::PLATFORM_AWAITED).with("endpoint", &e.name)))).collect()
 }
@@ -63,6 +54,26 @@ fn of_sources(seen: ClusterReports<'_>) -> Option<Finding> {
     let mut tried = seen.reports.values().flatten().filter(|r| r.component == components::registry::SOURCES).peekable();
     let fails = |r: &ProbeReport| !r.ok && r.note.as_ref().is_some_and(|note| note.code != code::PROBE_HANGS);
     (tried.peek().is_some() && tried.all(fails)).then(|| Finding::Lost(Note::new("bootstrap-nowhere")))
+}
+
+/// Each host's login reaches its own node's pods, and users reach those of the host with the endpoint's address.
+fn of_logins(seen: ClusterReports<'_>) -> Option<Finding> {
+    let note_of = |host: &HostName| {
+        seen.reports.get(host)?.iter().filter(|report| report.component == RELEASE).find_map(|it| it.note.as_ref())
+    };
+    let fails =
+        |host: &HostName| note_of(host).is_some_and(|it| [login::FAILED, login::DOWN].contains(&it.code.as_str()));
+    // If no host can log in, the capability's rule reports the outage.
+    if !seen.reports.keys().any(|host| seen.runs(RELEASE, host)) {
+        return None;
+    }
+    let holders = login_endpoint(seen.cluster).map(|endpoint| holders(seen, endpoint)).unwrap_or_default();
+    if !holders.is_empty() && holders.iter().all(|holder| fails(&holder.as_str().into())) {
+        return Some(Finding::Lost(Note::new("platform-logins-holder").with("hosts", holders.join(", "))));
+    }
+    // A probe that passes with a note has no recent successful login to show, or lacks a replica.
+    let is_unsteady = |host: &HostName| fails(host) || (seen.runs(RELEASE, host) && note_of(host).is_some());
+    seen.reports.keys().any(is_unsteady).then(|| Finding::Degraded(Note::new("platform-logins-unsteady")))
 }
 
 /// A singleton is lost without an active instance. A standby can take over from a lost host only if fencing works.
@@ -243,7 +254,7 @@ fn hosts_only(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String
 }
 
 /// The hosts that hold the endpoint's address now.
-pub(crate) fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
+fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
     let name = format!("holds-{}", endpoint.tag());
     let holds = |reports: &[ProbeReport]| {
         reports.iter().any(|r| r.name == name && r.readings.get("holds").is_some_and(|h| h == "yes"))

@@ -8,8 +8,8 @@ use model::{Endpoint, Host, HostName};
 use wire::balancer::{ANSWERED, OPEN, UNRESOLVED};
 use wire::{Note, ProbeReport};
 
-use super::Finding;
-use crate::health::ClusterReports;
+use crate::finding::Finding;
+use crate::reports::ClusterReports;
 
 /// The reports of one probe, each with its host; `None` is the operator's machine.
 struct Reports<'a>(Vec<(Option<&'a HostName>, &'a ProbeReport)>);
