@@ -13,7 +13,7 @@ use wire::{BLOCKS_CLUSTER, Note, ProbeReport, code};
 use crate::finding::Finding;
 use crate::reached::findings;
 pub use crate::reports::ClusterReports;
-use crate::reports::{is_unconfirmed, probed};
+use crate::reports::{holds_vip, is_unconfirmed, probed};
 
 /// The note code for a host in maintenance that yields a role to other hosts.
 pub(crate) const MAINTENANCE: &str = "maintenance-yields";
@@ -424,9 +424,8 @@ fn host_health(seen: ClusterReports<'_>, host: &model::Host, of_components: Vec<
 pub fn leads(reports: &[ProbeReport]) -> BTreeSet<String> {
     let reported =
         reports.iter().filter_map(|r| r.readings.get(wire::LEADS)).flat_map(|all| all.split(' ')).map(str::to_owned);
-    let holds = |r: &ProbeReport| r.readings.get("holds").is_some_and(|holds| holds == "yes");
     let held =
-        reports.iter().filter(|r| holds(r)).filter_map(|r| Some(format!("vip-{}", r.name.strip_prefix("holds-")?)));
+        reports.iter().filter(|r| holds_vip(r)).filter_map(|r| Some(format!("vip-{}", r.name.strip_prefix("holds-")?)));
     reported.chain(held).collect()
 }
 

@@ -2,7 +2,7 @@
 //!
 //! [`desired`] defines each host's desired state, [`steps`] compares it with the observed state, [`check`] verifies a
 //! plan's invariants, [`select`] filters its steps, [`guard`] decides whether a disruptive step may run now, and
-//! [`health`] evaluates the probe results for `status`.
+//! [`health`] evaluates the probe results for `status`. [`serving`] refines that result for the history.
 
 pub mod check;
 pub mod confirmation;
@@ -30,6 +30,7 @@ mod remarks;
 mod reports;
 pub mod restart;
 pub mod select;
+pub mod serving;
 pub mod slow;
 pub mod steps;
 pub mod tolerance;

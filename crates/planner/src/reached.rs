@@ -13,7 +13,7 @@ use wire::platform::login;
 use wire::{HOSTS_ONLY, Note, ProbeReport, code};
 
 use crate::finding::Finding;
-use crate::reports::{ClusterReports, is_unconfirmed};
+use crate::reports::{ClusterReports, holds_vip, is_unconfirmed};
 
 /// Findings for the endpoints of these capabilities and for the relevant services. `from_operator` has the probe
 /// results of the operator's machine, if any.
@@ -256,9 +256,7 @@ fn hosts_only(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String
 /// The hosts that hold the endpoint's address now.
 fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
     let name = format!("holds-{}", endpoint.tag());
-    let holds = |reports: &[ProbeReport]| {
-        reports.iter().any(|r| r.name == name && r.readings.get("holds").is_some_and(|h| h == "yes"))
-    };
+    let holds = |reports: &[ProbeReport]| reports.iter().any(|r| r.name == name && holds_vip(r));
     match &endpoint.kind {
         EndpointKind::Host { host } => seen.reports.get(host).map(|_| host.to_string()).into_iter().collect(),
         _ => seen.reports.iter().filter(|(_, reports)| holds(reports)).map(|(host, _)| host.to_string()).collect(),

@@ -27,9 +27,7 @@ impl ClusterReports<'_> {
     /// The hosts with a faulty link, and both ends of a faulty path. Their members may pass their probes, but a quorum that
     /// needs them is unstable.
     pub(crate) fn impaired_hosts(&self) -> BTreeSet<&str> {
-        let reports = self.reports.iter().flat_map(|(host, reports)| reports.iter().map(move |report| (host, report)));
-        let warnings = reports.filter_map(|(host, report)| Some((host, report.note.as_ref()?)));
-        warnings.flat_map(|(host, note)| wire::network::implicated(note, host.as_str())).collect()
+        self.reports.iter().flat_map(|(host, reports)| impaired_according_to(host, reports)).collect()
     }
 
     /// Whether the member on `host` is impaired, and the one on `stopped` is a reliable member of the same stateful group.
@@ -119,6 +117,20 @@ impl ClusterReports<'_> {
             _ => true,
         }
     }
+}
+
+/// The hosts that the network warnings of one host implicate.
+pub(crate) fn impaired_according_to<'a>(
+    host: &'a HostName,
+    reports: &'a [ProbeReport],
+) -> impl Iterator<Item = &'a str> {
+    let warnings = reports.iter().filter_map(|report| report.note.as_ref());
+    warnings.flat_map(|note| wire::network::implicated(note, host.as_str()))
+}
+
+/// Whether the probe of a virtual IP found the address on its host.
+pub(crate) fn holds_vip(report: &ProbeReport) -> bool {
+    report.readings.get("holds").is_some_and(|holds| holds == "yes")
 }
 
 /// Whether a component, or this part of it, has probes on a host.

@@ -1,18 +1,17 @@
-//! Which capabilities work, by the rules that `status` uses.
+//! Passes the agents' snapshots to [`planner::serving`], and allows for changes that are still being applied.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use components::{Capability, MOUNT};
 use model::{Cluster, HostName};
-use planner::health::{CapabilityHealth, ClusterReports, Health, State, health_from, probes};
+use planner::health::{Health, probes};
+use planner::serving::{self, AgentEvidence, Verdict};
 use wire::singleton::STANDBY;
 use wire::{AWAITED, COPYING, HEALING, Note, Probe, ProbeReport};
 
-use super::agentless;
 use super::local::Snapshot;
 use super::observer::ObserverMemory;
-use crate::{FAILOVER_PAUSED, WRITER};
+use crate::{COMMITS_BLOCKED, FAILOVER_PAUSED, WRITER};
 
 #[derive(Clone, Copy)]
 pub struct Evidence<'a> {
@@ -23,6 +22,22 @@ pub struct Evidence<'a> {
     pub agentless: &'a BTreeSet<HostName>,
     /// The results of the recorder's own [`client_probes`].
     pub as_client: &'a [ProbeReport],
+}
+
+impl<'a> Evidence<'a> {
+    fn for_planner(self) -> AgentEvidence<'a> {
+        let hosts_where = |matches: fn(&Snapshot) -> bool| {
+            self.snapshots.iter().filter(|(_, snapshot)| matches(snapshot)).map(|(host, _)| host.clone()).collect()
+        };
+        AgentEvidence {
+            reports: self.snapshots.iter().map(|(host, snapshot)| (host, snapshot.reports.as_slice())).collect(),
+            agentless: self.agentless,
+            as_client: self.as_client,
+            writers: hosts_where(|snapshot| snapshot.writer),
+            commits_blocked: hosts_where(|snapshot| snapshot.has_reading(COMMITS_BLOCKED)),
+            failover_paused: self.snapshots.values().any(|snapshot| snapshot.has_reading(FAILOVER_PAUSED)),
+        }
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -83,32 +98,7 @@ pub fn assess_started(
 
 /// The health that `status` would report, as far as agents can tell. `absent` says why the other hosts have no snapshot.
 pub fn health(cluster: &Cluster, evidence: Evidence<'_>, absent: &BTreeMap<HostName, Note>) -> Health {
-    let complete = |host: &model::Host| {
-        let mut reports = evidence.snapshots.get(&host.name)?.reports.clone();
-        for component in components::on(cluster, host) {
-            let of_agent = component.monitoring().agent_probes(cluster, host);
-            let of_status = component.monitoring().probes(cluster, host);
-            for (_, probe) in of_agent.iter().filter(|(_, probe)| alerts_for_another(probe, &of_status)) {
-                let results = reports.iter_mut().filter(|it| it.component == probe.component && it.name == probe.name);
-                results.for_each(|report| component.id().clone_into(&mut report.component));
-            }
-            // An agent does not probe itself, or what only root can see. These must not count as failed.
-            let is_unprobed = |probe: &Probe| of_agent.iter().all(|(_, own)| own.component != probe.component);
-            let unprobed = of_status.into_iter().filter(is_unprobed);
-            reports.extend(unprobed.filter(|probe| probe.component != "endpoint").map(assume_passed));
-        }
-        Some((host.name.clone(), reports))
-    };
-    let reports: BTreeMap<_, Vec<_>> =
-        components::memoized(cluster, || cluster.hosts.iter().filter_map(complete).collect());
-    // With LVS, only some hosts can probe an endpoint. Losing them is no outage.
-    let all = || reports.values().flatten().chain(evidence.as_client);
-    let ports = components::published(cluster).into_iter().map(|port| port.probe);
-    let untried = ports.filter(|probe| all().all(|report| report.name != probe.name)).map(assume_passed);
-    let as_client: Vec<_> = evidence.as_client.iter().cloned().chain(untried).collect();
-    let seen = ClusterReports { cluster, reports: &reports, absent, moving: None };
-    let mut health = health_from(seen, &as_client);
-    agentless::retract_outages(&mut health, seen, &as_client, evidence);
+    let mut health = serving::health(cluster, &evidence.for_planner(), absent);
     if cluster.database_members().len() > 1 {
         for host in health.hosts.iter_mut().filter(|it| evidence.snapshots.get(&it.host).is_some_and(|it| it.writer)) {
             host.leads.insert(WRITER.to_owned());
@@ -117,75 +107,10 @@ pub fn health(cluster: &Cluster, evidence: Evidence<'_>, absent: &BTreeMap<HostN
     health
 }
 
-/// Whether the agent reports a component's probe under another component, so that it raises that component's alerts.
-/// `status` does not count it there: an API server keeps serving while its kubelet is stopped.
-fn alerts_for_another(probe: &Probe, of_status: &[Probe]) -> bool {
-    components::by_id(&probe.component).is_some() && of_status.iter().all(|own| own.component != probe.component)
-}
-
-/// The probe of an etcd member commits a write, so one that passes proves a quorum. Counting the failed ones would
-/// show a rolling restart as an outage, because the snapshots differ in age. Hosts without a snapshot still count as
-/// failed: the passing result may be the outdated one.
-fn with_proven_quorum(snapshots: &BTreeMap<HostName, Arc<Snapshot>>) -> BTreeMap<HostName, Arc<Snapshot>> {
-    let is_member = |report: &ProbeReport| report.component == "etcd" && report.name == "member";
-    let has_result = |snapshot: &Snapshot, ok: bool| snapshot.reports.iter().any(|it| is_member(it) && it.ok == ok);
-    let mut snapshots = snapshots.clone();
-    if snapshots.values().any(|snapshot| has_result(snapshot, true)) {
-        for snapshot in snapshots.values_mut().filter(|snapshot| has_result(snapshot, false)) {
-            for report in Arc::make_mut(snapshot).reports.iter_mut().filter(|report| is_member(report)) {
-                (report.ok, report.note) = (true, None);
-            }
-        }
-    }
-    snapshots
-}
-
 fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
-    let snapshots = with_proven_quorum(evidence.snapshots);
-    let health = health(cluster, Evidence { snapshots: &snapshots, ..evidence }, &BTreeMap::new());
-    // Standbys name the holder of a singleton service until its lease expires, even if it is dead.
-    let is_inactive = |service: &&model::Service| {
-        let role = format!("service-{}", service.name);
-        // The standbys' mounts do not help the active instance.
-        let lacks_mount = |host| health.components.iter().any(|it| it.component == MOUNT && it.failed.contains(host));
-        let mut active = health.hosts.iter().filter(|host| host.leads.contains(&role));
-        service.is_singleton()
-            && active.all(|host| service.uses_storage() && lacks_mount(&host.host))
-            && !agentless::serves_singleton(evidence, &service.name)
-    };
-    let inactive: Vec<_> = cluster.services.iter().filter(is_inactive).collect();
-
-    // Without etcd, an active singleton keeps serving until its lease ends.
-    let is_singleton = |name: &String| cluster.services.iter().any(|it| it.name == *name && it.is_singleton());
-    let lost = health.capabilities.iter().filter(|it| it.state == State::Lost && it.parts.is_empty());
-    let mut lost = lost.map(|it| it.capability).filter(|it| ![Capability::Database, Capability::Reads].contains(it));
-    let lacks_only_etcd = lost.next() == Some(Capability::Coordination) && lost.next().is_none();
-    let serves = |it: &CapabilityHealth| {
-        it.state != State::Lost || (lacks_only_etcd && it.service.as_ref().is_some_and(is_singleton))
-    };
-
-    let writable = accepts_writes(cluster, evidence, &health);
-    let scopes = if writable == Some(false) { components::scopes(cluster) } else { vec![] };
-    let writers = evidence.snapshots.iter().filter(|(_, snapshot)| snapshot.writer).map(|(host, _)| host.clone());
-    let mut assessment = Assessment { writers: writers.collect(), ..Assessment::default() };
-    for whole in &health.capabilities {
-        let id = whole.capability.id();
-        let needs_writes = |foundation: &BTreeSet<Capability>| needs_writes(whole.capability, foundation);
-        let works = match writable {
-            Some(writable) if whole.capability == Capability::Database => writable,
-            Some(false) if needs_writes(&components::foundation(cluster, whole.capability)) => false,
-            _ => {
-                (serves(whole) || (lacks_only_etcd && !whole.parts.is_empty() && whole.parts.iter().all(serves)))
-                    && inactive.iter().all(|service| service.capability != whole.capability)
-            }
-        };
-        assessment.subjects.insert(id.to_owned(), works);
-        for (service, part) in whole.parts.iter().filter_map(|part| Some((part.service.as_ref()?, part))) {
-            let blocked = scopes.iter().any(|s| s.subject.service == part.service && needs_writes(&s.foundation))
-                || inactive.iter().any(|inactive| inactive.name == *service);
-            assessment.subjects.insert(format!("{id}/{service}"), serves(part) && !blocked);
-        }
-    }
+    let evidence = evidence.for_planner();
+    let Verdict { subjects, health } = serving::verdict(cluster, &evidence);
+    let mut assessment = Assessment { subjects, writers: evidence.writers, healing: BTreeSet::new() };
     for component in &health.components {
         let healing = component.notes.iter().filter(|(_, note)| [HEALING, COPYING].contains(&note.code.as_str()));
         assessment.healing.extend(healing.map(|(host, _)| (component.component.clone(), host.to_string())));
@@ -193,40 +118,15 @@ fn assess_revision(cluster: &Cluster, evidence: Evidence<'_>) -> Assessment {
     assessment
 }
 
-pub(super) fn needs_writes(capability: Capability, foundation: &BTreeSet<Capability>) -> bool {
-    capability != Capability::Reads && foundation.contains(&Capability::Database)
-}
-
-pub(super) fn assume_passed(Probe { component, name, .. }: Probe) -> ProbeReport {
-    ProbeReport { component, name, ok: true, note: None, readings: BTreeMap::new(), took_ms: 0 }
-}
-
-/// `None` unless the cluster runs its own database.
-///
-/// The rule of `database` says whether there can be a writer, which is also true throughout a failover. An outage ends
-/// only when a writer acknowledges commits and the endpoint leads to a server.
-pub(super) fn accepts_writes(cluster: &Cluster, evidence: Evidence<'_>, health: &Health) -> Option<bool> {
-    let members = cluster.database_members();
-    let writes = |host: &&model::Host| evidence.snapshots.get(&host.name).is_some_and(|it| it.acknowledges_writes());
-    let ports = components::published(cluster).into_iter();
-    let results = ports
-        .filter(|port| components::capability_of(port.endpoint) == Capability::Database)
-        .filter_map(|port| evidence.as_client.iter().find(|report| report.name == port.probe.name));
-    let reachable = results.map(|report| report.ok).reduce(|a, b| a || b).unwrap_or(true);
-    let has_agentless_writer = evidence.snapshots.values().any(|it| it.has_reading(FAILOVER_PAUSED))
-        && evidence.snapshots.values().all(|it| !it.writer)
-        && members.iter().any(|host| evidence.agentless.contains(&host.name));
-    // MaxScale also serves while the agents have elected no writer.
-    let has_writer = match components::uses_maxscale(cluster) {
-        true => health.capabilities.iter().any(|it| it.capability == Capability::Database && it.state != State::Lost),
-        false => members.iter().any(writes) || has_agentless_writer,
-    };
-    (!members.is_empty()).then_some(has_writer && reachable)
-}
-
 #[cfg(test)]
 mod tests {
+    use components::MOUNT;
+
     use super::*;
+
+    fn assume_passed(Probe { component, name, .. }: Probe) -> ProbeReport {
+        ProbeReport { component, name, ok: true, note: None, readings: BTreeMap::new(), took_ms: 0 }
+    }
 
     fn down(hosts: &[&str], writer: &str, endpoints_answer: bool) -> Vec<String> {
         down_in(model::preset(model::Preset::ThreeNode), hosts, writer, endpoints_answer)
@@ -272,7 +172,7 @@ mod tests {
         for blocked in [false, true] {
             let host = &cluster.hosts[0];
             let mut reports: Vec<_> = probes(&cluster, host).into_iter().map(assume_passed).collect();
-            reports[0].readings.extend(blocked.then(|| (crate::COMMITS_BLOCKED.to_owned(), "yes".to_owned())));
+            reports[0].readings.extend(blocked.then(|| (COMMITS_BLOCKED.to_owned(), "yes".to_owned())));
             let snapshots = [(host.name.clone(), Arc::new(Snapshot { reports, writer: true }))].into();
             let evidence = Evidence { snapshots: &snapshots, agentless: &BTreeSet::new(), as_client: &[] };
             let assessment = assess(&cluster, None, evidence);

@@ -8,7 +8,7 @@ use wire::history::{Event, day_of};
 use wire::{AWAITED, Note, ProbeReport};
 
 use super::debounce::Debounced;
-use crate::{COMMITS_BLOCKED, NETWORK, WRITER};
+use crate::{NETWORK, WRITER};
 
 /// Longer than two rounds of probes, so that one late probe is no event.
 const MEMBER_HOLD_MS: i64 = 3000;
@@ -43,10 +43,6 @@ impl Snapshot {
             }
         }
         hasher.finish()
-    }
-
-    pub(super) fn acknowledges_writes(&self) -> bool {
-        self.writer && !self.has_reading(COMMITS_BLOCKED)
     }
 
     pub(super) fn has_reading(&self, name: &str) -> bool {

@@ -1,6 +1,5 @@
 //! What an agent records: the changes on its own host and, if it is a recorder, its view of the whole cluster.
 
-mod agentless;
 mod assessment;
 mod clock;
 mod debounce;
