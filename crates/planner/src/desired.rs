@@ -1,11 +1,13 @@
 //! The desired state of every reachable host, by component.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use components::{At, ClusterFacts, Component, installed};
-use model::{Cluster, Host, HostName};
+use model::{Cluster, Engines, Host, HostName};
 use wire::engines::ImageSet;
 use wire::{FactQuery, Facts, Resource};
+
+use crate::image_requirements;
 
 /// One component's desired resources on one host.
 #[derive(Clone)]
@@ -23,13 +25,23 @@ pub const PACKAGE_MANAGER: &str = "/usr/bin/apt-get";
 /// The fact queries that a host must answer before its steps can be planned.
 pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     let mut queries = vec![FactQuery::Exists(PACKAGE_MANAGER.into())];
-    queries.extend(crate::preflight::of_image(cluster, host));
+    if matches!(cluster.engines, Some(Engines::Image { .. })) {
+        queries.extend(data_version_queries(cluster, host));
+        queries.extend(image_requirements::queries());
+    }
     for query in components::on(cluster, host).flat_map(|component| component.queries(cluster, host)) {
         if !queries.contains(&query) {
             queries.push(query);
         }
     }
     queries
+}
+
+/// Queries the files in which engines record the version of a host's existing data.
+pub(crate) fn data_version_queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
+    let here = components::on(cluster, host);
+    let files: BTreeSet<_> = here.filter_map(|c| c.descriptor().engine).flat_map(|engine| engine.noted).collect();
+    files.into_iter().map(|file| FactQuery::File(file.into())).collect()
 }
 
 /// The source from which hosts install their engines.

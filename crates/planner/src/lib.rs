@@ -10,6 +10,7 @@ pub mod desired;
 mod finding;
 pub mod guard;
 pub mod health;
+mod image_requirements;
 pub mod instances;
 mod leases;
 pub mod leave;

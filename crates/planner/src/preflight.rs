@@ -9,7 +9,6 @@ mod clocks;
 mod disks;
 mod external;
 mod forecast;
-mod image;
 mod image_set;
 mod moved;
 mod ports;
@@ -29,7 +28,7 @@ pub use image_set::{incompatible_images, select_images};
 pub use moved::{relocation_queries, relocation_refusals};
 pub use room::ImageSpace;
 pub use upgrade::{distrusted, judged as upgrade, of_plan as upgrades, outdated};
-pub use versions::{image_refusals, lacking, of_image, offered, queries as offer, uninstallable};
+pub use versions::{image_refusals, lacking, offered, queries as offer, uninstallable};
 pub use whole::{applied, refused_on};
 
 use std::collections::BTreeMap;
@@ -227,6 +226,6 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
     queries.extend(disks::queries(cluster, host).into_iter().chain(build_disks::queries(host)).map(Into::into));
     queries.extend(versions::queries(cluster, host));
     queries.extend(components::on(cluster, host).flat_map(|c| c.preflight().extra_queries(cluster, host)));
-    queries.extend(upgrade::noted(cluster, host));
+    queries.extend(crate::desired::data_version_queries(cluster, host));
     queries
 }

@@ -7,7 +7,7 @@ use wire::engines::{Image, ImageSet, file_name};
 use wire::registry::abbreviated_list;
 use wire::{Facts, Note};
 
-use super::versions::numbers;
+use super::upgrade::numbers;
 
 /// The cluster's images after a run: `given` replace the `stored` ones of their architecture. `None` if there are neither.
 ///

@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use components::UpgradePath;
-use model::{Cluster, Host, HostName};
+use components::{UpgradePath, version_numbers};
+use model::{Cluster, HostName};
 use wire::engines::Image;
-use wire::{FactQuery, Facts, Note, query};
+use wire::{Facts, Note, query};
 
-use super::versions::{numbers, patch};
 use crate::plan::Plan;
 
 /// The version of a package, by its name.
@@ -38,13 +37,6 @@ pub fn judged(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result
     let newer = Vec::from_iter(newer).join(", ");
     notes.extend((!newer.is_empty()).then(|| Note::new("engines-no-way-back").with("engines", newer)));
     Ok(notes)
-}
-
-/// Queries the files in which engines record the version of a host's existing data.
-pub fn noted(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    let here = components::on(cluster, host);
-    let files: BTreeSet<_> = here.filter_map(|c| c.descriptor().engine).flat_map(|engine| engine.noted).collect();
-    files.into_iter().map(|file| FactQuery::File(file.into())).collect()
 }
 
 /// A refusal if the host's data, from any installation, was written by a newer engine than `version` returns.
@@ -86,6 +78,17 @@ pub fn distrusted(before: Option<&Image>, wanted: Option<&str>, new: &Image) -> 
     };
     let signed_by = signer.unwrap_or("nobody");
     (signer != Some(wanted)).then(|| Note::new(code).with("signer", signed_by).with("wanted", wanted))
+}
+
+/// Major and minor of a package's version, such as `1:10.11.19-0+deb12u1`.
+pub(super) fn numbers(version: &str) -> Option<(u32, u32)> {
+    let mut numbers = version_numbers(version);
+    Some((numbers.next()?, numbers.next()?))
+}
+
+/// The patch number of a package's version, or 0.
+pub(super) fn patch(version: &str) -> u32 {
+    version_numbers(version).nth(2).unwrap_or(0)
 }
 
 #[cfg(test)]
@@ -136,5 +139,11 @@ mod tests {
         let refused = |code| Some(format!("{code} signer=nobody wanted=ours"));
         assert_eq!(judge(Some(&ours), None, None), refused("engines-signer-other"));
         assert_eq!(judge(None, Some("ours"), None), refused("engines-signer-wrong"));
+    }
+
+    #[test]
+    fn major_and_minor_are_parsed_from_package_versions() {
+        let versions = ["1:10.11.19-0+deb12u1", "3.4.23-4+b4", "3.3.25+dfsg-7ubuntu0.22.04.2", "3", "git"];
+        assert_eq!(versions.map(numbers), [Some((10, 11)), Some((3, 4)), Some((3, 3)), None, None]);
     }
 }

@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use components::{At, Component, Deployable, Engine, installed, version_numbers};
+use components::{At, Component, Deployable, Engine, installed};
 use model::{Cluster, Engines, Host, HostName};
 use wire::engines::ImageSet;
 use wire::query::{self, Query, Versions};
 use wire::{FactQuery, Facts, Note, Resource};
 
-use super::{Check, Finding, Severity, image, upgrade};
+use super::upgrade::{self, numbers, patch};
+use super::{Check, Finding, Severity};
 use crate::desired::PACKAGE_MANAGER;
+use crate::image_requirements;
 use crate::plan::Plan;
 
 /// The engines that Quorate deploys to a host.
@@ -26,16 +28,6 @@ pub fn queries(cluster: &Cluster, host: &Host) -> Option<FactQuery> {
 fn query(cluster: &Cluster, host: &Host) -> Option<Query<Versions>> {
     let packages: Vec<_> = engines(cluster, host).iter().map(|e| e.package.to_owned()).collect();
     (!packages.is_empty()).then(|| query::offered(packages))
-}
-
-/// The fact queries for a host that gets its engines from an image.
-pub fn of_image(cluster: &Cluster, host: &Host) -> Vec<FactQuery> {
-    if !matches!(cluster.engines, Some(Engines::Image { .. })) {
-        return vec![];
-    }
-    let mut queries = upgrade::noted(cluster, host);
-    queries.extend(image::queries());
-    queries
 }
 
 /// The first host that cannot use its image, with the reason. The image lacks a package that every image should have,
@@ -90,8 +82,8 @@ fn error((host, note): (HostName, Note)) -> Finding {
 pub(super) fn check(check: &mut Check<'_>) {
     let image = matches!(check.cluster.engines, Some(Engines::Image { .. }));
     for (host, facts) in check.hosts().filter(|_| image) {
-        image::obstacles(facts).for_each(|note| check.on(Severity::Error, host, note));
-        if let Some(note) = image::fapolicyd(check.cluster, facts) {
+        image_requirements::obstacles(facts).for_each(|note| check.on(Severity::Error, host, note));
+        if let Some(note) = image_requirements::fapolicyd(check.cluster, facts) {
             check.on(Severity::Warning, host, note);
         }
     }
@@ -174,7 +166,7 @@ pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Find
     for step in &plan.steps {
         let Some(facts) = facts.get(&step.host) else { continue };
         let note = step.resources.iter().find_map(|resource| match resource {
-            Resource::Package { image: Some(_), .. } => image::obstacles(facts).next(),
+            Resource::Package { image: Some(_), .. } => image_requirements::obstacles(facts).next(),
             Resource::Package { name, .. } if lacks_package_manager(facts) => {
                 Some(match installed::in_every_image(name) {
                     true => Note::new("preflight-installs-nothing"),
@@ -191,26 +183,4 @@ pub fn uninstallable(plan: &Plan, facts: &BTreeMap<HostName, Facts>) -> Vec<Find
 /// A host's answer to [`queries`]: the available version of each package.
 pub fn offered<'f>(cluster: &Cluster, host: &Host, facts: &'f Facts) -> Option<&'f BTreeMap<String, String>> {
     facts.get(&query(cluster, host)?)
-}
-
-/// Major and minor of a package's version, such as `1:10.11.19-0+deb12u1`.
-pub(super) fn numbers(version: &str) -> Option<(u32, u32)> {
-    let mut numbers = version_numbers(version);
-    Some((numbers.next()?, numbers.next()?))
-}
-
-/// The patch number of a package's version, or 0.
-pub(super) fn patch(version: &str) -> u32 {
-    version_numbers(version).nth(2).unwrap_or(0)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn major_and_minor_are_parsed_from_package_versions() {
-        let versions = ["1:10.11.19-0+deb12u1", "3.4.23-4+b4", "3.3.25+dfsg-7ubuntu0.22.04.2", "3", "git"];
-        assert_eq!(versions.map(numbers), [Some((10, 11)), Some((3, 4)), Some((3, 3)), None, None]);
-    }
 }

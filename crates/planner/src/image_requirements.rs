@@ -17,7 +17,7 @@ fn systemd_version() -> Query<Output> {
     query::printed(["systemctl", "--version"].map(str::to_owned).to_vec(), None)
 }
 
-pub(super) fn queries() -> [FactQuery; 4] {
+pub(crate) fn queries() -> [FactQuery; 4] {
     [
         systemd_version().into(),
         query::file(MOUNTS).into(),
@@ -26,7 +26,7 @@ pub(super) fn queries() -> [FactQuery; 4] {
     ]
 }
 
-pub(super) fn obstacles(facts: &Facts) -> impl Iterator<Item = Note> {
+pub(crate) fn obstacles(facts: &Facts) -> impl Iterator<Item = Note> {
     let systemd = facts.get(&systemd_version()).and_then(|printed| too_old(printed.as_ref().ok()?));
     let mounts = facts.get(&query::file(MOUNTS)).and_then(|table| noexec(table.as_ref()?));
     systemd.into_iter().chain(mounts)
@@ -45,7 +45,7 @@ fn noexec(table: &str) -> Option<Note> {
 }
 
 /// A warning with the rules that a running fapolicyd needs, unless it has all of them.
-pub(super) fn fapolicyd(cluster: &Cluster, facts: &Facts) -> Option<Note> {
+pub(crate) fn fapolicyd(cluster: &Cluster, facts: &Facts) -> Option<Note> {
     facts.get(&query::unit(FAPOLICYD)).filter(|unit| unit.active == "active")?;
     let directories =
         [&[ENGINES, wire::engines::PROGRAMS, wire::HELPER_DIR], components::binary_directories(cluster)].concat();
@@ -66,7 +66,7 @@ mod tests {
 
     #[test]
     fn fapolicyd_must_also_allow_the_binaries_of_kubernetes() {
-        let kubernetes = model::parse(include_str!("../../../../examples/kubernetes.yaml")).unwrap();
+        let kubernetes = model::parse(include_str!("../../../examples/kubernetes.yaml")).unwrap();
         let plain = Cluster { kubernetes: None, ..kubernetes.clone() };
         let warning = |cluster, directories: &[&str]| {
             let rules = directories.iter().map(|it| format!("allow perm=any all : dir={it}/\n")).collect();
