@@ -17,13 +17,10 @@ use utoipa_axum::routes;
 use wire::Note;
 
 use crate::api::{Draft, DraftAnalysis, FileProblem, Message, SaveFile, SavedFile, Templates};
-use crate::error::{ApiError, ApiResult, blocking};
+use crate::error::{ApiError, ApiResult, MAX_PROBLEMS, blocking};
 use crate::language::Language;
 use crate::survey;
 use crate::workspace::Workspace;
-
-/// Later ones appear when these are fixed.
-pub const MAX_PROBLEMS: usize = 100;
 
 pub fn routes() -> OpenApiRouter<Arc<Workspace>> {
     OpenApiRouter::new().routes(routes!(templates)).routes(routes!(read_file, save_file)).routes(routes!(analyze))

@@ -16,6 +16,8 @@ use crate::language::Language;
 
 /// Enough for the messages of axum's extractors.
 const MAX_REJECTION: usize = 4096;
+/// Problems of a cluster file in one response. Later ones appear when these are fixed.
+pub const MAX_PROBLEMS: usize = 100;
 
 #[derive(Clone)]
 pub struct ApiError {
@@ -86,7 +88,7 @@ pub fn messages(failure: &Failure, texts: &Texts) -> Vec<Message> {
             ..Message::of(&finding.note, texts)
         })),
         Reason::InvalidFile(file) => {
-            all.extend(file.problems.0.iter().take(crate::design::MAX_PROBLEMS).map(|problem| {
+            all.extend(file.problems.0.iter().take(MAX_PROBLEMS).map(|problem| {
                 let [what, why] = [None, Some("reason")].map(|part| texts.problem(problem, part));
                 // Both are complete sentences.
                 let space = if texts.is_english() { " " } else { "" };

@@ -10,7 +10,8 @@ use survival::diagram::{Analysis, Limits};
 use survival::{Granularity, capability_tree};
 
 use super::Records;
-use super::consensus::{MERGE_MS, spans, sweep};
+use super::consensus::{MERGE_MS, sweep};
+use super::spans::spans;
 use super::stalls::stalls;
 
 /// The three times add up to the period.

@@ -7,6 +7,7 @@ mod entry;
 mod follow;
 mod incidents;
 mod planned;
+mod spans;
 mod stalls;
 #[cfg(test)]
 mod tests;

@@ -3,8 +3,8 @@
 use model::Capability;
 
 use super::causes::DETECTION_MS;
-use super::consensus::Span;
 use super::entry::{Entry, Kind};
+use super::spans::Span;
 
 /// An operator may end the maintenance while the host is powering on.
 const RETURN_MS: i64 = 10_000;

@@ -9,8 +9,8 @@ use wire::network::Impairment;
 
 use super::Records;
 use super::causes::SERVER_KILLED;
-use super::consensus::Span;
 use super::entry::{Entry, Kind};
+use super::spans::Span;
 use crate::{MIN_STALL_MS, NETWORK};
 
 /// Recorders notice a real stall sooner. If all saw the database work for longer, the record of its end is missing:

@@ -6,10 +6,11 @@ use serde::Serialize;
 use wire::Note;
 use wire::history::{Action, Event, HostState, Origin, Outcome, Record, Topic};
 
-use super::consensus::{MERGE_MS, Span, Views, spans, sweep};
+use super::consensus::{MERGE_MS, Views, sweep};
 use super::entry::{Entry, Filter, Kind};
 use super::incidents::{self, Incident};
 use super::planned::mark_maintenance;
+use super::spans::{Span, spans};
 use super::stalls::{Stall, stalls};
 use super::{Records, causes};
 use crate::{AGENT_DETECTION_MS, WRITER};

@@ -10,7 +10,7 @@ use wire::singleton::STANDBY;
 use wire::{AWAITED, COPYING, HEALING, Note, Probe, ProbeReport};
 
 use super::local::Snapshot;
-use super::observer::ObserverMemory;
+use super::memory::ObserverMemory;
 use crate::{COMMITS_BLOCKED, FAILOVER_PAUSED, WRITER};
 
 #[derive(Clone, Copy)]

@@ -5,10 +5,12 @@ mod clock;
 mod debounce;
 mod heartbeat;
 mod local;
+mod memory;
 mod observer;
 
 pub use assessment::{Assessment, Evidence, assess, assess_started, client_probes, health};
 pub use clock::ClusterClock;
 pub use heartbeat::{HeartbeatTracker, interrupted};
 pub use local::{LocalMemory, LocalTracker, Snapshot};
-pub use observer::{Contact, Observer, ObserverMemory, Round};
+pub use memory::ObserverMemory;
+pub use observer::{Contact, Observer, Round};

@@ -3,11 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use model::{Capability, HostName};
-use serde::{Deserialize, Serialize};
 use wire::history::{HostState, Origin, View, day_of};
 
 use super::assessment::Assessment;
 use super::debounce::Debounced;
+use super::memory::ObserverMemory;
 use crate::AGENT_DETECTION_MS;
 
 /// A shorter change is not recorded.
@@ -38,14 +38,6 @@ pub struct Round<'a> {
     pub changing: bool,
     /// When the recorder received its configuration.
     pub configured_ms: i64,
-}
-
-/// What has ever worked. The rest is still being deployed.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct ObserverMemory {
-    pub(super) subjects: BTreeSet<String>,
-    hosts: BTreeSet<String>,
 }
 
 enum Change {

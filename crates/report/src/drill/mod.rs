@@ -1,5 +1,6 @@
 //! The HTML report of a drill: predictions compared with observations, and the untested faults.
 
+mod prediction;
 pub mod summary;
 mod timeline;
 pub mod trial;

@@ -5,7 +5,7 @@ use drill::{Span, Timeline, TrialReport};
 use maud::{Markup, PreEscaped, html};
 use messages::Texts;
 
-use super::trial::{describe_prediction, observed, of_capability};
+use super::prediction::{describe_prediction, observed, of_capability};
 use crate::svg::{self, at, fit, path, text, width};
 use crate::{numbers, words};
 

@@ -1,11 +1,12 @@
 //! Renders a trial as a row of the results table, and as a section with its timeline.
 
 use components::Capability;
-use drill::{CapabilityObservation, Difference, Holders, Observation, Observed, Outcome, Reads, Report, TrialReport};
+use drill::{Difference, Holders, Observation, Observed, Outcome, Reads, Report, TrialReport};
 use maud::{Markup, html};
 use messages::Texts;
 use wire::Note;
 
+pub use super::prediction::{describe_prediction, observed, of_capability};
 use super::timeline;
 use crate::{Column, Tone, badge, columns, numbers, table, words};
 
@@ -60,37 +61,8 @@ fn outcome(trial: &TrialReport, texts: &Texts) -> Markup {
     }
 }
 
-/// The text for a result of [`TrialReport::describe_prediction`].
-pub fn describe_prediction(promise: Option<Option<bool>>, texts: &Texts) -> String {
-    texts.plain(match promise {
-        Some(Some(true)) => "page-serves",
-        Some(Some(false)) => "page-is-lost",
-        Some(None) => "page-may-be-lost",
-        None => "page-no-promise",
-    })
-}
-
 fn predicted(what: String, texts: &Texts) -> String {
     texts.get("page-predicted", &[("what", what)])
-}
-
-pub fn observed(how: Observed, texts: &Texts) -> String {
-    texts.plain(match how {
-        Observed::Served => "page-observed-served",
-        Observed::Lost => "page-observed-lost",
-        Observed::Unsteady => "page-observed-unsteady",
-        Observed::NotAsked => "page-observed-not-asked",
-    })
-}
-
-/// The prediction and the observation for one capability.
-pub fn of_capability(
-    trial: &TrialReport,
-    capability: Capability,
-) -> (Option<Option<bool>>, Option<&CapabilityObservation>) {
-    let promise = trial.promised(capability);
-    let seen = trial.observation.as_ref().and_then(|o| o.capabilities.iter().find(|c| c.capability == capability));
-    (promise, seen)
 }
 
 /// Rates an observation against the prediction.

@@ -1,0 +1,47 @@
+//! The periods for which the recorders' views hold.
+
+use std::collections::BTreeMap;
+
+use wire::history::{DAY_MS, Event, Origin, View, day_of};
+
+use super::Records;
+
+/// Recorders whose positions are this close are all still running, and were only read at different moments.
+const POSITION_SPREAD_MS: i64 = 5000;
+/// A running recorder writes its daily view within this time after midnight.
+const DAILY_GRACE_MS: i64 = 10_000;
+
+/// The time for which a recorder's view holds.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Span<'a> {
+    pub recorder: &'a str,
+    pub from_ms: i64,
+    pub until_ms: i64,
+    pub view: &'a View,
+}
+
+/// By their beginning. The last view of a recorder that never returned has no known end, and is left out.
+pub(super) fn spans<'a>(records: &Records<'a>) -> Vec<Span<'a>> {
+    let positions = records.observed_until_ms.values().copied();
+    let latest_ms = positions.clone().max().unwrap_or_default();
+    // Beyond this, the views of only some recorders would decide.
+    let horizon_ms = positions.filter(|ms| latest_ms - ms <= POSITION_SPREAD_MS).min().unwrap_or(i64::MAX);
+    let mut ends: BTreeMap<&str, Option<i64>> =
+        records.observed_until_ms.iter().map(|(host, until_ms)| (host.as_str(), Some(*until_ms))).collect();
+    let mut spans = Vec::new();
+    for record in records.sorted.iter().rev() {
+        let Event::View(view) = &record.event else { continue };
+        let previous_end = match view.origin {
+            Origin::Change | Origin::Daily => Some(record.at_ms),
+            Origin::Resumed { previous_until_ms } => previous_until_ms.map(|ms| ms.min(record.at_ms)),
+        };
+        let Some(end_ms) = ends.insert(&record.host, previous_end).flatten() else { continue };
+        // If the following views are lost, this one must not stand in for them.
+        let until_ms = end_ms.min(horizon_ms).min((day_of(record.at_ms) + 1) * DAY_MS + DAILY_GRACE_MS);
+        if record.at_ms < until_ms {
+            spans.push(Span { recorder: &record.host, from_ms: record.at_ms, until_ms, view });
+        }
+    }
+    spans.reverse();
+    spans
+}

@@ -1,0 +1,13 @@
+//! The state that a recorder keeps across restarts.
+
+use std::collections::BTreeSet;
+
+use serde::{Deserialize, Serialize};
+
+/// The subjects and hosts that have ever worked. The rest is still being deployed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct ObserverMemory {
+    pub(super) subjects: BTreeSet<String>,
+    pub(super) hosts: BTreeSet<String>,
+}
