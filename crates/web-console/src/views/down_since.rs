@@ -4,13 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use components::Subject;
-use history::read::{Entry, Failed, Filter, unresolved};
+use history::read::{Entry, Failed, Filter, Timeline, unresolved};
+use ops::Failure;
+use ops::history::Report;
 use planner::health::{CapabilityHealth, Health, State};
 use tokio::task::JoinSet;
 use wire::Note;
 use wire::history::DAY_MS;
 
-use super::observer::Shared;
 use crate::source::Observation;
 
 /// After a longer gap between two observations, a change cannot be dated to the second one.
@@ -65,7 +66,10 @@ impl Recorded {
 
 impl Tracker {
     /// Never waits: it reads the history in the background, and uses the result in a later call.
-    pub fn update(&mut self, observation: &Observation, shared: &Shared) {
+    pub fn update<F>(&mut self, observation: &Observation, read_history: impl FnOnce(Filter) -> F)
+    where
+        F: Future<Output = Result<Report<Timeline>, Failure>> + Send + 'static,
+    {
         let Observation { health, at_ms, .. } = observation;
         if self.previous_ms.is_some_and(|ms| !(-MAX_GAP_MS..=MAX_GAP_MS).contains(&at_ms.saturating_sub(ms))) {
             *self = Self::default();
@@ -90,7 +94,7 @@ impl Tracker {
                 self.delay = MAX_DELAY.min(self.delay * 2);
             }
             let since_ms = Some(at_ms.saturating_sub(SEARCHED_MS));
-            let read = shared.history(Filter { since_ms, limit: Some(SEARCHED_ENTRIES), ..Filter::default() });
+            let read = read_history(Filter { since_ms, limit: Some(SEARCHED_ENTRIES), ..Filter::default() });
             self.reading.spawn(async { read.await.map(|it| Recorded::of(&it.content.events)).unwrap_or_default() });
         }
     }

@@ -147,7 +147,7 @@ impl Observer<'_> {
 
     async fn publish_observation(&mut self, mut observation: Observation, started: Moment) {
         let received = Moment::now();
-        self.tracker.update(&observation, self.shared);
+        self.tracker.update(&observation, |filter| self.shared.history(filter));
         let is_first = self.rendered.is_none();
         if is_first && self.tracker.is_dating() {
             let limit = (self.shared.source.interval() / 2).clamp(MIN_FIRST_DATES, MAX_FIRST_DATES);
