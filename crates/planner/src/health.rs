@@ -11,7 +11,7 @@ use wire::backup::{RESTORE_FAILED, RESTORE_INTERRUPTED, RESTORE_REPLACED, RESTOR
 use wire::{BLOCKS_CLUSTER, Note, ProbeReport, code};
 
 use crate::finding::Finding;
-use crate::reached::findings;
+use crate::reachability::findings;
 pub use crate::reports::ClusterReports;
 use crate::reports::{holds_vip, is_unconfirmed, probed};
 

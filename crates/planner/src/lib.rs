@@ -24,7 +24,7 @@ pub mod pause;
 mod placement;
 pub mod plan;
 pub mod preflight;
-mod reached;
+mod reachability;
 pub mod regression;
 pub mod relocation;
 mod remarks;

@@ -1,7 +1,6 @@
 //! Checks the hosts before any change, and reports all findings at once so that the operator can fix them together.
 //! `check --hosts` shows them all; an `apply` that would bootstrap a new cluster stops if there is an error.
 
-mod alone;
 mod backup;
 mod blocks;
 mod build_disks;
@@ -10,14 +9,15 @@ mod disks;
 mod external;
 mod forecast;
 mod image_set;
+mod image_space;
 mod moved;
 mod ports;
-mod room;
-mod together;
+mod refusals;
+mod single_host;
+mod uniqueness;
 mod upgrade;
 mod versions;
 mod vips;
-mod whole;
 
 pub use backup::no_backups;
 pub use blocks::unterminated_blocks;
@@ -25,11 +25,11 @@ pub use clocks::{certificate_clock_errors, outvoted};
 pub use components::Severity;
 pub use forecast::{after_removal, after_restore, needs_absent_hosts, project_removal};
 pub use image_set::{incompatible_images, select_images};
+pub use image_space::ImageSpace;
 pub use moved::{relocation_queries, relocation_refusals};
-pub use room::ImageSpace;
+pub use refusals::{applied, refused_on};
 pub use upgrade::{distrusted, judged as upgrade, of_plan as upgrades, outdated};
 pub use versions::{image_refusals, lacking, offered, queries as offer, uninstallable};
-pub use whole::{applied, refused_on};
 
 use std::collections::BTreeMap;
 
@@ -100,15 +100,15 @@ pub fn preflight(
         check.findings.push(Finding { severity: Severity::Error, host: Some(host.clone()), note: note.clone() });
     }
     components::memoized(cluster, || {
-        alone::check(&mut check);
+        single_host::check(&mut check);
         backup::check(&mut check);
         versions::check(&mut check);
-        whole::check(&mut check, None, &Selection::default());
+        refusals::check(&mut check, None, &Selection::default());
         disks::check(&mut check);
         build_disks::check(&mut check);
         of_components(&mut check);
         ports::check(&mut check);
-        together::identities(&mut check);
+        uniqueness::identities(&mut check);
         clocks::check(&mut check, operator_clock);
         external::check(&mut check);
         vips::addresses(&mut check);
@@ -168,7 +168,7 @@ pub fn refusals(
     selection: &Selection,
 ) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
-    components::memoized(cluster, || whole::check(&mut check, recover_with, selection));
+    components::memoized(cluster, || refusals::check(&mut check, recover_with, selection));
     check.findings
 }
 
@@ -189,7 +189,7 @@ pub fn of_new(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
 
 /// The clusters of the last applied file and of the one before it, newest first.
 fn recent_clusters(facts: &BTreeMap<HostName, Facts>) -> Vec<Cluster> {
-    applied(facts.values()).into_iter().chain(whole::before(facts.values())).collect()
+    applied(facts.values()).into_iter().chain(refusals::before(facts.values())).collect()
 }
 
 /// Errors for desired virtual IPs and ports that are already in use.

@@ -6,7 +6,7 @@ use components::{ClusterFacts, Start};
 use model::{Cluster, Host, HostName};
 use wire::{Facts, Note};
 
-use super::{Check, Finding, Severity, taken, whole};
+use super::{Check, Finding, Severity, refusals, taken};
 use crate::Plan;
 use crate::select::Selection;
 
@@ -36,7 +36,7 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
     if !super::of_new(cluster, facts).is_empty() {
         check.findings = taken(cluster, facts);
     }
-    whole::check_without_groups(&mut check, &Selection::default());
+    refusals::check_without_groups(&mut check, &Selection::default());
     let view = ClusterFacts { cluster, facts, recover_with: None };
     for (host, former) in renamed(cluster, leaving) {
         // The removal frees its processes, ports and mounts. Only its data can conflict.
@@ -58,7 +58,7 @@ pub fn after_restore(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Ve
     let except = components::all().iter().map(|component| component.id()).filter(|id| builds_on_snapshot(id));
     let selection = Selection { except: except.map(str::to_owned).collect(), ..Selection::default() };
     let mut check = Check { cluster, facts, findings: Vec::new() };
-    whole::check_without_groups(&mut check, &selection);
+    refusals::check_without_groups(&mut check, &selection);
     check.findings
 }
 

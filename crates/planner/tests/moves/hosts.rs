@@ -8,9 +8,9 @@ use wire::facts::EtcdMember;
 use wire::state::ClusterSecrets;
 use wire::{Change, ClusterState, Comparison, Difference, Fact, FactQuery, Facts, Resource, UnitEffect, UnitFacts};
 
-use crate::moves::carry::Site;
 use crate::moves::database::{Mode, State};
 use crate::moves::etcd::{Refused, UNIT};
+use crate::moves::site::Site;
 
 const ENVIRONMENT: &str = "file:/etc/quorate/etcd/etcd.env";
 

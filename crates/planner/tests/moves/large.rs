@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use planner::Plan;
 
-use crate::moves::carry::Site;
+use crate::moves::site::Site;
 use crate::moves::{Kind, file, names, voters};
 
 /// The prefix of the compute hosts' names.

@@ -2,7 +2,6 @@
 //! any moment, a host may lose power or the CLI may be killed. Later runs must finish the change, and at all times
 //! there must be one etcd cluster, and one database with every acknowledged write.
 
-mod carry;
 mod database;
 mod etcd;
 mod galera;
@@ -10,9 +9,10 @@ mod guard;
 mod hosts;
 mod large;
 mod replicated;
+mod site;
 
-use carry::{Site, Strike};
 use proptest::prelude::*;
+use site::{Site, Strike};
 
 /// The database that the hosts run alongside etcd.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 mod build_disks;
 mod clocks;
-mod outside;
+mod external_database;
 
 use std::collections::BTreeMap;
 

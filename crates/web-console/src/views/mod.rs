@@ -2,7 +2,6 @@
 
 mod alerts;
 mod backups;
-mod beside_runs;
 mod certificates;
 mod database;
 mod down_since;
@@ -11,6 +10,7 @@ mod maintenance;
 mod moment;
 mod monitor;
 mod observer;
+mod run_aware_source;
 mod status;
 mod timeline;
 
@@ -19,9 +19,9 @@ use std::sync::Arc;
 use ops::Failure;
 use tokio::sync::Semaphore;
 
-pub use self::beside_runs::BesideRuns;
 pub use self::handlers::routes;
 pub use self::monitor::Monitor;
+pub use self::run_aware_source::BesideRuns;
 
 /// The end of the year 9999. Later times cannot be formatted.
 pub(crate) const LATEST_TIME_MS: i64 = 253_402_300_799_000;
