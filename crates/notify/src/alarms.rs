@@ -170,12 +170,12 @@ impl Round<'_> {
 
     fn count_members(&mut self, members: &[(&Alert, bool)]) {
         // The alerts are in ascending order of severity, so the most severe one overwrites the others.
-        let mut gravest = BTreeMap::new();
+        let mut most_severe = BTreeMap::new();
         for &(alert, fires) in members {
             let deploying = alert.outage && self.track(format!("{}<{}", alert.name(), alert.below), fires);
-            gravest.extend(fires.then_some((&alert.component, (alert, deploying))));
+            most_severe.extend(fires.then_some((&alert.component, (alert, deploying))));
         }
-        for &(alert, deploying) in gravest.values() {
+        for &(alert, deploying) in most_severe.values() {
             self.down.extend((alert.level == Level::Lost).then(|| alert.component.clone()));
             let failed = alert.hosts.iter().filter(|host| !self.works(&alert.component, host));
             let (planned, unplanned): (Vec<&HostName>, Vec<&HostName>) =
@@ -193,7 +193,8 @@ impl Round<'_> {
                 self.raise_maintenance(host.as_str());
                 continue;
             }
-            let holds = gravest.values().filter(|(alert, _)| alert.hosts.contains(host)).map(|(alert, _)| alert.hold_s);
+            let holds =
+                most_severe.values().filter(|(alert, _)| alert.hosts.contains(host)).map(|(alert, _)| alert.hold_s);
             let hold_s = Some(holds.min().unwrap_or_default().max(REBOOT_S));
             let note = Note::new(code::EVENT_SILENT);
             let listed = Some(("hosts", host.to_string()));
@@ -263,9 +264,9 @@ impl Round<'_> {
         let hold_s = watch.hold_s.max(if watch.critical || severity == Severity::Outage { OUTAGE_S } else { REBOOT_S });
         // A daemon that leaves a host can stop long before the agent there stops probing it.
         let hold_s = (!(self.changing && AUXILIARY.contains(&id.as_str()))).then_some(hold_s);
-        let quiet = Alarm { severity, hold_s: None, note: None, listed: None };
+        let without_line = Alarm { severity, hold_s: None, note: None, listed: None };
         for labels in firing.keys() {
-            self.raise(alert.name(), quiet.clone(), deploying);
+            self.raise(alert.name(), without_line.clone(), deploying);
             let (host, component) =
                 (labels.get(INSTANCE), labels.get("component").map_or(alert.component, String::as_str));
             let expected =

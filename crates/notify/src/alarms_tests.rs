@@ -40,12 +40,12 @@ fn worst(alarms: &Alarms) -> Option<Severity> {
 
 /// The seconds at which a notification is due, given the alarms from each second on.
 fn notification_times(course: &[(u64, &Alarms)]) -> Vec<u64> {
-    let (mut patience, mut told, none) = (Debouncer::default(), BTreeSet::new(), Alarms::new());
+    let (mut debouncer, mut notified, none) = (Debouncer::default(), BTreeSet::new(), Alarms::new());
     let should_notify = |second: &u64| {
         let alarms = course.iter().rfind(|(from, _)| from <= second).map_or(&none, |(_, alarms)| *alarms);
-        let news = patience.should_notify(alarms, &told, *second);
+        let news = debouncer.should_notify(alarms, &notified, *second);
         if news {
-            told = alarms.keys().cloned().collect();
+            notified = alarms.keys().cloned().collect();
         }
         news
     };
@@ -203,7 +203,7 @@ fn a_platform_port_alerts_only_after_it_has_listened() {
         evaluate(&cluster, &[&text]).contains_key("QuorateUnreached:10.88.0.100:80")
     };
     assert!(missed(&[]) && missed(&[443]));
-    assert!(!missed(&[80]) && !missed(&[443, 6443]), "not yet; a stranger");
+    assert!(!missed(&[80]) && !missed(&[443, 6443]), "not installed yet; an unrelated process");
 }
 
 #[test]

@@ -53,7 +53,7 @@ pub fn run(
     let cluster = &config.cluster;
     let secret = |(name, _): (String, _)| Ok((name.clone(), Secret::new(read(&secret_file(&name))?)));
     let secrets: BTreeMap<_, _> = cluster.notify_secrets().into_iter().map(secret).collect::<Result<_, Error>>()?;
-    let changed_s = secrets.keys().filter_map(|name| Some(fs::metadata(secret_file(name)).ok()?.mtime())).max();
+    let secrets_changed_s = secrets.keys().filter_map(|name| Some(fs::metadata(secret_file(name)).ok()?.mtime())).max();
     let all: Vec<_> = notifiers(cluster).into_iter().map(|(host, address)| (host.name.clone(), address)).collect();
     let address = all.iter().find(|(host, _)| *host == config.host).ok_or(Error::NotHere)?.1;
     let listener = TcpListener::bind(address).map_err(|source| Error::Listen { address, source })?;
@@ -69,12 +69,12 @@ pub fn run(
         metrics: Metrics::default(),
         sender: Sender { cluster, secrets: &secrets, words },
         started: Instant::now(),
-        changed_s,
+        secrets_changed_s,
         debouncer: Debouncer::default(),
         ledger,
         published,
         last_turn: 0,
-        refused: BTreeMap::new(),
+        delivery_errors: BTreeMap::new(),
     };
     let mut last_modified = None;
     loop {
@@ -100,7 +100,7 @@ struct Notifier<'a> {
     sender: Sender<'a>,
     started: Instant,
     /// When a URL or a password was last written, in Unix seconds.
-    changed_s: Option<i64>,
+    secrets_changed_s: Option<i64>,
     debouncer: Debouncer,
     ledger: Ledger,
     /// The copy of the ledger that is served to peers and saved to disk.
@@ -108,7 +108,7 @@ struct Notifier<'a> {
     /// The last turn in which this notifier attempted delivery.
     last_turn: u64,
     /// The delivery errors of that turn, by channel.
-    refused: BTreeMap<&'static str, String>,
+    delivery_errors: BTreeMap<&'static str, String>,
 }
 
 impl Notifier<'_> {
@@ -132,20 +132,20 @@ impl Notifier<'_> {
             self.last_turn = now_s / TURN_S;
             // During a backoff, the notifier that was rejected keeps showing the server's full answer.
             let waiting = self.ledger.mail.backoff(crate::now_s()).is_some();
-            let answer = self.refused.remove_entry("email").filter(|_| waiting);
-            self.refused = self.sender.deliver(&mut self.ledger);
-            self.refused.extend(answer);
+            let answer = self.delivery_errors.remove_entry("email").filter(|_| waiting);
+            self.delivery_errors = self.sender.deliver(&mut self.ledger);
+            self.delivery_errors.extend(answer);
         }
         self.publish_ledger();
-        self.refused.retain(|channel, _| self.ledger.oldest_pending(channel).is_some());
-        if self.refused.is_empty() {
+        self.delivery_errors.retain(|channel, _| self.ledger.oldest_pending(channel).is_some());
+        if self.delivery_errors.is_empty() {
             match self.sender.skipped_recipients(&self.ledger) {
                 Some(note) => save(DELIVERY_ERROR, &note),
                 None => drop(fs::remove_file(DELIVERY_ERROR)),
             }
         } else {
-            let channels = self.refused.keys().copied().collect::<Vec<_>>().join(", ");
-            let errors = self.refused.values().map(String::as_str).collect::<Vec<_>>().join("; ");
+            let channels = self.delivery_errors.keys().copied().collect::<Vec<_>>().join(", ");
+            let errors = self.delivery_errors.values().map(String::as_str).collect::<Vec<_>>().join("; ");
             save(DELIVERY_ERROR, &Note::new("notify-not-taken").with("channel", channels).with("error", errors));
         }
     }
@@ -153,10 +153,10 @@ impl Notifier<'_> {
     /// Merges the peers' ledgers. Returns this notifier's index among the responding ones, and their number.
     fn merge_peer_ledgers(&mut self) -> (usize, usize) {
         let me = self.host;
-        let ask = |(host, address): &(HostName, SocketAddr)| {
+        let fetch = |(host, address): &(HostName, SocketAddr)| {
             if host == me { Some(Ledger::default()) } else { peers::ledger(*address) }
         };
-        let ledgers = parallel_map(&self.all, ask);
+        let ledgers = parallel_map(&self.all, fetch);
         let place =
             self.all.iter().zip(&ledgers).take_while(|((host, _), _)| host != me).filter(|(_, l)| l.is_some()).count();
         let of = ledgers.iter().flatten().count();
@@ -173,14 +173,16 @@ impl Notifier<'_> {
             &last.map(|event| event.alerts.clone()).unwrap_or_default(),
             running_s,
         );
-        let mailed = self.sender.mail_settings_hash();
+        let mail_settings_hash = self.sender.mail_settings_hash();
         // A new channel or URL gets a message at once, so that a mistake is noticed before the first failure.
         let untried = |event: &Event| {
-            self.changed_s
-                .is_some_and(|changed_s| event.at_s < changed_s && changed_s + SECRET_PROPAGATION_S < crate::now_s())
+            self.secrets_changed_s.is_some_and(|secrets_changed_s| {
+                event.at_s < secrets_changed_s && secrets_changed_s + SECRET_PROPAGATION_S < crate::now_s()
+            })
         };
-        let first =
-            last.is_none_or(|event| !channels.is_subset(&event.channels) || event.mailed != mailed || untried(event));
+        let first = last.is_none_or(|event| {
+            !channels.is_subset(&event.channels) || event.mail_settings_hash != mail_settings_hash || untried(event)
+        });
         let due = match last {
             None => alarms.is_empty() || (news && !changing) || running_s >= DEPLOYING_S,
             Some(event) => news || (first && alarms.keys().eq(&event.alerts)),
@@ -198,7 +200,7 @@ impl Notifier<'_> {
         notes.extend(first.then(|| Note::new("event-first")));
         notes.extend(lines(alarms));
         due.then(|| Event {
-            mailed,
+            mail_settings_hash,
             ..Event::now(self.host.as_str(), state, alarms.keys().cloned().collect(), notes, channels)
         })
     }
@@ -232,7 +234,17 @@ impl Event {
         channels: BTreeSet<String>,
     ) -> Self {
         let (seen_from, at_s) = (seen_from.to_owned(), crate::now_s());
-        Self { number: 0, seen_from, at_s, state, alerts, notes, channels, owed: BTreeSet::new(), mailed: 0 }
+        Self {
+            number: 0,
+            seen_from,
+            at_s,
+            state,
+            alerts,
+            notes,
+            channels,
+            pending_channels: BTreeSet::new(),
+            mail_settings_hash: 0,
+        }
     }
 }
 

@@ -21,29 +21,31 @@ pub struct Debouncer {
     /// Since when each reported alarm has been clear.
     cleared: BTreeMap<String, u64>,
     /// Alarms that last fired without a line in a message. Their end is reported only as part of the all-clear.
-    quiet: BTreeSet<String>,
+    without_line: BTreeSet<String>,
     /// The current alarms, and since when none has come or gone.
     steady: (BTreeSet<String>, u64),
 }
 
 impl Debouncer {
-    /// Whether a notification is due. `told` are the alarms in the last one. A notification lists all firing alarms,
+    /// Whether a notification is due. `notified` are the alarms in the last one. A notification lists all firing alarms,
     /// even those that are still within their hold time, so these cause no second one.
-    pub fn should_notify(&mut self, alarms: &Alarms, told: &BTreeSet<String>, now_s: u64) -> bool {
+    pub fn should_notify(&mut self, alarms: &Alarms, notified: &BTreeSet<String>, now_s: u64) -> bool {
         self.firing.update(alarms.keys().cloned(), now_s);
         self.due.update(alarms.iter().filter(|(_, alarm)| alarm.hold_s.is_some()).map(|(name, _)| name.clone()), now_s);
-        self.cleared.retain(|name, _| told.contains(name) && !alarms.contains_key(name));
-        self.quiet.retain(|name| told.contains(name) && !alarms.contains_key(name));
+        self.cleared.retain(|name, _| notified.contains(name) && !alarms.contains_key(name));
+        self.without_line.retain(|name| notified.contains(name) && !alarms.contains_key(name));
         if !alarms.keys().eq(&self.steady.0) {
             self.steady = (alarms.keys().cloned().collect(), now_s);
         }
         let unlisted = alarms.iter().filter(|(_, alarm)| alarm.hold_s.is_none() && !alarm.has_line());
-        self.quiet.extend(unlisted.map(|(name, _)| name.clone()));
+        self.without_line.extend(unlisted.map(|(name, _)| name.clone()));
         let transient = self.firing.iter().any(|(_, since_s)| now_s - since_s < STEADY_S);
         let mut news = self.due.iter().any(|(name, since_s)| {
-            !told.contains(name) && alarms[name].hold_s.is_some_and(|hold_s| now_s - since_s >= hold_s)
+            !notified.contains(name) && alarms[name].hold_s.is_some_and(|hold_s| now_s - since_s >= hold_s)
         });
-        for name in told.difference(&self.steady.0).filter(|name| alarms.is_empty() || !self.quiet.contains(*name)) {
+        for name in
+            notified.difference(&self.steady.0).filter(|name| alarms.is_empty() || !self.without_line.contains(*name))
+        {
             let clear_s = now_s - *self.cleared.entry(name.clone()).or_insert(now_s);
             news |= now_s - self.steady.1 >= STEADY_S || (clear_s >= ROLLING_S && !transient) || clear_s >= CLEARED_S;
         }

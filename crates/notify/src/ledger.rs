@@ -40,12 +40,14 @@ pub struct Event {
     pub alerts: BTreeSet<String>,
     /// The subject, followed by the lines of the body.
     pub notes: Vec<Note>,
-    /// The channels that were configured at the time. `owed` are those that have not accepted the event yet.
+    /// The channels that were configured at the time.
     pub channels: BTreeSet<String>,
-    pub owed: BTreeSet<String>,
+    /// Those of them that have not accepted the event yet.
+    #[serde(rename = "owed")]
+    pub pending_channels: BTreeSet<String>,
     /// A hash of the mail server and the recipients, which detects changes without revealing addresses.
-    #[serde(default)]
-    pub mailed: u64,
+    #[serde(default, rename = "mailed")]
+    pub mail_settings_hash: u64,
 }
 
 impl Event {
@@ -76,7 +78,10 @@ impl Ledger {
     /// Assigns the next sequence number, and marks the event as pending for its channels.
     pub fn add(&mut self, event: Event) {
         let number = self.last().map_or(1, |last| last.number.saturating_add(1));
-        self.merge(Self { events: vec![Event { number, owed: event.channels.clone(), ..event }], ..Self::default() });
+        self.merge(Self {
+            events: vec![Event { number, pending_channels: event.channels.clone(), ..event }],
+            ..Self::default()
+        });
         // An outage, or a corrected password, must not wait for the backoff.
         self.mail.retry_now();
     }
@@ -85,7 +90,9 @@ impl Ledger {
         self.mail = std::mem::take(&mut self.mail).max(other.mail);
         for event in other.events {
             match self.events.binary_search_by(|known| known.key().cmp(&event.key())) {
-                Ok(place) => self.events[place].owed.retain(|channel| event.owed.contains(channel)),
+                Ok(place) => {
+                    self.events[place].pending_channels.retain(|channel| event.pending_channels.contains(channel))
+                }
                 Err(place) => self.events.insert(place, event),
             }
         }
@@ -94,13 +101,13 @@ impl Ledger {
 
     /// The oldest event that is pending for a channel.
     pub fn oldest_pending(&self, channel: &str) -> Option<&Event> {
-        self.events.iter().find(|event| event.owed.contains(channel))
+        self.events.iter().find(|event| event.pending_channels.contains(channel))
     }
 
     /// If several events are pending for a channel, the latest one with a note that counts the others.
     pub fn substitute(&self, channel: &str) -> Option<Event> {
         let (before, latest) =
-            self.events.iter().filter(|event| event.owed.contains(channel)).enumerate().skip(1).last()?;
+            self.events.iter().filter(|event| event.pending_channels.contains(channel)).enumerate().skip(1).last()?;
         let mut latest = latest.clone();
         latest.notes.push(Note::new("event-dropped").with("count", before));
         Some(latest)
@@ -108,7 +115,7 @@ impl Ledger {
 
     /// Marks the channel's oldest pending event as delivered.
     pub fn mark_delivered(&mut self, channel: &str) {
-        self.events.iter_mut().any(|event| event.owed.remove(channel));
+        self.events.iter_mut().any(|event| event.pending_channels.remove(channel));
     }
 }
 
@@ -126,7 +133,7 @@ mod tests {
 
     fn event(host: &str, at_s: i64) -> Event {
         let channels = ["email", "webhook"].map(str::to_owned).into();
-        let (alerts, owed) = Default::default();
+        let (alerts, pending_channels) = Default::default();
         Event {
             number: 0,
             seen_from: host.to_owned(),
@@ -135,8 +142,8 @@ mod tests {
             alerts,
             notes: vec![],
             channels,
-            owed,
-            mailed: 0,
+            pending_channels,
+            mail_settings_hash: 0,
         }
     }
 
@@ -165,10 +172,11 @@ mod tests {
     fn a_substitute_counts_the_dropped_events() {
         let mut ledger = Ledger::default();
         (1..=3).for_each(|at_s| ledger.add(event("a", at_s)));
-        let said = |ledger: &Ledger| ledger.substitute("email").map(|event| (event.at_s, event.notes[0].to_string()));
-        assert_eq!(said(&ledger), Some((3, "event-dropped count=2".to_owned())));
+        let substitute =
+            |ledger: &Ledger| ledger.substitute("email").map(|event| (event.at_s, event.notes[0].to_string()));
+        assert_eq!(substitute(&ledger), Some((3, "event-dropped count=2".to_owned())));
         (1..=2).for_each(|_| ledger.mark_delivered("email"));
-        assert_eq!(said(&ledger), None);
+        assert_eq!(substitute(&ledger), None);
     }
 
     #[test]

@@ -96,11 +96,11 @@ pub fn refusal(kind: Hook, status: u16, body: &str) -> Option<String> {
         Hook::Feishu => ("code", "msg"),
     };
     let answer: Value = serde_json::from_str(body).unwrap_or_default();
-    let said: String =
+    let reason: String =
         answer[text].as_str().unwrap_or_default().chars().filter(|c| !c.is_control()).take(200).collect();
     match answer[code].as_i64() {
         Some(0) => None,
-        Some(code) => Some(format!("{code} {said}")),
+        Some(code) => Some(format!("{code} {reason}")),
         None => Some(format!("HTTP {status}, and no `{code}` in the answer")),
     }
 }
@@ -113,7 +113,7 @@ mod tests {
     #[test]
     fn each_chat_bot_gets_its_own_payload_and_signature() {
         let notes = vec![Note::new("subject"), Note::new("long")];
-        let (alerts, channels, owed) = Default::default();
+        let (alerts, channels, pending_channels) = Default::default();
         let event = Event {
             number: 1,
             seen_from: "a".into(),
@@ -122,8 +122,8 @@ mod tests {
             alerts,
             notes,
             channels,
-            owed,
-            mailed: 0,
+            pending_channels,
+            mail_settings_hash: 0,
         };
         let message = Message::new("demo", &event, &|note| {
             if note.code == "long" { "库".repeat(1000) } else { note.code.clone() }

@@ -114,15 +114,16 @@ impl Sender<'_> {
 
     /// Sends the latest event, which lists all firing alerts, to the recipients that did not get it.
     fn retry_skipped(&self, email: &Email, password: Option<&Secret>, ledger: &mut Ledger) {
-        let Some(event) =
-            ledger.last().filter(|e| !ledger.mail.skipped.is_empty() && e.mailed == self.mail_settings_hash())
+        let Some(event) = ledger
+            .last()
+            .filter(|e| !ledger.mail.skipped.is_empty() && e.mail_settings_hash == self.mail_settings_hash())
         else {
             return;
         };
         let message = Message::new(&self.cluster.name, event, self.words);
         match mail(email, password, &message, Some(&ledger.mail.skipped)) {
-            Ok(skipped) => ledger.mail.sent(skipped, crate::now_s()),
-            Err(_) => ledger.mail.failed(String::new(), crate::now_s()),
+            Ok(skipped) => ledger.mail.record_success(skipped, crate::now_s()),
+            Err(_) => ledger.mail.record_failure(String::new(), crate::now_s()),
         }
     }
 
@@ -130,9 +131,9 @@ impl Sender<'_> {
     pub fn skipped_recipients(&self, ledger: &Ledger) -> Option<wire::Note> {
         let email = self.channels().find_map(|c| if let Channel::Email(email) = c { Some(email) } else { None })?;
         // Positions refer to the list of recipients at that time.
-        ledger
-            .last()
-            .filter(|event| event.mailed == self.mail_settings_hash() && ledger.oldest_pending("email").is_none())?;
+        ledger.last().filter(|event| {
+            event.mail_settings_hash == self.mail_settings_hash() && ledger.oldest_pending("email").is_none()
+        })?;
         let skipped = ledger.mail.skipped.iter();
         let named: Vec<_> =
             skipped.filter_map(|(index, code)| Some(format!("{} ({code})", email.to.get(*index)?))).collect();
@@ -154,12 +155,17 @@ impl Sender<'_> {
             }
             Channel::Email(email) => {
                 let now_s = crate::now_s();
-                mail(email, secret, message, None).map(|skipped| state.sent(skipped, now_s)).map_err(|error| {
-                    if let Some(code) = smtp::permanent_code(&*error) {
-                        state.failed(code, now_s);
-                    }
-                    DeliveryError { why: smtp::with_remedy(error.to_string()), refused: error.is::<ContentRejected>() }
-                })
+                mail(email, secret, message, None).map(|skipped| state.record_success(skipped, now_s)).map_err(
+                    |error| {
+                        if let Some(code) = smtp::permanent_code(&*error) {
+                            state.record_failure(code, now_s);
+                        }
+                        DeliveryError {
+                            why: smtp::with_remedy(error.to_string()),
+                            refused: error.is::<ContentRejected>(),
+                        }
+                    },
+                )
             }
         }
     }
@@ -222,7 +228,7 @@ mod tests {
 
     /// The oldest of three events that stays pending if a webhook answers the first with `status` and accepts the
     /// others.
-    fn owed_after(status: u16) -> Option<u64> {
+    fn pending_after(status: u16) -> Option<u64> {
         let server = TcpListener::bind("127.0.0.1:0").unwrap();
         let url = Secret::new(format!("http://{}/", server.local_addr().unwrap()));
         std::thread::spawn(move || {
@@ -250,7 +256,7 @@ mod tests {
 
     #[test]
     fn a_rejected_message_is_skipped_and_a_throttled_one_stays_pending() {
-        assert_eq!([400, 429, 503].map(owed_after), [None, Some(1), Some(1)]);
+        assert_eq!([400, 429, 503].map(pending_after), [None, Some(1), Some(1)]);
         assert!(is_retryable(200, r#"{"errcode":410100}"#) && !is_retryable(200, r#"{"errcode":430101}"#));
     }
 }

@@ -45,15 +45,15 @@ impl MailState {
         (self.revision, self.retry_at_s) = (self.revision.saturating_add(1), 0);
     }
 
-    pub fn failed(&mut self, code: String, now_s: i64) {
+    pub fn record_failure(&mut self, code: String, now_s: i64) {
         self.backoff_s = self.backoff_s.saturating_mul(2).clamp(FIRST_BACKOFF_S, LONGEST_BACKOFF_S);
         (self.revision, self.retry_at_s, self.code) = (self.revision.saturating_add(1), now_s + self.backoff_s, code);
     }
 
-    pub fn sent(&mut self, skipped: Skipped, now_s: i64) {
+    pub fn record_success(&mut self, skipped: Skipped, now_s: i64) {
         *self = Self { revision: self.revision.saturating_add(1), skipped, ..Self::default() };
         if !self.skipped.is_empty() {
-            self.failed(String::new(), now_s);
+            self.record_failure(String::new(), now_s);
         }
     }
 
@@ -170,10 +170,13 @@ mod tests {
         }
 
         fn add_event(&mut self) {
-            let mailed = Sender { cluster: &self.cluster, secrets: &[].into(), words: &wire::Note::to_string }
-                .mail_settings_hash();
-            self.ledger
-                .add(Event { mailed, ..Event::now("a", State::Lost, [].into(), vec![], ["email".to_owned()].into()) });
+            let mail_settings_hash =
+                Sender { cluster: &self.cluster, secrets: &[].into(), words: &wire::Note::to_string }
+                    .mail_settings_hash();
+            self.ledger.add(Event {
+                mail_settings_hash,
+                ..Event::now("a", State::Lost, [].into(), vec![], ["email".to_owned()].into())
+            });
         }
 
         /// Takes one turn. Returns how often the server has received each command so far.

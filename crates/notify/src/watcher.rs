@@ -59,8 +59,10 @@ pub fn watch(
                 let gone = Note::new("event-site").with("hosts", &names);
                 (State::Lost, [ALERT.to_owned()].into(), vec![subject(cluster, State::Lost), gone])
             };
-            ledger
-                .add(Event { mailed: sender.mail_settings_hash(), ..Event::now(me, state, alerts, notes, channels()) });
+            ledger.add(Event {
+                mail_settings_hash: sender.mail_settings_hash(),
+                ..Event::now(me, state, alerts, notes, channels())
+            });
         }
         if changes || tried.elapsed().as_secs() >= TURN_S {
             tried = Instant::now();

@@ -20,15 +20,15 @@ pub struct Confirmation {
 }
 
 impl Confirmation {
-    /// Returns the verdict of `judge`, or `None` if another round is needed. `elapsed` counts from the first round.
+    /// Returns the verdict of `guard`, or `None` if another round is needed. `elapsed` counts from the first round.
     pub fn decide<E>(
         &mut self,
         elapsed: Duration,
         seen: ClusterReports<'_>,
-        judge: impl Fn(ClusterReports<'_>) -> Result<(), E>,
+        guard: impl Fn(ClusterReports<'_>) -> Result<(), E>,
     ) -> Option<Result<(), E>> {
-        match judge(seen) {
-            Ok(()) => (elapsed >= TIMEOUT_PATIENCE || !relies_on_timeouts(seen, judge)).then_some(Ok(())),
+        match guard(seen) {
+            Ok(()) => (elapsed >= TIMEOUT_PATIENCE || !relies_on_timeouts(seen, guard)).then_some(Ok(())),
             // A probe also fails during a leader election, so a refusal that follows from a failure needs two rounds.
             Err(refusal) => {
                 let is_final = self.has_refused || seen.reports.values().flatten().all(|report| report.ok);
@@ -39,16 +39,16 @@ impl Confirmation {
     }
 }
 
-/// Whether `judge` would refuse if the probes that timed out had passed, either on one host or on all.
-fn relies_on_timeouts<E>(seen: ClusterReports<'_>, judge: impl Fn(ClusterReports<'_>) -> Result<(), E>) -> bool {
+/// Whether `guard` would refuse if the probes that timed out had passed, either on one host or on all.
+fn relies_on_timeouts<E>(seen: ClusterReports<'_>, guard: impl Fn(ClusterReports<'_>) -> Result<(), E>) -> bool {
     let slow: Vec<&HostName> =
         seen.reports.iter().filter(|(_, reports)| reports.iter().any(timed_out)).map(|(host, _)| host).collect();
-    let refuses_if_well = |hosts: &[&HostName]| {
+    let refuses_if_passed = |hosts: &[&HostName]| {
         let mut reports = seen.reports.clone();
         for report in reports.iter_mut().filter(|(host, _)| hosts.contains(host)).flat_map(|(_, own)| own) {
             report.ok |= timed_out(report);
         }
-        judge(ClusterReports { reports: &reports, ..seen }).is_err()
+        guard(ClusterReports { reports: &reports, ..seen }).is_err()
     };
-    slow.chunks(1).any(refuses_if_well) || (slow.len() > 1 && refuses_if_well(&slow))
+    slow.chunks(1).any(refuses_if_passed) || (slow.len() > 1 && refuses_if_passed(&slow))
 }

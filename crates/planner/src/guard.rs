@@ -156,11 +156,11 @@ pub fn doubts(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Opt
 /// Refuses a restart that relies on hosts in maintenance, because the operator may stop those at any time.
 pub fn check_maintenance_reliance(
     cluster: &Cluster,
-    resting: &[HostName],
+    in_maintenance: &[HostName],
     component: &str,
     host: &HostName,
 ) -> Result<(), Note> {
-    let stays = |_: &str, h: &HostName| !resting.contains(h);
+    let stays = |_: &str, h: &HostName| !in_maintenance.contains(h);
     let undisturbed = |c: &str, h: &HostName| !(is_part(c, component) && h == host);
     let relies = |rule: &Rule| {
         let holds = |up: &dyn Fn(&str, &HostName) -> bool| rule.holds(Losses::AtOnce, up);
@@ -169,9 +169,9 @@ pub fn check_maintenance_reliance(
     let Some(Requirement { subject, .. }) = requirements(cluster).into_iter().find(|r| relies(&r.rule)) else {
         return Ok(());
     };
-    let resting: Vec<_> = resting.iter().map(HostName::as_str).collect();
+    let in_maintenance: Vec<_> = in_maintenance.iter().map(HostName::as_str).collect();
     let note = Note::new(RELIES_ON_MAINTENANCE).with("component", component).with("host", host);
-    Err(describe(note, cluster, &subject, &relies).with("resting", resting.join(",")))
+    Err(describe(note, cluster, &subject, &relies).with("resting", in_maintenance.join(",")))
 }
 
 /// Refuses to stop these hosts if something that works now would go down.

@@ -13,7 +13,7 @@ use wire::{BLOCKS_CLUSTER, Note, ProbeReport, code};
 use crate::finding::Finding;
 use crate::reachability::findings;
 pub use crate::reports::ClusterReports;
-use crate::reports::{holds_vip, is_unconfirmed, probed};
+use crate::reports::{holds_vip, is_probed, is_unconfirmed};
 
 /// The note code for a host in maintenance that yields a role to other hosts.
 pub(crate) const MAINTENANCE: &str = "maintenance-yields";
@@ -169,13 +169,13 @@ impl Health {
             k.hosts(cluster).iter().all(|h| k.monitoring().readiness_probes(cluster, h).is_empty())
         };
         let works_or_yields = |c: &ComponentHealth| {
-            let resting = c.notes.iter().filter(|(_, note)| note.code == MAINTENANCE).count();
-            resting == c.notes.len() && c.healthy + resting >= c.total
+            let yielding = c.notes.iter().filter(|(_, note)| note.code == MAINTENANCE).count();
+            yielding == c.notes.len() && c.healthy + yielding >= c.total
         };
-        let resting = self.components.iter().any(|c| c.notes.iter().any(|(_, note)| note.code == MAINTENANCE));
+        let yielding = self.components.iter().any(|c| c.notes.iter().any(|(_, note)| note.code == MAINTENANCE));
         let paused = |c: &CapabilityHealth| c.notes.iter().any(|note| note.code == wire::database::pause::NOTE);
         let works =
-            |c: &CapabilityHealth| c.state == State::Healthy || ((resting || paused(c)) && c.state == State::Degraded);
+            |c: &CapabilityHealth| c.state == State::Healthy || ((yielding || paused(c)) && c.state == State::Degraded);
         self.hosts.iter().all(|h| h.reached)
             && self.capabilities.iter().all(works)
             && self.components.iter().all(|c| works_or_yields(c) || is_not_awaited(c))
@@ -227,10 +227,10 @@ fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
             foundation.contains(&it.capability) && components::needs_services(which, it.capability)
         };
         let found = findings(seen, from_operator, &foundation, &needs);
-        let mut whole = capability(seen, from_operator, &mut remarks, (which, &rule), found);
+        let mut whole = capability_health(seen, from_operator, &mut remarks, (which, &rule), found);
         let parts =
             scopes.iter().filter(|s| s.subject.capability == which && has_services(which) && is_observed(&s.rule));
-        whole.parts = parts.map(|scope| part(seen, from_operator, scope)).collect();
+        whole.parts = parts.map(|scope| part_health(seen, from_operator, scope)).collect();
         capabilities.push(whole);
     }
     remarks.extend(seen.reports.values().flatten().flat_map(restore_remarks));
@@ -239,9 +239,9 @@ fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
         .flat_map(|component| component.parts(seen.cluster).into_iter().map(move |part| (*component, part)))
         .filter_map(|(component, (leaf, hosts))| {
             let together = component.monitoring().cross_host_faults(seen.cluster, seen.reports);
-            let probed: Vec<_> = hosts.iter().filter(|h| probed(component, &leaf, seen.cluster, h)).collect();
+            let probed: Vec<_> = hosts.iter().filter(|h| is_probed(component, &leaf, seen.cluster, h)).collect();
             let of_part = |(_, note): &(HostName, Note)| leaf == component.id() || note.args.get("part") == Some(&leaf);
-            let notes = probed.iter().flat_map(|h| notes_of(seen, &leaf, &h.name));
+            let notes = probed.iter().flat_map(|h| member_notes(seen, &leaf, &h.name));
             (!probed.is_empty()).then(|| ComponentHealth {
                 healthy: probed.iter().filter(|h| seen.up(&leaf, &h.name)).count(),
                 total: probed.len(),
@@ -271,15 +271,15 @@ fn assess(seen: ClusterReports<'_>, from_operator: &[ProbeReport]) -> Health {
     }
 }
 
-fn part(seen: ClusterReports<'_>, from_operator: &[ProbeReport], scope: &Scope) -> CapabilityHealth {
+fn part_health(seen: ClusterReports<'_>, from_operator: &[ProbeReport], scope: &Scope) -> CapabilityHealth {
     let Scope { subject, cluster, foundation, rule } = scope;
     let relevant = |service: &model::Service| subject.service.is_some() || foundation.contains(&service.capability);
     let found = findings(ClusterReports { cluster, ..seen }, from_operator, foundation, &relevant);
-    let health = capability(seen, from_operator, &mut BTreeSet::new(), (subject.capability, rule), found);
+    let health = capability_health(seen, from_operator, &mut BTreeSet::new(), (subject.capability, rule), found);
     CapabilityHealth { service: subject.service.clone(), ..health }
 }
 
-fn capability(
+fn capability_health(
     seen: ClusterReports<'_>,
     from_operator: &[ProbeReport],
     remarks: &mut BTreeSet<Note>,
@@ -294,7 +294,7 @@ fn capability(
     let hosts: Vec<HostName> = seen.cluster.hosts.iter().map(|h| h.name.clone()).collect();
     let up = |c: &str, h: &HostName| seen.up(c, h);
     let failsafe = crate::leases::failsafe_rule(seen, capability, rule);
-    let settled = seen.effective(failsafe.as_ref().unwrap_or(rule));
+    let settled = seen.effective_rule(failsafe.as_ref().unwrap_or(rule));
     let now = survival::margin(&settled, &hosts, Losses::AtOnce, &up, MARGIN_LIMIT);
     let full = survival::margin(rule, &hosts, Losses::AtOnce, &|_, _| true, MARGIN_LIMIT);
     let mut notes = Vec::new();
@@ -376,7 +376,7 @@ fn restore_remarks(report: &ProbeReport) -> Vec<Note> {
     kinds.into_iter().filter_map(to_note).chain(failed).collect()
 }
 
-fn notes_of(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Vec<(HostName, Note)> {
+fn member_notes(seen: ClusterReports<'_>, component: &str, host: &HostName) -> Vec<(HostName, Note)> {
     let reports = seen.reports.get(host).map(Vec::as_slice).unwrap_or_default();
     reports
         .iter()

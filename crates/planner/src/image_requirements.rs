@@ -8,7 +8,7 @@ use wire::query::{self, Output, Query};
 use wire::{FactQuery, Facts, Note};
 
 /// The oldest systemd that supports Quorate's units for an engine image.
-const SYSTEMD: u32 = 239;
+const MIN_SYSTEMD_VERSION: u32 = 239;
 const FAPOLICYD_RULES: &str = "/etc/fapolicyd/rules.d/25-quorate.rules";
 const FAPOLICYD: &str = "fapolicyd.service";
 const MOUNTS: &str = "/proc/self/mounts";
@@ -27,17 +27,18 @@ pub(crate) fn queries() -> [FactQuery; 4] {
 }
 
 pub(crate) fn obstacles(facts: &Facts) -> impl Iterator<Item = Note> {
-    let systemd = facts.get(&systemd_version()).and_then(|printed| too_old(printed.as_ref().ok()?));
-    let mounts = facts.get(&query::file(MOUNTS)).and_then(|table| noexec(table.as_ref()?));
+    let systemd = facts.get(&systemd_version()).and_then(|printed| systemd_version_error(printed.as_ref().ok()?));
+    let mounts = facts.get(&query::file(MOUNTS)).and_then(|table| noexec_error(table.as_ref()?));
     systemd.into_iter().chain(mounts)
 }
 
-fn too_old(printed: &str) -> Option<Note> {
+fn systemd_version_error(printed: &str) -> Option<Note> {
     let version: u32 = printed.split_whitespace().nth(1)?.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()?;
-    (version < SYSTEMD).then(|| Note::new("preflight-systemd-old").with("version", version).with("oldest", SYSTEMD))
+    (version < MIN_SYSTEMD_VERSION)
+        .then(|| Note::new("preflight-systemd-old").with("version", version).with("oldest", MIN_SYSTEMD_VERSION))
 }
 
-fn noexec(table: &str) -> Option<Note> {
+fn noexec_error(table: &str) -> Option<Note> {
     let mounts = table.lines().filter_map(|line| line.split(' ').nth(1).zip(line.split(' ').nth(3)));
     let above = mounts.filter(|(point, _)| Path::new(ENGINES).starts_with(point));
     let (point, options) = above.max_by_key(|(point, _)| point.len())?;
@@ -45,7 +46,7 @@ fn noexec(table: &str) -> Option<Note> {
 }
 
 /// A warning with the rules that a running fapolicyd needs, unless it has all of them.
-pub(crate) fn fapolicyd(cluster: &Cluster, facts: &Facts) -> Option<Note> {
+pub(crate) fn fapolicyd_warning(cluster: &Cluster, facts: &Facts) -> Option<Note> {
     facts.get(&query::unit(FAPOLICYD)).filter(|unit| unit.active == "active")?;
     let directories =
         [&[ENGINES, wire::engines::PROGRAMS, wire::HELPER_DIR], components::binary_directories(cluster)].concat();
@@ -75,19 +76,20 @@ mod tests {
                 (FactQuery::from(query::unit(FAPOLICYD)).key(), Fact::Unit(unit)),
                 (FactQuery::from(query::file(FAPOLICYD_RULES)).key(), Fact::File(Some(rules))),
             ];
-            fapolicyd(cluster, &Facts { answers: answers.into(), ..Facts::default() }).map(|note| note.to_string())
+            fapolicyd_warning(cluster, &Facts { answers: answers.into(), ..Facts::default() })
+                .map(|note| note.to_string())
         };
         let all = [ENGINES, wire::engines::PROGRAMS, wire::HELPER_DIR, wire::kubernetes::RELEASES, "/opt/cni/bin"];
         assert!(warning(&plain, &[]).is_some());
         assert_eq!(warning(&plain, &all[..3]), None);
         assert!(warning(&kubernetes, &all[..3]).unwrap().contains(&all.join(" ")));
         assert_eq!(warning(&kubernetes, &all), None);
-        assert_eq!(fapolicyd(&kubernetes, &Facts::default()), None);
+        assert_eq!(fapolicyd_warning(&kubernetes, &Facts::default()), None);
     }
 
     #[test]
     fn noexec_is_checked_on_the_mount_of_the_image() {
-        let refused = |table: &str| noexec(table).map(|note| note.to_string());
+        let refused = |table: &str| noexec_error(table).map(|note| note.to_string());
         let table = "a / ext4 rw 0 0\nb /op ext4 noexec 0 0\nc /opt xfs rw,noexec 0 0\n";
         assert_eq!(refused(table).unwrap(), "preflight-noexec mount=/opt");
         assert_eq!(refused(&format!("{table}d /opt/quorate xfs rw 0 0\n")), None);

@@ -98,18 +98,18 @@ pub fn with_successors(applied: &str, next: &str) -> Option<(String, Cluster)> {
         let pair = (former.name.as_str(), new.remove(at).name.as_str());
         let text = both.as_ref().map_or(applied, |(text, _): &(String, _)| text);
         // A replicated database has at most three hosts, so the successor may have to join it afterwards.
-        let beside = |without| {
+        let intermediate = |without| {
             let text = model::edit::with_pending_successor(text, next, pair, without)?;
-            let cluster = model::parse(&text).ok().filter(|cluster| grows(&before, cluster, &former.name))?;
+            let cluster = model::parse(&text).ok().filter(|cluster| can_grow_to(&before, cluster, &former.name))?;
             Some((text, cluster))
         };
-        both = Some(beside(None).or_else(|| beside(Some(Role::Database)))?);
+        both = Some(intermediate(None).or_else(|| intermediate(Some(Role::Database)))?);
     }
     both
 }
 
 /// Whether a run can reach `both`: every copy of data stays on its host, and the groups of `former` get a successor.
-fn grows(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
+fn can_grow_to(before: &Cluster, both: &Cluster, former: &HostName) -> bool {
     let keeps = |host: &Host| groups(before, host).all(|c| c.hosts(both).iter().any(|h| h.name == host.name));
     before.hosts.iter().all(keeps)
         && components::all().iter().all(|component| component.preflight().change_refusal(before, both).is_none())

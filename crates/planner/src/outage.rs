@@ -86,7 +86,7 @@ pub fn check(seen: ClusterReports<'_>, hosts: &[HostName], in_maintenance: &[Hos
         may_be_cut || stopped.iter().any(|host| seen.is_poor_substitute(c, h, host))
     };
     let is_lost = |rule: &Rule| {
-        let settled = seen.effective(rule);
+        let settled = seen.effective_rule(rule);
         // Copies that each lack different writes still serve together, until one of them stops.
         let leaves = rule.leaves();
         let touched = |component: &str| leaves.iter().any(|(c, h)| *c == component && stopped.contains(h));

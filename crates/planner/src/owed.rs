@@ -145,7 +145,7 @@ mod tests {
         Some(StartedRun { run: run.into(), holder: "root@desk".into(), generation, at_ms: 7, steps, under_way: false })
     }
 
-    fn owed_lines(hosts: &[(&str, Option<u64>, Option<StartedRun>)]) -> Vec<String> {
+    fn pending_lines(hosts: &[(&str, Option<u64>, Option<StartedRun>)]) -> Vec<String> {
         let progress = |generation: &Option<u64>, begun: &Option<StartedRun>| Progress {
             generation: *generation,
             begun: begun.clone(),
@@ -161,15 +161,18 @@ mod tests {
 
     #[test]
     fn a_host_that_missed_a_run_is_behind() {
-        assert_eq!(owed_lines(&[("a", Some(2), None), ("b", Some(3), None), ("c", Some(3), None)]), ["host-older a"]);
         assert_eq!(
-            owed_lines(&[("a", None, None), ("b", Some(3), None)]),
-            ["host-older a"],
-            "it was never brought anywhere"
+            pending_lines(&[("a", Some(2), None), ("b", Some(3), None), ("c", Some(3), None)]),
+            ["host-older a"]
         );
-        assert_eq!(owed_lines(&[("a", Some(3), None), ("b", Some(3), None)]), Vec::<String>::new());
         assert_eq!(
-            owed_lines(&[("a", None, None), ("b", None, None)]),
+            pending_lines(&[("a", None, None), ("b", Some(3), None)]),
+            ["host-older a"],
+            "no run has completed on it"
+        );
+        assert_eq!(pending_lines(&[("a", Some(3), None), ("b", Some(3), None)]), Vec::<String>::new());
+        assert_eq!(
+            pending_lines(&[("a", None, None), ("b", None, None)]),
             Vec::<String>::new(),
             "made by an earlier version"
         );
@@ -179,14 +182,14 @@ mod tests {
     fn an_interrupted_run_reports_its_pending_steps() {
         let cut_off =
             [("a", Some(2), begun("r", 3, &["vip/a/run"])), ("b", Some(2), begun("r", 3, &[])), ("c", Some(2), None)];
-        assert_eq!(owed_lines(&cut_off), ["run-not-ended vip/a/run", "host-older c"]);
+        assert_eq!(pending_lines(&cut_off), ["run-not-ended vip/a/run", "host-older c"]);
         let locked = |steps: &[&str]| begun("r", 3, steps).map(|b| StartedRun { under_way: true, ..b });
         let at_work = [("a", Some(2), locked(&["x"])), ("b", Some(2), locked(&[])), ("untouched", Some(2), None)];
-        assert_eq!(owed_lines(&at_work), ["run-under-way "]);
+        assert_eq!(pending_lines(&at_work), ["run-under-way "]);
         let dead = [("a", Some(2), locked(&["x"])), ("b", Some(2), begun("r", 3, &["y"]))];
-        assert_eq!(owed_lines(&dead), ["run-not-ended x, y"], "one host has not noticed yet");
+        assert_eq!(pending_lines(&dead), ["run-not-ended x, y"], "one host has not noticed yet");
         // All steps finished, but the run could not record its completion.
-        assert_eq!(owed_lines(&[("a", Some(2), begun("r", 3, &[]))]), Vec::<String>::new());
+        assert_eq!(pending_lines(&[("a", Some(2), begun("r", 3, &[]))]), Vec::<String>::new());
     }
 
     #[test]
@@ -194,7 +197,7 @@ mod tests {
         let mut newer = begun("s", 3, &["vip/b/run"]);
         newer.as_mut().unwrap().at_ms = 8;
         assert_eq!(
-            owed_lines(&[("a", Some(1), begun("r", 2, &["vip/a/run"])), ("b", Some(2), newer)]),
+            pending_lines(&[("a", Some(1), begun("r", 2, &["vip/a/run"])), ("b", Some(2), newer)]),
             ["run-not-ended vip/b/run", "host-older a"]
         );
     }

@@ -28,7 +28,7 @@ pub use image_set::{incompatible_images, select_images};
 pub use image_space::ImageSpace;
 pub use moved::{relocation_queries, relocation_refusals};
 pub use refusals::{applied, refused_on};
-pub use upgrade::{distrusted, judged as upgrade, of_plan as upgrades, outdated};
+pub use upgrade::{check_plan_upgrades as upgrades, check_upgrade as upgrade, distrusted, outdated};
 pub use versions::{image_refusals, lacking, offered, queries as offer, uninstallable};
 
 use std::collections::BTreeMap;
@@ -69,18 +69,18 @@ impl<'a> Check<'a> {
         facts.cluster.as_ref() == Some(&self.cluster.name)
     }
 
-    fn on(&mut self, severity: Severity, host: &Host, note: Note) {
+    fn add_for_host(&mut self, severity: Severity, host: &Host, note: Note) {
         self.findings.push(Finding { severity, host: Some(host.name.clone()), note });
     }
 
     /// Adds a cluster-wide finding, unless the same note was already added.
-    fn once(&mut self, severity: Severity, note: Note) {
+    fn add_once(&mut self, severity: Severity, note: Note) {
         if !self.findings.iter().any(|f| f.note == note) {
-            self.on_cluster(severity, note);
+            self.add_for_cluster(severity, note);
         }
     }
 
-    fn on_cluster(&mut self, severity: Severity, note: Note) {
+    fn add_for_cluster(&mut self, severity: Severity, note: Note) {
         self.findings.push(Finding { severity, host: None, note });
     }
 }
@@ -106,7 +106,7 @@ pub fn preflight(
         refusals::check(&mut check, None, &Selection::default());
         disks::check(&mut check);
         build_disks::check(&mut check);
-        of_components(&mut check);
+        check_components(&mut check);
         ports::check(&mut check);
         uniqueness::identities(&mut check);
         clocks::check(&mut check, operator_clock);
@@ -125,21 +125,21 @@ pub(crate) fn disagreements(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>
     components::all().iter().flat_map(|component| component.agreement(view).warnings).collect()
 }
 
-fn of_components(check: &mut Check<'_>) {
+fn check_components(check: &mut Check<'_>) {
     let cluster = check.cluster;
     for note in disagreements(cluster, check.facts) {
-        check.on_cluster(Severity::Warning, note);
+        check.add_for_cluster(Severity::Warning, note);
     }
     for (severity, note) in components::all().iter().flat_map(|c| c.preflight().file_findings(cluster)) {
-        check.on_cluster(severity, note);
+        check.add_for_cluster(severity, note);
     }
     for (host, facts) in check.hosts() {
         let at = components::At { cluster, host, facts };
         for found in components::on(cluster, host).flat_map(|component| component.preflight().host_findings(at)) {
             if found.of_cluster {
-                check.once(found.severity, found.note);
+                check.add_once(found.severity, found.note);
             } else {
-                check.on(found.severity, host, found.note);
+                check.add_for_host(found.severity, host, found.note);
             }
         }
     }
@@ -189,14 +189,14 @@ pub fn of_new(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> BTreeMap<
 
 /// The clusters of the last applied file and of the one before it, newest first.
 fn recent_clusters(facts: &BTreeMap<HostName, Facts>) -> Vec<Cluster> {
-    applied(facts.values()).into_iter().chain(refusals::before(facts.values())).collect()
+    applied(facts.values()).into_iter().chain(refusals::applied_before(facts.values())).collect()
 }
 
 /// Errors for desired virtual IPs and ports that are already in use.
 pub fn taken(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     vips::addresses(&mut check);
-    ports::newly_taken(&mut check);
+    ports::check_new_ports(&mut check);
     check.findings.retain(|f| f.severity == Severity::Error);
     check.findings
 }
@@ -206,13 +206,13 @@ const EXTERNAL_DENIED: &str = "preflight-external-denied";
 
 /// Why an external database cannot be used as configured. A run is then refused before it changes anything.
 ///
-/// If the cluster is already deployed with this file (`stands`), only a wrong password counts, because the run would
+/// If the cluster is already deployed with this file (`is_deployed`), only a wrong password counts, because the run would
 /// copy it to the hosts. A server that is down, or that its administrator changed, shows in `status` and must not block
 /// a repair of the cluster.
-pub fn external_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, stands: bool) -> Vec<Finding> {
+pub fn external_refusals(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, is_deployed: bool) -> Vec<Finding> {
     let mut check = Check { cluster, facts, findings: Vec::new() };
     external::check(&mut check);
-    check.findings.retain(|f| f.severity == Severity::Error && (!stands || f.note.code == EXTERNAL_DENIED));
+    check.findings.retain(|f| f.severity == Severity::Error && (!is_deployed || f.note.code == EXTERNAL_DENIED));
     check.findings
 }
 

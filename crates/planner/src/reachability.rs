@@ -1,4 +1,4 @@
-//! Whether clients can reach the endpoints, judged by probes from other machines rather than by a host's own status.
+//! Whether clients can reach the endpoints, according to probes from other machines rather than a host's own status.
 
 mod balancer;
 
@@ -26,38 +26,39 @@ pub(crate) fn findings(
     let mut all = published(seen.cluster);
     let mut endpoints: Vec<&Endpoint> = all.iter().map(|p| p.endpoint).collect();
     endpoints.dedup();
-    let expected = |e: &Endpoint, port| e.ports_by == Owner::Quorate || seen.installed(&listener(e, port));
+    let expected = |e: &Endpoint, port| e.ports_by == Owner::Quorate || seen.is_installed(&listener(e, port));
     let awaited = |e: &Endpoint| !e.ports.iter().any(|port| expected(e, *port));
     all.retain(|p| expected(p.endpoint, p.address.port));
     endpoints.retain(|e| foundation.contains(&capability_of(e)) && !(e.address_by == Owner::Platform && awaited(e)));
     let found = endpoints
         .into_iter()
-        .flat_map(|e| with_former_address(seen, from_operator, e, of_endpoint(seen, from_operator, e, &all)));
+        .flat_map(|e| with_former_address(seen, from_operator, e, endpoint_findings(seen, from_operator, e, &all)));
     let services = seen.cluster.services.iter().filter(|service| relevant(service));
-    let found = found.chain(services.flat_map(|s| [of_service(seen, s), of_singleton(seen, s)]).flatten());
-    let found = found.chain(foundation.contains(&Capability::Storage).then(|| of_mounts(seen)).flatten());
-    let found = found.chain(foundation.contains(&Capability::Artifacts).then(|| of_sources(seen)).flatten());
-    let found = found.chain(foundation.contains(&Capability::Platform).then(|| of_logins(seen)).flatten());
+    let found = found.chain(services.flat_map(|s| [route_finding(seen, s), singleton_finding(seen, s)]).flatten());
+    let found = found.chain(foundation.contains(&Capability::Storage).then(|| mount_finding(seen)).flatten());
+    let found =
+        found.chain(foundation.contains(&Capability::Artifacts).then(|| bootstrap_source_finding(seen)).flatten());
+    let found = found.chain(foundation.contains(&Capability::Platform).then(|| login_finding(seen)).flatten());
     let remarks = seen.cluster.left_to_platform().filter(|e| awaited(e) && !seen.reports.is_empty());
     found.chain(remarks.map(|e| Finding::Remark(Note::new(code::PLATFORM_AWAITED).with("endpoint", &e.name)))).collect()
 }
 
 /// Shared storage is lost if no host can write to it, even if its bricks are healthy.
-fn of_mounts(seen: ClusterReports<'_>) -> Option<Finding> {
+fn mount_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     let mounts = components::hosts_of(seen.cluster, MOUNT);
     let none = !mounts.is_empty() && !mounts.iter().any(|host| seen.runs(MOUNT, &host.name));
     none.then(|| Finding::Lost(Note::new("mounts-all-fail")))
 }
 
 /// The bootstrap pair is lost if no host reaches it by name. A probe that hangs on a dead resolver may still succeed.
-fn of_sources(seen: ClusterReports<'_>) -> Option<Finding> {
+fn bootstrap_source_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     let mut tried = seen.reports.values().flatten().filter(|r| r.component == components::registry::SOURCES).peekable();
     let fails = |r: &ProbeReport| !r.ok && r.note.as_ref().is_some_and(|note| note.code != code::PROBE_HANGS);
     (tried.peek().is_some() && tried.all(fails)).then(|| Finding::Lost(Note::new("bootstrap-nowhere")))
 }
 
 /// Each host's login reaches its own node's pods, and users reach those of the host with the endpoint's address.
-fn of_logins(seen: ClusterReports<'_>) -> Option<Finding> {
+fn login_finding(seen: ClusterReports<'_>) -> Option<Finding> {
     let note_of = |host: &HostName| {
         seen.reports.get(host)?.iter().filter(|report| report.component == RELEASE).find_map(|it| it.note.as_ref())
     };
@@ -77,7 +78,7 @@ fn of_logins(seen: ClusterReports<'_>) -> Option<Finding> {
 }
 
 /// A singleton is lost without an active instance. A standby can take over from a lost host only if fencing works.
-fn of_singleton(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
+fn singleton_finding(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
     if !service.is_singleton() {
         return None;
     }
@@ -92,7 +93,7 @@ fn of_singleton(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> 
 }
 
 /// A service with working servers is lost if the gateways that clients use reach none of them.
-fn of_service(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
+fn route_finding(seen: ClusterReports<'_>, service: &Service) -> Option<Finding> {
     let cut_off = |(route, lacking): (&model::Route, Vec<&HostName>)| {
         let endpoint = seen.cluster.endpoint(&route.endpoint)?;
         let spread =
@@ -125,7 +126,7 @@ fn with_former_address(
     let all = published(between);
     let former = |p: &&Published<'_>| p.endpoint.former && p.endpoint.name == endpoint.name;
     match all.iter().find(former) {
-        Some(place) if !lost(&of_endpoint(seen, from_operator, place.endpoint, &all)) => {
+        Some(place) if !lost(&endpoint_findings(seen, from_operator, place.endpoint, &all)) => {
             let note = Note::new("endpoint-at-former").with("endpoint", &endpoint.name);
             vec![Finding::Degraded(note.with("address", &place.address.host))]
         }
@@ -133,7 +134,7 @@ fn with_former_address(
     }
 }
 
-fn of_endpoint(
+fn endpoint_findings(
     seen: ClusterReports<'_>,
     from_operator: &[ProbeReport],
     endpoint: &Endpoint,
@@ -169,24 +170,22 @@ fn of_endpoint(
     // Ports in the same state are reported together.
     let mut ports: BTreeMap<PortState, Vec<String>> = BTreeMap::new();
     for place in all.iter().filter(|p| p.endpoint.tag() == endpoint.tag()) {
-        let state = match port_state(seen, from_operator, place, &holders) {
-            PortState::NotFromOperator => {
-                hosts_only(seen, place, &holders).map_or(PortState::NotFromOperator, PortState::HostsOnly)
-            }
-            PortState::Unreached(by) => {
-                explained(seen, place, &holders, &by).map_or(PortState::Unreached(by), PortState::LostBecause)
-            }
-            PortState::Missed(by) => {
-                explained(seen, place, &holders, &by).map_or(PortState::Missed(by), PortState::MissedBecause)
-            }
-            PortState::Blocked if may_be_cut_off(seen, place, &holders) => {
-                PortState::LostBecause((LINK_IN_DOUBT, String::new()))
-            }
-            state => state,
-        };
+        let state =
+            match port_state(seen, from_operator, place, &holders) {
+                PortState::NotFromOperator => missing_firewall_rules(seen, place, &holders)
+                    .map_or(PortState::NotFromOperator, PortState::HostsOnly),
+                PortState::Unreached(by) => non_firewall_cause(seen, place, &holders, &by)
+                    .map_or(PortState::Unreached(by), PortState::LostBecause),
+                PortState::Missed(by) => non_firewall_cause(seen, place, &holders, &by)
+                    .map_or(PortState::Missed(by), PortState::MissedBecause),
+                PortState::Blocked if may_be_cut_off(seen, place, &holders) => {
+                    PortState::LostBecause((LINK_IN_DOUBT, String::new()))
+                }
+                state => state,
+            };
         ports.entry(state).or_default().push(place.address.port.to_string());
     }
-    findings.extend(of_standbys(seen, from_operator, endpoint, all, &holders));
+    findings.extend(standby_findings(seen, from_operator, endpoint, all, &holders));
     let holder = holders.join(", ");
     findings.extend(ports.into_iter().filter_map(|(state, ports)| {
         let at = |code: &str| note(code).with("holder", &holder).with("ports", ports.join(", "));
@@ -206,7 +205,7 @@ fn of_endpoint(
 }
 
 /// Reports standby candidates whose firewall would block clients. No probe can test this before they hold the address.
-fn of_standbys(
+fn standby_findings(
     seen: ClusterReports<'_>,
     from_operator: &[ProbeReport],
     endpoint: &Endpoint,
@@ -217,7 +216,8 @@ fn of_standbys(
     let places = || all.iter().filter(|p| p.endpoint.tag() == endpoint.tag());
     // If the operator's machine passes such rules, it is one of the hosts, and the clients may be too.
     let within = |place: &Published<'_>| {
-        hosts_only(seen, place, holders).is_some() && from_operator.iter().any(|r| r.name == place.probe.name && r.ok)
+        missing_firewall_rules(seen, place, holders).is_some()
+            && from_operator.iter().any(|r| r.name == place.probe.name && r.ok)
     };
     if from_operator.is_empty() || places().any(within) {
         return vec![];
@@ -229,12 +229,13 @@ fn of_standbys(
         .map(HostName::to_string)
         .filter(|h| !holders.contains(h))
         .collect();
-    let shut = |host: &String| {
-        let lines: Vec<_> = places().filter_map(|place| hosts_only(seen, place, std::slice::from_ref(host))).collect();
+    let blocked = |host: &String| {
+        let lines: Vec<_> =
+            places().filter_map(|place| missing_firewall_rules(seen, place, std::slice::from_ref(host))).collect();
         let note = Note::new("endpoint-standby-hosts-only").with("endpoint", &endpoint.name).with("holder", host);
         (!lines.is_empty()).then(|| Finding::Degraded(note.with("lines", lines.join("\n"))))
     };
-    let mut findings: Vec<_> = standbys.iter().filter_map(shut).collect();
+    let mut findings: Vec<_> = standbys.iter().filter_map(blocked).collect();
     if !findings.is_empty() {
         findings.push(Finding::Tolerates(standbys.len() - findings.len()));
     }
@@ -243,7 +244,7 @@ fn of_standbys(
 
 /// The firewall lines that would admit clients, if the holders admit only cluster hosts and those do not use the
 /// endpoint.
-fn hosts_only(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String]) -> Option<String> {
+fn missing_firewall_rules(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String]) -> Option<String> {
     if components::used_by_hosts(seen.cluster, place.endpoint) {
         return None;
     }
@@ -277,7 +278,12 @@ fn may_be_cut_off(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[St
 }
 
 /// Why the `failed` hosts get no answer, if the evidence points away from a firewall.
-fn explained(seen: ClusterReports<'_>, place: &Published<'_>, holders: &[String], failed: &[String]) -> Option<Cause> {
+fn non_firewall_cause(
+    seen: ClusterReports<'_>,
+    place: &Published<'_>,
+    holders: &[String],
+    failed: &[String],
+) -> Option<Cause> {
     let report = |host: &String, name: &str| seen.reports.get(&host.as_str().into())?.iter().find(|r| r.name == name);
     let is_impaired = |host| report(host, wire::network::PROBE).is_some_and(|r| r.note.is_some());
     let connected =
@@ -338,12 +344,12 @@ fn port_state(
         let mut reports = seen.reports.get(&HostName::from(host.as_str())).into_iter().flatten();
         reports.any(|r| r.readings.get("shut").is_some_and(|all| all.split(' ').any(|name| name == probe)))
     };
-    let shut = holders.iter().all(reports_blocked);
+    let blocked = holders.iter().all(reports_blocked);
     let (itself, from_operator) = (own.iter().any(|(_, ok)| *ok), answered(from_operator));
     match (missed.is_empty(), answered_to.is_empty()) {
         (true, true) if !itself && from_operator != Some(true) => PortState::Unresponsive,
         // Hosts that cannot reach each other may all hold the address.
-        (true, true) if shut && from_operator != Some(true) => PortState::Blocked,
+        (true, true) if blocked && from_operator != Some(true) => PortState::Blocked,
         (false, true) if from_operator != Some(true) => {
             if itself {
                 PortState::Unreached(missed)

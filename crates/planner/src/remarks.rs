@@ -46,7 +46,7 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         let note = match after.services.iter().find(|now| now.name == was.name) {
             None => Note::new("plan-service-removed"),
             Some(now) if !kept(now) => Note::new("plan-service-port"),
-            Some(now) if spare_comes_late(was, now) => Note::new("plan-service-spare"),
+            Some(now) if changes_spare_port_and_version(was, now) => Note::new("plan-service-spare"),
             Some(_) => continue,
         };
         remarks.push(note.with("service", &was.name));
@@ -57,8 +57,9 @@ pub fn remarks(before: &Cluster, after: &Cluster) -> Vec<Note> {
         );
     }
     for was in &before.services {
-        remarks
-            .extend(after.services.iter().filter(|now| now.name == was.name).filter_map(|now| unpublished(was, now)));
+        remarks.extend(
+            after.services.iter().filter(|now| now.name == was.name).filter_map(|now| removed_routes_remark(was, now)),
+        );
     }
     remarks.extend(components::registry::changes(before, after));
     remarks.extend(components::registry::name_servers_change(before, after));
@@ -115,7 +116,7 @@ fn safeguards_removed(before: &Cluster, after: &Cluster) -> Vec<Note> {
 /// A remark if the backup host changes: existing backups stay on the old host.
 pub fn backups_move(before: &Cluster, after: &Cluster) -> Option<Note> {
     let ((from, path), (to, _)) =
-        backups_in(before).zip(backups_in(after)).filter(|((from, _), (to, _))| from != to)?;
+        backup_location(before).zip(backup_location(after)).filter(|((from, _), (to, _))| from != to)?;
     // A host that has a successor is about to leave.
     let stays = if after.host(from).is_some() && after.successor(from).is_none() { "yes" } else { "no" };
     let moved = Note::new("plan-backups-elsewhere").with("from", from).with("to", to);
@@ -123,7 +124,7 @@ pub fn backups_move(before: &Cluster, after: &Cluster) -> Option<Note> {
 }
 
 /// Remarks for addresses of the file before the last one whose change is unfinished. Clients may still use them.
-pub fn still_served(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Note> {
+pub fn unfinished_move_remarks(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>) -> Vec<Note> {
     let newest = facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.generation);
     let progress = facts.values().map(|f| &f.progress);
     let former = newest.and_then(|state| previous_if_unfinished(state.previous.as_deref(), state.generation, progress));
@@ -153,7 +154,7 @@ fn singleton_remarks(was: &model::Service, now: &model::Service) -> Vec<Note> {
 }
 
 /// The host and the directory that backups are kept in.
-fn backups_in(cluster: &Cluster) -> Option<(&HostName, &Path)> {
+fn backup_location(cluster: &Cluster) -> Option<(&HostName, &Path)> {
     match cluster.backup_destination()? {
         BackupTo::Directory { host, path } => Some((host, path)),
         BackupTo::S3 { .. } => None,
@@ -182,7 +183,7 @@ fn removed_names<'c>(
 }
 
 /// Whether a service gets another spare port together with another image, environment or files.
-fn spare_comes_late(was: &model::Service, now: &model::Service) -> bool {
+fn changes_spare_port_and_version(was: &model::Service, now: &model::Service) -> bool {
     let version = |service: &model::Service| {
         let run = service.run.clone()?;
         let image = if let model::Program::Image { reference, .. } = run.program { Some(reference) } else { None };
@@ -192,7 +193,7 @@ fn spare_comes_late(was: &model::Service, now: &model::Service) -> bool {
 }
 
 /// The names and paths that no longer lead to a service.
-fn unpublished(was: &model::Service, now: &model::Service) -> Option<Note> {
+fn removed_routes_remark(was: &model::Service, now: &model::Service) -> Option<Note> {
     let leads = |old: &model::Route, name: &str| {
         now.routes.iter().any(|new| {
             let below = old.path.strip_prefix(&new.path).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
@@ -243,10 +244,13 @@ mod tests {
         let text = include_str!("../../../examples/cloudpods-3.yaml");
         let changed = |from, to| model::parse(&text.replace(from, to)).unwrap();
         let codes = |before, after| remarks(&before, &after).into_iter().map(|note| note.code).collect::<Vec<_>>();
-        let theirs = model::parse(text).unwrap();
-        assert_eq!(codes(changed(" by:", " portsBy:"), theirs.clone()), ["plan-address-left"]);
-        assert_eq!(codes(theirs.clone(), changed(".101", ".111")), ["plan-address-moves", "plan-address-known"]);
-        let stays = remarks(&theirs, &changed("kind: cloudpods, version: 3.11.9", "kind: rainbond"));
+        let platform_owned = model::parse(text).unwrap();
+        assert_eq!(codes(changed(" by:", " portsBy:"), platform_owned.clone()), ["plan-address-left"]);
+        assert_eq!(
+            codes(platform_owned.clone(), changed(".101", ".111")),
+            ["plan-address-moves", "plan-address-known"]
+        );
+        let stays = remarks(&platform_owned, &changed("kind: cloudpods, version: 3.11.9", "kind: rainbond"));
         assert_eq!(stays[0].args["statements"], "DROP USER 'quorate-installer'@'%';");
     }
 
@@ -312,7 +316,7 @@ mod tests {
             "  database:\n    backup: { to: { directory: { path: /mnt/backup } } }\n",
             1,
         );
-        let last = |text: &str| backups_in(&model::parse(text).unwrap()).map(|(host, _)| host.to_string());
+        let last = |text: &str| backup_location(&model::parse(text).unwrap()).map(|(host, _)| host.to_string());
         assert_eq!(last(&text).as_deref(), Some("node3"));
         let pinned = text.replacen("path: /mnt", "host: node1, path: /mnt", 1);
         let announced: Vec<_> = remarks(&model::parse(&text).unwrap(), &model::parse(&pinned).unwrap())

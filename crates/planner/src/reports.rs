@@ -45,7 +45,7 @@ impl ClusterReports<'_> {
 
     /// The rule for the groups as they are now. A group that is growing, or whose other members left gracefully, has a
     /// quorum with fewer members than the cluster file implies, and then needs all of them.
-    pub(crate) fn effective(&self, rule: &Rule) -> Rule {
+    pub(crate) fn effective_rule(&self, rule: &Rule) -> Rule {
         let up = |c: &str, h: &HostName| self.up(c, h);
         let reduced = |r: &ProbeReport| {
             r.readings.contains_key(NOT_JOINED) || r.note.as_ref().is_some_and(|note| note.code == REDUCED_GROUP)
@@ -55,7 +55,7 @@ impl ClusterReports<'_> {
                 && self.reports.get(host).into_iter().flatten().any(|r| r.component == component && reduced(r))
         };
         match rule {
-            Rule::All(of) => Rule::All(of.iter().map(|rule| self.effective(rule)).collect()),
+            Rule::All(of) => Rule::All(of.iter().map(|rule| self.effective_rule(rule)).collect()),
             Rule::Quorum { of, .. }
                 if !rule.holds(Losses::Settled, &up) && rule.leaves().into_iter().any(has_quorum) =>
             {
@@ -89,14 +89,16 @@ impl ClusterReports<'_> {
         self.reports.get(host).is_some_and(|reports| {
             let mut of_component = reports.iter().filter(|r| r.component == component).peekable();
             match of_component.peek() {
-                Some(_) => of_component.all(|r| r.ok && !(r.readings.contains_key(AWAITED) && self.installed(&r.name))),
+                Some(_) => {
+                    of_component.all(|r| r.ok && !(r.readings.contains_key(AWAITED) && self.is_installed(&r.name)))
+                }
                 None => !self.has_probes(component, host),
             }
         })
     }
 
     /// Whether this probe has found another installer's server on any host. From then on, clients depend on it.
-    pub(crate) fn installed(&self, probe: &str) -> bool {
+    pub(crate) fn is_installed(&self, probe: &str) -> bool {
         self.reports.values().flatten().any(|r| r.name == probe && !r.readings.contains_key(AWAITED))
     }
 
@@ -113,7 +115,7 @@ impl ClusterReports<'_> {
     fn has_probes(&self, component: &str, host: &HostName) -> bool {
         let host = self.cluster.host(host);
         match (components::of_leaf(component), host) {
-            (Some(of), Some(host)) => probed(of, component, self.cluster, host),
+            (Some(of), Some(host)) => is_probed(of, component, self.cluster, host),
             _ => true,
         }
     }
@@ -134,7 +136,7 @@ pub(crate) fn holds_vip(report: &ProbeReport) -> bool {
 }
 
 /// Whether a component, or this part of it, has probes on a host.
-pub(crate) fn probed(component: &dyn Component, leaf: &str, cluster: &Cluster, host: &model::Host) -> bool {
+pub(crate) fn is_probed(component: &dyn Component, leaf: &str, cluster: &Cluster, host: &model::Host) -> bool {
     component.monitoring().probes(cluster, host).iter().any(|probe| leaf == component.id() || probe.component == leaf)
 }
 

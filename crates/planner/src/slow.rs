@@ -13,9 +13,9 @@ use crate::Step;
 /// The longest wait.
 pub const LIMIT: Duration = Duration::from_secs(300);
 /// How long a probe that has passed may then fail.
-const RELAPSE: Duration = Duration::from_secs(120);
+const RELAPSE_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long a timeout explains other failures, such as those of the election that it has caused.
-const RECOVERY: Duration = Duration::from_secs(20);
+const RECOVERY_PERIOD: Duration = Duration::from_secs(20);
 /// A probe that failed after this many milliseconds may have run out of time.
 const SLOW_MS: u64 = 450;
 
@@ -25,15 +25,15 @@ type ProbeKey = (HostName, String, String);
 
 /// The probe results of one wait. All times count from its start.
 pub struct SlowHosts {
-    patience: Duration,
+    first_pass_timeout: Duration,
     last_pass: BTreeMap<ProbeKey, Duration>,
     last_timeout: Option<(HostName, Duration)>,
 }
 
 impl SlowHosts {
-    /// A probe that has not passed within `patience` is a fault.
-    pub fn new(patience: Duration) -> Self {
-        Self { patience, last_pass: BTreeMap::new(), last_timeout: None }
+    /// A probe that has not passed within `first_pass_timeout` is a fault.
+    pub fn new(first_pass_timeout: Duration) -> Self {
+        Self { first_pass_timeout, last_pass: BTreeMap::new(), last_timeout: None }
     }
 
     /// For a wait after these steps, which are complete only when their probes have passed.
@@ -57,11 +57,12 @@ impl SlowHosts {
             if report.ok {
                 self.last_pass.insert(key, now);
             } else {
-                has_fault |= now >= self.last_pass.get(&key).map_or(self.patience, |at| *at + RELAPSE);
+                has_fault |=
+                    now >= self.last_pass.get(&key).map_or(self.first_pass_timeout, |at| *at + RELAPSE_TIMEOUT);
             }
         }
         let (host, at) = self.last_timeout.as_ref()?;
-        (!has_fault && now < LIMIT.min(*at + RECOVERY)).then(|| host.clone())
+        (!has_fault && now < LIMIT.min(*at + RECOVERY_PERIOD)).then(|| host.clone())
     }
 
     /// Whether a slow host explains a timeout of this round: the probe has passed earlier, or the host was also slow to

@@ -9,15 +9,15 @@ use wire::{Comparison, Difference, Facts, Note, Resource, UnitEffect, code};
 use crate::desired::{Part, Supply, parts};
 use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
 use crate::preflight::{self, applied};
-use crate::remarks::{remarks, still_served};
+use crate::remarks::{remarks, unfinished_move_remarks};
 use crate::{leftovers, order};
 
 /// Time to install packages over a slow connection.
-const CONFIGURE_LIMIT: u64 = 1200;
+const CONFIGURE_TIMEOUT_S: u64 = 1200;
 /// Time for a unit to start and pass its probes, unless its component sets another limit.
-const RUN_LIMIT: u64 = 180;
+const RUN_TIMEOUT_S: u64 = 180;
 /// Time to run statements in a running engine.
-const ONCE_LIMIT: u64 = 60;
+const ONCE_TIMEOUT_S: u64 = 60;
 
 /// Everything that was observed.
 #[derive(Clone, Copy)]
@@ -47,10 +47,10 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
             part.component.membership().plan(view)
         });
         if part.once {
-            steps.extend(once(cluster, part, seen));
+            steps.extend(once_step(cluster, part, seen));
         } else {
-            let configure = configure(part, seen, membership);
-            let run = run(cluster, part, seen, configure.as_ref(), membership);
+            let configure = configure_step(part, seen, membership);
+            let run = run_step(cluster, part, seen, configure.as_ref(), membership);
             steps.extend(configure);
             steps.extend(run);
         }
@@ -61,12 +61,13 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
     steps.iter_mut().filter(|step| step.suspends()).for_each(|step| step.disturbs = false);
     order::add_dependencies(&mut steps, &memberships);
     let mut remarks = applied(seen.facts.values()).map(|before| remarks(&before, cluster)).unwrap_or_default();
-    let served: Vec<_> = still_served(cluster, seen.facts).into_iter().filter(|note| !remarks.contains(note)).collect();
+    let served: Vec<_> =
+        unfinished_move_remarks(cluster, seen.facts).into_iter().filter(|note| !remarks.contains(note)).collect();
     remarks.extend(served);
     remarks.extend(memberships.values().flat_map(|m| m.remarks.clone()));
-    remarks.extend(connections_end(&steps, &memberships));
+    remarks.extend(client_disconnect_remarks(&steps, &memberships));
     remarks.extend(steps.iter().flat_map(|step| singleton_restarts(step, &memberships)));
-    remarks.extend(parts.iter().filter_map(|part| connections_cut(part, &steps)));
+    remarks.extend(parts.iter().filter_map(|part| dropped_connections_remark(part, &steps)));
     remarks.extend(preflight::disagreements(cluster, seen.facts));
     remarks.extend(preflight::no_backups(cluster, seen.facts));
     let newest = seen.facts.values().filter_map(|f| f.state.as_ref()).max_by_key(|state| state.version());
@@ -80,7 +81,7 @@ fn plan_steps(cluster: &Cluster, seen: Comparisons<'_>) -> Plan {
         steps: order::sorted(steps),
         absent: seen.absent.clone(),
         leftovers,
-        differs: differs(seen),
+        differs: tolerated_differences(seen),
         remarks,
     }
 }
@@ -109,7 +110,7 @@ fn step(part: &Part, stage: Stage, limit_s: u64) -> Step {
 }
 
 /// Whether a change is made together with the restart that it needs, on one host after another.
-fn rolls(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan, resource: &Resource) -> bool {
+fn is_rolling_change(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan, resource: &Resource) -> bool {
     let of = |resource: &Resource| difference(seen, &part.host, resource).map(|observed| &observed.difference);
     let descriptor = part.component.descriptor();
     let is_listed = matches!(resource, Resource::File { path, .. } if descriptor.rolling_files.iter().any(|it| path.as_os_str() == *it));
@@ -133,16 +134,16 @@ fn rolls(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan, resour
 }
 
 /// The changes of everything but units.
-fn configure(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan) -> Option<Step> {
-    let mut step = step(part, Stage::Configure, CONFIGURE_LIMIT);
-    let rolls = |r: &&Resource| rolls(part, seen, membership, r);
-    collect(&mut step, part.resources.iter().filter(|r| !r.is_unit() && !rolls(r)), &part.host, seen);
+fn configure_step(part: &Part, seen: Comparisons<'_>, membership: &MembershipPlan) -> Option<Step> {
+    let mut step = step(part, Stage::Configure, CONFIGURE_TIMEOUT_S);
+    let is_rolling = |r: &&Resource| is_rolling_change(part, seen, membership, r);
+    collect(&mut step, part.resources.iter().filter(|r| !r.is_unit() && !is_rolling(r)), &part.host, seen);
     (!step.resources.is_empty()).then_some(step)
 }
 
-fn once(cluster: &Cluster, part: &Part, seen: Comparisons<'_>) -> Option<Step> {
+fn once_step(cluster: &Cluster, part: &Part, seen: Comparisons<'_>) -> Option<Step> {
     let limit_s = part.resources.iter().find_map(Resource::final_step_limit_s);
-    let mut step = step(part, Stage::Once, limit_s.unwrap_or(ONCE_LIMIT));
+    let mut step = step(part, Stage::Once, limit_s.unwrap_or(ONCE_TIMEOUT_S));
     if let Some(host) = cluster.host(&part.host).filter(|_| limit_s.is_some()) {
         step.awaits = part.component.monitoring().readiness_probes(cluster, host);
     }
@@ -169,7 +170,7 @@ fn collect<'r>(step: &mut Step, resources: impl Iterator<Item = &'r Resource>, h
 }
 
 /// The step that starts or stops units, or restarts or reloads them for the changes of `configure`.
-fn run(
+fn run_step(
     cluster: &Cluster,
     part: &Part,
     seen: Comparisons<'_>,
@@ -177,28 +178,30 @@ fn run(
     membership: &MembershipPlan,
 ) -> Option<Step> {
     let start = membership.starts.get(&part.host);
-    let mut step = step(part, Stage::Run, RUN_LIMIT);
+    let mut step = step(part, Stage::Run, RUN_TIMEOUT_S);
     let mut comes_up = false;
     // New binaries and settings are installed just before their restart, so the next host gets them only after this one
     // works with them.
-    let mut newer = self::step(part, Stage::Run, RUN_LIMIT);
-    let rolls = |r: &&Resource| rolls(part, seen, membership, r);
-    collect(&mut newer, part.resources.iter().filter(rolls), &part.host, seen);
+    let mut newer = self::step(part, Stage::Run, RUN_TIMEOUT_S);
+    let is_rolling = |r: &&Resource| is_rolling_change(part, seen, membership, r);
+    collect(&mut newer, part.resources.iter().filter(is_rolling), &part.host, seen);
     for resource in part.resources.iter().filter(|r| r.is_unit()) {
         let (name, active) = match resource {
             Resource::Unit { name, active, .. } => (name, *active),
             Resource::Piloted { unit, .. } => (unit, true),
             _ => continue,
         };
-        let touched = touched(name, configure.into_iter().chain([&newer]));
-        let Some(change) = of_unit(resource, active, difference(seen, &part.host, resource), touched) else { continue };
+        let touched = triggered_effect(name, configure.into_iter().chain([&newer]));
+        let Some(change) = unit_change(resource, active, difference(seen, &part.host, resource), touched) else {
+            continue;
+        };
         comes_up |= matches!(change.kind, ChangeKind::Start | ChangeKind::Restart);
         step.disturbs |= matches!(change.kind, ChangeKind::Restart | ChangeKind::Stop) && active;
         step.resources.push(resource.clone());
         step.changes.push(change);
     }
     if newer.resources.iter().any(|r| matches!(r, Resource::Package { .. })) {
-        step.limit_s = CONFIGURE_LIMIT;
+        step.limit_s = CONFIGURE_TIMEOUT_S;
     }
     if !newer.resources.is_empty() {
         newer.resources.append(&mut step.resources);
@@ -207,7 +210,7 @@ fn run(
         step.disturbs = true;
     }
     if let (Some(Start::Clear(acts)), false) = (start, comes_up) {
-        step.changes.extend(acts.iter().map(|act| of_act(act, ChangeKind::Stop)));
+        step.changes.extend(acts.iter().map(|act| membership_change(act, ChangeKind::Stop)));
         step.resources.clone_from(acts);
         return Some(step);
     }
@@ -240,10 +243,10 @@ fn run(
     step.disturbs |= then.iter().any(Resource::disturbs);
     step.resources.extend_from_slice(then);
     if step.resources.iter().any(Resource::takes_long) {
-        step.limit_s = CONFIGURE_LIMIT;
+        step.limit_s = CONFIGURE_TIMEOUT_S;
     }
     let kind = |act: &Resource| if act.disturbs() { ChangeKind::Restart } else { ChangeKind::Change };
-    step.changes.extend(then.iter().map(|act| of_act(act, kind(act))));
+    step.changes.extend(then.iter().map(|act| membership_change(act, kind(act))));
     if let Some(host) = cluster.host(&part.host).filter(|_| !then.iter().any(Resource::ends_step)) {
         step.awaits = part.component.monitoring().readiness_probes(cluster, host);
     }
@@ -251,12 +254,12 @@ fn run(
 }
 
 /// The change for a one-time membership action, which has no state to compare.
-fn of_act(act: &Resource, kind: ChangeKind) -> PlannedChange {
+fn membership_change(act: &Resource, kind: ChangeKind) -> PlannedChange {
     PlannedChange { key: act.key(), kind, changes: vec![], drift: false }
 }
 
 /// The strongest effect (reload or restart) that these steps' changes have on a unit.
-fn touched<'s>(unit: &str, steps: impl Iterator<Item = &'s Step>) -> Option<UnitEffect> {
+fn triggered_effect<'s>(unit: &str, steps: impl Iterator<Item = &'s Step>) -> Option<UnitEffect> {
     steps
         .flat_map(|step| step.resources.iter().zip(&step.changes))
         .flat_map(|(resource, change)| resource.touched_by(&change.changes))
@@ -266,14 +269,14 @@ fn touched<'s>(unit: &str, steps: impl Iterator<Item = &'s Step>) -> Option<Unit
 }
 
 /// The change that a unit needs, if any. `active` is its desired state.
-fn of_unit(
+fn unit_change(
     unit: &Resource,
     active: bool,
     observed: Option<&Comparison>,
     touched: Option<UnitEffect>,
 ) -> Option<PlannedChange> {
     let (kind, changes, drift) = match observed.map(|o| (&o.difference, o.drift)) {
-        Some((Difference::Differs(changes), drift)) => (Some(unit_change(changes)), changes.clone(), drift),
+        Some((Difference::Differs(changes), drift)) => (Some(unit_change_kind(changes)), changes.clone(), drift),
         Some((Difference::Missing, drift)) => {
             (Some(if active { ChangeKind::Start } else { ChangeKind::Stop }), vec![], drift)
         }
@@ -291,7 +294,7 @@ fn of_unit(
 }
 
 /// What the differences of a unit amount to.
-fn unit_change(changes: &[wire::Change]) -> ChangeKind {
+fn unit_change_kind(changes: &[wire::Change]) -> ChangeKind {
     let of = |aspect: &str| changes.iter().find(|c| c.aspect == aspect);
     if let Some(active) = of("active") {
         return if active.after == "active" { ChangeKind::Start } else { ChangeKind::Stop };
@@ -311,7 +314,7 @@ fn singleton_restarts(step: &Step, memberships: &BTreeMap<&str, MembershipPlan>)
 }
 
 /// Remarks for restarts of the member that clients are connected to.
-fn connections_end(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
+fn client_disconnect_remarks(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>) -> Vec<Note> {
     let serves = |step: &&Step| {
         let last = memberships.get(step.component.as_str()).and_then(|m| m.last.as_ref());
         step.disturbs && step.blocked.is_none() && last == Some(&step.host)
@@ -321,7 +324,7 @@ fn connections_end(steps: &[Step], memberships: &BTreeMap<&str, MembershipPlan>)
 }
 
 /// A remark if a component that drops client connections on a reload or restart gets one.
-fn connections_cut(part: &Part, steps: &[Step]) -> Option<Note> {
+fn dropped_connections_remark(part: &Part, steps: &[Step]) -> Option<Note> {
     if !part.component.descriptor().drops_connections {
         return None;
     }
@@ -333,7 +336,7 @@ fn connections_cut(part: &Part, steps: &[Step]) -> Option<Note> {
 }
 
 /// The differences that applications are allowed to make.
-fn differs(seen: Comparisons<'_>) -> Vec<PlannedChange> {
+fn tolerated_differences(seen: Comparisons<'_>) -> Vec<PlannedChange> {
     let left = |observed: &Comparison| match &observed.difference {
         Difference::Left(changes) => {
             let (key, changes) = (observed.key.clone(), changes.clone());

@@ -10,11 +10,11 @@ use wire::balancer::{ANSWERED, OPEN, UNRESOLVED};
 
 /// `through`: the gateways that reply through the balancer, or the error. `shut`: the gateways that only reach
 /// themselves.
-fn judged(through: Result<&str, &str>, shut: &[&str]) -> String {
+fn evaluate(through: Result<&str, &str>, shut: &[&str]) -> String {
     let text = model::preset(model::Preset::ThreeNode)
         .replace("vip: 10.88.0.100, names: [platform.example.com]", "external: { address: lb.invalid }");
     let cluster = model::parse(&text).unwrap();
-    let mut reports = common::well(&cluster);
+    let mut reports = common::healthy_reports(&cluster);
     for (by, report) in reports.iter_mut().flat_map(|(by, all)| all.iter_mut().map(move |report| (by, report))) {
         let open = cluster.hosts.iter().filter(|host| host.name == *by || !shut.contains(&host.name.as_str()));
         let open: Vec<_> = open.map(|host| format!("{}:80", host.address)).collect();
@@ -36,11 +36,11 @@ fn judged(through: Result<&str, &str>, shut: &[&str]) -> String {
 #[test]
 fn every_port_is_tried_at_the_balancer_and_on_each_gateway() {
     let (all, two) = (Ok("node1 node2 node3"), Ok("node1 node2"));
-    assert_eq!(judged(all, &[]), "Healthy Some(2)");
-    assert_eq!(judged(two, &[]), "Healthy Some(2) unused hosts=node3 port=80");
-    assert_eq!(judged(two, &["node3"]), "Degraded Some(1) shut hosts=node3 port=80");
-    assert_eq!(judged(all, &["node3"]), "Healthy Some(2)", "it admits the balancer");
-    assert_eq!(judged(two, &["node1", "node2", "node3"]), judged(two, &[]), "all admit the balancer alone");
-    assert_eq!(judged(Err("http-silent"), &[]), "Lost None silent address=lb.invalid:80");
-    assert_eq!(judged(Err(UNRESOLVED), &[]), "Healthy Some(2) unresolved name=lb.invalid");
+    assert_eq!(evaluate(all, &[]), "Healthy Some(2)");
+    assert_eq!(evaluate(two, &[]), "Healthy Some(2) unused hosts=node3 port=80");
+    assert_eq!(evaluate(two, &["node3"]), "Degraded Some(1) shut hosts=node3 port=80");
+    assert_eq!(evaluate(all, &["node3"]), "Healthy Some(2)", "it admits the balancer");
+    assert_eq!(evaluate(two, &["node1", "node2", "node3"]), evaluate(two, &[]), "all admit the balancer alone");
+    assert_eq!(evaluate(Err("http-silent"), &[]), "Lost None silent address=lb.invalid:80");
+    assert_eq!(evaluate(Err(UNRESOLVED), &[]), "Healthy Some(2) unresolved name=lb.invalid");
 }

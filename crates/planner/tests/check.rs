@@ -1,6 +1,6 @@
 //! Each test damages a valid plan, and expects `check` to find the flaw.
 
-use crate::common::{World, edited, owes, stopped, was_at};
+use crate::common::{World, edited, pending_effect, stopped, was_at};
 use model::Preset;
 use planner::Plan;
 use planner::check::{Flaw, check};
@@ -15,8 +15,8 @@ fn index(plan: &Plan, id: &str) -> usize {
 /// A rolling restart of two members.
 fn rolling() -> Plan {
     World::settled(Preset::ThreeNode)
-        .with("node1", "unit:etcd.service", owes("restart"))
-        .with("node2", "unit:etcd.service", owes("restart"))
+        .with("node1", "unit:etcd.service", pending_effect("restart"))
+        .with("node2", "unit:etcd.service", pending_effect("restart"))
         .plan()
 }
 
@@ -59,7 +59,10 @@ fn two_bootstraps() {
     }
     let mut plan = world.plan();
     let leading = &plan.steps[index(&plan, "galera/node1/run")].resources;
-    assert!(matches!(leading[0], Resource::GaleraLead { .. }), "Galera is told before it is started: {leading:?}");
+    assert!(
+        matches!(leading[0], Resource::GaleraLead { .. }),
+        "the bootstrap is requested before Galera starts: {leading:?}"
+    );
     let flag = leading[1].clone();
     assert!(matches!(flag, Resource::Flag { .. }));
     let second = index(&plan, "galera/node3/run");

@@ -1,6 +1,6 @@
 //! The order of steps when a service changes and gets new hosts in the same run.
 
-use crate::common::{World, owes};
+use crate::common::{World, pending_effect};
 use wire::Difference;
 
 const SERVICES: &str = "
@@ -23,7 +23,7 @@ fn growing() -> World {
 
 fn restarting(mut world: World, host: &str, unit: &str) -> World {
     world.facts.get_mut(&host.into()).unwrap().came_up.push(unit.replace("unit:", ""));
-    world.with(host, unit, owes("restart"))
+    world.with(host, unit, pending_effect("restart"))
 }
 
 fn needs(world: &World, host: &str) -> Vec<String> {

@@ -49,7 +49,7 @@ fn plan(cluster: &Cluster, facts: &Hosts, difference: &Difference) -> Plan {
 }
 
 /// Simulates the plan's Kubernetes actions, up to but excluding the step `until`.
-fn carry_out(hosts: &mut Hosts, plan: &Plan, until: &str) {
+fn execute(hosts: &mut Hosts, plan: &Plan, until: &str) {
     for step in plan.steps.iter().take_while(|step| step.id != until) {
         let has = has(hosts, step.host.as_str());
         for resource in &step.resources {
@@ -76,7 +76,7 @@ fn carry_out(hosts: &mut Hosts, plan: &Plan, until: &str) {
 fn running(version: &str) -> Hosts {
     let mut hosts = bare(&cluster(version));
     let bootstrapping = plan(&cluster(version), &hosts, &Difference::Missing);
-    carry_out(&mut hosts, &bootstrapping, "");
+    execute(&mut hosts, &bootstrapping, "");
     hosts
 }
 
@@ -166,7 +166,7 @@ fn control_plane_nodes_join_one_at_a_time_and_workers_in_parallel() {
 
     // The run was interrupted before the second node was ready.
     let mut begun = hosts.clone();
-    carry_out(&mut begun, &bootstrapping, "kubernetes/node3/run");
+    execute(&mut begun, &bootstrapping, "kubernetes/node3/run");
     let next = plan(&cluster, &begun, &Difference::None);
     assert!(awaited(&next, "node2") && awaited(&next, "node3") && next.step("kube-addons/node3/run").is_none());
 
@@ -364,7 +364,7 @@ fn containerd_is_configured_with_the_mirrors() {
     let mirrors = "{ docker.io: 'https://hub.example.com/', Quay.io: 'http://10.88.0.9:5000/v2/quay' }";
     let cluster = cluster(&format!("1.29.4, registryMirrors: {mirrors}"));
     let bootstrapping = plan(&cluster, &bare(&cluster), &Difference::Missing);
-    let told = |registry: &str| {
+    let configured = |registry: &str| {
         let of = |resource: &Resource| match resource {
             Resource::File { path, content, .. } if path.ends_with(format!("{registry}/hosts.toml")) => {
                 Some(content.clone())
@@ -374,9 +374,12 @@ fn containerd_is_configured_with_the_mirrors() {
         bootstrapping.step("containerd/node5/configure").unwrap().resources.iter().find_map(of).unwrap()
     };
     assert!(
-        told("docker.io").contains("[host.\"https://hub.example.com\"]") && !told("docker.io").contains("override")
+        configured("docker.io").contains("[host.\"https://hub.example.com\"]")
+            && !configured("docker.io").contains("override")
     );
-    assert!(told("quay.io").contains("5000/v2/quay\"]") && told("quay.io").contains("override_path = true"));
+    assert!(
+        configured("quay.io").contains("5000/v2/quay\"]") && configured("quay.io").contains("override_path = true")
+    );
 }
 
 #[test]
@@ -394,7 +397,7 @@ fn an_upgrade_resumes_from_any_step_and_upgrades_api_servers_before_kubelets() {
     );
     for (place, step) in whole.steps.iter().enumerate() {
         let mut hosts = running("1.29.4");
-        carry_out(&mut hosts, &whole, &step.id);
+        execute(&mut hosts, &whole, &step.id);
         let ids = |steps: &[planner::Step]| steps.iter().map(|step| step.id.clone()).collect::<Vec<_>>();
         assert_eq!(ids(&plan(&cluster("1.30.3"), &hosts, &Difference::None).steps), ids(&whole.steps[place..]));
         assert_eq!(refusal("1.30.3", &hosts), None);
@@ -405,7 +408,7 @@ fn an_upgrade_resumes_from_any_step_and_upgrades_api_servers_before_kubelets() {
 fn a_kubelet_upgrade_on_the_control_plane_counts_as_an_api_server_restart() {
     let (mut hosts, after) = (running("1.29.4"), cluster("1.30.3"));
     let whole = plan(&after, &hosts, &Difference::None);
-    carry_out(&mut hosts, &whole, "kubelet/node1/run");
+    execute(&mut hosts, &whole, "kubelet/node1/run");
     let rest = plan(&after, &hosts, &Difference::None);
     let disturbed = |id: &str| rest.step(id).unwrap().disturbed(&after);
     assert_eq!(
@@ -452,7 +455,7 @@ fn the_skew_policy_is_checked_before_the_first_step() {
     // upgraded.
     let mut hosts = running("1.29.4");
     let upgrade = plan(&cluster("1.30.3"), &hosts, &Difference::None);
-    carry_out(&mut hosts, &upgrade, "kubernetes/node3/run");
+    execute(&mut hosts, &upgrade, "kubernetes/node3/run");
     assert_eq!(refusals(&hosts), ["back", "", "", "jump"]);
     hosts.remove(&"node3".into());
     assert_eq!(refusal("1.30.3", &hosts).as_deref(), Some("absent"));
@@ -598,15 +601,15 @@ fn a_shared_etcd_counts_for_the_control_plane() {
 fn another_repository_counts_only_once_its_images_are_there() {
     let (moved, mut hosts) = (cluster("1.29.4, imageRepository: new.example.com/k8s"), running("1.29.4"));
     let runtime = components::by_id("containerd").unwrap();
-    let told = |hosts: &Hosts| {
+    let configured = |hosts: &Hosts| {
         let at = At { cluster: &moved, host: &moved.hosts[0], facts: &hosts[&moved.hosts[0].name] };
         [format!("{:?}", runtime.desired(at)), runtime.in_use(at.facts).join(" ")]
             .map(|text| text.contains("new.example.com"))
     };
-    assert_eq!(told(&hosts), [false, false]);
+    assert_eq!(configured(&hosts), [false, false]);
     assert!(plan(&moved, &hosts, &Difference::None).step("containerd/node1/run").unwrap().needs_replanning());
     has(&mut hosts, "node1").releases[0].repository = "new.example.com/k8s".to_owned();
-    assert_eq!(told(&hosts), [true, true]);
+    assert_eq!(configured(&hosts), [true, true]);
 }
 
 #[test]

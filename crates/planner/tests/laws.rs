@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::common::{World, changed, edited, owes, stopped};
+use crate::common::{World, changed, edited, pending_effect, stopped};
 use model::Preset;
 use planner::{Plan, Stage, desired};
 use proptest::prelude::*;
@@ -45,8 +45,8 @@ fn difference(key: &str, kind: u8) -> Difference {
         (_, _, 1) => Difference::Unknown("Input/output error".to_owned()),
         (true, true, _) => changed("active", "active", "inactive"),
         (true, false, 2) => stopped(),
-        (true, false, 3) => owes("restart"),
-        (true, false, 4) => owes("reload"),
+        (true, false, 3) => pending_effect("restart"),
+        (true, false, 4) => pending_effect("reload"),
         (true, false, _) => changed("enabled", "false", "true"),
         (false, _, 2) => Difference::Missing,
         (false, ..) => edited(),

@@ -1,6 +1,6 @@
 //! A replicated database is bootstrapped once, restarted through its agents, and never started alongside foreign data.
 
-use crate::common::{World, follower, line, owes, stopped};
+use crate::common::{World, follower, line, pending_effect, stopped};
 use planner::Plan;
 use wire::database::replication::{BOOTSTRAP_FLAG, Server, Status};
 use wire::facts::ReplicaFacts;
@@ -59,7 +59,7 @@ fn one_host_bootstraps_if_all_are_reachable() {
 fn foreign_data_blocks_the_bootstrap() {
     let foreign = ReplicaFacts { foreign_schemas: vec!["shop".to_owned()], ..ReplicaFacts::default() };
     let plan = with_replica(world(false), "node2", foreign.clone()).plan();
-    assert_eq!(initial_members(&plan), [""; 0], "nothing is founded beside them");
+    assert_eq!(initial_members(&plan), [""; 0], "no second cluster is bootstrapped");
     assert_eq!(
         blocked(&plan),
         [
@@ -149,7 +149,7 @@ fn the_primary_is_restarted_last() {
         let mut world = world(true);
         for host in HOSTS {
             let member = follower(world.cluster.host(&host.into()).unwrap(), primary);
-            world = with_replica(world, host, member).with(host, UNIT, owes("restart"));
+            world = with_replica(world, host, member).with(host, UNIT, pending_effect("restart"));
         }
         let plan = world.plan();
         let restarts: Vec<_> = plan.steps.iter().filter(|s| s.component == "replication").collect();

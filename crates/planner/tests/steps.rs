@@ -2,7 +2,7 @@
 
 use crate::common;
 
-use crate::common::{World, changed, edited, line, owes, primary, stopped, was_at};
+use crate::common::{World, changed, edited, line, pending_effect, primary, stopped, was_at};
 use model::Preset;
 use planner::select::{Selection, select};
 use planner::{Plan, Stage};
@@ -141,21 +141,21 @@ fn only_differences_are_repaired() {
             &["names/node1/configure: Change block:/etc/hosts:demo (drift)"],
         ),
         (
-            "a restart that is owed since an earlier run",
-            settled().with("node1", "unit:etcd.service", owes("restart")),
+            "a restart that is pending since an earlier run",
+            settled().with("node1", "unit:etcd.service", pending_effect("restart")),
             &["etcd/node1/run: Restart unit:etcd.service (drift)"],
         ),
         (
-            "a reload that is owed, and a change that wants a restart",
-            settled().with("node1", "unit:etcd.service", owes("reload")).with("node1", ETCD_ENV, edited()),
+            "a pending reload, and a change that wants a restart",
+            settled().with("node1", "unit:etcd.service", pending_effect("reload")).with("node1", ETCD_ENV, edited()),
             &[
                 "etcd/node1/configure: Change file:/etc/quorate/etcd/etcd.env (drift)",
                 "etcd/node1/run: Restart unit:etcd.service (drift) <- etcd/node1/configure",
             ],
         ),
         (
-            "a restart that is owed, and a change that wants a reload",
-            settled().with("node1", "unit:keepalived.service", owes("restart")).with(
+            "a pending restart, and a change that wants a reload",
+            settled().with("node1", "unit:keepalived.service", pending_effect("restart")).with(
                 "node1",
                 "file:/etc/keepalived/keepalived.conf",
                 edited(),
@@ -166,7 +166,7 @@ fn only_differences_are_repaired() {
             ],
         ),
         (
-            "a unit that somebody stopped",
+            "a unit that was stopped manually",
             settled().with("node1", "unit:nginx.service", stopped()),
             &["gateway/node1/run: Start unit:nginx.service (drift)"],
         ),
@@ -202,10 +202,10 @@ fn only_differences_are_repaired() {
         ),
         (
             "restarts on two hosts take turns",
-            settled().with("node1", "unit:etcd.service", owes("restart")).with(
+            settled().with("node1", "unit:etcd.service", pending_effect("restart")).with(
                 "node3",
                 "unit:etcd.service",
-                owes("restart"),
+                pending_effect("restart"),
             ),
             &[
                 "etcd/node1/run: Restart unit:etcd.service (drift)",
@@ -214,10 +214,10 @@ fn only_differences_are_repaired() {
         ),
         (
             "reloads do not take turns",
-            settled().with("node1", "unit:haproxy.service", owes("reload")).with(
+            settled().with("node1", "unit:haproxy.service", pending_effect("reload")).with(
                 "node3",
                 "unit:haproxy.service",
-                owes("reload"),
+                pending_effect("reload"),
             ),
             &[
                 "balancer/node1/run: Reload unit:haproxy.service (drift)",
@@ -249,8 +249,8 @@ fn a_restart_is_disruptive_and_a_start_is_not() {
         let plan = World::settled(Preset::ThreeNode).with("node2", "unit:etcd.service", difference).plan();
         plan.steps[0].disturbs
     };
-    assert!(disturbs(owes("restart")));
-    assert!(!disturbs(owes("reload")));
+    assert!(disturbs(pending_effect("restart")));
+    assert!(!disturbs(pending_effect("reload")));
     assert!(!disturbs(stopped()));
     assert!(!disturbs(changed("enabled", "false", "true")));
 }
@@ -261,7 +261,7 @@ fn the_member_that_clients_are_connected_to_restarts_last() {
     let position = GaleraPosition { writer: Some("node1".to_owned()), ..primary() };
     for host in ["node1", "node2", "node3"] {
         world = world.with_fact(host, &FactQuery::Galera, Fact::Galera(position.clone()));
-        world = world.with(host, "unit:mariadb.service", owes("restart"));
+        world = world.with(host, "unit:mariadb.service", pending_effect("restart"));
     }
     let plan = world.plan();
     let order: Vec<_> = plan.steps.iter().map(|s| s.host.as_str()).collect();
@@ -274,7 +274,7 @@ fn the_member_that_clients_are_connected_to_restarts_last() {
 
 #[test]
 fn dropped_connections_and_a_missing_backup_directory_are_announced() {
-    let plan = World::settled(Preset::ThreeNode).with("node2", "unit:haproxy.service", owes("reload")).plan();
+    let plan = World::settled(Preset::ThreeNode).with("node2", "unit:haproxy.service", pending_effect("reload")).plan();
     let note = wire::Note::new("plan-connections-cut").with("host", "node2").with("step", "balancer/node2/run");
     assert_eq!(plan.remarks, [note]);
 

@@ -1,6 +1,6 @@
 //! A plan reports the failure tolerance during its execution.
 
-use crate::common::{World, cluster, owes, stopped};
+use crate::common::{World, cluster, pending_effect, stopped};
 use model::{HostName, Preset};
 use planner::tolerance::{of_plan, of_replacement};
 
@@ -8,7 +8,7 @@ const MARIADB: &str = "unit:mariadb.service";
 const ETCD: &str = "unit:etcd.service";
 
 fn restarted(world: World, unit: &str, hosts: &[&str]) -> World {
-    hosts.iter().fold(world, |world, host| world.with(host, unit, owes("restart")))
+    hosts.iter().fold(world, |world, host| world.with(host, unit, pending_effect("restart")))
 }
 
 fn notes(world: &World) -> Vec<String> {
@@ -26,7 +26,7 @@ fn a_rolling_restart_leaves_no_tolerance_for_a_while() {
         notes(&restarted(three(), ETCD, &["node2"])),
         ["plan-tolerance after=1 before=1 capability=coordination during=0 hosts=node2"]
     );
-    assert_eq!(notes(&three().with("node1", "unit:nginx.service", owes("reload"))), [""; 0]);
+    assert_eq!(notes(&three().with("node1", "unit:nginx.service", pending_effect("reload"))), [""; 0]);
     assert_eq!(notes(&three().with("node1", MARIADB, stopped())), [""; 0], "a start costs nothing");
 }
 

@@ -101,12 +101,12 @@ fn has_lost_quorum(group: &ComponentHealth) -> bool {
 
 /// The findings of components and of the platform, except on hosts that only give way to others for maintenance.
 fn findings(health: &Health, texts: &Texts) -> Vec<Advice> {
-    let resting: BTreeSet<_> =
+    let yielding: BTreeSet<_> =
         health.hosts.iter().filter(|host| host.only_yields_roles()).map(|host| &host.host).collect();
     let of_components = health.components.iter().flat_map(|component| &component.notes);
     let of_platform = health.platform.iter().flat_map(|check| &check.notes);
     let mut listed = BTreeSet::new();
-    let notes = of_components.filter(|(host, _)| !resting.contains(host)).chain(of_platform);
+    let notes = of_components.filter(|(host, _)| !yielding.contains(host)).chain(of_platform);
     let merged = distinct(notes.filter(|finding| listed.insert(*finding)), health, texts).into_iter();
     merged.map(|(host, note, text)| Advice { host: Some(host.clone()), note: note.clone(), text }).collect()
 }

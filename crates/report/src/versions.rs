@@ -10,7 +10,8 @@ use model::{Cluster, HostName};
 use wire::{Fact, FactQuery, Facts, Note};
 
 /// The components' other findings about an empty host say nothing about the real one.
-const CODES: [&str; 3] = ["kubernetes-etcd-old", "kubernetes-containerd", "kubernetes-containerd-unsupported"];
+const VERSION_CONFLICT_CODES: [&str; 3] =
+    ["kubernetes-etcd-old", "kubernetes-containerd", "kubernetes-containerd-unsupported"];
 
 /// Each conflict once, with the first host that it affects. `apply` refuses those of [`Severity::Error`].
 pub fn conflicts(cluster: &Cluster) -> Vec<(Severity, &HostName, Note)> {
@@ -29,7 +30,7 @@ pub fn conflicts(cluster: &Cluster) -> Vec<(Severity, &HostName, Note)> {
         let findings = component.preflight().host_findings(At { cluster, host, facts: &empty });
         found.extend(findings.into_iter().map(|finding| (finding.severity, &host.name, finding.note)));
     }
-    found.retain(|(_, _, note)| CODES.contains(&note.code.as_str()));
+    found.retain(|(_, _, note)| VERSION_CONFLICT_CODES.contains(&note.code.as_str()));
     found
 }
 

@@ -16,15 +16,15 @@ use crate::api::Mode;
 use crate::error::ApiError;
 use crate::session::Sessions;
 
-const MAX_SIGN_IN: usize = 1024;
+const MAX_SIGN_IN_BYTES: usize = 1024;
 /// The names of all hosts of the largest cluster.
-const MAX_READ_ONLY: usize = 256 * 1024;
+const MAX_READ_ONLY_BYTES: usize = 256 * 1024;
 /// A cluster file, in which JSON escapes line breaks and quotes.
-const MAX_OPERATOR: usize = model::MAX_BYTES + model::MAX_BYTES / 4;
+const MAX_OPERATOR_BYTES: usize = model::MAX_BYTES + model::MAX_BYTES / 4;
 const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The component library sets inline styles. Nothing may come from another origin.
-const POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; \
+const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; \
     font-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
 pub struct Guard {
@@ -59,8 +59,8 @@ impl Guard {
             return Ok(0);
         }
         let (scheme, limit, signed_out) = match self.sessions.mode() {
-            Mode::Operator => ("http", MAX_OPERATOR, Note::new("console-needs-link")),
-            Mode::Cluster => ("https", MAX_READ_ONLY, Note::new("console-needs-password")),
+            Mode::Operator => ("http", MAX_OPERATOR_BYTES, Note::new("console-needs-link")),
+            Mode::Cluster => ("https", MAX_READ_ONLY_BYTES, Note::new("console-needs-password")),
         };
         if value("origin").is_some_and(|origin| origin != format!("{scheme}://{host}"))
             || value("sec-fetch-site").is_some_and(|site| !["same-origin", "none"].contains(&site))
@@ -68,7 +68,7 @@ impl Guard {
             return Err(ApiError::new(StatusCode::FORBIDDEN, Note::new("console-cross-site")));
         }
         if method == Method::POST && uri.path() == "/api/session" {
-            return Ok(MAX_SIGN_IN);
+            return Ok(MAX_SIGN_IN_BYTES);
         }
         if self.sessions.accepts(headers) {
             Ok(limit)
@@ -96,7 +96,7 @@ pub(crate) async fn check(State(guard): State<Arc<Guard>>, request: Request, nex
 pub(crate) async fn add_headers(mut response: Response) -> Response {
     let is_unauthorized = response.status() == StatusCode::UNAUTHORIZED;
     let defaults = [
-        (header::CONTENT_SECURITY_POLICY, POLICY),
+        (header::CONTENT_SECURITY_POLICY, CSP),
         (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
         (header::REFERRER_POLICY, "same-origin"),
         (header::CACHE_CONTROL, "no-store"),

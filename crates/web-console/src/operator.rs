@@ -20,7 +20,7 @@ pub use crate::runs::Stopping;
 use crate::server::OperatorParts;
 use crate::session::Sessions;
 use crate::ssh_source::SshSource;
-use crate::views::{BesideRuns, Monitor};
+use crate::views::{Monitor, RunAwareSource};
 use crate::workspace::Workspace;
 use crate::{listen, server};
 
@@ -50,7 +50,7 @@ impl Console {
         let workspace = Arc::new(Workspace::new(file, settings));
         let runs = Runs::new(Arc::clone(&workspace));
         let (watched, watched_runs) = (Arc::clone(&workspace), Arc::clone(&runs));
-        let source = BesideRuns::start(
+        let source = RunAwareSource::start(
             move || Arc::new(SshSource::new(Arc::clone(&watched))),
             move || watched_runs.running().is_some(),
         );

@@ -22,7 +22,7 @@ use crate::workspace::{Purpose, Workspace};
 
 const INTERVAL: Duration = Duration::from_secs(2);
 /// Connections that are unused for this long are closed.
-const UNUSED: Duration = Duration::from_secs(60);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub struct SshSource {
     workspace: Arc<Workspace>,
@@ -108,10 +108,10 @@ fn invalid_file(failure: &Failure) -> Note {
 /// Ends with the watcher.
 async fn close_unused(shared: Weak<tokio::sync::Mutex<InUse>>, hosts: Weak<Mutex<Option<Hosts>>>) {
     loop {
-        tokio::time::sleep(UNUSED / 4).await;
+        tokio::time::sleep(IDLE_TIMEOUT / 4).await;
         let (Some(shared), Some(hosts)) = (shared.upgrade(), hosts.upgrade()) else { return };
         if let Ok(mut current) = shared.try_lock()
-            && current.used.elapsed() >= UNUSED
+            && current.used.elapsed() >= IDLE_TIMEOUT
         {
             current.watcher.disconnect();
             *hosts.lock().unwrap_or_else(PoisonError::into_inner) = None;

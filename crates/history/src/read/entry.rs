@@ -84,7 +84,7 @@ impl Entry {
         Self { component: Some(component.to_owned()), ..self }
     }
 
-    pub(super) fn lasting(self, duration_ms: Option<i64>) -> Self {
+    pub(super) fn with_duration(self, duration_ms: Option<i64>) -> Self {
         Self { duration_ms, ..self }
     }
 

@@ -56,7 +56,7 @@ pub(super) fn stalls<'a>(records: &Records<'a>, spans: &[Span<'_>]) -> Vec<Stall
         if end_ms - start_ms < MIN_STALL_MS || is_contradicted {
             return None;
         }
-        let next_view_ms = from(&observed, end_ms).first().map_or(end_ms, |period| period.start.max(end_ms));
+        let next_view_ms = not_ended_at(&observed, end_ms).first().map_or(end_ms, |period| period.start.max(end_ms));
         // If the first view has the database down, clients could not reach the writer yet.
         let lasts = next_view_ms - end_ms <= WARM_UP_MS && overlap_ms(&working, next_view_ms..next_view_ms + 1) == 0;
         let start_ms = black_hole_start_ms(records, &record.host, start_ms).map_or(start_ms, |ms| ms.min(start_ms));
@@ -120,11 +120,11 @@ fn union<'a>(spans: impl Iterator<Item = &'a Span<'a>>) -> Vec<Range<i64>> {
 }
 
 /// The periods that have not ended at a time.
-fn from(periods: &[Range<i64>], at_ms: i64) -> &[Range<i64>] {
+fn not_ended_at(periods: &[Range<i64>], at_ms: i64) -> &[Range<i64>] {
     &periods[periods.partition_point(|period| period.end <= at_ms)..]
 }
 
 fn overlap_ms(periods: &[Range<i64>], with: Range<i64>) -> i64 {
-    let overlapping = from(periods, with.start).iter().take_while(|period| period.start < with.end);
+    let overlapping = not_ended_at(periods, with.start).iter().take_while(|period| period.start < with.end);
     overlapping.map(|period| period.end.min(with.end) - period.start.max(with.start)).sum()
 }

@@ -107,7 +107,10 @@ fn from_record(place: usize, record: &Record) -> Option<Entry> {
         }
         Event::MemberRecovered { component, down_ms } => {
             let note = Note::new("history-member-recovered");
-            Entry { deferred: Some(place), ..entry(Kind::MemberRecovered, note).of(component).lasting(Some(*down_ms)) }
+            Entry {
+                deferred: Some(place),
+                ..entry(Kind::MemberRecovered, note).of(component).with_duration(Some(*down_ms))
+            }
         }
         Event::WritesBlocked(reason) => {
             let note = Note::new("history-writes-blocked").with_note("reason", reason);
@@ -160,7 +163,8 @@ fn from_actions(records: &Records<'_>) -> Vec<Entry> {
         };
         let start_ms = started_ms(&action.id);
         let at_ms = at_ms.max(start_ms.unwrap_or(at_ms));
-        Entry::new(at_ms, Kind::ActionEnded, describe(note, action)).lasting(start_ms.map(|start_ms| at_ms - start_ms))
+        Entry::new(at_ms, Kind::ActionEnded, describe(note, action))
+            .with_duration(start_ms.map(|start_ms| at_ms - start_ms))
     });
     started.chain(ended).collect()
 }
@@ -246,7 +250,7 @@ fn from_views(spans: &[Span<'_>], stalls: &[Stall<'_>]) -> Vec<Entry> {
         open.update_healing(views);
         if let Some(gap_ms) = observed_until_ms.replace(until_ms).filter(|gap_ms| from_ms - gap_ms >= NOTABLE_GAP_MS) {
             let entry = Entry::new(gap_ms, Kind::NotRecorded, Note::new("history-not-recorded"));
-            open.entries.push(entry.lasting(Some(from_ms - gap_ms)));
+            open.entries.push(entry.with_duration(Some(from_ms - gap_ms)));
         }
     });
     let mut entries = open.entries;
@@ -271,7 +275,7 @@ impl<'a> Conditions<'_, 'a> {
     }
 
     fn end(&mut self, entry: Entry, since_ms: Option<i64>) {
-        self.entries.push(entry.lasting(since_ms.map(|since_ms| self.now_ms - since_ms)));
+        self.entries.push(entry.with_duration(since_ms.map(|since_ms| self.now_ms - since_ms)));
     }
 
     fn update_hosts(&mut self, views: &Views<'a>) {

@@ -16,14 +16,14 @@ pub(super) fn check(check: &mut Check<'_>) {
         let Some(path) = backups_in(check.cluster, host) else { continue };
         let warn = |code: &str| Note::new(code).with("path", path.display());
         if path.starts_with(AUTO_CLEANED_DIRECTORY) {
-            check.on(Severity::Warning, host, warn("preflight-backup-cleared"));
+            check.add_for_host(Severity::Warning, host, warn("preflight-backup-cleared"));
         }
         match facts.get(&query::directory(path)) {
             Some(directory) if !directory.exists => {
-                check.on(Severity::Warning, host, warn("preflight-backup-missing"));
+                check.add_for_host(Severity::Warning, host, warn("preflight-backup-missing"));
             }
             Some(directory) if directory.own_disk => {
-                check.on(Severity::Warning, host, warn("preflight-backup-own-disk"));
+                check.add_for_host(Severity::Warning, host, warn("preflight-backup-own-disk"));
             }
             _ => {}
         }

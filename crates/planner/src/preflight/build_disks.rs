@@ -16,7 +16,7 @@ pub(super) fn check(check: &mut Check<'_>) {
         let disk = queries(host).into_iter().find_map(|query| facts.get(&query)?.as_ref());
         if let Some(disk) = disk.filter(|disk| disk.rotational) {
             let note = Note::new("preflight-build-disk-rotational").with("mount", disk.mount.display());
-            check.on(Severity::Warning, host, note);
+            check.add_for_host(Severity::Warning, host, note);
         }
     }
 }

@@ -10,14 +10,14 @@ use crate::plan::{Plan, Stage, Step};
 
 /// The allowed skew between two hosts, in ms. etcd warns from one second, and events on different hosts can no longer
 /// be ordered.
-const SKEW_WARNING: i64 = 500;
-const SKEW_ERROR: i64 = 2_000;
+const SKEW_WARNING_MS: i64 = 500;
+const SKEW_ERROR_MS: i64 = 2_000;
 /// How far a host may be behind the operator, in ms. A certificate is valid from five minutes before it is issued.
-const BEHIND_OPERATOR: i64 = 4 * 60_000;
+const MAX_BEHIND_OPERATOR_MS: i64 = 4 * 60_000;
 /// How far a host may be ahead of the operator, in ms. Certificates expire that much earlier on the host.
-const AHEAD_OF_OPERATOR: i64 = 7 * 86_400_000;
+const MAX_AHEAD_OF_OPERATOR_MS: i64 = 7 * 86_400_000;
 /// The largest skew between time sources that chrony can correct, in ms.
-const SOURCES_APART: i64 = 900_000;
+const MAX_SOURCE_SKEW_MS: i64 = 900_000;
 
 /// `ahead`: by how many milliseconds each host's clock is ahead of the operator's.
 pub(super) fn check(check: &mut Check<'_>, ahead: &BTreeMap<HostName, i64>) {
@@ -30,22 +30,23 @@ pub(super) fn check(check: &mut Check<'_>, ahead: &BTreeMap<HostName, i64>) {
     let Some(&middle) = sorted.get(sorted.len() / 2) else { return };
     let apart = sorted.last().map_or(0, |last| last - sorted[0]);
     let off = |clocks: &[(&Host, i64)]| {
-        let off = clocks.iter().map(|(host, ms)| (host, ms - middle)).filter(|(_, off)| off.abs() > SKEW_WARNING / 2);
+        let off =
+            clocks.iter().map(|(host, ms)| (host, ms - middle)).filter(|(_, off)| off.abs() > SKEW_WARNING_MS / 2);
         off.map(|(host, off)| format!("{} {off:+} ms", host.name)).collect::<Vec<_>>().join(", ")
     };
     let found = |code: &str| Note::new(code).with("apart", apart).with("clocks", off(&trusted));
-    if cluster.time.is_none() && apart > SKEW_WARNING {
-        check.on_cluster(
-            if apart > SKEW_ERROR { Severity::Error } else { Severity::Warning },
+    if cluster.time.is_none() && apart > SKEW_WARNING_MS {
+        check.add_for_cluster(
+            if apart > SKEW_ERROR_MS { Severity::Error } else { Severity::Warning },
             found("preflight-clocks-apart"),
         );
-    } else if apart > SOURCES_APART {
-        check.on_cluster(Severity::Error, found("preflight-sources-apart"));
+    } else if apart > MAX_SOURCE_SKEW_MS {
+        check.add_for_cluster(Severity::Error, found("preflight-sources-apart"));
     } else if let clocks = off(&[&trusted[..], &set].concat())
         && cluster.time.is_some()
         && !clocks.is_empty()
     {
-        check.on_cluster(Severity::Info, Note::new("preflight-clocks-set").with("clocks", clocks));
+        check.add_for_cluster(Severity::Info, Note::new("preflight-clocks-set").with("clocks", clocks));
     }
     check.findings.extend(trusted.into_iter().filter_map(|(host, ms)| offset_error(&host.name, ms)));
 }
@@ -56,9 +57,9 @@ fn is_time_client(cluster: &Cluster, host: &Host) -> bool {
 }
 
 fn offset_error(host: &HostName, ahead: i64) -> Option<Finding> {
-    let note = if ahead < -BEHIND_OPERATOR {
+    let note = if ahead < -MAX_BEHIND_OPERATOR_MS {
         Note::new("preflight-clock-behind").with("seconds", -ahead / 1000)
-    } else if ahead > AHEAD_OF_OPERATOR {
+    } else if ahead > MAX_AHEAD_OF_OPERATOR_MS {
         Note::new("preflight-clock-ahead").with("days", ahead / 86_400_000)
     } else {
         return None;
@@ -72,8 +73,8 @@ pub fn certificate_clock_errors(cluster: &Cluster, plan: &Plan, ahead: &BTreeMap
     let set: BTreeSet<_> = plan.steps.iter().filter(sets_clock).map(|step| &step.host).collect();
     let signed: BTreeSet<_> = plan.steps.iter().filter(|step| step.signs()).map(|step| &step.host).collect();
     let of = |host: &Host| {
-        let judged = signed.contains(&host.name) && !(set.contains(&host.name) && is_time_client(cluster, host));
-        offset_error(&host.name, *ahead.get(&host.name).filter(|_| judged)?)
+        let keeps_offset = signed.contains(&host.name) && !(set.contains(&host.name) && is_time_client(cluster, host));
+        offset_error(&host.name, *ahead.get(&host.name).filter(|_| keeps_offset)?)
     };
     cluster.hosts.iter().filter_map(of).collect()
 }

@@ -32,7 +32,7 @@ pub(super) fn check(check: &mut Check<'_>) {
                 let logs = disk.logs >> 20;
                 let note = note.with("logs", if logs == 0 { "none".to_owned() } else { logs.to_string() });
                 let note = note.with("used", disk.used_percent()).with("free", disk.free >> 20);
-                check.on(Severity::Warning, host, note);
+                check.add_for_host(Severity::Warning, host, note);
             }
         }
     }

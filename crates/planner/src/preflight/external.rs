@@ -22,8 +22,8 @@ pub(super) fn check(check: &mut Check<'_>) {
     let cluster = check.cluster;
     for (host, facts) in check.hosts() {
         match external_facts(At { cluster, host, facts }) {
-            Some(Ok(seen)) => server(check, host, seen),
-            Some(Err(trouble)) => check.on(Severity::Error, host, connection_note(cluster, trouble)),
+            Some(Ok(seen)) => check_server(check, host, seen),
+            Some(Err(failure)) => check.add_for_host(Severity::Error, host, connection_note(cluster, failure)),
             None => {}
         }
     }
@@ -37,13 +37,13 @@ fn address_and_user(cluster: &Cluster) -> (String, &str) {
 }
 
 /// A note with the database's address and user.
-fn about(cluster: &Cluster, code: &str) -> Note {
+fn server_note(cluster: &Cluster, code: &str) -> Note {
     let (address, user) = address_and_user(cluster);
     Note::new(code).with("database", address).with("user", user)
 }
 
-fn connection_note(cluster: &Cluster, trouble: &ExternalError) -> Note {
-    let (code, error) = match trouble {
+fn connection_note(cluster: &Cluster, failure: &ExternalError) -> Note {
+    let (code, error) = match failure {
         ExternalError::Unreachable(error) => ("preflight-external-unreachable", error),
         ExternalError::Denied(error) => (super::EXTERNAL_DENIED, error),
         ExternalError::NotFromHere(error) => ("preflight-external-not-from-here", error),
@@ -53,93 +53,93 @@ fn connection_note(cluster: &Cluster, trouble: &ExternalError) -> Note {
         | ExternalError::TlsNotOffered
         | ExternalError::AuthPlugin(_) => {
             let (address, user) = address_and_user(cluster);
-            return trouble.note(&address, user);
+            return failure.note(&address, user);
         }
     };
-    about(cluster, code).with("error", error)
+    server_note(cluster, code).with("error", error)
 }
 
-fn server(check: &mut Check<'_>, host: &Host, seen: &ExternalFacts) {
+fn check_server(check: &mut Check<'_>, host: &Host, seen: &ExternalFacts) {
     let cluster = check.cluster;
     let tenths = (seen.round_trip_us + 50) / 100;
     let note = |code: &str, limit: u64| {
-        about(cluster, code).with("took", format!("{}.{}", tenths / 10, tenths % 10)).with("limit", limit / 1000)
+        server_note(cluster, code).with("took", format!("{}.{}", tenths / 10, tenths % 10)).with("limit", limit / 1000)
     };
     match seen.round_trip_us {
         far if far > ROUND_TRIP_US.1 => {
-            check.on(Severity::Error, host, note("preflight-external-far", ROUND_TRIP_US.1));
+            check.add_for_host(Severity::Error, host, note("preflight-external-far", ROUND_TRIP_US.1));
         }
         far if far > ROUND_TRIP_US.0 => {
-            check.on(Severity::Warning, host, note("preflight-external-distant", ROUND_TRIP_US.0));
+            check.add_for_host(Severity::Warning, host, note("preflight-external-distant", ROUND_TRIP_US.0));
         }
         _ => {}
     }
     let mode = cluster.database.as_ref().map(|database| &database.mode);
     if matches!(mode, Some(DatabaseMode::External { tls: DatabaseTls::Disabled, .. })) {
-        check.once(Severity::Info, about(cluster, "preflight-external-tls-disabled"));
+        check.add_once(Severity::Info, server_note(cluster, "preflight-external-tls-disabled"));
     } else if !seen.encrypted {
-        check.once(Severity::Warning, about(cluster, "preflight-external-plain"));
+        check.add_once(Severity::Warning, server_note(cluster, "preflight-external-plain"));
     }
     if seen.read_only {
-        check.once(Severity::Error, about(cluster, "preflight-external-read-only"));
+        check.add_once(Severity::Error, server_note(cluster, "preflight-external-read-only"));
     }
-    version(check, seen);
+    check_version(check, seen);
     for wanted in cluster.database.iter().flat_map(|d| &d.schemas) {
-        schema(check, seen, wanted);
+        check_schema(check, seen, wanted);
     }
 }
 
-fn version(check: &mut Check<'_>, seen: &ExternalFacts) {
+fn check_version(check: &mut Check<'_>, seen: &ExternalFacts) {
     let cluster = check.cluster;
     let platform = cluster.platform;
     let note = |code: &str| {
         let kind = platform.map_or("none", |p| p.kind.word());
         let version = platform.and_then(|p| p.version).map(|(major, minor)| format!("{major}.{minor}"));
-        let note = about(cluster, code).with("version", &seen.version).with("platform", kind);
+        let note = server_note(cluster, code).with("version", &seen.version).with("platform", kind);
         note.with("platform-version", version.unwrap_or_default())
     };
-    let judged = Server::of(&seen.version, &seen.comment).map(|server| verdict(platform, server));
-    match judged {
+    let support = Server::of(&seen.version, &seen.comment).map(|server| verdict(platform, server));
+    match support {
         Some(Support::Allowed) => {}
         Some(Support::Refused(named)) => {
-            check.once(Severity::Error, note("preflight-external-version").with("named", named));
+            check.add_once(Severity::Error, note("preflight-external-version").with("named", named));
         }
         Some(Support::Unnamed(named)) => {
-            check.once(Severity::Warning, note("preflight-external-unnamed").with("named", named));
+            check.add_once(Severity::Warning, note("preflight-external-unnamed").with("named", named));
         }
-        Some(Support::Depends) => check.once(Severity::Warning, note("preflight-external-depends")),
-        None => check.once(Severity::Warning, note("preflight-external-unknown")),
+        Some(Support::Depends) => check.add_once(Severity::Warning, note("preflight-external-depends")),
+        None => check.add_once(Severity::Warning, note("preflight-external-unknown")),
     }
 }
 
-fn schema(check: &mut Check<'_>, seen: &ExternalFacts, wanted: &Schema) {
+fn check_schema(check: &mut Check<'_>, seen: &ExternalFacts, wanted: &Schema) {
     let cluster = check.cluster;
     let note = |code: &str| {
-        let note = about(cluster, code).with("schema", &wanted.name).with("charset", wanted.charset.word());
+        let note = server_note(cluster, code).with("schema", &wanted.name).with("charset", wanted.charset.word());
         note.with("collate", wanted.collation.as_ref().map(|c| format!(" COLLATE {c}")).unwrap_or_default())
     };
     match seen.schemas.get(&wanted.name) {
         None if !has_privilege(seen, &wanted.name, "CREATE") => {
-            check.once(Severity::Error, note("preflight-external-schema-missing"));
+            check.add_once(Severity::Error, note("preflight-external-schema-missing"));
             return;
         }
-        None => check.once(Severity::Info, note("preflight-external-schema-created")),
+        None => check.add_once(Severity::Info, note("preflight-external-schema-created")),
         Some(found) => {
             if !charset_matches(found, wanted) {
                 let note = note("preflight-external-charset");
                 let note = note.with("found", &found.charset).with("collation", &found.collation);
-                check.once(Severity::Error, note);
+                check.add_once(Severity::Error, note);
             }
             if !["CREATE", "INSERT"].iter().all(|p| has_privilege(seen, &wanted.name, p)) {
-                check.once(Severity::Error, note("preflight-external-schema-denied"));
+                check.add_once(Severity::Error, note("preflight-external-schema-denied"));
                 return;
             }
         }
     }
-    migration_privileges(check, seen, &wanted.name);
+    check_migration_privileges(check, seen, &wanted.name);
 }
 
-fn migration_privileges(check: &mut Check<'_>, seen: &ExternalFacts, schema: &str) {
+fn check_migration_privileges(check: &mut Check<'_>, seen: &ExternalFacts, schema: &str) {
     // MariaDB creates foreign keys without REFERENCES.
     let is_mysql = Server::of(&seen.version, &seen.comment).is_some_and(|server| server.family == Family::MySql);
     let needed = MIGRATION_PRIVILEGES.into_iter().filter(|privilege| is_mysql || *privilege != "REFERENCES");
@@ -155,8 +155,8 @@ fn migration_privileges(check: &mut Check<'_>, seen: &ExternalFacts, schema: &st
         && check.facts.values().all(|facts| facts.state.is_none());
     let essential = missing.iter().any(|privilege| !["DELETE", "DROP"].contains(privilege));
     let severity = if installs_rainbond && essential && !seen.roles { Severity::Error } else { Severity::Warning };
-    let note = about(check.cluster, "preflight-external-privileges").with("schema", schema);
-    check.once(severity, note.with("privileges", missing.join(", ")));
+    let note = server_note(check.cluster, "preflight-external-privileges").with("schema", schema);
+    check.add_once(severity, note.with("privileges", missing.join(", ")));
 }
 
 /// Whether a schema has the character set that the file wants, and the collation where it wants one.

@@ -45,7 +45,7 @@ pub fn after_removal(cluster: &Cluster, facts: &BTreeMap<HostName, Facts>, leavi
             // The component's own advice is for stale data, and these are still in use.
             if matches!(component.membership().plan(view).starts.get(&host.name), Some(Start::Refused(_))) {
                 let note = Note::new("replace-same-machine").with("former", former).with("component", component.id());
-                check.on(Severity::Error, host, note);
+                check.add_for_host(Severity::Error, host, note);
             }
         }
     }

@@ -7,7 +7,7 @@ use wire::engines::{Image, ImageSet, file_name};
 use wire::registry::abbreviated_list;
 use wire::{Facts, Note};
 
-use super::upgrade::numbers;
+use super::upgrade::major_minor;
 
 /// The cluster's images after a run: `given` replace the `stored` ones of their architecture. `None` if there are neither.
 ///
@@ -47,7 +47,7 @@ pub fn incompatible_images(cluster: &Cluster, images: &ImageSet) -> Option<Note>
         let deployed = components::all().iter().filter(|component| !component.hosts(cluster).is_empty());
         deployed.filter_map(|component| component.descriptor().engine).find_map(|engine| {
             let (one, other) = first.version(engine.package).zip(second.version(engine.package))?;
-            let differ = numbers(&one) != numbers(&other);
+            let differ = major_minor(&one) != major_minor(&other);
             let note = || note("engines-versions-differ").with("package", engine.package);
             differ.then(|| note().with("one", one).with("other", other))
         })

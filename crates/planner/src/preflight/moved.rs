@@ -48,17 +48,17 @@ pub fn relocation_refusals(
             None if change.is_some_and(HostMove::is_renamed) => Some(Note::new("relocation-renamed-unreachable")),
             None => (!may_skip).then(|| Note::new("relocation-unreachable")),
             Some(facts) if facts.cluster.is_none() => (!may_skip).then(|| Note::new("relocation-blank")),
-            Some(facts) => unfit(cluster, host, facts, change),
+            Some(facts) => move_refusal(cluster, host, facts, change),
         };
         if let Some(note) = note {
-            check.on(Severity::Error, host, note.with("host", &host.name).with("address", host.address));
+            check.add_for_host(Severity::Error, host, note.with("host", &host.name).with("address", host.address));
         }
     }
     check.findings.retain(|finding| finding.severity == Severity::Error);
     check.findings
 }
 
-fn unfit(cluster: &Cluster, host: &Host, facts: &Facts, change: Option<&HostMove>) -> Option<Note> {
+fn move_refusal(cluster: &Cluster, host: &Host, facts: &Facts, change: Option<&HostMove>) -> Option<Note> {
     let is_expected = |name: &String| name == host.name.as_str() || change.is_some_and(|it| it.former_name == *name);
     if let Some(found) = deployed_name(facts).filter(|name| !is_expected(name)) {
         return Some(Note::new("relocation-other-machine").with("found", found));

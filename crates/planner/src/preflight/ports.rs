@@ -15,35 +15,35 @@ pub(super) fn check(check: &mut Check<'_>) {
     // The cluster's current processes are no conflict: they are removed if the file no longer needs them.
     let before = super::applied(check.facts.values());
     for (host, facts) in check.hosts() {
-        let mut ports = needed(check.cluster, host);
+        let mut ports = needed_ports(check.cluster, host);
         if let Some(before) = &before
             && let Some(was) = before.host(&host.name)
         {
-            for (port, processes) in needed(before, was) {
+            for (port, processes) in needed_ports(before, was) {
                 ports.entry(port).or_default().extend(processes);
             }
         }
-        taken(check, host, facts, &ports);
-        firewall(check, host, facts);
+        check_listeners(check, host, facts, &ports);
+        check_firewall(check, host, facts);
     }
 }
 
 /// The ports that an existing host needs now, and did not need in `before`.
 pub(super) fn new_ports(cluster: &Cluster, host: &Host, before: &Cluster) -> BTreeMap<u16, BTreeSet<&'static str>> {
-    let Some(had) = before.host(&host.name).map(|was| needed(before, was)) else { return BTreeMap::new() };
-    needed(cluster, host).into_iter().filter(|(port, _)| !had.contains_key(port)).collect()
+    let Some(had) = before.host(&host.name).map(|was| needed_ports(before, was)) else { return BTreeMap::new() };
+    needed_ports(cluster, host).into_iter().filter(|(port, _)| !had.contains_key(port)).collect()
 }
 
 /// Reports other processes that listen on the newly needed ports.
-pub(super) fn newly_taken(check: &mut Check<'_>) {
+pub(super) fn check_new_ports(check: &mut Check<'_>) {
     let Some(before) = super::applied(check.facts.values()) else { return };
     for (host, facts) in check.hosts() {
-        taken(check, host, facts, &new_ports(check.cluster, host, &before));
+        check_listeners(check, host, facts, &new_ports(check.cluster, host, &before));
     }
 }
 
 /// Maps each port of the host's components to the processes that are expected on it.
-fn needed(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'static str>> {
+fn needed_ports(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'static str>> {
     let mut ports: BTreeMap<u16, BTreeSet<&'static str>> = BTreeMap::new();
     for component in components::on(cluster, host) {
         for port in component.ports(cluster, host) {
@@ -57,7 +57,7 @@ fn needed(cluster: &Cluster, host: &Host) -> BTreeMap<u16, BTreeSet<&'static str
 
 /// Reports listeners on a component's ports: an error for an unrelated process, and information for an engine that
 /// Quorate will take over.
-fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16, BTreeSet<&'static str>>) {
+fn check_listeners(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16, BTreeSet<&'static str>>) {
     let mut conflicts: BTreeSet<(u16, &str)> = BTreeSet::new();
     let mut engines: BTreeMap<&str, BTreeSet<u16>> = BTreeMap::new();
     for listening in facts.listening.iter().filter(|l| in_the_way(check.cluster, host, l)) {
@@ -81,12 +81,16 @@ fn taken(check: &mut Check<'_>, host: &Host, facts: &Facts, ports: &BTreeMap<u16
     }
     for (port, process) in conflicts {
         let process = if process.is_empty() { "?" } else { process };
-        check.on(Severity::Error, host, Note::new("preflight-port-taken").with("port", port).with("process", process));
+        check.add_for_host(
+            Severity::Error,
+            host,
+            Note::new("preflight-port-taken").with("port", port).with("process", process),
+        );
     }
     if !check.is_ours(facts) {
         for (process, ports) in engines {
             let note = Note::new("preflight-engine-runs").with("process", process).with("ports", list(ports));
-            check.on(Severity::Info, host, note);
+            check.add_for_host(Severity::Info, host, note);
         }
     }
 }
@@ -105,7 +109,7 @@ pub(super) fn query(cluster: &Cluster, host: &Host) -> Query<Option<Refusal>> {
     query::firewall(components::openings(cluster, host))
 }
 
-fn firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
+fn check_firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     let Some(Some(refusal)) = facts.get(&query(check.cluster, host)) else { return };
     let note = |code: &str| Note::new(code).with("by", &refusal.by).with("what", refusal.what());
     if check.cluster.firewall == model::Firewall::Managed && refusal.manageable {
@@ -113,7 +117,7 @@ fn firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
             Some(traffic) => note("preflight-firewall-plugin-managed").with("traffic", traffic),
             None => note("preflight-firewall-managed"),
         };
-        check.on(Severity::Info, host, finding);
+        check.add_for_host(Severity::Info, host, finding);
         return;
     }
     // Blocked traffic between hosts prevents groups from forming. If only clients are blocked, they still form.
@@ -126,7 +130,7 @@ fn firewall(check: &mut Check<'_>, host: &Host, facts: &Facts) {
         Some(traffic) => note("preflight-firewall-plugin").with("traffic", traffic),
         None => note("preflight-firewall"),
     };
-    check.on(severity, host, finding.with("lines", refusal.lines.join("\n")));
+    check.add_for_host(severity, host, finding.with("lines", refusal.lines.join("\n")));
 }
 
 fn list(ports: impl IntoIterator<Item = impl ToString>) -> String {

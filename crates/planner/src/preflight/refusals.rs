@@ -16,7 +16,7 @@ pub fn applied<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
 }
 
 /// The cluster that was applied before [`applied`].
-pub fn before<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
+pub fn applied_before<'f>(facts: impl Iterator<Item = &'f Facts>) -> Option<Cluster> {
     model::parse(newest(facts)?.previous.as_ref()?).ok()
 }
 
@@ -29,24 +29,24 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
     // A recovery may give the names of lost hosts to other machines.
     let state = newest(check.facts.values()).filter(|state| recover_with.is_none() || !state.moves.is_empty());
     if let Some(note) = state.and_then(|state| super::moved::needs_relocation(check, state, applied.as_ref())) {
-        return check.on_cluster(Severity::Error, note);
+        return check.add_for_cluster(Severity::Error, note);
     }
     if let Some(note) = refused_change(check, applied.as_ref()) {
         // The hosts were queried according to the new file, so further findings would be misleading.
-        return check.on_cluster(Severity::Error, note);
+        return check.add_for_cluster(Severity::Error, note);
     }
     let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with };
     let exchanged = engine_switches(check, view, applied.as_ref());
-    let mut strangers = hosts_that_left(check, applied.as_ref());
+    let mut omitted_hosts = hosts_that_left(check, applied.as_ref());
     // The omitted hosts were not queried, so their groups seem unable to take new members.
-    let partly_queried = applied.as_ref().filter(|_| !strangers.is_empty() && recover_with.is_none());
+    let partly_queried = applied.as_ref().filter(|_| !omitted_hosts.is_empty() && recover_with.is_none());
     let is_new = |applied: &Cluster, host: &HostName| applied.host(host).is_none_or(|host| host.replaces.is_some());
-    disagreements(check, view, selection);
+    check_agreement(check, view, selection);
     for component in components::all() {
         let membership = component.membership().plan(view);
-        // A host that only lost a role is reported by `unwanted_data`.
+        // A host that only lost a role is reported by `check_unwanted_data`.
         let left = |name: &String| check.cluster.host(&HostName::from(name.as_str())).is_none();
-        strangers.extend(membership.strangers.into_iter().filter(left));
+        omitted_hosts.extend(membership.strangers.into_iter().filter(left));
         for (host, start) in membership.starts {
             let Start::Refused(note) = start else { continue };
             // The finding about the engine switch already explains the conflicting data.
@@ -61,18 +61,18 @@ pub(super) fn check(check: &mut Check<'_>, recover_with: Option<&HostName>, sele
         }
     }
     // Recovering from one host declares the others permanently lost, so new machines may have any names.
-    if !strangers.is_empty() && recover_with.is_none() {
+    if !omitted_hosts.is_empty() && recover_with.is_none() {
         let successors = applied.iter().flat_map(leave::unfinished_replacements);
         let begun: Vec<_> =
-            successors.filter(|note| note.args.get("successor").is_some_and(|new| strangers.remove(new))).collect();
-        let hosts: Vec<_> = strangers.into_iter().collect();
+            successors.filter(|note| note.args.get("successor").is_some_and(|new| omitted_hosts.remove(new))).collect();
+        let hosts: Vec<_> = omitted_hosts.into_iter().collect();
         let others = (!hosts.is_empty()).then(|| Note::new(leave::NOT_IN_FILE).with("hosts", hosts.join(", ")));
-        begun.into_iter().chain(others).for_each(|note| check.on_cluster(Severity::Error, note));
+        begun.into_iter().chain(others).for_each(|note| check.add_for_cluster(Severity::Error, note));
     }
-    newcomers(check, applied.as_ref());
-    unwanted_data(check, &exchanged, recover_with, applied.as_ref());
-    obstacles(check, selection);
-    settings(check, selection);
+    check_new_hosts(check, applied.as_ref());
+    check_unwanted_data(check, &exchanged, recover_with, applied.as_ref());
+    check_obstacles(check, selection);
+    check_settings(check, selection);
 }
 
 /// The checks of [`check`] whose result does not depend on the current members of any group.
@@ -80,15 +80,15 @@ pub(super) fn check_without_groups(check: &mut Check<'_>, selection: &Selection)
     let applied = applied(check.facts.values());
     let view = ClusterFacts { cluster: check.cluster, facts: check.facts, recover_with: None };
     let exchanged = engine_switches(check, view, applied.as_ref());
-    newcomers(check, applied.as_ref());
-    unwanted_data(check, &exchanged, None, applied.as_ref());
-    settings(check, selection);
-    disagreements(check, view, selection);
+    check_new_hosts(check, applied.as_ref());
+    check_unwanted_data(check, &exchanged, None, applied.as_ref());
+    check_settings(check, selection);
+    check_agreement(check, view, selection);
     check.findings.extend(refused_on(view, &Vec::from_iter(view.facts.keys().cloned()), selection));
 }
 
 /// Hosts that cannot take a value that must be the same across the cluster.
-fn disagreements(check: &mut Check<'_>, view: ClusterFacts<'_>, selection: &Selection) {
+fn check_agreement(check: &mut Check<'_>, view: ClusterFacts<'_>, selection: &Selection) {
     for component in components::all() {
         for (host, note) in component.agreement(view).refusals {
             if selection.covers(component.id(), &host) {
@@ -99,7 +99,7 @@ fn disagreements(check: &mut Check<'_>, view: ClusterFacts<'_>, selection: &Sele
 }
 
 /// Reports obstacles to a component on a host where it is new. A host that already serves its data is skipped.
-fn obstacles(check: &mut Check<'_>, selection: &Selection) {
+fn check_obstacles(check: &mut Check<'_>, selection: &Selection) {
     for component in components::all() {
         for host in component.hosts(check.cluster).into_iter().filter(|h| selection.covers(component.id(), &h.name)) {
             let Some(facts) = check.facts.get(&host.name) else { continue };
@@ -108,7 +108,7 @@ fn obstacles(check: &mut Check<'_>, selection: &Selection) {
             }
             for query in component.queries(check.cluster, host) {
                 if let Some(Fact::Obstacle(Some(note))) = facts.answers.get(&query.key()) {
-                    check.on(Severity::Error, host, note.clone());
+                    check.add_for_host(Severity::Error, host, note.clone());
                 }
             }
         }
@@ -116,7 +116,7 @@ fn obstacles(check: &mut Check<'_>, selection: &Selection) {
 }
 
 /// Settings that a server does not know: it would not start again with them.
-fn settings(check: &mut Check<'_>, selection: &Selection) {
+fn check_settings(check: &mut Check<'_>, selection: &Selection) {
     let cluster = check.cluster;
     for (host, facts) in check.hosts() {
         let chosen = components::on(cluster, host).filter(|component| selection.covers(component.id(), &host.name));
@@ -124,9 +124,9 @@ fn settings(check: &mut Check<'_>, selection: &Selection) {
             let Some(Fact::ServerSettings(Some(note))) = facts.answers.get(&query.key()) else { continue };
             // A server rejects a setting on all hosts alike, but directories and disk space differ between hosts.
             if note.code == code::SETTINGS_REFUSED {
-                check.once(Severity::Error, note.clone());
+                check.add_once(Severity::Error, note.clone());
             } else {
-                check.on(Severity::Error, host, note.clone());
+                check.add_for_host(Severity::Error, host, note.clone());
             }
         }
     }
@@ -152,7 +152,7 @@ pub fn refused_on(view: ClusterFacts<'_>, hosts: &[HostName], selection: &Select
             }
         }
     }
-    obstacles(&mut check, selection);
+    check_obstacles(&mut check, selection);
     check.findings.retain(|finding| finding.host.as_ref().is_some_and(|host| hosts.contains(host)));
     check.findings
 }
@@ -173,7 +173,7 @@ fn refuse_member(check: &mut Check<'_>, host: &HostName, note: Note) {
     };
     let is_reported = check.findings.iter().any(|f| f.host.as_ref() == Some(&host) && f.note == note);
     if let (Some(host), false) = (check.cluster.host(&host), is_reported) {
-        check.on(Severity::Error, host, note);
+        check.add_for_host(Severity::Error, host, note);
     }
 }
 
@@ -190,12 +190,12 @@ fn hosts_that_left(check: &Check<'_>, applied: Option<&Cluster>) -> BTreeSet<Str
 
 /// Reports new hosts of a running cluster that are unreachable. After a typo in an address, the other members would
 /// wait for a host that never joins.
-fn newcomers(check: &mut Check<'_>, applied: Option<&Cluster>) {
+fn check_new_hosts(check: &mut Check<'_>, applied: Option<&Cluster>) {
     let Some(applied) = applied else { return };
     let (cluster, facts) = (check.cluster, check.facts);
     for host in leave::added(applied, cluster).into_iter().filter(|host| !facts.contains_key(&host.name)) {
         let note = Note::new("preflight-newcomer-silent").with("address", host.address);
-        check.on(Severity::Error, host, note);
+        check.add_for_host(Severity::Error, host, note);
     }
 }
 
@@ -210,7 +210,7 @@ fn engine_switches(check: &mut Check<'_>, view: ClusterFacts<'_>, applied: Optio
         let now = with_data().filter(takes_its_place).find(|c| !c.hosts(check.cluster).is_empty());
         if let Some(now) = now.filter(|c| refuses(*c)) {
             let note = Note::new("preflight-engine-exchanged").with("was", was.id()).with("now", now.id());
-            check.on_cluster(Severity::Error, note);
+            check.add_for_cluster(Severity::Error, note);
             exchanged.extend([was.id(), now.id()]);
         }
     }
@@ -218,7 +218,7 @@ fn engine_switches(check: &mut Check<'_>, view: ClusterFacts<'_>, applied: Optio
 }
 
 /// Reports data that a host serves although the file no longer assigns it to that host.
-fn unwanted_data(
+fn check_unwanted_data(
     check: &mut Check<'_>,
     exchanged: &BTreeSet<&str>,
     recover_with: Option<&HostName>,
@@ -236,7 +236,7 @@ fn unwanted_data(
                 } else {
                     Note::new("preflight-data-unwanted").with("kind", engine.id())
                 };
-                check.on(Severity::Error, host, note.with("unit", engine.data_unit().unwrap_or_default()));
+                check.add_for_host(Severity::Error, host, note.with("unit", engine.data_unit().unwrap_or_default()));
             }
         }
     }

@@ -16,36 +16,44 @@ const TESTED_WITH_IMAGE: (&str, &str) = ("debian", "11");
 
 pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts() {
-        membership(check, host, facts);
-        system(check, host, facts);
+        check_membership(check, host, facts);
+        check_system(check, host, facts);
         if keeps_data(check.cluster, host) {
             let note = |code: &str| Note::new(code).with("free", facts.disk_free_mib);
             match facts.disk_free_mib {
                 free if free < DISK_MIB.0 => {
-                    check.on(Severity::Error, host, note("preflight-disk-full").with("need", DISK_MIB.0))
+                    check.add_for_host(Severity::Error, host, note("preflight-disk-full").with("need", DISK_MIB.0))
                 }
                 free if free < DISK_MIB.1 => {
-                    check.on(Severity::Warning, host, note("preflight-disk-tight").with("want", DISK_MIB.1))
+                    check.add_for_host(Severity::Warning, host, note("preflight-disk-tight").with("want", DISK_MIB.1))
                 }
                 _ => {}
             }
             let note = |code: &str| Note::new(code).with("memory", facts.memory_mib);
             match facts.memory_mib {
                 memory if memory < MEMORY_MIB.0 => {
-                    check.on(Severity::Error, host, note("preflight-memory-short").with("need", MEMORY_MIB.0));
+                    check.add_for_host(
+                        Severity::Error,
+                        host,
+                        note("preflight-memory-short").with("need", MEMORY_MIB.0),
+                    );
                 }
                 memory if memory < MEMORY_MIB.1 => {
-                    check.on(Severity::Warning, host, note("preflight-memory-tight").with("want", MEMORY_MIB.1));
+                    check.add_for_host(
+                        Severity::Warning,
+                        host,
+                        note("preflight-memory-tight").with("want", MEMORY_MIB.1),
+                    );
                 }
                 _ => {}
             }
-            buffer_pool(check, host, facts);
+            check_buffer_pool(check, host, facts);
         }
     }
 }
 
 /// A server reserves its buffer pool at startup, and is killed when an oversized pool fills up.
-fn buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
+fn check_buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     let pool = components::on(check.cluster, host).find_map(|c| c.preflight().buffer_pool_mib(check.cluster));
     let Some(pool) = pool else { return };
     let severity = match u64::from(pool) {
@@ -57,17 +65,17 @@ fn buffer_pool(check: &mut Check<'_>, host: &Host, facts: &Facts) {
         _ => return,
     };
     let note = Note::new("preflight-buffer-pool").with("pool", pool).with("memory", facts.memory_mib);
-    check.on(severity, host, note);
+    check.add_for_host(severity, host, note);
 }
 
 /// Checks that the host belongs to no other cluster, and has the name and address given in the file.
-fn membership(check: &mut Check<'_>, host: &Host, facts: &Facts) {
+fn check_membership(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     if let Some(other) = facts.cluster.as_ref().filter(|c| **c != check.cluster.name) {
-        check.on(Severity::Error, host, Note::new("preflight-other-cluster").with("cluster", other));
+        check.add_for_host(Severity::Error, host, Note::new("preflight-other-cluster").with("cluster", other));
     }
     let hostname = facts.hostname.to_ascii_lowercase();
     if hostname.split('.').next() != Some(host.name.as_str()) {
-        check.on(Severity::Warning, host, Note::new("preflight-hostname").with("hostname", &facts.hostname));
+        check.add_for_host(Severity::Warning, host, Note::new("preflight-hostname").with("hostname", &facts.hostname));
     }
     if !facts.interfaces.iter().any(|i| i.addresses.iter().any(|(a, _)| *a == host.address)) {
         let found: Vec<_> = facts
@@ -78,7 +86,7 @@ fn membership(check: &mut Check<'_>, host: &Host, facts: &Facts) {
             .map(|(i, a)| format!("{a} ({})", i.name))
             .collect();
         let found = if found.is_empty() { "—".to_owned() } else { found.join(", ") };
-        check.on(
+        check.add_for_host(
             Severity::Error,
             host,
             Note::new("preflight-no-interface").with("address", host.address).with("found", found),
@@ -87,12 +95,12 @@ fn membership(check: &mut Check<'_>, host: &Host, facts: &Facts) {
 }
 
 /// Whether Quorate can work on this system at all.
-fn system(check: &mut Check<'_>, host: &Host, facts: &Facts) {
+fn check_system(check: &mut Check<'_>, host: &Host, facts: &Facts) {
     if !facts.root {
-        check.on(Severity::Error, host, Note::new("preflight-not-root").with("user", &host.ssh.user));
+        check.add_for_host(Severity::Error, host, Note::new("preflight-not-root").with("user", &host.ssh.user));
     }
     if !facts.systemd {
-        check.on(Severity::Error, host, Note::new("preflight-no-systemd"));
+        check.add_for_host(Severity::Error, host, Note::new("preflight-no-systemd"));
     }
     let image = matches!(check.cluster.engines, Some(model::Engines::Image { .. }));
     let system = (facts.os.as_str(), facts.os_version.as_str());
@@ -100,7 +108,7 @@ fn system(check: &mut Check<'_>, host: &Host, facts: &Facts) {
         // An image has the tested engines; only the surrounding system is untested.
         let code = if image { "preflight-os-around" } else { "preflight-os-untested" };
         let note = Note::new(code).with("os", &facts.os).with("version", &facts.os_version);
-        check.on(Severity::Warning, host, note);
+        check.add_for_host(Severity::Warning, host, note);
     }
 }
 

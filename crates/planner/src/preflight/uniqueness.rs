@@ -15,7 +15,7 @@ pub(super) fn identities(check: &mut Check<'_>) {
     // All other values of one machine are equal too, and reporting them would hide the cause.
     let explained: BTreeSet<&HostName> = machines.values().flatten().copied().collect();
     for hosts in machines.values() {
-        check.on_cluster(Severity::Error, Note::new("preflight-same-machine").with("hosts", names(hosts)));
+        check.add_for_cluster(Severity::Error, Note::new("preflight-same-machine").with("hosts", names(hosts)));
     }
 
     let alike = [
@@ -26,7 +26,10 @@ pub(super) fn identities(check: &mut Check<'_>) {
     for (code, groups) in alike {
         for (value, hosts) in groups {
             if !hosts.iter().all(|h| explained.contains(h)) {
-                check.on_cluster(Severity::Error, Note::new(code).with("value", value).with("hosts", names(&hosts)));
+                check.add_for_cluster(
+                    Severity::Error,
+                    Note::new(code).with("value", value).with("hosts", names(&hosts)),
+                );
             }
         }
     }

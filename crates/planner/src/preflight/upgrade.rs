@@ -13,12 +13,14 @@ use crate::plan::Plan;
 pub type Versions<'a> = &'a dyn Fn(&str) -> Option<String>;
 
 /// Checks an upgrade from the versions `was` to `now`. Returns warnings for the operator, or the refusal.
-pub fn judged(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result<Vec<Note>, Note> {
+pub fn check_upgrade(cluster: &Cluster, was: Versions<'_>, now: Versions<'_>) -> Result<Vec<Note>, Note> {
     let with_data = components::all().iter().filter(|c| c.data_unit().is_some() && !c.hosts(cluster).is_empty());
     let (mut newer, mut notes) = (BTreeSet::new(), Vec::new());
     for engine in with_data.filter_map(|c| c.descriptor().engine) {
         let Some((was, now)) = was(engine.package).zip(now(engine.package)) else { continue };
-        let Some((from, to)) = numbers(&was).zip(numbers(&now)).filter(|(from, to)| from != to) else { continue };
+        let Some((from, to)) = major_minor(&was).zip(major_minor(&now)).filter(|(from, to)| from != to) else {
+            continue;
+        };
         let note = |code| Note::new(code).with("package", engine.package).with("was", &was).with("now", &now);
         match engine.steps {
             _ if to < from => return Err(note("engines-older")),
@@ -44,25 +46,26 @@ pub fn outdated(facts: &Facts, version: impl Fn(&str) -> Option<String>) -> Opti
     components::all().iter().filter_map(|c| c.descriptor().engine).find_map(|engine| {
         let noted = engine.noted.iter().filter_map(|file| {
             let text = facts.get(&query::file(file))?.as_ref()?;
-            Some((numbers(text)?, text.trim().to_owned()))
+            Some((major_minor(text)?, text.trim().to_owned()))
         });
         let (from, was) = noted.max()?;
         let now = version(engine.package)?;
         let older = || Note::new("preflight-data-newer").with("package", engine.package);
-        (numbers(&now)? < from).then(|| older().with("was", was).with("now", now))
+        (major_minor(&now)? < from).then(|| older().with("was", was).with("now", now))
     })
 }
 
-/// Applies [`judged`] to a plan's package upgrades. A refusal includes the first affected host.
-pub fn of_plan(cluster: &Cluster, plan: &Plan) -> Result<BTreeSet<Note>, (HostName, Note)> {
+/// Applies [`check_upgrade`] to a plan's package upgrades. A refusal includes the first affected host.
+pub fn check_plan_upgrades(cluster: &Cluster, plan: &Plan) -> Result<BTreeSet<Note>, (HostName, Note)> {
     let mut notes = BTreeSet::new();
     for step in &plan.steps {
         let of = |name: &str| {
             let change = step.changes.iter().find(|change| change.key.strip_prefix("package:") == Some(name))?;
             change.changes.iter().find(|aspect| aspect.aspect == "version")
         };
-        let judged = judged(cluster, &|name| Some(of(name)?.before.clone()), &|name| Some(of(name)?.after.clone()));
-        notes.extend(judged.map_err(|note| (step.host.clone(), note))?);
+        let result =
+            check_upgrade(cluster, &|name| Some(of(name)?.before.clone()), &|name| Some(of(name)?.after.clone()));
+        notes.extend(result.map_err(|note| (step.host.clone(), note))?);
     }
     Ok(notes)
 }
@@ -81,7 +84,7 @@ pub fn distrusted(before: Option<&Image>, wanted: Option<&str>, new: &Image) -> 
 }
 
 /// Major and minor of a package's version, such as `1:10.11.19-0+deb12u1`.
-pub(super) fn numbers(version: &str) -> Option<(u32, u32)> {
+pub(super) fn major_minor(version: &str) -> Option<(u32, u32)> {
     let mut numbers = version_numbers(version);
     Some((numbers.next()?, numbers.next()?))
 }
@@ -97,21 +100,21 @@ mod tests {
 
     #[test]
     fn downgrades_are_refused_and_etcd_upgrades_one_minor_version_at_a_time() {
-        let judge = |mode: &str, was: [&str; 2], now: [&str; 2]| {
+        let evaluate = |mode: &str, was: [&str; 2], now: [&str; 2]| {
             let cluster = model::parse(&model::preset(model::Preset::ThreeNode).replace("galera: {}", mode)).unwrap();
             let of = |versions: [&str; 2], name: &str| Some(versions[usize::from(name == "mariadb-server")].to_owned());
             let summary = |note: Note| {
                 format!("{} {}", note.code, note.args.get("package").or(note.args.get("engines")).unwrap())
             };
-            judged(&cluster, &|name| of(was, name), &|name| of(now, name))
+            check_upgrade(&cluster, &|name| of(was, name), &|name| of(now, name))
                 .map(|notes| notes.into_iter().map(summary).collect::<Vec<_>>())
                 .map_err(summary)
         };
-        let replicated = |was, now| judge("replication: {}", was, now);
+        let replicated = |was, now| evaluate("replication: {}", was, now);
         let (old, new) = (["3.4.23-4+b4", "1:10.11.19"], ["3.5.16-4", "1:11.8.3"]);
         let no_way_back = "engines-no-way-back etcd-server 3.4 → 3.5, mariadb-server 10.11 → 11.8";
         assert_eq!(replicated(old, new).unwrap(), [no_way_back]);
-        assert_eq!(judge("galera: {}", old, new).unwrap(), ["engines-no-copies mariadb-server", no_way_back]);
+        assert_eq!(evaluate("galera: {}", old, new).unwrap(), ["engines-no-copies mariadb-server", no_way_back]);
         assert_eq!(replicated(old, ["3.4.37", "1:10.11.20"]).unwrap(), [""; 0]);
         assert_eq!(replicated(new, new).unwrap(), [""; 0]);
         assert_eq!(replicated(new, old).unwrap_err(), "engines-older etcd-server");
@@ -124,7 +127,7 @@ mod tests {
     #[test]
     fn an_image_must_be_signed_by_the_trusted_key() {
         let by = |key: Option<&str>| Image { signer: key.map(str::to_owned), ..Image::default() };
-        let judge =
+        let evaluate =
             |before: Option<&Image>, wanted, new| distrusted(before, wanted, &by(new)).map(|note| note.to_string());
         let (ours, unsigned) = (by(Some("ours")), by(None));
         for (before, wanted, new) in [
@@ -134,16 +137,16 @@ mod tests {
             (Some(&ours), None, Some("ours")),
             (Some(&ours), Some("new"), Some("new")),
         ] {
-            assert_eq!(judge(before, wanted, new), None);
+            assert_eq!(evaluate(before, wanted, new), None);
         }
         let refused = |code| Some(format!("{code} signer=nobody wanted=ours"));
-        assert_eq!(judge(Some(&ours), None, None), refused("engines-signer-other"));
-        assert_eq!(judge(None, Some("ours"), None), refused("engines-signer-wrong"));
+        assert_eq!(evaluate(Some(&ours), None, None), refused("engines-signer-other"));
+        assert_eq!(evaluate(None, Some("ours"), None), refused("engines-signer-wrong"));
     }
 
     #[test]
     fn major_and_minor_are_parsed_from_package_versions() {
         let versions = ["1:10.11.19-0+deb12u1", "3.4.23-4+b4", "3.3.25+dfsg-7ubuntu0.22.04.2", "3", "git"];
-        assert_eq!(versions.map(numbers), [Some((10, 11)), Some((3, 4)), Some((3, 3)), None, None]);
+        assert_eq!(versions.map(major_minor), [Some((10, 11)), Some((3, 4)), Some((3, 3)), None, None]);
     }
 }

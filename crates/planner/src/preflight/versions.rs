@@ -8,7 +8,7 @@ use wire::engines::ImageSet;
 use wire::query::{self, Query, Versions};
 use wire::{FactQuery, Facts, Note, Resource};
 
-use super::upgrade::{self, numbers, patch};
+use super::upgrade::{self, major_minor, patch};
 use super::{Check, Finding, Severity};
 use crate::desired::PACKAGE_MANAGER;
 use crate::image_requirements;
@@ -82,9 +82,9 @@ fn error((host, note): (HostName, Note)) -> Finding {
 pub(super) fn check(check: &mut Check<'_>) {
     let image = matches!(check.cluster.engines, Some(Engines::Image { .. }));
     for (host, facts) in check.hosts().filter(|_| image) {
-        image_requirements::obstacles(facts).for_each(|note| check.on(Severity::Error, host, note));
-        if let Some(note) = image_requirements::fapolicyd(check.cluster, facts) {
-            check.on(Severity::Warning, host, note);
+        image_requirements::obstacles(facts).for_each(|note| check.add_for_host(Severity::Error, host, note));
+        if let Some(note) = image_requirements::fapolicyd_warning(check.cluster, facts) {
+            check.add_for_host(Severity::Warning, host, note);
         }
     }
     if !image {
@@ -93,7 +93,7 @@ pub(super) fn check(check: &mut Check<'_>) {
     for (host, facts) in check.hosts().filter(|_| !image) {
         let Some(offered) = offered(check.cluster, host, facts) else { continue };
         if let Some(note) = upgrade::outdated(facts, |package| offered.get(package).cloned()) {
-            check.on(Severity::Error, host, note);
+            check.add_for_host(Severity::Error, host, note);
         }
         let mut missing = Vec::new();
         for engine in engines(check.cluster, host) {
@@ -101,24 +101,24 @@ pub(super) fn check(check: &mut Check<'_>) {
                 missing.push(engine.package);
                 continue;
             };
-            let Some(numbers) = numbers(version) else { continue };
+            let Some(numbers) = major_minor(version) else { continue };
             let note = |code: &str| Note::new(code).with("package", engine.package).with("version", version);
             if numbers < engine.oldest {
                 let oldest = format!("{}.{}", engine.oldest.0, engine.oldest.1);
-                check.on(Severity::Error, host, note("preflight-engine-old").with("oldest", oldest));
+                check.add_for_host(Severity::Error, host, note("preflight-engine-old").with("oldest", oldest));
             } else if !engine.run.contains(&numbers) {
                 let run: Vec<_> = engine.run.iter().map(|(major, minor)| format!("{major}.{minor}")).collect();
-                check.on(Severity::Warning, host, note("preflight-engine-unrun").with("run", run.join(", ")));
+                check.add_for_host(Severity::Warning, host, note("preflight-engine-unrun").with("run", run.join(", ")));
             }
         }
         for note in known_bugs(check.cluster, host, offered) {
-            check.on(Severity::Warning, host, note);
+            check.add_for_host(Severity::Warning, host, note);
         }
         if lacks_package_manager(facts) {
-            check.on(Severity::Warning, host, Note::new("preflight-installs-nothing"));
+            check.add_for_host(Severity::Warning, host, Note::new("preflight-installs-nothing"));
         } else if !missing.is_empty() {
             let note = Note::new("preflight-packages-unknown").with("packages", missing.join(", "));
-            check.on(Severity::Warning, host, note);
+            check.add_for_host(Severity::Warning, host, note);
         }
     }
 }
@@ -126,7 +126,7 @@ pub(super) fn check(check: &mut Check<'_>) {
 fn known_bugs(cluster: &Cluster, host: &Host, offered: &Versions) -> Vec<Note> {
     let warning = |component: &dyn Component| {
         let (package, version) = offered.get_key_value(component.descriptor().engine?.package)?;
-        let (major, minor) = numbers(version)?;
+        let (major, minor) = major_minor(version)?;
         let note = component.preflight().version_warning(cluster, (major, minor, patch(version)))?;
         Some(note.with("package", package).with("version", version))
     };
@@ -142,7 +142,7 @@ fn outdated_joiners(check: &mut Check<'_>) {
         let version = |host: &Host, facts| offered(check.cluster, host, facts)?.get(engine.package).cloned();
         let known = check.hosts().filter(|(host, _)| here(host)).filter_map(|(host, facts)| {
             let version = version(host, facts)?;
-            Some((numbers(&version)?, version, host, check.is_ours(facts)))
+            Some((major_minor(&version)?, version, host, check.is_ours(facts)))
         });
         let (members, newcomers): (Vec<_>, Vec<_>) = known.partition(|(.., ours)| *ours);
         let Some((newest, running, member, _)) = members.into_iter().max_by_key(|(numbers, ..)| *numbers) else {
@@ -150,7 +150,7 @@ fn outdated_joiners(check: &mut Check<'_>) {
         };
         for (_, version, host, _) in newcomers.into_iter().filter(|(numbers, ..)| *numbers < newest) {
             let note = Note::new("preflight-engine-behind").with("package", engine.package).with("version", version);
-            check.on(Severity::Error, host, note.with("member", &member.name).with("running", &running));
+            check.add_for_host(Severity::Error, host, note.with("member", &member.name).with("running", &running));
         }
     }
 }

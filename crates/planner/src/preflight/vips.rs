@@ -84,13 +84,13 @@ pub(super) fn addresses(check: &mut Check<'_>) {
         if let Some((host, interface)) = carried {
             // The platform may have been installed before Quorate.
             if vip.by == Owner::Quorate {
-                check.on(Severity::Error, host, note("preflight-vip-on-host").with("interface", interface));
+                check.add_for_host(Severity::Error, host, note("preflight-vip-on-host").with("interface", interface));
             }
             continue;
         }
         let answered = check.hosts().find_map(|(host, facts)| Some((host, facts.get(&query)?.as_ref()?)));
         if let Some((host, mac)) = answered {
-            check.on(Severity::Error, host, note("preflight-vip-taken").with("mac", mac));
+            check.add_for_host(Severity::Error, host, note("preflight-vip-taken").with("mac", mac));
         }
     }
 }
@@ -118,7 +118,7 @@ pub(super) fn vrids(check: &mut Check<'_>) {
             taken.extend(free);
             let note = Note::new("preflight-vrid-taken").with("vrid", vip.vrid).with("endpoint", &endpoint.name);
             let note = note.with("network", &vip.network).with("free", free.map_or("—".to_owned(), |v| v.to_string()));
-            check.on_cluster(Severity::Error, note);
+            check.add_for_cluster(Severity::Error, note);
         }
     }
 }

@@ -35,8 +35,8 @@ pub(super) fn findings(
 ) -> Vec<Finding> {
     let note = |code: &str| Note::new(code).with("endpoint", &endpoint.name);
     let hosts = external_balancer::hosts(seen.cluster, endpoint);
-    let doors = external_balancer::backend_probe(seen.cluster, endpoint).map(|probe| probe.name);
-    let doors = Reports::of(seen, from_operator, &doors.unwrap_or_default());
+    let backends = external_balancer::backend_probe(seen.cluster, endpoint).map(|probe| probe.name);
+    let backends = Reports::of(seen, from_operator, &backends.unwrap_or_default());
     let mut found = BTreeSet::new();
     for Published { address, probe, .. } in all.iter().filter(|place| place.endpoint.name == endpoint.name) {
         let through = Reports::of(seen, from_operator, &probe.name);
@@ -57,8 +57,8 @@ pub(super) fn findings(
         }
 
         let open = |host: &Host, to_itself: bool| {
-            let door = SocketAddr::new(host.address, address.port).to_string();
-            doors.words(OPEN, |by| (by == Some(&host.name)) == to_itself).contains(door.as_str())
+            let backend = SocketAddr::new(host.address, address.port).to_string();
+            backends.words(OPEN, |by| (by == Some(&host.name)) == to_itself).contains(backend.as_str())
         };
         // A host that does not listen is reported by its own probes.
         let listening: Vec<_> = hosts.iter().copied().filter(|host| open(host, true)).collect();
@@ -66,14 +66,14 @@ pub(super) fn findings(
         // A firewall that admits only the balancer is not a fault, and is then the same on all backends.
         let admitted = listening.iter().any(|host| open(host, false));
         let unheard = listening.iter().copied().filter(|host| !answered.contains(host.name.as_str()));
-        let (shut, unused): (Vec<_>, Vec<_>) = unheard.partition(|host| admitted && !open(host, false));
+        let (blocked, unused): (Vec<_>, Vec<_>) = unheard.partition(|host| admitted && !open(host, false));
         let about = |code: &str, hosts: &[&Host]| {
             let names: Vec<_> = hosts.iter().map(|host| host.name.as_str()).collect();
             note(code).with("hosts", names.join(", ")).with("port", address.port)
         };
-        if !shut.is_empty() {
-            found.insert(Finding::Degraded(about("endpoint-external-shut", &shut)));
-            found.insert(Finding::Tolerates(listening.len() - shut.len() - 1));
+        if !blocked.is_empty() {
+            found.insert(Finding::Degraded(about("endpoint-external-shut", &blocked)));
+            found.insert(Finding::Tolerates(listening.len() - blocked.len() - 1));
         }
         if !unused.is_empty() && !answered.is_empty() {
             found.insert(Finding::Remark(about("endpoint-external-unused", &unused)));

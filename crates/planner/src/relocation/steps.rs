@@ -13,7 +13,7 @@ use crate::desired::{Part, Supply, parts};
 use crate::plan::{ChangeKind, Plan, PlannedChange, Stage, Step};
 
 /// Seconds: a database writes back its buffer pool, or etcd replays its log.
-const LIMIT: u64 = 900;
+const STEP_TIMEOUT_S: u64 = 900;
 
 /// `full` is the ordinary plan for the new file. Only its files are taken over; a run that follows starts the units.
 pub fn plan(view: ClusterFacts<'_>, moves: &[HostMove], supply: Supply<'_>, full: Plan) -> Result<Plan, Note> {
@@ -135,6 +135,6 @@ fn step(component: &str, host: &HostName, phase: &str, resources: Vec<Resource>)
         awaits: vec![],
         disturbs: false,
         blocked: None,
-        limit_s: LIMIT,
+        limit_s: STEP_TIMEOUT_S,
     }
 }

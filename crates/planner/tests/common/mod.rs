@@ -255,7 +255,7 @@ pub fn edited() -> Difference {
 }
 
 /// A unit that runs with an older configuration.
-pub fn owes(effect: &str) -> Difference {
+pub fn pending_effect(effect: &str) -> Difference {
     changed("owes", effect, "")
 }
 
@@ -265,7 +265,7 @@ pub fn stopped() -> Difference {
 }
 
 /// The probe reports of a healthy cluster. The first candidate holds each virtual IP.
-pub fn well(cluster: &Cluster) -> BTreeMap<HostName, Vec<ProbeReport>> {
+pub fn healthy_reports(cluster: &Cluster) -> BTreeMap<HostName, Vec<ProbeReport>> {
     let holder = |address: &std::net::IpAddr, host: &Host| {
         cluster.vips().any(|(_, vip)| vip.address == *address && vip.candidates.first() == Some(&host.name))
     };

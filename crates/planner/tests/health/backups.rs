@@ -10,7 +10,7 @@ fn a_failed_backup_is_reported_but_not_waited_for() {
         "    backup: { to: { directory: { path: /mnt/backup } }, keep: { daily: 1, weekly: 0 } }\n    schemas:",
     );
     let cluster = model::parse(&text).unwrap();
-    let plan = || Probed { cluster: cluster.clone(), reports: well(&cluster), absent: BTreeMap::new() };
+    let plan = || Probed { cluster: cluster.clone(), reports: healthy_reports(&cluster), absent: BTreeMap::new() };
     let state = |probed: Probed| {
         let health = probed.health();
         (health.state, health.settled(&cluster))
@@ -26,7 +26,7 @@ fn a_failed_backup_is_reported_but_not_waited_for() {
 /// healthy.
 #[test]
 fn an_interrupted_restore_is_a_remark() {
-    let mut probed = Probed::well(Preset::ThreeNode);
+    let mut probed = Probed::healthy(Preset::ThreeNode);
     for report in probed.reports.values_mut().flatten().filter(|r| r.component == "galera") {
         report.readings.insert(wire::backup::RESTORE_INTERRUPTED.to_owned(), "shop".to_owned());
     }

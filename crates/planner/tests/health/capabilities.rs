@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn no_cause_is_guessed_if_all_hosts_are_unreachable() {
-    let seen = Probed::well(Preset::ThreeNode).without("node1").without("node2").without("node3");
+    let seen = Probed::healthy(Preset::ThreeNode).without("node1").without("node2").without("node3");
     for capability in health(seen.seen()).capabilities {
         assert_eq!((capability.state, capability.notes), (State::Lost, vec![Note::new("no-host-reached")]));
     }
@@ -12,7 +12,7 @@ fn no_cause_is_guessed_if_all_hosts_are_unreachable() {
 
 #[test]
 fn capabilities_and_their_margins() {
-    let three = || Probed::well(Preset::ThreeNode);
+    let three = || Probed::healthy(Preset::ThreeNode);
     let cases: &[(&str, Probed, &str)] = &[
         ("all well", three(), "Healthy: coordination Healthy 1/1; database Healthy 1/1; ingress Healthy 2/2"),
         (
@@ -44,7 +44,7 @@ fn capabilities_and_their_margins() {
              ingress Lost -/2 no-host-reached",
         ),
         (
-            "nobody holds an address",
+            "no host holds an address",
             three().held("database", &[]),
             "Lost: coordination Healthy 1/1; database Lost -/1 vip-no-holder endpoint=database; \
              ingress Healthy 2/2",
@@ -115,17 +115,17 @@ fn capabilities_and_their_margins() {
         ),
         (
             "one host alone has nothing to lose",
-            Probed::well(Preset::Single),
+            Probed::healthy(Preset::Single),
             "Healthy: coordination Healthy 0/0; database Healthy 0/0; ingress Healthy 0/0",
         ),
         (
             "five hosts",
-            Probed::well(Preset::FiveNode),
+            Probed::healthy(Preset::FiveNode),
             "Healthy: coordination Healthy 1/1; database Healthy 1/1; ingress Healthy 2/2",
         ),
         (
             "five hosts, one that only keeps data away",
-            Probed::well(Preset::FiveNode).without("node5"),
+            Probed::healthy(Preset::FiveNode).without("node5"),
             "Degraded: coordination Healthy 1/1; database Degraded 0/1; ingress Healthy 2/2",
         ),
     ];
@@ -136,7 +136,7 @@ fn capabilities_and_their_margins() {
 
 #[test]
 fn hosts_and_components() {
-    let health = Probed::well(Preset::ThreeNode).without("node1").failing("etcd", "node3").health();
+    let health = Probed::healthy(Preset::ThreeNode).without("node1").failing("etcd", "node3").health();
     let hosts: Vec<_> = health
         .hosts
         .iter()
@@ -166,7 +166,7 @@ fn hosts_and_components() {
 fn a_component_without_probes_is_up_while_its_host_is_reachable() {
     let plan = || {
         let cluster = model::parse(include_str!("../../../../examples/cloudpods-4.yaml")).unwrap();
-        let reports = well(&cluster);
+        let reports = healthy_reports(&cluster);
         Probed { cluster, reports, absent: BTreeMap::new() }
     };
     let state = |probed: Probed, capability: &str| {
@@ -185,7 +185,7 @@ fn a_component_without_probes_is_up_while_its_host_is_reachable() {
     assert_eq!(state(plan().held("platform", &[]), "control"), (State::Lost, None), "users come in there");
 
     let outside = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
-    let reports = well(&outside);
+    let reports = healthy_reports(&outside);
     let health = Probed { cluster: outside, reports, absent: BTreeMap::new() }.health();
     let seen: Vec<_> = health.capabilities.iter().map(|c| c.capability.id()).collect();
     // Storage and artifacts are external too, but are not probed.
@@ -197,7 +197,7 @@ fn a_component_without_probes_is_up_while_its_host_is_reachable() {
 fn an_external_database_is_what_its_users_see() {
     let plan = || {
         let cluster = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
-        let reports = well(&cluster);
+        let reports = healthy_reports(&cluster);
         Probed { cluster, reports, absent: BTreeMap::new() }
     };
     let states = |probed: Probed| {
@@ -218,7 +218,7 @@ fn an_external_database_is_what_its_users_see() {
 /// The run that grows one host to three was interrupted: etcd works as before.
 #[test]
 fn members_that_have_not_joined_do_not_count_against_the_quorum() {
-    let mut probed = Probed::well(Preset::ThreeNode);
+    let mut probed = Probed::healthy(Preset::ThreeNode);
     for (host, reports) in &mut probed.reports {
         let member = reports.iter_mut().find(|r| r.component == "etcd" && r.name == "member").unwrap();
         member.ok = host.as_str() == "node1";

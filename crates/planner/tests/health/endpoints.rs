@@ -21,7 +21,7 @@ fn the_operators_machine_counts_as_a_client() {
         let codes = |notes: &[Note]| notes.iter().map(|n| n.code.clone()).collect::<Vec<_>>().join(" ");
         (ingress.state, codes(&ingress.notes), codes(&health.remarks))
     };
-    let three = || Probed::well(Preset::ThreeNode);
+    let three = || Probed::healthy(Preset::ThreeNode);
     let behind_a_filter = || three().silent("platform", &["node1"]);
     let words = |state, notes: &str, remarks: &str| (state, notes.to_owned(), remarks.to_owned());
     let away = "endpoint-not-from-here endpoint-not-from-here";
@@ -30,15 +30,15 @@ fn the_operators_machine_counts_as_a_client() {
     assert_eq!(line(behind_a_filter(), true), words(State::Degraded, "endpoint-missed", ""));
     assert_eq!(line(behind_a_filter(), false).0, State::Lost);
     let alone = "endpoint-not-from-here endpoint-not-from-here";
-    assert_eq!(line(Probed::well(Preset::Single), false), words(State::Healthy, "", alone));
+    assert_eq!(line(Probed::healthy(Preset::Single), false), words(State::Healthy, "", alone));
 }
 
 /// The hosts get replies, the operator's machine gets none, and node1's firewall rules would block all other clients.
 #[test]
 fn a_firewall_that_admits_only_hosts_breaks_endpoints_for_external_clients() {
-    let judged = |text: &str, filtering: &str| {
+    let evaluate = |text: &str, filtering: &str| {
         let cluster = model::parse(text).unwrap();
-        let mut probed = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+        let mut probed = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
         let firewall =
             probed.reports.get_mut(&filtering.into()).unwrap().iter_mut().find(|r| r.name == "lets-in").unwrap();
         firewall.readings.extend([80, 3306].map(|port| (format!("{}{port}", wire::HOSTS_ONLY), "nft …".to_owned())));
@@ -49,14 +49,14 @@ fn a_firewall_that_admits_only_hosts_breaks_endpoints_for_external_clients() {
     };
     let (lost, well) = ((State::Lost, "endpoint-hosts-only".to_owned()), (State::Healthy, String::new()));
     let text = model::preset(Preset::ThreeNode);
-    assert_eq!(judged(text, "node1"), [lost.clone(), lost.clone()]);
+    assert_eq!(evaluate(text, "node1"), [lost.clone(), lost.clone()]);
     let standby = (State::Degraded, "endpoint-standby-hosts-only".to_owned());
-    assert_eq!(judged(text, "node2"), [standby.clone(), standby], "it holds no address");
+    assert_eq!(evaluate(text, "node2"), [standby.clone(), standby], "it holds no address");
     let services = include_str!("../../../../examples/services.yaml");
-    assert_eq!(judged(services, "node1")[1], well);
-    assert_eq!(judged(&services.replace("{{ database.shop.url }}", ""), "node1")[1], lost, "no service uses it");
+    assert_eq!(evaluate(services, "node1")[1], well);
+    assert_eq!(evaluate(&services.replace("{{ database.shop.url }}", ""), "node1")[1], lost, "no service uses it");
     assert_eq!(
-        judged(&text.replace("[control,", "[compute, control,"), "node1"),
+        evaluate(&text.replace("[control,", "[compute, control,"), "node1"),
         [lost, well],
         "hosts use the database"
     );
@@ -64,9 +64,9 @@ fn a_firewall_that_admits_only_hosts_breaks_endpoints_for_external_clients() {
 
 #[test]
 fn a_service_is_lost_where_the_gateway_of_its_clients_reaches_no_server() {
-    let judged = |gateways: &[&str]| {
+    let evaluate = |gateways: &[&str]| {
         let cluster = model::parse(include_str!("../../../../examples/services.yaml")).unwrap();
-        let mut probed = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+        let mut probed = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
         for host in gateways {
             let backends = probed.reports.get_mut(&(*host).into()).unwrap().iter_mut().find(|r| r.name == "backends");
             backends.unwrap().readings.insert(wire::EMPTY.to_owned(), "other.1 shop.1".to_owned());
@@ -74,8 +74,8 @@ fn a_service_is_lost_where_the_gateway_of_its_clients_reaches_no_server() {
         let health = probed.health();
         (health.state, state_of(&health, "control"), state_of(&health, "ingress").0)
     };
-    assert_eq!(judged(&["node1"]), (State::Lost, (State::Lost, "service-cut-off".to_owned()), State::Healthy));
-    assert_eq!(judged(&["node2", "node3"]), (State::Degraded, (State::Healthy, String::new()), State::Healthy));
+    assert_eq!(evaluate(&["node1"]), (State::Lost, (State::Lost, "service-cut-off".to_owned()), State::Healthy));
+    assert_eq!(evaluate(&["node2", "node3"]), (State::Degraded, (State::Healthy, String::new()), State::Healthy));
 }
 
 /// A run was interrupted while the database's address changed: clients are served at the old address.
@@ -85,7 +85,7 @@ fn a_changing_address_is_lost_only_if_the_old_one_fails_too() {
     let text = model::preset(Preset::ThreeNode).replace("10.88.0.101", "10.88.0.111");
     let after = model::parse(&text).unwrap();
     let between = planner::moving::between(&before, &after).unwrap();
-    let mut reports = well(&between);
+    let mut reports = healthy_reports(&between);
     let database = |former_answers: bool, reports: &mut Reports| {
         for report in reports.values_mut().flatten() {
             match report.name.as_str() {
@@ -108,7 +108,7 @@ fn a_changing_address_is_lost_only_if_the_old_one_fails_too() {
 /// If firewalls also block VRRP, every host holds the address and reaches itself.
 #[test]
 fn an_address_that_all_hosts_hold_is_lost_if_agents_report_it_blocked() {
-    let mut probed = Probed::well(Preset::ThreeNode).held("database", &["node1", "node2", "node3"]);
+    let mut probed = Probed::healthy(Preset::ThreeNode).held("database", &["node1", "node2", "node3"]);
     let several = "vip-several-holders endpoint=database hosts=node1, node2, node3";
     assert!(probed.line().contains(&format!("database Degraded 1/1 {several}")), "{}", probed.line());
     for reports in probed.reports.values_mut() {
@@ -122,7 +122,7 @@ fn an_address_that_all_hosts_hold_is_lost_if_agents_report_it_blocked() {
 /// An unreachable candidate cannot take over from the holder, even if everything on it works.
 #[test]
 fn a_candidate_behind_a_firewall_does_not_count() {
-    let mut probed = Probed::well(Preset::ThreeNode);
+    let mut probed = Probed::healthy(Preset::ThreeNode);
     for host in ["node2", "node3"] {
         let reports = probed.reports.get_mut(&HostName::from(host)).unwrap();
         reports.iter_mut().find(|r| r.name == "reached").unwrap().ok = false;
@@ -143,7 +143,7 @@ fn a_firewall_is_blamed_only_without_another_explanation() {
         (&["node1", "node2"], true, "node3", State::Degraded, "endpoint-network"),
         (&["node1", "node2"], false, "node2", State::Degraded, "endpoint-missed"),
     ] {
-        let mut probed = Probed::well(Preset::ThreeNode).silent("database", answered);
+        let mut probed = Probed::healthy(Preset::ThreeNode).silent("database", answered);
         for (host, reports) in &mut probed.reports {
             for report in reports {
                 if connected && !report.ok {
@@ -160,7 +160,7 @@ fn a_firewall_is_blamed_only_without_another_explanation() {
 
 #[test]
 fn a_skipped_firewall_check_is_a_remark() {
-    let mut probed = Probed::well(Preset::ThreeNode);
+    let mut probed = Probed::healthy(Preset::ThreeNode);
     assert!(probed.health().remarks.iter().all(|note| note.code != "firewall-unchecked"));
     for report in probed.reports.values_mut().skip(1).flatten().filter(|report| report.component == "firewall") {
         report.readings.insert(wire::firewall::INSPECTED.to_owned(), "no".to_owned());

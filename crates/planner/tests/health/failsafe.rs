@@ -4,7 +4,7 @@ use super::*;
 
 fn without_etcd(confirmed: bool) -> Probed {
     let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
-    let mut reports = well(&cluster);
+    let mut reports = healthy_reports(&cluster);
     for report in reports.values_mut().flatten() {
         report.ok &= report.component != "etcd";
         if confirmed && (report.component.as_str(), report.name.as_str()) == ("replication", "member") {

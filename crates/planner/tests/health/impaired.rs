@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn a_quorum_must_not_depend_on_an_impaired_host() {
-    let probed = Probed::well(Preset::ThreeNode).noted("agent", "node2", wire::network::IMPAIRED);
+    let probed = Probed::healthy(Preset::ThreeNode).noted("agent", "node2", wire::network::IMPAIRED);
     assert_eq!(state_of(&probed.health(), "coordination").0, State::Degraded);
     for (host, is_refused) in [("node1", true), ("node2", false)] {
         assert_eq!(planner::outage::check(probed.seen(), &[host.into()], &[]).is_err(), is_refused, "{host}");
@@ -15,7 +15,7 @@ fn a_quorum_must_not_depend_on_an_impaired_host() {
 #[test]
 fn a_warning_about_another_host_counts_too() {
     for (code, allowed) in [("network-path", &["node1", "node2"][..]), ("network-peer-impaired", &["node2"])] {
-        let mut probed = Probed::well(Preset::ThreeNode);
+        let mut probed = Probed::healthy(Preset::ThreeNode);
         let reports = probed.reports.get_mut(&HostName::from("node1")).unwrap();
         let report = reports.iter_mut().find(|report| report.name == wire::network::PROBE).unwrap();
         report.note = Some(Note::new(code).with("hosts", "node2"));

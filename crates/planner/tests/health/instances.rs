@@ -35,7 +35,7 @@ spec:
 
 fn healthy() -> Probed {
     let cluster = model::parse(FILE).unwrap();
-    Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }
+    Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() }
 }
 
 /// All units run, and `store` is active on node1.

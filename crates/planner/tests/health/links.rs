@@ -6,7 +6,7 @@ use planner::health::State;
 use crate::health::{Probed, state_of};
 
 fn without_links(hosts: &[&str]) -> Probed {
-    let well = Probed::well(Preset::Networks).held("platform", &["node1"]).held("database", &["node1"]);
+    let well = Probed::healthy(Preset::Networks).held("platform", &["node1"]).held("database", &["node1"]);
     let connected: Vec<_> = ["node1", "node2", "node3"].into_iter().filter(|host| !hosts.contains(host)).collect();
     let cut = hosts.iter().fold(well, |probed, host| probed.failing("link/service", host));
     cut.silent("platform", &connected).silent("database", &connected)

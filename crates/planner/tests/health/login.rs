@@ -27,7 +27,7 @@ spec:
 
 fn of(file: &str) -> Probed {
     let cluster = model::parse(file).unwrap();
-    Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }
+    Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() }
 }
 
 /// node1 has the virtual IP. The login's result on each host: `.` works, `u` is unsteady, `r` has a starting replica,

@@ -18,7 +18,7 @@ mod storage;
 
 use std::collections::BTreeMap;
 
-use crate::common::{cluster, well};
+use crate::common::{cluster, healthy_reports};
 use model::{Cluster, HostName, Preset};
 use planner::guard::{check_maintenance_reliance, doubts, guard, hosts_to_probe};
 use planner::health::{ClusterReports, Health, State, health};
@@ -34,9 +34,9 @@ struct Probed {
 }
 
 impl Probed {
-    fn well(preset: Preset) -> Self {
+    fn healthy(preset: Preset) -> Self {
         let cluster = cluster(preset);
-        let reports = well(&cluster);
+        let reports = healthy_reports(&cluster);
         Self { cluster, reports, absent: BTreeMap::new() }
     }
 

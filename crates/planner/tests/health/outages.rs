@@ -11,7 +11,7 @@ use super::*;
 
 fn probed(file: &str) -> Probed {
     let cluster = model::parse(file).unwrap();
-    Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }
+    Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() }
 }
 
 fn with_solo() -> Probed {
@@ -69,14 +69,14 @@ fn an_accepted_outage_does_not_block_the_maintenance_of_other_hosts() {
     (spare.name, spare.address) = ("node4".into(), "10.88.0.14".parse().unwrap());
     spare.roles.clear();
     cluster.hosts.push(spare);
-    let probed = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+    let probed = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
     assert_eq!(verdict(&probed, &["node4"], &["node3"]), "no outage");
 }
 
 #[test]
 fn only_the_roles_of_what_goes_down_may_stay_on_the_host() {
     let roles = ["etcd", "writer", "vip-database", "service-solo"];
-    let (three, single) = (with_solo(), Probed::well(Preset::Single));
+    let (three, single) = (with_solo(), Probed::healthy(Preset::Single));
     let partial = outage(&three, "node3");
     assert_eq!(roles.map(|role| partial.strands(&three.cluster, role)), [false, false, false, true]);
     assert_eq!(ids(&partial.only_copies()), "");
@@ -98,29 +98,29 @@ fn timing_out(probed: Probed, component: &str, host: &str) -> Probed {
 /// Whether node3 may stop after these rounds; `None` if another round is needed.
 fn confirmed(rounds: &[(Duration, Probed)]) -> Option<bool> {
     let mut confirmation = Confirmation::default();
-    let judge = |seen: ClusterReports<'_>| check(seen, &["node3".into()], &[]);
-    let verdict = rounds.iter().find_map(|(elapsed, probed)| confirmation.decide(*elapsed, probed.seen(), judge));
+    let guard = |seen: ClusterReports<'_>| check(seen, &["node3".into()], &[]);
+    let verdict = rounds.iter().find_map(|(elapsed, probed)| confirmation.decide(*elapsed, probed.seen(), guard));
     verdict.map(|verdict| verdict.is_ok())
 }
 
 #[test]
 fn a_probe_that_times_out_does_not_allow_a_stop() {
     let (start, later) = (Duration::ZERO, Duration::from_secs(3));
-    let well = || Probed::well(Preset::ThreeNode);
+    let healthy = || Probed::healthy(Preset::ThreeNode);
     let slow_service = || timing_out(with_solo(), "service/solo", "node3");
     let slow_member = |probed| timing_out(probed, "galera", "node3");
-    let last_two = || well().failing("galera", "node1");
+    let last_two = || healthy().failing("galera", "node1");
     for (case, rounds, expected) in [
         ("a slow service", vec![(start, slow_service()), (later, slow_service())], None),
         ("it passes later", vec![(start, slow_service()), (later, with_solo())], Some(false)),
         ("it hangs", vec![(start, slow_service()), (TIMEOUT_PATIENCE, slow_service())], Some(true)),
         ("it is stopped", vec![(start, with_solo().failing("service/solo", "node3"))], Some(true)),
         ("a slow member that the quorum needs", vec![(start, slow_member(last_two()))], None),
-        ("either of two may work", vec![(start, slow_member(timing_out(well(), "galera", "node1")))], None),
+        ("either of two may work", vec![(start, slow_member(timing_out(healthy(), "galera", "node1")))], None),
         ("both may work", vec![(start, slow_member(timing_out(last_two(), "galera", "node2")))], None),
-        ("a slow member that the quorum can spare", vec![(start, slow_member(well()))], Some(true)),
+        ("a slow member that the quorum can spare", vec![(start, slow_member(healthy()))], Some(true)),
         ("one failure", vec![(start, last_two())], None),
-        ("a failure that ends", vec![(start, last_two()), (later, well())], Some(true)),
+        ("a failure that ends", vec![(start, last_two()), (later, healthy())], Some(true)),
         ("a failure that lasts", vec![(start, last_two()), (later, last_two())], Some(false)),
     ] {
         assert_eq!(confirmed(&rounds), expected, "{case}");

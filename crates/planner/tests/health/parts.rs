@@ -11,7 +11,7 @@ fn with_services() -> Probed {
 
 fn probed(file: &str) -> Probed {
     let cluster = model::parse(file).unwrap();
-    Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }
+    Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() }
 }
 
 #[test]
@@ -50,7 +50,7 @@ fn an_endpoint_that_is_down_does_not_disable_the_guard_for_another() {
     let model::EndpointKind::Vip(vip) = &mut second.kind else { panic!() };
     (vip.candidates, second.name) = (vec!["node3".into()], "intranet".to_owned());
     cluster.endpoints.push(second);
-    let all = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+    let all = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
     let last = all.failing("vip", "node3").failing("gateway", "node2");
     assert!(last.guard("gateway", "node1").starts_with("guard-refused capability=ingress"));
     assert_eq!(planner::guard::without(last.seen(), &["node1".into()]).unwrap_err().args["capabilities"], "ingress");
@@ -67,16 +67,17 @@ fn galera_size(mut probed: Probed, size: usize) -> Probed {
 
 #[test]
 fn the_last_galera_member_serves_and_is_guarded() {
-    let alone = galera_size(Probed::well(Preset::ThreeNode).failing("galera", "node2").failing("galera", "node3"), 1);
+    let alone =
+        galera_size(Probed::healthy(Preset::ThreeNode).failing("galera", "node2").failing("galera", "node3"), 1);
     assert!(alone.line().contains("database Degraded 0/1"), "{}", alone.line());
     assert!(planner::guard::without(alone.seen(), &["node1".into()]).is_err());
 }
 
 #[test]
 fn a_dead_host_is_no_finding_on_the_other_hosts() {
-    let health = galera_size(Probed::well(Preset::ThreeNode).without("node3"), 2).health();
+    let health = galera_size(Probed::healthy(Preset::ThreeNode).without("node3"), 2).health();
     assert_eq!(health.hosts.iter().map(|h| h.state).collect::<Vec<_>>(), [State::Healthy, State::Healthy, State::Lost]);
-    assert_eq!(galera_size(Probed::well(Preset::ThreeNode), 2).health().state, State::Degraded);
+    assert_eq!(galera_size(Probed::healthy(Preset::ThreeNode), 2).health().state, State::Degraded);
 }
 
 #[test]
@@ -111,7 +112,7 @@ fn a_refusal_lists_everything_that_depends_on_the_lost_quorum() {
 #[test]
 fn a_stopped_watchdog_degrades_its_host_and_nothing_else() {
     let (well, stopped) =
-        (Probed::well(Preset::ThreeNode), Probed::well(Preset::ThreeNode).failing("watchdog", "node2"));
+        (Probed::healthy(Preset::ThreeNode), Probed::healthy(Preset::ThreeNode).failing("watchdog", "node2"));
     let health = stopped.health();
     assert_eq!((health.state, &health.capabilities), (State::Degraded, &well.health().capabilities));
     assert!(health.settled(&stopped.cluster), "no run waits for it");
@@ -122,7 +123,7 @@ fn a_stopped_watchdog_degrades_its_host_and_nothing_else() {
 
 #[test]
 fn a_watchdog_that_an_older_release_did_not_install_is_a_remark() {
-    let mut old = Probed::well(Preset::ThreeNode);
+    let mut old = Probed::healthy(Preset::ThreeNode);
     for report in old.reports.values_mut().flatten().filter(|report| report.component == "watchdog") {
         report.readings.insert(wire::NOT_INSTALLED.to_owned(), "yes".to_owned());
     }

@@ -7,7 +7,7 @@ use super::*;
 /// node1 is the writer, and all agents are stopped.
 fn paused(file: &str) -> Probed {
     let cluster = model::parse(file).unwrap();
-    let mut reports = well(&cluster);
+    let mut reports = healthy_reports(&cluster);
     for report in reports.values_mut().flatten() {
         match (report.component.as_str(), report.name.as_str()) {
             (_, "pause") => report.readings.extend([(WRITER.to_owned(), "node1".to_owned())]),

@@ -17,7 +17,7 @@ fn with_minio(hosts: &[&str]) -> (Health, Health) {
         quorum: Some(Quorum { basis: Basis::Minio, members: 4, needs: 3, needs_for_reads: 2 }),
     };
     let placement = Placement::assess(&cluster, Inventory { workloads: vec![minio], ..Inventory::default() }, &[]);
-    let before = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() }.health();
+    let before = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() }.health();
     (before.clone(), before.with_placement(Some(placement)))
 }
 

@@ -14,7 +14,7 @@ fn health_with(faults: &str) -> Health {
     - { name: web, hosts: [node1, node2], run: { unit: web } }
 ";
     let cluster = model::parse(&file).unwrap();
-    let mut probed = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+    let mut probed = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
     let mut owed = Vec::new();
     for fault in faults.split_whitespace() {
         probed = match (fault, fault.split(['@', ':', '?']).collect::<Vec<_>>().as_slice()) {

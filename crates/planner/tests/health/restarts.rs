@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn the_guard_protects_every_working_capability() {
-    let three = || Probed::well(Preset::ThreeNode);
+    let three = || Probed::healthy(Preset::ThreeNode);
     let two_balancers = || three().failing("balancer", "node2").failing("balancer", "node3");
     let cases: &[(&str, Probed, (&str, &str), &str)] = &[
         ("all well", three(), ("etcd", "node1"), "go on"),
@@ -57,9 +57,9 @@ fn the_guard_protects_every_working_capability() {
         ),
         ("keepalived elsewhere", two_balancers(), ("vip", "node2"), "go on"),
         // No host can take over from the only one, so there is nothing to wait for.
-        ("the only host", Probed::well(Preset::Single), ("etcd", "node1"), "go on"),
-        ("the only host", Probed::well(Preset::Single), ("mariadb", "node1"), "go on"),
-        ("the only host", Probed::well(Preset::Single), ("vip", "node1"), "go on"),
+        ("the only host", Probed::healthy(Preset::Single), ("etcd", "node1"), "go on"),
+        ("the only host", Probed::healthy(Preset::Single), ("mariadb", "node1"), "go on"),
+        ("the only host", Probed::healthy(Preset::Single), ("vip", "node1"), "go on"),
         ("a component that no capability needs", three().without("node3"), ("names", "node1"), "go on"),
     ];
     for (case, probed, (component, host), expected) in cases {
@@ -77,22 +77,22 @@ fn probing_only_the_relevant_hosts_gives_the_same_decision() {
     ];
     let (mut spared, mut refused) = (0, 0);
     for cluster in examples.map(|text| model::parse(text).unwrap()) {
-        let all_well = well(&cluster);
+        let all_well = healthy_reports(&cluster);
         for component in components::all() {
             let Some(host) = component.hosts(&cluster).first().map(|host| &host.name) else { continue };
             let asked = hosts_to_probe(&cluster, &[component.id()], host);
             spared += cluster.hosts.len() - asked.len();
             for absent_host in &cluster.hosts {
-                let judged = |heard: &dyn Fn(&HostName) -> bool| {
+                let evaluate = |heard: &dyn Fn(&HostName) -> bool| {
                     let mut reports = all_well.clone();
                     reports.retain(|name, _| *name != absent_host.name && heard(name));
                     let seen =
                         ClusterReports { cluster: &cluster, reports: &reports, absent: &BTreeMap::new(), moving: None };
                     (guard(seen, component.id(), host), doubts(seen, component.id(), host))
                 };
-                let by_all = judged(&|_| true);
+                let by_all = evaluate(&|_| true);
                 assert_eq!(
-                    judged(&|name| asked.contains(name)),
+                    evaluate(&|name| asked.contains(name)),
                     by_all,
                     "{} without {}",
                     component.id(),
@@ -110,7 +110,7 @@ fn probing_only_the_relevant_hosts_gives_the_same_decision() {
 fn a_primarys_agent_does_not_wait_for_replicas_that_wait_for_it() {
     let replicated = || {
         let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
-        let reports = well(&cluster);
+        let reports = healthy_reports(&cluster);
         Probed { cluster, reports, absent: BTreeMap::new() }
     };
     let alone = || replicated().failing("replication", "node2").failing("replication", "node3");
@@ -123,7 +123,7 @@ fn a_primarys_agent_does_not_wait_for_replicas_that_wait_for_it() {
 /// A restart would abort the restore into this server. Other servers are not affected.
 #[test]
 fn a_server_does_not_restart_during_a_restore() {
-    let mut probed = Probed::well(Preset::ThreeNode);
+    let mut probed = Probed::healthy(Preset::ThreeNode);
     let reports = probed.reports.get_mut(&HostName::from("node2")).unwrap();
     let galera = reports.iter_mut().find(|r| r.component == "galera").unwrap();
     galera.readings.insert(wire::backup::RESTORE_UNDER_WAY.to_owned(), "shop".to_owned());
@@ -138,22 +138,22 @@ fn a_server_does_not_restart_during_a_restore() {
 #[test]
 fn no_restart_relies_on_a_host_in_maintenance() {
     let cluster = cluster(Preset::ThreeNode);
-    let judge = |component, host: &str| {
+    let decide = |component, host: &str| {
         check_maintenance_reliance(&cluster, &["node3".into()], component, &host.into())
             .map_err(|note| note.to_string())
     };
     let refused = "guard-maintenance capability=coordination component=etcd host=node1 resting=node3";
-    assert_eq!(judge("etcd", "node1").unwrap_err(), refused);
-    assert!(judge("galera", "node2").is_err());
-    assert_eq!([judge("etcd", "node3"), judge("gateway", "node1")], [Ok(()), Ok(())]);
+    assert_eq!(decide("etcd", "node1").unwrap_err(), refused);
+    assert!(decide("galera", "node2").is_err());
+    assert_eq!([decide("etcd", "node3"), decide("gateway", "node1")], [Ok(()), Ok(())]);
 }
 
 #[test]
 fn one_missed_probe_does_not_prove_a_quorum_lost() {
     for component in ["etcd", "galera"] {
-        let two = || Probed::well(Preset::ThreeNode).without("node3");
+        let two = || Probed::healthy(Preset::ThreeNode).without("node3");
         let doubted = |probed: &Probed| doubts(probed.seen(), component, &"node1".into()).is_some();
-        assert!(!doubted(&Probed::well(Preset::ThreeNode)) && !doubted(&two()));
+        assert!(!doubted(&Probed::healthy(Preset::ThreeNode)) && !doubted(&two()));
         assert!(doubted(&two().failing(component, "node2")) && doubted(&two().without("node2")));
         // The probes of stopped members fail immediately.
         let mut down = two().failing(component, "node1").failing(component, "node2");
@@ -166,7 +166,7 @@ fn one_missed_probe_does_not_prove_a_quorum_lost() {
 #[test]
 fn a_full_etcd_leaves_a_replicated_database_without_failover() {
     let cluster = model::parse(include_str!("../../../../examples/replication.yaml")).unwrap();
-    let mut full = Probed { reports: well(&cluster), cluster, absent: BTreeMap::new() };
+    let mut full = Probed { reports: healthy_reports(&cluster), cluster, absent: BTreeMap::new() };
     for report in full.reports.values_mut().flatten().filter(|r| r.component == "etcd" && r.name == "member") {
         report.ok = false;
         report.readings.insert(wire::READ_ONLY.to_owned(), "yes".to_owned());
@@ -186,7 +186,7 @@ fn a_plan_warns_once_about_an_etcd_alarm_but_not_about_other_failures() {
     for (reading, expected) in
         [(components::ETCD_CORRUPT.reading, 1), (components::ETCD_FULL.reading, 1), ("version", 0)]
     {
-        let mut probed = Probed::well(Preset::ThreeNode).failing("etcd", "node2").failing("etcd", "node3");
+        let mut probed = Probed::healthy(Preset::ThreeNode).failing("etcd", "node2").failing("etcd", "node3");
         for report in probed.reports.values_mut().flatten().filter(|report| !report.ok) {
             report.readings.insert(reading.to_owned(), "1".to_owned());
         }

@@ -44,9 +44,9 @@ pub struct Server {
     pub view: Option<BTreeSet<HostName>>,
     /// Its next start bootstraps a cluster.
     pub flag: bool,
-    pub owes_restart: bool,
+    pub restart_pending: bool,
     /// Its agent's configuration has changed since the agent started.
-    pub agent_owes_restart: bool,
+    pub agent_restart_pending: bool,
     /// It has waited for longer than a group needs to form.
     pub lasting: bool,
 }
@@ -89,10 +89,10 @@ impl Database {
         if !matches!(server.state, State::Stopped | State::Held) {
             return;
         }
-        (server.owes_restart, server.lasting) = (false, false);
+        (server.restart_pending, server.lasting) = (false, false);
         server.state = if server.mode == Mode::Single { State::Alone } else { State::Waiting };
         if server.mode == Mode::Galera && std::mem::take(&mut server.flag) {
-            self.lead(host);
+            self.make_primary(host);
         }
     }
 

@@ -30,7 +30,7 @@ pub struct Machine {
     pub off: bool,
     pub running: bool,
     /// It runs an older binary or configuration than the host has.
-    pub owes_restart: bool,
+    pub restart_pending: bool,
     pub data: Option<Data>,
     /// One-time options for the next start.
     pub flag: Option<String>,
@@ -97,7 +97,7 @@ impl World {
             }
         };
         let (machine, peers) = (self.machines.get_mut(host).unwrap(), &mut self.clusters[data.cluster].1);
-        (machine.data, machine.running, machine.owes_restart) = (Some(data), true, false);
+        (machine.data, machine.running, machine.restart_pending) = (Some(data), true, false);
         peers.iter_mut().filter(|p| p.id == data.id).for_each(|p| (p.name, p.started) = (host.to_string(), true));
         if self.quorum(data.cluster) {
             self.formed.insert(data.cluster);

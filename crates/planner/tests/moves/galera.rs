@@ -42,7 +42,7 @@ impl Database {
         Ok(())
     }
 
-    pub fn lead(&mut self, host: &HostName) {
+    pub fn make_primary(&mut self, host: &HostName) {
         assert!(self.group.is_empty(), "{host} begins a second cluster: {self:#?}");
         let server = self.server(host);
         (server.state, server.formed) = (State::Member, true);

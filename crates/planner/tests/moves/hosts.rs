@@ -59,19 +59,19 @@ impl Site {
         let server = self.database.servers.get(host).cloned().unwrap_or_default();
         let difference = match (resource, machine.made.get(&key)) {
             (Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. }, _) if name == server::UNIT => {
-                match (server.runs(), server.owes_restart) {
+                match (server.runs(), server.restart_pending) {
                     (false, _) => differs("active", "inactive", "active"),
                     (true, true) => differs("owes", "restart", ""),
                     (true, false) => Difference::None,
                 }
             }
-            (Resource::Unit { name, .. }, Some(_)) if name == AGENT_UNIT && server.agent_owes_restart => {
+            (Resource::Unit { name, .. }, Some(_)) if name == AGENT_UNIT && server.agent_restart_pending => {
                 differs("owes", "restart", "")
             }
             (Resource::Unit { name, .. }, Some(_)) if name == UNIT && !machine.running => {
                 differs("active", "inactive", "active")
             }
-            (Resource::Unit { name, .. }, Some(_)) if name == UNIT && machine.owes_restart => {
+            (Resource::Unit { name, .. }, Some(_)) if name == UNIT && machine.restart_pending => {
                 differs("owes", "restart", "")
             }
             (_, None) => Difference::Missing,
@@ -103,7 +103,7 @@ impl Site {
                     text.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('=')).unwrap_or_default().to_owned()
                 };
                 let (url, members) = (value("ETCD_INITIAL_ADVERTISE_PEER_URLS"), value("ETCD_INITIAL_CLUSTER"));
-                if self.world.machines[host].running && self.world.machines[host].owes_restart {
+                if self.world.machines[host].running && self.world.machines[host].restart_pending {
                     self.restarts(|site| site.world.stop(host));
                 }
                 if !self.world.machines[host].running {
@@ -128,25 +128,25 @@ impl Site {
     }
 
     /// The host records pending restarts before the change, so that they survive a kill.
-    fn owe_restarts(&mut self, host: &HostName, resource: &Resource) {
+    fn record_pending_restarts(&mut self, host: &HostName, resource: &Resource) {
         let Some(machine) = self.world.machines.get_mut(host) else { return };
         let before = machine.made.get(&resource.key()).cloned();
         let change = |before| Change { aspect: "content".to_owned(), before, after: content(resource) };
         let changes: Vec<_> = before.map(change).into_iter().collect();
         for touch in resource.touched_by(&changes).iter().filter(|touch| touch.effect == UnitEffect::Restart) {
-            machine.owes_restart |= touch.unit == UNIT;
+            machine.restart_pending |= touch.unit == UNIT;
             if touch.unit == server::UNIT {
-                self.database.server(host).owes_restart = true;
+                self.database.server(host).restart_pending = true;
             }
         }
     }
 
     fn on_database(&mut self, host: &HostName, resource: &Resource) -> Refused {
-        self.owe_restarts(host, resource);
+        self.record_pending_restarts(host, resource);
         let database = &mut self.database;
         match resource {
             Resource::File { path, .. } => {
-                database.server(host).agent_owes_restart |= path.as_os_str() == AGENT_CONFIGURATION;
+                database.server(host).agent_restart_pending |= path.as_os_str() == AGENT_CONFIGURATION;
                 if path.ends_with("90-quorate-galera.cnf") {
                     database.server(host).mode = Mode::Galera;
                 } else if path.ends_with("90-quorate-replication.cnf") {
@@ -157,14 +157,14 @@ impl Site {
             Resource::Unit { name, active: false, .. } if name == server::UNIT => database.stop(host, true),
             Resource::Unit { name, .. } | Resource::Piloted { unit: name, .. } if name == server::UNIT => {
                 let server = database.server(host);
-                if server.runs() && server.owes_restart {
+                if server.runs() && server.restart_pending {
                     self.restarts(|site| site.database.stop(host, true));
                 }
                 self.database.start(host);
             }
             Resource::Unit { name, .. } if name == AGENT_UNIT => {
                 let server = database.server(host);
-                server.agent_owes_restart = false;
+                server.agent_restart_pending = false;
                 // The agent of a replicated database stops a server that it has not started.
                 if server.mode == Mode::Replicated && server.state == State::Alone {
                     let mut there = self.world.machines.values().filter(|machine| !machine.off);

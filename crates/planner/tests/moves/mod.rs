@@ -12,7 +12,7 @@ mod replicated;
 mod site;
 
 use proptest::prelude::*;
-use site::{Site, Strike};
+use site::{Fault, Site};
 
 /// The database that the hosts run alongside etcd.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -59,7 +59,7 @@ fn voters(site: &Site) -> Vec<String> {
     assert!(site.world.quorum(cluster), "it works");
     let peers = &site.world.clusters[cluster].1;
     let mut names: Vec<_> = peers.iter().filter(|p| !p.learner).map(|p| p.name.clone()).collect();
-    assert_eq!(names.len(), peers.len(), "nobody is left a learner: {peers:?}");
+    assert_eq!(names.len(), peers.len(), "no learner remains: {peers:?}");
     names.sort_unstable();
     names
 }
@@ -75,23 +75,23 @@ const LEAVING: [&str; 2] = ["n1", "n2"];
 /// The number of actions in the removal of one host.
 const MOVES: usize = 3;
 
-fn next(mut site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
+fn next(mut site: Site, kind: Kind, stage: usize, faults: &[Fault]) -> Site {
     match stage {
-        3 => site.remove(&file(kind, STAGES[2]), &LEAVING, Strike::Nothing),
+        3 => site.remove(&file(kind, STAGES[2]), &LEAVING, Fault::Nothing),
         4 => site.wipe("n4"),
         _ => {}
     }
-    converge(site, kind, stage, strikes)
+    converge(site, kind, stage, faults)
 }
 
-fn converge(site: Site, kind: Kind, stage: usize, strikes: &[Strike]) -> Site {
-    converge_to(site, kind, (&file(kind, STAGES[stage]), STAGES[stage]), strikes)
+fn converge(site: Site, kind: Kind, stage: usize, faults: &[Fault]) -> Site {
+    converge_to(site, kind, (&file(kind, STAGES[stage]), STAGES[stage]), faults)
 }
 
-fn converge_to(mut site: Site, kind: Kind, (text, hosts): (&str, &[u8]), strikes: &[Strike]) -> Site {
-    site.log = vec![format!("{kind:?}, {hosts:?}, {strikes:?}")];
+fn converge_to(mut site: Site, kind: Kind, (text, hosts): (&str, &[u8]), faults: &[Fault]) -> Site {
+    site.log = vec![format!("{kind:?}, {hosts:?}, {faults:?}")];
     site.longest = 0;
-    site.converge(text, strikes);
+    site.converge(text, faults);
     assert_eq!(voters(&site), names(hosts), "{}", site.log.join("\n"));
     let all = vec![Some(site.database.acknowledged); with_data(kind, hosts).len()];
     assert_eq!(site.copies(), all, "{}", site.log.join("\n"));
@@ -100,11 +100,11 @@ fn converge_to(mut site: Site, kind: Kind, (text, hosts): (&str, &[u8]), strikes
 
 /// A power loss of each host and a kill of the CLI, at the moments of a run. With `QUORATE_PROOF` at every moment, and
 /// otherwise at one in `few`, starting at the seed.
-fn strikes(moments: usize, hosts: usize, few: usize) -> impl Iterator<Item = Strike> {
+fn faults(moments: usize, hosts: usize, few: usize) -> impl Iterator<Item = Fault> {
     let number = |name: &str| std::env::var(name).ok().and_then(|text| text.parse::<usize>().ok());
     let step = if std::env::var_os("QUORATE_PROOF").is_some() { 1 } else { few };
     let first = 1 + number("QUORATE_SEED").unwrap_or_default() % step;
-    let at = move |moment| (0..hosts).map(move |host| Strike::Host(host, moment)).chain([Strike::Operator(moment)]);
+    let at = move |moment| (0..hosts).map(move |host| Fault::Host(host, moment)).chain([Fault::Operator(moment)]);
     (first..=moments).step_by(step).flat_map(at)
 }
 
@@ -112,8 +112,8 @@ fn strikes(moments: usize, hosts: usize, few: usize) -> impl Iterator<Item = Str
 fn walk(mut site: Site, kind: Kind, stages: std::ops::Range<usize>, few: usize) {
     for stage in stages {
         let whole = next(site.clone(), kind, stage, &[]);
-        for strike in strikes(whole.longest, STAGES[stage].len(), few) {
-            next(site.clone(), kind, stage, &[strike]);
+        for fault in faults(whole.longest, STAGES[stage].len(), few) {
+            next(site.clone(), kind, stage, &[fault]);
         }
         site = whole;
     }
@@ -126,22 +126,22 @@ fn later_runs_repair_any_single_fault() {
 
 #[test]
 fn conversion_to_galera_keeps_all_writes_despite_any_single_fault() {
-    walk(Site::struck_in(&["mariadb", "galera"]), Kind::Galera, 0..STAGES.len(), 5);
+    walk(Site::with_faults_in(&["mariadb", "galera"]), Kind::Galera, 0..STAGES.len(), 5);
 }
 
 #[test]
 fn galera_is_bootstrapped_once_despite_any_single_fault() {
-    walk(Site::struck_in(&["galera"]), Kind::Galera, 1..2, 5);
+    walk(Site::with_faults_in(&["galera"]), Kind::Galera, 1..2, 5);
 }
 
 #[test]
 fn conversion_to_replication_keeps_all_writes_despite_any_single_fault() {
-    walk(Site::struck_in(&["mariadb", "replication"]), Kind::Replication, 0..STAGES.len(), 5);
+    walk(Site::with_faults_in(&["mariadb", "replication"]), Kind::Replication, 0..STAGES.len(), 5);
 }
 
 #[test]
 fn a_replicated_database_is_bootstrapped_once_despite_any_single_fault() {
-    walk(Site::struck_in(&["replication"]), Kind::Replication, 1..2, 5);
+    walk(Site::with_faults_in(&["replication"]), Kind::Replication, 1..2, 5);
 }
 
 #[test]
@@ -149,19 +149,18 @@ fn a_removal_completes_despite_any_single_fault() {
     for kind in [Kind::EtcdAlone, Kind::Galera, Kind::Replication] {
         let grown = (0..3).fold(Site::default(), |site, stage| next(site, kind, stage, &[]));
         for moment in 1..=MOVES * LEAVING.len() {
-            for strike in (0..STAGES[2].len()).map(|host| Strike::Host(host, moment)).chain([Strike::Operator(moment)])
-            {
+            for fault in (0..STAGES[2].len()).map(|host| Fault::Host(host, moment)).chain([Fault::Operator(moment)]) {
                 let mut site = grown.clone();
-                site.log = vec![format!("{kind:?}, {strike:?}")];
-                site.remove(&file(kind, STAGES[2]), &LEAVING, strike);
+                site.log = vec![format!("{kind:?}, {fault:?}")];
+                site.remove(&file(kind, STAGES[2]), &LEAVING, fault);
                 converge(site, kind, 3, &[]);
             }
         }
     }
 }
 
-fn three(kind: Kind, struck_in: &'static [&'static str]) -> Site {
-    (0..2).fold(Site::struck_in(struck_in), |site, stage| next(site, kind, stage, &[]))
+fn three(kind: Kind, faulty_components: &'static [&'static str]) -> Site {
+    (0..2).fold(Site::with_faults_in(faulty_components), |site, stage| next(site, kind, stage, &[]))
 }
 
 /// n4 replaces n1, which bootstrapped everything.
@@ -169,10 +168,9 @@ const SUCCEEDED: &[u8] = &[2, 3, 4];
 const WITH_DATA: &[&str] = &["etcd", "galera", "replication"];
 
 /// Every moment of one host's removal, whatever the seed.
-fn strikes_of_removal(hosts: usize) -> impl Iterator<Item = Strike> {
-    (1..=MOVES).flat_map(move |moment| {
-        (0..hosts).map(move |host| Strike::Host(host, moment)).chain([Strike::Operator(moment)])
-    })
+fn removal_faults(hosts: usize) -> impl Iterator<Item = Fault> {
+    (1..=MOVES)
+        .flat_map(move |moment| (0..hosts).map(move |host| Fault::Host(host, moment)).chain([Fault::Operator(moment)]))
 }
 
 #[test]
@@ -180,14 +178,14 @@ fn a_successor_joins_before_its_host_leaves_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let (site, after) = (three(kind, WITH_DATA), file(kind, SUCCEEDED));
         let (both, _) = planner::leave::with_successors(&file(kind, STAGES[1]), &after).unwrap();
-        let join = |strikes: &[Strike]| converge_to(site.clone(), kind, (&both, &[1, 2, 3, 4]), strikes);
+        let join = |faults: &[Fault]| converge_to(site.clone(), kind, (&both, &[1, 2, 3, 4]), faults);
         let joined = join(&[]);
-        for strike in strikes(joined.longest, 4, 5) {
-            join(&[strike]);
+        for fault in faults(joined.longest, 4, 5) {
+            join(&[fault]);
         }
-        for strike in strikes_of_removal(4) {
+        for fault in removal_faults(4) {
             let mut site = joined.clone();
-            site.remove(&both, &["n1"], strike);
+            site.remove(&both, &["n1"], fault);
             converge_to(site, kind, (&after, SUCCEEDED), &[]);
         }
     }
@@ -198,16 +196,16 @@ fn a_lost_host_is_replaced_despite_any_additional_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let (mut site, before, after) = (three(kind, WITH_DATA), file(kind, STAGES[1]), file(kind, SUCCEEDED));
         site.lose(&before, "n1");
-        let replace = |removal: Strike, join: &[Strike]| {
+        let replace = |removal: Fault, join: &[Fault]| {
             let mut site = site.clone();
             site.remove(&before, &["n1"], removal);
             converge_to(site, kind, (&after, SUCCEEDED), join)
         };
-        for strike in strikes_of_removal(STAGES[1].len()) {
-            replace(strike, &[]);
+        for fault in removal_faults(STAGES[1].len()) {
+            replace(fault, &[]);
         }
-        for strike in strikes(replace(Strike::Nothing, &[]).longest, SUCCEEDED.len(), 5) {
-            replace(Strike::Nothing, &[strike]);
+        for fault in faults(replace(Fault::Nothing, &[]).longest, SUCCEEDED.len(), 5) {
+            replace(Fault::Nothing, &[fault]);
         }
     }
 }
@@ -216,9 +214,9 @@ fn a_lost_host_is_replaced_despite_any_additional_fault() {
 fn names_never_resolve_to_an_unassigned_address_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let (site, moved) = (three(kind, &[]), file(kind, STAGES[1]).replace("10.0.0.101", "10.0.0.111"));
-        let moves = |site: &Site, strikes: &[Strike]| converge_to(site.clone(), kind, (&moved, STAGES[1]), strikes);
-        for strike in strikes(moves(&site, &[]).longest, STAGES[1].len(), 5) {
-            let site = moves(&site, &[strike]);
+        let moves = |site: &Site, faults: &[Fault]| converge_to(site.clone(), kind, (&moved, STAGES[1]), faults);
+        for fault in faults(moves(&site, &[]).longest, STAGES[1].len(), 5) {
+            let site = moves(&site, &[fault]);
             assert_eq!(site.dangling_names, 0, "{}", site.log.join("\n"));
         }
         let mut hasty = site;
@@ -240,15 +238,15 @@ fn an_upgrade_completes_and_keeps_quorum_despite_any_single_fault() {
     for kind in [Kind::Galera, Kind::Replication] {
         let site = before_an_upgrade(kind);
         let moments = converge(site.clone(), kind, 1, &[]).longest;
-        for strike in strikes(moments, STAGES[1].len(), 2) {
-            let upgraded = converge(site.clone(), kind, 1, &[strike]);
+        for fault in faults(moments, STAGES[1].len(), 2) {
+            let upgraded = converge(site.clone(), kind, 1, &[fault]);
             let log = upgraded.log.join("\n");
             assert_eq!(upgraded.guard.outages, 0, "{log}");
             for (host, machine) in &upgraded.world.machines {
                 let server = upgraded.database.servers.get(host).filter(|server| server.runs());
                 assert_eq!(machine.made["package:etcd-server"], "1", "{log}");
                 assert!(server.is_none() || machine.made["package:mariadb-server"] == "1", "{log}");
-                assert!(!machine.owes_restart && server.is_none_or(|server| !server.owes_restart), "{log}");
+                assert!(!machine.restart_pending && server.is_none_or(|server| !server.restart_pending), "{log}");
             }
         }
     }
@@ -258,15 +256,15 @@ fn an_upgrade_completes_and_keeps_quorum_despite_any_single_fault() {
 fn an_upgrade_without_the_guard_loses_quorum() {
     let mut site = before_an_upgrade(Kind::EtcdAlone);
     site.guard.off = true;
-    let lost = |host| converge(site.clone(), Kind::EtcdAlone, 1, &[Strike::Host(host, 1)]).guard.outages;
+    let lost = |host| converge(site.clone(), Kind::EtcdAlone, 1, &[Fault::Host(host, 1)]).guard.outages;
     assert_ne!((0..STAGES[1].len()).map(lost).sum::<usize>(), 0);
 }
 
-fn strike() -> impl Strategy<Value = Strike> {
+fn fault() -> impl Strategy<Value = Fault> {
     prop_oneof![
-        Just(Strike::Nothing),
-        (0..5_usize, 1..60_usize).prop_map(|(host, moment)| Strike::Host(host, moment)),
-        (1..60_usize).prop_map(Strike::Operator),
+        Just(Fault::Nothing),
+        (0..5_usize, 1..60_usize).prop_map(|(host, moment)| Fault::Host(host, moment)),
+        (1..60_usize).prop_map(Fault::Operator),
     ]
 }
 
@@ -274,7 +272,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn later_runs_repair_several_faults(strikes in prop::collection::vec(prop::array::uniform2(strike()), 5)) {
-        strikes.iter().enumerate().fold(Site::default(), |site, (stage, strikes)| next(site, Kind::EtcdAlone, stage, strikes));
+    fn later_runs_repair_several_faults(faults in prop::collection::vec(prop::array::uniform2(fault()), 5)) {
+        faults.iter().enumerate().fold(Site::default(), |site, (stage, faults)| next(site, Kind::EtcdAlone, stage, faults));
     }
 }

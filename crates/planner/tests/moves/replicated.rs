@@ -40,9 +40,9 @@ impl Database {
         if !coordinated {
             return members.iter().for_each(|host| self.server(host).state = State::Waiting);
         }
-        if let Some(heir) = members.first() {
+        if let Some(successor) = members.first() {
             if self.record.as_ref().is_none_or(|primary| !members.contains(primary)) {
-                self.record = Some(heir.clone());
+                self.record = Some(successor.clone());
             }
             // An agent does not touch data that does not belong to the replicated database.
             let ours = |host: &&HostName| self.servers[*host].formed || self.servers[*host].writes.is_none();

@@ -22,7 +22,7 @@ const ROUNDS: usize = 12;
 
 /// A fault injected during a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Strike {
+pub enum Fault {
     Nothing,
     /// The host with this index loses power before the resource with this number.
     Host(usize, usize),
@@ -35,7 +35,7 @@ pub struct Site {
     pub world: World,
     pub database: Database,
     /// The components in whose steps faults are injected; empty means all.
-    pub struck_in: &'static [&'static str],
+    pub faulty_components: &'static [&'static str],
     /// The last applied file, and the hosts that were removed since.
     pub applied: Option<(String, Vec<String>)>,
     /// The version of every package in the hosts' package source. Above 0, runs are upgrades.
@@ -48,22 +48,22 @@ pub struct Site {
     /// The cluster with both addresses, until a run completes the change.
     former: Option<Cluster>,
     /// Hosts that have lost their power at some time.
-    struck: Vec<HostName>,
+    powered_off: Vec<HostName>,
     /// The current run's count of points at which a fault can be injected.
     moment: usize,
-    strike: Option<Strike>,
+    fault: Option<Fault>,
     pub log: Vec<String>,
     /// The highest `moment` of any run.
     pub longest: usize,
 }
 
 impl Site {
-    pub fn struck_in(components: &'static [&'static str]) -> Self {
-        Self { struck_in: components, ..Self::default() }
+    pub fn with_faults_in(components: &'static [&'static str]) -> Self {
+        Self { faulty_components: components, ..Self::default() }
     }
 
-    /// Applies a file repeatedly until the plan is empty. The first runs each get one of the `strikes`.
-    pub fn converge(&mut self, text: &str, strikes: &[Strike]) {
+    /// Applies a file repeatedly until the plan is empty. The first runs each get one of the `faults`.
+    pub fn converge(&mut self, text: &str, faults: &[Fault]) {
         let cluster = model::parse(text).unwrap();
         for host in &cluster.hosts {
             self.world.machines.entry(host.name.clone()).or_default();
@@ -81,7 +81,7 @@ impl Site {
                 let before = before.map(|(before, _)| model::parse(&before).unwrap());
                 self.former = before.and_then(|before| between(&before, &cluster)).or(self.former.take());
                 self.moment = 0;
-                self.strike = strikes.get(round).copied();
+                self.fault = faults.get(round).copied();
                 self.run(&cluster, plan);
             }
             // A host that lost power returns after every second run.
@@ -135,7 +135,7 @@ impl Site {
         let has = |machine: &crate::moves::etcd::Machine, keys: &[&str], address: &str| {
             machine.made.iter().any(|(key, made)| keys.iter().any(|k| key.contains(k)) && made.contains(address))
         };
-        let there = || self.world.machines.iter().filter(|(host, _)| !self.struck.contains(host)).map(|(_, m)| m);
+        let there = || self.world.machines.iter().filter(|(host, _)| !self.powered_off.contains(host)).map(|(_, m)| m);
         let is_dangling = |address: String| {
             there().any(|machine| has(machine, &["/etc/hosts"], &address))
                 && !self.world.machines.values().any(|m| has(m, &["keepalived.conf", "agent.json"], &address))
@@ -187,11 +187,11 @@ impl Site {
     }
 
     /// Removes hosts. If that is interrupted, repeats the command after all hosts are back.
-    pub fn remove(&mut self, text: &str, leaving: &[&str], strike: Strike) {
+    pub fn remove(&mut self, text: &str, leaving: &[&str], fault: Fault) {
         let cluster = model::parse(text).unwrap();
-        (self.moment, self.strike) = (0, Some(strike));
+        (self.moment, self.fault) = (0, Some(fault));
         if self.remove_hosts(&cluster, leaving).is_none() {
-            self.strike = None;
+            self.fault = None;
             self.power_on();
             self.wait(&cluster);
             assert!(self.remove_hosts(&cluster, leaving).is_some(), "it cannot be ended:\n{}", self.log.join("\n"));
@@ -240,16 +240,16 @@ impl Site {
     fn inject_fault(&mut self, cluster: &Cluster, before: &str) -> Option<()> {
         self.moment += 1;
         self.longest = self.longest.max(self.moment);
-        match self.strike {
-            Some(Strike::Operator(moment)) if moment == self.moment => return None,
-            Some(Strike::Host(place, moment)) if moment == self.moment => {
-                let struck = cluster.hosts[place % cluster.hosts.len()].name.clone();
-                self.log.push(format!("  {struck} loses its power before {before}"));
+        match self.fault {
+            Some(Fault::Operator(moment)) if moment == self.moment => return None,
+            Some(Fault::Host(place, moment)) if moment == self.moment => {
+                let powered_off = cluster.hosts[place % cluster.hosts.len()].name.clone();
+                self.log.push(format!("  {powered_off} loses its power before {before}"));
                 self.guard.outdated = true;
-                self.struck.push(struck.clone());
-                if let Some(machine) = self.world.machines.get_mut(&struck) {
+                self.powered_off.push(powered_off.clone());
+                if let Some(machine) = self.world.machines.get_mut(&powered_off) {
                     (machine.off, machine.running, machine.flag) = (true, false, None);
-                    self.database.stop(&struck, false);
+                    self.database.stop(&powered_off, false);
                 }
             }
             _ => {}
@@ -304,7 +304,7 @@ impl Site {
     /// `None` if the CLI was killed.
     fn act(&mut self, cluster: &Cluster, step: &Step) -> Option<Refused> {
         for resource in &step.resources {
-            if self.struck_in.is_empty() || self.struck_in.contains(&step.component.as_str()) {
+            if self.faulty_components.is_empty() || self.faulty_components.contains(&step.component.as_str()) {
                 self.inject_fault(cluster, &format!("{} of {}", resource.key(), step.id))?;
             }
             if self.world.machines[&step.host].off {

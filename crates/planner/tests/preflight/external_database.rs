@@ -5,7 +5,7 @@ use super::*;
 type Answered = Result<Box<ExternalFacts>, ExternalError>;
 
 /// The findings, and the refusals for a deployed cluster, after `wrong` has changed what these hosts observe.
-fn outside(hosts: &[&str], wrong: impl Fn(&mut Answered)) -> (Vec<String>, Vec<String>) {
+fn check_external(hosts: &[&str], wrong: impl Fn(&mut Answered)) -> (Vec<String>, Vec<String>) {
     let cluster = model::parse(include_str!("../../../../examples/rainbond-5.17-external.yaml")).unwrap();
     let mut facts = healthy_facts(&cluster);
     for host in hosts {
@@ -14,8 +14,8 @@ fn outside(hosts: &[&str], wrong: impl Fn(&mut Answered)) -> (Vec<String>, Vec<S
         wrong(seen);
     }
     let found = preflight(&cluster, &facts, &BTreeMap::new(), &BTreeMap::new());
-    let stands = external_refusals(&cluster, &facts, true);
-    (found.iter().map(line).collect(), stands.iter().map(line).collect())
+    let refusals = external_refusals(&cluster, &facts, true);
+    (found.iter().map(line).collect(), refusals.iter().map(line).collect())
 }
 
 const WITHOUT_REFERENCES: &str = "SELECT, INSERT, UPDATE, DELETE, CREATE, ALTER, DROP, INDEX";
@@ -23,14 +23,14 @@ const ALL: [&str; 3] = ["node1", "node2", "node3"];
 
 #[test]
 fn a_valid_external_database_has_no_findings() {
-    assert_eq!(outside(&[], |_| ()), (vec![], vec![]));
+    assert_eq!(check_external(&[], |_| ()), (vec![], vec![]));
     let pattern = |seen: &mut Answered| {
         let seen = seen.as_mut().unwrap();
         seen.grants =
             vec![Grant { privileges: format!("{WITHOUT_REFERENCES}, REFERENCES"), on: "%".to_owned() + ".*" }];
         seen.schemas.get_mut("region").unwrap().collation = "utf8mb4_bin".to_owned();
     };
-    assert_eq!(outside(&ALL, pattern).0, Vec::<String>::new());
+    assert_eq!(check_external(&ALL, pattern).0, Vec::<String>::new());
 }
 
 #[test]
@@ -113,15 +113,15 @@ fn what_can_be_wrong_with_an_external_database() {
         ),
     ];
     for (case, wrong, expected) in cases {
-        let (found, stands) = outside(&ALL, |seen| wrong(seen.as_mut().unwrap()));
+        let (found, refusals) = check_external(&ALL, |seen| wrong(seen.as_mut().unwrap()));
         assert_eq!(found, *expected, "{case}");
-        assert_eq!(stands, Vec::<String>::new(), "{case}: no reason to leave a cluster unrepaired");
+        assert_eq!(refusals, Vec::<String>::new(), "{case}: no reason to leave a cluster unrepaired");
     }
 }
 
 #[test]
-fn an_external_database_is_judged_from_each_host() {
-    let far = |us| outside(&["node2"], move |seen| seen.as_mut().unwrap().round_trip_us = us).0;
+fn an_external_database_is_checked_from_each_host() {
+    let far = |us| check_external(&["node2"], move |seen| seen.as_mut().unwrap().round_trip_us = us).0;
     assert_eq!(far(5_000), Vec::<String>::new());
     assert_eq!(
         far(7_250),
@@ -131,15 +131,15 @@ fn an_external_database_is_judged_from_each_host() {
         far(31_000),
         ["Error node2 preflight-external-far database=mysql.example.com:3306 limit=20 took=31.0 user=rainbond"]
     );
-    let troubles: [(ExternalError, &str, usize); 4] = [
+    let errors: [(ExternalError, &str, usize); 4] = [
         (ExternalError::Unreachable("no".into()), "preflight-external-unreachable", 0),
         (ExternalError::Denied("no".into()), "preflight-external-denied", 1),
         (ExternalError::NotFromHere("no".into()), "preflight-external-not-from-here", 0),
         (ExternalError::Refused("no".into()), "preflight-external-refuses", 0),
     ];
-    for (trouble, code, refused) in troubles {
-        let (found, stands) = outside(&["node3"], |seen| *seen = Err(trouble.clone()));
+    for (error, code, refused) in errors {
+        let (found, refusals) = check_external(&["node3"], |seen| *seen = Err(error.clone()));
         assert_eq!(found, [format!("Error node3 {code} database=mysql.example.com:3306 error=no user=rainbond")]);
-        assert_eq!(stands.len(), refused, "{code}");
+        assert_eq!(refusals.len(), refused, "{code}");
     }
 }

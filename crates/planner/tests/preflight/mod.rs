@@ -338,11 +338,11 @@ fn each_thing_that_can_be_wrong() {
             &["Error node1 preflight-port-taken port=4444 process=?"],
         ),
         (
-            "on an address that nobody needs",
+            "on an address that is not needed",
             |f| at(f, "node1").listening.push(listening("172.17.0.1", 80, "apache2")),
             &[],
         ),
-        ("on a port that nobody needs", |f| at(f, "node1").listening.push(listening("0.0.0.0", 22, "sshd")), &[]),
+        ("on a port that is not needed", |f| at(f, "node1").listening.push(listening("0.0.0.0", 22, "sshd")), &[]),
         (
             "the distribution's own start",
             |f| {

@@ -10,12 +10,12 @@ use super::candidates;
 use crate::svg::{at, fit, path, text, wrap};
 
 /// The number of colours and patterns for connectors.
-const WIRES: usize = 4;
+const WIRE_STYLES: usize = 4;
 
 /// Pixels.
-const CARD: f64 = 180.0;
+const CARD_WIDTH: f64 = 180.0;
 const PAD: f64 = 10.0;
-const LINE: f64 = 15.0;
+const LINE_HEIGHT: f64 = 15.0;
 const WIRE: f64 = 9.0;
 /// The spacing of connectors at a card.
 const STUB: f64 = 15.0;
@@ -37,7 +37,7 @@ pub struct Group {
 
 /// Wraps a text to the width of a card.
 pub fn card_lines(text: &str, most: usize) -> Vec<String> {
-    wrap(text, CARD - 2.0 * PAD, 11.0, most)
+    wrap(text, CARD_WIDTH - 2.0 * PAD, 11.0, most)
 }
 
 /// Draws a cluster.
@@ -61,7 +61,7 @@ struct Placed<'g> {
 
 fn card_height(card: &Card) -> f64 {
     let stubs = card.links.keys().next_back().map_or(0.0, |last| 26.0 + *last as f64 * STUB);
-    (card.lines.len() as f64 * LINE + 32.0).max(stubs)
+    (card.lines.len() as f64 * LINE_HEIGHT + 32.0).max(stubs)
 }
 
 impl<'a> Layout<'a> {
@@ -92,13 +92,13 @@ impl<'a> Layout<'a> {
         let ends = self.wires(&rows, gutter);
         let bottom = self.outside(gutter, top);
         let out = self.out + &self.boxes;
-        let endpoints = self.cluster.endpoints.len().min(5) as f64 * (CARD + 12.0) + gutter;
-        ((right.max(ends).max(endpoints).max(CARD + 2.0 * gutter) + 6.0, bottom), out)
+        let endpoints = self.cluster.endpoints.len().min(5) as f64 * (CARD_WIDTH + 12.0) + gutter;
+        ((right.max(ends).max(endpoints).max(CARD_WIDTH + 2.0 * gutter) + 6.0, bottom), out)
     }
 
     fn group_width(&self, group: &Group) -> f64 {
         let frame = if group.label.is_some() { PAD } else { 0.0 };
-        columns_of(group).len() as f64 * (CARD + self.gutter()) + frame
+        columns_of(group).len() as f64 * (CARD_WIDTH + self.gutter()) + frame
     }
 
     /// Splits the groups into rows of limited width.
@@ -130,7 +130,7 @@ impl<'a> Layout<'a> {
             let cards_top = frame_top + if group.label.is_some() { 30.0 } else { 0.0 };
             let mut bottom = cards_top;
             for (column, cards) in columns_of(group).into_iter().enumerate() {
-                let left = x + column as f64 * (CARD + gutter) + gutter;
+                let left = x + column as f64 * (CARD_WIDTH + gutter) + gutter;
                 let mut y = cards_top;
                 for card in cards {
                     self.card(card, left, y);
@@ -167,16 +167,16 @@ impl<'a> Layout<'a> {
             };
             let ports = endpoint.ports.iter().map(u16::to_string).collect::<Vec<_>>().join(", ");
             let through = endpoint.through.map(|t| format!(" · {}", t.word())).unwrap_or_default();
-            let name = fit(&endpoint.name, CARD - 2.0 * PAD - 36.0, 13.0);
-            let wire = format!("M{} {}h24", at(x + CARD - 34.0), at(y + 17.0));
+            let name = fit(&endpoint.name, CARD_WIDTH - 2.0 * PAD - 36.0, 13.0);
+            let wire = format!("M{} {}h24", at(x + CARD_WIDTH - 34.0), at(y + 17.0));
             self.boxes.push_str(
                 &html! { g {
                     title { (endpoint.name) ": " (endpoint.names.join(", ")) }
-                    rect x=(at(x)) y=(at(y)) width=(at(CARD)) height="56" rx="8" class=(class) {}
+                    rect x=(at(x)) y=(at(y)) width=(at(CARD_WIDTH)) height="56" rx="8" class=(class) {}
                     (text(x + PAD, y + 21.0, "title", &name))
-                    @if !candidates(endpoint).is_empty() { (path(&wire, &format!("wire wire{}", e % WIRES))) }
-                    (text(x + PAD, y + 37.0, "small", &fit(&format!("{what}{through}"), CARD - 2.0 * PAD, 11.0)))
-                    (text(x + PAD, y + 50.0, "dim", &fit(&format!(":{ports}"), CARD - 2.0 * PAD, 11.0)))
+                    @if !candidates(endpoint).is_empty() { (path(&wire, &format!("wire wire{}", e % WIRE_STYLES))) }
+                    (text(x + PAD, y + 37.0, "small", &fit(&format!("{what}{through}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
+                    (text(x + PAD, y + 50.0, "dim", &fit(&format!(":{ports}"), CARD_WIDTH - 2.0 * PAD, 11.0)))
                 } }
                 .into_string(),
             );
@@ -189,16 +189,16 @@ impl<'a> Layout<'a> {
         let lost = self.lost.iter().any(|h| h.as_str() == card.title);
         let mark =
             if lost { format!("✗ {} · {}", card.title, self.texts.plain("page-lost")) } else { card.title.clone() };
-        let title = fit(&mark, CARD - 2.0 * PAD, 13.0);
+        let title = fit(&mark, CARD_WIDTH - 2.0 * PAD, 13.0);
         self.boxes.push_str(
             &html! { g {
                 title { (card.title) }
-                rect x=(at(x)) y=(at(y)) width=(at(CARD)) height=(at(card_height(card))) rx="4"
+                rect x=(at(x)) y=(at(y)) width=(at(CARD_WIDTH)) height=(at(card_height(card))) rx="4"
                     class=(if lost { "box dashed happened" } else { "box" }) {}
                 (text(x + PAD + 3.0, y + 20.0, "title", &title))
                 @for (place, line) in card.lines.iter().enumerate() {
                     @let class = if line.starts_with('▸') { "small" } else { "dim" };
-                    (text(x + PAD + 3.0, y + 36.0 + place as f64 * LINE, class, line))
+                    (text(x + PAD + 3.0, y + 36.0 + place as f64 * LINE_HEIGHT, class, line))
                 }
             } }
             .into_string(),
@@ -210,7 +210,7 @@ impl<'a> Layout<'a> {
     fn wires(&mut self, rows: &[(f64, Vec<Placed<'_>>)], gutter: f64) -> f64 {
         let mut right = 0.0_f64;
         for (e, _) in self.cluster.endpoints.iter().enumerate() {
-            let (offset, class) = (e as f64 * WIRE, format!("wire wire{}", e % WIRES));
+            let (offset, class) = (e as f64 * WIRE, format!("wire wire{}", e % WIRE_STYLES));
             let trunk = 6.0 + offset;
             let mut last_row = None;
             for (place, (top, cards)) in rows.iter().enumerate() {
@@ -259,7 +259,7 @@ impl<'a> Layout<'a> {
             &html! { g {
                 title { (self.cluster.endpoints[e].name) " " (word) }
                 rect x=(at(placed.x - wide / 2.0)) y=(at(y - 6.5)) width=(at(wide)) height="13" rx="6.5"
-                    class=(format!("dot{}", e % WIRES)) {}
+                    class=(format!("dot{}", e % WIRE_STYLES)) {}
                 (text(placed.x, y + 3.2, "count middle", &word))
             } }
             .into_string(),
@@ -277,12 +277,12 @@ impl<'a> Layout<'a> {
         let mut y = top + 22.0;
         for (place, what) in outside.iter().enumerate() {
             let (column, line) = ((place % 4) as f64, (place / 4) as f64);
-            let (x, top) = (left + column * (CARD * 1.5 + 12.0), y + line * 36.0);
+            let (x, top) = (left + column * (CARD_WIDTH * 1.5 + 12.0), y + line * 36.0);
             self.boxes.push_str(
                 &html! { g {
                     title { (what) }
-                    rect x=(at(x)) y=(at(top)) width=(at(CARD * 1.5)) height="28" rx="4" class="box dashed" {}
-                    (text(x + PAD, top + 18.0, "small", &fit(what, CARD * 1.5 - 2.0 * PAD, 11.0)))
+                    rect x=(at(x)) y=(at(top)) width=(at(CARD_WIDTH * 1.5)) height="28" rx="4" class="box dashed" {}
+                    (text(x + PAD, top + 18.0, "small", &fit(what, CARD_WIDTH * 1.5 - 2.0 * PAD, 11.0)))
                 } }
                 .into_string(),
             );
@@ -294,7 +294,7 @@ impl<'a> Layout<'a> {
 
 /// Upper left corner.
 fn endpoint_position(e: usize, left: f64) -> (f64, f64) {
-    (left + (e % 5) as f64 * (CARD + 12.0), 6.0 + (e / 5) as f64 * 66.0)
+    (left + (e % 5) as f64 * (CARD_WIDTH + 12.0), 6.0 + (e / 5) as f64 * 66.0)
 }
 
 /// Splits a group with many cards into columns.

@@ -14,11 +14,11 @@ pub fn predicted_outages(prediction: &Prediction, texts: &Texts) -> String {
     let those = |expected: &Expected| -> Vec<_> {
         prediction.capabilities.iter().filter(|p| p.expected == *expected).map(|p| p.capability).collect()
     };
-    let mut said = Vec::new();
+    let mut sentences = Vec::new();
     for (expected, id) in [(Expected::Lost, "drill-loses"), (Expected::Open, "drill-open")] {
         let capabilities = those(&expected);
         if !capabilities.is_empty() {
-            said.push(texts.get(id, &[("capabilities", words::capabilities(texts, capabilities))]));
+            sentences.push(texts.get(id, &[("capabilities", words::capabilities(texts, capabilities))]));
         }
     }
     for promise in &prediction.capabilities {
@@ -29,10 +29,10 @@ pub fn predicted_outages(prediction: &Prediction, texts: &Texts) -> String {
                 ("address", address.to_string()),
                 ("hosts", by.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")),
             ];
-            said.push(texts.get("drill-loses-held", &arguments));
+            sentences.push(texts.get("drill-loses-held", &arguments));
         }
     }
-    if said.is_empty() { texts.plain("drill-all-serve") } else { said.join(&texts.plain("page-semicolon")) }
+    if sentences.is_empty() { texts.plain("drill-all-serve") } else { sentences.join(&texts.plain("page-semicolon")) }
 }
 
 /// How a trial ended.

@@ -10,11 +10,11 @@ use crate::svg::{self, at, fit, path, text, width};
 use crate::{numbers, words};
 
 /// Pixels.
-const LEFT: f64 = 190.0;
-const PLOT: f64 = 860.0;
-const RIGHT: f64 = 20.0;
-const HEAD: f64 = 34.0;
-const LANE: f64 = 46.0;
+const LEFT_MARGIN: f64 = 190.0;
+const PLOT_WIDTH: f64 = 860.0;
+const RIGHT_MARGIN: f64 = 20.0;
+const HEADER_HEIGHT: f64 = 34.0;
+const LANE_HEIGHT: f64 = 46.0;
 /// The minimum width of a span, which keeps it visible.
 const MIN_SPAN_WIDTH: f64 = 2.5;
 /// The maximum number of spans of one kind in a lane. The longest ones are drawn.
@@ -23,22 +23,28 @@ const MAX_SPANS: usize = 400;
 /// A trial's timeline.
 pub fn timeline(place: usize, trial: &TrialReport, texts: &Texts) -> Markup {
     let timeline = &trial.timeline;
-    let high = HEAD + timeline.capabilities.len() as f64 * LANE + 26.0;
+    let high = HEADER_HEIGHT + timeline.capabilities.len() as f64 * LANE_HEIGHT + 26.0;
     let mut out = String::new();
-    let mut said = Vec::new();
+    let mut description = Vec::new();
     axis(timeline, high, &mut out);
     for (lane, (capability, spans)) in timeline.capabilities.iter().enumerate() {
-        let y = HEAD + lane as f64 * LANE;
+        let y = HEADER_HEIGHT + lane as f64 * LANE_HEIGHT;
         out.push_str(&draw_lane(trial, *capability, spans, y, texts).into_string());
-        said.push(describe_lane(trial, *capability, spans, texts));
+        description.push(describe_lane(trial, *capability, spans, texts));
     }
     marks(timeline, high, texts, &mut out);
     let title = texts.get("page-timeline-title", &[("trial", trial.prediction.trial.name.clone())]);
-    svg::drawing(&format!("timeline-{}", place + 1), (LEFT + PLOT + RIGHT, high), &title, &said.join(" "), &out)
+    svg::drawing(
+        &format!("timeline-{}", place + 1),
+        (LEFT_MARGIN + PLOT_WIDTH + RIGHT_MARGIN, high),
+        &title,
+        &description.join(" "),
+        &out,
+    )
 }
 
 fn x_position(timeline: &Timeline, ms: f64) -> f64 {
-    LEFT + (ms / timeline.ended_ms).clamp(0.0, 1.0) * PLOT
+    LEFT_MARGIN + (ms / timeline.ended_ms).clamp(0.0, 1.0) * PLOT_WIDTH
 }
 
 /// Draws the time axis, with at most 12 intervals.
@@ -54,7 +60,7 @@ fn axis(timeline: &Timeline, high: f64, out: &mut String) {
         let x = x_position(timeline, second * 1000.0);
         out.push_str(
             &html! {
-                (path(&format!("M{} {}V{}", at(x), at(HEAD - 2.0), at(high - 22.0)), "axis"))
+                (path(&format!("M{} {}V{}", at(x), at(HEADER_HEIGHT - 2.0), at(high - 22.0)), "axis"))
                 (text(x, high - 8.0, "dim middle", &format!("{} s", at(second))))
             }
             .into_string(),
@@ -65,17 +71,17 @@ fn axis(timeline: &Timeline, high: f64, out: &mut String) {
 fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64, texts: &Texts) -> Markup {
     let timeline = &trial.timeline;
     let (promise, seen) = of_capability(trial, capability);
-    let name = fit(&words::capability(texts, capability), LEFT - 14.0, 13.0);
-    let said = match seen {
+    let name = fit(&words::capability(texts, capability), LEFT_MARGIN - 14.0, 13.0);
+    let description = match seen {
         Some(seen) => format!("{} → {}", describe_prediction(promise, texts), observed(seen.observed, texts)),
         None => describe_prediction(promise, texts),
     };
-    let middle = y + LANE / 2.0;
+    let middle = y + LANE_HEIGHT / 2.0;
     html! {
         g {
             (text(0.0, middle - 3.0, "title", &name))
-            (text(0.0, middle + 13.0, "dim", &fit(&said, LEFT - 10.0, 11.0)))
-            rect x=(at(LEFT)) y=(at(middle - 3.0)) width=(at(PLOT)) height="6" class="lane" {}
+            (text(0.0, middle + 13.0, "dim", &fit(&description, LEFT_MARGIN - 10.0, 11.0)))
+            rect x=(at(LEFT_MARGIN)) y=(at(middle - 3.0)) width=(at(PLOT_WIDTH)) height="6" class="lane" {}
             // Draw the good spans first, so that they do not cover a short failure.
             @for span in shown(spans, true) { (bar(timeline, &span, middle, 10.0)) }
             @for span in shown(spans, false) { (bar(timeline, &span, middle, 24.0)) }
@@ -83,7 +89,7 @@ fn draw_lane(trial: &TrialReport, capability: Capability, spans: &[Span], y: f64
                 @let word = numbers::milliseconds(seen.and_then(|s| s.gap_ms).unwrap_or(gap.to_ms - gap.from_ms));
                 @let (from, to) = (x_position(timeline, gap.from_ms), x_position(timeline, gap.to_ms));
                 @let inside = to - from > width(&word, 12.0) + 12.0;
-                @let right = to + width(&word, 12.0) + 8.0 < LEFT + PLOT;
+                @let right = to + width(&word, 12.0) + 8.0 < LEFT_MARGIN + PLOT_WIDTH;
                 @if inside { (text((from + to) / 2.0, middle + 4.0, "inside middle", &word)) }
                 @else if right { (text(to + 5.0, middle - 8.0, "gap halo", &word)) }
                 @else { (text(from - 5.0, middle - 8.0, "gap halo end", &word)) }
@@ -131,7 +137,7 @@ fn marks(timeline: &Timeline, high: f64, texts: &Texts, out: &mut String) {
         let x = x_position(timeline, *ms);
         let wide = width(&word, 12.0);
         // Shift labels that would overlap.
-        let start = x.max(free).min(LEFT + PLOT + RIGHT - wide - 2.0).max(LEFT);
+        let start = x.max(free).min(LEFT_MARGIN + PLOT_WIDTH + RIGHT_MARGIN - wide - 2.0).max(LEFT_MARGIN);
         free = start + wide + 10.0;
         out.push_str(
             &html! {

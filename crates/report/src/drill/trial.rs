@@ -91,7 +91,7 @@ fn capability_cell(trial: &TrialReport, capability: Capability, texts: &Texts) -
     }
 }
 
-const BACK: &str = "page-data-back";
+const BACK_IN_TIME: &str = "page-data-back";
 
 /// The kinds of data anomaly, each with its message ID and the offending values.
 fn data_faults(seen: &Observation) -> [(&'static str, &Vec<String>); 5] {
@@ -100,7 +100,7 @@ fn data_faults(seen: &Observation) -> [(&'static str, &Vec<String>); 5] {
         ("page-data-lost", &data.lost),
         ("page-data-invented", &data.invented),
         ("page-data-twice", &data.twice),
-        (BACK, &data.back_in_time),
+        (BACK_IN_TIME, &data.back_in_time),
         ("page-data-two-writers", &data.two_writers),
     ]
 }
@@ -110,7 +110,7 @@ fn data_cell(trial: &TrialReport, seen: &Observation, texts: &Texts) -> Markup {
     let faults: Vec<_> = data_faults(seen).into_iter().filter(|(_, values)| !values.is_empty()).collect();
     html! {
         @for (text, values) in &faults {
-            @let expected = *text == BACK && trial.prediction.reads == Reads::MayBeLate;
+            @let expected = *text == BACK_IN_TIME && trial.prediction.reads == Reads::MayBeLate;
             @let tone = if expected { Tone::Plain } else { Tone::Bad };
             div { (badge(tone, &texts.get(text, &[("count", values.len().to_string())]))) }
         }
@@ -228,11 +228,11 @@ pub fn describe_difference(difference: &Difference, texts: &Texts) -> String {
             texts.get("page-differs-unread", &[("what", words::list(texts, what, MAX_VALUES))])
         }
         Difference::NotWhole { what } => {
-            let said = |(place, note): &(String, Note)| match place.as_str() {
+            let describe = |(place, note): &(String, Note)| match place.as_str() {
                 "" => texts.note(note),
                 place => format!("{place}: {}", texts.note(note)),
             };
-            let what: Vec<_> = what.iter().map(said).collect();
+            let what: Vec<_> = what.iter().map(describe).collect();
             texts.get("page-differs-not-whole", &[("what", words::list(texts, &what, MAX_VALUES))])
         }
         Difference::Residue { what } => {

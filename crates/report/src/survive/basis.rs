@@ -14,17 +14,17 @@ const MAX_HOSTS: usize = 40;
 /// The rates with their sources, the method, and what is not modelled.
 pub fn basis(cluster: &Cluster, texts: &Texts) -> Markup {
     let (kind, name) = (String::new(), String::new());
-    let said = &cluster.availability;
+    let configured = &cluster.availability;
     let kinds = [
-        ("host", Loss::Host(HostName(String::new())), said.host.is_some()),
+        ("host", Loss::Host(HostName(String::new())), configured.host.is_some()),
         (
             "component",
             Loss::Component { component: String::new(), host: HostName(String::new()) },
-            said.component.is_some(),
+            configured.component.is_some(),
         ),
-        ("domain", Loss::Domain { kind: kind.clone(), name: name.clone() }, said.domain.is_some()),
-        ("cut", Loss::Cut { kind, name }, said.cut.is_some()),
-        ("outside", Loss::Outside(String::new()), said.outside.is_some()),
+        ("domain", Loss::Domain { kind: kind.clone(), name: name.clone() }, configured.domain.is_some()),
+        ("cut", Loss::Cut { kind, name }, configured.cut.is_some()),
+        ("outside", Loss::Outside(String::new()), configured.outside.is_some()),
     ];
     let mut rows: Vec<Markup> = kinds
         .into_iter()

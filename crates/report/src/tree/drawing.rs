@@ -8,11 +8,11 @@ use super::shape::{Node, Shape, Symbol, gate_word};
 use crate::svg::{at, fit, path, text, width, wrap};
 
 /// Pixels.
-const BOX: f64 = 196.0;
+const BOX_WIDTH: f64 = 196.0;
 const INDENT: f64 = 34.0;
 const GAP: f64 = 10.0;
-const LINE: f64 = 15.0;
-const SIZE: f64 = 12.0;
+const LINE_HEIGHT: f64 = 15.0;
+const FONT_SIZE: f64 = 12.0;
 /// The space for a gate's symbol below its box.
 const GATE: f64 = 34.0;
 const LEAF: f64 = 30.0;
@@ -29,18 +29,18 @@ pub fn draw(shape: &Shape) -> ((f64, f64), String) {
     } else if shape.top.inputs.len() > 1 {
         pen.columns(&shape.top, margin, margin)
     } else {
-        pen.hang(&shape.top, margin, margin, true);
+        pen.draw_stacked(&shape.top, margin, margin, true);
         extent(&shape.top)
     };
     ((size.0 + 2.0 * margin, size.1 + 2.0 * margin), pen.out)
 }
 
 fn lines(node: &Node) -> Vec<String> {
-    wrap(&node.label, BOX - 16.0, SIZE, 3)
+    wrap(&node.label, BOX_WIDTH - 16.0, FONT_SIZE, 3)
 }
 
 fn box_height(node: &Node) -> f64 {
-    lines(node).len() as f64 * LINE + 10.0
+    lines(node).len() as f64 * LINE_HEIGHT + 10.0
 }
 
 /// The width and height of a node's subtree.
@@ -48,24 +48,24 @@ fn extent(node: &Node) -> (f64, f64) {
     match node.sign {
         Symbol::Gate { .. } => {
             let below: Vec<(f64, f64)> = node.inputs.iter().map(extent).collect();
-            let wide = below.iter().map(|(w, _)| INDENT + w).fold(BOX, f64::max);
+            let wide = below.iter().map(|(w, _)| INDENT + w).fold(BOX_WIDTH, f64::max);
             (wide, box_height(node) + GATE + below.iter().map(|(_, h)| h + GAP).sum::<f64>())
         }
-        _ => (BOX, leaf_height(node)),
+        _ => (BOX_WIDTH, leaf_height(node)),
     }
 }
 
 fn leaf_height(node: &Node) -> f64 {
-    (leaf_lines(node).len() as f64 * LINE).max(LEAF - 6.0)
+    (leaf_lines(node).len() as f64 * LINE_HEIGHT).max(LEAF - 6.0)
 }
 
 fn leaf_lines(node: &Node) -> Vec<String> {
-    wrap(&node.label, BOX - 30.0, SIZE, 3)
+    wrap(&node.label, BOX_WIDTH - 30.0, FONT_SIZE, 3)
 }
 
 /// Splits the nodes, in order, into as many columns of similar height as fit the page.
 fn in_columns(nodes: &[Node]) -> Vec<Vec<&Node>> {
-    let wide = nodes.iter().map(|n| extent(n).0).fold(BOX, f64::max) + INDENT + GAP;
+    let wide = nodes.iter().map(|n| extent(n).0).fold(BOX_WIDTH, f64::max) + INDENT + GAP;
     let most = ((MAX_WIDTH / wide) as usize).clamp(1, nodes.len().max(1));
     let highest = nodes.iter().map(|n| extent(n).1).fold(0.0, f64::max);
     let total: f64 = nodes.iter().map(|n| extent(n).1 + GAP).sum();
@@ -101,10 +101,10 @@ impl Pen<'_> {
 
     /// Draws the top event centred above its inputs.
     fn spread(&mut self, top: &Node, x: f64, y: f64, wide: f64) -> (f64, f64) {
-        let wide = wide.max(BOX);
+        let wide = wide.max(BOX_WIDTH);
         let middle = x + wide / 2.0;
-        self.gate_box(top, middle - BOX / 2.0, y, true);
-        self.sign(top, middle, y + box_height(top) + 6.0);
+        self.gate_box(top, middle - BOX_WIDTH / 2.0, y, true);
+        self.gate_symbol(top, middle, y + box_height(top) + 6.0);
         let bus = y + box_height(top) + GATE + 4.0;
         let inputs = bus + 14.0;
         self.add(path(&format!("M{} {}V{}", at(middle), at(bus - 5.0), at(bus)), "line"));
@@ -113,9 +113,9 @@ impl Pen<'_> {
         for node in &top.inputs {
             let (w, h) = extent(node);
             // A line enters a box or a leaf's symbol from above.
-            let entry = if matches!(node.sign, Symbol::Gate { .. }) { place + BOX / 2.0 } else { place + 12.0 };
+            let entry = if matches!(node.sign, Symbol::Gate { .. }) { place + BOX_WIDTH / 2.0 } else { place + 12.0 };
             self.add(path(&format!("M{} {}V{}", at(entry), at(bus), at(inputs)), "line"));
-            self.hang(node, place, inputs, false);
+            self.draw_stacked(node, place, inputs, false);
             first = first.or(Some(entry));
             last = entry;
             deepest = deepest.max(h);
@@ -129,9 +129,9 @@ impl Pen<'_> {
     /// Draws the top event above several columns of inputs.
     fn columns(&mut self, top: &Node, x: f64, y: f64) -> (f64, f64) {
         let columns = in_columns(&top.inputs);
-        let wide = top.inputs.iter().map(|n| extent(n).0).fold(BOX, f64::max) + INDENT + GAP;
+        let wide = top.inputs.iter().map(|n| extent(n).0).fold(BOX_WIDTH, f64::max) + INDENT + GAP;
         self.gate_box(top, x, y, true);
-        self.sign(top, x + 18.0, y + box_height(top) + 6.0);
+        self.gate_symbol(top, x + 18.0, y + box_height(top) + 6.0);
         let bus = y + box_height(top) + GATE + 4.0;
         let last = x + 18.0 + (columns.len() as f64 - 1.0) * wide;
         self.add(path(&format!("M{} {}V{}H{}", at(x + 18.0), at(bus - 5.0), at(bus), at(last)), "line"));
@@ -156,12 +156,12 @@ impl Pen<'_> {
             _ => y + leaf_height(node) / 2.0,
         };
         self.add(path(&format!("M{} {}H{}", at(x + 18.0), at(entry), at(x + INDENT)), "line"));
-        self.hang(node, x + INDENT, y, false);
+        self.draw_stacked(node, x + INDENT, y, false);
         entry
     }
 
     /// Draws a node with its inputs stacked below it.
-    fn hang(&mut self, node: &Node, x: f64, y: f64, top: bool) {
+    fn draw_stacked(&mut self, node: &Node, x: f64, y: f64, top: bool) {
         if !matches!(node.sign, Symbol::Gate { .. }) {
             return self.leaf(node, x, y);
         }
@@ -175,7 +175,7 @@ impl Pen<'_> {
         }
         self.add(path(&format!("M{} {}V{}", at(stem), at(start), at(end)), "line"));
         self.gate_box(node, x, y, top);
-        self.sign(node, stem, y + box_height(node) + 6.0);
+        self.gate_symbol(node, stem, y + box_height(node) + 6.0);
     }
 
     fn gate_box(&mut self, node: &Node, x: f64, y: f64, top: bool) {
@@ -188,16 +188,16 @@ impl Pen<'_> {
         self.add(html! {
             g {
                 title { (node.label) }
-                rect x=(at(x)) y=(at(y)) width=(at(BOX)) height=(at(high)) rx="2" class=(class) {}
+                rect x=(at(x)) y=(at(y)) width=(at(BOX_WIDTH)) height=(at(high)) rx="2" class=(class) {}
                 @for (place, line) in lines(node).iter().enumerate() {
                     @let class = if top { "title middle" } else { "middle" };
-                    (text(x + BOX / 2.0, y + 5.0 + SIZE + place as f64 * LINE, class, line))
+                    (text(x + BOX_WIDTH / 2.0, y + 5.0 + FONT_SIZE + place as f64 * LINE_HEIGHT, class, line))
                 }
             }
         });
         if let Some(reference) = reference {
             // The transfer symbol, which marks the target of a reference.
-            let (right, middle) = (x + BOX, y + high + 14.0);
+            let (right, middle) = (x + BOX_WIDTH, y + high + 14.0);
             self.add(html! { g {
                 (path(&format!("M{} {}l8 13h-16z", at(right - 14.0), at(middle - 9.0)), "box"))
                 (text(right - 26.0, middle + 3.0, "small end", &reference))
@@ -206,7 +206,7 @@ impl Pen<'_> {
     }
 
     /// Draws a gate's symbol and label below its box.
-    fn sign(&mut self, node: &Node, x: f64, y: f64) {
+    fn gate_symbol(&mut self, node: &Node, x: f64, y: f64) {
         let Symbol::Gate { kind, of, .. } = node.sign else { return };
         self.add(path(&format!("M{} {}v6", at(x), at(y - 6.0)), "line"));
         let word = gate_word(kind, of);
@@ -232,7 +232,7 @@ impl Pen<'_> {
             _ => None,
         };
         let lines = leaf_lines(node);
-        let first = middle - (lines.len() as f64 - 1.0) * LINE / 2.0 + 4.0;
+        let first = middle - (lines.len() as f64 - 1.0) * LINE_HEIGHT / 2.0 + 4.0;
         self.add(html! {
             g {
                 title { (node.label) }
@@ -240,8 +240,8 @@ impl Pen<'_> {
                 @for (place, line) in lines.iter().enumerate() {
                     @let first_line = reference.as_ref().filter(|_| place == 0);
                     @let prefix = first_line.map(|r| format!("{r} · ")).unwrap_or_default();
-                    @let line = fit(&format!("{prefix}{line}"), BOX - 30.0 + width(&prefix, SIZE), SIZE);
-                    (text(x + 16.0, first + place as f64 * LINE, "", &line))
+                    @let line = fit(&format!("{prefix}{line}"), BOX_WIDTH - 30.0 + width(&prefix, FONT_SIZE), FONT_SIZE);
+                    (text(x + 16.0, first + place as f64 * LINE_HEIGHT, "", &line))
                 }
             }
         });

@@ -17,7 +17,7 @@ const MAX_INPUTS: usize = 9;
 const MAX_DEPTH: usize = 12;
 
 /// The ID of the synthetic gate for a top event that is not a gate.
-const NONE: GateId = GateId(usize::MAX);
+const SYNTHETIC_GATE: GateId = GateId(usize::MAX);
 
 /// The symbol of a node.
 #[derive(Clone, Debug, PartialEq)]
@@ -79,7 +79,11 @@ pub fn shape(capability: Capability, tree: &CapabilityTree, texts: &Texts) -> Sh
         top = match top.sign {
             Symbol::Gate { .. } => Node { label, ..top },
             // A single event is a cause of the top event, not the top event itself.
-            _ => Node { label, sign: Symbol::Gate { gate: NONE, kind: GateKind::Or, of: 1 }, inputs: vec![top] },
+            _ => Node {
+                label,
+                sign: Symbol::Gate { gate: SYNTHETIC_GATE, kind: GateKind::Or, of: 1 },
+                inputs: vec![top],
+            },
         };
         (top, builder.nodes, builder.cut)
     };
@@ -182,7 +186,7 @@ impl ShapeBuilder<'_> {
             }
         }
         // Remove redundant inputs: `a or (a or b)` is `a or b`, and likewise for `and`.
-        let said: HashSet<Input> = found
+        let implied: HashSet<Input> = found
             .iter()
             .filter_map(|i| match i {
                 Input::Gate(inner) if self.of.tree.gates[inner.0].kind == of.kind => Some(*inner),
@@ -190,7 +194,7 @@ impl ShapeBuilder<'_> {
             })
             .flat_map(|inner| self.of.tree.gates[inner.0].inputs.iter().copied())
             .collect();
-        found.retain(|i| !said.contains(i));
+        found.retain(|i| !implied.contains(i));
         found
     }
 

@@ -23,12 +23,12 @@ const MIN_INTERVAL: Duration = Duration::from_millis(500);
 const INTERVAL_PER_HOST: Duration = Duration::from_millis(10);
 /// An agent closes idle connections after 30 s.
 const MAX_INTERVAL: Duration = Duration::from_secs(20);
-const REPLY_LIMIT: Duration = Duration::from_secs(1);
-const CONNECT_LIMIT: Duration = Duration::from_secs(1);
+const REPLY_TIMEOUT: Duration = Duration::from_secs(1);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// Includes the first reply.
-const HANDSHAKE_LIMIT: Duration = Duration::from_secs(2);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(2);
 /// The longest that one poll takes.
-const POLL_LIMIT: Duration = REPLY_LIMIT.saturating_add(CONNECT_LIMIT).saturating_add(HANDSHAKE_LIMIT);
+const MAX_POLL_TIME: Duration = REPLY_TIMEOUT.saturating_add(CONNECT_TIMEOUT).saturating_add(HANDSHAKE_TIMEOUT);
 
 pub type Stream = TlsStream<TcpStream>;
 
@@ -73,12 +73,12 @@ impl Agents {
     /// Waits for the first poll of every host. An outdated answer counts as none, as after this process was suspended.
     pub async fn contacts(&self) -> Contacts {
         let is_fresh = |contact: &Contact| match contact {
-            Contact::Answered(_, received) => received.elapsed() <= self.interval + POLL_LIMIT,
+            Contact::Answered(_, received) => received.elapsed() <= self.interval + MAX_POLL_TIME,
             _ => true,
         };
         let mut receiver = self.contacts.subscribe();
         let complete = receiver.wait_for(|contacts| contacts.len() == self.hosts && contacts.values().all(is_fresh));
-        let _ = timeout(POLL_LIMIT, async { complete.await.is_ok() }).await;
+        let _ = timeout(MAX_POLL_TIME, async { complete.await.is_ok() }).await;
         let mut contacts = self.contacts.borrow().clone();
         contacts.values_mut().filter(|contact| !is_fresh(contact)).for_each(|stale| *stale = Contact::Unresponsive);
         contacts
@@ -86,7 +86,7 @@ impl Agents {
 
     /// A connection for other requests than polls.
     pub async fn connect(&self, address: IpAddr) -> io::Result<Stream> {
-        timeout(HANDSHAKE_LIMIT, self.handshake(connect(address).await?, address)).await?
+        timeout(HANDSHAKE_TIMEOUT, self.handshake(connect(address).await?, address)).await?
     }
 
     async fn handshake(&self, stream: TcpStream, address: IpAddr) -> io::Result<Stream> {
@@ -97,10 +97,10 @@ impl Agents {
     }
 
     async fn follow(self: Arc<Self>, host: HostName, address: IpAddr) {
-        let (mut kept, mut answered) = (None, None);
+        let (mut idle_stream, mut answered) = (None, None);
         loop {
             let next = Instant::now() + self.interval;
-            let result = self.poll(address, &mut kept).await;
+            let result = self.poll(address, &mut idle_stream).await;
             if answered.replace(result.is_ok()) != Some(result.is_ok()) {
                 match &result {
                     Ok(_) => tracing::info!(%host, "the agent responds"),
@@ -116,11 +116,11 @@ impl Agents {
         }
     }
 
-    async fn poll(&self, address: IpAddr, kept: &mut Option<Stream>) -> Result<Overview, (Contact, io::Error)> {
-        if let Some(mut stream) = kept.take()
-            && let Ok(Ok(overview)) = timeout(REPLY_LIMIT, call(&mut stream, &Request::Overview)).await
+    async fn poll(&self, address: IpAddr, idle_stream: &mut Option<Stream>) -> Result<Overview, (Contact, io::Error)> {
+        if let Some(mut stream) = idle_stream.take()
+            && let Ok(Ok(overview)) = timeout(REPLY_TIMEOUT, call(&mut stream, &Request::Overview)).await
         {
-            *kept = Some(stream);
+            *idle_stream = Some(stream);
             return Ok(overview);
         }
         // Only a new connection distinguishes a dead host from a hung agent, for which the kernel still answers.
@@ -131,11 +131,11 @@ impl Agents {
         let establish = async {
             let mut stream = self.handshake(stream, address).await?;
             let overview = call(&mut stream, &Request::Overview).await?;
-            *kept = Some(stream);
+            *idle_stream = Some(stream);
             Ok(overview)
         };
         let result: io::Result<Overview> =
-            timeout(HANDSHAKE_LIMIT, establish).await.unwrap_or_else(|elapsed| Err(elapsed.into()));
+            timeout(HANDSHAKE_TIMEOUT, establish).await.unwrap_or_else(|elapsed| Err(elapsed.into()));
         result.map_err(|error| match error.kind() {
             ErrorKind::ConnectionReset | ErrorKind::BrokenPipe | ErrorKind::UnexpectedEof => (Contact::Refused, error),
             _ => (Contact::Unresponsive, error),
@@ -144,5 +144,5 @@ impl Agents {
 }
 
 async fn connect(address: IpAddr) -> io::Result<TcpStream> {
-    timeout(CONNECT_LIMIT, TcpStream::connect(SocketAddr::new(address, AGENT_PORT))).await?
+    timeout(CONNECT_TIMEOUT, TcpStream::connect(SocketAddr::new(address, AGENT_PORT))).await?
 }

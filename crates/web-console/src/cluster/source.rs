@@ -28,8 +28,8 @@ use super::tls::Connector;
 use crate::source::{Observation, Source, Unobserved};
 
 const PARALLEL_REQUESTS: usize = 16;
-const METRICS_LIMIT: Duration = Duration::from_secs(3);
-const HISTORY_LIMIT: Duration = Duration::from_secs(15);
+const METRICS_TIMEOUT: Duration = Duration::from_secs(3);
+const HISTORY_TIMEOUT: Duration = Duration::from_secs(15);
 
 pub struct AgentSource {
     cluster: Arc<Cluster>,
@@ -55,7 +55,7 @@ impl AgentSource {
         let answering = self.cluster.hosts.iter().filter(|host| contacts.get(&host.name).is_some_and(answers));
         let requests: Vec<_> =
             answering.map(|host| metrics_of(Arc::clone(&self.agents), host.name.clone(), host.address)).collect();
-        let deadline = sleep(METRICS_LIMIT + self.agents.interval);
+        let deadline = sleep(METRICS_TIMEOUT + self.agents.interval);
         let replies: Vec<_> =
             stream::iter(requests).buffer_unordered(PARALLEL_REQUESTS).take_until(deadline).collect().await;
         let metrics: BTreeMap<_, _> = replies.into_iter().flatten().collect();
@@ -86,7 +86,7 @@ impl AgentSource {
             };
             spawn_blocking(derive).await.map_err(io::Error::other)
         };
-        let content = timeout(HISTORY_LIMIT, read).await.unwrap_or_else(|elapsed| Err(elapsed.into()));
+        let content = timeout(HISTORY_TIMEOUT, read).await.unwrap_or_else(|elapsed| Err(elapsed.into()));
         let content = content.map_err(|error| {
             Failure::failed(Note::new("console-history-failed").with("host", &host.name).with("error", error))
         })?;

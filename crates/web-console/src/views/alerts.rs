@@ -17,12 +17,11 @@ use super::moment::{Moment, millis};
 use super::observer::{Seen, Shared, State};
 use crate::api::{AlertState, AlertView, AlertsView, Severity, Stage};
 
-/// In intervals of the source.
-const PERIOD: u32 = 3;
+const INTERVALS_PER_EVALUATION: u32 = 3;
 /// After a longer gap between two evaluations, it is unknown whether a condition has held.
 const MAX_GAP: Duration = Duration::from_secs(30);
 /// How long the first evaluation waits for the history, whose dates tell pending alerts from firing ones.
-const FIRST_DATES: Duration = Duration::from_secs(5);
+const FIRST_DATES_TIMEOUT: Duration = Duration::from_secs(5);
 
 fn severity(rule: &Rule) -> Severity {
     match rule {
@@ -152,19 +151,19 @@ fn below_since_ms(alert: &Alert, failed: &[&HostName], seen: &Seen) -> Option<i6
 
 /// Evaluates while the cluster is being observed.
 pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<Arc<Evaluation>>>) {
-    let (mut states, mut kept) = (shared.state.subscribe(), None::<Evaluator>);
+    let (mut states, mut latest_evaluator) = (shared.state.subscribe(), None::<Evaluator>);
     loop {
         let observed = states.wait_for(|state| state.stage == Stage::Observed).await.map(|state| state.seen.clone());
         let Ok(Some(mut seen)) = observed else { return };
-        if seen.is_dating && !kept.as_ref().is_some_and(|it| it.continues(&seen.observation.cluster)) {
+        if seen.is_dating && !latest_evaluator.as_ref().is_some_and(|it| it.continues(&seen.observation.cluster)) {
             let is_dated = |state: &State| state.seen.as_ref().is_none_or(|seen| !seen.is_dating);
-            let _ = tokio::time::timeout(FIRST_DATES, states.wait_for(is_dated)).await;
+            let _ = tokio::time::timeout(FIRST_DATES_TIMEOUT, states.wait_for(is_dated)).await;
             let Some(latest) = states.borrow().seen.clone() else { continue };
             seen = latest;
         }
         let started = Moment::now();
         if let Ok(scraped) = shared.source.metrics().await {
-            let previous = kept.take();
+            let previous = latest_evaluator.take();
             let evaluated = tokio::task::spawn_blocking(move || {
                 let cluster = &seen.observation.cluster;
                 let previous = previous.filter(|evaluator| evaluator.continues(cluster));
@@ -173,10 +172,10 @@ pub(super) async fn run(shared: Arc<Shared>, evaluations: watch::Sender<Option<A
             });
             if let Ok((evaluation, evaluator)) = evaluated.await {
                 evaluations.send_replace(Some(Arc::new(evaluation)));
-                kept = Some(evaluator);
+                latest_evaluator = Some(evaluator);
             }
         }
-        tokio::time::sleep(shared.source.interval() * PERIOD).await;
+        tokio::time::sleep(shared.source.interval() * INTERVALS_PER_EVALUATION).await;
     }
 }
 

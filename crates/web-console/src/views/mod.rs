@@ -21,7 +21,7 @@ use tokio::sync::Semaphore;
 
 pub use self::handlers::routes;
 pub use self::monitor::Monitor;
-pub use self::run_aware_source::BesideRuns;
+pub use self::run_aware_source::RunAwareSource;
 
 /// The end of the year 9999. Later times cannot be formatted.
 pub(crate) const LATEST_TIME_MS: i64 = 253_402_300_799_000;

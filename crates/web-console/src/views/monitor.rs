@@ -27,7 +27,7 @@ const IDLE_AFTER: Duration = Duration::from_secs(60);
 const STALE_INTERVALS: u32 = 6;
 const MIN_STALE: Duration = Duration::from_secs(5);
 /// How long a request waits for the first result of a background task.
-const FIRST_RESULT: Duration = Duration::from_secs(8);
+const FIRST_RESULT_TIMEOUT: Duration = Duration::from_secs(8);
 
 pub struct Monitor {
     shared: Arc<Shared>,
@@ -67,7 +67,7 @@ impl Monitor {
     async fn settled_state(&self) -> State {
         let mut states = self.shared.state.subscribe();
         if self.state().stage == Stage::Connecting {
-            let _ = timeout(FIRST_RESULT, states.wait_for(|state| state.stage != Stage::Connecting)).await;
+            let _ = timeout(FIRST_RESULT_TIMEOUT, states.wait_for(|state| state.stage != Stage::Connecting)).await;
         }
         self.state()
     }
@@ -151,7 +151,7 @@ impl Monitor {
         let mut evaluations = self.alerts.clone();
         if self.state().stage == Stage::Observed {
             let is_recent = |it: &Option<Arc<Evaluation>>| it.as_ref().is_some_and(|it| it.is_recent());
-            let _ = timeout(FIRST_RESULT, evaluations.wait_for(is_recent)).await;
+            let _ = timeout(FIRST_RESULT_TIMEOUT, evaluations.wait_for(is_recent)).await;
         }
         let evaluation = evaluations.borrow().clone();
         Ok(alerts::view(&seen.observation.cluster, evaluation.as_deref(), texts))

@@ -19,7 +19,7 @@ const RUN_CHECK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Until a cluster has been seen, it pauses during a run: connecting would upload the binary alongside that run. After a
 /// run, it retries the missing hosts at once.
-pub struct BesideRuns {
+pub struct RunAwareSource {
     new_source: Box<dyn Fn() -> Arc<dyn Source> + Send + Sync>,
     is_running: Box<dyn Fn() -> bool + Send + Sync>,
     source: Mutex<Arc<dyn Source>>,
@@ -34,7 +34,7 @@ pub struct BesideRuns {
     has_run: AtomicBool,
 }
 
-impl BesideRuns {
+impl RunAwareSource {
     /// A new source must try all hosts without delay.
     pub fn start(
         new_source: impl Fn() -> Arc<dyn Source> + Send + Sync + 'static,
@@ -66,13 +66,13 @@ impl BesideRuns {
 }
 
 /// A run can begin and end between two observations.
-async fn notice_runs(source: Weak<BesideRuns>) {
+async fn notice_runs(source: Weak<RunAwareSource>) {
     while source.upgrade().map(|source| source.notice_run()).is_some() {
         tokio::time::sleep(RUN_CHECK_INTERVAL).await;
     }
 }
 
-impl Source for BesideRuns {
+impl Source for RunAwareSource {
     fn interval(&self) -> Duration {
         self.source().interval()
     }

@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, Ordering::SeqCst};
 use futures_util::StreamExt;
 use web_console::api::Stage;
 use web_console::source::Source;
-use web_console::views::{BesideRuns, Monitor};
+use web_console::views::{Monitor, RunAwareSource};
 
 use crate::support::{GALERA, Scene, english, eventually, scripted, start};
 
@@ -32,7 +32,7 @@ async fn the_first_run_has_the_hosts_to_itself_and_leaves_no_back_off() {
     let new_source = move || -> Arc<dyn Source> { sources[usize::from(is_used.swap(true, SeqCst))].clone() };
     let running = Arc::new(AtomicBool::new(false));
     let is_running = Arc::clone(&running);
-    let source = BesideRuns::start(new_source, move || is_running.load(SeqCst));
+    let source = RunAwareSource::start(new_source, move || is_running.load(SeqCst));
     let monitor = Monitor::start(source.clone(), "operator".to_owned());
     eventually(&monitor, |live| live.stage == Stage::NotConnected).await;
 
@@ -53,7 +53,7 @@ async fn a_cluster_is_not_deployed_until_its_first_run_ends() {
     let hosts = scripted(Scene { is_undeployed: true, ..Scene::default() });
     let (shared, running) = (Arc::clone(&hosts), Arc::new(AtomicBool::new(false)));
     let is_running = Arc::clone(&running);
-    let source = BesideRuns::start(move || -> Arc<dyn Source> { shared.clone() }, move || is_running.load(SeqCst));
+    let source = RunAwareSource::start(move || -> Arc<dyn Source> { shared.clone() }, move || is_running.load(SeqCst));
     let monitor = Monitor::start(source.clone(), "operator".to_owned());
     eventually(&monitor, |live| live.stage == Stage::NotDeployed).await;
 

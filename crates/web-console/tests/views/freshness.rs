@@ -66,7 +66,7 @@ async fn the_history_dates_a_failure_that_began_before_the_console_started() {
 }
 
 #[tokio::test]
-async fn a_history_that_the_source_has_cut_says_so() {
+async fn a_truncated_history_is_marked_as_truncated() {
     for cuts_history in [false, true] {
         let (_, monitor) = start(Scene { history: Some(vec![]), cuts_history, ..Scene::new(GALERA, &[]) });
         let query = HistoryQuery { since_ms: None, host: None, component: None, limit: None };

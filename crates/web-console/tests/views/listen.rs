@@ -9,7 +9,7 @@ use tokio_rustls::rustls::{ServerConfig, server::ResolvesServerCertUsingSni};
 use web_console::listen::serve;
 
 #[tokio::test]
-async fn plain_http_on_a_tls_port_is_told_to_use_https() {
+async fn plain_http_on_a_tls_port_gets_a_hint_to_use_https() {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
     let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
     let builder = ServerConfig::builder_with_provider(net::crypto::provider());
