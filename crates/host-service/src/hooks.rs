@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use std::{fs, thread};
 
 use host_system::resources::file::write_flag;
-use host_system::{Error, command};
+use host_system::{Error, command, network};
 use net::probes::greeting::greets;
 use wire::Note;
 use wire::service::{Check, spec_file};
@@ -114,29 +114,12 @@ pub fn stopping(name: &str, ports: &[u16], limit: Duration) -> Result<(), Error>
 /// Waits until the gateways know that an instance is drained, and then for the connections at its ports to end.
 pub fn await_drained(ports: &[u16], limit: Duration) {
     thread::sleep(GATEWAY_NOTICE_DELAY);
-    let tables = || ["tcp", "tcp6"].map(|table| fs::read_to_string(format!("/proc/net/{table}")).unwrap_or_default());
-    poll_until(limit, || !tables().iter().any(|table| connected(table, ports)));
-}
-
-/// Whether a table of the kernel has an established connection to one of these local ports.
-fn connected(table: &str, ports: &[u16]) -> bool {
-    let port = |line: &str| match line.split_whitespace().take(4).collect::<Vec<_>>()[..] {
-        [_, local, _, "01"] => u16::from_str_radix(local.rsplit(':').next()?, 16).ok(),
-        _ => None,
-    };
-    table.lines().filter_map(port).any(|port| ports.contains(&port))
+    poll_until(limit, || !network::has_connections(ports));
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn only_established_connections_to_the_server_are_waited_for() {
-        let table = "  sl  local_address rem_address   st\n 0: 0B00580A:1F90 00000000:0000 0A 0\n \
-                     1: 0B00580A:A000 0C00580A:1F90 01 0\n 2: 0B00580A:1F91 0C00580A:A001 01 0\n";
-        assert!(!connected(table, &[8080]) && connected(table, &[8080, 8081]));
-    }
 
     #[test]
     fn the_database_is_resolved_by_name_or_address() {

@@ -11,6 +11,8 @@ use rustix::io::Errno;
 use wire::disk::Inodes;
 use wire::{Disk, Note};
 
+use crate::mounts;
+
 const MIB: u64 = 1 << 20;
 
 /// The filesystem that contains a directory; `None` if the directory does not exist or cannot be queried.
@@ -86,8 +88,7 @@ pub(crate) fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
 
 /// The mount point of the filesystem that contains a path.
 fn mount(path: &Path) -> PathBuf {
-    let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
-    let points = mounts.lines().filter_map(|l| l.split(' ').nth(4)).map(|m| PathBuf::from(m.replace("\\040", " ")));
+    let points = mounts::all().into_iter().map(|mount| mount.point);
     points.filter(|m| path.starts_with(m)).max_by_key(|m| m.components().count()).unwrap_or_else(|| "/".into())
 }
 

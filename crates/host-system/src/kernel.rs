@@ -30,6 +30,7 @@ fn judge(release: &str, oldest: (u32, u32), absent: &[&String], lists: impl Fn()
 }
 
 pub fn memory_mib() -> u64 {
+    // The `procfs` crate requires many other fields, which the emulated file of a container may lack.
     fs::read_to_string("/proc/meminfo")
         .unwrap_or_default()
         .lines()

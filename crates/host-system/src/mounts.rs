@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use ::procfs::process::MountInfo;
+
 pub struct Mount {
     /// The same for all mounts of one filesystem.
     pub device: String,
@@ -14,23 +16,36 @@ pub struct Mount {
     pub source: String,
 }
 
+impl Mount {
+    /// Parses one line of `mountinfo`.
+    pub fn parse(line: &str) -> Option<Self> {
+        let info = MountInfo::from_line(line).ok()?;
+        Some(Self {
+            device: info.majmin,
+            root: unescaped(&info.root),
+            point: unescaped(info.mount_point.to_str()?),
+            kind: info.fs_type,
+            source: info.mount_source.unwrap_or_else(|| "none".to_owned()),
+        })
+    }
+}
+
 pub fn all() -> Vec<Mount> {
     of("self")
 }
 
 /// The mounts that a process sees.
 pub fn of(process: &str) -> Vec<Mount> {
-    let mount = |line: &str| {
-        let (place, filesystem) = line.split_once(" - ")?;
-        let mut paths = place.split(' ').skip(3).map(unescaped);
-        let mut words = filesystem.split(' ').map(str::to_owned);
-        let device = place.split(' ').nth(2)?.to_owned();
-        Some(Mount { device, root: paths.next()?, point: paths.next()?, kind: words.next()?, source: words.next()? })
-    };
-    String::from_utf8_lossy(&fs::read(format!("/proc/{process}/mountinfo")).unwrap_or_default())
-        .lines()
-        .filter_map(mount)
-        .collect()
+    read_table(process).unwrap_or_default()
+}
+
+fn read_table(process: &str) -> Option<Vec<Mount>> {
+    Some(parse_table(&fs::read(format!("/proc/{process}/mountinfo")).ok()?))
+}
+
+/// Parses each line separately, because the `procfs` crate rejects the whole table if one path is not UTF-8.
+fn parse_table(mountinfo: &[u8]) -> Vec<Mount> {
+    String::from_utf8_lossy(mountinfo).lines().filter_map(Mount::parse).collect()
 }
 
 /// A configured mount point at or above the directory that is not mounted.
@@ -40,17 +55,17 @@ pub fn unmounted(directory: &Path) -> Option<PathBuf> {
     let units: Vec<String> = units.filter_map(|p| fs::read_to_string(p).ok()).collect();
     let fstab = fs::read_to_string("/etc/fstab").unwrap_or_default();
     // Without the mount table, nothing can be reported.
-    let mounted = fs::read_to_string("/proc/self/mountinfo").ok()?;
+    let mounted = read_table("self")?;
     let directory = fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned());
     missing_mount(&fstab, &units, &mounted, &directory)
 }
 
-fn missing_mount(fstab: &str, units: &[String], mounted: &str, directory: &Path) -> Option<PathBuf> {
+fn missing_mount(fstab: &str, units: &[String], mounted: &[Mount], directory: &Path) -> Option<PathBuf> {
     let named = fstab.lines().filter(|l| !l.trim_start().starts_with('#')).filter_map(|l| l.split_whitespace().nth(1));
     let units = units.iter().flat_map(|u| u.lines()).filter_map(|l| l.trim().strip_prefix("Where="));
-    let mounted: Vec<PathBuf> = mounted.lines().filter_map(|l| l.split(' ').nth(4)).map(unescaped).collect();
+    let is_mounted = |point: &PathBuf| mounted.iter().any(|mount| mount.point == *point);
     let wanted = named.map(unescaped).chain(units.map(PathBuf::from));
-    wanted.filter(|w| w.parent().is_some() && directory.starts_with(w)).find(|w| !mounted.contains(w))
+    wanted.filter(|w| w.parent().is_some() && directory.starts_with(w)).find(|w| !is_mounted(w))
 }
 
 /// Decodes a path from `fstab` or `mountinfo`, which escape separators in octal.
@@ -67,12 +82,24 @@ mod tests {
     use super::*;
 
     #[test]
+    fn an_unusual_line_hides_no_other_mount() {
+        let table =
+            b"1 0 8:1 / /\xff rw - ext4 /dev/sda1 rw\nrubbish\n2 1 0:9 /a\\040b /c\\011d rw new:1 - tmpfs none rw\n";
+        let mounts = parse_table(table);
+        assert_eq!(mounts.len(), 2);
+        assert_eq!((mounts[1].root.to_str(), mounts[1].point.to_str()), (Some("/a b"), Some("/c\td")));
+        assert_eq!(mounts[1].source, "none");
+    }
+
+    #[test]
     fn a_filesystem_that_should_be_mounted_and_is_not_is_found() {
         let fstab =
             "# /backup\nUUID=1 / ext4 defaults 0 1\nUUID=2 none swap sw 0 0\nnas:/x /my\\040backups nfs noauto 0 0\n";
         let units = ["[Mount]\nWhat=/dev/sdb1\nWhere=/srv/disk\n".to_owned()];
         let mounted = "22 1 8:1 / / rw - ext4 /dev/sda1 rw\n30 22 8:17 / /srv/disk rw - ext4 /dev/sdb1 rw\n";
-        let of = |mounted: &str, directory: &str| missing_mount(fstab, &units, mounted, Path::new(directory));
+        let of = |mounted: &str, directory: &str| {
+            missing_mount(fstab, &units, &parse_table(mounted.as_bytes()), Path::new(directory))
+        };
         assert_eq!(of(mounted, "/my backups/quorate"), Some("/my backups".into()));
         assert_eq!((of(mounted, "/srv/disk/db"), of(mounted, "/backup"), of(mounted, "/my")), (None, None, None));
         assert_eq!(of("22 1 8:1 / / rw - ext4 /dev/sda1 rw\n", "/srv/disk"), Some("/srv/disk".into()));

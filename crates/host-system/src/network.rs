@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
-use std::path::PathBuf;
 use std::time::{Duration, Instant};
 use std::{fs, io, thread};
 
@@ -29,22 +28,25 @@ pub struct Socket {
 
 /// This host's TCP sockets in a state.
 pub fn sockets(state: &str) -> Vec<Socket> {
-    let of_table = |(path, v6)| {
-        let socket = |line: &str| {
-            let fields: Vec<_> = line.split_whitespace().collect();
-            let [_, local, peer, its_state, _, _, retransmits, _, probes, inode, ..] = fields[..] else { return None };
-            (its_state == state).then_some(())?;
-            let unanswered = u32::from_str_radix(retransmits, 16).ok()?.max(probes.parse().ok()?);
-            Some(Socket {
-                local: socket_address(local, v6)?,
-                peer: socket_address(peer, v6)?,
-                inode: inode.to_owned(),
-                unanswered,
-            })
-        };
-        fs::read_to_string(path).unwrap_or_default().lines().filter_map(socket).collect::<Vec<_>>()
+    let read = |(path, v6)| parse_sockets(&fs::read_to_string(path).unwrap_or_default(), state, v6);
+    [("/proc/net/tcp", false), ("/proc/net/tcp6", true)].into_iter().flat_map(read).collect()
+}
+
+// The `procfs` crate omits the counters of retransmissions and probes.
+fn parse_sockets(table: &str, state: &str, v6: bool) -> Vec<Socket> {
+    let socket = |line: &str| {
+        let fields: Vec<_> = line.split_whitespace().collect();
+        let [_, local, peer, its_state, _, _, retransmits, _, probes, inode, ..] = fields[..] else { return None };
+        (its_state == state).then_some(())?;
+        let unanswered = u32::from_str_radix(retransmits, 16).ok()?.max(probes.parse().ok()?);
+        Some(Socket {
+            local: socket_address(local, v6)?,
+            peer: socket_address(peer, v6)?,
+            inode: inode.to_owned(),
+            unanswered,
+        })
     };
-    [("/proc/net/tcp", false), ("/proc/net/tcp6", true)].into_iter().flat_map(of_table).collect()
+    table.lines().filter_map(socket).collect()
 }
 
 fn socket_address(text: &str, v6: bool) -> Option<SocketAddr> {
@@ -64,7 +66,35 @@ fn socket_address(text: &str, v6: bool) -> Option<SocketAddr> {
 
 /// Whether anything on this host accepts connections to a TCP port.
 pub fn listens(port: u16) -> bool {
-    sockets(LISTEN).iter().any(|socket| socket.local.port() == port)
+    has_local_port(&sockets(LISTEN), &[port])
+}
+
+/// Whether one of these local TCP ports has an established connection.
+pub fn has_connections(ports: &[u16]) -> bool {
+    has_local_port(&sockets(ESTABLISHED), ports)
+}
+
+fn has_local_port(sockets: &[Socket], ports: &[u16]) -> bool {
+    sockets.iter().any(|socket| ports.contains(&socket.local.port()))
+}
+
+pub struct ArpEntry {
+    pub address: IpAddr,
+    /// `None` while the address is unresolved.
+    pub mac: Option<String>,
+}
+
+pub fn arp_table() -> Vec<ArpEntry> {
+    parse_arp_table(&fs::read_to_string("/proc/net/arp").unwrap_or_default())
+}
+
+// The `procfs` crate rejects the whole table if one device has no hardware address, and omits those of InfiniBand.
+fn parse_arp_table(table: &str) -> Vec<ArpEntry> {
+    let entry = |line: &str| {
+        let [address, _, flags, mac, ..] = line.split_whitespace().collect::<Vec<_>>()[..] else { return None };
+        Some(ArpEntry { address: address.parse().ok()?, mac: (flags != "0x0").then(|| mac.to_owned()) })
+    };
+    table.lines().filter_map(entry).collect()
 }
 
 /// The hardware address that answers for an address on this host's segment, if any does.
@@ -78,13 +108,8 @@ pub fn answers(address: IpAddr) -> Option<String> {
     while Instant::now() < deadline {
         let _ = socket.send_to(&[], SocketAddr::new(address, 9));
         thread::sleep(Duration::from_millis(100));
-        let table = fs::read_to_string("/proc/net/arp").unwrap_or_default();
-        let row = table.lines().find(|l| l.split_whitespace().next() == Some(&address.to_string()));
-        if let Some(fields) = row.map(|r| r.split_whitespace().collect::<Vec<_>>())
-            && let [_, _, flags, hardware, ..] = fields.as_slice()
-            && *flags != "0x0"
-        {
-            return Some((*hardware).to_owned());
+        if let Some(mac) = arp_table().into_iter().find(|entry| entry.address == address).and_then(|entry| entry.mac) {
+            return Some(mac);
         }
     }
     None
@@ -125,15 +150,13 @@ pub fn close(filter: &[&str], matches: impl Fn(&Socket) -> bool) -> Result<io::R
 
 /// Shuts down the matching connections of these processes. Needs Linux 5.6 and `CAP_SYS_PTRACE`.
 pub fn shut_down(processes: impl IntoIterator<Item = u32>, matches: impl Fn(&Socket) -> bool) -> io::Result<()> {
-    let link = |socket: Socket| PathBuf::from(format!("socket:[{}]", socket.inode));
-    let links: BTreeSet<_> = sockets(ESTABLISHED).into_iter().filter(matches).map(link).collect();
-    if links.is_empty() {
+    let inodes: BTreeSet<_> = sockets(ESTABLISHED).into_iter().filter(matches).map(|socket| socket.inode).collect();
+    if inodes.is_empty() {
         return Ok(());
     }
-    for process in processes.into_iter().filter_map(|pid| Pid::from_raw(pid.cast_signed())) {
-        for entry in fs::read_dir(format!("/proc/{}/fd", process.as_raw_nonzero())).into_iter().flatten().flatten() {
-            let selected = fs::read_link(entry.path()).is_ok_and(|link| links.contains(&link));
-            let Some(number) = entry.file_name().to_string_lossy().parse().ok().filter(|_| selected) else { continue };
+    for pid in processes {
+        let Some(process) = Pid::from_raw(pid.cast_signed()) else { continue };
+        for (number, _) in procfs::open_sockets(pid).filter(|(_, inode)| inodes.contains(inode)) {
             let socket = pidfd_open(process, PidfdFlags::empty())
                 .and_then(|it| pidfd_getfd(it, number, PidfdGetfdFlags::empty()));
             match socket.and_then(|socket| shutdown(socket, Shutdown::Both)) {
@@ -177,6 +200,27 @@ pub fn vrids(at: Option<IpAddr>) -> Option<Vec<u8>> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_established_connections_to_a_local_port_count() {
+        let table = "  sl  local_address rem_address   st\n \
+                     0: 0B00580A:1F90 00000000:0000 0A 0:0 0:0 0 0 0 1\n \
+                     1: 0B00580A:A000 0C00580A:1F90 01 0:0 0:0 0 0 0 2\n \
+                     2: 0B00580A:1F91 0C00580A:A001 01 0:0 0:0 0 0 0 3\n";
+        let established = parse_sockets(table, ESTABLISHED, false);
+        assert!(!has_local_port(&established, &[8080]) && has_local_port(&established, &[8080, 8081]));
+    }
+
+    #[test]
+    fn an_unresolved_arp_entry_has_no_mac_address() {
+        let table = "\
+IP address       HW type     Flags       HW address            Mask     Device
+10.0.0.12        0x1         0x2         02:00:00:00:00:12     *        eth0
+10.0.0.13        0x1         0x0         00:00:00:00:00:00     *        eth0";
+        let entries: Vec<_> = parse_arp_table(table).into_iter().map(|entry| (entry.address, entry.mac)).collect();
+        let resolved = (IpAddr::from([10, 0, 0, 12]), Some("02:00:00:00:00:12".to_owned()));
+        assert_eq!(entries, [resolved, (IpAddr::from([10, 0, 0, 13]), None)]);
+    }
 
     #[test]
     fn proc_net_addresses_are_read() {

@@ -37,14 +37,8 @@ pub fn ids(unit: &str) -> BTreeSet<u32> {
 
 /// The bytes that the unit's processes have written to files. Needs `CAP_SYS_PTRACE`.
 pub fn bytes_written(unit: &str) -> u64 {
-    let of_process = |pid| {
-        let counters = fs::read_to_string(format!("/proc/{pid}/io")).unwrap_or_default();
-        let counter =
-            |name| counters.lines().find_map(|line| line.strip_prefix(name)?.trim().parse().ok()).unwrap_or(0);
-        // The first misses asynchronous I/O, and the second misses some filesystems. Most writes are in both.
-        u64::midpoint(counter("wchar:"), counter("write_bytes:"))
-    };
-    ids(unit).into_iter().map(of_process).sum()
+    // `wchar` misses asynchronous I/O, and `write_bytes` misses some filesystems. Most writes are in both.
+    ids(unit).into_iter().filter_map(procfs::io_counters).map(|io| io.wchar.midpoint(io.write_bytes)).sum()
 }
 
 /// Calls `notify` when the unit's first process starts or its last one exits, immediately if the kernel's cgroups

@@ -1,6 +1,11 @@
-//! The processes of a unit, read from `/proc`.
+//! Processes, read from `/proc`.
 
-use std::fs;
+use std::ffi::OsStr;
+use std::path::Path;
+use std::{fs, io};
+
+use ::procfs::FromRead;
+use ::procfs::process::{self, Io, Stat};
 
 use crate::Error;
 use crate::command::{self, SHORT};
@@ -10,13 +15,17 @@ use crate::command::{self, SHORT};
 pub struct Process {
     pub pid: u32,
     state: char,
-    /// The start time in ticks since boot. Together with the PID it identifies a process uniquely.
-    began: u64,
+    /// In ticks since boot. Together with the PID it identifies a process uniquely.
+    pub start_time: u64,
 }
 
 impl Process {
-    fn of(pid: u32) -> Option<Self> {
-        parse(pid, &fs::read_to_string(format!("/proc/{pid}/stat")).ok()?)
+    pub fn read(pid: u32) -> Option<Self> {
+        Some(Self::from_stat(&read_stat(pid)?))
+    }
+
+    fn from_stat(stat: &Stat) -> Self {
+        Self { pid: stat.pid.cast_unsigned(), state: stat.state, start_time: stat.starttime }
     }
 
     /// Whether a signal has stopped the process. A debugger's tracing stop does not count.
@@ -30,16 +39,62 @@ impl Process {
 
     /// Whether the process has exited since this value was read.
     pub fn gone(&self) -> bool {
-        Self::of(self.pid).is_none_or(|now| now.began != self.began || now.ended())
+        Self::read(self.pid).is_none_or(|now| now.start_time != self.start_time || now.ended())
     }
 }
 
-/// Reads `/proc/PID/stat`; the name in it may hold spaces and parentheses (proc(5)).
-fn parse(pid: u32, stat: &str) -> Option<Process> {
-    let mut fields = stat.rsplit_once(')')?.1.split_whitespace();
-    let state = fields.next()?.chars().next()?;
-    let began = fields.nth(18)?.parse().ok()?;
-    Some(Process { pid, state, began })
+fn read_stat(pid: u32) -> Option<Stat> {
+    Stat::from_file(format!("/proc/{pid}/stat")).ok()
+}
+
+/// The scheduler's view of a process or thread.
+pub struct Status {
+    pub parent: u32,
+    pub state: char,
+    pub voluntary_switches: u64,
+    pub involuntary_switches: u64,
+}
+
+impl Status {
+    /// Reads the `status` file in the directory of a process or thread.
+    // The `procfs` crate fails if any of some fifty other fields is missing or unusual, which would hide a hung process.
+    pub fn read(directory: impl AsRef<Path>) -> Option<Self> {
+        let status = fs::read_to_string(directory.as_ref().join("status")).ok()?;
+        let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).map(str::trim);
+        Some(Self {
+            parent: field("PPid:")?.parse().ok()?,
+            state: field("State:")?.chars().next()?,
+            voluntary_switches: field("voluntary_ctxt_switches:")?.parse().ok()?,
+            involuntary_switches: field("nonvoluntary_ctxt_switches:")?.parse().ok()?,
+        })
+    }
+}
+
+pub(crate) fn io_counters(pid: u32) -> Option<Io> {
+    Io::from_file(format!("/proc/{pid}/io")).ok()
+}
+
+/// The PID of this process, followed by those of its ancestors.
+pub fn ancestry() -> impl Iterator<Item = u32> {
+    std::iter::successors(Some(std::process::id()), |pid| {
+        Some(read_stat(*pid)?.ppid.cast_unsigned()).filter(|parent| *parent > 0)
+    })
+}
+
+/// A variable of the environment that a process was started with.
+pub fn environment_variable(pid: u32, name: &str) -> Option<String> {
+    let mut environment = process::Process::new(pid.cast_signed()).ok()?.environ().ok()?;
+    environment.remove(OsStr::new(name))?.into_string().ok()
+}
+
+/// The file descriptor and inode of each socket that a process has open.
+// The `procfs` crate makes four system calls for each descriptor instead of one, and fencing scans every process.
+pub fn open_sockets(pid: u32) -> impl Iterator<Item = (i32, String)> {
+    fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten().filter_map(|entry| {
+        let target = fs::read_link(entry.path()).ok()?;
+        let inode = target.to_str()?.strip_prefix("socket:[")?.strip_suffix(']')?;
+        Some((entry.file_name().to_str()?.parse().ok()?, inode.to_owned()))
+    })
 }
 
 /// The processes of a unit, including those in nested cgroups.
@@ -50,12 +105,13 @@ pub fn processes(unit: &str) -> Result<Vec<Process>, Error> {
         return Ok(vec![]);
     }
     let inside = |pid: &u32| groups(*pid).lines().any(|l| belongs(l, group));
-    Ok(pids()?.filter(inside).filter_map(Process::of).collect())
+    Ok(pids()?.filter(inside).filter_map(Process::read).collect())
 }
 
 pub fn pids() -> Result<impl Iterator<Item = u32>, Error> {
-    let entries = fs::read_dir("/proc").map_err(Error::file("cannot list", "/proc"))?.flatten();
-    Ok(entries.filter_map(|e| e.file_name().to_str()?.parse().ok()))
+    let all = process::all_processes().map_err(io::Error::other).map_err(Error::file("cannot list", "/proc"))?;
+    // A process that exits during the listing is an error item.
+    Ok(all.flatten().map(|process| process.pid.cast_unsigned()))
 }
 
 pub fn groups(pid: u32) -> String {
@@ -85,9 +141,12 @@ mod tests {
 
     #[test]
     fn the_state_follows_the_last_parenthesis() {
-        let stat = "7 (a) R (b)) T 1 7 7 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 4711 1 1";
-        assert_eq!(parse(7, stat), Some(Process { pid: 7, state: 'T', began: 4711 }));
-        assert_eq!(parse(7, "7 (a"), None);
+        let parse = |stat: &[u8]| Stat::from_read(stat).ok().map(|stat| Process::from_stat(&stat));
+        let fields = b" T 1 7 7 0 -1 4194560 1 0 0 0 0 0 0 0 20 0 1 0 4711 1 1 0 0 0 0 0 0 0 0 0 0 0 0 0";
+        for name in [&b"7 (a) R (b))"[..], b"7 (\xff)"] {
+            assert_eq!(parse(&[name, fields].concat()), Some(Process { pid: 7, state: 'T', start_time: 4711 }));
+        }
+        assert_eq!(parse(b"7 (a"), None);
     }
 
     #[test]

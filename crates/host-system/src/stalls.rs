@@ -3,10 +3,10 @@
 //! The evidence is the scheduler's state, not response times: a busy process must stay in service.
 
 use std::collections::VecDeque;
-use std::fs;
 use std::time::Duration;
 
 use crate::processes;
+use crate::procfs::Status;
 
 const STALLS: usize = 3;
 const WINDOW: Duration = Duration::from_secs(30);
@@ -16,10 +16,8 @@ const HOLD: Duration = Duration::from_secs(60);
 /// If a process of the unit is suspended now, its number of context switches, which distinguishes one suspension from the next.
 pub fn suspension(unit: &str) -> Option<u64> {
     processes::ids(unit).into_iter().find_map(|process| {
-        let status = fs::read_to_string(format!("/proc/{process}/status")).ok()?;
-        let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).map(str::trim);
-        field("State:").filter(|state| state.starts_with('T'))?;
-        field("voluntary_ctxt_switches:")?.parse().ok()
+        let status = Status::read(format!("/proc/{process}"))?;
+        (status.state == 'T').then_some(status.voluntary_switches)
     })
 }
 

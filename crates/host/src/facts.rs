@@ -8,7 +8,7 @@ use host_database::mariadb::neighbours;
 use host_system::addresses::interfaces;
 use host_system::kernel::memory_mib;
 use host_system::store::Store;
-use host_system::{Error, clock, journal, lock, network, progress};
+use host_system::{Error, clock, journal, lock, network, procfs, progress};
 use wire::facts::Listening;
 use wire::{FactQuery, Facts, PROTOCOL};
 
@@ -81,10 +81,7 @@ fn mtus() -> BTreeMap<String, u32> {
 
 /// The start time of PID 1. A rebooted container keeps the kernel's boot ID, so that ID alone is not enough.
 fn init_start_time() -> String {
-    let stat = fs::read_to_string("/proc/1/stat").unwrap_or_default();
-    // The start time is the twentieth field after the name, which may contain any character (proc_pid_stat(5)).
-    let started = stat.rsplit_once(") ").and_then(|(_, fields)| fields.split(' ').nth(19));
-    started.unwrap_or_default().to_owned()
+    procfs::Process::read(1).map(|init| init.start_time.to_string()).unwrap_or_default()
 }
 
 fn disk_free_mib(path: &str) -> u64 {
@@ -103,23 +100,18 @@ fn listening() -> Vec<Listening> {
 /// The name and unit of the owning process, by socket inode.
 fn socket_owners() -> HashMap<String, (String, String)> {
     let mut owners = HashMap::new();
-    for process in fs::read_dir("/proc").into_iter().flatten().flatten() {
-        if !process.file_name().to_string_lossy().bytes().all(|b| b.is_ascii_digit()) {
+    for pid in procfs::pids().into_iter().flatten() {
+        let mut sockets = procfs::open_sockets(pid).peekable();
+        if sockets.peek().is_none() {
             continue;
         }
-        for fd in fs::read_dir(process.path().join("fd")).into_iter().flatten().flatten() {
-            if let Ok(target) = fs::read_link(fd.path())
-                && let Some(inode) = target.to_string_lossy().strip_prefix("socket:[").and_then(|s| s.strip_suffix(']'))
-            {
-                let name = fs::read_to_string(process.path().join("comm")).unwrap_or_default().trim().to_owned();
-                // Without the PID, an unrelated server would be mistaken for the engine that a component adopts.
-                let pid = process.file_name().to_string_lossy().into_owned();
-                let name = if neighbours::is_foreign_server(&process.path()) { format!("{name}[{pid}]") } else { name };
-                let groups = fs::read_to_string(process.path().join("cgroup")).unwrap_or_default();
-                let unit = groups.split(['/', '\n']).rfind(|group| group.ends_with(".service")).unwrap_or_default();
-                owners.insert(inode.to_owned(), (name, unit.to_owned()));
-            }
-        }
+        let directory = format!("/proc/{pid}");
+        let name = text(&format!("{directory}/comm"));
+        // Without the PID, an unrelated server would be mistaken for the engine that a component adopts.
+        let name = if neighbours::is_foreign_server(directory.as_ref()) { format!("{name}[{pid}]") } else { name };
+        let groups = procfs::groups(pid);
+        let unit = groups.split(['/', '\n']).rfind(|group| group.ends_with(".service")).unwrap_or_default();
+        owners.extend(sockets.map(|(_, inode)| (inode, (name.clone(), unit.to_owned()))));
     }
     owners
 }

@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::Path;
 
+use procfs::{Current, Meminfo};
+
 use crate::{Error, Result};
 
 /// An idle host with an agent needs about half of this. Engines need more, but run on few hosts.
@@ -31,15 +33,13 @@ const LIMITS: [Limit; 7] = [
 
 /// Raises the kernel's limits, and refuses a lab that still does not fit.
 pub(crate) fn ensure(hosts: usize) -> Result<()> {
-    check_memory(hosts, &fs::read_to_string("/proc/meminfo").unwrap_or_default())?;
+    check_memory(hosts, Meminfo::current().ok().and_then(|memory| memory.mem_available))?;
     LIMITS.iter().try_for_each(|limit| limit.ensure(hosts, Path::new("/proc/sys")))
 }
 
-fn check_memory(hosts: usize, meminfo: &str) -> Result<()> {
-    let line = meminfo.lines().find_map(|line| line.strip_prefix("MemAvailable:"));
-    let kib = line.and_then(|line| line.split_whitespace().next()?.parse::<u64>().ok());
+fn check_memory(hosts: usize, available_bytes: Option<u64>) -> Result<()> {
     let needed = MIB_PER_HOST.saturating_mul(hosts as u64);
-    match kib.map(|kib| kib / 1024) {
+    match available_bytes.map(|bytes| bytes >> 20) {
         Some(available) if available < needed => Err(Error::NoMemory { hosts, needed, available }),
         _ => Ok(()),
     }
@@ -75,9 +75,9 @@ mod tests {
 
     #[test]
     fn a_lab_must_fit_into_the_available_memory() {
-        let meminfo = "MemTotal:        8388608 kB\nMemAvailable:    4194304 kB\n";
-        check_memory(128, meminfo).unwrap();
-        assert!(matches!(check_memory(200, meminfo), Err(Error::NoMemory { needed: 6400, available: 4096, .. })));
+        let available = Some(4 << 30);
+        check_memory(128, available).unwrap();
+        assert!(matches!(check_memory(200, available), Err(Error::NoMemory { needed: 6400, available: 4096, .. })));
     }
 
     #[test]

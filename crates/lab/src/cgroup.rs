@@ -9,6 +9,8 @@ use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use procfs::process::{MountInfo, Process};
+
 use crate::error::IoContext;
 use crate::{Error, Result, names, nested};
 
@@ -158,10 +160,8 @@ impl Cgroup {
 
 /// Whether a process is pid 1 of a namespace directly below ours.
 fn is_pid_one(pid: u32) -> bool {
-    let Ok(status) = fs::read_to_string(format!("/proc/{pid}/status")) else { return false };
-    let Some(ids) = status.lines().find_map(|l| l.strip_prefix("NSpid:")) else { return false };
-    let mut ids = ids.split_whitespace();
-    ids.next().is_some() && ids.next() == Some("1") && ids.next().is_none()
+    let status = Process::new(pid.cast_signed()).and_then(|process| process.status());
+    status.is_ok_and(|status| matches!(status.nspid.as_deref(), Some([_, 1])))
 }
 
 /// Removes a tree of cgroups, leaves first. Its files vanish with their directories.
@@ -187,13 +187,10 @@ fn remove_tree(dir: &Path) -> Result<()> {
 fn hierarchies(mountinfo: &str) -> Option<(PathBuf, Option<PathBuf>)> {
     let mut unified = None;
     let mut named = None;
-    for line in mountinfo.lines() {
-        let Some((left, right)) = line.split_once(" - ") else { continue };
-        let Some(point) = left.split(' ').nth(4).map(PathBuf::from) else { continue };
-        let mut right = right.split(' ');
-        match (right.next(), right.nth(1)) {
-            (Some("cgroup2"), _) => unified = unified.or(Some(point)),
-            (Some("cgroup"), Some(options)) if options.split(',').any(|o| o == "name=systemd") => named = Some(point),
+    for mount in mountinfo.lines().flat_map(MountInfo::from_line) {
+        match (mount.fs_type.as_str(), mount.super_options.get("name").and_then(Option::as_deref)) {
+            ("cgroup2", _) => unified = unified.or(Some(mount.mount_point)),
+            ("cgroup", Some("systemd")) => named = Some(mount.mount_point),
             _ => {}
         }
     }

@@ -6,6 +6,9 @@ use std::net::{SocketAddr, TcpStream};
 use std::thread;
 use std::time::{Duration, Instant};
 
+use procfs::net::{TcpNetEntry, TcpState};
+use procfs::process::Process;
+
 use crate::cgroup::Cgroup;
 use crate::command::tail;
 use crate::disk::Disk;
@@ -93,17 +96,12 @@ fn observe(host: &HostState, cgroup: &Cgroup, reachable: bool, before: Stage, ma
 
 /// Whether something listens on a TCP port in the network namespace of a process.
 fn listens(pid: u32, port: u16) -> bool {
-    let tables = ["tcp", "tcp6"].map(|t| fs::read_to_string(format!("/proc/{pid}/net/{t}")).unwrap_or_default());
-    tables.iter().any(|t| has_listener(t, port))
+    let Ok(process) = Process::new(pid.cast_signed()) else { return false };
+    [process.tcp(), process.tcp6()].iter().flatten().any(|table| has_listener(table, port))
 }
 
-/// Reads the kernel's table of sockets: local address and port in hexadecimal, state 0A is LISTEN.
-fn has_listener(table: &str, port: u16) -> bool {
-    let port = format!(":{port:04X}");
-    table.lines().any(|line| {
-        let mut fields = line.split_whitespace().skip(1);
-        fields.next().is_some_and(|local| local.ends_with(&port)) && fields.nth(1) == Some("0A")
-    })
+fn has_listener(table: &[TcpNetEntry], port: u16) -> bool {
+    table.iter().any(|socket| socket.state == TcpState::Listen && socket.local_address.port() == port)
 }
 
 /// Connects to sshd and waits for its banner.
@@ -116,6 +114,9 @@ fn probe_ssh(address: SocketAddr) -> Stage {
 
 #[cfg(test)]
 mod tests {
+    use procfs::FromBufReadSI;
+    use procfs::net::TcpNetEntries;
+
     use super::*;
 
     #[test]
@@ -138,8 +139,9 @@ mod tests {
     fn only_listening_sockets_count() {
         let table = "\
   sl  local_address rem_address   st tx_queue
-   0: 00000000:0016 00000000:0000 0A 00000000:00000000
-   1: 0B00580A:1F90 0100580A:C35E 01 00000000:00000000";
+   0: 00000000:0016 00000000:0000 0A 00000000:00000000 00:00000000 00000000 0 0 1
+   1: 0B00580A:1F90 0100580A:C35E 01 00000000:00000000 00:00000000 00000000 0 0 2";
+        let table = &TcpNetEntries::from_buf_read(table.as_bytes(), procfs::current_system_info()).unwrap().0;
         assert!(has_listener(table, 22));
         assert!(!has_listener(table, 8080));
         assert!(!has_listener(table, 2));

@@ -269,6 +269,7 @@ const RECENT_USE: Duration = Duration::from_secs(24 * 3600);
 /// Whether the root appears in a process's command line, as it does for a running host.
 fn is_used_by_process(root: &Path) -> bool {
     let root = root.as_os_str().as_encoded_bytes();
+    // The `procfs` crate rejects a command line that is not UTF-8, and the root would then be deleted while in use.
     let processes = fs::read_dir("/proc").into_iter().flatten().flatten();
     let lines = processes.filter_map(|process| fs::read(process.path().join("cmdline")).ok());
     lines.into_iter().any(|line| line.windows(root.len()).any(|part| part == root))

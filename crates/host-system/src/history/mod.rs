@@ -21,7 +21,7 @@ use wire::history::{
 
 pub use self::log::{Log, MAX_DAY_BYTES, Stamp};
 use crate::store::{self, Store};
-use crate::{Error, clock, json_file, lock};
+use crate::{Error, clock, json_file, lock, procfs};
 
 /// The inbox need only outlast a stopped agent.
 const INBOX_DAYS: usize = 31;
@@ -86,15 +86,8 @@ pub fn recorder_checksum() -> Option<u64> {
 
 /// The address from which this process's SSH session was opened. sudo clears the variable, so parents are searched too.
 fn ssh_client() -> Option<String> {
-    let parent = |pid: &String| {
-        let status = fs::read_to_string(format!("/proc/{pid}/status")).ok()?;
-        Some(status.lines().find_map(|line| line.strip_prefix("PPid:"))?.trim().to_owned())
-    };
-    std::iter::successors(Some("self".to_owned()), parent).take(8).find_map(|pid| {
-        let environment = fs::read(format!("/proc/{pid}/environ")).ok()?;
-        let value = environment.split(|byte| *byte == 0).find_map(|entry| entry.strip_prefix(b"SSH_CONNECTION="))?;
-        Some(std::str::from_utf8(value).ok()?.split(' ').next()?.to_owned())
-    })
+    let connection = procfs::ancestry().take(8).find_map(|pid| procfs::environment_variable(pid, "SSH_CONNECTION"))?;
+    connection.split(' ').next().map(str::to_owned)
 }
 
 /// `None` acknowledges a change.

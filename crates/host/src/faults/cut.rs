@@ -11,9 +11,10 @@ use std::net::{IpAddr, Ipv4Addr, UdpSocket};
 use std::time::{Duration, Instant};
 use std::{fs, thread};
 
-use host_system::Error;
 use host_system::addresses::interface_of;
 use host_system::command::{self, SHORT};
+use host_system::network::{self, ArpEntry};
+use host_system::{Error, procfs};
 use wire::Note;
 use wire::fault::{Cut, Direction, FLAP};
 
@@ -169,17 +170,8 @@ fn ssh_paths(operator: IpAddr) -> Vec<SshPath> {
 
 /// `SSH_CONNECTION` of this process or of an ancestor, because sudo removes it from the helper's environment.
 fn connection() -> Option<(IpAddr, IpAddr, u16)> {
-    let mut pid = std::process::id();
-    while pid > 1 {
-        let environment = fs::read(format!("/proc/{pid}/environ")).unwrap_or_default();
-        let variable = environment.split(|b| *b == 0).find_map(|v| v.strip_prefix(b"SSH_CONNECTION="));
-        if let Some(found) = variable.and_then(|v| parse_connection(std::str::from_utf8(v).ok()?)) {
-            return Some(found);
-        }
-        let stat = fs::read_to_string(format!("/proc/{pid}/stat")).ok()?;
-        pid = stat.rsplit_once(')')?.1.split_whitespace().nth(1)?.parse().ok()?;
-    }
-    None
+    let mut ancestry = procfs::ancestry().take_while(|pid| *pid > 1);
+    ancestry.find_map(|pid| parse_connection(&procfs::environment_variable(pid, "SSH_CONNECTION")?))
 }
 
 /// Client address and port, server address and port (ssh(1)).
@@ -210,16 +202,15 @@ fn next_hop(peer: IpAddr) -> IpAddr {
 
 /// The MAC addresses that belong exclusively to peers on this host's segment.
 fn mac_addresses(peers: &[IpAddr]) -> Vec<String> {
-    let peers: BTreeSet<String> = peers.iter().filter(|p| p.is_ipv4()).map(IpAddr::to_string).collect();
+    let peers: BTreeSet<IpAddr> = peers.iter().copied().filter(IpAddr::is_ipv4).collect();
     let Ok(socket) = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)) else { return vec![] };
     for peer in &peers {
         // A packet to the discard port makes the kernel resolve an unknown neighbour.
-        let _ = socket.send_to(&[], (peer.as_str(), 9));
+        let _ = socket.send_to(&[], (*peer, 9));
     }
     let deadline = Instant::now() + ARP_TIMEOUT;
     loop {
-        let table = fs::read_to_string("/proc/net/arp").unwrap_or_default();
-        let (known, macs) = exclusive_macs(&table, &peers);
+        let (known, macs) = exclusive_macs(&network::arp_table(), &peers);
         if known == peers.len() || Instant::now() >= deadline {
             return macs;
         }
@@ -229,19 +220,11 @@ fn mac_addresses(peers: &[IpAddr]) -> Vec<String> {
 
 /// The number of peers in the ARP table, and the MAC addresses that only peers have. This excludes a router that
 /// answers for a peer.
-fn exclusive_macs(table: &str, peers: &BTreeSet<String>) -> (usize, Vec<String>) {
-    let rows: Vec<Vec<&str>> = table.lines().map(|l| l.split_whitespace().collect()).collect();
-    let rows: Vec<(&str, &str)> = rows
-        .iter()
-        .filter_map(|r| match r.as_slice() {
-            [address, _, flags, mac, ..] if flags.starts_with("0x") && *flags != "0x0" => Some((*address, *mac)),
-            _ => None,
-        })
-        .collect();
-    let (theirs, others): (Vec<_>, Vec<_>) = rows.into_iter().partition(|(address, _)| peers.contains(*address));
-    let macs: BTreeSet<String> =
-        theirs.iter().filter(|(_, m)| others.iter().all(|(_, o)| o != m)).map(|(_, m)| (*m).to_owned()).collect();
-    (theirs.len(), macs.into_iter().collect())
+fn exclusive_macs(table: &[ArpEntry], peers: &BTreeSet<IpAddr>) -> (usize, Vec<String>) {
+    let resolved = table.iter().filter_map(|entry| Some((entry.address, entry.mac.as_ref()?)));
+    let (of_peers, others): (Vec<_>, Vec<_>) = resolved.partition(|(address, _)| peers.contains(address));
+    let macs = of_peers.iter().map(|(_, mac)| *mac).filter(|mac| others.iter().all(|(_, other)| other != mac));
+    (of_peers.len(), macs.cloned().collect::<BTreeSet<_>>().into_iter().collect())
 }
 
 /// The nftables script. Its table names are new, so it replaces no existing rules. A cut from all hosts can be limited
@@ -389,14 +372,15 @@ table arp t {
 
     #[test]
     fn a_router_that_answers_for_a_peer_is_not_cut() {
-        let table = "\
-IP address       HW type     Flags       HW address            Mask     Device
-10.0.0.12        0x1         0x2         02:00:00:00:00:12     *        eth0
-10.0.0.13        0x1         0x0         00:00:00:00:00:00     *        eth0
-10.0.0.14        0x1         0x2         02:00:00:00:00:fe     *        eth0
-10.0.0.254       0x1         0x2         02:00:00:00:00:fe     *        eth0";
-        let peers = ["10.0.0.12", "10.0.0.13", "10.0.0.14"].map(str::to_owned).into();
-        assert_eq!(exclusive_macs(table, &peers), (2, vec!["02:00:00:00:00:12".to_owned()]));
+        let table = [
+            ("10.0.0.12", Some("02:00:00:00:00:12")),
+            ("10.0.0.13", None),
+            ("10.0.0.14", Some("02:00:00:00:00:fe")),
+            ("10.0.0.254", Some("02:00:00:00:00:fe")),
+        ]
+        .map(|(address, mac)| ArpEntry { address: ip(address), mac: mac.map(str::to_owned) });
+        let peers = ["10.0.0.12", "10.0.0.13", "10.0.0.14"].map(ip).into();
+        assert_eq!(exclusive_macs(&table, &peers), (2, vec!["02:00:00:00:00:12".to_owned()]));
     }
 
     #[test]

@@ -9,6 +9,7 @@ use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
 use host_system::Error;
+use host_system::mounts::{self, Mount};
 use host_system::store::Store;
 use rustix::fs::{FallocateFlags, fallocate, statvfs, syncfs};
 use rustix::io::Errno;
@@ -126,8 +127,8 @@ pub fn empty_all(id: &str) -> Result<(), Error> {
 
 /// The fillers of all faults, on every local filesystem.
 pub fn left() -> Vec<PathBuf> {
-    let mounts = fs::read_to_string("/proc/self/mountinfo").unwrap_or_default();
-    let files = mounts.lines().filter_map(mount_point).flat_map(|m| fs::read_dir(m).into_iter().flatten().flatten());
+    let points = mounts::all().into_iter().filter_map(fillable_mount_point);
+    let files = points.flat_map(|point| fs::read_dir(point).into_iter().flatten().flatten());
     let ours = |p: &PathBuf| p.file_name().is_some_and(|n| n.to_string_lossy().starts_with(&format!(".{PREFIX}")));
     let mut left: Vec<PathBuf> = files.map(|e| e.path()).filter(ours).collect();
     left.sort();
@@ -135,17 +136,10 @@ pub fn left() -> Vec<PathBuf> {
     left
 }
 
-/// The mount point in a line of mountinfo (proc(5)). `None` for filesystems that cannot be filled, and for network
-/// filesystems, which may hang.
-fn mount_point(line: &str) -> Option<PathBuf> {
-    let (left, right) = line.split_once(" - ")?;
-    let mut right = right.split(' ');
-    let (kind, source) = (right.next()?, right.next()?);
-    if !source.starts_with("/dev/") && !["tmpfs", "zfs", "btrfs", "overlay"].contains(&kind) {
-        return None;
-    }
-    let point = left.split(' ').nth(4)?;
-    Some(PathBuf::from(point.replace("\\040", " ").replace("\\011", "\t").replace("\\134", "\\")))
+/// `None` for filesystems that cannot be filled, and for network filesystems, which may hang.
+fn fillable_mount_point(mount: Mount) -> Option<PathBuf> {
+    let is_local = mount.source.starts_with("/dev/") || ["tmpfs", "zfs", "btrfs", "overlay"].contains(&&*mount.kind);
+    is_local.then_some(mount.point)
 }
 
 #[cfg(test)]
@@ -163,8 +157,9 @@ mod tests {
 
     #[test]
     fn only_filesystems_of_this_host_are_searched() {
-        let line =
-            |point: &str, rest: &str| mount_point(&format!("35 24 8:3 / {point} rw,noatime shared:9 - {rest} rw"));
+        let line = |point: &str, rest: &str| {
+            fillable_mount_point(Mount::parse(&format!("35 24 8:3 / {point} rw,noatime shared:9 - {rest} rw")).unwrap())
+        };
         assert_eq!(line("/var/lib/my\\040sql", "ext4 /dev/vdb"), Some("/var/lib/my sql".into()));
         assert_eq!(line("/run", "tmpfs tmpfs"), Some("/run".into()));
         assert_eq!(line("/mnt", "nfs4 server:/share"), None);

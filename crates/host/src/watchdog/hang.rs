@@ -5,6 +5,8 @@
 
 use std::fs;
 
+use host_system::procfs::Status;
+
 /// Rounds for which a process may be stopped by a signal or a debugger.
 const STOPPED_ROUNDS: u32 = 3;
 /// Rounds without progress after which workers are woken up, in case they are idle.
@@ -25,18 +27,13 @@ pub(super) struct Thread {
 impl Thread {
     pub fn all_of(process: u32) -> Vec<Self> {
         let tasks = fs::read_dir(format!("/proc/{process}/task")).into_iter().flatten().flatten();
-        tasks.filter_map(|task| Self::parse(process, &fs::read_to_string(task.path().join("status")).ok()?)).collect()
-    }
-
-    fn parse(process: u32, status: &str) -> Option<Self> {
-        let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).map(str::trim);
-        let count = |name: &str| field(name)?.parse::<u64>().ok();
-        Some(Self {
+        let thread = |status: Status| Self {
             process,
-            parent: field("PPid:")?.parse().ok()?,
-            state: field("State:")?.chars().next()?,
-            context_switches: count("voluntary_ctxt_switches:")? + count("nonvoluntary_ctxt_switches:")?,
-        })
+            parent: status.parent,
+            state: status.state,
+            context_switches: status.voluntary_switches + status.involuntary_switches,
+        };
+        tasks.filter_map(|task| Status::read(task.path())).map(thread).collect()
     }
 }
 
