@@ -2,12 +2,13 @@
 
 use std::net::SocketAddr;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use std::{fs, thread};
 
 use host_system::resources::file::write_flag;
 use host_system::{Error, command, network};
 use net::probes::greeting::greets;
+use retry::Retry;
 use wire::Note;
 use wire::service::{Check, spec_file};
 
@@ -20,13 +21,6 @@ const DATABASE_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a server without a health check must stay up.
 const MIN_UPTIME: Duration = Duration::from_secs(2);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
-
-fn poll_until(limit: Duration, mut done: impl FnMut() -> bool) {
-    let begun = Instant::now();
-    while !done() && begun.elapsed() < limit {
-        thread::sleep(POLL_INTERVAL);
-    }
-}
 
 /// The addresses of `HOST:PORT` or `[IPV6]:PORT`.
 fn resolve(authority: &str) -> Vec<SocketAddr> {
@@ -56,7 +50,7 @@ pub fn starting(name: &str) -> Result<(), Error> {
     write_flag(&runtime(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
     // A load balancer accepts connections before it has a server to pass them to.
     let answers = |database: &String| resolve(database).into_iter().any(|at| greets(at).ok);
-    poll_until(DATABASE_TIMEOUT, || spec.database.as_ref().is_none_or(answers));
+    Retry::new(DATABASE_TIMEOUT, POLL_INTERVAL).until_true(|| spec.database.as_ref().is_none_or(answers));
     Ok(())
 }
 
@@ -71,9 +65,9 @@ pub fn started(name: &str) -> Result<(), Error> {
     let ended = || main.as_ref().is_some_and(|pid| !Path::new("/proc").join(pid).exists());
     let mut passed = Ok(());
     if spec.check == Check::Runs {
-        poll_until(MIN_UPTIME, ended);
+        Retry::new(MIN_UPTIME, POLL_INTERVAL).until_true(ended);
     } else {
-        poll_until(Duration::from_secs(spec.start_s.into()), || {
+        Retry::new(Duration::from_secs(spec.start_s.into()), POLL_INTERVAL).until_true(|| {
             passed = ready(&spec.check, &spec.published);
             passed.is_ok() || ended()
         });
@@ -93,9 +87,8 @@ pub fn started(name: &str) -> Result<(), Error> {
 /// is still starting without draining it.
 pub fn await_announced(unit: &str) {
     let Some(name) = wire::service::of_unit(unit) else { return };
-    poll_until(3 * GATEWAY_NOTICE_DELAY, || {
-        runtime(name, "out").exists() || host_system::systemd::unit(unit).active != "activating"
-    });
+    Retry::new(3 * GATEWAY_NOTICE_DELAY, POLL_INTERVAL)
+        .until_true(|| runtime(name, "out").exists() || host_system::systemd::unit(unit).active != "activating");
 }
 
 /// Tells the gateways to stop sending traffic, and waits for the connections at these ports to end.
@@ -114,7 +107,7 @@ pub fn stopping(name: &str, ports: &[u16], limit: Duration) -> Result<(), Error>
 /// Waits until the gateways know that an instance is drained, and then for the connections at its ports to end.
 pub fn await_drained(ports: &[u16], limit: Duration) {
     thread::sleep(GATEWAY_NOTICE_DELAY);
-    poll_until(limit, || !network::has_connections(ports));
+    Retry::new(limit, POLL_INTERVAL).until_true(|| !network::has_connections(ports));
 }
 
 #[cfg(test)]

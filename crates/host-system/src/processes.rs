@@ -5,10 +5,11 @@ use std::fs;
 use std::mem::MaybeUninit;
 use std::path::{Path, PathBuf};
 use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use nix::sys::signal::{Signal, kill as signal};
 use nix::unistd::Pid;
+use retry::Retry;
 use rustix::fs::inotify;
 
 use crate::{clock, command, procfs};
@@ -87,11 +88,9 @@ pub fn kill(unit: &str) {
 
 /// Stops the unit cleanly, and kills it if that takes too long.
 pub fn stop(unit: &str) {
-    let since = Instant::now();
+    let retry = Retry::new(STOP_TIMEOUT, Duration::from_millis(20));
     let _ = command::run("systemctl", &["stop", "--no-block", unit], SYSTEMCTL_TIMEOUT);
-    while runs(unit) && since.elapsed() < STOP_TIMEOUT {
-        sleep(Duration::from_millis(20));
-    }
+    retry.until_true(|| !runs(unit));
     kill(unit);
 }
 

@@ -16,6 +16,7 @@ use host_database::agent;
 use host_system::store::Store;
 use host_system::{Error, history, image, journal, lock, progress, reboot};
 use nix::fcntl::{FcntlArg, fcntl};
+use retry::Retry;
 use wire::database::replication::{AgentReply, AgentRequest};
 use wire::etcd::snapshot::{EtcdInstance, SnapshotReply, SnapshotRequest};
 use wire::history::Topic;
@@ -70,10 +71,7 @@ pub fn serve() -> ExitCode {
         }));
     };
     connection.ended.store(true, Ordering::SeqCst);
-    let deadline = Instant::now() + DISCONNECT_GRACE_PERIOD;
-    while running.iter().any(|t| !t.is_finished()) && Instant::now() < deadline {
-        thread::sleep(POLL_INTERVAL);
-    }
+    Retry::new(DISCONNECT_GRACE_PERIOD, POLL_INTERVAL).until_true(|| running.iter().all(|thread| thread.is_finished()));
     release_lock(&store, connection.token.load(Ordering::SeqCst));
     for thread in running {
         let _ = thread.join();

@@ -1,6 +1,6 @@
 //! Starts, stops and reloads units, with the special handling that the database and the storage need.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use host_database::mariadb::failure_log;
 use host_database::{galera, mariadb};
@@ -8,6 +8,7 @@ use host_storage::glusterfs;
 use host_system::resources::unit::{Shown, enable, kill, prepare, runs, systemctl_with};
 use host_system::store::Store;
 use host_system::{Error, command, processes, validate};
+use retry::Retry;
 use wire::{UnitEffect, code};
 
 /// For a proxy to start new workers after a reload, on a busy host.
@@ -60,16 +61,11 @@ fn load_changes(name: &str, effect: UnitEffect) -> Result<(), Error> {
     let before = processes::ids(name);
     mariadb::systemctl(verb, name)?;
     // A reload only sends a signal. If a port is taken, for example, the proxy keeps its old workers.
-    let begun = Instant::now();
-    while !before.is_empty() && processes::ids(name).is_subset(&before) {
-        if begun.elapsed() > RELOAD_TIMEOUT {
-            return Err(Error::Noted(
-                wire::Note::new(code::RELOAD_IGNORED).with("unit", name).with("log", failure_log(name)),
-            ));
-        }
-        std::thread::sleep(Duration::from_millis(20));
+    let has_new_workers = || !processes::ids(name).is_subset(&before);
+    if before.is_empty() || Retry::new(RELOAD_TIMEOUT, Duration::from_millis(20)).until_true(has_new_workers) {
+        return Ok(());
     }
-    Ok(())
+    Err(Error::Noted(wire::Note::new(code::RELOAD_IGNORED).with("unit", name).with("log", failure_log(name))))
 }
 
 /// Whether a failed start can be ignored: the unit is a waiting brick, or Galera recovery has restarted it since.

@@ -5,11 +5,12 @@
 //! Killing and freezing need only cgroup2.
 
 use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use procfs::process::{MountInfo, Process};
+use retry::Retry;
 
 use crate::error::IoContext;
 use crate::{Error, Result, names, nested};
@@ -147,14 +148,8 @@ impl Cgroup {
     }
 
     fn wait(&self, limit: Duration, done: impl Fn(&Self) -> bool) -> Result<()> {
-        let start = Instant::now();
-        while !done(self) {
-            if start.elapsed() > limit {
-                return Err(Error::StillAlive { what: self.what.clone(), waited: limit });
-            }
-            thread::sleep(STEP);
-        }
-        Ok(())
+        let in_time = Retry::new(limit, STEP).until_true(|| done(self));
+        in_time.ok_or_else(|| Error::StillAlive { what: self.what.clone(), waited: limit })
     }
 }
 
@@ -171,15 +166,9 @@ fn remove_tree(dir: &Path) -> Result<()> {
         remove_tree(&entry.path())?;
     }
     // A cgroup stays busy briefly after its last process has exited.
-    let start = Instant::now();
-    loop {
-        match fs::remove_dir(dir) {
-            Err(e) if e.raw_os_error() == Some(nix::libc::EBUSY) && start.elapsed() < EXIT_TIMEOUT => {
-                thread::sleep(STEP)
-            }
-            Err(e) if e.kind() == std::io::ErrorKind::NotFound => return Ok(()),
-            other => return other.doing("cannot remove the cgroup", dir),
-        }
+    match Retry::new(EXIT_TIMEOUT, STEP).while_err(|| fs::remove_dir(dir), |e| e.kind() == ErrorKind::ResourceBusy) {
+        Err(e) if e.kind() == ErrorKind::NotFound => Ok(()),
+        other => other.doing("cannot remove the cgroup", dir),
     }
 }
 

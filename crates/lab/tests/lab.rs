@@ -10,10 +10,11 @@ use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::process::Command;
 use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use lab::names::Names;
 use lab::{Cut, Error, Health, Hosts, Lab, LabGuard, OPERATOR, Options, Site};
+use retry::Retry;
 
 /// A site whose roots are the machine's and whose labs are this test's alone.
 fn site() -> (tempfile::TempDir, Site) {
@@ -155,14 +156,13 @@ fn a_lab_supports_commands_faults_and_removal() {
     let boot = |lab: &Lab| lab.exec("node2", &["cat", "/proc/1/stat"]).map(|o| o.stdout).unwrap_or_default();
     let before = lab.status().unwrap()[1].pid;
     lab.exec("node2", &["systemctl", "reboot"]).unwrap();
-    let start = Instant::now();
-    while lab.status().unwrap()[1].pid.is_none_or(|p| Some(p) == before)
-        || boot(&lab).is_empty()
-        || !banner(&lab, "node2")
-    {
-        assert!(start.elapsed() < Duration::from_secs(30), "node2 did not reboot");
-        thread::sleep(Duration::from_millis(100));
-    }
+    let has_rebooted = || {
+        lab.status().unwrap()[1].pid.is_some_and(|p| Some(p) != before)
+            && !boot(&lab).is_empty()
+            && banner(&lab, "node2")
+    };
+    let retry = Retry::new(Duration::from_secs(30), Duration::from_millis(100));
+    assert!(retry.until_true(has_rebooted), "node2 did not reboot");
 
     // A paused host does not even answer ARP, and its processes continue after it is resumed.
     lab.exec("node3", &["sh", "-c", "while sleep 0.05; do date +%s%N > /run/tick; done >/dev/null 2>&1 &"]).unwrap();
@@ -340,12 +340,9 @@ fn leftovers_of_a_killed_process_are_removed() {
         .spawn()
         .unwrap();
     let names = Names::new(&site.state, "orphan");
-    let start = Instant::now();
     // The second host has its cable: some of the lab exists, and some does not yet.
-    while !Path::new("/sys/class/net").join(names.link(2)).exists() {
-        assert!(start.elapsed() < Duration::from_secs(300), "no lab was begun");
-        thread::sleep(Duration::from_millis(2));
-    }
+    let has_cable = || Path::new("/sys/class/net").join(names.link(2)).exists();
+    assert!(Retry::new(Duration::from_secs(300), Duration::from_millis(2)).until_true(has_cable), "no lab was begun");
     child.kill().unwrap();
     child.wait().unwrap();
     assert!(!traces(&names, &site).is_empty());

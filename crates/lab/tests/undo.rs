@@ -9,6 +9,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use lab::{Cut, Health, Lab, LabGuard, Options, Site, Supervisor, Undo};
+use retry::Retry;
 
 /// The undo delay: long enough to observe the faults after the operator is killed.
 const AFTER: Duration = Duration::from_secs(8);
@@ -60,12 +61,8 @@ fn operator(site: &Site) -> Child {
         .unwrap()
 }
 
-fn eventually(what: &str, limit: Duration, mut holds: impl FnMut() -> bool) {
-    let start = Instant::now();
-    while !holds() {
-        assert!(start.elapsed() < limit, "not within {limit:?}: {what}");
-        thread::sleep(Duration::from_millis(20));
-    }
+fn eventually(what: &str, limit: Duration, holds: impl FnMut() -> bool) {
+    assert!(Retry::new(limit, Duration::from_millis(20)).until_true(holds), "not within {limit:?}: {what}");
 }
 
 fn health(lab: &Lab) -> Vec<Health> {

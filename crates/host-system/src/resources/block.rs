@@ -3,8 +3,9 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
+use retry::Retry;
 use wire::{Change, Difference, Note};
 
 use super::{change, differs};
@@ -91,10 +92,9 @@ pub(crate) fn rendered(path: &Path, marker: &str, content: &str) -> Result<Strin
 /// Locks the file's directory, because blocks of one file are written in parallel and each write replaces the file. Any
 /// account could hold that lock, so the wait has a timeout.
 fn lock_directory(path: &Path) -> Option<fs::File> {
-    let (directory, begun) = (fs::File::open(path.parent()?).ok()?, Instant::now());
-    while matches!(directory.try_lock(), Err(fs::TryLockError::WouldBlock)) && begun.elapsed() < LOCK_TIMEOUT {
-        std::thread::sleep(Duration::from_millis(2));
-    }
+    let directory = fs::File::open(path.parent()?).ok()?;
+    let is_locked = || matches!(directory.try_lock(), Err(fs::TryLockError::WouldBlock));
+    Retry::new(LOCK_TIMEOUT, Duration::from_millis(2)).until_true(|| !is_locked());
     Some(directory)
 }
 

@@ -8,13 +8,14 @@
 
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr, UdpSocket};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use std::{fs, thread};
 
 use host_system::addresses::interface_of;
 use host_system::command::{self, SHORT};
 use host_system::network::{self, ArpEntry};
 use host_system::{Error, procfs};
+use retry::Retry;
 use wire::Note;
 use wire::fault::{Cut, Direction, FLAP};
 
@@ -208,14 +209,9 @@ fn mac_addresses(peers: &[IpAddr]) -> Vec<String> {
         // A packet to the discard port makes the kernel resolve an unknown neighbour.
         let _ = socket.send_to(&[], (*peer, 9));
     }
-    let deadline = Instant::now() + ARP_TIMEOUT;
-    loop {
-        let (known, macs) = exclusive_macs(&network::arp_table(), &peers);
-        if known == peers.len() || Instant::now() >= deadline {
-            return macs;
-        }
-        thread::sleep(Duration::from_millis(10));
-    }
+    let retry = Retry::new(ARP_TIMEOUT, Duration::from_millis(10));
+    let (_, macs) = retry.until(|| exclusive_macs(&network::arp_table(), &peers), |(known, _)| *known == peers.len());
+    macs
 }
 
 /// The number of peers in the ARP table, and the MAC addresses that only peers have. This excludes a router that

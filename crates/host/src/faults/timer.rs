@@ -8,10 +8,11 @@ use std::fs;
 use std::io::ErrorKind;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use host_system::command::{self, SHORT};
 use host_system::{Error, store};
+use retry::Retry;
 use wire::{Note, PROGRAM};
 
 use super::record::Record;
@@ -42,20 +43,18 @@ pub fn arm(record: &Record) -> Result<(), Error> {
     let unit = format!("--unit={service}");
     command::succeed("systemd-run", &["--quiet", &after, "--timer-property=AccuracySec=100ms", &unit], SHORT)?;
     let timer = format!("{}.timer", name(id));
-    let deadline = Instant::now() + ARM_TIMEOUT;
-    loop {
+    Retry::new(ARM_TIMEOUT, Duration::from_millis(10)).until_ok(|| {
         let shown = host_system::systemd::show(&timer);
         let state = |key: &str| shown.get(key).cloned().unwrap_or_default();
         match (state("ActiveState").as_str(), state("SubState").as_str()) {
             // Elapsed or running: a very short timer has already fired, and the service waits for the record's lock.
-            ("active", "waiting" | "running" | "elapsed") => return Ok(()),
-            (active, sub) if Instant::now() >= deadline => {
-                let note = Note::new("fault-timer-not-armed").with("timer", timer);
-                return Err(Error::Noted(note.with("state", format!("{active} ({sub})"))));
+            ("active", "waiting" | "running" | "elapsed") => Ok(()),
+            (active, sub) => {
+                let note = Note::new("fault-timer-not-armed").with("timer", &timer);
+                Err(Error::Noted(note.with("state", format!("{active} ({sub})"))))
             }
-            _ => std::thread::sleep(Duration::from_millis(10)),
         }
-    }
+    })
 }
 
 /// Removes the undo service and its timer, if any. The service itself may call this.

@@ -11,6 +11,7 @@ use host_system::command::{self, SHORT};
 use host_system::procfs::{Process, groups, pids, processes, property, systemd_path};
 use host_system::resources::unit::runs;
 use host_system::{Error, systemd};
+use retry::Retry;
 use wire::Note;
 
 use super::not_undone;
@@ -148,12 +149,11 @@ fn active_state(unit: &str) -> String {
 }
 
 fn wait(unit: &str, mut done: impl FnMut() -> Result<bool, Error>) -> Result<(), Error> {
-    let deadline = Instant::now() + SETTLE_TIMEOUT;
+    let retry = Retry::new(SETTLE_TIMEOUT, POLL_INTERVAL);
     while !done()? {
-        if Instant::now() >= deadline {
+        if !retry.pause() {
             return Err(Error::Noted(Note::new("fault-no-effect").with("unit", unit)));
         }
-        std::thread::sleep(POLL_INTERVAL);
     }
     Ok(())
 }
