@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 use net::{LONGEST_LINE, sanitize_line};
 use secret::Secret;
 use wire::engines::PROGRAMS;
+use wire::upstream::Project;
 
 use crate::{Error, names};
 
@@ -335,7 +336,13 @@ pub fn program(name: &str) -> PathBuf {
     }
     let file = Path::new(name).file_name().and_then(|file| file.to_str()).filter(|file| TOOLS.contains(file));
     let of_image = file.map(|file| Path::new(PROGRAMS).join(file)).filter(|path| path.exists());
-    crate::upstream::containerd_program(name).or(of_image).unwrap_or_else(|| name.into())
+    containerd_program(name).or(of_image).unwrap_or_else(|| name.into())
+}
+
+/// One of containerd's programs, if this host has them from upstream.
+pub(crate) fn containerd_program(name: &str) -> Option<PathBuf> {
+    let project = Project::Containerd;
+    project.programs().contains(&name).then(|| Path::new(&project.link()).join(name)).filter(|path| path.exists())
 }
 
 #[cfg(test)]

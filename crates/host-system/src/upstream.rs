@@ -53,12 +53,6 @@ pub fn configured_etcd() -> Option<String> {
     Project::Etcd.version_of(Path::new(program).parent()?)
 }
 
-/// One of containerd's programs, if this host has them from upstream.
-pub(crate) fn containerd_program(name: &str) -> Option<PathBuf> {
-    let project = Project::Containerd;
-    project.programs().contains(&name).then(|| Path::new(&project.link()).join(name)).filter(|path| path.exists())
-}
-
 fn main_program(unit: &str) -> Option<PathBuf> {
     let shown = command::run("systemctl", &["show", "--property=MainPID", "--value", unit], command::SHORT).ok()?;
     let words = fs::read_to_string(format!("/proc/{}/cmdline", shown.stdout.trim().parse::<u32>().ok()?)).ok()?;

@@ -12,7 +12,7 @@ use host_system::store::replace;
 use wire::kubernetes::{Check, KUBELET_CONFIG};
 use wire::{Probe, ProbeKind};
 
-use crate::probes;
+use crate::probes::{self, delegated_login};
 
 /// Each round opens a connection from every node to an API server.
 const INTERVAL: Duration = Duration::from_secs(30);
@@ -28,16 +28,10 @@ fn configured() -> Vec<Probe> {
     text.and_then(|text| serde_json::from_slice::<Config>(&text).ok()).map(|config| config.others).unwrap_or_default()
 }
 
-/// The platform's login, if this probe delegates it. It has its own schedule, and a missing result is a failure.
-pub(crate) fn login(kind: &ProbeKind) -> Option<&wire::platform::Check> {
-    let ProbeKind::Delegated { kind, .. } = kind else { return None };
-    if let ProbeKind::Platform(check) = &**kind { Some(check) } else { None }
-}
-
 fn repeat_logins() {
     loop {
         let (probes, loaded) = (configured(), Instant::now());
-        let Some(check) = probes.iter().find_map(|probe| login(&probe.kind)) else {
+        let Some(check) = probes.iter().find_map(|probe| delegated_login(&probe.kind)) else {
             std::thread::sleep(LOGIN_RELOAD);
             continue;
         };
@@ -56,7 +50,9 @@ fn repeat_repairs() {
     loop {
         std::thread::sleep(REPAIR_INTERVAL);
         let probes = configured();
-        if let Some(Err(error)) = probes.iter().find_map(|probe| login(&probe.kind)).map(host_platform::repair) {
+        if let Some(Err(error)) =
+            probes.iter().find_map(|probe| delegated_login(&probe.kind)).map(host_platform::repair)
+        {
             tracing::warn!("cannot check the platform's pods: {error}");
         }
     }
@@ -67,7 +63,7 @@ pub fn run() {
     std::thread::spawn(repeat_logins);
     std::thread::spawn(repeat_repairs);
     loop {
-        for probe in configured().iter().filter(|probe| login(&probe.kind).is_none()) {
+        for probe in configured().iter().filter(|probe| delegated_login(&probe.kind).is_none()) {
             if let Err(error) = publish(probe) {
                 tracing::warn!("cannot publish a probe result: {error}");
             }

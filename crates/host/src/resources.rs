@@ -12,12 +12,12 @@ use host_database::mariadb::{external, settings, sql};
 use host_database::replication::piloted;
 use host_storage::glusterfs;
 use host_system::resources::{
-    account, backup_credentials, block, certificate, command, container_image, file, kernel, package, program, unit,
-    upload,
+    account, backup_credentials, block, certificate, command, container_image, file, kernel, package, program, selinux,
+    unit, upload,
 };
 use host_system::store::{Before, Store, hex};
 use host_system::validate::Candidate;
-use host_system::{Error, firewall, image, selinux, systemd};
+use host_system::{Error, firewall, image, systemd};
 use secret::Secret;
 use sha2::{Digest, Sha256};
 use wire::{Comparison, Difference, Resource};

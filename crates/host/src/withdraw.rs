@@ -105,7 +105,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
     let Some((kind, name)) = entry.key.split_once(':') else { return Ok(false) };
     match (kind, &entry.before) {
         // Even if the labels existed before, because only an earlier cluster can have left them.
-        ("selinux", _) => host_system::selinux::remove(),
+        ("selinux", _) => host_system::resources::selinux::remove(),
         (_, Before::Present) => Ok(false),
         ("unit", Before::Unit { enabled, active }) => {
             let now = host_system::systemd::unit(name);

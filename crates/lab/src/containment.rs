@@ -12,7 +12,7 @@ use ipnet::Ipv4Net;
 
 use crate::command::run;
 use crate::error::IoContext;
-use crate::{Error, Result, network};
+use crate::{Error, Result, subnets};
 
 /// Contains the subnets of the examples and those that labs choose. Any other subnet may be that of a real cluster whose
 /// file was tried in a lab, and must be reachable afterwards.
@@ -50,7 +50,7 @@ pub(crate) fn disable_forwarding(bridge: &str) -> Result<()> {
 
 /// The subnets of removed labs.
 pub fn blocked_subnets() -> Result<Vec<Ipv4Net>> {
-    let (listed, used) = (ip_rule("show pref 32765")?, network::used_subnets());
+    let (listed, used) = (ip_rule("show pref 32765")?, subnets::used_subnets());
     let ours = listed.lines().filter(|line| line.trim_end().ends_with(&format!("proto {PROTOCOL}")));
     let subnets = ours.filter_map(|line| line.split(' ').find_map(|word| word.parse().ok()));
     Ok(subnets.filter(|subnet| used.iter().all(|(used, _)| used != subnet)).collect())

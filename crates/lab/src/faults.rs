@@ -5,44 +5,15 @@
 
 use std::collections::BTreeSet;
 
-use serde::{Deserialize, Serialize};
-use wire::fault::{FLAP, Impairment};
+use wire::fault::FLAP;
 
 use crate::Result;
 use crate::command::{program, run};
 use crate::names::Names;
-use crate::state::{HostState, Power};
+use crate::state::{Cut, HostState, Power};
 
 /// The name that stands for the operator's machine in a cut between two sides.
 pub const OPERATOR: &str = "operator";
-
-/// A network fault between hosts, both directions.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub enum Cut {
-    /// The host is isolated, also from the operator's machine.
-    Host(String),
-    /// No host of one side reaches a host of the other. [`OPERATOR`] may be on a side.
-    Between(Vec<String>, Vec<String>),
-    /// One link of a host, or of the [`OPERATOR`], passes no packets. `network` is its number; an `unplugged` container
-    /// also loses the carrier until it is restarted.
-    Link { host: String, network: usize, unplugged: bool },
-    /// The host's network is degraded. Only flapping also affects the operator's machine.
-    Impaired { host: String, impairment: Impairment },
-}
-
-impl Cut {
-    /// The names it mentions.
-    pub fn names(&self) -> impl Iterator<Item = &String> {
-        let (a, b): (&[String], &[String]) = match self {
-            Self::Host(h) | Self::Link { host: h, .. } | Self::Impaired { host: h, .. } => {
-                (std::slice::from_ref(h), &[])
-            }
-            Self::Between(a, b) => (a, b),
-        };
-        a.iter().chain(b)
-    }
-}
 
 /// Whether all the host's traffic is dropped, because it is cut off, paused or dead.
 pub fn isolated(host: &HostState, cuts: &[Cut]) -> bool {

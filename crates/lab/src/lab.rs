@@ -12,9 +12,9 @@ use serde::Serialize;
 
 use crate::cgroup::Cgroup;
 use crate::command::{Output, capture, code};
-use crate::faults::{self, Cut, OPERATOR};
+use crate::faults::{self, OPERATOR};
 use crate::names::Names;
-use crate::state::{self, HostState, Kind, Power, State, lock_lab};
+use crate::state::{self, Cut, HostState, Kind, Power, State, lock_lab};
 use crate::{Error, Result, Site, container, down, network, ready, vm};
 
 /// The boot timeout of a restarted host.
@@ -184,7 +184,7 @@ impl Lab {
                 self.switch_on(host)?;
             }
         }
-        ready::wait(self, &started, START)
+        ready::wait(&self.names, &self.dir, &self.state.cuts, &started, START)
     }
 
     /// Freezes a host's processes and drops all its traffic, including ARP.

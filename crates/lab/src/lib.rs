@@ -16,7 +16,8 @@
 //! | [`root`] | the Debian tree that all hosts share: recipe, cache |
 //! | `system`, `derived` | the root filesystems of profiles and of ARM hosts, derived from that tree |
 //! | [`names`] | every name that a lab uses, from its name alone |
-//! | [`network`] | bridge, free subnets |
+//! | [`network`] | bridges and interfaces |
+//! | `subnets` | free subnets |
 //! | `links` | additional networks |
 //! | [`faults`] | cuts and pauses as one nftables ruleset |
 //! | `host_faults` | stalling processes and exhausted inodes |
@@ -59,6 +60,7 @@ pub mod root;
 pub mod saved;
 pub mod site;
 pub mod state;
+mod subnets;
 mod system;
 pub mod undo;
 pub mod up;
@@ -68,16 +70,16 @@ pub use command::Output;
 pub use containment::{blocked_subnets, unblock};
 pub use down::{down, down_all};
 pub use error::Error;
-pub use faults::{Cut, OPERATOR};
+pub use faults::OPERATOR;
 pub use guard::LabGuard;
 pub use ipnet::{IpNet, Ipv4Net};
 pub use lab::{Health, HostStatus, Lab};
-pub use links::{FIRST_NETWORK, Network, NetworkSpec};
+pub use links::{FIRST_NETWORK, NetworkSpec};
 pub use options::{Filesystem, HostSpec, Hosts, Options};
 pub use profile::Profile;
 pub use release::Release;
 pub use site::Site;
-pub use state::{HostState, Kind, Size};
+pub use state::{Cut, HostState, Kind, Network, Size};
 pub use undo::{Armed, Supervisor, Undo, supervise};
 pub use wire::Architecture;
 pub use wire::fault::Impairment;

@@ -8,14 +8,13 @@ use std::process::Command;
 use std::str::FromStr;
 
 use ipnet::Ipv4Net;
-use serde::{Deserialize, Serialize};
 
 use crate::error::IoContext;
 use crate::names::{self, Names};
 use crate::options::{HostSpec, check_hosts, numbered, operator_address};
 use crate::site::make_dir;
-use crate::state::{HostState, State};
-use crate::{Error, Lab, Result, network};
+use crate::state::{HostState, Network, State};
+use crate::{Error, Lab, Result, network, subnets};
 
 /// The name of network number 0, which every lab has.
 pub const FIRST_NETWORK: &str = "cluster";
@@ -63,15 +62,6 @@ impl FromStr for NetworkSpec {
     }
 }
 
-/// An additional network of a lab.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Network {
-    pub name: String,
-    pub subnet: Ipv4Net,
-    /// The address of the operator's machine.
-    pub operator: Ipv4Addr,
-}
-
 /// Chooses the subnets apart from the `used` ones, and gives the hosts their addresses.
 pub(crate) fn allocate(
     specs: &[NetworkSpec],
@@ -84,7 +74,7 @@ pub(crate) fn allocate(
         if number > MAX_NETWORKS || spec.name == FIRST_NETWORK || networks.iter().any(|other| other.name == spec.name) {
             return Err(Error::BadNetwork(spec.name.clone()));
         }
-        let subnet = network::choose(spec.subnet, &used)?;
+        let subnet = subnets::choose(spec.subnet, &used)?;
         used.push((subnet, format!("{subnet} of the lab's network {}", spec.name)));
         let attached = match &spec.hosts {
             Some(listed) => listed.clone(),

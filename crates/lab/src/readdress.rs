@@ -10,7 +10,7 @@ use crate::disk::Disk;
 use crate::error::IoContext;
 use crate::options::{HostSpec, check_hosts};
 use crate::state::{Kind, State, lab_subnets};
-use crate::{Error, Health, Lab, Result, containment, network};
+use crate::{Error, Health, Lab, Result, containment, subnets};
 
 /// Arguments: the former and the new address, each with its prefix length, and the gateway.
 const READDRESS: &str = r#"set -eu
@@ -43,9 +43,9 @@ impl Lab {
     pub fn move_subnet(&mut self, subnet: Option<Ipv4Net>) -> Result<()> {
         let _choosing = self.site.lock()?;
         let _held = self.refresh()?;
-        let mut used = network::used_subnets();
+        let mut used = subnets::used_subnets();
         used.extend(lab_subnets(&self.site));
-        let (former, subnet) = (self.state.subnet, network::choose(subnet, &used)?);
+        let (former, subnet) = (self.state.subnet, subnets::choose(subnet, &used)?);
         let moved = |address: Ipv4Addr| {
             Ipv4Addr::from(subnet.network().to_bits() | (address.to_bits() & former.hostmask().to_bits()))
         };

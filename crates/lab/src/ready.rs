@@ -3,6 +3,7 @@
 use std::fs;
 use std::io::Read;
 use std::net::{SocketAddr, TcpStream};
+use std::path::Path;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -12,8 +13,8 @@ use procfs::process::Process;
 use crate::cgroup::Cgroup;
 use crate::command::tail;
 use crate::disk::Disk;
-use crate::lab::Lab;
-use crate::state::{HostState, Kind};
+use crate::names::Names;
+use crate::state::{Cut, HostState, Kind};
 use crate::{Error, Result, faults, vm};
 
 const STEP: Duration = Duration::from_millis(20);
@@ -36,19 +37,18 @@ enum Stage {
 
 /// Waits until each host's sshd sends its banner. For a container that is cut off, a listening sshd is enough. A
 /// virtual machine gets more time. It can only be observed over the network, so it is skipped if it is cut off.
-pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result<()> {
+pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState], deadline: Duration) -> Result<()> {
     let start = Instant::now();
     // The hosts boot at the same time, and share the processors.
     let deadline = deadline + Duration::from_secs(hosts.len() as u64);
     let launch = LAUNCH + Duration::from_secs(hosts.len() as u64 / 4);
-    let cgroup = Cgroup::of_lab(&lab.names.bridge())?;
+    let cgroup = Cgroup::of_lab(&names.bridge())?;
     let mut waiting: Vec<_> = hosts.iter().map(|h| (h, cgroup.host(h.index), Stage::Launching)).collect();
     while !waiting.is_empty() {
         for (host, cgroup, stage) in &mut waiting {
             let limit = if host.kind == Kind::Vm { deadline.max(vm::BOOT) } else { deadline };
-            let is_cut = |name: &str| faults::is_link_cut(name, 0, &lab.state.cuts);
-            let reachable =
-                !(faults::isolated(host, &lab.state.cuts) || is_cut(&host.name) || is_cut(faults::OPERATOR));
+            let is_cut = |name: &str| faults::is_link_cut(name, 0, cuts);
+            let reachable = !(faults::isolated(host, cuts) || is_cut(&host.name) || is_cut(faults::OPERATOR));
             *stage = observe(host, cgroup, reachable, *stage, start.elapsed() < launch);
             let why = match stage {
                 Stage::Ready => continue,
@@ -59,7 +59,7 @@ pub(crate) fn wait(lab: &Lab, hosts: &[HostState], deadline: Duration) -> Result
                 Stage::Booting => "its sshd does not listen yet",
                 Stage::Listening => "its sshd listens but sends no banner",
             };
-            let console = Disk::of(&lab.dir, host.index).console;
+            let console = Disk::of(dir, host.index).console;
             let said = fs::read_to_string(&console).unwrap_or_default();
             return Err(Error::NotReady {
                 host: host.name.clone(),

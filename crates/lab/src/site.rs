@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use crate::Result;
 use crate::error::IoContext;
 
+pub(crate) const STATE_FILE: &str = "lab.json";
 /// No lab can have this name.
 const SAVED: &str = ".saved";
 const MACHINE_LOCK: &str = "/run/quorate-lab.lock";
@@ -59,7 +60,7 @@ impl Site {
         let Ok(entries) = fs::read_dir(&self.state) else { return Vec::new() };
         let mut names: Vec<String> = entries
             .flatten()
-            .filter(|e| e.path().join(crate::state::FILE).exists())
+            .filter(|e| e.path().join(STATE_FILE).exists())
             .filter_map(|e| e.file_name().into_string().ok())
             .collect();
         names.retain(|name| name != SAVED);

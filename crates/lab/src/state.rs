@@ -7,15 +7,12 @@ use std::path::{Path, PathBuf};
 
 use ipnet::Ipv4Net;
 use serde::{Deserialize, Serialize};
+use wire::fault::Impairment;
 
 use crate::error::IoContext;
-use crate::faults::Cut;
-use crate::links::Network;
 use crate::options::Filesystem;
-use crate::site::lock_dir;
+use crate::site::{STATE_FILE, lock_dir};
 use crate::{Architecture, Error, Result, Site};
-
-pub(crate) const FILE: &str = "lab.json";
 
 /// The last requested power state. Whether a host is alive is determined from its processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,6 +73,43 @@ pub struct HostState {
     pub power: Power,
 }
 
+/// An additional network of a lab.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Network {
+    pub name: String,
+    pub subnet: Ipv4Net,
+    /// The address of the operator's machine.
+    pub operator: Ipv4Addr,
+}
+
+/// A network fault between hosts, both directions.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum Cut {
+    /// The host is isolated, also from the operator's machine.
+    Host(String),
+    /// No host of one side reaches a host of the other. [`OPERATOR`](crate::OPERATOR) may be on a side.
+    Between(Vec<String>, Vec<String>),
+    /// One link of a host, or of the [`OPERATOR`](crate::OPERATOR), passes no packets. `network` is its number; an `unplugged` container
+    /// also loses the carrier until it is restarted.
+    Link { host: String, network: usize, unplugged: bool },
+    /// The host's network is degraded. Only flapping also affects the operator's machine.
+    Impaired { host: String, impairment: Impairment },
+}
+
+impl Cut {
+    /// The names it mentions.
+    pub fn names(&self) -> impl Iterator<Item = &String> {
+        let (a, b): (&[String], &[String]) = match self {
+            Self::Host(h) | Self::Link { host: h, .. } | Self::Impaired { host: h, .. } => {
+                (std::slice::from_ref(h), &[])
+            }
+            Self::Between(a, b) => (a, b),
+        };
+        a.iter().chain(b)
+    }
+}
+
 /// One lab.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -120,7 +154,7 @@ impl State {
 
     /// The state in the directory of a lab, or of a saved one.
     pub fn read(dir: &Path, name: &str) -> Result<Self> {
-        let path = dir.join(FILE);
+        let path = dir.join(STATE_FILE);
         let bad = |path, why: String| Error::BadState { name: name.to_owned(), path, why };
         let bytes = fs::read(&path).map_err(|e| bad(path.clone(), e.to_string()))?;
         serde_json::from_slice(&bytes).map_err(|e| bad(path, e.to_string()))
@@ -132,7 +166,7 @@ impl State {
     }
 
     pub(crate) fn write(&self, dir: &Path) -> Result<()> {
-        let path = dir.join(FILE);
+        let path = dir.join(STATE_FILE);
         let mut bytes = serde_json::to_vec_pretty(self).map_err(|e| Error::BadState {
             name: self.name.clone(),
             path: path.clone(),

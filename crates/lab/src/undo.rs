@@ -16,8 +16,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::command::{program, tail};
 use crate::error::IoContext;
-use crate::faults::Cut;
 use crate::lab::Lab;
+use crate::state::Cut;
 use crate::{Error, Result, Site};
 
 /// The action that reverts a fault.

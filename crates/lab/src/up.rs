@@ -5,7 +5,7 @@ use crate::names::Names;
 use crate::options::{HostSpec, Hosts, Options, check_hosts, numbered, operator_address};
 use crate::site::make_dir;
 use crate::state::{Emulation, HostState, Kind, Power, State, lab_subnets, lock_lab};
-use crate::{Error, Profile, Result, command, disk, faults, links, network, ready, saved, vm};
+use crate::{Error, Profile, Result, command, disk, faults, links, network, ready, saved, subnets, vm};
 
 impl Lab {
     /// Creates a lab and waits until every host's sshd answers. After an error, the partial lab is kept for inspection;
@@ -36,7 +36,7 @@ impl Lab {
             }
         }
         lab.state.hosts.iter().try_for_each(|host| lab.switch_on(host))?;
-        ready::wait(&lab, &lab.state.hosts, options.deadline)?;
+        ready::wait(&lab.names, &lab.dir, &lab.state.cuts, &lab.state.hosts, options.deadline)?;
         drop(held);
         Ok(lab)
     }
@@ -49,22 +49,22 @@ impl Lab {
         if dir.exists() {
             return Err(Error::Exists(options.name.clone()));
         }
-        let mut used = network::used_subnets();
+        let mut used = subnets::used_subnets();
         used.extend(lab_subnets(site));
         let mut before = None;
         let (subnet, hosts, reserved) = match &options.hosts {
             Hosts::Count(count, asked) => {
-                let subnet = network::choose(*asked, &used)?;
+                let subnet = subnets::choose(*asked, &used)?;
                 (subnet, numbered(*count, subnet)?, Vec::new())
             }
             Hosts::Listed { subnet, hosts, reserved } => {
-                (network::choose(Some(*subnet), &used)?, hosts.clone(), reserved.clone())
+                (subnets::choose(Some(*subnet), &used)?, hosts.clone(), reserved.clone())
             }
             Hosts::Saved(dir) => {
                 let state = before.insert(State::read(dir, &options.name)?);
                 let host = |h: &HostState| HostSpec { name: h.name.clone(), address: h.address };
                 let hosts = state.hosts.iter().map(host).collect();
-                (network::choose(Some(state.subnet), &used)?, hosts, Vec::new())
+                (subnets::choose(Some(state.subnet), &used)?, hosts, Vec::new())
             }
         };
         check_hosts(subnet, &hosts)?;

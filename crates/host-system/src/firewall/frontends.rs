@@ -7,8 +7,10 @@ use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use wire::{Opening, Traffic};
 
-use super::rules::{IP_IN_IP, Packet, Table, VRRP};
-use super::{arrival, docker, pod_rules, policies};
+use super::arrival;
+use super::packet::{IP_IN_IP, Packet, VRRP};
+use super::pod_rules::{self, listed};
+use super::rules::Table;
 
 /// The comment that marks Quorate's rules, in frontends that support comments.
 pub const MARK: &str = "quorate";
@@ -53,25 +55,6 @@ impl Frontend {
             Self::Iptables => "iptables",
             Self::Nftables => "nftables",
             Self::Docker => "Docker",
-        }
-    }
-
-    /// The commands for an operator. Those for nftables last only until its rules are reloaded.
-    pub fn lines(self, openings: &[Opening], place: &Place) -> Vec<String> {
-        match self {
-            Self::Nftables => insertions(openings, place).iter().map(|rule| format!("nft '{rule}'")).collect(),
-            Self::Ufw => ufw(openings).iter().map(|rule| format!("ufw {}", rule.join(" "))).collect(),
-            Self::Firewalld => {
-                let rules = rules_by_zone(openings, place).into_iter().flat_map(|(zone, rules)| {
-                    let zone = zone.map(|z| format!(" --zone={z}")).unwrap_or_default();
-                    rules
-                        .into_iter()
-                        .flat_map(move |rule| now_and_permanently(&format!("{zone} --add-rich-rule='{rule}'")))
-                });
-                policies::lines(openings, place).into_iter().chain(rules).collect()
-            }
-            Self::Iptables => iptables(openings),
-            Self::Docker => docker::rules(openings).iter().map(|rule| format!("iptables {rule}")).collect(),
         }
     }
 }
@@ -192,7 +175,7 @@ pub fn rich_rules(openings: &[Opening]) -> Vec<String> {
     rules.iter().flat_map(|r| r.lines()).map(str::to_owned).collect()
 }
 
-fn iptables(openings: &[Opening]) -> Vec<String> {
+pub fn iptables(openings: &[Opening]) -> Vec<String> {
     let mut lines = Vec::new();
     for opening in openings {
         let what = match &opening.what {
@@ -232,8 +215,4 @@ fn by_family(from: &BTreeSet<IpAddr>) -> Vec<BTreeSet<IpAddr>> {
     }
     let (v4, v6): (BTreeSet<IpAddr>, BTreeSet<IpAddr>) = from.iter().partition(|a| a.is_ipv4());
     [v4, v6].into_iter().filter(|kind| !kind.is_empty()).collect()
-}
-
-pub fn listed<T: ToString>(items: &BTreeSet<T>, between: &str) -> String {
-    items.iter().map(T::to_string).collect::<Vec<_>>().join(between)
 }

@@ -1,6 +1,7 @@
 //! Parses the output of `iptables-save`, which has the rules of ufw and other iptables frontends.
 
-use super::rules::{Action, Condition, IP_IN_IP, Rule, TCP, Table, UDP, VRRP};
+use super::packet::{IP_IN_IP, TCP, UDP, VRRP};
+use super::rules::{Action, Condition, Rule, Table};
 
 /// The `filter` table, if it has an INPUT chain.
 pub fn table(listing: &str, v6: bool) -> Option<Table> {

@@ -6,6 +6,7 @@
 //! owns them.
 
 mod arrival;
+mod commands;
 mod docker;
 mod frontends;
 mod iptables;
@@ -13,8 +14,8 @@ mod manage;
 mod nft;
 mod nftables_file;
 mod outsiders;
+mod packet;
 mod pod_rules;
-mod pods;
 mod policies;
 mod rules;
 
@@ -29,7 +30,8 @@ pub use manage::{apply, ensure_manageable, observe, take_back};
 
 use crate::command::{self, SHORT};
 use frontends::{Frontend, Place};
-use rules::{IP_IN_IP, Packet, TCP, Table, UDP, VRRP};
+use packet::{IP_IN_IP, Packet, TCP, UDP, VRRP};
+use rules::Table;
 
 /// The traffic that a firewall blocks, and the chains or zones that block it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -160,7 +162,7 @@ fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Optio
     };
     let mut refused = Vec::new();
     for opening in openings {
-        if let Some(packets) = pods::packets(opening, own) {
+        if let Some(packets) = packet::pod_packets(opening, own) {
             // Each packet may be refused by another chain, so all are evaluated.
             if packets.into_iter().filter(|packet| refuses(*packet)).count() > 0 {
                 refused.push(opening.clone());

@@ -6,7 +6,8 @@ use std::net::IpAddr;
 use ipnet::IpNet;
 use serde_json::Value;
 
-use super::rules::{Action, Condition, IP_IN_IP, Rule, TCP, Table, UDP, VRRP};
+use super::packet::{IP_IN_IP, TCP, UDP, VRRP};
+use super::rules::{Action, Condition, Rule, Table};
 
 /// Name prefix of Quorate's own tables: the gate on a database's client port, and the faults of drills.
 const OWN_TABLE_PREFIX: &str = "quorate";

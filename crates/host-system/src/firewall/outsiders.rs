@@ -8,7 +8,8 @@ use ipnet::IpNet;
 use wire::{Opening, Traffic};
 
 use super::frontends::{Frontend, Place};
-use super::rules::{Packet, TCP, Table};
+use super::packet::{Packet, TCP};
+use super::rules::Table;
 use super::{Blocked, uses_ipv6};
 
 /// Each source is evaluated against all rules. With more sources than this, the check is skipped.

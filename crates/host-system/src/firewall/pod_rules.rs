@@ -8,8 +8,6 @@ use std::net::IpAddr;
 
 use wire::{Opening, Traffic};
 
-use super::frontends::listed;
-
 /// Each pod network, with the nodes that may connect to it.
 pub fn networks(openings: &[Opening]) -> impl Iterator<Item = (&String, &BTreeSet<IpAddr>)> {
     openings.iter().filter_map(|opening| match &opening.what {
@@ -51,4 +49,8 @@ pub fn ufw(openings: &[Opening]) -> Vec<String> {
         rules.extend(nodes.iter().map(|node| format!("route allow from {node} to {pods}")));
     }
     rules
+}
+
+pub fn listed<T: ToString>(items: &BTreeSet<T>, between: &str) -> String {
+    items.iter().map(T::to_string).collect::<Vec<_>>().join(between)
 }

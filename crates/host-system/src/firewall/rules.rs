@@ -4,60 +4,13 @@
 //! packet counts as accepted, to avoid false reports.
 
 use std::collections::BTreeMap;
-use std::net::IpAddr;
 
 use ipnet::IpNet;
 
-use super::pods::{PodPacket, Side};
-
-/// An incoming packet: the first of a connection, or one of a connectionless protocol.
-#[derive(Clone, Copy, Debug)]
-pub struct Packet {
-    /// `None` for an unknown source.
-    pub source: Option<IpAddr>,
-    /// The host sends the packet to itself.
-    pub local: bool,
-    pub v6: bool,
-    pub protocol: u8,
-    /// `None` for VRRP.
-    pub port: Option<u16>,
-    /// Set for pod traffic. Without a `source`, it comes from any address of the pod network.
-    pub pod: Option<PodPacket>,
-}
+use super::packet::{Match, Packet, Side};
 
 /// kube-proxy's chain. It accepts only established connections and those that it has marked for a Service.
 const KUBE_FORWARD: &str = "KUBE-FORWARD";
-
-pub const IP_IN_IP: u8 = 4;
-pub const TCP: u8 = 6;
-pub const UDP: u8 = 17;
-pub const VRRP: u8 = 112;
-
-/// Whether a rule or condition matches the packet.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Match {
-    Yes,
-    No,
-    Unknown,
-}
-
-impl From<bool> for Match {
-    fn from(yes: bool) -> Self {
-        if yes { Self::Yes } else { Self::No }
-    }
-}
-
-impl std::ops::Not for Match {
-    type Output = Self;
-
-    fn not(self) -> Self {
-        match self {
-            Self::Yes => Self::No,
-            Self::No => Self::Yes,
-            Self::Unknown => Self::Unknown,
-        }
-    }
-}
 
 /// One condition of a rule.
 #[derive(Clone, Debug, PartialEq, Eq)]

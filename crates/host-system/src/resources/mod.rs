@@ -10,6 +10,7 @@ pub mod file;
 pub mod kernel;
 pub mod package;
 pub mod program;
+pub mod selinux;
 pub mod unit;
 pub mod upload;
 

@@ -55,7 +55,7 @@ pub fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result
     let root = image.filter(|_| linked.is_none());
     let execute = || -> Result<Output, Note> {
         let mut installed = PROGRAM_DIRECTORIES.iter().map(|directory| Path::new(directory).join(program));
-        let preferred = crate::upstream::containerd_program(program).or_else(|| linked.clone());
+        let preferred = command::containerd_program(program).or_else(|| linked.clone());
         let path = preferred.or_else(|| installed.find(|path| path.exists())).ok_or_else(|| missing(program))?;
         command::run(&path.to_string_lossy(), &arguments, LIMIT).map_err(|error| error.note())
     };

@@ -27,7 +27,7 @@ pub fn run_all(probes: &[Probe]) -> Vec<ProbeReport> {
 }
 
 fn perform(kind: &ProbeKind) -> ProbeResult {
-    if let Some(check) = crate::delegated::login(kind) {
+    if let Some(check) = delegated_login(kind) {
         return host_platform::latest_login(check);
     }
     match kind {
@@ -110,6 +110,12 @@ fn timed_out(kind: &ProbeKind) -> ProbeResult {
         ProbeKind::Service { name, .. } => host_service::timed_out(name),
         _ => (NETWORK.timed_out)(kind),
     }
+}
+
+/// The platform's login, if this probe delegates it. It has its own schedule, and a missing result is a failure.
+pub(crate) fn delegated_login(kind: &ProbeKind) -> Option<&wire::platform::Check> {
+    let ProbeKind::Delegated { kind, .. } = kind else { return None };
+    if let ProbeKind::Platform(check) = &**kind { Some(check) } else { None }
 }
 
 #[cfg(test)]

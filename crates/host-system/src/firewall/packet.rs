@@ -1,4 +1,4 @@
-//! The packets that represent pod traffic in the evaluation of firewall rules.
+//! The packets against which firewall rules are evaluated.
 
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -7,7 +7,10 @@ use ipnet::IpNet;
 use wire::kubernetes::BRIDGE;
 use wire::{Opening, Traffic};
 
-use super::rules::{Match, Packet, TCP, UDP};
+pub const IP_IN_IP: u8 = 4;
+pub const TCP: u8 = 6;
+pub const UDP: u8 = 17;
+pub const VRRP: u8 = 112;
 
 /// Name prefixes of the interfaces behind which network plugins attach pods.
 const POD_INTERFACES: [&str; 7] = [BRIDGE, "cni", "cali", "cilium", "lxc", "kube-", "veth"];
@@ -15,6 +18,47 @@ const POD_INTERFACES: [&str; 7] = [BRIDGE, "cni", "cali", "cilium", "lxc", "kube
 const FOREIGN_BRIDGES: [&str; 3] = ["docker", "podman", "virbr"];
 /// Pods use arbitrary ports, so a port that no rule is likely to name represents them.
 const ANY_PORT: u16 = 9;
+
+/// An incoming packet: the first of a connection, or one of a connectionless protocol.
+#[derive(Clone, Copy, Debug)]
+pub struct Packet {
+    /// `None` for an unknown source.
+    pub source: Option<IpAddr>,
+    /// The host sends the packet to itself.
+    pub local: bool,
+    pub v6: bool,
+    pub protocol: u8,
+    /// `None` for VRRP.
+    pub port: Option<u16>,
+    /// Set for pod traffic. Without a `source`, it comes from any address of the pod network.
+    pub pod: Option<PodPacket>,
+}
+
+/// Whether a rule or condition matches the packet.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Match {
+    Yes,
+    No,
+    Unknown,
+}
+
+impl From<bool> for Match {
+    fn from(yes: bool) -> Self {
+        if yes { Self::Yes } else { Self::No }
+    }
+}
+
+impl std::ops::Not for Match {
+    type Output = Self;
+
+    fn not(self) -> Self {
+        match self {
+            Self::Yes => Self::No,
+            Self::No => Self::Yes,
+            Self::Unknown => Self::Unknown,
+        }
+    }
+}
 
 #[derive(Clone, Copy, Debug)]
 pub struct PodPacket {
@@ -39,7 +83,7 @@ pub enum Side {
 }
 
 /// The first packets of the connections that an opening for pods allows; `None` for other openings.
-pub fn packets(opening: &Opening, own: &BTreeSet<IpAddr>) -> Option<Vec<Packet>> {
+pub fn pod_packets(opening: &Opening, own: &BTreeSet<IpAddr>) -> Option<Vec<Packet>> {
     let (Traffic::Pods(network) | Traffic::PodsToHost(network)) = &opening.what else { return None };
     let network = network.parse().ok()?;
     let packet = |path, source, (protocol, port)| Packet {
