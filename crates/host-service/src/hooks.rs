@@ -12,7 +12,7 @@ use retry::Retry;
 use wire::Note;
 use wire::service::{Check, spec_file};
 
-use super::instance::{passes, read, ready, runtime, spec};
+use super::instance::{check_ready, read, run_check, runtime_file, spec};
 
 /// The time for every gateway to notice a change. The agent probes twice a second, and is polled more often.
 const GATEWAY_NOTICE_DELAY: Duration = Duration::from_millis(1200);
@@ -30,7 +30,7 @@ fn resolve(authority: &str) -> Vec<SocketAddr> {
     addresses.into_iter().map(|address| SocketAddr::new(address, port)).collect()
 }
 
-fn missing(name: &str) -> Error {
+fn missing_error(name: &str) -> Error {
     Error::Noted(Note::new("service-missing").with("service", name))
 }
 
@@ -40,14 +40,14 @@ fn missing(name: &str) -> Error {
 /// When the spec cannot be read or recorded.
 pub fn starting(name: &str) -> Result<(), Error> {
     host_system::chroot::leave();
-    let spec = read(&spec_file(name)).ok_or_else(|| missing(name))?;
-    write_flag(&runtime(name, "out"), "")?;
+    let spec = read(&spec_file(name)).ok_or_else(|| missing_error(name))?;
+    write_flag(&runtime_file(name, "out"), "")?;
     // The previous version was stopped by the new unit, which may not use Docker. Docker may also keep a container
     // across its own restart.
-    for container in read(&runtime(name, "json")).and_then(|former| former.docker).iter().chain(&spec.docker) {
+    for container in read(&runtime_file(name, "json")).and_then(|former| former.docker).iter().chain(&spec.docker) {
         let _ = command::run("docker", &["rm", "--force", container], command::SHORT);
     }
-    write_flag(&runtime(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
+    write_flag(&runtime_file(name, "json"), &serde_json::to_string(&spec).unwrap_or_default())?;
     // A load balancer accepts connections before it has a server to pass them to.
     let answers = |database: &String| resolve(database).into_iter().any(|at| greets(at).ok);
     Retry::new(DATABASE_TIMEOUT, POLL_INTERVAL).until_true(|| spec.database.as_ref().is_none_or(answers));
@@ -60,7 +60,7 @@ pub fn starting(name: &str) -> Result<(), Error> {
 /// When the server exits, or its start timeout expires.
 pub fn started(name: &str) -> Result<(), Error> {
     host_system::chroot::leave();
-    let spec = spec(name).ok_or_else(|| missing(name))?;
+    let spec = spec(name).ok_or_else(|| missing_error(name))?;
     let main = std::env::var("MAINPID").ok();
     let ended = || main.as_ref().is_some_and(|pid| !Path::new("/proc").join(pid).exists());
     let mut passed = Ok(());
@@ -68,7 +68,7 @@ pub fn started(name: &str) -> Result<(), Error> {
         Retry::new(MIN_UPTIME, POLL_INTERVAL).until_true(ended);
     } else {
         Retry::new(Duration::from_secs(spec.start_s.into()), POLL_INTERVAL).until_true(|| {
-            passed = ready(&spec.check, &spec.published);
+            passed = check_ready(&spec.check, &spec.published);
             passed.is_ok() || ended()
         });
     }
@@ -77,7 +77,7 @@ pub fn started(name: &str) -> Result<(), Error> {
     }
     passed
         .map_err(|why| Error::Noted(Note::new("service-late").with("seconds", spec.start_s).with_note("why", &why)))?;
-    let out = runtime(name, "out");
+    let out = runtime_file(name, "out");
     fs::remove_file(&out).map_err(Error::file("cannot remove", out))?;
     thread::sleep(GATEWAY_NOTICE_DELAY);
     Ok(())
@@ -88,7 +88,7 @@ pub fn started(name: &str) -> Result<(), Error> {
 pub fn await_announced(unit: &str) {
     let Some(name) = wire::service::of_unit(unit) else { return };
     Retry::new(3 * GATEWAY_NOTICE_DELAY, POLL_INTERVAL)
-        .until_true(|| runtime(name, "out").exists() || host_system::systemd::unit(unit).active != "activating");
+        .until_true(|| runtime_file(name, "out").exists() || host_system::systemd::unit(unit).active != "activating");
 }
 
 /// Tells the gateways to stop sending traffic, and waits for the connections at these ports to end.
@@ -96,9 +96,9 @@ pub fn await_announced(unit: &str) {
 /// # Errors
 /// When the drain marker cannot be written.
 pub fn stopping(name: &str, ports: &[u16], limit: Duration) -> Result<(), Error> {
-    let serves = spec(name).is_some_and(|spec| passes(&spec.check, None).is_ok());
+    let serves = spec(name).is_some_and(|spec| run_check(&spec.check, None).is_ok());
     if serves && !ports.is_empty() {
-        write_flag(&runtime(name, "out"), "")?;
+        write_flag(&runtime_file(name, "out"), "")?;
         await_drained(ports, limit);
     }
     Ok(())

@@ -24,7 +24,7 @@ const REFUSAL_TIMEOUT: Duration = Duration::from_millis(20);
 /// By service.
 static HISTORIES: Mutex<BTreeMap<String, CheckHistory>> = Mutex::new(BTreeMap::new());
 
-pub(crate) fn runtime(name: &str, ending: &str) -> PathBuf {
+pub(crate) fn runtime_file(name: &str, ending: &str) -> PathBuf {
     Path::new(RUNTIME).join(format!("{name}.{ending}"))
 }
 
@@ -35,11 +35,11 @@ pub(crate) fn read(path: &Path) -> Option<Spec> {
 /// The spec of the running version, even if the next one is already installed.
 pub(crate) fn spec(name: &str) -> Option<Spec> {
     let written = read(&spec_file(name))?;
-    written.unit.as_ref().and_then(|_| read(&runtime(name, "json"))).or(Some(written))
+    written.unit.as_ref().and_then(|_| read(&runtime_file(name, "json"))).or(Some(written))
 }
 
 /// Runs a health check. `of` is the unit for `Check::Runs`.
-pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
+pub(crate) fn run_check(check: &Check, of: Option<&str>) -> Result<(), Note> {
     let seen = match check {
         Check::Http { address, path, host } => return http::healthy(*address, path, host.as_deref()),
         // A completed connection would add a line to the server's log each time.
@@ -49,7 +49,7 @@ pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
         Check::Tcp(address) => return Err(Note::new("service-port-silent").with("address", address)),
         Check::Nfs(address) => return nfs::answers(*address),
         Check::Command(run) => {
-            let message = match command::unprivileged(run, LIMIT) {
+            let message = match command::run_argv_unprivileged(run, LIMIT) {
                 Ok(output) if output.success => return Ok(()),
                 Ok(output) => net::sanitize_line(&(output.stderr + &output.stdout)),
                 Err(error) => error.to_string(),
@@ -57,20 +57,20 @@ pub(crate) fn passes(check: &Check, of: Option<&str>) -> Result<(), Note> {
             return Err(Note::new("service-command-fails").with("command", run.join(" ")).with("said", message));
         }
         Check::Session { address, tls, exchange } => return session::passes(*address, tls.as_ref(), exchange),
-        Check::All(checks) => return checks.iter().try_for_each(|check| passes(check, of)),
+        Check::All(checks) => return checks.iter().try_for_each(|check| run_check(check, of)),
         Check::Runs => of.map(unit::active),
     };
     seen.and_then(|seen| seen.note).map_or(Ok(()), Err)
 }
 
-/// Like [`passes`], but the ports that the gateways connect to must also be open.
-pub(crate) fn ready(check: &Check, published: &[SocketAddr]) -> Result<(), Note> {
-    passes(check, None)?;
-    published.iter().try_for_each(|address| passes(&Check::Tcp(*address), None))
+/// Like [`run_check`], but the ports that the gateways connect to must also be open.
+pub(crate) fn check_ready(check: &Check, published: &[SocketAddr]) -> Result<(), Note> {
+    run_check(check, None)?;
+    published.iter().try_for_each(|address| run_check(&Check::Tcp(*address), None))
 }
 
 /// The unit of this unit's temporary instance, if the service has a spare port.
-pub fn spare_unit(unit: &str) -> Option<String> {
+pub fn temporary_unit(unit: &str) -> Option<String> {
     read(&spec_file(&beside(of_unit(unit)?)))?.unit
 }
 
@@ -80,8 +80,8 @@ pub fn server_unit_of_controller(unit: &str) -> Option<String> {
 }
 
 /// Whether the running server passes its health check.
-pub(crate) fn works(name: &str) -> bool {
-    spec(name).is_some_and(|spec| passes(&spec.check, spec.unit.as_deref()).is_ok())
+pub(crate) fn is_healthy(name: &str) -> bool {
+    spec(name).is_some_and(|spec| run_check(&spec.check, spec.unit.as_deref()).is_ok())
 }
 
 /// Whether all its published ports refuse connections now. The ports of a busy server time out instead.
@@ -96,7 +96,7 @@ pub fn has_ended(name: &str) -> bool {
 pub(crate) fn probe_instance(name: &str, notes: bool) -> ProbeResult {
     let Some(spec) = spec(name) else { return ProbeResult::bad(Note::new("service-missing").with("service", name)) };
     let begun = Instant::now();
-    let passed = passes(&spec.check, spec.unit.as_deref());
+    let passed = run_check(&spec.check, spec.unit.as_deref());
     let outcome = match passed {
         Ok(()) => Outcome::Passed,
         Err(_) if begun.elapsed() > LIMIT * 9 / 10 => Outcome::TimedOut,
@@ -106,7 +106,7 @@ pub(crate) fn probe_instance(name: &str, notes: bool) -> ProbeResult {
         let log = spec.unit.as_deref().unwrap_or("none");
         ProbeResult::bad(Note::new("service-unwell").with("service", name).with("unit", log).with_note("why", why))
     };
-    if spec.unit.is_some() && runtime(name, "out").exists() {
+    if spec.unit.is_some() && runtime_file(name, "out").exists() {
         // The checks of the previous process say nothing about the next one.
         histories().remove(name);
         return unhealthy(&passed.err().unwrap_or_else(|| Note::new("service-out"))).reading(DRAINS, "yes");
@@ -139,8 +139,12 @@ fn histories() -> MutexGuard<'static, BTreeMap<String, CheckHistory>> {
 }
 
 /// Rejects a new check that a healthy, externally managed server fails. It would take every instance out of service.
-pub fn refuses(name: &str, check: &Check, published: &[SocketAddr]) -> Option<Note> {
+pub fn check_refusal(name: &str, check: &Check, published: &[SocketAddr]) -> Option<Note> {
     let present = spec(name).filter(|present| present.check != *check || present.published != published)?;
-    passes(&present.check, present.unit.as_deref()).ok()?;
-    Some(Note::new("service-check-refused").with("service", name).with_note("why", &ready(check, published).err()?))
+    run_check(&present.check, present.unit.as_deref()).ok()?;
+    Some(
+        Note::new("service-check-refused")
+            .with("service", name)
+            .with_note("why", &check_ready(check, published).err()?),
+    )
 }

@@ -13,8 +13,8 @@ use net::probes::ProbeResult;
 use wire::service::{BESIDE, Check, beside, spec_file};
 use wire::{Note, code};
 
-pub use instance::{has_ended, refuses, server_unit_of_controller, spare_unit};
-use instance::{probe_instance, read, runtime};
+pub use instance::{check_refusal, has_ended, server_unit_of_controller, temporary_unit};
+use instance::{probe_instance, read, runtime_file};
 
 pub fn probe(name: &str, notes: bool) -> ProbeResult {
     let result = probe_server(name, notes);
@@ -27,7 +27,7 @@ pub fn probe(name: &str, notes: bool) -> ProbeResult {
 
 /// The result of a probe that has not returned. If the check only asks systemd, the unit's processes decide instead.
 pub fn timed_out(name: &str) -> ProbeResult {
-    let is_in_service = !runtime(name, "out").exists();
+    let is_in_service = !runtime_file(name, "out").exists();
     let spec = instance::spec(name).filter(|spec| is_in_service && !spec.once && matches!(spec.check, Check::Runs));
     match spec.and_then(|spec| spec.unit) {
         Some(unit) => host_system::probes::unit::timed_out(&unit),
@@ -40,7 +40,7 @@ fn probe_server(name: &str, notes: bool) -> ProbeResult {
         return crate::singleton::state::probe(name, &spec.unit.unwrap_or_default(), || probe_instance(name, notes));
     }
     let (seen, beside) = (probe_instance(name, notes), beside(name));
-    match ["json", "out"].map(|ending| runtime(&beside, ending).exists()) {
+    match ["json", "out"].map(|ending| runtime_file(&beside, ending).exists()) {
         [false, _] => seen,
         [true, out] => seen.reading(BESIDE, if out { "drain" } else { "ready" }),
     }

@@ -56,7 +56,7 @@ impl Assignment {
 
     pub fn remove(&self) -> io::Result<()> {
         self.protect_secondaries();
-        match netlink::leave(&netlink::Address::new(self.address, self.prefix, self.index)) {
+        match netlink::remove_address(&netlink::Address::new(self.address, self.prefix, self.index)) {
             Err(error) if error.kind() == io::ErrorKind::AddrNotAvailable => Ok(()),
             other => other,
         }

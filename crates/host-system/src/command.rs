@@ -51,14 +51,14 @@ pub fn of_list(list: &[String], input: Option<&Secret>, limit: Duration) -> Resu
 }
 
 /// Like [`of_list`], with standard input read from a file.
-pub fn reading(list: &[String], input: Option<&Path>, limit: Duration) -> Result<Output, Error> {
+pub fn run_argv_with_input_file(list: &[String], input: Option<&Path>, limit: Duration) -> Result<Output, Error> {
     let read = |path| std::fs::read_to_string(path).map(Secret::new).map_err(Error::file("cannot read", path));
     of_list(list, input.map(read).transpose()?.as_ref(), limit)
 }
 
 /// Like [`of_list`], but root runs the program as the agent's account. For programs that other users may be able to
 /// modify.
-pub fn unprivileged(list: &[String], limit: Duration) -> Result<Output, Error> {
+pub fn run_argv_unprivileged(list: &[String], limit: Duration) -> Result<Output, Error> {
     let number = |list| names::number(list, components::server::AGENT_ACCOUNT).unwrap_or(NOBODY);
     run_list(
         list,
@@ -163,7 +163,7 @@ fn run_with_input(
 
 /// Like [`run`], for programs whose failure is an error.
 pub fn succeed(program: &str, args: &[&str], limit: Duration) -> Result<Output, Error> {
-    successful(program, args, run(program, args, limit)?)
+    require_success(program, args, run(program, args, limit)?)
 }
 
 /// Like [`succeed`], for a program that prompts for a password at its terminal.
@@ -175,10 +175,10 @@ pub fn succeed_with_password(
 ) -> Result<Output, Error> {
     let (_keyboard, terminal) =
         crate::terminal::with_line(password).map_err(Error::file("cannot pass a password to", program))?;
-    successful(program, args, run_with_input(program, args, Input::Terminal(terminal), None, limit)?)
+    require_success(program, args, run_with_input(program, args, Input::Terminal(terminal), None, limit)?)
 }
 
-fn successful(program: &str, args: &[&str], output: Output) -> Result<Output, Error> {
+fn require_success(program: &str, args: &[&str], output: Output) -> Result<Output, Error> {
     if output.success {
         return Ok(output);
     }

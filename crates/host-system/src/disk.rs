@@ -19,8 +19,8 @@ const MIB: u64 = 1 << 20;
 pub fn under(directory: &Path) -> Option<Disk> {
     // Other accounts cannot enter an engine's private directory, so the nearest accessible ancestor is queried.
     let seen = directory.ancestors().map(rustix::fs::statvfs).find(|seen| !matches!(seen, Err(Errno::ACCESS)))?.ok()?;
-    let mount = mount(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned()));
-    Some(Disk { logs: logs(directory), rotational: is_rotational(directory), ..sizes(mount, &seen) })
+    let mount = mount_point_of(&fs::canonicalize(directory).unwrap_or_else(|_| directory.to_owned()));
+    Some(Disk { logs: database_log_bytes(directory), rotational: is_rotational(directory), ..sizes(mount, &seen) })
 }
 
 /// The usage of the filesystem at `mount`, from a single `statvfs` call.
@@ -41,8 +41,8 @@ fn sizes(mount: PathBuf, seen: &rustix::fs::StatVfs) -> Disk {
 }
 
 /// Probes whether an engine has space to write in the directory. Passes if the directory does not exist yet.
-pub fn has_room(directory: &Path) -> ProbeResult {
-    under(directory).map_or_else(ProbeResult::good, |disk| judge(directory, &disk))
+pub fn probe_free_space(directory: &Path) -> ProbeResult {
+    under(directory).map_or_else(ProbeResult::good, |disk| assess_usage(directory, &disk))
 }
 
 /// Whether a directory is known to have run out of blocks or inodes.
@@ -58,7 +58,7 @@ pub fn flush_test_block(directory: &Path) -> io::Result<()> {
     file.sync_data()
 }
 
-pub(crate) fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
+pub(crate) fn assess_usage(directory: &Path, disk: &Disk) -> ProbeResult {
     let note = |code: &str| {
         let note = Note::new(code).with("directory", directory.display()).with("mount", disk.mount.display());
         let logs = if disk.logs < MIB { "none".to_owned() } else { (disk.logs / MIB).to_string() };
@@ -87,7 +87,7 @@ pub(crate) fn judge(directory: &Path, disk: &Disk) -> ProbeResult {
 }
 
 /// The mount point of the filesystem that contains a path.
-fn mount(path: &Path) -> PathBuf {
+fn mount_point_of(path: &Path) -> PathBuf {
     let points = mounts::all().into_iter().map(|mount| mount.point);
     points.filter(|m| path.starts_with(m)).max_by_key(|m| m.components().count()).unwrap_or_else(|| "/".into())
 }
@@ -102,7 +102,7 @@ fn is_rotational(directory: &Path) -> bool {
 }
 
 /// The size of a database's binary and relay logs. Only its own account and root can list them.
-fn logs(directory: &Path) -> u64 {
+fn database_log_bytes(directory: &Path) -> u64 {
     let log = |name: &str| name.starts_with("mariadb-bin.") || name.starts_with("mariadb-relay");
     let files = fs::read_dir(directory).into_iter().flatten().flatten();
     files.filter(|f| log(&f.file_name().to_string_lossy())).filter_map(|f| f.metadata().ok()).map(|m| m.len()).sum()
@@ -125,7 +125,7 @@ mod tests {
         let data = Path::new("/var/lib/mysql");
         let judged = |free: u64, logs: u64| {
             let disk = Disk { mount: "/var".into(), size: 10_000 * MIB, free, logs, ..Disk::default() };
-            let seen = judge(data, &disk);
+            let seen = assess_usage(data, &disk);
             (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
         };
         assert_eq!(judged(5000 * MIB, 0), (true, String::new()));
@@ -145,7 +145,7 @@ mod tests {
         ] {
             let disk =
                 Disk { size: 100 * MIB, free: 50 * MIB, inodes: Some(Inodes { total, free }), ..Disk::default() };
-            let seen = judge(Path::new("/data"), &disk);
+            let seen = assess_usage(Path::new("/data"), &disk);
             assert_eq!((seen.ok, seen.note.as_ref().map(|note| note.code.as_str())), (ok, code));
         }
     }

@@ -18,7 +18,7 @@ const ROTATE_AT: u64 = 4 << 20;
 
 /// Appends one entry and syncs it to the disk.
 pub fn append(store: &Store, run: &str, step: &str, outcome: Outcome) -> Result<(), Error> {
-    let _turn = store.turn();
+    let _guard = store.lock();
     let entry = JournalEntry { run: run.to_owned(), step: step.to_owned(), at_ms: now_ms(), outcome };
     let mut line = serde_json::to_vec(&entry).map_err(|e| Error::Damaged(e.to_string()))?;
     line.push(b'\n');
@@ -55,7 +55,7 @@ pub fn supersede(store: &Store) -> Result<(), Error> {
 }
 
 /// The steps of a run that have completed since `since_ms`.
-pub(crate) fn done(store: &Store, run: &str, since_ms: i64) -> BTreeSet<String> {
+pub(crate) fn completed_steps(store: &Store, run: &str, since_ms: i64) -> BTreeSet<String> {
     let text = |name| fs::read_to_string(store.root().join(name)).unwrap_or_default();
     let mut done = BTreeSet::new();
     // The journal may have been rotated during the run.

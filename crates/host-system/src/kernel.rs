@@ -6,16 +6,21 @@ use std::path::Path;
 use wire::Note;
 
 /// Reports a kernel that is older than `oldest` (major, minor) or lacks one of the modules.
-pub fn lacks(oldest: (u32, u32), modules: &[String]) -> Option<Note> {
+pub fn check_requirements(oldest: (u32, u32), modules: &[String]) -> Option<Note> {
     let release = fs::read_to_string("/proc/sys/kernel/osrelease").unwrap_or_default();
     let absent: Vec<_> = modules.iter().filter(|name| !Path::new("/sys/module").join(name).exists()).collect();
     let list = |name: &str| fs::read_to_string(Path::new("/lib/modules").join(release.trim()).join(name)).ok();
     let lists = || Some(list("modules.builtin")? + &list("modules.dep")?);
-    judge(release.trim(), oldest, &absent, lists)
+    unmet_requirement(release.trim(), oldest, &absent, lists)
 }
 
 /// `lists` returns the built-in and loadable modules. A container has no such lists, so modules are not checked there.
-fn judge(release: &str, oldest: (u32, u32), absent: &[&String], lists: impl Fn() -> Option<String>) -> Option<Note> {
+fn unmet_requirement(
+    release: &str,
+    oldest: (u32, u32),
+    absent: &[&String],
+    lists: impl Fn() -> Option<String>,
+) -> Option<Note> {
     let mut numbers = release.split(|c: char| !c.is_ascii_digit()).map_while(|number| number.parse().ok());
     if numbers.next().zip(numbers.next()).is_some_and(|version| version < oldest) {
         let note = Note::new("preflight-kernel-old").with("release", release);
@@ -46,7 +51,8 @@ mod tests {
     fn the_kernel_version_and_modules_are_checked() {
         let (tables, reject) = ("nf_tables".to_owned(), "nft_reject_inet".to_owned());
         let said = |release, lists: Option<&str>| {
-            judge(release, (4, 10), &[&tables, &reject], || lists.map(str::to_owned)).map(|note| note.to_string())
+            unmet_requirement(release, (4, 10), &[&tables, &reject], || lists.map(str::to_owned))
+                .map(|note| note.to_string())
         };
         let old = "preflight-kernel-old oldest=4.10 release=3.10.0-1160.el7.x86_64";
         assert_eq!(said("3.10.0-1160.el7.x86_64", None).as_deref(), Some(old));

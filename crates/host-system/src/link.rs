@@ -11,7 +11,7 @@ use wire::link::{LinkState, ROUTE};
 use wire::{AGENT_PORT, Note, code};
 
 /// Short, because lease holders query the agent between two renewals.
-const LIMIT: Duration = Duration::from_millis(500);
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
 const MAX_BODY_BYTES: usize = 64 * 1024;
 
 /// Whether an operational interface has the address. Bonds, VLANs and bridges derive that state from their ports.
@@ -28,7 +28,8 @@ pub fn has_carrier(address: IpAddr) -> bool {
 /// The links of the host whose agent listens there; `None` if it does not answer.
 pub fn reported_by(agent: SocketAddr) -> Option<Vec<LinkState>> {
     let response =
-        Get { address: agent, host: "localhost", path: ROUTE, timeout: LIMIT, max_body: MAX_BODY_BYTES }.send();
+        Get { address: agent, host: "localhost", path: ROUTE, timeout: REQUEST_TIMEOUT, max_body: MAX_BODY_BYTES }
+            .send();
     serde_json::from_str(&response.ok().filter(|response| response.status == 200)?.body).ok()
 }
 

@@ -36,12 +36,12 @@ struct Grant {
 
 /// A monotonic time, and the boot that it belongs to.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Moment {
+pub struct BootTime {
     pub ms: u64,
     pub boot_id: String,
 }
 
-impl Moment {
+impl BootTime {
     pub fn now() -> Self {
         let t = rustix::time::clock_gettime(rustix::time::ClockId::Boottime);
         let ms = u64::try_from(t.tv_sec).unwrap_or(0) * 1000 + u64::try_from(t.tv_nsec).unwrap_or(0) / 1_000_000;
@@ -53,13 +53,13 @@ impl Moment {
 impl LockState {
     /// The grant that excludes other runs. A grant superseded by a later run can neither act nor be renewed. If it
     /// counted, the grants that two killed helpers left on two hosts would block a majority that no run holds.
-    fn holder(&self, now: &Moment) -> Option<&Grant> {
+    fn holder(&self, now: &BootTime) -> Option<&Grant> {
         self.grant.as_ref().filter(|grant| grant.token == self.token && grant.left_ms(now) > 0)
     }
 }
 
 impl Grant {
-    fn left_ms(&self, now: &Moment) -> i64 {
+    fn left_ms(&self, now: &BootTime) -> i64 {
         if self.boot_id != now.boot_id {
             return 0;
         }
@@ -67,7 +67,7 @@ impl Grant {
         i64::try_from(end).unwrap_or(i64::MAX) - i64::try_from(now.ms).unwrap_or(i64::MAX)
     }
 
-    fn shown(&self, now: &Moment) -> LockHolder {
+    fn shown(&self, now: &BootTime) -> LockHolder {
         LockHolder {
             token: self.token,
             holder: self.holder.clone(),
@@ -81,16 +81,16 @@ impl Grant {
 /// The highest token seen and the current holder, for the facts.
 pub fn look(store: &Store) -> Result<(u64, Option<LockHolder>), Error> {
     let state = file::load(store)?;
-    let now = Moment::now();
+    let now = BootTime::now();
     Ok((state.token, state.holder(&now).map(|g| g.shown(&now))))
 }
 
 /// Executes a lock request.
 pub fn request(store: &Store, request: &LockRequest) -> Result<LockGrant, Error> {
-    let _turn = store.turn();
+    let _guard = store.lock();
     let mut state = file::load(store)?;
     let before = state.clone();
-    let grant = decide(&mut state, request, &Moment::now(), now_ms());
+    let grant = decide(&mut state, request, &BootTime::now(), now_ms());
     if state != before {
         file::save(store, state)?;
     }
@@ -99,8 +99,8 @@ pub fn request(store: &Store, request: &LockRequest) -> Result<LockGrant, Error>
 
 /// Rejects an action whose token is older than the newest that this host has seen. A newer token fences all older runs
 /// on this host, even if this host did not grant it the lock.
-pub fn admit(store: &Store, token: u64) -> Result<(), Error> {
-    let _turn = store.turn();
+pub fn check_fencing_token(store: &Store, token: u64) -> Result<(), Error> {
+    let _guard = store.lock();
     let mut state = file::load(store)?;
     if state.token == 0 {
         // Every run records its token here before it acts, so Quorate has since been uninstalled from this host.
@@ -117,7 +117,7 @@ pub fn admit(store: &Store, token: u64) -> Result<(), Error> {
     Err(Error::Noted(Note::new(code::LOCK_LOST).with("token", token).with("seen", state.token).with("holder", holder)))
 }
 
-fn decide(state: &mut LockState, request: &LockRequest, now: &Moment, clock_ms: i64) -> LockGrant {
+fn decide(state: &mut LockState, request: &LockRequest, now: &BootTime, clock_ms: i64) -> LockGrant {
     match request {
         LockRequest::Acquire { token, holder, run, control } => {
             if let Some(grant) = state.holder(now)
@@ -183,8 +183,8 @@ fn decide(state: &mut LockState, request: &LockRequest, now: &Moment, clock_ms: 
 mod tests {
     use super::*;
 
-    fn at(ms: u64) -> Moment {
-        Moment { ms, boot_id: "b".into() }
+    fn at(ms: u64) -> BootTime {
+        BootTime { ms, boot_id: "b".into() }
     }
 
     fn acquire(token: u64, run: &str) -> LockRequest {
@@ -232,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn renewals_neither_hinder_the_stores_removal_nor_undo_it() {
+    fn renewals_neither_block_nor_undo_the_removal_of_the_store() {
         let directory = tempfile::tempdir().unwrap();
         let store = Store::new(directory.path().join("state"));
         for round in 0..40 {
@@ -252,7 +252,7 @@ mod tests {
     fn a_reboot_voids_a_grant_but_not_the_token() {
         let mut state = LockState::default();
         decide(&mut state, &acquire(5, "one"), &at(0), 0);
-        let rebooted = Moment { ms: 10, boot_id: "c".into() };
+        let rebooted = BootTime { ms: 10, boot_id: "c".into() };
         assert!(matches!(decide(&mut state, &acquire(5, "two"), &rebooted, 0), LockGrant::Refused(_)));
         assert_eq!(decide(&mut state, &acquire(6, "two"), &rebooted, 0), LockGrant::Granted);
     }
@@ -264,10 +264,10 @@ mod tests {
         let store = Store::new(&dir);
         assert_eq!(request(&store, &acquire(5, "one")).unwrap(), LockGrant::Granted);
         assert!(matches!(request(&store, &acquire(6, "two")).unwrap(), LockGrant::Refused(h) if h.run == "one"));
-        admit(&store, 5).unwrap();
+        check_fencing_token(&store, 5).unwrap();
         // A majority of the other hosts granted the lock to the second run.
-        admit(&store, 6).unwrap();
-        assert!(admit(&store, 5).is_err());
+        check_fencing_token(&store, 6).unwrap();
+        assert!(check_fencing_token(&store, 5).is_err());
         std::fs::remove_dir_all(dir).unwrap();
     }
 

@@ -22,8 +22,8 @@ impl Mount {
         let info = MountInfo::from_line(line).ok()?;
         Some(Self {
             device: info.majmin,
-            root: unescaped(&info.root),
-            point: unescaped(info.mount_point.to_str()?),
+            root: unescape(&info.root),
+            point: unescape(info.mount_point.to_str()?),
             kind: info.fs_type,
             source: info.mount_source.unwrap_or_else(|| "none".to_owned()),
         })
@@ -64,12 +64,12 @@ fn missing_mount(fstab: &str, units: &[String], mounted: &[Mount], directory: &P
     let named = fstab.lines().filter(|l| !l.trim_start().starts_with('#')).filter_map(|l| l.split_whitespace().nth(1));
     let units = units.iter().flat_map(|u| u.lines()).filter_map(|l| l.trim().strip_prefix("Where="));
     let is_mounted = |point: &PathBuf| mounted.iter().any(|mount| mount.point == *point);
-    let wanted = named.map(unescaped).chain(units.map(PathBuf::from));
+    let wanted = named.map(unescape).chain(units.map(PathBuf::from));
     wanted.filter(|w| w.parent().is_some() && directory.starts_with(w)).find(|w| !is_mounted(w))
 }
 
 /// Decodes a path from `fstab` or `mountinfo`, which escape separators in octal.
-fn unescaped(field: &str) -> PathBuf {
+fn unescape(field: &str) -> PathBuf {
     let mut path = field.to_owned();
     for (code, character) in [("\\040", " "), ("\\011", "\t"), ("\\012", "\n"), ("\\134", "\\")] {
         path = path.replace(code, character);

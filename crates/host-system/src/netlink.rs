@@ -67,12 +67,12 @@ pub(crate) struct Address {
 }
 
 /// Adds an address to an interface, or renews it, with a lifetime of `seconds`.
-pub(super) fn hold(address: &Address, seconds: u32) -> io::Result<()> {
+pub(super) fn add_address(address: &Address, seconds: u32) -> io::Result<()> {
     exchange(SockProtocol::NetlinkRoute, &hold_message(address, seconds), 1)
 }
 
 /// Removes an address from an interface.
-pub(crate) fn leave(address: &Address) -> io::Result<()> {
+pub(crate) fn remove_address(address: &Address) -> io::Result<()> {
     let mut message = Message::new(DELETE_ADDRESS, REQUEST | ACK, 1, &address.header());
     message.attribute(LOCAL, &address.bytes);
     // With this the prefix must match too: an interface can have one address with several prefixes.
@@ -125,8 +125,8 @@ fn transaction(table: &str, changes: &[Change<'_>]) -> Vec<u8> {
             Change::Take { set, .. } | Change::Empty { set } => (DELETE_ELEMENT, 0, set),
         };
         let mut message = Message::new(kind, REQUEST | ACK | flags, number, &[INET, 0, 0, 0]);
-        message.attribute(1, &terminated(table));
-        message.attribute(2, &terminated(set));
+        message.attribute(1, &nul_terminated(table));
+        message.attribute(2, &nul_terminated(set));
         if let Change::Put { key, .. } | Change::Take { key, .. } = change {
             message.nested(3, |list| {
                 list.nested(1, |element| {
@@ -190,7 +190,7 @@ fn exchange(protocol: SockProtocol, messages: &[u8], last: u32) -> io::Result<()
     let mut buffer = [0; 8192];
     // The replies are already queued when `send` returns.
     while let Ok(length) = recv(socket, &mut buffer, MsgFlags::MSG_DONTWAIT) {
-        for (number, errno) in answers(buffer.get(..length).unwrap_or_default()) {
+        for (number, errno) in parse_acks(buffer.get(..length).unwrap_or_default()) {
             if errno != 0 {
                 return Err(io::Error::from_raw_os_error(errno));
             }
@@ -203,7 +203,7 @@ fn exchange(protocol: SockProtocol, messages: &[u8], last: u32) -> io::Result<()
 }
 
 /// The sequence number and errno of each acknowledgement; 0 means success.
-fn answers(mut bytes: &[u8]) -> Vec<(u32, i32)> {
+fn parse_acks(mut bytes: &[u8]) -> Vec<(u32, i32)> {
     let mut found = vec![];
     let word = |bytes: &[u8], at: usize| Some(u32::from_ne_bytes(bytes.get(at..at + 4)?.try_into().ok()?));
     while let (Some(length), Some(kind), Some(number)) = (word(bytes, 0), word(bytes, 4), word(bytes, 8)) {
@@ -225,7 +225,7 @@ fn padded(length: usize) -> usize {
     length.saturating_add(3) & !3
 }
 
-fn terminated(name: &str) -> Vec<u8> {
+fn nul_terminated(name: &str) -> Vec<u8> {
     [name.as_bytes(), &[0]].concat()
 }
 
@@ -319,16 +319,16 @@ mod tests {
             message.attribute(1, &[0; 5]);
             message.done()
         };
-        assert_eq!(answers(&[answer(1, 0), answer(2, -2)].concat()), [(1, 0), (2, 2)]);
-        assert_eq!(answers(&[0; 3]), []);
-        assert_eq!(answers(&[0; 40]), []);
+        assert_eq!(parse_acks(&[answer(1, 0), answer(2, -2)].concat()), [(1, 0), (2, 2)]);
+        assert_eq!(parse_acks(&[0; 3]), []);
+        assert_eq!(parse_acks(&[0; 40]), []);
     }
 
     /// The kernel rejects a request that is not permitted, or whose target does not exist.
     #[test]
     fn a_rejected_request_is_an_error() {
         let nowhere = Address { bytes: vec![192, 0, 2, 1], prefix: 32, interface: 0x7fff_fff0 };
-        assert!(leave(&nowhere).is_err());
+        assert!(remove_address(&nowhere).is_err());
         assert!(change("quorate_no_such_table", &[Change::Empty { set: "none" }]).is_err());
     }
 }

@@ -100,7 +100,7 @@ fn parse_arp_table(table: &str) -> Vec<ArpEntry> {
 /// The hardware address that answers for an address on this host's segment, if any does.
 ///
 /// A datagram to the discard port triggers an ARP request, and the reply appears in the neighbour table.
-pub fn answers(address: IpAddr) -> Option<String> {
+pub fn resolve_mac(address: IpAddr) -> Option<String> {
     // A cached entry from a previous owner of the address must not count as a reply.
     let _ = command::run("ip", &["neighbour", "flush", "to", &address.to_string()], command::SHORT);
     let socket = UdpSocket::bind(("0.0.0.0", 0)).ok()?;

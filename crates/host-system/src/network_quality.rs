@@ -12,8 +12,8 @@ use nix::sys::socket::{getsockopt, setsockopt, sockopt};
 use wire::AGENT_PORT;
 use wire::network::{BRICK, NetworkReport, ROUTE};
 
-const LIMIT: Duration = Duration::from_millis(500);
-/// A request that loses a packet rarely completes within [`LIMIT`], and writes stall until one does.
+const REQUEST_TIMEOUT: Duration = Duration::from_millis(500);
+/// A request that loses a packet rarely completes within [`REQUEST_TIMEOUT`], and writes stall until one does.
 const REQUESTS_PER_PEER: usize = 3;
 const MAX_BODY_BYTES: usize = 64 * 1024;
 /// Counted from the first retransmission, so the kernel sends the segment about three times.
@@ -25,7 +25,8 @@ const MAX_SEGMENT: u32 = 12_000;
 /// `None` if the agent does not respond, or is of a release that does not measure.
 pub fn reported_by(agent: SocketAddr) -> Option<NetworkReport> {
     let response =
-        Get { address: agent, host: "localhost", path: ROUTE, timeout: LIMIT, max_body: MAX_BODY_BYTES }.send();
+        Get { address: agent, host: "localhost", path: ROUTE, timeout: REQUEST_TIMEOUT, max_body: MAX_BODY_BYTES }
+            .send();
     serde_json::from_str(&response.ok().filter(|response| response.status == 200)?.body).ok()
 }
 
@@ -48,11 +49,11 @@ pub fn from_peers(host: &str, peers: &[IpAddr]) -> Option<NetworkReport> {
         thread::spawn(move || reported_by(agent).map(|report| sender.send(report).is_ok()));
     }
     drop(sender);
-    stand_in(host, reports)
+    report_on_behalf_of(host, reports)
 }
 
 /// Turns a peer's report into the one that the agent of `host` would give. A peer of another group does not measure it.
-fn stand_in(host: &str, reports: impl IntoIterator<Item = NetworkReport>) -> Option<NetworkReport> {
+fn report_on_behalf_of(host: &str, reports: impl IntoIterator<Item = NetworkReport>) -> Option<NetworkReport> {
     let peer = reports.into_iter().find(|peer| peer.paths.contains_key(host))?;
     let serves = peer.fit.contains(BRICK) && peer.own_impairment().is_none();
     let bricks = peer.bricks.into_iter().chain(serves.then_some(peer.host)).filter(|brick| brick != host).collect();
@@ -68,7 +69,7 @@ pub fn probe() -> ProbeResult {
 ///
 /// Only a missing acknowledgement from the peer's kernel counts, so a slow agent is not mistaken for a black hole.
 pub fn drops_full_segment(agent: SocketAddr) -> io::Result<bool> {
-    let mut stream = TcpStream::connect_timeout(&agent, LIMIT)?;
+    let mut stream = TcpStream::connect_timeout(&agent, REQUEST_TIMEOUT)?;
     stream.set_read_timeout(Some(RESPONSE_LIMIT))?;
     setsockopt(&stream, sockopt::TcpUserTimeout, &UNACKNOWLEDGED_MS)?;
     let size = getsockopt(&stream, sockopt::TcpMaxSeg)?.min(MAX_SEGMENT) as usize;
@@ -105,8 +106,8 @@ mod tests {
                 bricks: ["a".into(), "c".into()].into(),
                 ..NetworkReport::default()
             };
-            let own =
-                stand_in("a", vec![peer]).map(|own| (own.own_impairment().is_some(), String::from_iter(own.bricks)));
+            let own = report_on_behalf_of("a", vec![peer])
+                .map(|own| (own.own_impairment().is_some(), String::from_iter(own.bricks)));
             assert_eq!(own, expected.map(|(is_impaired, bricks)| (is_impaired, bricks.to_owned())));
         }
     }

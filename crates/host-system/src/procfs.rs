@@ -104,7 +104,7 @@ pub fn processes(unit: &str) -> Result<Vec<Process>, Error> {
     if group.is_empty() {
         return Ok(vec![]);
     }
-    let inside = |pid: &u32| groups(*pid).lines().any(|l| belongs(l, group));
+    let inside = |pid: &u32| cgroups(*pid).lines().any(|l| is_in_cgroup(l, group));
     Ok(pids()?.filter(inside).filter_map(Process::read).collect())
 }
 
@@ -114,7 +114,7 @@ pub fn pids() -> Result<impl Iterator<Item = u32>, Error> {
     Ok(all.flatten().map(|process| process.pid.cast_unsigned()))
 }
 
-pub fn groups(pid: u32) -> String {
+pub fn cgroups(pid: u32) -> String {
     fs::read_to_string(format!("/proc/{pid}/cgroup")).unwrap_or_default()
 }
 
@@ -126,7 +126,7 @@ pub fn systemd_path(line: &str) -> Option<&str> {
 }
 
 /// Whether a line of `/proc/PID/cgroup` names a unit's group or one within.
-fn belongs(line: &str, group: &str) -> bool {
+fn is_in_cgroup(line: &str, group: &str) -> bool {
     let rest = systemd_path(line).and_then(|path| path.strip_prefix(group));
     rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
@@ -153,10 +153,10 @@ mod tests {
     fn a_unit_includes_its_nested_cgroups() {
         let group = "/system.slice/a.service";
         for line in ["0::/system.slice/a.service", "1:name=systemd:/system.slice/a.service/inner"] {
-            assert!(belongs(line, group), "{line}");
+            assert!(is_in_cgroup(line, group), "{line}");
         }
         for line in ["0::/system.slice/a.service2", "0::/system.slice", "5:cpu:/system.slice/a.service", ""] {
-            assert!(!belongs(line, group), "{line}");
+            assert!(!is_in_cgroup(line, group), "{line}");
         }
     }
 }

@@ -34,15 +34,15 @@ pub fn end(store: &Store, generation: Option<u64>) -> Result<(), Error> {
 }
 
 /// Records that this host has the virtual IP assignments of this generation.
-pub fn addressed(store: &Store, generation: u64) -> Result<(), Error> {
+pub fn record_vip_generation(store: &Store, generation: u64) -> Result<(), Error> {
     replace(&store.root().join(ADDRESSES_FILE), format!("{generation}\n").as_bytes(), 0o644)
 }
 
 /// The recorded progress. For an unfinished run, it lists only the steps that have not completed.
-pub fn look(store: &Store) -> Result<Progress, Error> {
+pub fn read_progress(store: &Store) -> Result<Progress, Error> {
     let mut noted: Option<RunRecord> = store.read(BEGUN)?;
     if let Some(RunRecord { begun, since_ms }) = &mut noted {
-        let done = journal::done(store, &begun.run, *since_ms);
+        let done = journal::completed_steps(store, &begun.run, *since_ms);
         begun.steps.retain(|step| !done.contains(step));
         begun.under_way = lock::look(store)?.1.is_some_and(|holder| holder.run == begun.run);
     }
@@ -74,7 +74,7 @@ mod tests {
         let directory = std::env::temp_dir().join(format!("quorate-progress-{}", std::process::id()));
         let _ = fs::remove_dir_all(&directory);
         let store = Store::new(&directory);
-        assert_eq!(look(&store).unwrap(), Progress::default());
+        assert_eq!(read_progress(&store).unwrap(), Progress::default());
         let steps = ["names/a/configure", "agent/a/run", "vip/a/run"].map(str::to_owned).to_vec();
         let begun = StartedRun { run: "one".into(), generation: 2, steps: steps.clone(), ..StartedRun::default() };
         begin(&store, begun.clone()).unwrap();
@@ -85,17 +85,17 @@ mod tests {
         ] {
             journal::append(&store, run, step, outcome).unwrap();
         }
-        let seen = look(&store).unwrap();
+        let seen = read_progress(&store).unwrap();
         assert_eq!(seen.generation, None);
         assert_eq!(seen.begun.unwrap().steps, ["agent/a/run", "vip/a/run"]);
         // A later pass of the same run repeats the steps, for changes that the first pass made possible.
         std::thread::sleep(std::time::Duration::from_millis(2));
         begin(&store, begun).unwrap();
-        assert_eq!(look(&store).unwrap().begun.unwrap().steps, steps);
+        assert_eq!(read_progress(&store).unwrap().begun.unwrap().steps, steps);
         end(&store, Some(2)).unwrap();
-        assert_eq!(look(&store).unwrap(), Progress { generation: Some(2), begun: None });
+        assert_eq!(read_progress(&store).unwrap(), Progress { generation: Some(2), begun: None });
         end(&store, None).unwrap();
-        assert_eq!(look(&store).unwrap().generation, Some(2));
+        assert_eq!(read_progress(&store).unwrap().generation, Some(2));
         fs::remove_dir_all(directory).unwrap();
     }
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use crate::{Error, command};
 
 /// The software whose update needs a reboot, or the distribution's marker; empty if no reboot is needed.
-pub fn wanted() -> String {
+pub fn pending_reason() -> String {
     if Path::new("/run/reboot-required").exists() {
         let packages = fs::read_to_string("/run/reboot-required.pkgs").unwrap_or_default();
         let mut packages: Vec<_> = packages.lines().collect();
@@ -32,7 +32,7 @@ fn newer(path: &Path, running: &str) -> Option<String> {
 }
 
 /// Schedules the reboot with a delay, so that the caller gets the reply before the connection closes.
-pub fn begin() -> Result<(), Error> {
+pub fn schedule() -> Result<(), Error> {
     let order = ["--quiet", "--collect", "--on-active=1s", "systemctl", "reboot"];
     command::succeed("systemd-run", &order, command::SHORT).map(drop)
 }

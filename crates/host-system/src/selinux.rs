@@ -10,7 +10,7 @@ use crate::{Error, command};
 
 const ENFORCE: &str = "/sys/fs/selinux/enforce";
 const ATTRIBUTE: &str = "security.selinux";
-const LIMIT: Duration = Duration::from_secs(300);
+const RELABEL_TIMEOUT: Duration = Duration::from_secs(300);
 
 pub(crate) fn is_enabled() -> bool {
     Path::new(ENFORCE).exists()
@@ -50,7 +50,7 @@ pub fn relabel(path: &Path) -> Result<(), Error> {
         return Ok(());
     }
     // `-i`: a parallel step may rename its temporary file.
-    command::succeed("restorecon", &["-R", "-i", &path.to_string_lossy()], LIMIT).map(drop)
+    command::succeed("restorecon", &["-R", "-i", &path.to_string_lossy()], RELABEL_TIMEOUT).map(drop)
 }
 
 /// Additional settings for a unit that runs in the engine image.
@@ -79,7 +79,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_systemd_that_binds_log_sockets_is_told_not_to() {
+    fn log_socket_binding_is_disabled_only_where_systemd_has_it() {
         assert!(image_settings_for("systemd 239 (239-82.el8)\n+PAM").is_empty());
         assert_eq!(image_settings_for("systemd 257 (257-9.el10)\n+PAM"), ["BindLogSockets=no"]);
     }

@@ -88,11 +88,11 @@ pub fn probe() -> ProbeResult {
     if let Some(stopped) = [MOUNT_UNIT, MOUNT_WATCH_UNIT].into_iter().map(unit::active).find(|runs| !runs.ok) {
         return stopped;
     }
-    judge(read(Path::new(SEEN)), clock::now(), attempt().map(|attempt| attempt.source))
+    assess_status(read(Path::new(SEEN)), clock::now(), attempt().map(|attempt| attempt.source))
 }
 
 /// `export` is the source of an NFS mount.
-fn judge(seen: Option<MountStatus>, now: Duration, export: Option<String>) -> ProbeResult {
+fn assess_status(seen: Option<MountStatus>, now: Duration, export: Option<String>) -> ProbeResult {
     let Some(seen) = seen else { return ProbeResult::bad(Note::new("mount-missing")) };
     let silent = now.saturating_sub(seen.at);
     if silent > ROUND + PATIENCE {
@@ -101,7 +101,7 @@ fn judge(seen: Option<MountStatus>, now: Duration, export: Option<String>) -> Pr
     } else if let Some(failure) = seen.failure {
         ProbeResult::bad(failure)
     } else if let Some(disk) = seen.disk {
-        disk::judge(&disk.mount, &disk)
+        disk::assess_usage(&disk.mount, &disk)
     } else {
         let works = ProbeResult { note: seen.names, ..ProbeResult::good() };
         works
@@ -120,7 +120,7 @@ mod tests {
         let well =
             MountStatus { at: Duration::from_secs(100), unreached: vec!["b".to_owned()], ..MountStatus::default() };
         let judged = |seen: &MountStatus, now: u64| {
-            let result = judge(Some(seen.clone()), Duration::from_secs(now), None);
+            let result = assess_status(Some(seen.clone()), Duration::from_secs(now), None);
             result.note.map_or_else(|| result.readings[BEHIND].clone(), |note| note.to_string())
         };
         assert_eq!(judged(&well, 102), "b");
@@ -133,7 +133,7 @@ mod tests {
         let said = |free: u64, now: u64| {
             let disk = Some(Disk { size: 100 << 30, free, ..Disk::default() });
             let seen = MountStatus { at: Duration::from_secs(100), disk, ..MountStatus::default() };
-            let result = judge(Some(seen), Duration::from_secs(now), Some("nas:/data".to_owned()));
+            let result = assess_status(Some(seen), Duration::from_secs(now), Some("nas:/data".to_owned()));
             (result.ok, result.note.map(|note| note.code).unwrap_or_default())
         };
         assert_eq!(said(50 << 30, 101), (true, String::new()));

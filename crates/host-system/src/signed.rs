@@ -63,7 +63,7 @@ impl Challenge {
 
     pub fn sign(&self, trust: &Trust, report: &impl Serialize) -> Result<SignedReport, Error> {
         let report = serde_json::to_string(report).map_err(cannot_sign)?;
-        let (chain, key) = trust.own()?;
+        let (chain, key) = trust.certificate_and_key()?;
         let random = SystemRandom::new();
         let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_ASN1_SIGNING, key.secret_der(), &random);
         let signature = pair.map_err(cannot_sign)?.sign(&random, &self.message(&report)).map_err(cannot_sign)?;

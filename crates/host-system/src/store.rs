@@ -81,11 +81,11 @@ pub enum Before {
 pub struct Store {
     root: PathBuf,
     /// Steps on one host run in parallel, so each read-modify-write of a file holds this lock.
-    turn: Arc<Mutex<()>>,
+    mutex: Arc<Mutex<()>>,
 }
 
 /// Holds the store's lock until it is dropped.
-pub struct Turn<'a> {
+pub struct StoreGuard<'a> {
     _processes: Option<fs::File>,
     _threads: MutexGuard<'a, ()>,
 }
@@ -93,7 +93,7 @@ pub struct Turn<'a> {
 impl Store {
     /// The store under this directory, which need not exist yet.
     pub fn new(root: impl Into<PathBuf>) -> Self {
-        Self { root: root.into(), turn: Arc::default() }
+        Self { root: root.into(), mutex: Arc::default() }
     }
 
     pub fn root(&self) -> &Path {
@@ -102,15 +102,15 @@ impl Store {
 
     /// Locks the store against other threads and processes, because each run has its own helper. If the directory does
     /// not exist, there is no other helper: their binaries are stored in it.
-    pub fn turn(&self) -> Turn<'_> {
-        let _threads = self.turn.lock().unwrap_or_else(PoisonError::into_inner);
+    pub fn lock(&self) -> StoreGuard<'_> {
+        let _threads = self.mutex.lock().unwrap_or_else(PoisonError::into_inner);
         let _processes = fs::File::open(&self.root).and_then(|root| root.lock().map(|()| root)).ok();
-        Turn { _processes, _threads }
+        StoreGuard { _processes, _threads }
     }
 
     /// Removes the directory and its contents, between two renewals of the run lock. A mount point is only emptied.
     pub fn remove(&self) -> Result<(), Error> {
-        let _turn = self.turn();
+        let _guard = self.lock();
         let is_empty = || fs::read_dir(&self.root).is_ok_and(|mut entries| entries.next().is_none());
         match fs::remove_dir_all(&self.root) {
             Err(error) if error.kind() == std::io::ErrorKind::ResourceBusy && is_empty() => Ok(()),
@@ -124,7 +124,7 @@ impl Store {
 
     /// Records a resource's original state before its first change. Later calls keep the first record.
     pub fn own(&self, cluster: &str, key: &str, before: impl FnOnce() -> Result<Before, Error>) -> Result<(), Error> {
-        let _turn = self.turn();
+        let _guard = self.lock();
         let mut manifest =
             self.manifest()?.unwrap_or_else(|| Manifest { cluster: cluster.to_owned(), ..Manifest::default() });
         if manifest.entries.iter().any(|e| e.key == key) {
@@ -135,8 +135,8 @@ impl Store {
     }
 
     /// Records the fingerprints of the applied desired state, by resource key.
-    pub fn leave(&self, mut left: BTreeMap<String, String>) -> Result<(), Error> {
-        let _turn = self.turn();
+    pub fn record_fingerprints(&self, mut left: BTreeMap<String, String>) -> Result<(), Error> {
+        let _guard = self.lock();
         let Some(mut manifest) = self.manifest()? else { return Ok(()) };
         let mut changed = false;
         for entry in &mut manifest.entries {
@@ -156,7 +156,7 @@ impl Store {
 
     /// Removes a resource from the manifest after it was reverted.
     pub fn disown(&self, key: &str) -> Result<(), Error> {
-        let _turn = self.turn();
+        let _guard = self.lock();
         let Some(mut manifest) = self.manifest()? else { return Ok(()) };
         manifest.entries.retain(|e| e.key != key);
         manifest.came_up.retain(|unit| key != format!("unit:{unit}"));
@@ -164,13 +164,13 @@ impl Store {
     }
 
     /// Saves a replaced file's content, and returns the name that it is stored under.
-    pub fn keep(&self, content: &[u8]) -> Result<String, Error> {
+    pub fn save_replaced(&self, content: &[u8]) -> Result<String, Error> {
         let name = hex(&Sha256::digest(content));
         self.write_bytes(&format!("replaced/{name}"), content)?;
         Ok(name)
     }
 
-    pub fn kept(&self, name: &str) -> Result<Vec<u8>, Error> {
+    pub fn read_replaced(&self, name: &str) -> Result<Vec<u8>, Error> {
         let path = self.root.join("replaced").join(name);
         fs::read(&path).map_err(Error::file("cannot read", path))
     }
@@ -182,17 +182,17 @@ impl Store {
 
     /// Records a pending restart or reload before a file changes. A restart takes precedence over a reload.
     pub fn add_pending_effect(&self, unit: &str, effect: UnitEffect) -> Result<(), Error> {
-        let _turn = self.turn();
+        let _guard = self.lock();
         let mut debts = self.debts()?;
-        let owed = debts.entry(unit.to_owned()).or_insert(effect);
-        *owed = (*owed).max(effect);
+        let pending = debts.entry(unit.to_owned()).or_insert(effect);
+        *pending = (*pending).max(effect);
         self.write("debts.json", &debts)
     }
 
     /// Records that the unit has started with its current configuration, and clears its pending restart or reload.
     pub fn came_up(&self, unit: &str) -> Result<(), Error> {
         {
-            let _turn = self.turn();
+            let _guard = self.lock();
             if let Some(mut manifest) = self.manifest()?
                 && manifest.came_up.insert(unit.to_owned())
             {
@@ -203,7 +203,7 @@ impl Store {
     }
 
     pub fn settle(&self, unit: &str) -> Result<(), Error> {
-        let _turn = self.turn();
+        let _guard = self.lock();
         let mut debts = self.debts()?;
         if debts.remove(unit).is_some() { self.write("debts.json", &debts) } else { Ok(()) }
     }

@@ -49,7 +49,7 @@ pub fn invocation(name: &str) -> Option<std::path::PathBuf> {
 
 /// A unit's state as reported by systemd.
 pub fn unit(name: &str) -> UnitFacts {
-    understood(name, &show(name))
+    facts_from_properties(name, &show(name))
 }
 
 /// Like [`unit()`], for several units at once.
@@ -57,7 +57,7 @@ pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
     // Takes a third of the time of `show`, for which systemd computes every property of each unit.
     let list = [&["list-units", "--all", "--plain", "--no-legend", "--full", "--"], names].concat();
     let answer = command::succeed("systemctl", &list, command::SHORT);
-    let mut units = answer.as_ref().map(|o| listed(&o.stdout)).unwrap_or_default();
+    let mut units = answer.as_ref().map(|o| parse_unit_list(&o.stdout)).unwrap_or_default();
     // A unit that systemd has not loaded is not running.
     for name in names.iter().filter(|name| answer.is_ok() && has_own_file(name)) {
         let at_rest = || UnitFacts { exists: true, enabled: enabled(name), active: "inactive".to_owned() };
@@ -69,7 +69,9 @@ pub fn units(names: &[&str]) -> BTreeMap<String, UnitFacts> {
         // The output has one paragraph for each unit, in the order of the arguments.
         let text = show_output(&rest);
         let shown = text.split("\n\n").map(properties);
-        units.extend(rest.iter().zip(shown).map(|(name, shown)| ((*name).to_owned(), understood(name, &shown))));
+        units.extend(
+            rest.iter().zip(shown).map(|(name, shown)| ((*name).to_owned(), facts_from_properties(name, &shown))),
+        );
     }
     units
 }
@@ -81,7 +83,7 @@ fn has_own_file(name: &str) -> bool {
     found.next().is_some_and(|file| file.is_file())
 }
 
-fn listed(text: &str) -> BTreeMap<String, UnitFacts> {
+fn parse_unit_list(text: &str) -> BTreeMap<String, UnitFacts> {
     let unit = |line: &str| {
         let mut words = line.split_whitespace();
         let (name, load, active) = (words.next()?, words.next()?, words.next()?);
@@ -92,7 +94,7 @@ fn listed(text: &str) -> BTreeMap<String, UnitFacts> {
 }
 
 /// Converts a unit's properties to facts.
-pub fn understood(name: &str, shown: &BTreeMap<String, String>) -> UnitFacts {
+pub fn facts_from_properties(name: &str, shown: &BTreeMap<String, String>) -> UnitFacts {
     UnitFacts {
         exists: shown.get("LoadState").is_some_and(|s| s != "not-found"),
         enabled: enabled(name),
@@ -134,8 +136,9 @@ mod tests {
 
     #[test]
     fn the_unit_list_is_parsed() {
-        let units =
-            listed("a.service loaded activating start start An example\nb.socket not-found inactive dead b.socket\n\n");
+        let units = parse_unit_list(
+            "a.service loaded activating start start An example\nb.socket not-found inactive dead b.socket\n\n",
+        );
         let said: Vec<_> =
             units.iter().map(|(name, unit)| (name.as_str(), unit.exists, unit.active.as_str())).collect();
         assert_eq!(said, [("a.service", true, "activating"), ("b.socket", false, "inactive")]);

@@ -9,11 +9,11 @@ use nix::pty::{PtyMaster, grantpt, posix_openpt, ptsname_r, unlockpt};
 use secret::Secret;
 
 /// The kernel truncates longer lines.
-const LONGEST_LINE: usize = 4095;
+const MAX_LINE_BYTES: usize = 4095;
 
 /// A pseudo-terminal on which the line has been typed. The program reads it from the file while the other end is open.
 pub(crate) fn with_line(line: &Secret) -> io::Result<(PtyMaster, File)> {
-    if line.expose().len() >= LONGEST_LINE || line.expose().contains(char::is_control) {
+    if line.expose().len() >= MAX_LINE_BYTES || line.expose().contains(char::is_control) {
         return Err(io::Error::other("the password is too long or contains a control character"));
     }
     let mut keyboard = posix_openpt(OFlag::O_RDWR | OFlag::O_NOCTTY | OFlag::O_CLOEXEC)?;

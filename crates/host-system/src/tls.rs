@@ -26,52 +26,60 @@ impl Trust {
     pub fn server_connection(&self) -> Result<ServerConnection, Error> {
         let provider = net::crypto::provider();
         let verifier = WebPkiClientVerifier::builder_with_provider(
-            Arc::new(self.roots().map_err(damaged)?),
+            Arc::new(self.roots().map_err(certificate_error)?),
             Arc::clone(&provider),
         )
         .build()
-        .map_err(damaged)?;
-        let (chain, key) = self.own()?;
+        .map_err(certificate_error)?;
+        let (chain, key) = self.certificate_and_key()?;
         let config = ServerConfig::builder_with_provider(provider)
             .with_safe_default_protocol_versions()
             .and_then(|c| c.with_client_cert_verifier(verifier).with_single_cert(chain, key))
-            .map_err(damaged)?;
-        ServerConnection::new(Arc::new(config)).map_err(damaged)
+            .map_err(certificate_error)?;
+        ServerConnection::new(Arc::new(config)).map_err(certificate_error)
     }
 
     /// The client side, for the agent that receives from this address.
     pub fn receiver(&self, from: IpAddr) -> Result<ClientConnection, Error> {
-        let (chain, key) = self.own()?;
+        let (chain, key) = self.certificate_and_key()?;
         let config = ClientConfig::builder_with_provider(net::crypto::provider())
             .with_safe_default_protocol_versions()
             .and_then(|c| c.with_root_certificates(self.roots()?).with_client_auth_cert(chain, key))
-            .map_err(damaged)?;
-        ClientConnection::new(Arc::new(config), ServerName::from(from)).map_err(damaged)
+            .map_err(certificate_error)?;
+        ClientConnection::new(Arc::new(config), ServerName::from(from)).map_err(certificate_error)
     }
 
     /// The server side of connections that must also work on a host whose clock is wrong.
     pub fn server_despite_clock(&self) -> Result<ServerConfig, Error> {
-        let (provider, (chain, key)) = (net::crypto::provider(), self.own()?);
-        let roots = Arc::new(self.roots().map_err(damaged)?);
+        let (provider, (chain, key)) = (net::crypto::provider(), self.certificate_and_key()?);
+        let roots = Arc::new(self.roots().map_err(certificate_error)?);
         let verifier = WebPkiClientVerifier::builder_with_provider(roots, Arc::clone(&provider)).build();
-        let builder = ServerConfig::builder_with_details(provider, PlausibleTime::of(&chain).map_err(damaged)?);
-        let builder = builder.with_safe_default_protocol_versions().map_err(damaged)?;
-        builder.with_client_cert_verifier(verifier.map_err(damaged)?).with_single_cert(chain, key).map_err(damaged)
+        let builder =
+            ServerConfig::builder_with_details(provider, PlausibleTime::of(&chain).map_err(certificate_error)?);
+        let builder = builder.with_safe_default_protocol_versions().map_err(certificate_error)?;
+        builder
+            .with_client_cert_verifier(verifier.map_err(certificate_error)?)
+            .with_single_cert(chain, key)
+            .map_err(certificate_error)
     }
 
     /// The server side of a console's connection. `ca` must be [`components::console::trusted_roots`].
     pub fn server_for_consoles(&self) -> Result<ServerConfig, Error> {
-        let (roots, (chain, key)) = (self.roots().map_err(damaged)?, self.own()?);
-        net::agent_tls::server_for_consoles(roots, components::console::COMMON_NAME_PREFIX, chain, key).map_err(damaged)
+        let (roots, (chain, key)) = (self.roots().map_err(certificate_error)?, self.certificate_and_key()?);
+        net::agent_tls::server_for_consoles(roots, components::console::COMMON_NAME_PREFIX, chain, key)
+            .map_err(certificate_error)
     }
 
     /// The client side of [`Self::server_despite_clock`].
     pub fn client_despite_clock(&self) -> Result<ClientConfig, Error> {
-        let (chain, key) = self.own()?;
-        ClientConfig::builder_with_details(net::crypto::provider(), PlausibleTime::of(&chain).map_err(damaged)?)
-            .with_safe_default_protocol_versions()
-            .and_then(|c| c.with_root_certificates(self.roots()?).with_client_auth_cert(chain, key))
-            .map_err(damaged)
+        let (chain, key) = self.certificate_and_key()?;
+        ClientConfig::builder_with_details(
+            net::crypto::provider(),
+            PlausibleTime::of(&chain).map_err(certificate_error)?,
+        )
+        .with_safe_default_protocol_versions()
+        .and_then(|c| c.with_root_certificates(self.roots()?).with_client_auth_cert(chain, key))
+        .map_err(certificate_error)
     }
 
     pub(crate) fn roots(&self) -> Result<RootCertStore, rustls::Error> {
@@ -83,9 +91,10 @@ impl Trust {
         Ok(roots)
     }
 
-    pub(crate) fn own(&self) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), Error> {
-        let chain = CertificateDer::pem_file_iter(&self.certificate).and_then(Iterator::collect).map_err(damaged)?;
-        Ok((chain, PrivateKeyDer::from_pem_file(&self.key).map_err(damaged)?))
+    pub(crate) fn certificate_and_key(&self) -> Result<(Vec<CertificateDer<'static>>, PrivateKeyDer<'static>), Error> {
+        let chain =
+            CertificateDer::pem_file_iter(&self.certificate).and_then(Iterator::collect).map_err(certificate_error)?;
+        Ok((chain, PrivateKeyDer::from_pem_file(&self.key).map_err(certificate_error)?))
     }
 }
 
@@ -96,6 +105,6 @@ pub fn is_at(connection: &ServerConnection, address: IpAddr) -> bool {
     parsed.is_some_and(|p| verify_server_name(&p, &ServerName::from(address)).is_ok())
 }
 
-fn damaged(error: impl std::fmt::Display) -> Error {
+fn certificate_error(error: impl std::fmt::Display) -> Error {
     Error::Damaged(format!("the agent's certificates: {error}"))
 }

@@ -33,7 +33,7 @@ impl Vip {
         // A permanent copy gets a lifetime here, and may then expire.
         self.copies().iter().flatten().for_each(Assignment::protect_secondaries);
         let life = seconds(until.saturating_sub(clock::now()));
-        netlink::hold(&self.on_link()?, life).map_err(|e| self.failed(&e))
+        netlink::add_address(&self.on_link()?, life).map_err(|e| self.failed(&e))
     }
 
     /// Removes the address without notifying its clients. Another program may have copied it to other interfaces.

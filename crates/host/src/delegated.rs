@@ -22,7 +22,7 @@ const LOGIN_POLL: Duration = Duration::from_millis(200);
 const LOGIN_RELOAD: Duration = Duration::from_secs(2);
 const REPAIR_INTERVAL: Duration = Duration::from_secs(60);
 
-fn configured() -> Vec<Probe> {
+fn configured_probes() -> Vec<Probe> {
     // A node that has not joined yet has no add-ons.
     let text = fs::read(components::AGENT_CONFIGURATION).ok().filter(|_| Path::new(KUBELET_CONFIG).exists());
     text.and_then(|text| serde_json::from_slice::<Config>(&text).ok()).map(|config| config.others).unwrap_or_default()
@@ -30,7 +30,7 @@ fn configured() -> Vec<Probe> {
 
 fn repeat_logins() {
     loop {
-        let (probes, loaded) = (configured(), Instant::now());
+        let (probes, loaded) = (configured_probes(), Instant::now());
         let Some(check) = probes.iter().find_map(|probe| delegated_login(&probe.kind)) else {
             std::thread::sleep(LOGIN_RELOAD);
             continue;
@@ -49,7 +49,7 @@ fn repeat_logins() {
 fn repeat_repairs() {
     loop {
         std::thread::sleep(REPAIR_INTERVAL);
-        let probes = configured();
+        let probes = configured_probes();
         if let Some(Err(error)) =
             probes.iter().find_map(|probe| delegated_login(&probe.kind)).map(host_platform::repair)
         {
@@ -63,7 +63,7 @@ pub fn run() {
     std::thread::spawn(repeat_logins);
     std::thread::spawn(repeat_repairs);
     loop {
-        for probe in configured().iter().filter(|probe| delegated_login(&probe.kind).is_none()) {
+        for probe in configured_probes().iter().filter(|probe| delegated_login(&probe.kind).is_none()) {
             if let Err(error) = publish(probe) {
                 tracing::warn!("cannot publish a probe result: {error}");
             }

@@ -58,7 +58,7 @@ pub fn gather(store: &Store, wanted: &[FactQuery]) -> Result<Facts, Error> {
         lock: holder,
         token,
         unfinished: journal::unfinished(store),
-        progress: progress::look(store)?,
+        progress: progress::read_progress(store)?,
         maintenance: host_system::maintenance::maintained(),
         users: host_system::names::users(),
         groups: host_system::names::groups(),
@@ -109,7 +109,7 @@ fn socket_owners() -> HashMap<String, (String, String)> {
         let name = text(&format!("{directory}/comm"));
         // Without the PID, an unrelated server would be mistaken for the engine that a component adopts.
         let name = if neighbours::is_foreign_server(directory.as_ref()) { format!("{name}[{pid}]") } else { name };
-        let groups = procfs::groups(pid);
+        let groups = procfs::cgroups(pid);
         let unit = groups.split(['/', '\n']).rfind(|group| group.ends_with(".service")).unwrap_or_default();
         owners.extend(sockets.map(|(_, inode)| (inode, (name.clone(), unit.to_owned()))));
     }

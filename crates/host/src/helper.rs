@@ -27,7 +27,7 @@ use wire::{
     StepResult, code, frame,
 };
 
-use crate::{facts, faults, maintenance, probes, resources, revert, rollback, under_way, validation, withdraw};
+use crate::{facts, faults, in_progress, maintenance, probes, resources, revert, rollback, validation, withdraw};
 
 /// How long running requests may take to finish after a disconnect, before the run lock is released.
 const DISCONNECT_GRACE_PERIOD: Duration = Duration::from_secs(3);
@@ -57,9 +57,9 @@ pub fn serve() -> ExitCode {
         running.retain(|t: &thread::JoinHandle<()>| !t.is_finished());
         running.push(thread::spawn(move || {
             let token = requested_token(&request.body);
-            let reply = answer(&store, request.body, &connection);
+            let reply = handle_request(&store, request.body, &connection);
             if let Some(token) = token
-                && granted(&reply)
+                && is_lock_granted(&reply)
             {
                 connection.token.store(token, Ordering::SeqCst);
             }
@@ -98,7 +98,7 @@ fn release_lock(store: &Store, token: u64) {
     }
 }
 
-fn granted(reply: &Reply) -> bool {
+fn is_lock_granted(reply: &Reply) -> bool {
     matches!(reply, Reply::Lock(LockGrant::Granted) | Reply::Comparison { lock: Some(LockGrant::Granted), .. })
 }
 
@@ -128,7 +128,7 @@ fn read_request(input: &mut impl BufRead) -> Result<Option<Envelope<Request>>, B
     Ok(Some(frame::decode_request(&head, tail)?))
 }
 
-fn answer(store: &Store, request: Request, connection: &Arc<Connection>) -> Reply {
+fn handle_request(store: &Store, request: Request, connection: &Arc<Connection>) -> Reply {
     dispatch(store, request, connection).unwrap_or_else(|error| Reply::Refused(error.note()))
 }
 
@@ -152,7 +152,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         Request::Finish { probes, token, generation } => {
             if generation.is_some() {
                 // Reply even if this fails; `status` reports a host that has not recorded the generation.
-                let _ = lock::admit(store, token).and_then(|()| progress::end(store, generation));
+                let _ = lock::check_fencing_token(store, token).and_then(|()| progress::end(store, generation));
             }
             let reports = probes::run_all(&probes);
             let lock = lock::request(store, &LockRequest::Release { token })?;
@@ -160,7 +160,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             Reply::Finished { reports, lock }
         }
         Request::Store { token, state } => {
-            lock::admit(store, token)?;
+            lock::check_fencing_token(store, token)?;
             // Another run may have committed after this one read the state and before it took the lock.
             if let Some(present) = store.state()?
                 && (present.generation > state.generation
@@ -175,7 +175,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             Reply::Stored
         }
         Request::Kept => {
-            let (state, progress) = (store.state()?, progress::look(store)?);
+            let (state, progress) = (store.state()?, progress::read_progress(store)?);
             let (maintenance, image) = (host_system::maintenance::maintained(), image::current());
             Reply::Kept(Box::new(HostRecord { state, progress, maintenance, image }))
         }
@@ -183,7 +183,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         Request::Logs(request) => Reply::Logs(crate::logs::read(&request)?),
         Request::Sql(statement) => Reply::Rows(host_database::mariadb::external::statement(&statement)?),
         Request::Reboot => {
-            reboot::begin()?;
+            reboot::schedule()?;
             Reply::Noted
         }
         Request::Maintenance { me, list } => {
@@ -204,22 +204,22 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         }
         Request::Access(request) => Reply::Access(host_kubernetes::answer_kubeconfig(&request)?),
         Request::Begin { token, begun } => {
-            lock::admit(store, token)?;
+            lock::check_fencing_token(store, token)?;
             progress::begin(store, begun)?;
             Reply::Noted
         }
         Request::End { token, generation } => {
-            lock::admit(store, token)?;
+            lock::check_fencing_token(store, token)?;
             progress::end(store, generation)?;
             Reply::Noted
         }
         Request::Addressed { token, generation } => {
-            lock::admit(store, token)?;
-            progress::addressed(store, generation)?;
+            lock::check_fencing_token(store, token)?;
+            progress::record_vip_generation(store, generation)?;
             Reply::Noted
         }
         Request::Withdraw { token, cluster, delete_data } => {
-            lock::admit(store, token)?;
+            lock::check_fencing_token(store, token)?;
             let (removed, kept) = withdraw::withdraw(store, &cluster, delete_data)?;
             Reply::Withdrawn { removed, kept }
         }
@@ -229,13 +229,13 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             Reply::Validated(warnings.concat())
         }
         Request::Revert { token, cluster, units } => {
-            lock::admit(store, token)?;
-            revert::pending(store, &cluster, &units)?;
+            lock::check_fencing_token(store, token)?;
+            revert::restore_pending(store, &cluster, &units)?;
             Reply::Noted
         }
         Request::Act(act) => Reply::Acted(act_within_limit(store, act, connection)),
         Request::Inject(injection) => {
-            lock::admit(store, injection.token)?;
+            lock::check_fencing_token(store, injection.token)?;
             // Recorded first, because nothing can be written after a reset.
             history::notice(Topic::Fault, None, injection.fault.note());
             faults::inject(store, &injection)?;
@@ -245,7 +245,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             faults::undo(store, &id)?;
             Reply::Undone
         }
-        Request::Database(ask) => database(&ask),
+        Request::Database(request) => forward_to_agent(&request),
         Request::Pause(pause) => {
             pause.as_ref().map_or_else(crate::pause::end, crate::pause::begin)?;
             Reply::Noted
@@ -269,7 +269,7 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
         }
         Request::Snapshot(request) => Reply::Snapshot(snapshot(request)?),
         Request::EnginesHeld { digest } => {
-            let (bytes, whole) = image::held(&digest)?;
+            let (bytes, whole) = image::upload_progress(&digest)?;
             Reply::Engines { bytes, whole }
         }
         Request::EnginesExport { digest, at } => Reply::EnginesChunk(image::export(&digest, at)?),
@@ -281,12 +281,12 @@ fn dispatch(store: &Store, request: Request, connection: &Arc<Connection>) -> Re
             }?;
             Reply::Engines { bytes, whole }
         }
-        Request::Bootstrap(ask) => Reply::Bootstrap(host_registry::answer(ask)?),
-        Request::History(request) => history::answer(store, request)?.map_or(Reply::Noted, Reply::History),
-        Request::Upload(ask) => Reply::Upload(host_system::resources::upload::answer(store, ask)?),
+        Request::Bootstrap(request) => Reply::Bootstrap(host_registry::answer(request)?),
+        Request::History(request) => history::handle_request(store, request)?.map_or(Reply::Noted, Reply::History),
+        Request::Upload(request) => Reply::Upload(host_system::resources::upload::handle_request(store, request)?),
         Request::Residue => Reply::Residue(faults::residue(store)?),
         Request::HangUp { token, address } => {
-            lock::admit(store, token)?;
+            lock::check_fencing_token(store, token)?;
             host_system::network::close_connections_to(address)?;
             Reply::Noted
         }
@@ -312,14 +312,14 @@ fn snapshot(request: SnapshotRequest) -> Result<SnapshotReply, Error> {
 }
 
 /// Forwards a query or command about the replicated database to the agent.
-fn database(ask: &AgentRequest) -> Reply {
+fn forward_to_agent(request: &AgentRequest) -> Reply {
     // A load in progress would lose the server that it writes to.
-    if matches!(ask, AgentRequest::Switchover { .. })
+    if matches!(request, AgentRequest::Switchover { .. })
         && let Some(what) = host_backup::load_under_way()
     {
         return Reply::Database(AgentReply::Refused(Note::new("switchover-while-loading").with("what", what)));
     }
-    match agent::ask(ask) {
+    match agent::ask(request) {
         Ok(reply) => Reply::Database(reply),
         Err(error) => Reply::Refused(Note::new("agent-socket-silent").with("error", error)),
     }
@@ -367,12 +367,14 @@ fn act_within_limit(store: &Store, act: Act, connection: &Arc<Connection>) -> St
 }
 
 fn perform(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
-    lock::admit(store, act.token)?;
+    lock::check_fencing_token(store, act.token)?;
     journal::append(store, &act.run, &act.step, Outcome::Intent)?;
     pause_for_test(act, Hold::BeforeAction);
     let outcome = apply_all(store, act, progress, changed).map_err(|error| blame_settings(act, error));
     // After a lost lock, the staged files are those of the next run.
-    if act.resources.iter().any(|r| matches!(r, Resource::Upload(_))) && lock::admit(store, act.token).is_ok() {
+    if act.resources.iter().any(|r| matches!(r, Resource::Upload(_)))
+        && lock::check_fencing_token(store, act.token).is_ok()
+    {
         host_system::resources::upload::discard_staged(store);
     }
     pause_for_test(act, Hold::BeforeResult);
@@ -396,8 +398,8 @@ fn blame_settings(act: &Act, error: Error) -> Error {
 
 fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<String>) -> Result<(), Error> {
     let mut fingerprints = BTreeMap::new();
-    let replacements = std::path::Path::new(under_way::DIRECTORY);
-    while under_way::has_other_run(replacements, act.token) {
+    let replacements = std::path::Path::new(in_progress::DIRECTORY);
+    while in_progress::has_other_run(replacements, act.token) {
         if progress.cancelled.load(Ordering::SeqCst) {
             return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
@@ -406,7 +408,7 @@ fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<St
     let _setting_up = image::batch::join(&act.resources);
     let mut transaction = revert::Transaction::begin(store, act)?;
     let applied = if act.rolls_back {
-        let _replacing = under_way::begin(replacements, act.token)?;
+        let _replacing = in_progress::begin(replacements, act.token)?;
         // A failure of one unit does not skip the others.
         let mut apply = |part: Act| {
             let mut done = BTreeMap::new();
@@ -418,7 +420,7 @@ fn apply_all(store: &Store, act: &Act, progress: &Progress, changed: &mut Vec<St
     } else {
         apply_each(store, act, progress, changed, &mut fingerprints)
     };
-    store.leave(fingerprints)?;
+    store.record_fingerprints(fingerprints)?;
     let outcome = applied.and_then(|()| await_all(&act.awaits, progress, &mut transaction));
     transaction.finish(outcome, changed)
 }
@@ -438,7 +440,7 @@ fn apply_each(
             return Err(Error::Noted(Note::new(code::STEP_CANCELLED)));
         }
         // Checked before each change, because the lock may have passed to another run during the previous one.
-        lock::admit(store, act.token)?;
+        lock::check_fencing_token(store, act.token)?;
         progress.set_activity(resource.key());
         if resources::apply(resource, store, &act.cluster)? {
             changed.push(resource.key());
@@ -449,14 +451,14 @@ fn apply_each(
 }
 
 /// Failures that waiting does not fix: a server that exits at startup, or one whose data cannot be copied again.
-const STUCK: [&str; 4] = [
+const PERMANENT_FAILURES: [&str; 4] = [
     code::DATABASE_NOT_STARTED,
     code::REPLICATION_START_FAILS,
     code::REPLICATION_START_FAILS_ALONE,
     code::REPLICATION_COPY_FAILS,
 ];
 /// How long such a failure is tolerated: the disk may be full only briefly, or the source of the copy may be busy.
-const STUCK_LIMIT: Duration = Duration::from_secs(90);
+const PERMANENT_FAILURE_TIMEOUT: Duration = Duration::from_secs(90);
 
 /// Repeats the probes until all have passed. The step's timeout ends the wait; a persistent failure ends it earlier.
 fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::Transaction<'_>) -> Result<(), Error> {
@@ -471,14 +473,16 @@ fn await_all(awaited: &[Probe], progress: &Progress, transaction: &mut revert::T
         open = open.into_iter().zip(&reports).filter(|(_, r)| !r.ok).map(|(p, _)| p).collect();
         let Some(waiting) = reports.iter().find(|r| !r.ok) else { return Ok(()) };
         transaction.detect_crash_loop()?;
-        let lasting =
-            reports.iter().filter(|r| !r.ok).find_map(|r| r.note.as_ref().filter(|n| STUCK.contains(&&*n.code)));
+        let lasting = reports
+            .iter()
+            .filter(|r| !r.ok)
+            .find_map(|r| r.note.as_ref().filter(|n| PERMANENT_FAILURES.contains(&&*n.code)));
         stuck = lasting.map(|_| stuck.unwrap_or_else(Instant::now));
         if let (Some(why), Some(since)) = (lasting, stuck)
-            && since.elapsed() >= STUCK_LIMIT
+            && since.elapsed() >= PERMANENT_FAILURE_TIMEOUT
         {
             return Err(Error::Noted(
-                Note::new(code::STEP_STUCK).with("seconds", STUCK_LIMIT.as_secs()).with_note("why", why),
+                Note::new(code::STEP_STUCK).with("seconds", PERMANENT_FAILURE_TIMEOUT.as_secs()).with_note("why", why),
             ));
         }
         let note = waiting.note.as_ref().map(ToString::to_string).unwrap_or_default();

@@ -112,29 +112,31 @@ fn lock() -> Result<Option<File>, Error> {
 fn statistics() -> Result<String, Error> {
     match haproxy::connect(Path::new(components::BALANCER_SOCKET)) {
         Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::ConnectionRefused) => Ok(String::new()),
-        _ => Some(ask("show stat")?).filter(|table| table.starts_with('#')).ok_or_else(|| rejected("show stat", "")),
+        _ => Some(send_to_master("show stat")?)
+            .filter(|table| table.starts_with('#'))
+            .ok_or_else(|| rejection_error("show stat", "")),
     }
 }
 
 fn execute(command: &str) -> Result<(), Error> {
-    match ask(command)?.trim() {
+    match send_to_master(command)?.trim() {
         "" => Ok(()),
-        message => Err(rejected(command, message)),
+        message => Err(rejection_error(command, message)),
     }
 }
 
-fn ask(command: &str) -> Result<String, Error> {
+fn send_to_master(command: &str) -> Result<String, Error> {
     // With an engine image, the unit has its own `/run`.
     let pids = processes::ids(components::BALANCER_UNIT);
     let mut sockets = pids.into_iter().map(|pid| PathBuf::from(format!("/proc/{pid}/root{MASTER}")));
-    haproxy::ask(
+    haproxy::send_command(
         &sockets.find(|socket| socket.exists()).unwrap_or_else(|| MASTER.into()),
         &format!("@1 {command}; quit"),
     )
     .map_err(Error::file("cannot control HAProxy at", MASTER))
 }
 
-fn rejected(command: &str, message: &str) -> Error {
+fn rejection_error(command: &str, message: &str) -> Error {
     Error::Command { program: command.to_owned(), outcome: "failed in HAProxy".to_owned(), message: message.to_owned() }
 }
 

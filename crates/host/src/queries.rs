@@ -30,10 +30,10 @@ fn answer(query: &FactQuery) -> Fact {
         FactQuery::Packages(names) => {
             Fact::Packages(package::versions(names).into_iter().chain(host_system::image::versions(names)).collect())
         }
-        FactQuery::Offered(names) => Fact::Packages(package::offered(names)),
+        FactQuery::Offered(names) => Fact::Packages(package::installed_or_candidate_versions(names)),
         FactQuery::PackageLists => Fact::Printed(package::update()),
         FactQuery::TimeZone => Fact::TimeZone(mariadb::time_zone::facts()),
-        FactQuery::Reboot => Fact::Printed(Ok(reboot::wanted())),
+        FactQuery::Reboot => Fact::Printed(Ok(reboot::pending_reason())),
         FactQuery::Platform(id) => Fact::Platform(host_platform::installed(id)),
         FactQuery::Kubernetes => Fact::Kubernetes(Box::new(host_kubernetes::facts())),
         FactQuery::Placement(source) => Fact::Placement(host_kubernetes::read_placement(source)),
@@ -44,18 +44,18 @@ fn answer(query: &FactQuery) -> Fact {
         } else {
             Err("no certificate yet".to_owned())
         }),
-        FactQuery::Answers(address) => Fact::Answers(network::answers(*address)),
+        FactQuery::Answers(address) => Fact::Answers(network::resolve_mac(*address)),
         FactQuery::External { server, schemas } => Fact::External(external::look(server, schemas)),
         FactQuery::Firewall(openings) => Fact::Firewall(firewall::refusal(openings)),
         FactQuery::Disk(directory) => Fact::Disk(disk::under(directory)),
-        FactQuery::Printed { run, input } => Fact::Printed(printed(run, input.as_deref())),
+        FactQuery::Printed { run, input } => Fact::Printed(command_output(run, input.as_deref())),
         FactQuery::ServerSettings { path, content } => Fact::ServerSettings(mariadb::settings::refused(path, content)),
         FactQuery::OtherServer { from_image } => Fact::Obstacle(mariadb::neighbours::in_the_way(*from_image)),
         FactQuery::InheritedOptions => Fact::Obstacle(mariadb::inherited::options()),
         FactQuery::ServiceCheck { name, check, published } => {
-            Fact::Obstacle(host_service::refuses(name, check, published))
+            Fact::Obstacle(host_service::check_refusal(name, check, published))
         }
-        FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::lacks(*oldest, modules)),
+        FactQuery::Kernel { oldest, modules } => Fact::Obstacle(kernel::check_requirements(*oldest, modules)),
         FactQuery::Brick(directory) => Fact::Brick(glusterfs::brick::facts(directory)),
         FactQuery::MountPoint(path) => Fact::Obstacle(host_storage::mount_point::obstacle(path)),
         FactQuery::Export(examination) => Fact::Export(host_storage::nfs::examine::unless_mounted(examination)),
@@ -66,8 +66,8 @@ fn answer(query: &FactQuery) -> Fact {
     }
 }
 
-fn printed(run: &[String], input: Option<&Path>) -> Result<String, String> {
-    let output = command::reading(run, input, command::SHORT).map_err(|e| e.to_string())?;
+fn command_output(run: &[String], input: Option<&Path>) -> Result<String, String> {
+    let output = command::run_argv_with_input_file(run, input, command::SHORT).map_err(|e| e.to_string())?;
     let message = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
     if output.success { Ok(output.stdout) } else { Err(net::sanitize_line(message)) }
 }

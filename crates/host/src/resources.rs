@@ -132,7 +132,7 @@ pub fn observe_all(resources: &[Resource], store: &Store) -> Result<Vec<Comparis
 /// Brings a resource to its desired state, and returns whether anything changed.
 pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, Error> {
     if let Resource::TakeBack { key } = resource {
-        return withdraw::leftover(store, key);
+        return withdraw::revert_leftover(store, key);
     }
     if let Resource::Touch(touch) = resource {
         return store.add_pending_effect(&touch.unit, touch.effect).map(|()| true);
@@ -149,7 +149,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
     let (mut shown, difference) = match resource {
         Resource::Unit { name, enabled, active } => {
             let shown = systemd::show(name);
-            let unit = systemd::understood(name, &shown);
+            let unit = systemd::facts_from_properties(name, &shown);
             (Some(shown), unit::compare(store, name, &unit, *enabled, *active).unwrap_or_else(unknown))
         }
         other => (None, observe(other, store)),
@@ -261,7 +261,7 @@ pub fn apply(resource: &Resource, store: &Store, cluster: &str) -> Result<bool, 
             command::apply(
                 store,
                 cluster,
-                &command::Wanted { name, shows, wanted, sets, unsets, input: value.as_ref() },
+                &command::CommandSetting { name, shows, wanted, sets, unsets, input: value.as_ref() },
             )
         }
     }?;

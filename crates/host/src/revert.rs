@@ -104,7 +104,7 @@ impl Checkpoint {
         files().try_for_each(SavedFile::restore)?;
         unit::mark_reload_pending()?;
         // Otherwise the next plan would report the restored files as drift.
-        store.leave(self.files.keys().map(|key| (key.clone(), String::new())).collect())
+        store.record_fingerprints(self.files.keys().map(|key| (key.clone(), String::new())).collect())
     }
 
     /// For a unit that has not loaded the new files.
@@ -135,7 +135,7 @@ fn save(store: &Store, resources: &[Resource]) -> Result<BTreeMap<String, Checkp
         if !store.owns(&format!("unit:{name}"))? {
             continue;
         }
-        let _turn = store.turn();
+        let _guard = store.lock();
         let outdated = store.debts()?.contains_key(name);
         let mut checkpoint =
             Checkpoint::load(store, name).unwrap_or(Checkpoint { invocation, outdated, ..Checkpoint::default() });
@@ -171,7 +171,7 @@ pub fn save_leftover(path: &str) {
 }
 
 /// Restores the files of units that have not loaded them yet, after the same change has failed on another host.
-pub fn pending(store: &Store, cluster: &str, units: &[String]) -> Result<(), Error> {
+pub fn restore_pending(store: &Store, cluster: &str, units: &[String]) -> Result<(), Error> {
     for name in units {
         if let Some(checkpoint) = Checkpoint::load(store, name).filter(|checkpoint| !checkpoint.irreversible) {
             checkpoint.restore_unused(store, cluster, name)?;
@@ -248,7 +248,7 @@ impl<'a> Transaction<'a> {
 
     fn revert(&self, why: &Note, changed: &[String]) -> Note {
         // The run that has the lock now decides which files the host has.
-        if host_system::lock::admit(self.store, self.act.token).is_err() {
+        if host_system::lock::check_fencing_token(self.store, self.act.token).is_err() {
             return why.clone();
         }
         let errors: Vec<_> = self.units.iter().filter_map(|unit| self.revert_unit(unit, changed).err()).collect();

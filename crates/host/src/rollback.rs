@@ -54,26 +54,27 @@ pub fn replace(store: &Store, part: &Act, mut apply: impl FnMut(&Act) -> Result<
     apply(&files).map_err(restore)?;
     let debts = store.debts()?;
     let replaced = former.running.iter().find(|unit| debts.contains_key(**unit));
-    let Some((old, beside)) = replaced.and_then(|unit| Some((*unit, host_service::spare_unit(unit)?))) else {
+    let Some((old, temporary)) = replaced.and_then(|unit| Some((*unit, host_service::temporary_unit(unit)?))) else {
         return apply(&units).map_err(restore);
     };
-    let set = |active| units::apply(store, &part.cluster, (&beside, None), false, active);
+    let set = |active| units::apply(store, &part.cluster, (&temporary, None), false, active);
     // A temporary instance left by an earlier run may be of another version, so force a restart.
     let done =
-        store.add_pending_effect(&beside, UnitEffect::Restart).and_then(|()| set(true)).and_then(|()| apply(&units));
+        store.add_pending_effect(&temporary, UnitEffect::Restart).and_then(|()| set(true)).and_then(|()| apply(&units));
     let done = match done {
         Err(error) if is_lock_lost(&error) => return Err(error),
         Err(error) if former.invocations.contains(&systemd::invocation(old)) => {
-            Err(former.restore_after_spare_failure(store, error))
+            Err(former.restore_after_temporary_failure(store, error))
         }
         done => done.map_err(restore),
     };
-    if is_only_instance(&beside) {
-        let note = |error: Error| Note::new("rollback-stands-in").with_note("why", &error.note()).with("unit", &beside);
+    if is_only_instance(&temporary) {
+        let note =
+            |error: Error| Note::new("rollback-stands-in").with_note("why", &error.note()).with("unit", &temporary);
         return done.map_err(|error| Error::Noted(note(error)));
     }
     let stopped = set(false);
-    let _ = command::run("systemctl", &["reset-failed", &beside], command::SHORT);
+    let _ = command::run("systemctl", &["reset-failed", &temporary], command::SHORT);
     done.and(stopped)
 }
 
@@ -89,7 +90,7 @@ fn is_lock_lost(error: &Error) -> bool {
 }
 
 /// The error's note, with the last log lines of the failed unit.
-fn explained(error: &Error) -> Note {
+fn note_with_log(error: &Error) -> Note {
     let why = error.note();
     match why
         .args
@@ -122,8 +123,8 @@ impl<'a> PreviousState<'a> {
 
     /// Restores the files after the temporary instance has failed while the old one still runs. Returns the error to
     /// report.
-    fn restore_after_spare_failure(&self, store: &Store, error: Error) -> Error {
-        let why = explained(&error);
+    fn restore_after_temporary_failure(&self, store: &Store, error: Error) -> Error {
+        let why = note_with_log(&error);
         let mut current = self.running.iter().filter(|name| !self.outdated.contains(name));
         match self.restore_files().and_then(|()| current.try_for_each(|name| store.settle(name))) {
             Ok(()) if why.code != code::STEP_CANCELLED => {
@@ -138,7 +139,7 @@ impl<'a> PreviousState<'a> {
         if is_lock_lost(&error) {
             return error;
         }
-        let why = explained(&error);
+        let why = note_with_log(&error);
         if self.files.is_empty() {
             return Error::Noted(Note::new("rollback-nothing").with_note("why", &why));
         }

@@ -5,7 +5,7 @@ use std::time::Duration;
 use host_database::mariadb::failure_log;
 use host_database::{galera, mariadb};
 use host_storage::glusterfs;
-use host_system::resources::unit::{Shown, enable, kill, prepare, runs, systemctl_with};
+use host_system::resources::unit::{UnitProperties, enable, kill, prepare, runs, systemctl_with};
 use host_system::store::Store;
 use host_system::{Error, command, processes, validate};
 use retry::Retry;
@@ -18,7 +18,7 @@ const RELOAD_TIMEOUT: Duration = Duration::from_secs(30);
 pub fn apply(
     store: &Store,
     cluster: &str,
-    (name, shown): (&str, Option<Shown>),
+    (name, shown): (&str, Option<UnitProperties>),
     enabled: bool,
     active: bool,
 ) -> Result<(), Error> {

@@ -44,7 +44,7 @@ pub fn withdraw(store: &Store, cluster: &str, delete_data: bool) -> Result<(Vec<
     let (agent, units): (Vec<_>, Vec<_>) =
         units.into_iter().partition(|e| supervisors.contains(&e.key.strip_prefix("unit:")));
     for entry in agent.into_iter().chain(units.into_iter().rev()).chain(rest.into_iter().rev()) {
-        if take_back(store, &entry)? {
+        if revert_entry(store, &entry)? {
             removed.push(entry.key.clone())
         } else if !can_move(&entry.key) && !is_absent_unit(&entry.key) {
             kept.push(entry.key.clone())
@@ -81,7 +81,7 @@ fn is_absent_unit(key: &str) -> bool {
 }
 
 /// Reverts one resource that is no longer desired. Returns whether anything was removed or restored.
-pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
+pub fn revert_leftover(store: &Store, key: &str) -> Result<bool, Error> {
     let entry = store.manifest()?.and_then(|m| m.entries.into_iter().find(|e| e.key == key));
     let Some(entry) = entry else { return Ok(false) };
     if key.strip_prefix("file:").is_some_and(|path| path.starts_with(unit::DIRECTORY)) {
@@ -95,13 +95,13 @@ pub fn leftover(store: &Store, key: &str) -> Result<bool, Error> {
         image::forget(store, package)?;
     }
     key.strip_prefix("file:").into_iter().for_each(crate::revert::save_leftover);
-    let reverted = take_back(store, &entry)?;
+    let reverted = revert_entry(store, &entry)?;
     store.disown(key)?;
     Ok(reverted)
 }
 
 /// Reverts one entry. Returns whether anything was removed or restored.
-fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
+fn revert_entry(store: &Store, entry: &Entry) -> Result<bool, Error> {
     let Some((kind, name)) = entry.key.split_once(':') else { return Ok(false) };
     match (kind, &entry.before) {
         // Even if the labels existed before, because only an earlier cluster can have left them.
@@ -150,7 +150,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             Ok(removed)
         }
         ("file", Before::File { sha256, mode, owner, group }) => {
-            let content = store.kept(sha256)?;
+            let content = store.read_replaced(sha256)?;
             store::replace_with(Path::new(name), &content, *mode, |f| {
                 host_system::resources::set_owner(f, owner, group)
             })?;
@@ -174,7 +174,7 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
         }
         ("mountPoint", before) => Ok(host_storage::mount_point::revert(Path::new(name), *before == Before::Nothing)),
         (wire::upstream::KIND, _) => host_kubernetes::upstream::remove(name),
-        ("openings", _) => host_system::firewall::take_back(store),
+        ("openings", _) => host_system::firewall::revert(store),
         // Without the agent, the client port would stay closed.
         ("gate", Before::Nothing) => {
             Ok(command::run("nft", &["delete", "table", "inet", wire::database::replication::GATE], command::SHORT)?
@@ -185,14 +185,14 @@ fn take_back(store: &Store, entry: &Entry) -> Result<bool, Error> {
             let Some(interface) = host_system::addresses::interface_of(vip.addr()) else { return Ok(false) };
             host_system::vip::Vip { address: vip.addr(), prefix: vip.prefix_len(), interface }.leave().map(|()| true)
         }
-        ("command", Before::Unset { run }) => host_system::resources::command::take_back(run),
+        ("command", Before::Unset { run }) => host_system::resources::command::revert(run),
         ("sysctl", Before::Value { text }) => host_system::resources::set_kernel(name, text).map(|()| true),
         ("user", Before::Nothing) => {
             // A user that still has processes is kept; all of Quorate's have been stopped by now.
             Ok(command::run("userdel", &[name], command::SHORT)?.success)
         }
         // Binaries from the engine image are removed with the image.
-        ("package", _) => host_system::image::has(store, name),
+        ("package", _) => host_system::image::provides(store, name),
         // Data and packages are kept: other software may use a package by now, and data never belongs to Quorate.
         _ => Ok(false),
     }

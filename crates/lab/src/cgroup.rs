@@ -17,7 +17,7 @@ use crate::{Error, Result, names, nested};
 
 /// The timeout for killed processes to exit. A process first completes any disk write in progress.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(20);
-const STEP: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(5);
 
 /// The cgroups of a lab, or of one host in it.
 #[derive(Clone, Debug)]
@@ -45,8 +45,8 @@ impl Cgroup {
     }
 
     /// Adds the cgroup's directories in other hierarchies.
-    pub fn also_in(mut self, further: Option<&[PathBuf]>) -> Self {
-        self.all.extend_from_slice(further.unwrap_or_default());
+    pub fn also_in(mut self, additional: Option<&[PathBuf]>) -> Self {
+        self.all.extend_from_slice(additional.unwrap_or_default());
         self
     }
 
@@ -72,7 +72,7 @@ impl Cgroup {
     }
 
     /// Creates the child cgroup for commands that are run in the host from outside.
-    pub fn visitors(&self) -> Result<PathBuf> {
+    pub fn create_exec_group(&self) -> Result<PathBuf> {
         let dir = self.unified.join("visitors");
         fs::create_dir_all(&dir).doing("cannot create the cgroup", &dir)?;
         Ok(dir)
@@ -148,7 +148,7 @@ impl Cgroup {
     }
 
     fn wait(&self, limit: Duration, done: impl Fn(&Self) -> bool) -> Result<()> {
-        let in_time = Retry::new(limit, STEP).until_true(|| done(self));
+        let in_time = Retry::new(limit, POLL_INTERVAL).until_true(|| done(self));
         in_time.ok_or_else(|| Error::StillAlive { what: self.what.clone(), waited: limit })
     }
 }
@@ -166,7 +166,9 @@ fn remove_tree(dir: &Path) -> Result<()> {
         remove_tree(&entry.path())?;
     }
     // A cgroup stays busy briefly after its last process has exited.
-    match Retry::new(EXIT_TIMEOUT, STEP).while_err(|| fs::remove_dir(dir), |e| e.kind() == ErrorKind::ResourceBusy) {
+    match Retry::new(EXIT_TIMEOUT, POLL_INTERVAL)
+        .while_err(|| fs::remove_dir(dir), |e| e.kind() == ErrorKind::ResourceBusy)
+    {
         Err(e) if e.kind() == ErrorKind::NotFound => Ok(()),
         other => other.doing("cannot remove the cgroup", dir),
     }

@@ -41,8 +41,8 @@ const PACKAGES: [(&str, &str); 10] = [
 /// Fails if a tool is missing, before anything is created. `vms` is the architecture of the emulated hosts.
 pub fn check_tools(vms: Option<Architecture>) -> Result<()> {
     let emulator = vms.map(Emulator::of).into_iter();
-    let further = emulator.flat_map(|emulator| [(emulator.program, emulator.package), ("ssh", "openssh-client")]);
-    PACKAGES.into_iter().chain(further).try_for_each(|(tool, package)| check(tool, package))
+    let additional = emulator.flat_map(|emulator| [(emulator.program, emulator.package), ("ssh", "openssh-client")]);
+    PACKAGES.into_iter().chain(additional).try_for_each(|(tool, package)| check(tool, package))
 }
 
 /// Fails if this tool is missing.

@@ -131,7 +131,7 @@ pub fn exec_command(names: &Names, state: &State, host: &HostState, argv: &[&str
     }
     let leader = cgroup.leader().ok_or_else(|| wrong("dead", "start it first"))?;
     let mut command = program("sh");
-    command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.visitors()?);
+    command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.create_exec_group()?);
     // As the parent, nsenter would stop with its child and never continue. A host that shuts down stops all its
     // processes for a moment, and would then wait for that child forever. So `timeout` is the parent, without a limit.
     command.args(["nsenter", "--target", &leader.to_string(), "--all", "--no-fork", "--"]);

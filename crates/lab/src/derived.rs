@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use crate::command::run;
 use crate::error::IoContext;
-use crate::site::{lock_dir, make_dir};
+use crate::site::{create_dir, lock_dir};
 use crate::{Architecture, Release, Result, Site, root};
 
 /// How an entry is built.
@@ -24,7 +24,7 @@ pub(crate) struct Recipe {
 impl Recipe {
     /// Builds `entry` unless the cache has it. It is renamed into place when it is complete.
     pub(crate) fn ensure(&self, site: &Site, entry: &Path) -> Result<()> {
-        make_dir(&site.cache, 0o755)?;
+        create_dir(&site.cache, 0o755)?;
         let _held = lock_dir(&site.cache)?;
         if entry.is_dir() {
             return Ok(());
@@ -33,7 +33,7 @@ impl Recipe {
         if work.exists() {
             fs::remove_dir_all(&work).doing("cannot remove the remains of an interrupted build", &work)?;
         }
-        make_dir(&work, 0o755)?;
+        create_dir(&work, 0o755)?;
         tracing::info!(entry = %entry.display(), "{} (first use only)", self.doing);
         let sources = root::sources(&work, self.release)?;
         let script = root::script(&work, "derive.sh", &self.script)?;

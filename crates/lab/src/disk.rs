@@ -15,7 +15,7 @@ use rand::distr::Alphanumeric;
 
 use crate::command::run;
 use crate::error::IoContext;
-use crate::site::make_dir;
+use crate::site::create_dir;
 use crate::state::{HostState, State, key_file, password_file};
 use crate::{Result, links, names};
 
@@ -43,7 +43,7 @@ impl Disk {
 
     /// Creates the empty directories.
     pub fn create(&self) -> Result<()> {
-        [&self.upper, &self.work, &self.mount].into_iter().try_for_each(|dir| make_dir(dir, 0o755))
+        [&self.upper, &self.work, &self.mount].into_iter().try_for_each(|dir| create_dir(dir, 0o755))
     }
 
     /// Removes the marker of a volatile mount. The kernel refuses to mount such an overlay again, because the machine
@@ -107,7 +107,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, log
     disk.create()?;
     for (number, filesystem) in state.filesystems.iter().enumerate() {
         let (image, at) = disk.filesystem(number);
-        make_dir(&at, 0o755)?;
+        create_dir(&at, 0o755)?;
         let file = fs::File::create_new(&image).doing("cannot write", &image)?;
         // The image is sparse.
         file.set_len(filesystem.mib << 20).doing("cannot write", &image)?;
@@ -116,7 +116,7 @@ pub fn prepare(lab_dir: &Path, state: &State, host: &HostState, root: &Path, log
     // Owners and modes must match the root filesystem's, because an overlay shows those of the upper directory.
     let dirs = ["etc", "etc/ssh", "home", "home/ops", "root", "root/.ssh", "home/ops/.ssh"];
     for (dir, mode) in dirs.into_iter().zip([0o755, 0o755, 0o755, 0o755, 0o700, 0o700, 0o700]) {
-        make_dir(&disk.upper.join(dir), mode)?;
+        create_dir(&disk.upper.join(dir), mode)?;
     }
     let etc = disk.upper.join("etc");
     let HostState { name, address, .. } = host;

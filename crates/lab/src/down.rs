@@ -23,8 +23,8 @@ pub fn down(site: &Site, name: &str) -> Result<bool> {
     };
     let names = Names::new(&site.state, name);
     sweep(&names)?;
-    if let Some(further) = State::read(&dir, name).ok().and_then(|state| state.nested) {
-        Cgroup::of_lab(&names.bridge())?.also_in(Some(&further)).remove()?;
+    if let Some(additional) = State::read(&dir, name).ok().and_then(|state| state.nested) {
+        Cgroup::of_lab(&names.bridge())?.also_in(Some(&additional)).remove()?;
     }
     // Last: as long as the directory is there, the lab can be taken down by name.
     remove(&dir)?;

@@ -33,11 +33,11 @@ pub enum Error {
     )]
     NoSources { suite: &'static str },
 
-    #[error("the lab has no Debian `{asked}`; its hosts can run {known}")]
-    NoRelease { asked: String, known: String },
+    #[error("the lab has no Debian `{requested}`; its hosts can run {known}")]
+    NoRelease { requested: String, known: String },
 
-    #[error("the lab has no profile `{asked}`; choose one of {known}")]
-    NoProfile { asked: String, known: String },
+    #[error("the lab has no profile `{requested}`; choose one of {known}")]
+    NoProfile { requested: String, known: String },
 
     #[error("emulated hosts need an x86-64 machine; omit `--vm` to use containers")]
     CannotEmulate,
@@ -120,12 +120,12 @@ pub enum Error {
     WrongState { lab: String, host: String, state: &'static str, hint: &'static str },
 
     #[error(
-        "host {host} ({address}) did not answer on SSH within {waited:?}: {why}; its console ({console}) ends with:\n{said}"
+        "host {host} ({address}) did not answer on SSH within {waited:?}: {why}; its console ({console}) ends with:\n{output}"
     )]
-    NotReady { host: String, address: Ipv4Addr, waited: Duration, why: String, said: String, console: PathBuf },
+    NotReady { host: String, address: Ipv4Addr, waited: Duration, why: String, output: String, console: PathBuf },
 
-    #[error("the fault supervisor of lab {lab} did not start, so no fault was injected; its output: {said}")]
-    NotArmed { lab: String, said: String },
+    #[error("the fault supervisor of lab {lab} did not start, so no fault was injected; its output: {output}")]
+    NotArmed { lab: String, output: String },
 
     #[error("processes of {what} are still alive {waited:?} after they were killed; they may be blocked on disk I/O")]
     StillAlive { what: String, waited: Duration },

@@ -1,4 +1,4 @@
-//! Debian's kernel for emulated hosts, and the layer that it needs over the lab's root: cached beside the roots.
+//! Debian's kernel for emulated hosts, and the layer that it needs over the lab's root: cached alongside the roots.
 //!
 //! Containers need neither, so they are not part of the root's recipe, and are fetched only for labs with an emulated
 //! host.

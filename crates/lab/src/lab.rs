@@ -18,7 +18,7 @@ use crate::state::{self, Cut, HostState, Kind, Power, State, lock_lab};
 use crate::{Error, Result, Site, container, down, network, ready, vm};
 
 /// The boot timeout of a restarted host.
-const START: Duration = Duration::from_secs(60);
+const RESTART_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// A handle to a lab. Several processes may hold handles to the same lab, because each change takes the lab's lock and
 /// rereads its state.
@@ -184,7 +184,7 @@ impl Lab {
                 self.switch_on(host)?;
             }
         }
-        ready::wait(&self.names, &self.dir, &self.state.cuts, &started, START)
+        ready::wait(&self.names, &self.dir, &self.state.cuts, &started, RESTART_TIMEOUT)
     }
 
     /// Freezes a host's processes and drops all its traffic, including ARP.

@@ -12,7 +12,7 @@ use ipnet::Ipv4Net;
 use crate::error::IoContext;
 use crate::names::{self, Names};
 use crate::options::{HostSpec, check_hosts, numbered, operator_address};
-use crate::site::make_dir;
+use crate::site::create_dir;
 use crate::state::{HostState, Network, State};
 use crate::{Error, Lab, Result, network, subnets};
 
@@ -121,7 +121,7 @@ pub(crate) fn configure(etc: &Path, state: &State, host: &HostState) -> Result<(
         );
     }
     let directory = etc.join("systemd/system/lab-network.service.d");
-    make_dir(&directory, 0o755)?;
+    create_dir(&directory, 0o755)?;
     let path = directory.join("links.conf");
     fs::write(&path, unit).doing("cannot write", &path)
 }

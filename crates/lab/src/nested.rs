@@ -41,10 +41,10 @@ pub fn boot(command: &mut Command) {
 /// A lab's cgroup in each controller of cgroup v1: below this process's own, so that its limits hold for the hosts.
 pub fn controllers(bridge: &str) -> Result<Vec<PathBuf>> {
     let own = fs::read_to_string("/proc/self/cgroup").doing("cannot read", "/proc/self/cgroup")?;
-    Ok(below(&own, bridge))
+    Ok(lab_cgroups_below(&own, bridge))
 }
 
-fn below(own: &str, bridge: &str) -> Vec<PathBuf> {
+fn lab_cgroups_below(own: &str, bridge: &str) -> Vec<PathBuf> {
     let place = |line: &str| {
         let (controller, path) = line.split_once(':')?.1.split_once(":/")?;
         let lab = Path::new("/sys/fs/cgroup").join(controller).join(path).join(format!("{}-{bridge}", names::PREFIX));
@@ -77,6 +77,6 @@ mod tests {
     fn lab_cgroups_are_children_of_the_callers_cgroups() {
         let own = "9:name=systemd:/\n4:memory:/jobs/7\n1:cpu,cpuacct:/\n0::/\n";
         let place = |path: &str| PathBuf::from(format!("/sys/fs/cgroup/{path}/{}-b", names::PREFIX));
-        assert_eq!(below(own, "b"), [place("memory/jobs/7"), place("cpu,cpuacct")]);
+        assert_eq!(lab_cgroups_below(own, "b"), [place("memory/jobs/7"), place("cpu,cpuacct")]);
     }
 }

@@ -175,8 +175,8 @@ pub const FIRST_SUBNET: Ipv4Net = Ipv4Net::new_assert(Ipv4Addr::new(10, 88, 0, 0
 
 /// The subnets to try, in order, if none was requested.
 pub fn candidate_subnets() -> impl Iterator<Item = Ipv4Net> {
-    let further = (0..=255).map(|third| Ipv4Net::new_assert(Ipv4Addr::new(10, 89, third, 0), 24));
-    std::iter::once(FIRST_SUBNET).chain(further)
+    let additional = (0..=255).map(|third| Ipv4Net::new_assert(Ipv4Addr::new(10, 89, third, 0), 24));
+    std::iter::once(FIRST_SUBNET).chain(additional)
 }
 
 /// node1 to nodeN on a subnet, at addresses .11, .12, …

@@ -52,6 +52,6 @@ impl FromStr for Profile {
         Self::ALL
             .into_iter()
             .find(|profile| profile.name() == text)
-            .ok_or_else(|| Error::NoProfile { asked: text.to_owned(), known: Self::ALL.map(Self::name).join(", ") })
+            .ok_or_else(|| Error::NoProfile { requested: text.to_owned(), known: Self::ALL.map(Self::name).join(", ") })
     }
 }

@@ -17,13 +17,13 @@ use crate::names::Names;
 use crate::state::{Cut, HostState, Kind};
 use crate::{Error, Result, faults, vm};
 
-const STEP: Duration = Duration::from_millis(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The timeout for a container's first process to start.
-const LAUNCH: Duration = Duration::from_secs(5);
-const CONNECT: Duration = Duration::from_secs(1);
+const LAUNCH_TIMEOUT: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 /// How long sshd may take to send its banner. It starts a process for each connection, which takes seconds on a busy
 /// emulated host. Reconnecting sooner would add to that load, and no attempt would ever succeed.
-const BANNER: Duration = Duration::from_secs(30);
+const BANNER_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A host's boot progress.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -41,12 +41,12 @@ pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState],
     let start = Instant::now();
     // The hosts boot at the same time, and share the processors.
     let deadline = deadline + Duration::from_secs(hosts.len() as u64);
-    let launch = LAUNCH + Duration::from_secs(hosts.len() as u64 / 4);
+    let launch = LAUNCH_TIMEOUT + Duration::from_secs(hosts.len() as u64 / 4);
     let cgroup = Cgroup::of_lab(&names.bridge())?;
     let mut waiting: Vec<_> = hosts.iter().map(|h| (h, cgroup.host(h.index), Stage::Launching)).collect();
     while !waiting.is_empty() {
         for (host, cgroup, stage) in &mut waiting {
-            let limit = if host.kind == Kind::Vm { deadline.max(vm::BOOT) } else { deadline };
+            let limit = if host.kind == Kind::Vm { deadline.max(vm::BOOT_TIMEOUT) } else { deadline };
             let is_cut = |name: &str| faults::is_link_cut(name, 0, cuts);
             let reachable = !(faults::isolated(host, cuts) || is_cut(&host.name) || is_cut(faults::OPERATOR));
             *stage = observe(host, cgroup, reachable, *stage, start.elapsed() < launch);
@@ -60,19 +60,19 @@ pub(crate) fn wait(names: &Names, dir: &Path, cuts: &[Cut], hosts: &[HostState],
                 Stage::Listening => "its sshd listens but sends no banner",
             };
             let console = Disk::of(dir, host.index).console;
-            let said = fs::read_to_string(&console).unwrap_or_default();
+            let output = fs::read_to_string(&console).unwrap_or_default();
             return Err(Error::NotReady {
                 host: host.name.clone(),
                 address: host.address,
                 waited: start.elapsed(),
                 why: why.to_owned(),
-                said: tail(&said, 3),
+                output: tail(&output, 3),
                 console,
             });
         }
         waiting.retain(|(.., stage)| *stage != Stage::Ready);
         if !waiting.is_empty() {
-            thread::sleep(STEP);
+            thread::sleep(POLL_INTERVAL);
         }
     }
     Ok(())
@@ -106,9 +106,9 @@ fn has_listener(table: &[TcpNetEntry], port: u16) -> bool {
 
 /// Connects to sshd and waits for its banner.
 fn probe_ssh(address: SocketAddr) -> Stage {
-    let Ok(mut stream) = TcpStream::connect_timeout(&address, CONNECT) else { return Stage::Booting };
+    let Ok(mut stream) = TcpStream::connect_timeout(&address, CONNECT_TIMEOUT) else { return Stage::Booting };
     let mut start = [0; 4];
-    let received = stream.set_read_timeout(Some(BANNER)).and_then(|()| stream.read_exact(&mut start));
+    let received = stream.set_read_timeout(Some(BANNER_TIMEOUT)).and_then(|()| stream.read_exact(&mut start));
     if received.is_ok() && &start == b"SSH-" { Stage::Ready } else { Stage::Listening }
 }
 
@@ -126,7 +126,7 @@ mod tests {
         let address = listener.local_addr().unwrap();
         let server = thread::spawn(move || {
             let (mut first, _) = listener.accept().unwrap();
-            thread::sleep(CONNECT * 2);
+            thread::sleep(CONNECT_TIMEOUT * 2);
             first.write_all(b"SSH-2.0-OpenSSH\r\n").unwrap();
             listener.accept().unwrap().0.write_all(b"Exceeded MaxStartups\r\n").unwrap();
         });

@@ -39,9 +39,9 @@ impl FromStr for Release {
     type Err = Error;
 
     fn from_str(text: &str) -> Result<Self> {
-        Self::ALL
-            .into_iter()
-            .find(|r| r.suite() == text)
-            .ok_or_else(|| Error::NoRelease { asked: text.to_owned(), known: Self::ALL.map(Self::suite).join(", ") })
+        Self::ALL.into_iter().find(|r| r.suite() == text).ok_or_else(|| Error::NoRelease {
+            requested: text.to_owned(),
+            known: Self::ALL.map(Self::suite).join(", "),
+        })
     }
 }

@@ -14,27 +14,27 @@ use sha2::{Digest, Sha256};
 
 use crate::command::{self, program, run};
 use crate::error::IoContext;
-use crate::site::{lock_dir, make_dir};
+use crate::site::{create_dir, lock_dir};
 use crate::{Error, Release, Result, Site, state};
 
 const CUSTOMIZE: &str = include_str!("customize.sh");
 /// The packages of every host.
-const SYSTEM: &str = "systemd systemd-sysv dbus libnss-systemd openssh-server sudo iproute2 iputils-arping \
+const SYSTEM_PACKAGES: &str = "systemd systemd-sysv dbus libnss-systemd openssh-server sudo iproute2 iputils-arping \
     iputils-ping procps ca-certificates less";
 /// The tools that tests use on hosts with engines.
 const TOOLS: &str = "openssl rsync zstd python3 bind9 bind9-dnsutils skopeo";
 const BARE: &str = "\nrm -rf \"$root\"/usr/bin/apt* \"$root\"/usr/bin/dpkg* \"$root/srv/debian\"\n";
 /// Increment it when a change to the build affects the result but not the recipe.
-const EDITION: &str = "1";
+const BUILD_VERSION: &str = "1";
 /// The number of most recently used roots to keep, so that switching the branch, release or profile needs no rebuild.
-const KEEP: usize = 8;
+const MAX_CACHED_ROOTS: usize = 8;
 /// Unused paths, excluded to keep the root small.
 const EXCLUDED: [&str; 4] = ["/usr/share/man/*", "/usr/share/locale/*", "/usr/share/doc/*", "/usr/share/info/*"];
 
 /// Identifies a recipe.
 pub fn recipe_hash(release: Release, packages: &str, customize: &str) -> String {
     let mut hash = Sha256::new();
-    for part in [EDITION, release.suite(), packages, customize] {
+    for part in [BUILD_VERSION, release.suite(), packages, customize] {
         hash.update((part.len() as u64).to_be_bytes());
         hash.update(part);
     }
@@ -48,7 +48,7 @@ pub fn recipe_hash(release: Release, packages: &str, customize: &str) -> String 
 /// need.
 pub fn packages() -> Vec<&'static str> {
     let mut names: Vec<_> = components::installed::packages_for(&[]).iter().map(|package| package.name).collect();
-    names.extend(SYSTEM.split_whitespace().chain(TOOLS.split_whitespace()));
+    names.extend(SYSTEM_PACKAGES.split_whitespace().chain(TOOLS.split_whitespace()));
     names.sort_unstable();
     names
 }
@@ -56,7 +56,7 @@ pub fn packages() -> Vec<&'static str> {
 /// The package list and the customization script.
 fn recipe(bare: bool) -> (String, String) {
     if bare {
-        (format!("{SYSTEM} kmod"), CUSTOMIZE.to_owned() + BARE)
+        (format!("{SYSTEM_PACKAGES} kmod"), CUSTOMIZE.to_owned() + BARE)
     } else {
         (packages().join(" "), CUSTOMIZE.to_owned())
     }
@@ -69,7 +69,7 @@ pub(crate) fn path(site: &Site, release: Release, bare: bool) -> PathBuf {
 
 /// The root for this program's recipe, built now if it is not in the cache.
 pub fn ensure(site: &Site, release: Release, bare: bool) -> Result<PathBuf> {
-    make_dir(&site.cache, 0o755)?;
+    create_dir(&site.cache, 0o755)?;
     let held = lock_dir(&site.cache)?;
     let root = path(site, release, bare);
     if !root.is_dir() {
@@ -87,7 +87,7 @@ fn build(site: &Site, release: Release, bare: bool, root: &Path) -> Result<()> {
     if work.exists() {
         fs::remove_dir_all(&work).doing("cannot remove the remains of an interrupted build", &work)?;
     }
-    make_dir(&work, 0o755)?;
+    create_dir(&work, 0o755)?;
     tracing::info!(root = %root.display(), "building the lab's root filesystem (about a minute, first use only)");
 
     let sources = sources(&work, release)?;
@@ -286,7 +286,7 @@ fn prune(site: &Site, current: &Path) {
     let in_use = state::roots_in_use(site);
     let lately = |root: &PathBuf| used(root).elapsed().is_ok_and(|age| age < RECENT_USE);
     let needed = |root: &PathBuf| root == current || in_use.contains(root) || lately(root) || is_used_by_process(root);
-    for root in roots.into_iter().skip(KEEP).filter(|root| !needed(root)) {
+    for root in roots.into_iter().skip(MAX_CACHED_ROOTS).filter(|root| !needed(root)) {
         let _ = fs::remove_file(marker(&root));
         if let Err(error) = fs::remove_dir_all(&root) {
             tracing::warn!(root = %root.display(), %error, "cannot remove an old lab root filesystem");

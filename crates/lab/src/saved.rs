@@ -10,7 +10,7 @@ use std::path::Path;
 use crate::command::run;
 use crate::disk::Disk;
 use crate::error::IoContext;
-use crate::site::make_dir;
+use crate::site::create_dir;
 use crate::state::{Kind, State, key_file, password_file};
 use crate::{Error, Lab, Result};
 
@@ -26,11 +26,11 @@ impl Lab {
         }
         self.kill_all(&names)?;
         let held = self.refresh()?;
-        make_dir(to, 0o700)?;
+        create_dir(to, 0o700)?;
         copy_logins(&self.dir, to)?;
         for host in &self.state.hosts {
             let (own, kept) = (Disk::of(&self.dir, host.index), Disk::of(to, host.index));
-            make_dir(kept.upper.parent().unwrap_or(to), 0o755)?;
+            create_dir(kept.upper.parent().unwrap_or(to), 0o755)?;
             fs::rename(&own.upper, &kept.upper).doing("cannot save the disk", &own.upper)?;
             fs::remove_dir_all(&own.work).doing("cannot remove", &own.work)?;
             own.create()?;

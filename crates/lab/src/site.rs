@@ -37,7 +37,7 @@ impl Site {
     /// Held while a lab's name, subnet and bridge are chosen, so that concurrent labs do not choose the same. It
     /// includes a machine-wide lock, because labs of different sites also share subnets and bridge names.
     pub(crate) fn lock(&self) -> Result<[File; 2]> {
-        make_dir(&self.state, 0o755)?;
+        create_dir(&self.state, 0o755)?;
         let machine = Path::new(MACHINE_LOCK);
         let file = File::create(machine).doing("cannot create", machine)?;
         file.lock().doing("cannot lock", machine)?;
@@ -76,7 +76,7 @@ impl Default for Site {
 }
 
 /// Creates a directory and its parents. The mode applies only to new directories.
-pub(crate) fn make_dir(path: &Path, mode: u32) -> Result<()> {
+pub(crate) fn create_dir(path: &Path, mode: u32) -> Result<()> {
     fs::DirBuilder::new().recursive(true).mode(mode).create(path).doing("cannot create the directory", path)
 }
 

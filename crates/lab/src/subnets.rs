@@ -19,9 +19,9 @@ pub fn used_subnets() -> Vec<(Ipv4Net, String)> {
 }
 
 /// The requested subnet, which must be free, or by default the first free one.
-pub fn choose(asked: Option<Ipv4Net>, used: &[(Ipv4Net, String)]) -> Result<Ipv4Net> {
+pub fn choose(requested: Option<Ipv4Net>, used: &[(Ipv4Net, String)]) -> Result<Ipv4Net> {
     let conflict = |n: &Ipv4Net| used.iter().find(|(u, _)| u.contains(n) || n.contains(u));
-    match asked {
+    match requested {
         Some(subnet) => match conflict(&subnet) {
             Some((_, by)) => Err(Error::SubnetTaken { subnet, by: by.clone() }),
             None => Ok(subnet.trunc()),
@@ -54,9 +54,9 @@ mod tests {
 
     #[test]
     fn a_requested_subnet_is_used_unless_it_overlaps() {
-        let asked = Some("10.7.0.5/24".parse().unwrap());
-        assert_eq!(choose(asked, &[]).unwrap().to_string(), "10.7.0.0/24");
-        let error = choose(asked, &used(&["10.7.0.0/16"])).unwrap_err().to_string();
+        let requested = Some("10.7.0.5/24".parse().unwrap());
+        assert_eq!(choose(requested, &[]).unwrap().to_string(), "10.7.0.0/24");
+        let error = choose(requested, &used(&["10.7.0.0/16"])).unwrap_err().to_string();
         assert!(error.contains("overlaps test 10.7.0.0/16"), "{error}");
     }
 }

@@ -49,10 +49,10 @@ pub struct Supervisor {
 pub const ORDER: &str = "QUORATE_LAB_UNDO";
 
 /// The timeout for a supervisor to lock its order.
-const STARTUP: Duration = Duration::from_secs(10);
-const STEP: Duration = Duration::from_millis(20);
+const STARTUP_TIMEOUT: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 /// The number of attempts, one per second. After the last, the order and the log are kept for inspection.
-const TRIES: usize = 60;
+const MAX_ATTEMPTS: usize = 60;
 
 /// Joins the cgroup in the first argument, and forks the command into a new session. The shell then exits.
 const LAUNCH: &str = r#"echo $$ > "$1/cgroup.procs"; shift; exec setsid --fork "$@""#;
@@ -126,19 +126,20 @@ impl Lab {
         command.env(ORDER, format!("{}/{id}", self.name()));
         command.env("QUORATE_LAB_STATE", &self.site.state).env("QUORATE_LAB_CACHE", &self.site.cache);
         command.current_dir("/").stdin(Stdio::null()).stdout(output).stderr(errors);
-        let status = command.status().map_err(|e| Error::NotArmed { lab: self.name().to_owned(), said: e.to_string() });
+        let status =
+            command.status().map_err(|e| Error::NotArmed { lab: self.name().to_owned(), output: e.to_string() });
         let start = Instant::now();
-        while status.as_ref().is_ok_and(std::process::ExitStatus::success) && start.elapsed() < STARTUP {
+        while status.as_ref().is_ok_and(std::process::ExitStatus::success) && start.elapsed() < STARTUP_TIMEOUT {
             match armed.order.try_lock_shared() {
                 Err(TryLockError::WouldBlock) => return Ok(()),
                 Err(TryLockError::Error(e)) => return Err(e).doing("cannot lock", &armed.path),
                 Ok(()) => armed.order.unlock().doing("cannot unlock", &armed.path)?,
             }
-            thread::sleep(STEP / 4);
+            thread::sleep(POLL_INTERVAL / 4);
         }
         status?;
-        let said = tail(&fs::read_to_string(&log).unwrap_or_default(), 3);
-        Err(Error::NotArmed { lab: self.name().to_owned(), said })
+        let output = tail(&fs::read_to_string(&log).unwrap_or_default(), 3);
+        Err(Error::NotArmed { lab: self.name().to_owned(), output })
     }
 
     /// The IDs of the orders that were neither cancelled nor executed, for residue checks.
@@ -191,9 +192,9 @@ pub fn supervise(site: &Site) -> Result<()> {
         if !path.exists() {
             return Ok(());
         }
-        thread::sleep(STEP);
+        thread::sleep(POLL_INTERVAL);
     }
-    let mut left = TRIES;
+    let mut left = MAX_ATTEMPTS;
     while path.exists() {
         left -= 1;
         match Lab::open(site, lab).and_then(|mut lab| lab.undo(&order.what)) {

@@ -3,7 +3,7 @@
 use crate::lab::Lab;
 use crate::names::Names;
 use crate::options::{HostSpec, Hosts, Options, check_hosts, numbered, operator_address};
-use crate::site::make_dir;
+use crate::site::create_dir;
 use crate::state::{Emulation, HostState, Kind, Power, State, lab_subnets, lock_lab};
 use crate::{Error, Profile, Result, command, disk, faults, links, network, ready, saved, subnets, vm};
 
@@ -53,8 +53,8 @@ impl Lab {
         used.extend(lab_subnets(site));
         let mut before = None;
         let (subnet, hosts, reserved) = match &options.hosts {
-            Hosts::Count(count, asked) => {
-                let subnet = subnets::choose(*asked, &used)?;
+            Hosts::Count(count, requested) => {
+                let subnet = subnets::choose(*requested, &used)?;
                 (subnet, numbered(*count, subnet)?, Vec::new())
             }
             Hosts::Listed { subnet, hosts, reserved } => {
@@ -117,7 +117,7 @@ impl Lab {
             volatile: options.volatile,
             nested: options.nested.then(|| crate::nested::controllers(&names.bridge())).transpose()?,
         };
-        make_dir(&dir, 0o700)?;
+        create_dir(&dir, 0o700)?;
         let held = lock_lab(site, &options.name)?;
         state.save(site)?;
         // An earlier lab of this name may have crashed and had its directory removed manually.

@@ -24,7 +24,7 @@ use crate::state::{HostState, State, key_file};
 use crate::{Error, Result, faults, names, network};
 
 /// The boot timeout. Booting takes 15 s on an idle machine, but test machines are busy.
-pub const BOOT: Duration = Duration::from_secs(240);
+pub const BOOT_TIMEOUT: Duration = Duration::from_secs(240);
 
 /// The kernel command line. Mitigations and address randomization are off: a test host needs neither, and QEMU would
 /// translate a relocated program again at each start. Dirty pages expire after 10 minutes instead of 30 s, so that a
@@ -164,7 +164,7 @@ pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostSta
         return Err(Error::WrongState { lab: state.name.clone(), host: host.name.clone(), state: is, hint });
     }
     let mut command = program("sh");
-    command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.visitors()?);
+    command.args(["-c", JOIN_CGROUP, "visit"]).arg(cgroup.create_exec_group()?);
     let known = Files::of(lab_dir, host).known_hosts;
     command.arg("ssh").arg("-i").arg(key_file(lab_dir)).args([
         "-F",
@@ -176,12 +176,12 @@ pub fn exec_command(lab_dir: &Path, names: &Names, state: &State, host: &HostSta
     ]);
     command.args(["-o", "ConnectTimeout=60", "-o", "ServerAliveInterval=20", "-o", "IdentitiesOnly=yes"]);
     command.arg("-o").arg(format!("UserKnownHostsFile={}", known.display()));
-    command.arg(format!("root@{}", host.address)).arg("--").arg(remote(argv));
+    command.arg(format!("root@{}", host.address)).arg("--").arg(remote_command_line(argv));
     Ok(command)
 }
 
 /// A command line for the host's shell, in the environment that a command in a container gets.
-fn remote(argv: &[&str]) -> String {
+fn remote_command_line(argv: &[&str]) -> String {
     let clean = "env -i --chdir=/ PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
                  HOME=/root USER=root LOGNAME=root LANG=C.UTF-8";
     let words = argv.iter().map(|word| format!(" {}", wire::shell::quote_always(word)));
@@ -194,7 +194,7 @@ mod tests {
 
     #[test]
     fn arguments_are_shell_quoted() {
-        let line = remote(&["echo", "it's $HOME", "a  b", ""]);
+        let line = remote_command_line(&["echo", "it's $HOME", "a  b", ""]);
         assert!(line.ends_with(r#" 'echo' 'it'\''s $HOME' 'a  b' ''"#), "{line}");
     }
 

@@ -14,7 +14,7 @@ use ipnet::IpNet;
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(2);
 
 /// The host's own address, and any other source address that the kernel would use to reach a brick.
-pub(super) fn towards_bricks(site: &OnceSite) -> BTreeSet<IpAddr> {
+pub(super) fn brick_source_addresses(site: &OnceSite) -> BTreeSet<IpAddr> {
     let source = |brick: &String| {
         let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
         socket.connect((*site.addresses.get(brick)?, wire::storage::PORT)).ok()?;
@@ -37,7 +37,10 @@ pub(super) fn hold(
 ) -> Result<(), Error> {
     let own = site.service_addresses.get(&vip.addr()).or_else(|| site.addresses.get(&site.host));
     let interface = own.and_then(|own| interface_of(*own));
-    let vip = on(vip, interface.ok_or_else(|| Error::Damaged("no interface has the host's address".to_owned()))?);
+    let vip = vip_on_interface(
+        vip,
+        interface.ok_or_else(|| Error::Damaged("no interface has the host's address".to_owned()))?,
+    );
     vip.hold(until)?;
     if announced.is_none_or(|at| clock::now() >= at + ANNOUNCE_INTERVAL) {
         *announced = Some(clock::now());
@@ -52,9 +55,9 @@ pub(super) fn is_isolated(vip: IpNet, site: &OnceSite) -> bool {
 }
 
 pub(super) fn leave(vip: IpNet) -> Result<(), Error> {
-    interface_of(vip.addr()).map_or(Ok(()), |interface| on(vip, interface).leave())
+    interface_of(vip.addr()).map_or(Ok(()), |interface| vip_on_interface(vip, interface).leave())
 }
 
-fn on(vip: IpNet, interface: String) -> Vip {
+fn vip_on_interface(vip: IpNet, interface: String) -> Vip {
     Vip { address: vip.addr(), prefix: vip.prefix_len(), interface }
 }

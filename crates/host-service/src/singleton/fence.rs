@@ -18,7 +18,7 @@ use wire::singleton::{FENCE, FENCE_UNIT, FENCED};
 use wire::storage::PORT;
 use wire::{Note, STATE_DIR};
 
-use super::{Link, ROUND_INTERVAL, records, release};
+use super::{EtcdConnection, ROUND_INTERVAL, records, release};
 
 const TABLE: &str = "inet quorate_fence";
 const STATUS_FILE: &str = "/run/quorate-fence/seen.json";
@@ -28,14 +28,14 @@ const RELOAD_INTERVAL: Duration = Duration::from_secs(1);
 const SYNC_TIMEOUT: Duration = Duration::from_secs(6);
 
 /// Addresses by `SERVICE/HOST`.
-type Refused = BTreeMap<String, Vec<IpAddr>>;
+type FencedAddresses = BTreeMap<String, Vec<IpAddr>>;
 
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct FenceFacts {
     /// The time of the last successful sync with etcd.
     at: Duration,
     error: Option<String>,
-    refused: Refused,
+    refused: FencedAddresses,
 }
 
 /// Stores the fenced hosts for the next boot, when the brick may be up before etcd.
@@ -43,7 +43,7 @@ fn saved_path() -> PathBuf {
     Path::new(STATE_DIR).join("fenced.json")
 }
 
-fn wanted(site: &OnceSite, all: &[(String, Records)]) -> Refused {
+fn wanted(site: &OnceSite, all: &[(String, Records)]) -> FencedAddresses {
     // A permanently lost host never deletes its key, and another host may get its address.
     let of_another =
         |host: &str, address: &IpAddr| site.addresses.iter().any(|(other, own)| own == address && other != host);
@@ -59,14 +59,14 @@ fn wanted(site: &OnceSite, all: &[(String, Records)]) -> Refused {
 }
 
 /// Rejects with a reset, because dropped packets would be retransmitted after the fence is lifted.
-fn rules(refused: &Refused) -> String {
+fn rules(refused: &FencedAddresses) -> String {
     let addresses: BTreeSet<_> = refused.values().flatten().collect();
     let rule = |address| format!("add rule {TABLE} input ip saddr {address} tcp dport {PORT} reject with tcp reset\n");
     let chain = format!("add chain {TABLE} input {{ type filter hook input priority -20; }}");
     format!("add table {TABLE}\nflush table {TABLE}\n{chain}\n{}", addresses.into_iter().map(rule).collect::<String>())
 }
 
-fn load(refused: &Refused) -> Result<(), Error> {
+fn load(refused: &FencedAddresses) -> Result<(), Error> {
     command::succeed("nft", &[&rules(refused)], SYNC_TIMEOUT).map(drop)
 }
 
@@ -90,7 +90,7 @@ pub fn lift() -> Result<(), Error> {
 /// # Errors
 /// When its files cannot be read or written.
 pub fn watch() -> Result<(), Error> {
-    let mut link = Link::new(FENCE.into())?;
+    let mut link = EtcdConnection::new(FENCE.into())?;
     let mut seen = FenceFacts { at: clock::now(), error: None, refused: read(saved_path()).unwrap_or_default() };
     let mut loaded = clock::now();
     while !binary_was_replaced() {
@@ -110,8 +110,8 @@ pub fn watch() -> Result<(), Error> {
 }
 
 /// The acknowledgement to the lease holder comes last, when the rules are loaded and would survive a power loss.
-fn follow(link: &mut Link, refused: &mut Refused) -> Result<(), Error> {
-    let of_etcd = |trouble| Error::Damaged(format!("etcd: {trouble}"));
+fn follow(link: &mut EtcdConnection, refused: &mut FencedAddresses) -> Result<(), Error> {
+    let of_etcd = |error| Error::Damaged(format!("etcd: {error}"));
     let range = link.range().map_err(of_etcd)?;
     let all: Vec<_> = link.site.services.iter().map(|service| (service.clone(), records(service, &range))).collect();
     let (wanted, host) = (wanted(&link.site, &all), link.site.host.clone());

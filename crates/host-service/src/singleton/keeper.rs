@@ -16,14 +16,14 @@ use wire::singleton::SITE;
 use super::release::release;
 use super::server::Unit;
 use super::state::{self, State};
-use super::{Link, ROUND_INTERVAL, address, impairment, records};
+use super::{EtcdConnection, ROUND_INTERVAL, address, impairment, records};
 
 /// The shorter interval after an order, because another one may follow.
 const FOLLOW_UP_INTERVAL: Duration = Duration::from_millis(100);
 
 struct Driver<'a> {
     service: &'a str,
-    link: Link,
+    link: EtcdConnection,
     keeper: Keeper,
     unit: Unit<'a>,
     vip: Option<IpNet>,
@@ -36,7 +36,7 @@ struct Driver<'a> {
 /// When its files cannot be read or written.
 pub fn keep(service: &str, server: &str, stop: Duration, vip: Option<IpNet>) -> Result<(), Error> {
     host_system::systemd::disable_core_dumps();
-    let link = Link::new(SITE.into())?;
+    let link = EtcdConnection::new(SITE.into())?;
     let before = State::read(service).and_then(|state| state.term);
     let keeper = Keeper::new(&link.site.host, stop, before, clock::now());
     let mut driver =
@@ -93,7 +93,7 @@ impl Driver<'_> {
         // An impaired host also hands the service over, and runs it only if no other host does.
         let maintenance = maintained().has(&self.link.site.host) || self.is_impaired.load(Ordering::Relaxed);
         let isolated = records.is_some() && self.vip.is_some_and(|vip| address::is_isolated(vip, &self.link.site));
-        let (sets, ending) = (&self.link.site.sets, state::ending(self.service));
+        let (sets, ending) = (&self.link.site.sets, state::stop_request(self.service));
         self.keeper.step(KeeperFacts {
             now: clock::now(),
             records,
@@ -131,7 +131,7 @@ impl Driver<'_> {
 
     fn claim(&mut self) -> Result<(), EtcdError> {
         let (sent_at, site) = (clock::now(), &self.link.site);
-        let addresses: Vec<_> = address::towards_bricks(site).iter().map(ToString::to_string).collect();
+        let addresses: Vec<_> = address::brick_source_addresses(site).iter().map(ToString::to_string).collect();
         let value = format!("{} {}", self.unit.name, addresses.join(" ")).into();
         let runs = Change::Put { key: Key::Runs(&site.host).of(self.service), value, lease: None };
         let (key, value) = (Key::Lease.of(self.service), site.host.clone().into());

@@ -24,14 +24,14 @@ const ROUND_INTERVAL: Duration = Duration::from_millis(400);
 const REQUEST_TIMEOUT: Duration = Duration::from_millis(1600);
 
 /// The etcd connection of a daemon that outlives changes of members and certificates.
-struct Link {
+struct EtcdConnection {
     path: PathBuf,
     site: OnceSite,
     client: Option<Client>,
     answering: EndpointPreference,
 }
 
-impl Link {
+impl EtcdConnection {
     fn new(path: PathBuf) -> Result<Self, Error> {
         Ok(Self { site: configured(&path)?, path, client: None, answering: EndpointPreference::default() })
     }

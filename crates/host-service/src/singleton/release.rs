@@ -7,10 +7,10 @@ use host_system::processes;
 use wire::singleton::{SITE, keeper};
 
 use super::server::Unit;
-use super::{Link, records};
+use super::{EtcdConnection, records};
 
 /// Call this only after verifying that the server has stopped.
-pub(super) fn release(link: &mut Link, service: &str, seen: &Records) -> Result<(), EtcdError> {
+pub(super) fn release(link: &mut EtcdConnection, service: &str, seen: &Records) -> Result<(), EtcdError> {
     let host = &link.site.host;
     let mut keys = vec![(Key::Runs(host), Some(seen.runs.get(host).map_or(0, |runs| runs.revision)))];
     if let Some(holder) = seen.holder.as_ref().filter(|holder| holder.host == *host) {
@@ -28,7 +28,7 @@ pub(super) fn release(link: &mut Link, service: &str, seen: &Records) -> Result<
 }
 
 /// Releases the services that have no lease, lease controller or server on this host.
-pub(super) fn release_abandoned(link: &mut Link, range: &Range) -> Result<(), EtcdError> {
+pub(super) fn release_abandoned(link: &mut EtcdConnection, range: &Range) -> Result<(), EtcdError> {
     let host = link.site.host.clone();
     for service in link.site.services.clone() {
         let seen = records(&service, range);
@@ -44,15 +44,15 @@ pub(super) fn release_abandoned(link: &mut Link, range: &Range) -> Result<(), Et
 
 /// Releases abandoned services when the shared mount cannot write.
 pub fn abandoned() {
-    if let Ok(mut link) = Link::new(SITE.into()) {
+    if let Ok(mut link) = EtcdConnection::new(SITE.into()) {
         // The caller retries for as long as the mount fails.
         let _ = link.range().and_then(|range| release_abandoned(&mut link, &range));
     }
 }
 
 /// For a lease controller that was stopped before it could release. Otherwise the host would be fenced needlessly.
-pub(super) fn after_keeper(service: &str) {
-    if let Ok(mut link) = Link::new(SITE.into()) {
+pub(super) fn release_after_controller_exit(service: &str) {
+    if let Ok(mut link) = EtcdConnection::new(SITE.into()) {
         let _ = link.range().and_then(|range| release(&mut link, service, &records(service, &range)));
     }
 }

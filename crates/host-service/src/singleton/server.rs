@@ -40,7 +40,7 @@ impl<'a> Unit<'a> {
             return Server::Starts;
         }
         if processes::runs(self.name) && active(self.name).ok {
-            return if check && instance::works(self.service) { Server::Works } else { Server::Unwell };
+            return if check && instance::is_healthy(self.service) { Server::Works } else { Server::Unwell };
         }
         if self.is_gone() {
             return Server::Gone;

@@ -16,7 +16,7 @@ use wire::singleton::{STANDBY, keeper, lead};
 
 use super::server::Unit;
 use super::{address, release};
-use crate::instance::runtime;
+use crate::instance::runtime_file;
 
 /// Longer than a round in which every request times out.
 const STALE_AGE: Duration = Duration::from_secs(8);
@@ -39,21 +39,21 @@ pub(super) struct State {
 
 impl State {
     pub fn read(service: &str) -> Option<Self> {
-        json_file::read(runtime(service, "keeper"))
+        json_file::read(runtime_file(service, "keeper"))
     }
 
     pub fn write(&self, service: &str) -> Result<(), Error> {
-        write_flag(&runtime(service, "keeper"), &serde_json::to_string(self).unwrap_or_default())
+        write_flag(&runtime_file(service, "keeper"), &serde_json::to_string(self).unwrap_or_default())
     }
 }
 
-fn ending_file(service: &str) -> PathBuf {
-    runtime(service, "ending")
+fn stop_request_file(service: &str) -> PathBuf {
+    runtime_file(service, "ending")
 }
 
 /// Whether the lease controller's unit is being stopped or restarted.
-pub(super) fn ending(service: &str) -> Option<ControllerStop> {
-    let request = fs::read_to_string(ending_file(service)).ok()?;
+pub(super) fn stop_request(service: &str) -> Option<ControllerStop> {
+    let request = fs::read_to_string(stop_request_file(service)).ok()?;
     Some(if request == "restart" { ControllerStop::Restart } else { ControllerStop::Stop })
 }
 
@@ -89,7 +89,7 @@ pub fn started(service: &str) -> Result<(), Error> {
 /// # Errors
 /// When the request cannot be written.
 pub fn stopping(service: &str) -> Result<(), Error> {
-    write_flag(&ending_file(service), if systemd::has_stop_job(&keeper(service)) { "stop" } else { "restart" })?;
+    write_flag(&stop_request_file(service), if systemd::has_stop_job(&keeper(service)) { "stop" } else { "restart" })?;
     while main_process().is_some() {
         thread::sleep(POLL_INTERVAL);
     }
@@ -101,7 +101,7 @@ pub fn stopping(service: &str) -> Result<(), Error> {
 /// # Errors
 /// When the address cannot be released. The kernel then removes it when the lease expires.
 pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Error> {
-    let _ = fs::remove_file(ending_file(service));
+    let _ = fs::remove_file(stop_request_file(service));
     let unit = Unit::new(service, server);
     unit.forbid();
     if !unit.is_gone() {
@@ -115,14 +115,14 @@ pub fn stopped(service: &str, server: &str, vip: Option<IpNet>) -> Result<(), Er
             thread::sleep(POLL_INTERVAL);
         }
         if unit.is_gone() {
-            release::after_keeper(service);
+            release::release_after_controller_exit(service);
         }
     }
     left
 }
 
-/// Passes if the server runs here and `judged` passes, or if this host could take over.
-pub(crate) fn probe(service: &str, server: &str, judged: impl FnOnce() -> ProbeResult) -> ProbeResult {
+/// Passes if the server runs here and `probe_server` passes, or if this host could take over.
+pub(crate) fn probe(service: &str, server: &str, probe_server: impl FnOnce() -> ProbeResult) -> ProbeResult {
     let own = keeper(service);
     let runs = unit::active(&own);
     // The lease controller's unit is still starting for as long as its server is.
@@ -136,7 +136,7 @@ pub(crate) fn probe(service: &str, server: &str, judged: impl FnOnce() -> ProbeR
     ProbeResult::bad(match (state.activity, state.address) {
         (Activity::Serves, Some(error)) => note("once-address-fails").with("error", error),
         (Activity::Serves | Activity::Changes, _) => {
-            let seen = judged();
+            let seen = probe_server();
             return if seen.ok { seen.reading(wire::LEADS, lead(service)) } else { seen };
         }
         (Activity::Standby { holder, serves }, _) => {

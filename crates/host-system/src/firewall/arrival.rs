@@ -35,19 +35,23 @@ pub(super) fn concerns(opening: &Opening, subnet: IpNet) -> bool {
 }
 
 /// The openings that the tables block on any interface.
-pub(super) fn shut(tables: &[Table], interfaces: &[Interface], openings: &[Opening]) -> Option<Blocked> {
+pub(super) fn evaluate_per_interface(
+    tables: &[Table],
+    interfaces: &[Interface],
+    openings: &[Opening],
+) -> Option<Blocked> {
     let (own, arrivals) = (addresses(interfaces), arrivals(interfaces, openings));
     if arrivals.len() < 2 {
-        return super::shut(tables, &own, openings);
+        return super::evaluate_tables(tables, &own, openings);
     }
     let (of_pods, of_hosts): (Vec<_>, Vec<_>) =
         openings.iter().cloned().partition(|it| matches!(it.what, Traffic::Pods(_) | Traffic::PodsToHost(_)));
     let on = |arrival: &Arrival<'_>| {
         let tables: Vec<_> = tables.iter().map(|table| arriving_on(table, arrival.interface)).collect();
         let openings: Vec<_> = of_hosts.iter().filter(|it| concerns(it, arrival.subnet)).cloned().collect();
-        super::shut(&tables, &own, &openings)
+        super::evaluate_tables(&tables, &own, &openings)
     };
-    arrivals.iter().filter_map(on).chain(super::shut(tables, &own, &of_pods)).reduce(|mut all, more| {
+    arrivals.iter().filter_map(on).chain(super::evaluate_tables(tables, &own, &of_pods)).reduce(|mut all, more| {
         // If several firewalls block traffic, only the first is reported until it has been opened.
         if more.frontend == all.frontend {
             let new: Vec<_> = more.refused.into_iter().filter(|opening| !all.refused.contains(opening)).collect();
@@ -116,7 +120,7 @@ mod tests {
             );
             let tables = [iptables::table(&rules, false).unwrap()];
             assert_eq!(
-                wire::firewall::what(&shut(&tables, &interfaces, &openings()).unwrap().refused),
+                wire::firewall::what(&evaluate_per_interface(&tables, &interfaces, &openings()).unwrap().refused),
                 expected,
                 "{trusted}"
             );

@@ -6,7 +6,7 @@
 use wire::{Opening, Traffic};
 
 use super::frontends::{Frontend, MARK};
-use super::{addresses, pod_rules, shut, tables};
+use super::{addresses, evaluate_tables, pod_rules, tables};
 use crate::Error;
 use crate::command::{self, SHORT};
 
@@ -25,7 +25,7 @@ pub fn open(openings: &[Opening]) -> Result<bool, Error> {
     let mut tables = tables();
     tables.retain(|table| Frontend::of(table) == Frontend::Iptables);
     let own = addresses(&crate::addresses::interfaces());
-    if shut(&tables, &own, &forwarded).is_none_or(|shut| shut.frontend != Frontend::Docker) {
+    if evaluate_tables(&tables, &own, &forwarded).is_none_or(|blocked| blocked.frontend != Frontend::Docker) {
         return Ok(false);
     }
     // The previous rules are deleted last, so that running pods are not interrupted.

@@ -24,7 +24,7 @@ const RECORD: &str = "openings.json";
 /// The record of the added rules, from which the commands that remove them are derived.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Opened {
+struct AddedRules {
     #[serde(rename = "keeper")]
     frontend: Frontend,
     openings: Vec<Opening>,
@@ -34,15 +34,15 @@ struct Opened {
     file: Option<PathBuf>,
 }
 
-impl Opened {
+impl AddedRules {
     fn rules_file(&self) -> PathBuf {
         self.file.clone().unwrap_or_else(nftables_file::default_path)
     }
 }
 
 /// Whether persistent rules can be added. They cannot if it is unknown what loads the rules.
-pub(super) fn is_manageable(shut: &Blocked) -> bool {
-    match shut.frontend {
+pub(super) fn is_manageable(blocked: &Blocked) -> bool {
+    match blocked.frontend {
         Frontend::Ufw | Frontend::Firewalld | Frontend::Docker => true,
         Frontend::Iptables => false,
         Frontend::Nftables => {
@@ -56,20 +56,21 @@ pub(super) fn is_manageable(shut: &Blocked) -> bool {
 
 /// Blocked traffic that a run must handle. Optional traffic is ignored if Quorate cannot manage the firewall.
 fn blocking(openings: &[Opening]) -> Option<Blocked> {
-    find_blocked(openings).filter(|shut| is_manageable(shut) || shut.refused.iter().any(|opening| !opening.optional))
+    find_blocked(openings)
+        .filter(|blocked| is_manageable(blocked) || blocked.refused.iter().any(|opening| !opening.optional))
 }
 
 pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error> {
-    let opened: Option<Opened> = store.read(RECORD)?;
-    let shut = blocking(openings);
-    let lasts = |o: &Opened| o.frontend != Frontend::Nftables || holds_block(&o.rules_file(), MARKER, &block(o));
-    Ok(match (opened, shut) {
+    let opened: Option<AddedRules> = store.read(RECORD)?;
+    let blocked = blocking(openings);
+    let lasts = |o: &AddedRules| o.frontend != Frontend::Nftables || holds_block(&o.rules_file(), MARKER, &block(o));
+    Ok(match (opened, blocked) {
         (None, None) => Difference::None,
         (Some(opened), None) if opened.openings == openings && lasts(&opened) => Difference::None,
         (None, Some(_)) => Difference::Missing,
-        (Some(_), shut) => Difference::Differs(vec![wire::Change {
+        (Some(_), blocked) => Difference::Differs(vec![wire::Change {
             aspect: "refused".to_owned(),
-            before: shut.map(|s| super::describe_blocked(&s)).unwrap_or_default(),
+            before: blocked.map(|s| super::describe_blocked(&s)).unwrap_or_default(),
             after: String::new(),
         }]),
     })
@@ -77,25 +78,25 @@ pub fn observe(store: &Store, openings: &[Opening]) -> Result<Difference, Error>
 
 /// Fails if required traffic is blocked by a firewall to which no persistent rule can be added.
 pub fn ensure_manageable(openings: &[Opening]) -> Result<(), Error> {
-    let unmanageable = blocking(openings).filter(|shut| !is_manageable(shut));
-    unmanageable.map_or(Ok(()), |shut| Err(refused(code::FIREWALL_UNMANAGED, &shut)))
+    let unmanageable = blocking(openings).filter(|blocked| !is_manageable(blocked));
+    unmanageable.map_or(Ok(()), |blocked| Err(blocked_error(code::FIREWALL_UNMANAGED, &blocked)))
 }
 
 /// Adds rules for all openings, because it is unknown which ones the operator has allowed and may block again.
 pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), Error> {
     ensure_manageable(openings)?;
-    let mut shut = blocking(openings);
+    let mut blocked = blocking(openings);
     store.own(cluster, KEY, || Ok(Before::Nothing))?;
     // Docker often runs alongside another firewall, which is the one that gets recorded.
     if docker::open(openings)? {
-        shut = blocking(openings);
+        blocked = blocking(openings);
     }
-    if let Some(shut) = shut.as_ref().filter(|shut| shut.frontend == Frontend::Docker) {
-        return Err(refused("firewall-still-refuses", shut));
+    if let Some(blocked) = blocked.as_ref().filter(|blocked| blocked.frontend == Frontend::Docker) {
+        return Err(blocked_error("firewall-still-refuses", blocked));
     }
-    let before: Option<Opened> = store.read(RECORD)?;
-    let (frontend, mut place) = match (&shut, &before) {
-        (Some(shut), _) => (shut.frontend, shut.place.clone()),
+    let before: Option<AddedRules> = store.read(RECORD)?;
+    let (frontend, mut place) = match (&blocked, &before) {
+        (Some(blocked), _) => (blocked.frontend, blocked.place.clone()),
         (None, Some(before)) => (before.frontend, before.place.clone()),
         (None, None) => return Ok(()),
     };
@@ -104,8 +105,8 @@ pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), E
     place.forward_chains.extend(same.into_iter().flat_map(|b| b.place.forward_chains.clone()));
     place.lacks_policies = frontend == Frontend::Firewalld && policies::are_missing(openings);
     let file = if frontend == Frontend::Nftables { nftables_file::path() } else { None };
-    let file = file.or_else(|| same.map(Opened::rules_file)).filter(|file| *file != nftables_file::default_path());
-    let opened = Opened { frontend, openings: openings.to_vec(), place, file };
+    let file = file.or_else(|| same.map(AddedRules::rules_file)).filter(|file| *file != nftables_file::default_path());
+    let opened = AddedRules { frontend, openings: openings.to_vec(), place, file };
     // Recorded before the first change. Removing a recorded rule that was never added is harmless.
     store.write(RECORD, &opened)?;
     match frontend {
@@ -126,13 +127,13 @@ pub fn apply(store: &Store, cluster: &str, openings: &[Opening]) -> Result<(), E
     if let Some(before) = &before {
         remove_stale_rules(before, Some(&opened))?;
     }
-    blocking(openings).map_or(Ok(()), |still| Err(refused("firewall-still-refuses", &still)))
+    blocking(openings).map_or(Ok(()), |still| Err(blocked_error("firewall-still-refuses", &still)))
 }
 
 /// Removes the added rules, and returns whether there were any.
-pub fn take_back(store: &Store) -> Result<bool, Error> {
+pub fn revert(store: &Store) -> Result<bool, Error> {
     let closed = docker::close()?;
-    let Some(opened) = store.read::<Opened>(RECORD)? else { return Ok(closed) };
+    let Some(opened) = store.read::<AddedRules>(RECORD)? else { return Ok(closed) };
     remove_stale_rules(&opened, None)?;
     // Without the record, nothing counts as open if the cluster file requests the openings again.
     let record = store.root().join(RECORD);
@@ -140,14 +141,14 @@ pub fn take_back(store: &Store) -> Result<bool, Error> {
     Ok(true)
 }
 
-fn refused(code: &str, shut: &Blocked) -> Error {
-    let lines = shut.frontend.lines(&shut.refused, &shut.place).join("\n");
-    let note = Note::new(code).with("by", shut.frontend.name()).with("what", super::describe_blocked(shut));
+fn blocked_error(code: &str, blocked: &Blocked) -> Error {
+    let lines = blocked.frontend.lines(&blocked.refused, &blocked.place).join("\n");
+    let note = Note::new(code).with("by", blocked.frontend.name()).with("what", super::describe_blocked(blocked));
     Error::Noted(note.with("lines", lines))
 }
 
 /// Removes the rules of `before` that `now` no longer has.
-fn remove_stale_rules(before: &Opened, now: Option<&Opened>) -> Result<(), Error> {
+fn remove_stale_rules(before: &AddedRules, now: Option<&AddedRules>) -> Result<(), Error> {
     let now = now.filter(|now| now.frontend == before.frontend);
     match before.frontend {
         // If nftables is still the frontend, its rules were already replaced as a whole.
@@ -187,7 +188,7 @@ fn remove_stale_rules(before: &Opened, now: Option<&Opened>) -> Result<(), Error
 
 /// The block at the end of the nftables file. It first declares its tables and chains: if one were missing, the whole
 /// file would fail to load.
-fn block(opened: &Opened) -> String {
+fn block(opened: &AddedRules) -> String {
     let mut lines = Vec::new();
     for (table, chain) in opened.place.all_chains() {
         lines.push(format!("add table {table}"));
@@ -197,7 +198,7 @@ fn block(opened: &Opened) -> String {
     lines.join("\n") + "\n"
 }
 
-fn open_nftables(opened: &Opened) -> Result<(), Error> {
+fn open_nftables(opened: &AddedRules) -> Result<(), Error> {
     let rules = &opened.rules_file();
     crate::validate::file(rules, with_block(rules, MARKER, &block(opened))?)?;
     put_block(rules, MARKER, &block(opened))?;

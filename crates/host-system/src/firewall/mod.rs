@@ -26,7 +26,7 @@ use net::probes::ProbeResult;
 use wire::facts::Interface;
 use wire::{HOSTS_ONLY, Note, Opening, Refusal, Traffic};
 
-pub use manage::{apply, ensure_manageable, observe, take_back};
+pub use manage::{apply, ensure_manageable, observe, revert};
 
 use crate::command::{self, SHORT};
 use frontends::{Frontend, Place};
@@ -46,44 +46,44 @@ pub fn refusal(openings: &[Opening]) -> Option<Refusal> {
     find_blocked(openings).map(to_refusal)
 }
 
-fn to_refusal(shut: Blocked) -> Refusal {
+fn to_refusal(blocked: Blocked) -> Refusal {
     Refusal {
-        by: shut.frontend.name().to_owned(),
-        lines: shut.frontend.lines(&shut.refused, &shut.place),
-        manageable: manage::is_manageable(&shut),
-        refused: shut.refused,
+        by: blocked.frontend.name().to_owned(),
+        lines: blocked.frontend.lines(&blocked.refused, &blocked.place),
+        manageable: manage::is_manageable(&blocked),
+        refused: blocked.refused,
     }
 }
 
 /// [`refusal`] as a probe. It also reports client ports that are open only to the cluster's hosts.
-pub fn lets_in(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
+pub fn probe_allowed(openings: &[Opening], vips: &[IpAddr]) -> ProbeResult {
     let (tables, interfaces) = (tables(), crate::addresses::interfaces());
     let own = addresses(&interfaces);
-    let in_zone = |shut| with_zone(shut, &interfaces, openings);
-    let mut seen = arrival::shut(&tables, &interfaces, openings).map(in_zone).map(to_refusal).map_or_else(
-        ProbeResult::good,
-        |refusal| {
+    let in_zone = |blocked| with_zone(blocked, &interfaces, openings);
+    let mut seen = arrival::evaluate_per_interface(&tables, &interfaces, openings)
+        .map(in_zone)
+        .map(to_refusal)
+        .map_or_else(ProbeResult::good, |refusal| {
             let note = Note::new("firewall-refuses").with("by", &refusal.by).with("what", refusal.what());
             ProbeResult::bad(note.with("lines", refusal.lines.join("\n")))
-        },
-    );
+        });
     let inside = openings.iter().flat_map(|o| &o.from).chain(vips).chain(&own).copied().collect();
-    for (port, shut) in outsiders::cluster_only_ports(&tables, &inside, openings) {
-        let shut = in_zone(shut);
-        let lines = shut.frontend.lines(&shut.refused, &shut.place);
+    for (port, blocked) in outsiders::cluster_only_ports(&tables, &inside, openings) {
+        let blocked = in_zone(blocked);
+        let lines = blocked.frontend.lines(&blocked.refused, &blocked.place);
         seen = seen.reading(&format!("{HOSTS_ONLY}{port}"), lines.join("\n"));
     }
     seen
 }
 
 /// Describes the blocked traffic for a message.
-fn describe_blocked(shut: &Blocked) -> String {
-    wire::firewall::what(&shut.refused)
+fn describe_blocked(blocked: &Blocked) -> String {
+    wire::firewall::what(&blocked.refused)
 }
 
 fn find_blocked(openings: &[Opening]) -> Option<Blocked> {
     let interfaces = crate::addresses::interfaces();
-    Some(with_zone(arrival::shut(&tables(), &interfaces, openings)?, &interfaces, openings))
+    Some(with_zone(arrival::evaluate_per_interface(&tables(), &interfaces, openings)?, &interfaces, openings))
 }
 
 fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
@@ -91,20 +91,20 @@ fn addresses(interfaces: &[Interface]) -> BTreeSet<IpAddr> {
 }
 
 /// For firewalld, adds the zones of the interfaces on which the other hosts connect.
-fn with_zone(mut shut: Blocked, interfaces: &[Interface], openings: &[Opening]) -> Blocked {
-    if shut.frontend == Frontend::Firewalld {
+fn with_zone(mut blocked: Blocked, interfaces: &[Interface], openings: &[Opening]) -> Blocked {
+    if blocked.frontend == Frontend::Firewalld {
         let zone = |arrival: arrival::Arrival<'_>| {
             let asked =
                 command::succeed("firewall-cmd", &[&format!("--get-zone-of-interface={}", arrival.interface)], SHORT);
             (asked.ok().map(|o| o.stdout.trim().to_owned()).filter(|zone| !zone.is_empty()), arrival.subnet)
         };
         let mut zones = arrival::arrivals(interfaces, openings).into_iter().map(zone);
-        shut.place.zone = zones.next().and_then(|(zone, _)| zone);
-        shut.place.service_zones = zones.collect();
-        shut.place.lacks_policies = policies::are_missing(openings);
-        shut.place.loaded_policies = policies::loaded(openings, &shut.place);
+        blocked.place.zone = zones.next().and_then(|(zone, _)| zone);
+        blocked.place.service_zones = zones.collect();
+        blocked.place.lacks_policies = policies::are_missing(openings);
+        blocked.place.loaded_policies = policies::loaded(openings, &blocked.place);
     }
-    shut
+    blocked
 }
 
 /// The active filter tables. Those of iptables are read with `iptables-save`, because nft cannot decode all their
@@ -137,7 +137,7 @@ fn uses_ipv6(openings: &[Opening]) -> bool {
     openings.iter().flat_map(|o| &o.from).any(IpAddr::is_ipv6)
 }
 
-fn shut(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Option<Blocked> {
+fn evaluate_tables(tables: &[Table], own: &BTreeSet<IpAddr>, openings: &[Opening]) -> Option<Blocked> {
     let v6 = uses_ipv6(openings);
     let mut place = Place::default();
     let mut frontend = None;

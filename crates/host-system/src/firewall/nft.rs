@@ -62,10 +62,10 @@ fn rules<'v>(statements: &[Value], set: &dyn Fn(&str) -> Option<&'v Value>) -> V
             return vec![Rule { tests, then }];
         }
         match kind.as_str() {
-            "match" => tests.push(test(&value["left"], &value["right"], value["op"] == "!=", set)),
+            "match" => tests.push(parse_condition(&value["left"], &value["right"], value["op"] == "!=", set)),
             "vmap" => {
                 let pairs = value["data"]["set"].as_array().map(Vec::as_slice).unwrap_or_default();
-                return pairs.iter().filter_map(|pair| mapped(&tests, &value["key"], pair, set)).collect();
+                return pairs.iter().filter_map(|pair| verdict_map_rule(&tests, &value["key"], pair, set)).collect();
             }
             // These statements do not affect the verdict.
             "counter" | "log" | "notrack" | "mangle" => {}
@@ -77,7 +77,7 @@ fn rules<'v>(statements: &[Value], set: &dyn Fn(&str) -> Option<&'v Value>) -> V
 }
 
 /// One entry of a verdict map as a rule of its own.
-fn mapped<'v>(
+fn verdict_map_rule<'v>(
     before: &[Condition],
     key: &Value,
     pair: &Value,
@@ -85,7 +85,7 @@ fn mapped<'v>(
 ) -> Option<Rule> {
     let (kind, value) = pair.get(1)?.as_object()?.iter().next()?;
     let mut tests = before.to_vec();
-    tests.push(test(key, pair.get(0)?, false, set));
+    tests.push(parse_condition(key, pair.get(0)?, false, set));
     Some(Rule { tests, then: verdict(kind, value)? })
 }
 
@@ -103,7 +103,7 @@ fn verdict(kind: &str, value: &Value) -> Option<Action> {
     })
 }
 
-fn test<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str) -> Option<&'v Value>) -> Condition {
+fn parse_condition<'v>(left: &Value, right: &Value, not: bool, set: &dyn Fn(&str) -> Option<&'v Value>) -> Condition {
     let named = right.as_str().and_then(|r| r.strip_prefix('@')).map(set);
     let right = match named {
         // A set that is filled dynamically cannot be evaluated.

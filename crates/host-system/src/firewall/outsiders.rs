@@ -22,7 +22,7 @@ pub(super) fn cluster_only_ports(
 ) -> Vec<(u16, Blocked)> {
     let v6 = uses_ipv6(openings);
     let sources = outsiders(tables, inside, v6);
-    let shut = |port: u16| {
+    let blocked = |port: u16| {
         let (mut frontend, mut place) = (None, Place::default());
         for source in &sources {
             let packet = Packet { source: Some(*source), local: false, v6, protocol: TCP, port: Some(port), pod: None };
@@ -38,7 +38,7 @@ pub(super) fn cluster_only_ports(
         Traffic::Tcp(ports) => Some(ports),
         _ => None,
     });
-    if sources.len() > MAX_SOURCES { vec![] } else { for_clients.flatten().copied().filter_map(shut).collect() }
+    if sources.len() > MAX_SOURCES { vec![] } else { for_clients.flatten().copied().filter_map(blocked).collect() }
 }
 
 /// One address outside the cluster from each range that the rules treat alike. A range begins at the start of a network

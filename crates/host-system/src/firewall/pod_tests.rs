@@ -38,9 +38,9 @@ fn needed() -> Vec<Opening> {
 
 /// The verdict on the node 10.0.0.1.
 fn evaluated(tables: &[Table]) -> String {
-    let shut = shut(tables, &["10.0.0.1".parse().unwrap()].into(), &needed());
-    shut.map_or_else(String::new, |shut| {
-        format!("{}: {}", shut.frontend.name(), describe_blocked(&shut).replace(PODS, "pods"))
+    let blocked = evaluate_tables(tables, &["10.0.0.1".parse().unwrap()].into(), &needed());
+    blocked.map_or_else(String::new, |blocked| {
+        format!("{}: {}", blocked.frontend.name(), describe_blocked(&blocked).replace(PODS, "pods"))
     })
 }
 

@@ -35,15 +35,15 @@ fn needed() -> Vec<Opening> {
 }
 
 /// The frontend and the traffic that it blocks on the host 10.0.0.1.
-fn judged(tables: &[Table]) -> String {
+fn describe_verdict(tables: &[Table]) -> String {
     let own = ["10.0.0.1".parse().unwrap(), "127.0.0.1".parse().unwrap()].into();
-    let shut = shut(tables, &own, &needed());
-    shut.map_or_else(|| "nothing".to_owned(), |s| format!("{}: {}", s.frontend.name(), describe_blocked(&s)))
+    let blocked = evaluate_tables(tables, &own, &needed());
+    blocked.map_or_else(|| "nothing".to_owned(), |s| format!("{}: {}", s.frontend.name(), describe_blocked(&s)))
 }
 
 #[test]
 fn a_drop_policy_blocks_traffic_that_no_rule_accepts() {
-    let with = |rules: &str| judged(&nft::tables(&DROPS.replace("RULES", rules)));
+    let with = |rules: &str| describe_verdict(&nft::tables(&DROPS.replace("RULES", rules)));
     assert_eq!(with(""), "nftables: 80, 2379, 2380, VRRP");
     let port = |port: &str| {
         format!(
@@ -83,18 +83,21 @@ fn a_drop_policy_blocks_traffic_that_no_rule_accepts() {
 #[test]
 fn only_blocked_sources_need_a_rule() {
     let own = ["10.0.0.1".parse().unwrap()].into();
-    let shut = shut(&nft::tables(&DROPS.replace("RULES", "")), &own, &needed()).unwrap();
+    let blocked = evaluate_tables(&nft::tables(&DROPS.replace("RULES", "")), &own, &needed()).unwrap();
     // The host reaches itself over the loopback interface.
-    assert_eq!(shut.refused[0], ports(&[2379, 2380], &["10.0.0.2"]));
+    assert_eq!(blocked.refused[0], ports(&[2379, 2380], &["10.0.0.2"]));
 }
 
 #[test]
 fn accept_all_rules_block_nothing() {
-    assert_eq!(judged(&[]), "nothing");
-    assert_eq!(judged(&nft::tables(&DROPS.replace("RULES", "").replace("\"drop\"", "\"accept\""))), "nothing");
+    assert_eq!(describe_verdict(&[]), "nothing");
+    assert_eq!(
+        describe_verdict(&nft::tables(&DROPS.replace("RULES", "").replace("\"drop\"", "\"accept\""))),
+        "nothing"
+    );
     // The gate of a replicated database and the faults of drills do not count as a firewall.
     assert_eq!(
-        judged(&nft::tables(&DROPS.replace("RULES", "").replace("\"filter\"", "\"quorate_database\""))),
+        describe_verdict(&nft::tables(&DROPS.replace("RULES", "").replace("\"filter\"", "\"quorate_database\""))),
         "nothing"
     );
 }
@@ -109,8 +112,9 @@ fn ufw_rules_are_evaluated_from_iptables_save() {
         -A ufw-before-input -p udp -m udp --sport 67 --dport 68 -j ACCEPT\n\
         -A ufw-before-input -m addrtype --dst-type LOCAL -j RETURN\n-A ufw-before-input -j DROP\n\
         -A ufw-user-input -p tcp -m tcp --dport 22 -m comment --comment \"a \\\"b\\\" c\" -j ACCEPT\n";
-    let with =
-        |rules: &str| judged(&iptables::table(&format!("{ufw}{rules}COMMIT\n"), false).into_iter().collect::<Vec<_>>());
+    let with = |rules: &str| {
+        describe_verdict(&iptables::table(&format!("{ufw}{rules}COMMIT\n"), false).into_iter().collect::<Vec<_>>())
+    };
     assert_eq!(with(""), "ufw: 80, 2379, 2380, VRRP");
     let etcd = "-A ufw-user-input -s 10.0.0.2/32 -p tcp -m multiport --dports 2379:2380 -j ACCEPT\n";
     assert_eq!(with(etcd), "ufw: 80, VRRP");
@@ -164,8 +168,12 @@ fn ports_open_only_to_cluster_hosts_are_detected() {
     let lines = |source: &str| {
         let from = r#"{"match": {"op": "==", "left": {"payload": {"protocol": "ip", "field": "saddr"}}, "right": "#;
         let rules = rule("input", &format!(r#"{from}{source}}}}}, {{"accept": null}}"#));
-        let shut = outsiders::cluster_only_ports(&nft::tables(&DROPS.replace("RULES", &rules)), &hosts, &needed());
-        shut.iter().flat_map(|(_, shut)| shut.frontend.lines(&shut.refused, &shut.place)).collect::<Vec<_>>().join("; ")
+        let blocked = outsiders::cluster_only_ports(&nft::tables(&DROPS.replace("RULES", &rules)), &hosts, &needed());
+        blocked
+            .iter()
+            .flat_map(|(_, blocked)| blocked.frontend.lines(&blocked.refused, &blocked.place))
+            .collect::<Vec<_>>()
+            .join("; ")
     };
     for only_hosts in [
         r#"{"set": ["10.0.0.1", "10.0.0.2", "10.0.0.9"]}"#,
@@ -187,7 +195,8 @@ fn ports_open_only_to_cluster_hosts_are_detected() {
 fn a_tcp_rule_does_not_open_a_udp_port() {
     let ntp = [Opening::required(Traffic::Udp([123].into()), ["10.0.0.2".parse().unwrap()].into())];
     let lines = |tables: &[Table]| {
-        shut(tables, &BTreeSet::new(), &ntp).map(|shut| shut.frontend.lines(&shut.refused, &shut.place))
+        evaluate_tables(tables, &BTreeSet::new(), &ntp)
+            .map(|blocked| blocked.frontend.lines(&blocked.refused, &blocked.place))
     };
     let by_nft = |protocol: &str| {
         let port = format!(

@@ -91,17 +91,17 @@ fn ssh_client() -> Option<String> {
 }
 
 /// `None` acknowledges a change.
-pub fn answer(store: &Store, request: HistoryRequest) -> Result<Option<HistoryReply>, Error> {
+pub fn handle_request(store: &Store, request: HistoryRequest) -> Result<Option<HistoryReply>, Error> {
     let logs = [Log::new(DIRECTORY), Log::new(INBOX)];
     match request {
         HistoryRequest::Index { first_day } => return Ok(Some(HistoryReply::Index(index(&logs, first_day)))),
         HistoryRequest::Read { days } => {
-            let days: io::Result<_> = days.into_iter().map(|day| compressed(&logs, day)).collect();
+            let days: io::Result<_> = days.into_iter().map(|day| compress_day(&logs, day)).collect();
             return Ok(Some(HistoryReply::Days(days.map_err(Error::file("cannot read", DIRECTORY))?)));
         }
         HistoryRequest::Append(event) => append(event).map_err(Error::file("cannot write to", INBOX))?,
         HistoryRequest::Configure { token, text } => {
-            lock::admit(store, token)?;
+            lock::check_fencing_token(store, token)?;
             let path = Path::new(RECORDER_CONFIGURATION);
             match text {
                 Some(text) => store::replace(path, text.as_bytes(), 0o644)?,
@@ -125,7 +125,7 @@ fn index(logs: &[Log], first_day: i64) -> Index {
     index
 }
 
-fn compressed(logs: &[Log], day: i64) -> io::Result<String> {
+fn compress_day(logs: &[Log], day: i64) -> io::Result<String> {
     let mut text = String::new();
     scan_once(logs, day, |line| text.extend([line.text, "\n"]));
     Ok(STANDARD.encode(zstd::bulk::compress(text.as_bytes(), 1)?))

@@ -10,27 +10,27 @@ use wire::Resource;
 /// Affects only speed, not correctness.
 const WAIT_LIMIT: Duration = Duration::from_secs(3);
 
-static ENDED: Condvar = Condvar::new();
+static SETUP_ENDED: Condvar = Condvar::new();
 
 fn active_setups() -> MutexGuard<'static, usize> {
-    static STEPS: Mutex<usize> = Mutex::new(0);
-    STEPS.lock().unwrap_or_else(PoisonError::into_inner)
+    static ACTIVE_SETUPS: Mutex<usize> = Mutex::new(0);
+    ACTIVE_SETUPS.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// A step that others wait for.
-pub struct SettingUp(());
+pub struct SetupGuard(());
 
-impl Drop for SettingUp {
+impl Drop for SetupGuard {
     fn drop(&mut self) {
         *active_setups() -= 1;
-        ENDED.notify_all();
+        SETUP_ENDED.notify_all();
     }
 }
 
 /// Called before a step with these resources. Waits if it has a unit, or registers it if it sets up a package.
-pub fn join(resources: &[Resource]) -> Option<SettingUp> {
+pub fn join(resources: &[Resource]) -> Option<SetupGuard> {
     if resources.iter().any(Resource::is_unit) {
-        drop(ENDED.wait_timeout_while(active_setups(), WAIT_LIMIT, |steps| *steps > 0));
+        drop(SETUP_ENDED.wait_timeout_while(active_setups(), WAIT_LIMIT, |steps| *steps > 0));
         return None;
     }
     // Only on new hosts: where engines already run, nothing may delay a restart that the quorum guard has approved.
@@ -38,7 +38,7 @@ pub fn join(resources: &[Resource]) -> Option<SettingUp> {
     (resources.iter().any(|resource| matches!(resource, Resource::Package { image: Some(_), .. })) && is_new()).then(
         || {
             *active_setups() += 1;
-            SettingUp(())
+            SetupGuard(())
         },
     )
 }

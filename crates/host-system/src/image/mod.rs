@@ -37,7 +37,7 @@ use crate::{Error, command};
 use programs::{install_wrappers, remove_wrappers};
 
 pub use export::export;
-pub use receive::{buffer_chunk, held, receive};
+pub use receive::{buffer_chunk, receive, upload_progress};
 
 /// Maps each package to the digest of the image that provides it.
 const PACKAGE_IMAGES_FILE: &str = "engines.json";
@@ -70,7 +70,7 @@ fn condition(root: &Path) -> Condition {
 /// The condition of the current image, if this host uses one.
 pub fn current() -> Option<Condition> {
     fs::read_link(CURRENT).ok().map(|root| match condition(&root) {
-        Condition::Unpacked | Condition::Verified if verity::former_is_open(&root) => Condition::Replaced,
+        Condition::Unpacked | Condition::Verified if verity::is_removed_copy_open(&root) => Condition::Replaced,
         other => other,
     })
 }
@@ -85,7 +85,7 @@ pub fn versions(names: &[String]) -> BTreeMap<String, String> {
 /// Forgets a package that is no longer needed, so that it does not keep its image from being pruned.
 pub fn forget(store: &Store, package: &str) -> Result<(), Error> {
     store.disown(&format!("package:{package}"))?;
-    let _turn = store.turn();
+    let _guard = store.lock();
     let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     taken.remove(package).map_or(Ok(()), |_| store.write(PACKAGE_IMAGES_FILE, &taken))
 }
@@ -94,7 +94,7 @@ pub fn forget(store: &Store, package: &str) -> Result<(), Error> {
 pub fn observe(store: &Store, package: &str, digest: &str) -> Result<Difference, Error> {
     let taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     let short = |digest: &str| digest.get(..12).unwrap_or(digest).to_owned();
-    let missing = missing(package, digest);
+    let missing = missing_directories(package, digest);
     Ok(match taken.get(package) {
         Some(here) if here == digest && !missing.is_empty() => {
             differs(vec![change("directories", "", missing.join(" "))])
@@ -114,7 +114,7 @@ fn packaged(package: &str, digest: &str) -> Packaged {
 }
 
 /// The package's directories that are missing on the host.
-fn missing(package: &str, digest: &str) -> Vec<String> {
+fn missing_directories(package: &str, digest: &str) -> Vec<String> {
     let declared = packaged(package, digest).setup.directories;
     let paths = declared.lines().filter_map(|line| line.strip_prefix("d ")?.split(' ').next());
     paths.filter(|path| !Path::new(path).exists()).map(str::to_owned).collect()
@@ -123,8 +123,8 @@ fn missing(package: &str, digest: &str) -> Vec<String> {
 /// Does the work of the package's install scripts, so that its units can start from the image.
 pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Result<(), Error> {
     // Serialises the creation of accounts and links across parallel steps.
-    static ONE: Mutex<()> = Mutex::new(());
-    let one = || ONE.lock().unwrap_or_else(PoisonError::into_inner);
+    static APPLY_LOCK: Mutex<()> = Mutex::new(());
+    let lock = || APPLY_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let root = directory(digest);
     let path = root.join(DESCRIPTION);
     let Ok(text) = fs::read(&path) else { return Err(Error::Noted(Note::new("engines-not-here"))) };
@@ -133,20 +133,22 @@ pub fn apply(store: &Store, cluster: &str, package: &str, digest: &str) -> Resul
     let Some(packaged) = image.packages.get(package) else {
         return Err(Error::Noted(Note::new("engines-lack").with("package", package)));
     };
-    let turn = one();
+    let guard = lock();
     store.own(cluster, &format!("package:{package}"), || Ok(Before::Nothing))?;
     record_owners(store, cluster, &packaged.setup)?;
     let before =
         store.read::<BTreeMap<String, String>>(PACKAGE_IMAGES_FILE)?.and_then(|taken| taken.get(package).cloned());
     set_up(&root, &packaged.setup, before.map(|digest| directory(&digest)).as_deref())?;
-    drop(turn);
+    drop(guard);
     initialize_data(&packaged.setup, digest)?;
-    let _one = one();
-    let beside = Path::new(ENGINES).join(".current");
-    let _ = fs::remove_file(&beside);
-    symlink(&root, &beside).and_then(|()| fs::rename(&beside, CURRENT)).map_err(Error::file("cannot link", CURRENT))?;
+    let _guard = lock();
+    let new_link = Path::new(ENGINES).join(".current");
+    let _ = fs::remove_file(&new_link);
+    symlink(&root, &new_link)
+        .and_then(|()| fs::rename(&new_link, CURRENT))
+        .map_err(Error::file("cannot link", CURRENT))?;
     install_wrappers()?;
-    let _turn = store.turn();
+    let _guard = store.lock();
     let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     taken.insert(package.to_owned(), digest.to_owned());
     store.write(PACKAGE_IMAGES_FILE, &taken)
@@ -168,7 +170,7 @@ fn record_owners(store: &Store, cluster: &str, setup: &Setup) -> Result<(), Erro
 }
 
 /// Whether a package comes from an image.
-pub fn has(store: &Store, package: &str) -> Result<bool, Error> {
+pub fn provides(store: &Store, package: &str) -> Result<bool, Error> {
     Ok(store.read::<BTreeMap<String, String>>(PACKAGE_IMAGES_FILE)?.is_some_and(|taken| taken.contains_key(package)))
 }
 
@@ -180,7 +182,7 @@ pub fn of(package: &str) -> Option<PathBuf> {
 
 /// Hands a package's units over to the distribution's package, which is already installed. Running units stay in the
 /// image until they are restarted.
-pub(crate) fn leave(store: &Store, package: &str) -> Result<(), Error> {
+pub(crate) fn hand_over_to_distribution(store: &Store, package: &str) -> Result<(), Error> {
     let mut taken: BTreeMap<String, String> = store.read(PACKAGE_IMAGES_FILE)?.unwrap_or_default();
     let Some(digest) = taken.remove(package) else { return Ok(()) };
     unit::mark_reload_pending()?;
@@ -199,7 +201,7 @@ pub(crate) fn leave(store: &Store, package: &str) -> Result<(), Error> {
         remove_wrappers(Path::new(PROGRAMS));
         let _ = fs::remove_file(CURRENT);
     }
-    let _turn = store.turn();
+    let _guard = store.lock();
     store.write(PACKAGE_IMAGES_FILE, &taken)
 }
 
@@ -230,8 +232,8 @@ fn set_up(root: &Path, setup: &Setup, before: Option<&Path>) -> Result<(), Error
 
 /// Creates the engine's initial data. This takes seconds, so it has its own lock and other engines do not wait.
 fn initialize_data(setup: &Setup, digest: &str) -> Result<(), Error> {
-    static ONE: Mutex<()> = Mutex::new(());
-    let _one = setup.first.as_ref().map(|_| ONE.lock().unwrap_or_else(PoisonError::into_inner));
+    static INITIALIZE_LOCK: Mutex<()> = Mutex::new(());
+    let _guard = setup.first.as_ref().map(|_| INITIALIZE_LOCK.lock().unwrap_or_else(PoisonError::into_inner));
     if let Some(first) = setup.first.as_ref().filter(|f| !f.unless.exists()) {
         run_in(digest, &first.run)?;
         flush(&first.unless).map_err(Error::file("cannot sync", &first.unless))?;
@@ -265,7 +267,7 @@ fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
     if let Ok(there) = fs::symlink_metadata(to) {
         let untouched = before.is_some_and(|before| fs::read(before).ok() == fs::read(to).ok());
         // A package's script refers to files of its own version, as does the one that upgrades a server's tables.
-        let untouched = untouched || (there.permissions().mode() & 0o100 != 0 && as_installed(to));
+        let untouched = untouched || (there.permissions().mode() & 0o100 != 0 && is_unmodified(to));
         if !(there.is_file() && kind.is_file() && untouched) {
             return Ok(());
         }
@@ -279,7 +281,7 @@ fn copy(from: &Path, to: &Path, before: Option<&Path>) -> Result<(), Error> {
 }
 
 /// Whether a file under `/etc` is unchanged since its package installed it.
-fn as_installed(path: &Path) -> bool {
+fn is_unmodified(path: &Path) -> bool {
     let Ok(content) = fs::read(path) else { return false };
     let sum = hex(&Md5::digest(content));
     let noted = format!(" {} {sum}", path.display());
@@ -297,8 +299,9 @@ pub fn remove() -> Result<(), Error> {
 /// The roots of the complete and partial images in a directory. Other entries do not belong to Quorate.
 fn images(engines: &Path) -> Vec<PathBuf> {
     let ours = |path: &PathBuf| {
-        let beside = path.extension().is_some_and(|end| ["part", "new", verity::FILES].iter().any(|own| end == *own));
-        !path.is_symlink() && (beside || path.join(DESCRIPTION).exists())
+        let is_auxiliary =
+            path.extension().is_some_and(|end| ["part", "new", verity::FILES].iter().any(|own| end == *own));
+        !path.is_symlink() && (is_auxiliary || path.join(DESCRIPTION).exists())
     };
     let paths = fs::read_dir(engines).into_iter().flatten().flatten().map(|entry| entry.path());
     paths.filter(ours).map(|path| path.with_extension("")).collect()

@@ -37,8 +37,8 @@ pub(super) fn install_wrappers() -> Result<(), Error> {
             }
             continue;
         };
-        let beside = options_in_image(name);
-        let text = format!("#!/bin/sh\nexec {} \"$@\"{beside}\n", words.join(" "));
+        let options = options_in_image(name);
+        let text = format!("#!/bin/sh\nexec {} \"$@\"{options}\n", words.join(" "));
         if !fs::read(&place).is_ok_and(|there| there == text.as_bytes()) {
             store::replace(&place, text.as_bytes(), 0o755)?;
         }

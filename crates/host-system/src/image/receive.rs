@@ -21,21 +21,21 @@ const FLUSH_BYTES: u64 = 8 << 20;
 const WRITE_BYTES: usize = 256 << 10;
 
 /// Image data received before this host may be changed, by digest. It is lost when this process exits.
-fn ahead() -> MutexGuard<'static, BTreeMap<String, Vec<u8>>> {
-    static AHEAD: Mutex<BTreeMap<String, Vec<u8>>> = Mutex::new(BTreeMap::new());
-    AHEAD.lock().unwrap_or_else(PoisonError::into_inner)
+fn early_chunks() -> MutexGuard<'static, BTreeMap<String, Vec<u8>>> {
+    static EARLY_CHUNKS: Mutex<BTreeMap<String, Vec<u8>>> = Mutex::new(BTreeMap::new());
+    EARLY_CHUNKS.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Buffers the next chunk of an image in memory.
 pub fn buffer_chunk(digest: &str, data: &[u8]) -> Result<(u64, bool), Error> {
-    ahead().entry(digest.to_owned()).or_default().extend_from_slice(data);
-    held(digest)
+    early_chunks().entry(digest.to_owned()).or_default().extend_from_slice(data);
+    upload_progress(digest)
 }
 
 /// The number of bytes of an image received so far, and whether the image is ready.
-pub fn held(digest: &str) -> Result<(u64, bool), Error> {
-    let in_memory = ahead().get(digest).map(|bytes| bytes.len() as u64);
-    let bytes = in_memory.unwrap_or_else(|| fs::metadata(part(digest)).map_or(0, |m| m.len()));
+pub fn upload_progress(digest: &str) -> Result<(u64, bool), Error> {
+    let in_memory = early_chunks().get(digest).map(|bytes| bytes.len() as u64);
+    let bytes = in_memory.unwrap_or_else(|| fs::metadata(partial_file(digest)).map_or(0, |m| m.len()));
     // While the `.new` directory exists, the image has not passed its start test.
     let tried = !directory(digest).with_extension("new").exists();
     Ok((bytes, tried && condition(&directory(digest)) != Condition::Unusable))
@@ -53,20 +53,20 @@ pub fn receive(
     if digest.len() != 64 || !digest.bytes().all(|b| b.is_ascii_hexdigit()) {
         return Err(Error::Damaged("the image has no digest".to_owned()));
     }
-    let (path, bytes) = (part(digest), at + data.len() as u64);
+    let (path, bytes) = (partial_file(digest), at + data.len() as u64);
     create_public_dir(Path::new(ENGINES))?;
     // The helper of an interrupted run may still be unpacking.
     let turn = File::open(ENGINES).and_then(|directory| directory.lock().map(|()| directory));
-    let _turn = turn.map_err(Error::file("cannot lock", ENGINES))?;
-    let (here, whole) = held(digest)?;
+    let _guard = turn.map_err(Error::file("cannot lock", ENGINES))?;
+    let (here, whole) = upload_progress(digest)?;
     if whole || here < at {
         return Ok((here, whole));
     }
-    let mut begun = ahead().remove(digest).filter(|begun| begun.len() as u64 == at);
+    let mut begun = early_chunks().remove(digest).filter(|begun| begun.len() as u64 == at);
     begun.iter_mut().for_each(|begun| begun.extend_from_slice(data));
     let (at, data) = begun.as_deref().map_or((at, data), |all| (0, all));
     if at == 0
-        && let Some(note) = no_room(size, free()?)
+        && let Some(note) = no_room(size, free_bytes()?)
     {
         return Err(Error::Noted(note));
     }
@@ -91,11 +91,11 @@ pub fn receive(
     taken.map(|()| (bytes, true))
 }
 
-fn part(digest: &str) -> PathBuf {
+fn partial_file(digest: &str) -> PathBuf {
     directory(digest).with_extension("part")
 }
 
-fn free() -> Result<u64, Error> {
+fn free_bytes() -> Result<u64, Error> {
     let space = rustix::fs::statvfs(ENGINES).map_err(|e| Error::file("cannot inspect", ENGINES)(e.into()))?;
     Ok(space.f_bavail.saturating_mul(space.f_frsize))
 }
@@ -103,24 +103,24 @@ fn free() -> Result<u64, Error> {
 /// Verifies the checksum, unpacks the image into a staging directory, and moves it into place.
 fn verify_and_install(store: &Store, digest: &str, checksum: &str, mut file: impl Read + Seek) -> Result<(), Error> {
     let read = hash::digest_reader(&mut file).and_then(|(found, _)| file.rewind().map(|()| found));
-    if read.map_err(Error::file("cannot read", part(digest)))?.hex() != checksum {
+    if read.map_err(Error::file("cannot read", partial_file(digest)))?.hex() != checksum {
         return Err(Error::Noted(Note::new("engines-damaged")));
     }
-    let (root, beside) = (directory(digest), directory(digest).with_extension("new"));
-    let _ = fs::remove_dir_all(&beside);
+    let (root, staging) = (directory(digest), directory(digest).with_extension("new"));
+    let _ = fs::remove_dir_all(&staging);
     // Engines may run in the root of a damaged copy.
     let repairs = in_use(store)?.contains(&root);
     let make = || -> Result<(), Error> {
         let throttle = store.manifest()?.is_some();
-        create_public_dir(&beside)?;
-        unpack(file, &beside, throttle).map_err(Error::file("cannot unpack to", &beside))?;
-        let _ = fs::remove_file(part(digest));
-        super::links::prepare(&beside).map_err(Error::file("cannot create mount points in", &beside))?;
-        selinux::relabel(&beside)?;
-        put_in_place(digest, &beside, throttle)
+        create_public_dir(&staging)?;
+        unpack(file, &staging, throttle).map_err(Error::file("cannot unpack to", &staging))?;
+        let _ = fs::remove_file(partial_file(digest));
+        super::links::prepare(&staging).map_err(Error::file("cannot create mount points in", &staging))?;
+        selinux::relabel(&staging)?;
+        install_unpacked(digest, &staging, throttle)
     };
     let made = make();
-    let _ = fs::remove_dir_all(&beside);
+    let _ = fs::remove_dir_all(&staging);
     if made.is_err() && !repairs {
         let _ = discard(&root);
     }
@@ -129,12 +129,12 @@ fn verify_and_install(store: &Store, digest: &str, checksum: &str, mut file: imp
 }
 
 /// Mounts the image under dm-verity if a program can start from that mount, and otherwise uses the unpacked files.
-fn put_in_place(digest: &str, unpacked: &Path, throttle: bool) -> Result<(), Error> {
+fn install_unpacked(digest: &str, unpacked: &Path, throttle: bool) -> Result<(), Error> {
     let root = directory(digest);
     let (from, to) = (unpacked.join("usr"), root.join("usr"));
     let starts = || run_in(digest, &["true".to_owned()]);
-    skeleton(&root)?;
-    let mounted = verity::mount(unpacked, &root, free()?, throttle);
+    create_skeleton(&root)?;
+    let mounted = verity::mount(unpacked, &root, free_bytes()?, throttle);
     match mounted.and_then(|mounted| mounted.then(starts).transpose()) {
         Ok(Some(())) if condition(&root) == Condition::Verified => return Ok(()),
         Ok(_) => {}
@@ -173,11 +173,11 @@ fn unpack(packed: impl Read, to: &Path, throttle: bool) -> io::Result<()> {
                 flushed = entry.raw_file_position();
             }
             if !entry.header().entry_type().is_file() || entry.size() < WRITE_BYTES as u64 {
-                entry.unpack_in(to).map_err(cause)?;
+                entry.unpack_in(to).map_err(root_cause)?;
                 continue;
             }
             // The `tar` crate writes a few kilobytes at a time, and creates no sparse files.
-            let file = File::create_new(within(to, &entry.path()?)?)?;
+            let file = File::create_new(entry_destination(to, &entry.path()?)?)?;
             for at in (0..entry.size()).step_by(WRITE_BYTES) {
                 let piece = &mut piece[..(entry.size() - at).min(WRITE_BYTES as u64) as usize];
                 entry.read_exact(piece)?;
@@ -198,13 +198,13 @@ fn unpack(packed: impl Read, to: &Path, throttle: bool) -> io::Result<()> {
 }
 
 /// The root cause. The `tar` crate's own message names the file, but not what went wrong.
-fn cause(error: io::Error) -> io::Error {
+fn root_cause(error: io::Error) -> io::Error {
     let causes = std::iter::successors(Some(&error as &dyn std::error::Error), |error| error.source());
     io::Error::new(error.kind(), causes.last().map(ToString::to_string).unwrap_or_default())
 }
 
 /// The destination of an archive entry. Fails if its name or a symlink leads out of `root`.
-fn within(root: &Path, name: &Path) -> io::Result<PathBuf> {
+fn entry_destination(root: &Path, name: &Path) -> io::Result<PathBuf> {
     let path = root.join(name);
     let plain = name.components().all(|part| matches!(part, Component::Normal(_)));
     if plain && path.parent().unwrap_or(root).canonicalize()?.starts_with(root.canonicalize()?) {
@@ -225,7 +225,7 @@ fn prune(store: &Store, new: &str) -> Result<(), Error> {
 }
 
 /// Creates the mount points for the host's directories, and the symlinks into `/usr`.
-fn skeleton(root: &Path) -> Result<(), Error> {
+fn create_skeleton(root: &Path) -> Result<(), Error> {
     create_public_dir(root)?;
     for path in BOUND.iter().chain(&["/dev", "/proc", "/sys", "/tmp"]) {
         let place = root.join(path.trim_start_matches('/'));

@@ -47,12 +47,12 @@ pub(super) fn condition(root: &Path) -> Condition {
         return Condition::Unpacked;
     };
     // `veritysetup` is in the image itself, so repeated failures mean that the image is damaged.
-    let said = (0..3).find_map(|_| run(root, "veritysetup", &["status", &device]).ok());
-    if said.is_some_and(|said| !said.contains("corrupted")) { Condition::Verified } else { Condition::Unusable }
+    let stdout = (0..3).find_map(|_| run(root, "veritysetup", &["status", &device]).ok());
+    if stdout.is_some_and(|stdout| !stdout.contains("corrupted")) { Condition::Verified } else { Condition::Unusable }
 }
 
 /// Whether a copy of this image that was removed is still in use.
-pub(super) fn former_is_open(root: &Path) -> bool {
+pub(super) fn is_removed_copy_open(root: &Path) -> bool {
     let [data, _] = paths(&Path::new(root.file_name().unwrap_or_default()).with_extension(FILES));
     let devices = fs::read_dir("/sys/block").into_iter().flatten().flatten();
     let mut files = devices.filter_map(|device| fs::read_to_string(device.path().join("loop/backing_file")).ok());
@@ -108,8 +108,8 @@ fn seal(unpacked: &Path, files: &Path, free: u64, throttle: bool) -> Result<Opti
         format!("-q -F -b {BLOCK} -I 256 -m 0 -N {} -O none,extent,ext_attr,filetype,sparse_super", inodes + 64);
     let words: Vec<_> = layout.split(' ').chain(throttle.then_some("-D")).chain(["-d", &tree, &data]).collect();
     run(unpacked, "mke2fs", &words)?;
-    let said = run(unpacked, "veritysetup", &["format", &data, &hashes])?;
-    Ok(said.lines().find_map(|line| line.strip_prefix("Root hash:")).map(|hash| hash.trim().to_owned()))
+    let stdout = run(unpacked, "veritysetup", &["format", &data, &hashes])?;
+    Ok(stdout.lines().find_map(|line| line.strip_prefix("Root hash:")).map(|hash| hash.trim().to_owned()))
 }
 
 fn paths(files: &Path) -> [String; 2] {

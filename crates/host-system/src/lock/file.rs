@@ -43,7 +43,7 @@ pub(super) fn save(store: &Store, lock: LockState) -> Result<(), Error> {
 
 /// Makes earlier releases refuse this host for as long as it belongs to the cluster.
 pub fn exclude_earlier_releases(store: &Store) -> Result<(), Error> {
-    let _turn = store.turn();
+    let _guard = store.lock();
     let lock = load(store)?;
     if lock.restricted { Ok(()) } else { save(store, LockState { restricted: true, ..lock }) }
 }
@@ -53,7 +53,7 @@ mod tests {
     use wire::{LockGrant, LockRequest};
 
     use super::*;
-    use crate::lock::{admit, look, request};
+    use crate::lock::{check_fencing_token, look, request};
 
     /// The field of the lock file that earlier releases require.
     #[derive(Debug, Deserialize)]
@@ -83,8 +83,8 @@ mod tests {
 
         request(&store, &LockRequest::Release { token: 7 }).unwrap();
         assert_eq!(acquire(9, "two"), LockGrant::Granted);
-        admit(&store, 10).unwrap();
-        assert!(admit(&store, 9).is_err());
+        check_fencing_token(&store, 10).unwrap();
+        assert!(check_fencing_token(&store, 9).is_err());
         assert!(is_excluded());
     }
 }

@@ -29,15 +29,15 @@ struct Sample {
     ahead: f64,
 }
 
-pub fn agrees(own: SocketAddr, sources: &[SocketAddr]) -> ProbeResult {
+pub fn probe_offset(own: SocketAddr, sources: &[SocketAddr]) -> ProbeResult {
     let (own, others) = std::thread::scope(|scope| {
         let asked: Vec<_> = sources.iter().map(|source| scope.spawn(|| query(*source, SOURCE_TIMEOUT))).collect();
         (query(own, LIMIT), asked.into_iter().filter_map(|thread| thread.join().ok()?.ok()?).collect())
     });
-    judge(own, others)
+    assess_samples(own, others)
 }
 
-fn judge(own: io::Result<Option<Sample>>, mut all: Vec<Sample>) -> ProbeResult {
+fn assess_samples(own: io::Result<Option<Sample>>, mut all: Vec<Sample>) -> ProbeResult {
     let own = match own {
         Ok(own) => own,
         Err(error) => return ProbeResult::bad(Note::new("time-silent").with("error", error)),
@@ -94,8 +94,8 @@ mod tests {
 
     #[test]
     fn an_offset_is_reported_while_chrony_is_unsynchronised() {
-        let said = |ahead| judge(Ok(None), vec![Sample { stratum: 10, ahead }]).note.unwrap().code;
-        assert_eq!([said(3e7), said(0.1)], ["time-ahead", "time-no-source"]);
+        let code = |ahead| assess_samples(Ok(None), vec![Sample { stratum: 10, ahead }]).note.unwrap().code;
+        assert_eq!([code(3e7), code(0.1)], ["time-ahead", "time-no-source"]);
     }
 
     /// A server that is `later` seconds ahead, and replies to one request.
@@ -114,8 +114,8 @@ mod tests {
         address
     }
 
-    fn said(own: SocketAddr, sources: &[SocketAddr]) -> String {
-        agrees(own, sources).note.map(|note| note.code).unwrap_or_default()
+    fn note_code(own: SocketAddr, sources: &[SocketAddr]) -> String {
+        probe_offset(own, sources).note.map(|note| note.code).unwrap_or_default()
     }
 
     #[test]
@@ -129,12 +129,12 @@ mod tests {
     fn the_majority_of_responding_servers_decides() {
         const YEAR: i64 = 365 * 86_400;
         let closed = UdpSocket::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        assert_eq!(said(server(0, 0), &[server(0, 0), server(YEAR, 0)]), "", "that one is wrong");
-        assert_eq!(said(server(0, 0), &[server(YEAR, 0), server(YEAR, 0)]), "time-behind");
-        assert_eq!(said(server(-20 * YEAR, 0), &[closed]), "time-ahead");
-        assert_eq!(said(server(20 * YEAR, 0), &[]), "time-behind", "beyond 2036");
-        assert_eq!(said(server(0, 0), &[closed, server(YEAR, 3)]), "", "the others have no time");
-        assert_eq!(said(server(0, 3), &[]), "time-no-source");
-        assert_eq!(said(closed, &[]), "time-silent");
+        assert_eq!(note_code(server(0, 0), &[server(0, 0), server(YEAR, 0)]), "", "that one is wrong");
+        assert_eq!(note_code(server(0, 0), &[server(YEAR, 0), server(YEAR, 0)]), "time-behind");
+        assert_eq!(note_code(server(-20 * YEAR, 0), &[closed]), "time-ahead");
+        assert_eq!(note_code(server(20 * YEAR, 0), &[]), "time-behind", "beyond 2036");
+        assert_eq!(note_code(server(0, 0), &[closed, server(YEAR, 3)]), "", "the others have no time");
+        assert_eq!(note_code(server(0, 3), &[]), "time-no-source");
+        assert_eq!(note_code(closed, &[]), "time-silent");
     }
 }

@@ -7,7 +7,7 @@ use net::probes::ProbeResult;
 use time::OffsetDateTime;
 use wire::Note;
 
-pub fn left(certificate: &Path) -> ProbeResult {
+pub fn probe_certificate(certificate: &Path) -> ProbeResult {
     report(vec![certificate.to_owned()], OffsetDateTime::now_utc())
 }
 

@@ -10,7 +10,7 @@ use wire::Note;
 /// Limits the missing names in a report: without the block, the name of every host is missing.
 const MAX_REPORTED_NAMES: usize = 3;
 
-pub fn lead_to(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
+pub fn probe_hosts_file(addresses: &BTreeMap<String, IpAddr>) -> ProbeResult {
     // A file that cannot be read resolves nothing.
     let bytes = fs::read(components::HOSTS_FILE).unwrap_or_default();
     find_mismatch(&String::from_utf8_lossy(&bytes), addresses).map_or_else(ProbeResult::good, ProbeResult::bad)

@@ -9,7 +9,7 @@ use crate::command;
 
 pub fn expected(run: &[String], input: Option<&Path>, prints: &str) -> ProbeResult {
     let name = run.join(" ");
-    match command::reading(run, input, LIMIT) {
+    match command::run_argv_with_input_file(run, input, LIMIT) {
         Ok(output) if output.success && output.stdout.contains(prints) => {
             let numbers = output.stdout.lines().filter_map(|line| line.split_once('='));
             numbers.fold(ProbeResult::good(), |seen, (name, value)| seen.reading(name.trim(), value.trim()))

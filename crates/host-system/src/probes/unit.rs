@@ -23,7 +23,7 @@ pub fn active(unit: &str) -> ProbeResult {
     if is_cached(unit, start.as_deref()) {
         return ProbeResult::good().reading("state", "active");
     }
-    let result = judge(unit, state(unit), || start.is_some() && invocation(unit) == start);
+    let result = assess_state(unit, state(unit), || start.is_some() && invocation(unit) == start);
     // Also after a timeout: starting `systemctl` in every round would keep a busy host busy.
     if let Some(start) = start.filter(|_| result.ok) {
         lock().insert(unit.to_owned(), (start, Instant::now()));
@@ -32,22 +32,24 @@ pub fn active(unit: &str) -> ProbeResult {
 }
 
 /// `kept_running`: whether the unit had processes of the same invocation before and after the query.
-fn judge(unit: &str, state: Result<String, crate::Error>, kept_running: impl FnOnce() -> bool) -> ProbeResult {
+fn assess_state(unit: &str, state: Result<String, crate::Error>, kept_running: impl FnOnce() -> bool) -> ProbeResult {
     match state {
         Ok(state) if state == "active" => ProbeResult::good().reading("state", state),
         Ok(state) => ProbeResult::bad(Note::new("unit-not-active").with("unit", unit).with("state", &state))
             .reading("state", state),
-        Err(error) => unanswered(kept_running(), Note::new(code::UNIT_UNKNOWN).with("unit", unit).with("error", error)),
+        Err(error) => {
+            assess_without_state(kept_running(), Note::new(code::UNIT_UNKNOWN).with("unit", unit).with("error", error))
+        }
     }
 }
 
 /// The result of a unit probe that has not returned at all.
 pub fn timed_out(unit: &str) -> ProbeResult {
-    unanswered(invocation(unit).is_some(), Note::new(code::PROBE_HANGS))
+    assess_without_state(invocation(unit).is_some(), Note::new(code::PROBE_HANGS))
 }
 
 /// On a busy host, `systemctl` can miss the deadline while the daemon serves clients.
-fn unanswered(has_processes: bool, why: Note) -> ProbeResult {
+fn assess_without_state(has_processes: bool, why: Note) -> ProbeResult {
     if has_processes { ProbeResult::good() } else { ProbeResult::bad(why) }
 }
 
@@ -93,9 +95,9 @@ mod tests {
     #[test]
     fn running_processes_decide_only_if_systemd_does_not_answer() {
         let unanswered = || Err(crate::Error::Damaged("timed out".to_owned()));
-        assert!(judge("a.service", unanswered(), || true).ok);
-        assert_eq!(judge("a.service", unanswered(), || false).note.unwrap().code, "unit-unknown");
-        assert!(!judge("a.service", Ok("deactivating".to_owned()), || true).ok);
+        assert!(assess_state("a.service", unanswered(), || true).ok);
+        assert_eq!(assess_state("a.service", unanswered(), || false).note.unwrap().code, "unit-unknown");
+        assert!(!assess_state("a.service", Ok("deactivating".to_owned()), || true).ok);
     }
 
     #[test]

@@ -12,20 +12,20 @@ use crate::{Error, command, names};
 
 /// Two steps may need the same account. Concurrent `useradd` calls both succeed, and the second changes the IDs that
 /// the first step has already assigned to files. Also, while `useradd` runs, the account exists before its group.
-static ADDING: Mutex<()> = Mutex::new(());
+static USERADD_LOCK: Mutex<()> = Mutex::new(());
 
 pub fn observe(name: &str) -> Difference {
-    let _one = ADDING.lock().unwrap_or_else(PoisonError::into_inner);
-    if known(name) { Difference::None } else { Difference::Missing }
+    let _one = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+    if account_exists(name) { Difference::None } else { Difference::Missing }
 }
 
-fn known(name: &str) -> bool {
+fn account_exists(name: &str) -> bool {
     std::fs::read_to_string("/etc/passwd").unwrap_or_default().lines().any(|l| l.split(':').next() == Some(name))
 }
 
 pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
-    let _one = ADDING.lock().unwrap_or_else(PoisonError::into_inner);
-    if known(name) {
+    let _one = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
+    if account_exists(name) {
         return Ok(());
     }
     store.own(cluster, &format!("user:{name}"), || Ok(Before::Nothing))?;
@@ -42,7 +42,7 @@ fn run(program: &str, arguments: &[&str]) -> Result<(), Error> {
 }
 
 pub fn observe_numbered(name: &str, id: AccountId) -> Difference {
-    let _one = ADDING.lock().unwrap_or_else(PoisonError::into_inner);
+    let _one = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     match names::users().get(name) {
         None => Difference::Missing,
         Some(current) if *current == id => Difference::None,
@@ -56,9 +56,9 @@ pub fn apply_numbered(store: &Store, cluster: &str, name: &str, id: AccountId, u
     for touch in units.iter().filter(|touch| !unit::at_rest(&touch.unit)) {
         unit::systemctl("stop", &touch.unit)?;
     }
-    let _one = ADDING.lock().unwrap_or_else(PoisonError::into_inner);
+    let _one = USERADD_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     let (uid, gid) = (id.uid.to_string(), id.gid.to_string());
-    let exists = known(name);
+    let exists = account_exists(name);
     store.own(cluster, &format!("user:{name}"), || Ok(if exists { Before::Present } else { Before::Nothing }))?;
     match names::number(names::GROUPS, name) {
         None => run("groupadd", &["--gid", &gid, name])?,

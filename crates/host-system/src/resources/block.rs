@@ -41,7 +41,7 @@ fn split(text: &str, marker: &str) -> Option<(String, Option<String>)> {
     (!inside).then_some((rest, block))
 }
 
-fn joined(rest: &str, marker: &str, content: &str) -> String {
+fn append_block(rest: &str, marker: &str, content: &str) -> String {
     let gap = if rest.is_empty() || rest.ends_with('\n') { "" } else { "\n" };
     format!("{rest}{gap}{}\n{content}{}\n", begin(marker), end(marker))
 }
@@ -86,7 +86,7 @@ pub fn put(path: &Path, marker: &str, content: &str) -> Result<(), Error> {
 
 /// The file's text with this block.
 pub(crate) fn rendered(path: &Path, marker: &str, content: &str) -> Result<String, Error> {
-    Ok(joined(&read(path, marker)?.0, marker, content))
+    Ok(append_block(&read(path, marker)?.0, marker, content))
 }
 
 /// Locks the file's directory, because blocks of one file are written in parallel and each write replaces the file. Any
@@ -120,9 +120,9 @@ mod tests {
     #[test]
     fn lines_outside_the_block_are_preserved() {
         let theirs = "127.0.0.1 localhost\n";
-        let with = joined(theirs, "demo", "10.0.0.1 a\n");
+        let with = append_block(theirs, "demo", "10.0.0.1 a\n");
         assert_eq!(split(&with, "demo").unwrap(), (theirs.to_owned(), Some("10.0.0.1 a\n".to_owned())));
-        let again = joined(&split(&with, "demo").unwrap().0, "demo", "10.0.0.2 b\n");
+        let again = append_block(&split(&with, "demo").unwrap().0, "demo", "10.0.0.2 b\n");
         assert_eq!(split(&again, "demo").unwrap().1.unwrap(), "10.0.0.2 b\n");
         assert_eq!(split(&again, "other").unwrap(), (again.clone(), None));
     }
@@ -131,7 +131,7 @@ mod tests {
     fn a_block_without_an_end_marker_is_rejected() {
         let open = format!("{}\n10.0.0.1 a\n192.0.2.1 theirs\n", begin("demo"));
         assert_eq!(split(&open, "demo"), None);
-        assert_eq!(split(&joined(&open, "demo", "10.0.0.1 a\n"), "demo"), None);
+        assert_eq!(split(&append_block(&open, "demo", "10.0.0.1 a\n"), "demo"), None);
     }
 
     #[test]
@@ -150,6 +150,6 @@ mod tests {
 
     #[test]
     fn a_file_without_a_last_newline_is_not_glued_to_the_block() {
-        assert!(joined("a", "m", "b\n").starts_with("a\n# quorate m: begin"));
+        assert!(append_block("a", "m", "b\n").starts_with("a\n# quorate m: begin"));
     }
 }

@@ -10,7 +10,7 @@ use crate::command::{self, SHORT};
 use crate::store::{Before, Store};
 
 /// The fields of [`wire::Resource::Command`].
-pub struct Wanted<'r> {
+pub struct CommandSetting<'r> {
     pub name: &'r str,
     pub shows: &'r [String],
     pub wanted: &'r str,
@@ -32,18 +32,18 @@ pub fn observe(shows: &[String], wanted: &str) -> Result<Difference, Error> {
     })
 }
 
-pub fn apply(store: &Store, cluster: &str, resource: &Wanted<'_>) -> Result<(), Error> {
+pub fn apply(store: &Store, cluster: &str, resource: &CommandSetting<'_>) -> Result<(), Error> {
     let undo = || Ok(Before::Unset { run: resource.unsets.to_vec() });
     store.own(cluster, &format!("command:{}", resource.name), undo)?;
     let output = command::of_list(resource.sets, resource.input, SHORT)?;
-    let failed = |outcome: &str, said: &str| Error::Command {
+    let failed = |outcome: &str, message: &str| Error::Command {
         program: resource.sets.join(" "),
         outcome: outcome.to_owned(),
-        message: sanitize_line(said),
+        message: sanitize_line(message),
     };
     if !output.success {
-        let said = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
-        return Err(failed("failed", said));
+        let message = if output.stderr.trim().is_empty() { &output.stdout } else { &output.stderr };
+        return Err(failed("failed", message));
     }
     match observe(resource.shows, resource.wanted)? {
         Difference::None => Ok(()),
@@ -53,7 +53,7 @@ pub fn apply(store: &Store, cluster: &str, resource: &Wanted<'_>) -> Result<(), 
 }
 
 /// Reverts the setting, and returns whether the command ran successfully.
-pub fn take_back(unsets: &[String]) -> Result<bool, Error> {
+pub fn revert(unsets: &[String]) -> Result<bool, Error> {
     if unsets.is_empty() {
         return Ok(false);
     }
@@ -78,8 +78,14 @@ mod tests {
         let store = Store::new(directory.join("state"));
         let (shows, sets, unsets) = (list(&["cat", path]), list(&["tee", path]), list(&["rm", "--", path]));
         let secret = Secret::new("seven; $HOME\n".to_owned());
-        let wanted =
-            |wanted| Wanted { name: "x", shows: &shows, wanted, sets: &sets, unsets: &unsets, input: Some(&secret) };
+        let wanted = |wanted| CommandSetting {
+            name: "x",
+            shows: &shows,
+            wanted,
+            sets: &sets,
+            unsets: &unsets,
+            input: Some(&secret),
+        };
         assert_eq!(observe(&shows, "seven; $HOME").unwrap(), Difference::Missing);
         apply(&store, "demo", &wanted("seven; $HOME")).unwrap();
         assert_eq!(observe(&shows, "seven; $HOME").unwrap(), Difference::None);
@@ -88,8 +94,8 @@ mod tests {
         assert!(apply(&store, "demo", &wanted("eight")).is_err());
         let entry = store.manifest().unwrap().unwrap().entries.remove(0);
         assert_eq!(entry.before, Before::Unset { run: unsets.clone() });
-        assert!(take_back(&unsets).unwrap() && !file.exists());
-        assert!(!take_back(&unsets).unwrap() && !take_back(&[]).unwrap());
+        assert!(revert(&unsets).unwrap() && !file.exists());
+        assert!(!revert(&unsets).unwrap() && !revert(&[]).unwrap());
         std::fs::remove_dir_all(directory).unwrap();
     }
 

@@ -147,7 +147,7 @@ pub(crate) fn record_original(store: &Store, cluster: &str, key: &str, path: &Pa
     store.own(cluster, key, || {
         let Some(metadata) = metadata(path)? else { return Ok(Before::Nothing) };
         let (owner, group) = owner_of(&metadata);
-        let sha256 = store.keep(&fs::read(path).map_err(Error::file("cannot read", path))?)?;
+        let sha256 = store.save_replaced(&fs::read(path).map_err(Error::file("cannot read", path))?)?;
         Ok(Before::File { sha256, mode: metadata.mode() & 0o7777, owner, group })
     })
 }

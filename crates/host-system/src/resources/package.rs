@@ -17,7 +17,7 @@ const INSTALL_TIMEOUT: Duration = Duration::from_secs(900);
 
 /// With `newest`, an available upgrade counts as a difference.
 pub fn observe(store: &Store, name: &str, newest: bool) -> Result<Difference, Error> {
-    if image::has(store, name)? {
+    if image::provides(store, name)? {
         return Ok(differs(vec![change("from", "image", "package")]));
     }
     // Reads dpkg's database directly instead of running `dpkg-query` for each of a host's dozen packages.
@@ -26,7 +26,7 @@ pub fn observe(store: &Store, name: &str, newest: bool) -> Result<Difference, Er
     if !installed(&status, name) {
         return Ok(Difference::Missing);
     }
-    let newer = if newest { version(&status, name).zip(newer(name)) } else { None };
+    let newer = if newest { version(&status, name).zip(upgrade_version(name)) } else { None };
     Ok(newer.map_or(Difference::None, |(here, newer)| differs(vec![change("version", here, newer)])))
 }
 
@@ -43,16 +43,16 @@ pub fn update() -> Result<String, String> {
 }
 
 /// The version that apt would upgrade an installed package to, if any.
-fn newer(name: &str) -> Option<String> {
+fn upgrade_version(name: &str) -> Option<String> {
     let arguments = ["-q", "--simulate", "--no-install-recommends", "install", "--", name];
-    let said = command::run("apt-get", &arguments, command::SHORT).ok().filter(|done| done.success)?.stdout;
-    parse_upgrade_version(&said, name)
+    let stdout = command::run("apt-get", &arguments, command::SHORT).ok().filter(|done| done.success)?.stdout;
+    parse_upgrade_version(&stdout, name)
 }
 
 /// Parses the new version from a simulated run:
 /// `Inst etcd-server [3.4.23-4+b4] (3.4.23-4+b5 Debian:12/stable [amd64])`.
-fn parse_upgrade_version(said: &str, name: &str) -> Option<String> {
-    let line = said.lines().find_map(|l| l.strip_prefix("Inst ")?.strip_prefix(name)?.strip_prefix(" ["))?;
+fn parse_upgrade_version(stdout: &str, name: &str) -> Option<String> {
+    let line = stdout.lines().find_map(|l| l.strip_prefix("Inst ")?.strip_prefix(name)?.strip_prefix(" ["))?;
     let (_, new) = line.split_once("] (")?;
     new.split([' ', ')']).next().map(str::to_owned)
 }
@@ -65,7 +65,7 @@ pub fn versions(names: &[String]) -> BTreeMap<String, String> {
 }
 
 /// The installed version of each package, or else its candidate version.
-pub fn offered(names: &[String]) -> BTreeMap<String, String> {
+pub fn installed_or_candidate_versions(names: &[String]) -> BTreeMap<String, String> {
     // Builds apt's caches in memory, so that the host's cache files are not changed.
     let in_memory = ["-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache=", "policy"];
     let args: Vec<&str> = in_memory.into_iter().chain(names.iter().map(String::as_str)).collect();
@@ -107,8 +107,8 @@ fn installed(status: &str, name: &str) -> bool {
 /// If apt cannot find, fetch or configure it. The error includes the last lines of apt's output.
 pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
     // Steps on one host run in parallel, but share apt and the policy file.
-    static ONE: Mutex<()> = Mutex::new(());
-    let _one = ONE.lock().unwrap_or_else(PoisonError::into_inner);
+    static INSTALL_LOCK: Mutex<()> = Mutex::new(());
+    let _guard = INSTALL_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
     store.own(cluster, &format!("package:{name}"), || Ok(Before::Nothing))?;
     let _no_start = NoStartGuard::new(Path::new("/usr/sbin/policy-rc.d"))?;
     let failed = |error: Error| Error::Noted(Note::new("package-failed").with("package", name).with("error", error));
@@ -122,7 +122,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str) -> Result<(), Error> {
         let update = command::succeed("apt-get", &["-q", "update"], INSTALL_TIMEOUT);
         install(name).map_err(|error| failed(update.err().unwrap_or(error)))?;
     }
-    image::leave(store, name)
+    image::hand_over_to_distribution(store, name)
 }
 
 fn install(name: &str) -> Result<(), Error> {
@@ -152,8 +152,8 @@ fn install(name: &str) -> Result<(), Error> {
 /// The packages that apt would remove in order to install this one.
 pub fn displaced_by(name: &str) -> Vec<String> {
     let args = ["--simulate", "--no-install-recommends", "install", "--", name];
-    let said = command::run("apt-get", &args, command::SHORT).map(|output| output.stdout).unwrap_or_default();
-    said.lines().filter_map(|line| Some(line.strip_prefix("Remv ")?.split(' ').next()?.to_owned())).collect()
+    let stdout = command::run("apt-get", &args, command::SHORT).map(|output| output.stdout).unwrap_or_default();
+    stdout.lines().filter_map(|line| Some(line.strip_prefix("Remv ")?.split(' ').next()?.to_owned())).collect()
 }
 
 /// Prevents packages from starting services until it is dropped. Debian starts services on installation, and an etcd or
@@ -190,10 +190,10 @@ mod tests {
 
     #[test]
     fn a_simulated_upgrade_is_parsed() {
-        let said = "Inst libx [1] (2 Debian [amd64])\nInst etcd-server [3.4.23-4+b4] (3.4.23-4+b5 Debian:12/stable [amd64])\n\
+        let stdout = "Inst libx [1] (2 Debian [amd64])\nInst etcd-server [3.4.23-4+b4] (3.4.23-4+b5 Debian:12/stable [amd64])\n\
                     Conf etcd-server (3.4.23-4+b5 Debian:12/stable [amd64])\n";
-        assert_eq!(parse_upgrade_version(said, "etcd-server").as_deref(), Some("3.4.23-4+b5"));
-        assert_eq!(parse_upgrade_version(said, "etcd"), None);
+        assert_eq!(parse_upgrade_version(stdout, "etcd-server").as_deref(), Some("3.4.23-4+b5"));
+        assert_eq!(parse_upgrade_version(stdout, "etcd"), None);
         assert_eq!(
             parse_upgrade_version("0 upgraded, 0 newly installed, 0 to remove and 0 not upgraded.\n", "etcd-server"),
             None

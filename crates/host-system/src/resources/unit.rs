@@ -13,7 +13,7 @@ use crate::store::{Before, Store};
 use crate::{Error, command, systemd};
 
 /// A unit's properties, as printed by `systemctl show`.
-pub type Shown = BTreeMap<String, String>;
+pub type UnitProperties = BTreeMap<String, String>;
 
 /// A database stays `activating` throughout a state transfer, and extends systemd's timeout. The step's own limit for
 /// that, one hour, expires first.
@@ -67,12 +67,17 @@ pub fn at_rest(name: &str) -> bool {
 
 /// Reloads systemd if necessary, and records the unit's original state in the manifest. Returns the unit's properties
 /// and facts. `shown` passes properties that the caller has already read.
-pub fn prepare(store: &Store, cluster: &str, name: &str, shown: Option<Shown>) -> Result<(Shown, UnitFacts), Error> {
+pub fn prepare(
+    store: &Store,
+    cluster: &str,
+    name: &str,
+    shown: Option<UnitProperties>,
+) -> Result<(UnitProperties, UnitFacts), Error> {
     // One caller at a time reloads systemd. Later callers find the reload already done.
     static RELOADING: Mutex<()> = Mutex::new(());
     let _one = RELOADING.lock().unwrap_or_else(PoisonError::into_inner);
     let shown = read_changed_units(name, shown)?;
-    let unit = systemd::understood(name, &shown);
+    let unit = systemd::facts_from_properties(name, &shown);
     store.own(cluster, &format!("unit:{name}"), || {
         Ok(Before::Unit { enabled: unit.enabled, active: runs(&unit.active) })
     })?;
@@ -110,8 +115,8 @@ pub fn mark_reload_pending() -> Result<(), Error> {
 }
 
 /// Reloads systemd if unit files were written, or if it does not know this unit.
-fn read_changed_units(name: &str, shown: Option<Shown>) -> Result<Shown, Error> {
-    let outdated = |shown: &Shown| {
+fn read_changed_units(name: &str, shown: Option<UnitProperties>) -> Result<UnitProperties, Error> {
+    let outdated = |shown: &UnitProperties| {
         shown.get("NeedDaemonReload").is_some_and(|v| v == "yes")
             || shown.get("LoadState").is_none_or(|v| v == "not-found")
     };

@@ -36,18 +36,18 @@ fn open(path: &Path) -> io::Result<File> {
     if fs::metadata(path)?.is_file() { File::open(path) } else { Err(io::Error::other("not a regular file")) }
 }
 
-fn has(path: &Path, digest: &Digest) -> bool {
+fn has_digest(path: &Path, digest: &Digest) -> bool {
     hash(path).is_ok_and(|(present, _)| present == *digest)
 }
 
-pub fn answer(store: &Store, ask: UploadRequest) -> Result<UploadReply, Error> {
-    match ask {
+pub fn handle_request(store: &Store, request: UploadRequest) -> Result<UploadReply, Error> {
+    match request {
         UploadRequest::Begin { token, files } => {
-            lock::admit(store, token)?;
+            lock::check_fencing_token(store, token)?;
             begin(store, files).map(UploadReply::Lacking)
         }
         UploadRequest::Put { token, digest, size, at, data } => {
-            lock::admit(store, token)?;
+            lock::check_fencing_token(store, token)?;
             let data = STANDARD.decode(data).map_err(|error| Error::Damaged(error.to_string()))?;
             put(store, &digest, size, at, &data).map(|()| UploadReply::Staged)
         }
@@ -68,7 +68,7 @@ fn begin(store: &Store, files: Vec<(PathBuf, Digest)>) -> Result<Vec<Digest>, Er
     let directory = staging(store);
     let created = fs::DirBuilder::new().mode(0o700).create(&directory);
     created.map_err(Error::file("cannot create the directory", &directory))?;
-    let lacking = files.into_iter().filter(|(path, digest)| !has(path, digest));
+    let lacking = files.into_iter().filter(|(path, digest)| !has_digest(path, digest));
     Ok(lacking.map(|(_, digest)| digest).collect::<BTreeSet<_>>().into_iter().collect())
 }
 
@@ -81,7 +81,7 @@ fn put(store: &Store, digest: &Digest, size: u64, at: u64, data: &[u8]) -> Resul
     if at + CHUNK < size {
         return Ok(());
     }
-    if !has(&partial, digest) {
+    if !has_digest(&partial, digest) {
         return Err(Error::Noted(Note::new("upload-differs")));
     }
     fs::rename(&partial, &complete).map_err(Error::file("cannot replace", &complete))
@@ -125,7 +125,7 @@ pub fn apply(store: &Store, cluster: &str, Upload { path, entry, .. }: &Upload) 
         Entry::Directory => file::apply_directory(store, cluster, path, "root", "root", 0o755),
         Entry::File { digest, owner, group, mode, .. } => {
             // Nothing was staged if only the owner or the mode changes.
-            let from = if has(path, digest) { path.clone() } else { staging(store).join(digest.hex()) };
+            let from = if has_digest(path, digest) { path.clone() } else { staging(store).join(digest.hex()) };
             let content = fs::read(&from).map_err(Error::file("cannot read", &from))?;
             file::apply(store, cluster, path, &content, owner, group, *mode)
         }
@@ -133,7 +133,7 @@ pub fn apply(store: &Store, cluster: &str, Upload { path, entry, .. }: &Upload) 
         // It stays in the manifest until the next pass, because a rollback may bring it back.
         Entry::Removed => match original(store, path)? {
             Before::File { sha256, mode, owner, group } => {
-                file::apply(store, cluster, path, &store.kept(&sha256)?, &owner, &group, mode)
+                file::apply(store, cluster, path, &store.read_replaced(&sha256)?, &owner, &group, mode)
             }
             Before::Nothing => store::remove_if_present(path),
             _ => Ok(()),

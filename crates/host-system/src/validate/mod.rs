@@ -12,7 +12,7 @@ use wire::{Note, code};
 use crate::command::{self, Output};
 use crate::{Error, image};
 
-const LIMIT: Duration = Duration::from_secs(60);
+const VALIDATOR_TIMEOUT: Duration = Duration::from_secs(60);
 const PROGRAM_DIRECTORIES: [&str; 6] = ["/usr/sbin", "/usr/bin", "/sbin", "/bin", "/usr/local/sbin", "/usr/local/bin"];
 const REPORTED_LINES: usize = 4;
 
@@ -57,7 +57,7 @@ pub fn run(validator: &Validator, changed: &Path, files: &[Candidate]) -> Result
         let mut installed = PROGRAM_DIRECTORIES.iter().map(|directory| Path::new(directory).join(program));
         let preferred = command::containerd_program(program).or_else(|| linked.clone());
         let path = preferred.or_else(|| installed.find(|path| path.exists())).ok_or_else(|| missing(program))?;
-        command::run(&path.to_string_lossy(), &arguments, LIMIT).map_err(|error| error.note())
+        command::run(&path.to_string_lossy(), &arguments, VALIDATOR_TIMEOUT).map_err(|error| error.note())
     };
     let output = |files: &[Candidate]| {
         staging::with_files(files, root.as_deref(), execute)

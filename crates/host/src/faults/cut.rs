@@ -50,13 +50,13 @@ pub fn check() -> Result<(), Error> {
 pub fn cut(id: &str, cut: &Cut) -> Result<(), Error> {
     let ssh_paths = cut.except_ssh_of.map(ssh_paths).unwrap_or_default();
     load(id, &ruleset(&name(id), cut, &ssh_paths, &mac_addresses(&cut.from), None))?;
-    silence_arp(id, cut, &ssh_paths);
+    drop_outgoing_arp(id, cut, &ssh_paths);
     Ok(())
 }
 
 /// Drops the selected packets from the peers, except SSH: one of them may be the operator's bastion.
 pub fn impair(id: &str, selector: &str, peers: &[IpAddr]) -> Result<(), Error> {
-    let ssh = format!("tcp dport {} accept", connection().map_or(SSH, |(_, _, port)| port));
+    let ssh = format!("tcp dport {} accept", ssh_connection().map_or(SSH, |(_, _, port)| port));
     let rule = |peer: &IpAddr| format!("{} saddr {peer} {selector} drop", if peer.is_ipv4() { "ip" } else { "ip6" });
     let rules: Vec<_> = std::iter::once(ssh).chain(peers.iter().map(rule)).collect();
     let table = format!("table inet {} {{\n{}}}\n", name(id), chain("incoming", "prerouting", &rules));
@@ -87,10 +87,10 @@ pub fn cut_link(id: &str, interface: &str, except_ssh_of: Option<IpAddr>) -> Res
 }
 
 /// Isolates this host completely, including SSH.
-pub fn silence(id: &str) -> Result<(), Error> {
+pub fn isolate(id: &str) -> Result<(), Error> {
     let all = Cut { from: vec![], direction: Direction::Both, except_ssh_of: None };
     load(id, &ruleset(&name(id), &all, &[], &[], None))?;
-    silence_arp(id, &all, &[]);
+    drop_outgoing_arp(id, &all, &[]);
     Ok(())
 }
 
@@ -104,7 +104,7 @@ fn load(id: &str, rules: &str) -> Result<(), Error> {
 
 /// Drops the outgoing ARP packets of a fully isolated host at egress. An older kernel has no such hook; the cut then
 /// still works, except that keepalived's gratuitous ARP gets out.
-fn silence_arp(id: &str, cut: &Cut, ssh_paths: &[SshPath]) {
+fn drop_outgoing_arp(id: &str, cut: &Cut, ssh_paths: &[SshPath]) {
     let interfaces: Vec<String> = fs::read_dir("/sys/class/net")
         .into_iter()
         .flatten()
@@ -156,7 +156,7 @@ pub fn tables() -> Result<Vec<String>, Error> {
 /// They differ behind a bastion or NAT.
 fn ssh_paths(operator: IpAddr) -> Vec<SshPath> {
     let mut paths = BTreeSet::new();
-    let port = match connection() {
+    let port = match ssh_connection() {
         Some((client, own, port)) => {
             paths.insert((client, own, port));
             port
@@ -170,7 +170,7 @@ fn ssh_paths(operator: IpAddr) -> Vec<SshPath> {
 }
 
 /// `SSH_CONNECTION` of this process or of an ancestor, because sudo removes it from the helper's environment.
-fn connection() -> Option<(IpAddr, IpAddr, u16)> {
+fn ssh_connection() -> Option<(IpAddr, IpAddr, u16)> {
     let mut ancestry = procfs::ancestry().take_while(|pid| *pid > 1);
     ancestry.find_map(|pid| parse_connection(&procfs::environment_variable(pid, "SSH_CONNECTION")?))
 }

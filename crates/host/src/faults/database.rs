@@ -6,26 +6,26 @@ use host_database::mariadb::{Session, SessionError, UNIT, quote};
 use host_system::{Error, procfs};
 use wire::Note;
 
-const LIMIT: Duration = Duration::from_secs(10);
+const SESSION_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// A session that holds the global read lock.
 pub fn lock() -> Result<Session, Error> {
-    let mut session = Session::open(LIMIT).map_err(failed)?;
+    let mut session = Session::open(SESSION_TIMEOUT).map_err(session_error)?;
     // A request that waits for a long query also blocks writes, so it must not outlive this call.
-    session.change("SET SESSION lock_wait_timeout = 5").map_err(failed)?;
-    session.change("FLUSH TABLES WITH READ LOCK").map_err(failed)?;
+    session.change("SET SESSION lock_wait_timeout = 5").map_err(session_error)?;
+    session.change("FLUSH TABLES WITH READ LOCK").map_err(session_error)?;
     Ok(session)
 }
 
 pub fn read(variable: &str) -> Result<u64, Error> {
     let query = format!("SELECT @@GLOBAL.{}", quote(variable));
-    let value = Session::open(LIMIT).and_then(|mut session| session.first(&query)).map_err(failed)?;
+    let value = Session::open(SESSION_TIMEOUT).and_then(|mut session| session.first(&query)).map_err(session_error)?;
     value.ok_or_else(|| Error::Sql(format!("{variable} has no value")))
 }
 
 pub fn set(variable: &str, value: u64) -> Result<(), Error> {
     let statement = format!("SET GLOBAL {} = {value}", quote(variable));
-    Session::open(LIMIT).and_then(|mut session| session.change(&statement)).map(drop).map_err(failed)
+    Session::open(SESSION_TIMEOUT).and_then(|mut session| session.change(&statement)).map(drop).map_err(session_error)
 }
 
 /// Fails if the variable still had the injected value, which fails the drill. The next attempt succeeds.
@@ -37,6 +37,6 @@ pub fn restore(variable: &str, injected: u64, original: u64) -> Result<(), Error
     Err(Error::Noted(Note::new("fault-setting-kept").with("variable", variable)))
 }
 
-fn failed(trouble: SessionError) -> Error {
-    Error::Noted(trouble.note())
+fn session_error(error: SessionError) -> Error {
+    Error::Noted(error.note())
 }

@@ -23,7 +23,7 @@ const MAX_FILL_BYTES: u64 = 4 << 30;
 /// The inodes of an ext4 filesystem of that size.
 const MAX_INODES: u64 = 1 << 18;
 /// The first and the last allocation size, in bytes. The last is the smallest common block size.
-const STEPS: (u64, u64) = (1 << 30, 1 << 10);
+const ALLOCATION_BYTES: (u64, u64) = (1 << 30, 1 << 10);
 
 /// Refuses a directory whose filesystem must not be filled. Returns the file that will fill it, and its device.
 pub fn check(store: &Store, directory: &Path, id: &str, of_inodes: bool) -> Result<(PathBuf, u64), Error> {
@@ -79,7 +79,7 @@ pub fn fill(path: &Path) -> Result<(), Error> {
         .mode(0o600)
         .open(path)
         .map_err(Error::file("cannot write", path))?;
-    let (mut step, last) = STEPS;
+    let (mut step, last) = ALLOCATION_BYTES;
     let mut end = 0;
     loop {
         match fallocate(&file, FallocateFlags::empty(), end, step) {
@@ -105,7 +105,7 @@ fn write_all(file: &mut File) -> std::io::Result<()> {
 }
 
 /// Removes the filler, and verifies that it is gone.
-pub fn empty(path: &Path) -> Result<(), Error> {
+pub fn remove_filler(path: &Path) -> Result<(), Error> {
     // Check first: on a read-only filesystem, removal fails even if the file does not exist.
     match fs::symlink_metadata(path) {
         Err(e) if e.kind() == ErrorKind::NotFound => return Ok(()),
@@ -120,13 +120,13 @@ pub fn empty(path: &Path) -> Result<(), Error> {
 }
 
 /// Removes the file of this fault wherever it may be.
-pub fn empty_all(id: &str) -> Result<(), Error> {
+pub fn remove_fillers(id: &str) -> Result<(), Error> {
     let name = format!(".{}", name(id));
-    left().iter().filter(|p| p.file_name().is_some_and(|n| *n == *name)).try_for_each(|p| empty(p))
+    find_fillers().iter().filter(|p| p.file_name().is_some_and(|n| *n == *name)).try_for_each(|p| remove_filler(p))
 }
 
 /// The fillers of all faults, on every local filesystem.
-pub fn left() -> Vec<PathBuf> {
+pub fn find_fillers() -> Vec<PathBuf> {
     let points = mounts::all().into_iter().filter_map(fillable_mount_point);
     let files = points.flat_map(|point| fs::read_dir(point).into_iter().flatten().flatten());
     let ours = |p: &PathBuf| p.file_name().is_some_and(|n| n.to_string_lossy().starts_with(&format!(".{PREFIX}")));

@@ -10,7 +10,7 @@ use host_system::Error;
 use super::not_undone;
 
 /// Whether these units include the database, and it is in a Galera primary component.
-pub fn member(units: &[String]) -> bool {
+pub fn is_galera_member(units: &[String]) -> bool {
     units.iter().any(|u| u == UNIT) && known_position().primary
 }
 

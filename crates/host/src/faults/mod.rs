@@ -33,7 +33,7 @@ use std::thread;
 use std::time::Duration;
 
 use host_system::Error;
-use host_system::lock::Moment;
+use host_system::lock::BootTime;
 use host_system::store::Store;
 use wire::fault::{FLAP, STALL};
 use wire::{Fault, Injection, Note, STATE_DIR};
@@ -78,13 +78,13 @@ pub(crate) fn inject(store: &Store, injection: &Injection) -> Result<(), Error> 
 /// When the fault cannot be undone. Its undo service remains and keeps retrying.
 pub(crate) fn undo(store: &Store, id: &str) -> Result<(), Error> {
     check_id(id)?;
-    let held = record::hold(store, id)?;
+    let held = record::lock_record(store, id)?;
     match &held {
         Some(LockedRecord { record, .. }) => repair(record)?,
         // The record is lost, or the fault is already undone. Remove anything with its name regardless.
         None => {
             cut::heal(id)?;
-            fill::empty_all(id)?;
+            fill::remove_fillers(id)?;
         }
     }
     // The record goes first: while the undo service exists, it cleans up after a crash.
@@ -134,7 +134,7 @@ fn check_id(id: &str) -> Result<(), Error> {
 fn prepare(store: &Store, injection: &Injection) -> Result<Record, Error> {
     let mut record = Record {
         injection: injection.clone(),
-        boot_id: Moment::now().boot_id,
+        boot_id: BootTime::now().boot_id,
         units: vec![],
         file: None,
         grouped: false,
@@ -148,8 +148,8 @@ fn prepare(store: &Store, injection: &Injection) -> Result<Record, Error> {
             let of_inodes = matches!(fault, Fault::ExhaustInodes { .. });
             let (file, device) = fill::check(store, directory, &injection.id, of_inodes)?;
             record.file = Some(file);
-            record.units = units::using(device)?;
-            record.grouped = group::member(&record.units);
+            record.units = units::services_using(device)?;
+            record.grouped = group::is_galera_member(&record.units);
         }
         Fault::Cut(_) | Fault::Impair { .. } => cut::check()?,
         Fault::CutLink { address, cluster_address, .. } => {
@@ -214,7 +214,7 @@ fn repeat_until_undone(store: &Store, id: &str, interval: Duration, mut step: im
     thread::spawn(move || {
         loop {
             thread::sleep(interval);
-            let Ok(Some(_held)) = record::hold(&store, &id) else { return };
+            let Ok(Some(_held)) = record::lock_record(&store, &id) else { return };
             step();
         }
     });
@@ -223,10 +223,10 @@ fn repeat_until_undone(store: &Store, id: &str, interval: Duration, mut step: im
 /// Undoes the recorded fault, and verifies the result.
 fn repair(record: &Record) -> Result<(), Error> {
     if let Some(file) = &record.file {
-        fill::empty(file)?;
+        fill::remove_filler(file)?;
     }
     // No other fault survives a reboot, and systemd is starting the enabled units anyway.
-    if record.boot_id != Moment::now().boot_id {
+    if record.boot_id != BootTime::now().boot_id {
         return Ok(());
     }
     match &record.injection.fault {

@@ -68,11 +68,12 @@ pub fn create(store: &Store, record: &Record) -> Result<LockedRecord, Error> {
         return Err(Error::Noted(Note::new("fault-exists").with("id", id)));
     }
     store.write(&file(id), record)?;
-    hold(store, id)?.ok_or_else(|| Error::Damaged(format!("the record of fault {id} was removed during injection")))
+    lock_record(store, id)?
+        .ok_or_else(|| Error::Damaged(format!("the record of fault {id} was removed during injection")))
 }
 
 /// Waits for the record's lock. `None` if the record no longer exists.
-pub fn hold(store: &Store, id: &str) -> Result<Option<LockedRecord>, Error> {
+pub fn lock_record(store: &Store, id: &str) -> Result<Option<LockedRecord>, Error> {
     let path = store.root().join(file(id));
     loop {
         let lock = match File::open(&path) {
@@ -141,12 +142,12 @@ mod tests {
         drop(create(&store, &record).unwrap());
         assert!(create(&store, &record).is_err(), "an identifier is used once at a time");
         assert_eq!(all(&store), [("one".to_owned(), Some(record.clone()))]);
-        assert_eq!(hold(&store, "one").unwrap().unwrap().record, record);
+        assert_eq!(lock_record(&store, "one").unwrap().unwrap().record, record);
         fs::write(root.join("drill/two.json"), "{").unwrap();
         assert_eq!(all(&store)[1], ("two".to_owned(), None), "a damaged record is still something left");
         fs::remove_file(root.join("drill/two.json")).unwrap();
         remove(&store, "one").unwrap();
-        assert!(hold(&store, "one").unwrap().is_none() && !root.join(DIRECTORY).exists());
+        assert!(lock_record(&store, "one").unwrap().is_none() && !root.join(DIRECTORY).exists());
         fs::remove_dir_all(root).unwrap();
     }
 }

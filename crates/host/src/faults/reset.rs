@@ -26,7 +26,7 @@ pub fn reset_soon(id: &str) {
         }
         // In a container or without sysrq, the kernel ends all processes and closes their connections gracefully. Peers
         // must not see that. A host without nftables is reset regardless.
-        let _ = cut::silence(&id);
+        let _ = cut::isolate(&id);
         if let Err(error) = reboot(RebootCommand::Restart) {
             let _ = writeln!(std::io::stderr(), "quorate helper: cannot reset the host: {error}");
         }

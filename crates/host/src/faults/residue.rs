@@ -21,8 +21,8 @@ pub fn residue(store: &Store) -> Result<Vec<Note>, Error> {
         notes.push(Note::new("residue-record").with("id", id).with("fault", fault));
     }
     notes.extend(cut::tables()?.into_iter().map(|table| Note::new("residue-table").with("table", table)));
-    notes.extend(timer::left()?.into_iter().map(|unit| Note::new("residue-unit").with("unit", unit)));
-    notes.extend(fill::left().into_iter().map(|path| Note::new("residue-file").with("path", path.display())));
+    notes.extend(timer::leftovers()?.into_iter().map(|unit| Note::new("residue-unit").with("unit", unit)));
+    notes.extend(fill::find_fillers().into_iter().map(|path| Note::new("residue-file").with("path", path.display())));
     for unit in known_units(store, &records)? {
         let stopped = procfs::processes(&unit)?.into_iter().filter(procfs::Process::stopped);
         let pids: Vec<String> = stopped.map(|p| p.pid.to_string()).collect();

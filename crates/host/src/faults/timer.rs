@@ -79,7 +79,7 @@ pub fn disarm(id: &str) -> Result<(), Error> {
 }
 
 /// The files, links and loaded units of all undo services.
-pub fn left() -> Result<Vec<String>, Error> {
+pub fn leftovers() -> Result<Vec<String>, Error> {
     let mut left: Vec<String> = files().into_iter().map(|p| p.display().to_string()).collect();
     left.extend(loaded()?);
     left.sort();

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 
 use host_database::mariadb::systemctl;
 use host_system::command::{self, SHORT};
-use host_system::procfs::{Process, groups, pids, processes, property, systemd_path};
+use host_system::procfs::{Process, cgroups, pids, processes, property, systemd_path};
 use host_system::resources::unit::runs;
 use host_system::{Error, systemd};
 use retry::Retry;
@@ -29,7 +29,7 @@ const PROTECTED: [&str; 5] = ["ssh", "systemd-", "dbus", super::PREFIX, "user@"]
 pub fn check(unit: &str) -> Result<Vec<String>, Error> {
     let named =
         unit.ends_with(".service") && unit.bytes().all(|b| b.is_ascii_alphanumeric() || b"@._:-\\".contains(&b));
-    if !named || protected(unit) {
+    if !named || is_protected(unit) {
         return Err(Error::Noted(Note::new("fault-unit-refused").with("unit", unit)));
     }
     let state = active_state(unit);
@@ -43,20 +43,20 @@ pub fn check(unit: &str) -> Result<Vec<String>, Error> {
     Ok(units)
 }
 
-fn protected(unit: &str) -> bool {
+fn is_protected(unit: &str) -> bool {
     PROTECTED.iter().any(|p| unit.starts_with(p))
 }
 
 /// The services with open files on this device, which may exit when its filesystem is full.
-pub fn using(device: u64) -> Result<Vec<String>, Error> {
+pub fn services_using(device: u64) -> Result<Vec<String>, Error> {
     let on_it = |path: &Path| fs::metadata(path).is_ok_and(|m| m.dev() == device);
     let uses = |pid: &u32| {
         let process = Path::new("/proc").join(pid.to_string());
         let files = fs::read_dir(process.join("fd")).into_iter().flatten().flatten();
         on_it(&process.join("cwd")) || files.into_iter().any(|f| on_it(&f.path()))
     };
-    let services = pids()?.filter_map(|pid| uses(&pid).then(|| service_of(&groups(pid))).flatten());
-    let services: BTreeSet<String> = services.filter(|s| !protected(s)).collect();
+    let services = pids()?.filter_map(|pid| uses(&pid).then(|| service_of(&cgroups(pid))).flatten());
+    let services: BTreeSet<String> = services.filter(|s| !is_protected(s)).collect();
     Ok(services.into_iter().collect())
 }
 

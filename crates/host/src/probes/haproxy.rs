@@ -15,7 +15,7 @@ const MAX_REPLY_BYTES: usize = 4 << 20;
 pub(crate) const UNCHECKED: &str = "no check";
 
 pub(super) fn alive(socket: &Path) -> ProbeResult {
-    match ask(socket, "show info") {
+    match send_command(socket, "show info") {
         Err(error) => unresponsive(socket, &error),
         Ok(answer) => {
             let mut seen = ProbeResult::good();
@@ -32,22 +32,22 @@ pub(super) fn alive(socket: &Path) -> ProbeResult {
 
 /// Exactly one server of the backend takes connections.
 pub(super) fn writer(socket: &Path, backend: &str) -> ProbeResult {
-    match ask(socket, "show stat") {
+    match send_command(socket, "show stat") {
         Err(error) => unresponsive(socket, &error),
-        Ok(table) => judge(backend, &table),
+        Ok(table) => assess_writer(backend, &table),
     }
 }
 
 /// Some server of the backend takes connections. If only a backup server does, the probe passes with a note.
 pub(super) fn reader(socket: &Path, backend: &str) -> ProbeResult {
-    match ask(socket, "show stat") {
+    match send_command(socket, "show stat") {
         Err(error) => unresponsive(socket, &error),
-        Ok(table) => judge_reader(backend, &table),
+        Ok(table) => assess_reader(backend, &table),
     }
 }
 
 pub(super) fn empty(socket: &Path) -> ProbeResult {
-    let table = ask(socket, "show stat").unwrap_or_default();
+    let table = send_command(socket, "show stat").unwrap_or_default();
     let backends = table.lines().filter_map(|line| Some(line.split_once(",BACKEND,")?.0));
     let empty: Vec<_> = backends.filter(|backend| !has_server(&servers(backend, &table))).collect();
     ProbeResult::good().reading(wire::EMPTY, empty.join(" "))
@@ -63,7 +63,7 @@ fn has_server(servers: &[Server<'_>]) -> bool {
     servers.iter().any(|server| !server.backup && (server.up() || is_last_resort(server)))
 }
 
-fn judge_reader(backend: &str, table: &str) -> ProbeResult {
+fn assess_reader(backend: &str, table: &str) -> ProbeResult {
     let servers = servers(backend, table);
     let up = |backup: bool| servers.iter().filter(move |s| s.backup == backup && s.up()).map(|s| s.name);
     let seen = if servers.is_empty() {
@@ -78,7 +78,7 @@ fn judge_reader(backend: &str, table: &str) -> ProbeResult {
     seen.reading("servers", states(&servers)).reading("replicas", up(false).collect::<Vec<_>>().join(" "))
 }
 
-fn judge(backend: &str, table: &str) -> ProbeResult {
+fn assess_writer(backend: &str, table: &str) -> ProbeResult {
     let servers = servers(backend, table);
     let up: Vec<_> = servers.iter().filter(|s| s.up()).map(|s| s.name).collect();
     let seen = match up.as_slice() {
@@ -136,7 +136,7 @@ fn unresponsive(socket: &Path, error: &io::Error) -> ProbeResult {
     ProbeResult::bad(Note::new("haproxy-silent").with("socket", socket.display()).with("error", error))
 }
 
-pub(crate) fn ask(socket: &Path, command: &str) -> io::Result<String> {
+pub(crate) fn send_command(socket: &Path, command: &str) -> io::Result<String> {
     let deadline = Instant::now() + LIMIT;
     let mut stream = connect(socket)?;
     stream.set_write_timeout(Some(LIMIT))?;
@@ -184,13 +184,13 @@ mod tests {
 
     #[test]
     fn exactly_one_server_must_be_up() {
-        let code = |states: &[(&str, &str)]| judge("database", &table(states)).note.map(|n| n.code);
+        let code = |states: &[(&str, &str)]| assess_writer("database", &table(states)).note.map(|n| n.code);
         assert_eq!(code(&[("node1", "UP"), ("node2", "DOWN")]), None);
         assert_eq!(code(&[("node1", "UP 1/2"), ("node2", "DOWN 1/2")]), None);
         assert_eq!(code(&[("node1", "DOWN"), ("node2", "MAINT")]).as_deref(), Some("haproxy-no-writer"));
         assert_eq!(code(&[("node1", "UP"), ("node2", "UP")]).as_deref(), Some("haproxy-several-writers"));
         assert_eq!(code(&[]).as_deref(), Some("haproxy-no-backend"));
-        assert_eq!(judge("database", "").note.unwrap().code, "haproxy-no-backend");
+        assert_eq!(assess_writer("database", "").note.unwrap().code, "haproxy-no-backend");
     }
 
     #[test]
@@ -209,7 +209,7 @@ mod tests {
 
     #[test]
     fn the_readings_name_the_writer() {
-        let seen = judge("database", &table(&[("node1", "DOWN"), ("node2", "UP")]));
+        let seen = assess_writer("database", &table(&[("node1", "DOWN"), ("node2", "UP")]));
         assert_eq!(seen.readings["writer"], "node2");
         assert_eq!(seen.readings["servers"], "node1=DOWN node2=UP");
     }
@@ -217,7 +217,7 @@ mod tests {
     #[test]
     fn reads_go_to_replicas_or_else_to_the_primary() {
         let see = |replica: &str, primary: &str| {
-            let seen = judge_reader(
+            let seen = assess_reader(
                 "reads",
                 &format!(
                     "# pxname,svname,bck,status,\nreads,FRONTEND,,OPEN,\nreads,node1,0,{replica},\n\
@@ -229,7 +229,7 @@ mod tests {
         assert_eq!(see("UP", "DOWN"), (true, String::new(), "node1".to_owned()));
         assert_eq!(see("DOWN", "UP (via database/node1)"), (true, "haproxy-no-replica".to_owned(), String::new()));
         assert_eq!(see("DOWN", "DOWN"), (false, "haproxy-no-reader".to_owned(), String::new()));
-        assert_eq!(judge_reader("reads", "").note.unwrap().code, "haproxy-no-backend");
+        assert_eq!(assess_reader("reads", "").note.unwrap().code, "haproxy-no-backend");
     }
 
     #[test]

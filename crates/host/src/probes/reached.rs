@@ -7,30 +7,34 @@ use net::probes::{LIMIT, ProbeResult, http};
 use wire::Note;
 use wire::reach::{Handicap, ReachReport};
 
-/// Passes unless the agent reports that this host yields one of the choices. An agent that does not know or does not
+/// Passes unless the agent reports that this host yields one of the elections. An agent that does not know or does not
 /// reply is no evidence of an unreachable port, and has its own probe.
-pub(super) fn here(agent: SocketAddr, choices: &[String], theirs: &BTreeMap<String, Vec<SocketAddr>>) -> ProbeResult {
+pub(super) fn probe(
+    agent: SocketAddr,
+    elections: &[String],
+    peer_addresses: &BTreeMap<String, Vec<SocketAddr>>,
+) -> ProbeResult {
     let report: ReachReport =
         http::body(agent, "/reach").and_then(|b| serde_json::from_str(&b).ok()).unwrap_or_default();
     let shut: Vec<_> = report.shut.iter().cloned().collect();
     let leads: Vec<_> = report.leads.iter().cloned().collect();
-    let left = |choice: &String| {
-        let outdated = report.outdated.get(choice).map(|generation| wire::reach::outdated(choice, *generation));
+    let left = |election: &String| {
+        let outdated = report.outdated.get(election).map(|generation| wire::reach::outdated(election, *generation));
         outdated.or_else(|| {
-            let (other, maintenance) = (report.yields.get(choice)?, report.maintenance.has(&report.host));
+            let (other, maintenance) = (report.yields.get(election)?, report.maintenance.has(&report.host));
             let silent =
                 |ports: &Vec<_>| net::probe_ports(&ports.iter().copied().collect(), LIMIT).values().any(|open| !open);
-            (maintenance || !theirs.get(choice).is_some_and(silent))
-                .then(|| wire::reach::yields(choice, other, maintenance, report.handicaps.get(choice)))
+            (maintenance || !peer_addresses.get(election).is_some_and(silent))
+                .then(|| wire::reach::yields(election, other, maintenance, report.handicaps.get(election)))
         })
     };
     // No other candidate is fit, so the host keeps serving.
-    let stalls = choices.iter().find_map(|choice| match report.handicaps.get(choice)? {
+    let stalls = elections.iter().find_map(|election| match report.handicaps.get(election)? {
         Handicap::Stalling(unit) => Some(Note::new("unit-stalling").with("unit", unit)),
         Handicap::ImpairedNetwork => None,
     });
     let seen =
-        choices.iter().find_map(left).map_or(ProbeResult { note: stalls, ..ProbeResult::good() }, ProbeResult::bad);
+        elections.iter().find_map(left).map_or(ProbeResult { note: stalls, ..ProbeResult::good() }, ProbeResult::bad);
     let readings = [("shut", shut), (wire::LEADS, leads)].into_iter().filter(|(_, names)| !names.is_empty());
     readings.fold(seen, |seen, (reading, names)| seen.reading(reading, names.join(" ")))
 }

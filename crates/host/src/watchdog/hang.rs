@@ -101,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn keepalived_is_judged_by_its_vrrp_process() {
+    fn keepalived_is_assessed_by_its_vrrp_process() {
         const MASTER: u32 = 10;
         const CHECKER: u32 = 11;
         const VRRP: u32 = 12;

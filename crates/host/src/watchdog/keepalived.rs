@@ -11,8 +11,8 @@ use ipnet::IpNet;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-const DUMP_LIMIT: Duration = Duration::from_secs(1);
-const POLL: Duration = Duration::from_millis(20);
+const DUMP_TIMEOUT: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// All of keepalived's processes have the same name. In the engine image, the PID file is in a private `/run`.
 pub(super) fn is_vrrp_process(pid: u32) -> bool {
@@ -34,8 +34,8 @@ pub(super) fn held_addresses() -> Option<Vec<IpNet>> {
     remove_dumps();
     kill(Pid::from_raw(pid), Signal::SIGUSR1).ok()?;
     let (begun, mut held) = (Instant::now(), None);
-    while held.is_none() && begun.elapsed() < DUMP_LIMIT {
-        std::thread::sleep(POLL);
+    while held.is_none() && begun.elapsed() < DUMP_TIMEOUT {
+        std::thread::sleep(POLL_INTERVAL);
         // Any account can create files in /tmp.
         if fs::symlink_metadata(path("")).is_ok_and(|file| file.is_file() && file.uid() == 0) {
             held = fs::read_to_string(path("")).ok().and_then(|dump| parse_dump(&dump));
@@ -86,7 +86,7 @@ mod tests {
 ";
 
     #[test]
-    fn only_a_complete_dump_tells_which_addresses_are_held() {
+    fn only_a_complete_dump_reports_the_held_addresses() {
         assert_eq!(parse_dump(DUMP), Some(vec!["10.0.0.100/32".parse().unwrap()]));
         assert_eq!(parse_dump(&DUMP[..DUMP.len() - 40]), None);
         assert_eq!(parse_dump(&DUMP.replace(" dev ", " on ")), None);

@@ -28,10 +28,10 @@ use self::hang::{HangDetector, Thread};
 use self::stalling::StallingUnits;
 use crate::{faults, probes};
 
-const ROUND: Duration = Duration::from_millis(500);
-/// Rounds before a new copy is judged. Meanwhile a lease holder gives its copy a lifetime again.
+const ROUND_INTERVAL: Duration = Duration::from_millis(500);
+/// Rounds before a new copy is evaluated. Meanwhile a lease holder gives its copy a lifetime again.
 const GRACE_ROUNDS: u32 = 3;
-/// Rounds before keepalived is asked again after it did not answer.
+/// Rounds before keepalived is queried again after it did not answer.
 const RETRY_ROUNDS: u32 = 10;
 /// The same after it confirmed a copy. It logs each query, and removes its own address when it stops being master.
 const RECHECK_ROUNDS: u32 = 600;
@@ -40,7 +40,7 @@ struct Watchdog {
     store: Store,
     detectors: BTreeMap<String, HangDetector>,
     stalling: StallingUnits,
-    /// Permanent copies of virtual IPs, with the rounds left until each is judged.
+    /// Permanent copies of virtual IPs, with the rounds left until each is evaluated.
     copies: BTreeMap<Assignment, u32>,
     /// The interface that had each of the host's own addresses in the previous round.
     interfaces: BTreeMap<IpAddr, String>,
@@ -64,7 +64,7 @@ pub fn run() -> ! {
             tracing::error!(%error, "the watchdog failed and will retry");
         }
         logged = error;
-        thread::sleep(ROUND);
+        thread::sleep(ROUND_INTERVAL);
     }
 }
 
@@ -164,13 +164,13 @@ fn wake(wakeup: &Wakeup) -> bool {
         Wakeup::Unix(path) => {
             probes::haproxy::connect(path).err().is_none_or(|error| error.kind() == io::ErrorKind::WouldBlock)
         }
-        Wakeup::Tcp(address) => TcpStream::connect_timeout(address, ROUND).is_ok_and(is_unanswered),
+        Wakeup::Tcp(address) => TcpStream::connect_timeout(address, ROUND_INTERVAL).is_ok_and(is_unanswered),
     }
 }
 
 /// An answered connection is no evidence against idle workers: a DNAT rule may have sent it to another server.
 fn is_unanswered(mut stream: TcpStream) -> bool {
-    let sent = stream.set_read_timeout(Some(ROUND)).and_then(|()| stream.shutdown(Shutdown::Write));
+    let sent = stream.set_read_timeout(Some(ROUND_INTERVAL)).and_then(|()| stream.shutdown(Shutdown::Write));
     sent.and_then(|()| stream.read_exact(&mut [0])).is_err_and(|error| error.kind() == io::ErrorKind::WouldBlock)
 }
 
