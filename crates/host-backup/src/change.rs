@@ -3,12 +3,13 @@
 //! Triggers, views, routines, events and the foreign keys of other tables cannot move with a table, so they are recreated
 //! after the swap. The whole change is recorded in the database first, so any host can complete it or roll it back.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use host_database::mariadb::keys::Key;
-use host_database::mariadb::{SOCKET, Session, literal, quote};
+use host_database::mariadb::{SOCKET, Session, SessionError, literal, quote};
 use host_database::swap::{self, Name, Swap};
 use host_system::Error;
+use retry::Retry;
 use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::backup::{Load, Restored, Until};
@@ -319,15 +320,12 @@ impl Change {
 
     /// Tries the swap until clients release the tables for a moment.
     fn commit(&self, session: &mut Session, swap: &Swap, marker: (String, String)) -> Result<(), Error> {
-        let begun = Instant::now();
-        loop {
-            match swap.commit(session, marker.clone(), &self.keys, SWAP_LOCK_WAIT_S) {
-                Err(trouble) if trouble.is_lock_conflict() && begun.elapsed() > SWAP_TIMEOUT => {
-                    return Err(Error::Noted(Note::new("backup-load-held").with("seconds", SWAP_TIMEOUT.as_secs())));
-                }
-                Err(trouble) if trouble.is_lock_conflict() => std::thread::sleep(RETRY_INTERVAL),
-                committed => return Ok(committed?),
+        let attempt = || swap.commit(session, marker.clone(), &self.keys, SWAP_LOCK_WAIT_S);
+        match Retry::new(SWAP_TIMEOUT, RETRY_INTERVAL).while_err(attempt, SessionError::is_lock_conflict) {
+            Err(error) if error.is_lock_conflict() => {
+                Err(Error::Noted(Note::new("backup-load-held").with("seconds", SWAP_TIMEOUT.as_secs())))
             }
+            committed => Ok(committed?),
         }
     }
 }

@@ -7,7 +7,7 @@ use std::io::{self, BufRead, BufReader, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use backup::files::{ARCHIVE, BEGUN, PREFIX, Present, VERIFIED, object};
 use backup::seal::{self, Broken, Sealer};
@@ -15,6 +15,7 @@ use backup::snapshot::Snapshot;
 use host_system::command::Running;
 use host_system::shared_mount::ROUND;
 use host_system::{Error, shared_mount};
+use retry::Retry;
 use secret::Secret;
 use wire::backup::{FilesVerified, ListedFiles, MISSED};
 use wire::transfer::Kind;
@@ -61,13 +62,9 @@ fn one(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) ->
 
 /// Fails if the storage is unmounted: the empty mount point would otherwise be backed up.
 pub(super) fn mount() -> Result<PathBuf, Error> {
-    let (begun, mut seen) = (Instant::now(), shared_mount::probe());
-    while seen.note.as_ref().is_some_and(|note| note.code.ends_with(code::HANGS_SUFFIX))
-        && begun.elapsed() < MOUNT_TIMEOUT
-    {
-        std::thread::sleep(ROUND);
-        seen = shared_mount::probe();
-    }
+    let hangs = |note: &Note| note.code.ends_with(code::HANGS_SUFFIX);
+    let seen =
+        Retry::new(MOUNT_TIMEOUT, ROUND).until(shared_mount::probe, |seen| !seen.note.as_ref().is_some_and(hangs));
     // Full storage is still readable.
     let readable = seen.ok
         || seen

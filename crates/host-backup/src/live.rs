@@ -8,6 +8,7 @@ use host_database::binlogs::is_current;
 use host_database::galera::{self, Membership, Status, writer};
 use host_database::mariadb::{Session, SessionError, literal};
 use host_system::Error;
+use retry::Retry;
 use wire::Note;
 use wire::database::replication::{self, SYNC_HANDOVER_TIMEOUT};
 
@@ -56,9 +57,9 @@ pub(super) fn await_lead(promised: bool) -> Result<(), Error> {
     }
     // Wait for a synchronous replica. None could catch up during the load, so failover would be impossible until it
     // ends.
-    let led = Instant::now();
-    while promised && led.elapsed() < SYNC_HANDOVER_TIMEOUT && !agent::status().is_ok_and(|s| has_successor(&s)) {
-        std::thread::sleep(RETRY_INTERVAL);
+    if promised {
+        Retry::new(SYNC_HANDOVER_TIMEOUT, RETRY_INTERVAL)
+            .until_true(|| agent::status().is_ok_and(|s| has_successor(&s)));
     }
     Ok(())
 }

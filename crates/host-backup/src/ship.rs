@@ -2,12 +2,13 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use backup::Binlog;
 use host_database::binlogs;
 use host_database::binlogs::closed;
 use host_system::Error;
+use retry::Retry;
 use wire::Note;
 
 use super::context::{self, Context};
@@ -33,12 +34,11 @@ pub(super) fn ship(context: &Context) -> Result<Option<i64>, Error> {
 
 fn own(context: &Context) -> Result<Option<i64>, Error> {
     let mut session = live::session()?;
-    let begun = Instant::now();
+    let retry = Retry::new(CATCH_UP_TIMEOUT, CATCH_UP_TIMEOUT / 20);
     while !binlogs::is_current(&mut session)? {
-        if begun.elapsed() > CATCH_UP_TIMEOUT {
+        if !retry.pause() {
             return Err(Error::Noted(Note::new("backup-server-behind")));
         }
-        std::thread::sleep(CATCH_UP_TIMEOUT / 20);
     }
     let Some(logs) = closed(&mut session)? else { return Ok(None) };
     drop(session);

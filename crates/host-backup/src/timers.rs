@@ -2,10 +2,11 @@
 
 use std::io::{self, Write};
 use std::process::ExitCode;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use host_system::Error;
 use host_system::store::Store;
+use retry::Retry;
 use secret::Secret;
 use wire::STATE_DIR;
 use wire::backup::FailedBackup;
@@ -91,10 +92,7 @@ pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
         let context = Context::load()?;
         let before = context.config.files.iter().take_while(|host| **host != context.config.host);
         before.for_each(|_| std::thread::sleep(FILES_WAIT));
-        let begun = Instant::now();
-        while !host_system::shared_mount::probe().ok && begun.elapsed() < FILES_WAIT {
-            std::thread::sleep(Duration::from_secs(1));
-        }
+        Retry::new(FILES_WAIT, Duration::from_secs(1)).until_true(|| host_system::shared_mount::probe().ok);
         let take = || {
             if !files::present(&context)?.is_due(files::own(&context), context.config.interval_s, now_s()) {
                 return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());

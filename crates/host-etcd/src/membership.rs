@@ -5,12 +5,12 @@
 
 use std::net::SocketAddr;
 use std::path::Path;
-use std::thread;
 use std::time::{Duration, Instant};
 
 use host_system::resources::{file, unit};
 use host_system::store::remove_if_present;
 use host_system::{Error, network};
+use retry::Retry;
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note};
 
@@ -55,7 +55,7 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
     match change {
         EtcdChange::Join { peer_url, flag } => {
             let me = |m: &&EtcdMember| m.name == name || m.peer_urls.contains(peer_url);
-            let members = retry(name, CHANGE_TIMEOUT, || join(&client, peer_url, me))?;
+            let members = retry_change(name, CHANGE_TIMEOUT, || join(&client, peer_url, me))?;
             set_aside(data)?;
             allow_for_catching_up(unit, true)?;
             let others = members.iter().filter(|m| !me(m)).flat_map(initial_cluster_entries);
@@ -63,7 +63,7 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
             let environment = format!("ETCD_INITIAL_CLUSTER_STATE=existing\nETCD_INITIAL_CLUSTER={}\n", all.join(","));
             file::write_flag(flag, &environment)
         }
-        EtcdChange::Vote => retry(name, CATCH_UP_TIMEOUT, || {
+        EtcdChange::Vote => retry_change(name, CATCH_UP_TIMEOUT, || {
             let members = client.members(request_deadline())?;
             match members.iter().find(|m| m.name == name) {
                 Some(member) if member.learner => client.promote(&member.id, request_deadline()),
@@ -75,19 +75,21 @@ fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &
         EtcdChange::Restore { snapshot, peer_url } => restore(data, name, snapshot, peer_url),
         EtcdChange::SetAside { restored: false } => set_aside(data),
         EtcdChange::SetAside { restored: true } => activate_restored(data),
-        EtcdChange::Forget { prefix } => retry(name, CHANGE_TIMEOUT, || client.delete_all(prefix, request_deadline())),
-        EtcdChange::Disarm => retry(name, CHANGE_TIMEOUT, || client.disarm_corrupt(request_deadline())),
+        EtcdChange::Forget { prefix } => {
+            retry_change(name, CHANGE_TIMEOUT, || client.delete_all(prefix, request_deadline()))
+        }
+        EtcdChange::Disarm => retry_change(name, CHANGE_TIMEOUT, || client.disarm_corrupt(request_deadline())),
         EtcdChange::Open => Ok(()),
         EtcdChange::AcceptDamaged => remove_if_present(&data.join(components::ETCD_DAMAGE_MARKER)),
         EtcdChange::Disconnect { address, peer_port } => network::close_connections_from(*address, *peer_port),
         EtcdChange::StartRedirected { moved, peers, flag } => {
             start_redirected(access, (unit, name, flag), moved, peers)
         }
-        EtcdChange::UpdatePeers { moved } => retry(name, CHANGE_TIMEOUT, || update_peers(&client, moved)),
+        EtcdChange::UpdatePeers { moved } => retry_change(name, CHANGE_TIMEOUT, || update_peers(&client, moved)),
         EtcdChange::RenameHost { former, prefixes, fields } => {
-            retry(name, CHANGE_TIMEOUT, || rename_host(&client, (former, name), prefixes, fields))
+            retry_change(name, CHANGE_TIMEOUT, || rename_host(&client, (former, name), prefixes, fields))
         }
-        EtcdChange::Leave { peer_url } => retry(name, CHANGE_TIMEOUT, || {
+        EtcdChange::Leave { peer_url } => retry_change(name, CHANGE_TIMEOUT, || {
             let members = client.members(request_deadline())?;
             let leaves = |m: &&EtcdMember| {
                 if m.name.is_empty() { m.peer_urls.contains(peer_url) } else { m.name == name }
@@ -124,15 +126,12 @@ pub(crate) fn request_deadline() -> Instant {
 }
 
 /// Retries until the attempt succeeds or `timeout` has passed.
-pub(crate) fn retry<T>(name: &str, timeout: Duration, attempt: impl Fn() -> Result<T, EtcdError>) -> Result<T, Error> {
-    let since = Instant::now();
-    loop {
-        match attempt() {
-            Ok(done) => return Ok(done),
-            Err(trouble) if since.elapsed() >= timeout => return Err(refused(name, &trouble)),
-            Err(_) => thread::sleep(RETRY_INTERVAL),
-        }
-    }
+pub(crate) fn retry_change<T>(
+    name: &str,
+    timeout: Duration,
+    attempt: impl Fn() -> Result<T, EtcdError>,
+) -> Result<T, Error> {
+    Retry::new(timeout, RETRY_INTERVAL).until_ok(attempt).map_err(|error| refused(name, &error))
 }
 
 pub(crate) fn refused(name: &str, trouble: &EtcdError) -> Error {

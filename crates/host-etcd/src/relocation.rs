@@ -8,7 +8,7 @@ use host_system::resources::file;
 use host_system::{Error, command};
 use serde_json::Value;
 
-use super::membership::{refused, request_deadline, retry};
+use super::membership::{refused, request_deadline, retry_change};
 use super::{Access, Change, Client, Compare, Entry, EtcdError, Swap, Txn, redirect};
 
 /// For a member to replay its log and find a quorum.
@@ -29,7 +29,7 @@ pub(crate) fn start_redirected(
     let environment = format!("HTTPS_PROXY=http://{proxy}\nNO_PROXY={}\n", direct.join(","));
     file::write_flag(flag, &environment)?;
     command::succeed("systemctl", &["start", "--no-block", unit], command::SHORT)?;
-    retry(name, START, || {
+    retry_change(name, START, || {
         let published = client.members(request_deadline()).and_then(|members| {
             let unnamed = || EtcdError::Silent("the member has not published its name yet".to_owned());
             members.iter().any(|member| member.name == name).then_some(()).ok_or_else(unnamed)

@@ -1,11 +1,11 @@
 //! Stops and restores writes on the source. These are the only changes that an import makes there.
 
 use std::collections::BTreeMap;
-use std::thread::sleep;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use host_database::mariadb::{Session, SessionError, code};
 use host_system::Error;
+use retry::Retry;
 use wire::Note;
 
 use crate::source::{self, Channel};
@@ -144,12 +144,11 @@ fn end_clients(session: &mut Session) -> Result<(), SessionError> {
             result => result.map(drop)?,
         }
     }
-    let started = Instant::now();
+    let retry = Retry::new(PATIENCE, Duration::from_millis(10));
     while session.column::<u64>(CLIENTS)?.iter().any(|id| clients.contains(id)) {
-        if started.elapsed() > PATIENCE {
+        if !retry.pause() {
             return Err(SessionError::unexpected("a client's transaction is still rolling back"));
         }
-        sleep(Duration::from_millis(10));
     }
     Ok(())
 }

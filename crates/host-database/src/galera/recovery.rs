@@ -4,12 +4,13 @@
 
 use std::fs;
 use std::path::Path;
-use std::time::{Duration, Instant, SystemTime};
+use std::time::{Duration, SystemTime};
 
 use failover::galera::CatchUp;
 use host_system::resources::file::write_flag;
 use host_system::resources::unit;
 use host_system::{Error, chroot, command, json_file, network, processes, systemd};
+use retry::Retry;
 use wire::Note;
 use wire::facts::GaleraPosition;
 
@@ -172,10 +173,7 @@ pub fn rejoin() -> Result<(), Error> {
 /// Kills a server that does not stop. The queued stop or restart of its unit then continues.
 pub fn force_stop() -> Result<(), Error> {
     command::succeed("systemctl", &["kill", "--signal=KILL", UNIT], command::SHORT)?;
-    let deadline = Instant::now() + command::SHORT;
-    while systemd::unit(UNIT).active == "deactivating" && Instant::now() < deadline {
-        std::thread::sleep(POLL_INTERVAL);
-    }
+    Retry::new(command::SHORT, POLL_INTERVAL).until_true(|| systemd::unit(UNIT).active != "deactivating");
     // The recovery would start a failed unit again.
     command::succeed("systemctl", &["reset-failed", UNIT], command::SHORT).map(drop)
 }
@@ -212,15 +210,12 @@ pub fn stop_without_peers() -> Result<bool, Error> {
 
 /// Waits for the recovery to restart a member that it has stopped. Returns whether the member became active.
 pub fn comes_back() -> bool {
-    let deadline = Instant::now() + RECOVERY_TIMEOUT;
-    while Instant::now() < deadline {
-        match systemd::unit(UNIT).active.as_str() {
-            "active" => return true,
-            "inactive" | "failed" if !is_held(UNIT) => return false,
-            _ => std::thread::sleep(POLL_INTERVAL),
-        }
-    }
-    false
+    let outcome = || match systemd::unit(UNIT).active.as_str() {
+        "active" => Some(true),
+        "inactive" | "failed" if !is_held(UNIT) => Some(false),
+        _ => None,
+    };
+    Retry::new(RECOVERY_TIMEOUT, POLL_INTERVAL).until_some(outcome).unwrap_or(false)
 }
 
 pub(super) fn held() -> Option<GaleraPosition> {

@@ -3,10 +3,11 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use components::server::INSTALL_DB;
 use host_system::{Error, command, image, resources};
+use retry::Retry;
 use wire::Note;
 
 use super::{DATA, Session, time_zone};
@@ -109,19 +110,12 @@ impl Instance {
         let arguments: Vec<&str> = arguments.iter().map(String::as_str).chain(options).collect();
         command::succeed("systemd-run", &arguments, START)?;
 
-        let deadline = Instant::now() + START;
-        loop {
-            match Session::open_at(&self.socket(), launch.limit) {
-                Ok(session) => return Ok(session),
-                Err(_) if Instant::now() < deadline && self.is_running() => std::thread::sleep(PAUSE),
-                Err(trouble) => {
-                    let log = fs::read_to_string(&log).unwrap_or_default();
-                    let error = log.lines().rfind(|line| line.contains("[ERROR]")).map(str::to_owned);
-                    let error = error.unwrap_or_else(|| trouble.to_string());
-                    return Err(Error::Noted(launch.failure.with("error", error)));
-                }
-            }
-        }
+        let connect = || Session::open_at(&self.socket(), launch.limit);
+        Retry::new(START, PAUSE).while_err(connect, |_| self.is_running()).map_err(|session_error| {
+            let log = fs::read_to_string(&log).unwrap_or_default();
+            let logged = log.lines().rfind(|line| line.contains("[ERROR]")).map(str::to_owned);
+            Error::Noted(launch.failure.with("error", logged.unwrap_or_else(|| session_error.to_string())))
+        })
     }
 
     fn is_running(&self) -> bool {

@@ -4,6 +4,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use host_system::{Error, command};
+use retry::Retry;
 use wire::Note;
 use wire::database::replication::{
     AgentReply, AgentRequest, LEADS, MAY_TAKE_OVER, MemberState, STOP_REFUSALS, SYNC_HANDOVER_TIMEOUT,
@@ -70,12 +71,9 @@ fn hand_over() -> Result<(), Error> {
         Ok(_) => {}
         Err(silent) => return Err(refused(Note::new("replication-handover-refused").with("why", silent))),
     }
-    let deadline = Instant::now() + SWITCHOVER_TIMEOUT;
-    while Instant::now() < deadline {
-        if agent::status().is_ok_and(|s| !leads(s.state) && s.leader.is_some_and(|l| l != s.host)) {
-            return Ok(());
-        }
-        thread::sleep(PAUSE);
+    let has_moved = || agent::status().is_ok_and(|s| !leads(s.state) && s.leader.is_some_and(|l| l != s.host));
+    if Retry::new(SWITCHOVER_TIMEOUT, PAUSE).until_true(has_moved) {
+        return Ok(());
     }
     Err(refused(Note::new("replication-handover-late").with("seconds", SWITCHOVER_TIMEOUT.as_secs())))
 }

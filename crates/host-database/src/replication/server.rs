@@ -1,11 +1,12 @@
 //! Starts the server in a role.
 
 use std::fs;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use failover::Role;
 use host_system::probes::unit;
 use host_system::{Error, command, systemd};
+use retry::Retry;
 use wire::database::replication::ROLE_FILE;
 use wire::{Note, code};
 
@@ -56,10 +57,6 @@ pub fn allow_start(role: Role) -> Result<(), Error> {
 /// Waits for systemd to finish stopping the unit. Its last action deletes the role file, which would be the next
 /// start's.
 fn until_stopped(unit: &str) {
-    let begun = Instant::now();
-    while unit::state(unit).is_ok_and(|state| state == "active" || state == "deactivating")
-        && begun.elapsed() < STOP_TIMEOUT
-    {
-        std::thread::sleep(Duration::from_millis(20));
-    }
+    let is_up = || unit::state(unit).is_ok_and(|state| state == "active" || state == "deactivating");
+    Retry::new(STOP_TIMEOUT, Duration::from_millis(20)).until_true(|| !is_up());
 }
