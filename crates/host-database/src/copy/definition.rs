@@ -1,7 +1,6 @@
 //! Matches a source table with its staged copy: which columns are copied and compared, and how large a chunk is.
 
 use super::error::{CopyError, Fault};
-use super::transfer::TRANSACTION_BYTES;
 use super::workers::Worker;
 use super::{Pair, Policy};
 use crate::mariadb::checksum::Table;
@@ -9,6 +8,8 @@ use crate::mariadb::columns::{Column, Origin};
 use crate::mariadb::zoned::ZonedTable;
 use crate::mariadb::{Session, SessionError};
 
+/// Larger transactions delay all commits in Galera and with a synchronous replica. A larger row has its own.
+pub(super) const TRANSACTION_BYTES: usize = 4 << 20;
 /// One changed row makes the cutover copy a whole chunk.
 const MAX_CHUNK_ROWS: u64 = 10_000;
 

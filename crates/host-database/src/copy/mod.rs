@@ -17,6 +17,7 @@ mod workers;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::iter::repeat_n;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use host_system::Error;
@@ -114,4 +115,8 @@ fn run(workers: &mut [Worker<'_>], pairs: &[Pair]) -> Result<Report, CopyError> 
     }
     report.changed.sort();
     Ok(report)
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use serde::Deserialize;
 
-use super::workers::lock;
+use super::lock;
 use crate::agent;
 
 const INTERVAL: Duration = Duration::from_secs(1);

@@ -8,14 +8,12 @@ use mysql::{Params, Value};
 use wire::database::import::TableId;
 
 use super::chunks::Range;
-use super::definition::{Definition, Kind};
+use super::definition::{Definition, Kind, TRANSACTION_BYTES};
 use super::error::CopyError;
 use super::workers::Worker;
 use crate::mariadb::columns::{Column, Origin};
 use crate::mariadb::{Session, SessionError};
 
-/// Larger transactions delay all commits in Galera and with a synchronous replica. A larger row has its own.
-pub(super) const TRANSACTION_BYTES: usize = 4 << 20;
 /// Parameters are stored without a conversion.
 const BINARY: &str = "SET character_set_client = binary, character_set_connection = binary";
 const TEXT: &str = "SET NAMES utf8mb4";

@@ -1,7 +1,7 @@
 //! The threads of a synchronization, each with one session on either server.
 
 use std::panic::resume_unwind;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 use std::thread::{scope, sleep};
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use wire::database::import::TableId;
 use super::error::CopyError;
 use super::target::Target;
 use super::throttle::Throttle;
-use super::{Monitor, Policy};
+use super::{Monitor, Policy, lock};
 use crate::mariadb::{Session, SessionError};
 
 /// `unique_checks` stays on: without it, InnoDB may accept a duplicate.
@@ -118,8 +118,4 @@ pub(super) fn in_parallel<'a, T, R: Send>(
         handles.into_iter().flat_map(|handle| handle.join().unwrap_or_else(|panic| resume_unwind(panic))).collect()
     });
     workers.first().and_then(|worker| lock(&worker.shared.failure).take()).map_or(Ok(results), Err)
-}
-
-pub(super) fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -12,7 +12,6 @@ use host_system::Error;
 use host_system::history::notice_repair;
 use wire::Note;
 
-use super::safeguards::has_binlog;
 use super::writer;
 use crate::agent;
 use crate::mariadb::{DATA, Session, SessionError};
@@ -29,6 +28,10 @@ pub(super) fn marker() -> PathBuf {
 /// Describes a member whose log has failed.
 pub fn note() -> Note {
     Note::new(if marker().exists() { "galera-binlog-failed-as-writer" } else { "galera-binlog-failed" })
+}
+
+pub(super) fn has_binlog(session: &mut Session) -> Result<bool, SessionError> {
+    Ok(session.first("SELECT @@GLOBAL.log_bin")? == Some(true))
 }
 
 /// `log_bin` stays on after the error. Root only.

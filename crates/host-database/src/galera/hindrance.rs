@@ -1,61 +1,19 @@
 //! Detects why clients cannot write although a member is synced: its own variables, or flow control that does not end.
 
 use std::net::{Ipv4Addr, SocketAddr};
-use std::path::{Path, PathBuf};
 
-use host_system::{Error, store};
 use net::probes::{LIMIT, ProbeResult, http};
 use wire::{AGENT_PORT, Note};
 
+use super::suspect_data::{switched_off_marker, was_switched_off};
 use super::{Divergence, Status, failed_log, safeguards, writer};
-use crate::mariadb::{DATA, Session, blocker, takes_writes};
+use crate::mariadb::{Session, blocker, takes_writes};
 
 /// The writer sends a heartbeat every second. A merely slow member also pauses the others, but still applies
 /// heartbeats.
 const STALLED_MS: u64 = 5_000;
 const APPLIER: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND STATE <> '' AND STATE NOT LIKE 'wsrep%'";
-
-/// Marks a server that has run with `wsrep_on` off. It is in the data directory, so a full state transfer deletes it.
-fn switched_off_marker() -> PathBuf {
-    Path::new(DATA).join("quorate-wsrep-off")
-}
-
-/// Whether this member may have rows that no other one has.
-pub fn was_switched_off() -> bool {
-    switched_off_marker().exists()
-}
-
-fn has_bypassed_cluster() -> bool {
-    was_switched_off() || failed_log::marker().exists()
-}
-
-/// Whether this member may have the only copy of acknowledged writes.
-pub(super) fn may_have_only_copy() -> bool {
-    has_bypassed_cluster() || Divergence::read().was_served()
-}
-
-/// Whether other members are preferred as the writer and as donors.
-pub fn is_doubtful() -> bool {
-    has_bypassed_cluster() || Divergence::read().is_outvoted()
-}
-
-/// Whether this member's rows may differ from another member's, whichever of them is correct.
-pub fn may_differ() -> bool {
-    has_bypassed_cluster() || !Divergence::read().is_empty()
-}
-
-/// Creates the marker if `wsrep_on` is off. Once it is on again, the member reports itself as synced, whatever was
-/// written to it meanwhile. Root only.
-pub fn note_switched_off(session: &mut Session) -> Result<(), Error> {
-    // A server that has never been a member has no provider.
-    let off = session.first::<bool>("SELECT NOT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_provider <> 'none'");
-    if matches!(off, Ok(Some(true))) && !was_switched_off() {
-        store::replace(&switched_off_marker(), b"", 0o644)
-    } else {
-        Ok(())
-    }
-}
 
 /// Probes whether this member could be the writer. An unresponsive server passes, because the member's probe reports
 /// it.

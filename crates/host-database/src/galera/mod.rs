@@ -10,11 +10,15 @@ mod donors;
 pub mod failed_log;
 mod hindrance;
 mod isolation;
+mod position;
 mod position_lock;
 pub mod preserve;
+mod probe;
 mod recovery;
 pub mod safeguards;
+mod saved_state;
 mod status;
+mod suspect_data;
 mod transfer;
 mod verify;
 pub mod writer;
@@ -24,13 +28,14 @@ pub use blocker::Blocker;
 pub use bootstrap::{lead as mark_leader, reset_cluster_identity, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
-pub use hindrance::{
-    delay_cause, is_doubtful, may_differ, note_switched_off, probe_writer_eligibility, was_switched_off,
-};
+pub use hindrance::{delay_cause, probe_writer_eligibility};
 pub use isolation::{MemberReport, QuarantineReport, is_applier_locked, is_disconnected, set_isolated};
+pub use position::position as known_position;
+pub use probe::{member, silent};
 pub use recovery::{
     Doing, comes_back, doing, facts, force_stop, group, hold, is_held, join, lead, position, rejoin, say, starting,
     stop_without_peers, waits_for_peers,
 };
-pub use status::{Membership, Status, member, position as known_position, silent};
+pub use status::{Membership, Status};
+pub use suspect_data::{is_doubtful, may_differ, note_switched_off, was_switched_off};
 pub use verify::verify;

@@ -14,10 +14,10 @@ use host_system::history::notice_repair;
 use host_system::{Error, clock, disk, json_file, store};
 use wire::Note;
 
-use super::hindrance::may_have_only_copy;
-use super::status::saved;
+use super::saved_state::saved;
+use super::suspect_data::{may_differ, may_have_only_copy};
 use super::transfer::{self, SST_DIRECTORY};
-use super::{Status, failed_log, may_differ, writer};
+use super::{Status, failed_log, writer};
 use crate::agent;
 use crate::mariadb::{DATA, Session};
 

@@ -14,14 +14,13 @@ use retry::Retry;
 use wire::Note;
 use wire::facts::GaleraPosition;
 
+use super::position::{self, HELD, held};
 use super::position_lock::PositionLock;
-use super::status::{self, Status, is_uuid};
-use super::{GROUP_PORT, backoff, bootstrap, donors, preserve, writer};
+use super::saved_state::{Saved, is_uuid, saved};
+use super::{GROUP_PORT, Status, backoff, bootstrap, donors, preserve, writer};
 use crate::mariadb;
 use crate::mariadb::{DATA, Session, SessionError, UNIT, foreign_schemas, log_files};
 
-/// Marks a member that was stopped for a recovery, and stores its position. Any start of the unit removes it.
-const HELD: &str = "/run/quorate/galera-held.json";
 /// The note that explains why recovery is blocked. The member's probe reports it.
 const NOTE_FILE: &str = "/run/quorate/galera-recovery.json";
 /// The note is stale unless it is published again within this time.
@@ -100,7 +99,7 @@ fn runs() -> Result<Doing, SessionError> {
 
 /// The member's position. For a stopped member, this may need a recovery run (`mariadbd --wsrep-recover`).
 pub fn position() -> GaleraPosition {
-    let mut position = status::position();
+    let mut position = position::position();
     position.formed = position.primary || bootstrap::formed();
     position
 }
@@ -122,7 +121,7 @@ pub fn facts() -> GaleraPosition {
 
 /// The cluster identity in the saved state, if any, for a member that is not stopped. It has no sequence number.
 pub fn group() -> GaleraPosition {
-    let status::Saved { uuid, given_up, .. } = status::saved();
+    let Saved { uuid, given_up, .. } = saved();
     GaleraPosition { uuid, given_up, formed: bootstrap::formed(), ..GaleraPosition::default() }
 }
 
@@ -216,10 +215,6 @@ pub fn comes_back() -> bool {
         _ => None,
     };
     Retry::new(RECOVERY_TIMEOUT, POLL_INTERVAL).until_some(outcome).unwrap_or(false)
-}
-
-pub(super) fn held() -> Option<GaleraPosition> {
-    json_file::read(HELD)
 }
 
 /// Publishes why recovery is blocked, or clears the note. The caller must repeat this for as long as the reason

@@ -34,17 +34,13 @@ pub fn restore_settings(session: &mut Session) -> Result<(), SessionError> {
     let options = session.first::<Option<String>>("SELECT @@GLOBAL.wsrep_provider_options")?.flatten();
     // The distribution's server runs without a provider until the first deployment restarts it.
     let Some(options) = options.filter(|options| !options.is_empty()) else { return Ok(()) };
-    let binlog = if has_binlog(session)? { BINLOG } else { &[] };
+    let binlog = if failed_log::has_binlog(session)? { BINLOG } else { &[] };
     guarded::restore(session, "galera", &[guarded::COMMON, VARIABLES, binlog].concat())?;
     for (name, found, value) in changed_options(&options) {
         session.change(&format!("SET GLOBAL wsrep_provider_options = '{name}={value}'"))?;
         guarded::record("galera", name, found, value);
     }
     Ok(())
-}
-
-pub(super) fn has_binlog(session: &mut Session) -> Result<bool, SessionError> {
-    Ok(session.first("SELECT @@GLOBAL.log_bin")? == Some(true))
 }
 
 /// The name, the current value and the required value of each changed option.

@@ -5,7 +5,7 @@ use std::io::ErrorKind;
 
 use wire::Note;
 
-use super::session::account;
+use super::os_account::account;
 
 /// The server's error numbers that decisions depend on.
 pub mod code {

@@ -22,6 +22,7 @@ pub mod neighbours;
 mod option_files;
 mod options;
 pub mod orphans;
+mod os_account;
 pub mod root_login;
 pub mod schemas;
 pub mod scratch;

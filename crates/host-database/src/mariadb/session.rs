@@ -15,6 +15,7 @@ use net::probes::{LIMIT, ProbeResult};
 use wire::Note;
 
 use super::error::{SessionError, TIMED_OUT, is_timeout};
+use super::os_account::account;
 use super::{SOCKET, not_started, root_login};
 
 /// A persistent connection is replaced after this many uses. The library advances through a 4 MiB read buffer, which
@@ -237,20 +238,6 @@ pub(crate) fn first<R: FromRow>(connection: &mut Conn, query: &str) -> mysql::Re
 /// Flattens the library's result for a single row, so that a conversion failure is an ordinary error.
 pub(crate) fn found<R>(answer: mysql::Result<Option<Result<R, FromRowError>>>) -> mysql::Result<Option<R>> {
     Ok(answer?.transpose()?)
-}
-
-/// This process's database account, which has the name of its operating system user.
-///
-/// Reads `/etc/passwd`, where the server finds the user too. The C library's lookup loads code at run time, which a
-/// static binary should avoid.
-pub(super) fn account() -> Option<String> {
-    let own = rustix::process::geteuid().as_raw();
-    let users = std::fs::read_to_string("/etc/passwd").ok()?;
-    users.lines().find_map(|line| {
-        let mut fields = line.split(':');
-        let name = fields.next()?;
-        (fields.nth(1)?.parse() == Ok(own)).then(|| name.to_owned())
-    })
 }
 
 pub fn writable() -> ProbeResult {

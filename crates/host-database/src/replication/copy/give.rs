@@ -3,7 +3,6 @@
 
 use std::io::{self, Read, Write};
 use std::net::TcpStream;
-use std::path::Path;
 use std::process::{Child, Stdio};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
@@ -16,7 +15,7 @@ use nix::unistd::Pid;
 use rustls::StreamOwned;
 
 use super::frames::{End, Head, IO_TIMEOUT, pump, write_frame, write_message};
-use super::{NEW, OLD, logs};
+use super::{logs, size};
 use crate::mariadb::{Session, SessionError, data_size};
 use crate::replication::Site;
 
@@ -171,20 +170,6 @@ fn release_blocking_commits() -> Result<(), SessionError> {
 
 fn end(child: &mut Child) {
     let _ = child.kill();
-}
-
-/// The approximate size of a clone: the whole directory, except for the leftovers of other clones.
-pub(super) fn size(directory: &Path) -> u64 {
-    let Ok(entries) = std::fs::read_dir(directory) else { return 0 };
-    let one = |entry: std::fs::DirEntry| {
-        let name = entry.file_name();
-        match entry.file_type() {
-            Ok(kind) if kind.is_dir() && name != NEW && name != OLD => size(&entry.path()),
-            Ok(kind) if kind.is_file() => entry.metadata().map_or(0, |m| m.len()),
-            _ => 0,
-        }
-    };
-    entries.flatten().map(one).sum()
 }
 
 #[cfg(test)]

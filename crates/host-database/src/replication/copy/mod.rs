@@ -47,3 +47,17 @@ pub fn settled(data: &Path) -> Result<(), Error> {
         _ => Ok(()),
     }
 }
+
+/// The approximate size of a clone: the whole directory, except for the leftovers of other clones.
+fn size(directory: &Path) -> u64 {
+    let Ok(entries) = fs::read_dir(directory) else { return 0 };
+    let one = |entry: fs::DirEntry| {
+        let name = entry.file_name();
+        match entry.file_type() {
+            Ok(kind) if kind.is_dir() && name != NEW && name != OLD => size(&entry.path()),
+            Ok(kind) if kind.is_file() => entry.metadata().map_or(0, |m| m.len()),
+            _ => 0,
+        }
+    };
+    entries.flatten().map(one).sum()
+}

@@ -6,7 +6,7 @@ use std::{fs, io};
 use host_system::history::notice_repair;
 use wire::{Disk, Note};
 
-use super::{OLD, give};
+use super::{OLD, size};
 use crate::replication::COMPONENT;
 
 /// The prefix of the directories, inside the latest replaced data, that hold earlier generations.
@@ -29,7 +29,7 @@ pub(super) fn archive(data: &Path) -> io::Result<()> {
 pub(super) fn make_room(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
     let is_short = |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.scarce());
     let old = data.join(OLD);
-    if disk().is_some_and(|disk| disk.free + give::size(&old) < needed) {
+    if disk().is_some_and(|disk| disk.free + size(&old) < needed) {
         return Ok(());
     }
     let generations = entries(&old).0.into_iter().map(|(_, path)| path).chain(old.exists().then_some(old));

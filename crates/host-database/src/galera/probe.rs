@@ -1,0 +1,142 @@
+//! Probes the health of the local Galera member.
+
+use host_system::probes::unit;
+use net::probes::{LIMIT, ProbeResult};
+use wire::{BLOCKS_CLUSTER, Note};
+
+use super::backoff::starting_note;
+use super::preserve::{self, ONLY_COPY};
+use super::{Blocker, Membership, QuarantineReport, Status, hindrance, recovery, transfer, writer};
+use crate::mariadb::{DATA, Session, SessionError, UNIT, not_started};
+
+impl Status {
+    /// The probe result. `members` is the expected cluster size.
+    pub fn judge(&self, members: usize) -> ProbeResult {
+        let comment = self.value("wsrep_local_state_comment");
+        let mut seen = if self.is_inconsistent() {
+            ProbeResult::bad(
+                recovery::blocked_note()
+                    .filter(|note| note.code == ONLY_COPY)
+                    .unwrap_or_else(|| Note::new("galera-inconsistent")),
+            )
+        } else if let Some(note) = QuarantineReport::current().and_then(|report| report.note) {
+            ProbeResult::bad(note)
+        } else if !self.primary && !self.catching_up() {
+            ProbeResult::bad(recovery::blocked_note().unwrap_or_else(|| Note::new("galera-not-primary")))
+        } else if self.membership == Membership::Other && !comment.is_empty() {
+            ProbeResult::bad(Note::new("galera-joining").with("state", comment))
+        } else if !self.ready || self.membership == Membership::Other {
+            ProbeResult::bad(Note::new("galera-not-ready"))
+        } else if self.full {
+            ProbeResult::bad(Note::new("galera-disk-full").with("path", DATA))
+        } else {
+            // This member is healthy. A missing member fails its own probe.
+            let note = if self.size < members {
+                Some(Note::new("galera-cluster-small").with("size", self.size).with("members", members))
+            } else if self.size > members {
+                let note = Note::new(wire::FOREIGN_MEMBER).with("size", self.size).with("members", members);
+                Some(note.with("addresses", self.incoming.replace(',', ", ")))
+            } else if self.membership == Membership::Donor {
+                Some(Note::new("galera-donor"))
+            } else {
+                None
+            };
+            ProbeResult { note, ..ProbeResult::good() }
+        };
+        for (reading, name) in [
+            ("clusterSize", "wsrep_cluster_size"),
+            ("clusterStatus", "wsrep_cluster_status"),
+            ("stateComment", "wsrep_local_state_comment"),
+            ("uuid", "wsrep_cluster_state_uuid"),
+            ("confId", "wsrep_cluster_conf_id"),
+            ("incoming", "wsrep_incoming_addresses"),
+            ("flowControlPaused", "wsrep_flow_control_paused"),
+            ("receiveQueue", "wsrep_local_recv_queue"),
+            ("localState", "wsrep_local_state"),
+            ("lastCommitted", "wsrep_last_committed"),
+        ] {
+            if let Some(value) = self.values.get(name) {
+                seen.readings.insert(reading.to_owned(), value.clone());
+            }
+        }
+        seen
+    }
+}
+
+/// The probe result for an unresponsive server. Prefers the recovery daemon's note, which is more informative.
+pub fn silent(trouble: &SessionError, is_starting: bool) -> ProbeResult {
+    ProbeResult::bad(
+        recovery::blocked_note().unwrap_or_else(|| if is_starting { starting_note() } else { trouble.note() }),
+    )
+}
+
+pub fn member(members: usize) -> ProbeResult {
+    let mut session = match Session::open(LIMIT) {
+        Ok(session) => session,
+        Err(trouble) => {
+            let is_starting = || unit::state(UNIT).is_ok_and(|state| state == "activating");
+            let explained = || recovery::blocked_note().or_else(not_started).map(ProbeResult::bad);
+            let transfer = preserve::transfer_obstacle().map(ProbeResult::bad).or_else(transfer::receiving_sst);
+            return transfer.or_else(explained).unwrap_or_else(|| silent(&trouble, is_starting()));
+        }
+    };
+    match Status::read(&mut session) {
+        Err(trouble) => silent(&trouble, false),
+        Ok(status) => {
+            let mut seen = transfer::report(status.judge(members), &status);
+            if status.full {
+                // The disk probe reports this in more detail.
+                seen.note = None;
+            }
+            if let Some(note) = hindrance::holds_all_up(&status, &mut session) {
+                seen = ProbeResult { note: Some(note), ..seen.reading(BLOCKS_CLUSTER, "yes") };
+            } else if let Some(blocker) = seen.ok.then(|| Blocker::find(&mut session)).flatten() {
+                seen.note = Some(blocker.note);
+                seen = if blocker.blocks_cluster { seen.reading(BLOCKS_CLUSTER, "yes") } else { seen };
+            }
+            // Only readings: the member is healthy even before the table exists.
+            if let Ok(Some(row)) = writer::read(&mut session) {
+                seen =
+                    seen.reading("writer", row.host).reading("writerEpoch", row.epoch).reading("writerBeat", row.beat);
+            }
+            seen
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use super::*;
+    use crate::galera::status::tests::status;
+
+    #[test]
+    fn a_member_is_healthy_if_it_is_ready_primary_and_synced() {
+        let judge = |pairs: &[(&str, &str)]| {
+            let seen = status(pairs).judge(3);
+            (seen.ok, seen.note.map(|n| n.to_string()).unwrap_or_default())
+        };
+        assert_eq!(judge(&[]), (true, String::new()));
+        assert_eq!(judge(&[("wsrep_cluster_status", "non-Primary")]), (false, "galera-not-primary".into()));
+        assert_eq!(
+            judge(&[("wsrep_local_state", "1"), ("wsrep_local_state_comment", "Joining")]),
+            (false, "galera-joining state=Joining".into())
+        );
+        let evicted = [("wsrep_cluster_status", "Disconnected"), ("wsrep_local_state_comment", "Inconsistent")];
+        assert_eq!(judge(&evicted), (false, "galera-inconsistent".into()));
+        let transfer = ("wsrep_local_state_comment", "Joining: receiving State Transfer");
+        assert_eq!(
+            judge(&[("wsrep_cluster_status", "non-Primary"), ("wsrep_local_state", "1"), transfer]),
+            (false, format!("galera-joining state={}", transfer.1))
+        );
+        assert_eq!(judge(&[("wsrep_ready", "OFF")]), (false, "galera-not-ready".into()));
+        assert_eq!(judge(&[("wsrep_local_state", "2")]), (true, "galera-donor".into()));
+        assert_eq!(judge(&[("wsrep_cluster_size", "2")]), (true, "galera-cluster-small members=3 size=2".into()));
+        let four = [("wsrep_cluster_size", "4"), ("wsrep_incoming_addresses", "a,b,c,d")];
+        assert_eq!(judge(&four), (true, "galera-cluster-large addresses=a, b, c, d members=3 size=4".into()));
+        assert!(!Status::new(BTreeMap::new()).judge(3).ok);
+        let full = Status { full: true, ..status(&[]) }.judge(3);
+        assert_eq!((full.ok, full.note.unwrap().to_string()), (false, "galera-disk-full path=/var/lib/mysql".into()));
+    }
+}

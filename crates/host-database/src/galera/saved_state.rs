@@ -1,0 +1,64 @@
+//! Reads `grastate.dat`, in which Galera saves the cluster UUID and the member's position.
+
+use std::fs;
+use std::path::Path;
+
+use crate::mariadb::DATA;
+
+/// The UUID that Galera saves for a member that has never joined, or whose data it no longer trusts.
+pub(super) const NO_UUID: &str = "00000000-0000-0000-0000-000000000000";
+
+/// The member's saved state (`grastate.dat`).
+#[derive(Debug, Default, PartialEq, Eq)]
+pub(crate) struct Saved {
+    pub uuid: Option<String>,
+    /// `None` while the member runs, or when it crashed.
+    pub seqno: Option<i64>,
+    /// Galera has cleared the cluster UUID. It does so before it requests a state transfer, and when it finds that the
+    /// member's data differs from the others'.
+    pub given_up: bool,
+}
+
+pub(crate) fn saved() -> Saved {
+    read_saved(&fs::read_to_string(Path::new(DATA).join("grastate.dat")).unwrap_or_default())
+}
+
+pub(crate) fn is_uuid(text: &str) -> bool {
+    text.len() == NO_UUID.len() && text != NO_UUID
+}
+
+fn read_saved(grastate: &str) -> Saved {
+    let value = |name: &str| grastate.lines().filter_map(|l| l.split_once(':')).find(|(n, _)| n.trim() == name);
+    let uuid = value("uuid").map(|(_, v)| v.trim().to_owned());
+    let given_up = uuid.as_deref() == Some(NO_UUID);
+    let uuid = uuid.filter(|u| is_uuid(u));
+    // A sequence number is meaningless without a cluster UUID.
+    let seqno = value("seqno").filter(|_| uuid.is_some());
+    Saved { uuid, seqno: seqno.and_then(|(_, v)| v.trim().parse().ok()).filter(|s| *s >= 0), given_up }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const UUID: &str = "e7a0a1f0-0000-11ef-8000-000000000001";
+
+    #[test]
+    fn the_saved_position_is_read_as_galera_writes_it() {
+        let file = |uuid: &str, seqno: &str| {
+            read_saved(&format!(
+                "# GALERA saved state\nversion: 2.1\nuuid:    {uuid}\nseqno:   {seqno}\nsafe_to_bootstrap: 0\n"
+            ))
+        };
+        let member = |seqno| Saved { uuid: Some(UUID.to_owned()), seqno, given_up: false };
+        assert_eq!(file(UUID, "42"), member(Some(42)));
+        assert_eq!(file(UUID, "-1"), member(None));
+        // Galera writes the zero UUID before it requests a state transfer. A truncated file has no information.
+        let given_up = || Saved { given_up: true, ..Saved::default() };
+        assert_eq!([file(NO_UUID, "-1"), file(NO_UUID, "7")], [given_up(), given_up()]);
+        assert_eq!(
+            [read_saved(""), read_saved("# GALERA saved state\nuuid:  e7a0")],
+            [Saved::default(), Saved::default()]
+        );
+    }
+}
