@@ -8,7 +8,8 @@ use host_system::Error;
 use import::lexer::rename_schemas;
 use wire::Note;
 
-use super::code::{Code, Place};
+use super::code::Code;
+use super::schema::Place;
 
 fn listing(note: Note, schema: &str, names: &[String]) -> Option<Note> {
     (!names.is_empty()).then(|| note.with("schema", schema).with("names", names.join(", ")))

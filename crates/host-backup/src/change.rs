@@ -15,15 +15,14 @@ use wire::Note;
 use wire::backup::{Load, Restored, Until};
 use wire::sql::quoted_string;
 
-use super::code::{Code, Kind, Place};
-use super::live;
+use super::code::{Code, Kind};
+use super::live::{self, LOCK_WAIT_S};
+use super::schema::{Place, character_set};
 use super::script::OnRejection;
 use super::staged::{LoadRecord, Phase, Staged};
 
 /// How long one swap attempt waits for clients that use the tables. New queries queue behind it.
 const SWAP_LOCK_WAIT_S: u32 = 5;
-/// The lock wait timeout of the other steps.
-pub(super) const LOCK_WAIT_S: u32 = 60;
 const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 /// How long the swap is retried.
 const SWAP_TIMEOUT: Duration = Duration::from_secs(90);
@@ -332,9 +331,4 @@ impl Change {
 
 fn ends(key: &Key) -> [Name; 2] {
     [Name::new(&key.schema, &key.table), Name::new(&key.to_schema, &key.to_table)]
-}
-
-/// The clause for `CREATE DATABASE` or `ALTER DATABASE`.
-pub(super) fn character_set((charset, collation): &(String, String)) -> String {
-    format!(" CHARACTER SET {charset} COLLATE {collation}")
 }

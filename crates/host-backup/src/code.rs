@@ -7,6 +7,7 @@ use host_database::mariadb::{SOCKET, Session, SessionError, literal, quote};
 use host_system::Error;
 use serde::{Deserialize, Serialize};
 
+use super::schema::Place;
 use super::script::{self, OnRejection};
 
 /// In order of creation: writes need triggers immediately, views may call functions, and events start to run.
@@ -38,13 +39,6 @@ struct Part {
 /// The objects of one schema, or the triggers of some of its tables.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Code(Vec<(Kind, Part)>);
-
-/// What to read: a schema on the server at `socket`. With `tables`, only the triggers of those tables.
-pub(super) struct Place<'a> {
-    pub socket: &'a str,
-    pub schema: &'a str,
-    pub tables: Option<&'a [String]>,
-}
 
 impl Code {
     /// Each round is created in all schemas before the next begins. Writes need only the first.

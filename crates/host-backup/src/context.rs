@@ -42,6 +42,11 @@ impl Context {
         Own { cluster: self.credentials.cluster.as_deref(), unproven: !proven && !self.credentials.inherited }
     }
 
+    /// Empty if the credentials have no cluster identity.
+    pub fn cluster_id(&self) -> &str {
+        self.credentials.cluster.as_deref().unwrap_or_default()
+    }
+
     /// Every complete backup, oldest first.
     pub fn backups(&self) -> Result<Vec<ListedBackup>, Error> {
         let objects = self.target.list("base/")?;

@@ -43,10 +43,6 @@ pub(super) fn present(context: &Context) -> Result<Present, Error> {
     Ok(Present::of(&context.target.list(PREFIX)?))
 }
 
-pub(super) fn own(context: &Context) -> &str {
-    context.credentials.cluster.as_deref().unwrap_or_default()
-}
-
 pub(super) fn listed(context: &Context) -> Result<Vec<ListedFiles>, Error> {
     let present = present(context)?;
     Ok(present.whole.iter().map(|backup| one(context, backup, verification(context, &present, backup))).collect())
@@ -57,7 +53,12 @@ fn verification(context: &Context, present: &Present, backup: &Snapshot) -> Opti
 }
 
 fn one(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) -> ListedFiles {
-    ListedFiles { name: backup.name(), begun_s: backup.taken_s, of_another: backup.cluster != own(context), verified }
+    ListedFiles {
+        name: backup.name(),
+        begun_s: backup.taken_s,
+        of_another: backup.cluster != context.cluster_id(),
+        verified,
+    }
 }
 
 /// Fails if the storage is unmounted: the empty mount point would otherwise be backed up.
@@ -96,7 +97,9 @@ pub(super) fn take(
     let (mount, target) = (current_mount(ensure_current)?, &context.target);
     // This host takes one backup at a time, so its other unfinished ones were interrupted.
     let present = present(context)?;
-    for interrupted in present.begun.iter().filter(|it| it.host == context.config.host && it.cluster == own(context)) {
+    for interrupted in
+        present.begun.iter().filter(|it| it.host == context.config.host && it.cluster == context.cluster_id())
+    {
         target.abandon(&object(interrupted, ARCHIVE));
         target.remove(&object(interrupted, BEGUN))?;
     }
@@ -104,7 +107,7 @@ pub(super) fn take(
     // Two backups in the same second would have the same name.
     let taken_s =
         present.whole.last().filter(|last| last.taken_s == now_s()).map_or_else(now_s, |last| last.taken_s + 1);
-    let new = Snapshot { taken_s, host: context.config.host.clone(), cluster: own(context).to_owned() };
+    let new = Snapshot { taken_s, host: context.config.host.clone(), cluster: context.cluster_id().to_owned() };
     target.put(&object(&new, BEGUN), b"")?;
     // Counting the files first would take as long as archiving them, so the previous backup is the estimate.
     let previous = present.whole.last().and_then(|last| verification(context, &present, last));
@@ -120,7 +123,7 @@ pub(super) fn take(
     super::record(Note::new("history-files-backup").with("name", new.name()));
     progress::stage("remove");
     let in_sets = sets::parts(context, |set| set.files)?;
-    let outdated = self::present(context)?.outdated(context.config.keep, own(context), now_s());
+    let outdated = self::present(context)?.outdated(context.config.keep, context.cluster_id(), now_s());
     for old in outdated.into_iter().filter(|old| !in_sets.contains(&old.name())) {
         [VERIFIED, ARCHIVE].iter().try_for_each(|kind| target.remove(&object(&old, kind)))?;
     }

@@ -17,6 +17,8 @@ use super::progress;
 /// The default timeout of a statement.
 const STATEMENT_TIMEOUT: Duration = Duration::from_secs(60);
 const LONG_STATEMENT_TIMEOUT: Duration = Duration::from_secs(3600);
+/// The lock wait timeout of a load's statements, except for the swap.
+pub(super) const LOCK_WAIT_S: u32 = 60;
 /// A host may have to become a synchronous replica before it can be promoted.
 const PROMOTION_TIMEOUT: Duration = Duration::from_secs(100);
 const RETRY_INTERVAL: Duration = Duration::from_millis(250);

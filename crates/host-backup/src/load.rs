@@ -5,36 +5,21 @@
 
 use host_database::galera::writer;
 use host_database::mariadb::keys::Key;
-use host_database::mariadb::{SOCKET, Session, literal, quote};
+use host_database::mariadb::{SOCKET, Session, literal};
 use host_database::replication::restore_events;
 use host_database::swap::{self, Swap};
 use host_system::Error;
 use wire::Note;
 use wire::backup::{Load, Piece, Restored};
 
-use super::change::{Change, LoadRequest, Move, Outcome, SchemaChange, SequenceDefault};
-use super::code::{Code, Place};
+use super::change::{Change, LoadRequest, Move, Outcome, SchemaChange};
+use super::code::Code;
 use super::context::Context;
+use super::prepared::{PreparedLoad, numbered};
+use super::schema::{Place, charset, charset_of, comment_of};
 use super::scratch::Scratch;
 use super::staged::{HeartbeatGuard, Staged};
 use super::{adjust, copy, delegation, grants, leftovers, live, progress, tables};
-
-/// What is copied from the restored server, and the metadata that the swap needs.
-#[derive(Default)]
-pub(super) struct PreparedLoad {
-    /// The schemas of the restored server whose tables are copied.
-    pub schemas: Vec<String>,
-    pub come: Vec<Move>,
-    pub homes: Vec<SchemaChange>,
-    pub own_keys: Vec<Key>,
-    /// Column defaults that are set after the swap.
-    pub numbered: Vec<SequenceDefault>,
-    /// Views that cannot be created, because they refer to missing objects.
-    pub left_out: Vec<String>,
-    /// Events that stay disabled, because it is unknown whether they were enabled.
-    pub events_off: Vec<String>,
-    pub warnings: Vec<Note>,
-}
 
 /// Rejects an impossible load before anything is restored. `lead` means that this host becomes the primary once the
 /// data is ready to load.
@@ -185,31 +170,6 @@ fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> R
     Ok(ready)
 }
 
-/// Removes and returns the column defaults that use a sequence, which are set last. They name the sequence with its
-/// schema, such a table can be created only if the sequence exists, and no other table may be used while rows are
-/// loaded. `old` and `new` are the schema's names.
-pub(super) fn numbered(
-    server: &mut Session,
-    from: &str,
-    come: &[Move],
-    (old, new): (&str, &str),
-) -> Result<Vec<SequenceDefault>, Error> {
-    let columns: Vec<(String, String, String)> = server.rows(&format!(
-        "SELECT table_name, column_name, column_default FROM information_schema.columns \
-         WHERE table_schema = {} AND column_default REGEXP '(next|last|set)val[(]'",
-        literal(from)
-    ))?;
-    let mut taken = Vec::new();
-    for (aside, column, default) in columns {
-        let Some(place) = come.iter().find(|m| m.aside == aside) else { continue };
-        let table = format!("{}.{}", quote(from), quote(&aside));
-        server.change(&format!("ALTER TABLE {table} ALTER COLUMN {} DROP DEFAULT", quote(&column)))?;
-        let default = default.replace(&format!("{}.", quote(old)), &format!("{}.", quote(new)));
-        taken.push(SequenceDefault { schema: place.schema.clone(), table: place.table.clone(), column, default });
-    }
-    Ok(taken)
-}
-
 /// Plans the change against the live database: the tables to replace, and what refers to them.
 fn against_live(session: &mut Session, asked: &LoadRequest, ready: &PreparedLoad) -> Result<Change, Error> {
     let mut change = Change {
@@ -273,28 +233,6 @@ fn against_live(session: &mut Session, asked: &LoadRequest, ready: &PreparedLoad
         return Err(Error::Noted(note.with("refers", format!("{}.{}", key.to_schema, key.to_table))));
     }
     Ok(change)
-}
-
-/// The character set and collation of a schema, if it exists.
-pub(super) fn charset_of(server: &mut Session, schema: &str) -> Result<Option<(String, String)>, Error> {
-    Ok(server.first(&format!(
-        "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata \
-         WHERE schema_name = {}",
-        literal(schema)
-    ))?)
-}
-
-/// The comment of a schema; empty if the schema does not exist.
-fn comment_of(server: &mut Session, schema: &str) -> Result<String, Error> {
-    let query =
-        format!("SELECT schema_comment FROM information_schema.schemata WHERE schema_name = {}", literal(schema));
-    Ok(server.first(&query)?.unwrap_or_default())
-}
-
-/// The character set and collation of a restored schema, which must exist.
-pub(super) fn charset(server: &mut Session, schema: &str) -> Result<(String, String), Error> {
-    charset_of(server, schema)?
-        .ok_or_else(|| Error::Noted(Note::new(wire::code::BACKUP_LOAD_NO_SCHEMA).with("schema", schema)))
 }
 
 /// Fails if the destination is occupied and may not be replaced.

@@ -13,9 +13,8 @@ use host_system::command::Running;
 use import::lexer::{self, Token};
 use wire::sql::quoted_string;
 
-use super::change::{LOCK_WAIT_S, character_set};
-use super::code::Place;
-use super::load::charset_of;
+use super::live::LOCK_WAIT_S;
+use super::schema::{Place, character_set, charset_of};
 
 /// Begins the lines that give a schema the collation with which the following programs were created.
 const CHANGES_SCHEMA: &str = "ALTER DATABASE ";

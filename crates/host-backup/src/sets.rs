@@ -5,7 +5,6 @@ use host_system::Error;
 use wire::backup::BackupSet;
 
 use super::context::Context;
-use super::files::own;
 
 /// Enough for the names of a few thousand schemas and accounts.
 const MAX_RECORD_BYTES: u64 = 1 << 20;
@@ -16,7 +15,9 @@ pub(super) fn list(context: &Context) -> Result<Vec<BackupSet>, Error> {
     for object in context.target.list(PREFIX)? {
         let Some((name, cluster)) = of_object(&object) else { continue };
         match serde_json::from_slice::<BackupSet>(&context.target.get(&object, MAX_RECORD_BYTES)?) {
-            Ok(set) => sets.push(BackupSet { name: name.to_owned(), of_another: cluster != own(context), ..set }),
+            Ok(set) => {
+                sets.push(BackupSet { name: name.to_owned(), of_another: cluster != context.cluster_id(), ..set })
+            }
             Err(error) => tracing::warn!(%error, object, "skipping a damaged record of a backup set"),
         }
     }
@@ -27,9 +28,11 @@ pub(super) fn list(context: &Context) -> Result<Vec<BackupSet>, Error> {
 /// The parts of outdated sets are left to the retention of their kind.
 pub(super) fn store(context: &Context, set: &BackupSet) -> Result<(), Error> {
     let bytes = serde_json::to_vec_pretty(set).map_err(|error| Error::Damaged(error.to_string()))?;
-    context.target.put(&object(&set.name, own(context)), &bytes)?;
+    context.target.put(&object(&set.name, context.cluster_id()), &bytes)?;
     let all = list(context)?;
-    outdated(&all, set.reason).iter().try_for_each(|old| context.target.remove(&object(&old.name, own(context))))
+    outdated(&all, set.reason)
+        .iter()
+        .try_for_each(|old| context.target.remove(&object(&old.name, context.cluster_id())))
 }
 
 /// The names of the parts of one kind, which retention must keep.

@@ -90,7 +90,7 @@ pub(super) fn update(context: &Context, change: impl FnOnce(&mut BackupStatus)) 
     if context.config.files.is_empty() {
         (status.files_s, status.files_failed) = (None, None);
     } else if let Ok(present) = files::present(context) {
-        let latest_s = present.latest_verified(files::own(context)).map(|backup| backup.taken_s);
+        let latest_s = present.latest_verified(context.cluster_id()).map(|backup| backup.taken_s);
         status.files_history = shared_files.advance(status.files_history, latest_s.is_some());
         status.files_awaited = latest_s.is_none() && (status.files_awaited || status.files_s.is_none());
         status.files_s = latest_s.or(status.files_s).or(Some(now_s()));

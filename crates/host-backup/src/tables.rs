@@ -14,8 +14,9 @@ use wire::Note;
 use wire::backup::LoadTable;
 
 use super::change::{Move, SchemaChange};
-use super::code::{Code, Place};
-use super::load::{PreparedLoad, charset, numbered};
+use super::code::Code;
+use super::prepared::{PreparedLoad, numbered};
+use super::schema::{Place, charset};
 use super::scratch::Scratch;
 use super::{adjust, live};
 

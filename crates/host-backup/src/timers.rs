@@ -94,7 +94,7 @@ pub fn run_files_timer(ensure_current: files::StalenessCheck) -> ExitCode {
         before.for_each(|_| std::thread::sleep(FILES_WAIT));
         Retry::new(FILES_WAIT, Duration::from_secs(1)).until_true(|| host_system::shared_mount::probe().ok);
         let take = || {
-            if !files::present(&context)?.is_due(files::own(&context), context.config.interval_s, now_s()) {
+            if !files::present(&context)?.is_due(context.cluster_id(), context.config.interval_s, now_s()) {
                 return Ok("no backup is due. To take one now, run `quorate storage backup`".to_owned());
             }
             let _lock = context::try_lock_files()?;

@@ -14,6 +14,7 @@ mod probe;
 mod purge;
 mod redirect;
 mod relocation;
+mod retries;
 pub mod snapshot;
 mod trouble;
 mod txn;

@@ -5,27 +5,24 @@
 
 use std::net::SocketAddr;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use host_system::resources::{file, unit};
 use host_system::store::remove_if_present;
 use host_system::{Error, network};
-use retry::Retry;
 use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note};
 
 use super::relocation::{rename_host, start_redirected, update_peers};
+use super::retries::{refused, request_deadline, retry_change};
 use super::snapshot::{activate_restored, restore, set_aside};
 use super::{Access, Client, EtcdError};
 
-/// For one request. A membership change waits for a quorum.
-const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// etcd rejects membership changes until the members have been connected for five seconds, and the other hosts'
 /// firewalls may have only just been opened.
 const CHANGE_TIMEOUT: Duration = Duration::from_secs(60);
 /// For a new member to catch up. etcd stores up to 4 GiB.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(900);
-const RETRY_INTERVAL: Duration = Duration::from_millis(300);
 
 /// Applies a change to the member `name`, using the endpoints in `through`.
 pub fn change(name: &str, through: &[SocketAddr], change: &EtcdChange) -> Result<(), Error> {
@@ -119,21 +116,4 @@ fn join(
 fn initial_cluster_entries(member: &EtcdMember) -> Vec<String> {
     let name = if member.name.is_empty() { &member.id } else { &member.name };
     member.peer_urls.iter().map(|url| format!("{name}={url}")).collect()
-}
-
-pub(crate) fn request_deadline() -> Instant {
-    Instant::now() + REQUEST_TIMEOUT
-}
-
-/// Retries until the attempt succeeds or `timeout` has passed.
-pub(crate) fn retry_change<T>(
-    name: &str,
-    timeout: Duration,
-    attempt: impl Fn() -> Result<T, EtcdError>,
-) -> Result<T, Error> {
-    Retry::new(timeout, RETRY_INTERVAL).until_ok(attempt).map_err(|error| refused(name, &error))
-}
-
-pub(crate) fn refused(name: &str, trouble: &EtcdError) -> Error {
-    Error::Noted(Note::new("etcd-members-unchanged").with("member", name).with("error", trouble))
 }

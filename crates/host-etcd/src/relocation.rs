@@ -8,7 +8,7 @@ use host_system::resources::file;
 use host_system::{Error, command};
 use serde_json::Value;
 
-use super::membership::{refused, request_deadline, retry_change};
+use super::retries::{refused, request_deadline, retry_change};
 use super::{Access, Change, Client, Compare, Entry, EtcdError, Swap, Txn, redirect};
 
 /// For a member to replay its log and find a quorum.

@@ -8,12 +8,11 @@ use std::time::{Duration, Instant};
 use host_database::mariadb::Session;
 use host_system::Error;
 use serde::de::IgnoredAny;
-use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::database::import::{Phase, Progress};
+use wire::database::import::Phase;
 
 use crate::control::Control;
-use crate::record::{self, JOB, LEASE, Row, TABLE};
+use crate::record::{self, Holder, JOB, LEASE, Row, TABLE};
 use crate::target::Target;
 
 const HEARTBEAT: Duration = Duration::from_secs(1);
@@ -23,21 +22,6 @@ const VALIDITY: Duration = Duration::from_secs(15);
 const EXPIRY: Duration = Duration::from_secs(30);
 /// For cancelled work to end. A thread that waits for an unresponsive source reaches no checkpoint.
 const GRACE: Duration = Duration::from_secs(10);
-
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub(crate) struct Holder {
-    pub host: String,
-    /// The helper that loads a dump, rather than the host's worker.
-    pub is_loader: bool,
-    pub progress: Progress,
-}
-
-impl Holder {
-    pub fn new(target: &Target, is_loader: bool) -> Self {
-        Self { host: target.host.clone(), is_loader, progress: Progress::default() }
-    }
-}
 
 /// Measures the age of another process's heartbeat on this host's own clock.
 #[derive(Default)]

@@ -7,14 +7,14 @@ use std::collections::BTreeSet;
 use host_database::mariadb::{Session, SessionError, literal};
 use host_system::Error;
 use import::Plan;
-use serde::Serialize;
 use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
 use wire::Note;
-use wire::database::import::{Order, Phase, Position, Status, TableId};
+use wire::database::import::{Order, Phase, Position, Progress, Status, TableId};
 
 use crate::control::INTERRUPTED;
 use crate::job::Job;
-use crate::lease::Holder;
+use crate::target::Target;
 
 pub(crate) const TABLE: &str = "quorate.`import`";
 pub(crate) const JOB: &str = "job";
@@ -24,6 +24,22 @@ pub(crate) const POSITION: &str = "position";
 /// The staged tables that do not correspond to the position.
 pub(crate) const STALE: &str = "stale";
 pub(crate) const LEASE: &str = "lease";
+
+/// The value of the [`LEASE`] row.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub(crate) struct Holder {
+    pub host: String,
+    /// The helper that loads a dump, rather than the host's worker.
+    pub is_loader: bool,
+    pub progress: Progress,
+}
+
+impl Holder {
+    pub fn new(target: &Target, is_loader: bool) -> Self {
+        Self { host: target.host.clone(), is_loader, progress: Progress::default() }
+    }
+}
 
 pub(crate) struct Row<T> {
     pub value: T,

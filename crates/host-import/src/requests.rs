@@ -8,7 +8,7 @@ use wire::Note;
 use wire::database::import::{ImportReply, ImportRequest, Options, Origin, Status};
 
 use crate::job::Job;
-use crate::lease::Holder;
+use crate::record::Holder;
 use crate::target::Target;
 use crate::{catalog, load, record, rehearsal, source, unit};
 

@@ -2,6 +2,7 @@
 //!
 //! Each step looks at what exists and does only the rest, so any host can repeat an interrupted publication.
 
+mod cleanup;
 pub(crate) mod record;
 mod replaced;
 mod tasks;

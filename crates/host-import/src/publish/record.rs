@@ -1,16 +1,14 @@
 //! What a publication records before it touches a live schema. Afterwards, old and new contents cannot be told apart.
 
 use host_database::mariadb::keys::Key;
-use host_database::mariadb::{Session, qualified, quote};
-use host_database::swap::{self, Swap, digest};
+use host_database::mariadb::{Session, quote};
+use host_database::swap::Swap;
 use host_system::Error;
-use import::Plan;
 use serde::{Deserialize, Serialize};
 
 use super::replaced::{self, ReplacedSchema};
 use crate::staging::contents::Contents;
 use crate::staging::state::State;
-use crate::staging::{Staging, hidden_name};
 
 const STATE_KEY: &str = "replaced";
 
@@ -57,47 +55,5 @@ impl Record {
             state.delete(session, [STATE_KEY.to_owned()])?;
         }
         replaced::discard(session, id)
-    }
-
-    /// Removes the rest of the old contents from the destinations, once the publication has begun.
-    pub(super) fn clear(&mut self, session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
-        if !self.is_finished {
-            for schema in &self.schemas {
-                schema.objects.iter().try_for_each(|object| object.drop_from(session, &schema.name))?;
-            }
-            self.swap.iter().try_for_each(|swap| swap.clear(session))?;
-            self.is_finished = true;
-            self.store(session, &State::published(staging.id()))?;
-        }
-        if self.swap.is_none() { self.finish_earlier_release(session, staging, plan) } else { Ok(()) }
-    }
-
-    /// Release 5afc82c0 began by taking the old tables out of service, and moved the tables in several steps.
-    fn finish_earlier_release(&self, session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
-        let mut moves = Vec::new();
-        for schema in &self.schemas {
-            let mut live = Contents::tables_of(session, &schema.name)?;
-            for table in schema.objects.iter().filter_map(|object| object.table.as_ref()) {
-                let hidden = format!("quorate_old_{}", digest(table));
-                if live.tables.remove(&hidden) {
-                    moves.push((qualified(&schema.name, &hidden), qualified(&schema.kept_in, table)));
-                }
-            }
-        }
-        for schema in &plan.schemas {
-            crate::staging::set_defaults(session, &schema.name, schema)?;
-            let staged_schema = staging.name_of(&schema.name);
-            let staged = Contents::tables_of(session, &staged_schema)?;
-            let live = Contents::tables_of(session, &schema.name)?;
-            for table in schema.tables.iter().map(|table| &table.name) {
-                let to = qualified(&schema.name, table);
-                if staged.has_table(table) {
-                    moves.push((qualified(&staged_schema, table), to));
-                } else if live.has_table(&hidden_name(table)) {
-                    moves.push((qualified(&schema.name, &hidden_name(table)), to));
-                }
-            }
-        }
-        Ok(swap::rename(session, &moves)?)
     }
 }

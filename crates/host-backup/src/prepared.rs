@@ -1,0 +1,50 @@
+//! The result of preparing the restored server for a load, whether of whole schemas or of single tables.
+
+use host_database::mariadb::keys::Key;
+use host_database::mariadb::{Session, literal, quote};
+use host_system::Error;
+use wire::Note;
+
+use super::change::{Move, SchemaChange, SequenceDefault};
+
+/// What is copied from the restored server, and the metadata that the swap needs.
+#[derive(Default)]
+pub(super) struct PreparedLoad {
+    /// The schemas of the restored server whose tables are copied.
+    pub schemas: Vec<String>,
+    pub come: Vec<Move>,
+    pub homes: Vec<SchemaChange>,
+    pub own_keys: Vec<Key>,
+    /// Column defaults that are set after the swap.
+    pub numbered: Vec<SequenceDefault>,
+    /// Views that cannot be created, because they refer to missing objects.
+    pub left_out: Vec<String>,
+    /// Events that stay disabled, because it is unknown whether they were enabled.
+    pub events_off: Vec<String>,
+    pub warnings: Vec<Note>,
+}
+
+/// Removes and returns the column defaults that use a sequence, which are set last. They name the sequence with its
+/// schema, such a table can be created only if the sequence exists, and no other table may be used while rows are
+/// loaded. `old` and `new` are the schema's names.
+pub(super) fn numbered(
+    server: &mut Session,
+    from: &str,
+    come: &[Move],
+    (old, new): (&str, &str),
+) -> Result<Vec<SequenceDefault>, Error> {
+    let columns: Vec<(String, String, String)> = server.rows(&format!(
+        "SELECT table_name, column_name, column_default FROM information_schema.columns \
+         WHERE table_schema = {} AND column_default REGEXP '(next|last|set)val[(]'",
+        literal(from)
+    ))?;
+    let mut taken = Vec::new();
+    for (aside, column, default) in columns {
+        let Some(place) = come.iter().find(|m| m.aside == aside) else { continue };
+        let table = format!("{}.{}", quote(from), quote(&aside));
+        server.change(&format!("ALTER TABLE {table} ALTER COLUMN {} DROP DEFAULT", quote(&column)))?;
+        let default = default.replace(&format!("{}.", quote(old)), &format!("{}.", quote(new)));
+        taken.push(SequenceDefault { schema: place.schema.clone(), table: place.table.clone(), column, default });
+    }
+    Ok(taken)
+}
