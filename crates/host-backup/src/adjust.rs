@@ -9,15 +9,15 @@ use import::lexer::rename_schemas;
 use wire::Note;
 
 use super::code::Code;
-use super::schema::Place;
+use super::schema::SchemaScope;
 
-fn listing(note: Note, schema: &str, names: &[String]) -> Option<Note> {
+fn note_with_names(note: Note, schema: &str, names: &[String]) -> Option<Note> {
     (!names.is_empty()).then(|| note.with("schema", schema).with("names", names.join(", ")))
 }
 
 /// Drops the triggers that cannot be created any more. They would fail the restore after the swap.
-pub(super) fn broken_triggers(server: &mut Session, place: &Place<'_>) -> Result<Option<Note>, Error> {
-    Ok(listing(Note::new("restore-triggers-left-out"), place.schema, &Code::rehearse_triggers(server, place)?))
+pub(super) fn drop_broken_triggers(server: &mut Session, place: &SchemaScope<'_>) -> Result<Option<Note>, Error> {
+    Ok(note_with_names(Note::new("restore-triggers-left-out"), place.schema, &Code::rehearse_triggers(server, place)?))
 }
 
 /// Separates a copy from the live data: its rows must not keep clients from deleting the rows of other schemas.
@@ -36,8 +36,8 @@ pub(super) fn detach(server: &mut Session, schema: &str, tables: &[String]) -> R
     let programs = bodies.into_iter().filter(|(_, body)| body.as_ref().is_some_and(names_schema));
     let programs: Vec<_> = programs.map(|(name, _)| name).collect();
     let notes = [
-        listing(Note::new("restore-keys-left-out"), schema, &keys),
-        listing(Note::new("restore-programs-use-original"), schema, &programs),
+        note_with_names(Note::new("restore-keys-left-out"), schema, &keys),
+        note_with_names(Note::new("restore-programs-use-original"), schema, &programs),
     ];
     Ok(notes.into_iter().flatten().collect())
 }
@@ -57,7 +57,7 @@ pub(super) fn advance_sequences(server: &mut Session, schema: &str) -> Result<Op
             advanced.insert(lagging.sequence);
         }
     }
-    Ok(listing(Note::new("restore-sequences-advanced"), schema, &Vec::from_iter(advanced)))
+    Ok(note_with_names(Note::new("restore-sequences-advanced"), schema, &Vec::from_iter(advanced)))
 }
 
 /// Names the definers of restored objects that the live server lacks. Such objects fail when they are used.
@@ -79,5 +79,5 @@ pub(super) fn missing_definers(
         |table: &Option<String>| tables.is_none_or(|all| table.as_ref().is_some_and(|it| all.contains(it)));
     let missing = used.into_iter().filter(|(definer, table)| is_restored(table) && !accounts.contains(definer));
     let missing: BTreeSet<_> = missing.map(|(definer, _)| definer).collect();
-    Ok(listing(Note::new("restore-definers-missing"), schema, &Vec::from_iter(missing)))
+    Ok(note_with_names(Note::new("restore-definers-missing"), schema, &Vec::from_iter(missing)))
 }

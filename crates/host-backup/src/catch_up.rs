@@ -13,7 +13,7 @@ use host_database::replication::{divergence, source_login};
 use host_system::Error;
 use wire::Note;
 
-use super::{live, others, progress};
+use super::{live, peer_logs, progress};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const SOURCE_TIMEOUT: Duration = Duration::from_secs(2);
@@ -37,7 +37,7 @@ pub(super) enum Completeness {
 /// Waits until the local server has the primary's current data or, without a primary, has applied all that it can. This
 /// may take long, so callers take the backup lock afterwards if possible: a restore may be urgent.
 pub(super) fn catch_up() -> Result<Completeness, Error> {
-    if others::is_replicated() {
+    if peer_logs::is_replicated() {
         return catch_up_with_primary();
     }
     let mut session = live::session()?;

@@ -17,7 +17,7 @@ use wire::sql::quoted_string;
 
 use super::code::{Code, Kind};
 use super::live::{self, LOCK_WAIT_S};
-use super::schema::{Place, character_set};
+use super::schema::{SchemaScope, charset_clause};
 use super::script::OnRejection;
 use super::staged::{LoadRecord, Phase, Staged};
 
@@ -50,7 +50,8 @@ impl Move {
 pub(super) struct SchemaChange {
     pub schema: String,
     /// The load creates the schema. `charset` is set on a new schema, and changed on a replaced one.
-    pub made: bool,
+    #[serde(rename = "made")]
+    pub is_new: bool,
     pub charset: Option<(String, String)>,
     /// Its comment, if the whole schema is loaded.
     #[serde(default)]
@@ -64,13 +65,13 @@ pub(super) struct SchemaChange {
 impl SchemaChange {
     /// The options of `CREATE DATABASE` or `ALTER DATABASE`.
     fn options(&self) -> String {
-        let charset = self.charset.as_ref().map(character_set).unwrap_or_default();
+        let charset = self.charset.as_ref().map(charset_clause).unwrap_or_default();
         let comment = self.comment.as_ref().map(|text| format!(" COMMENT {}", quoted_string(text))).unwrap_or_default();
         charset + &comment
     }
 
     fn code(&self, session: &mut Session) -> Result<Code, Error> {
-        let place = Place { socket: SOCKET, schema: &self.schema, tables: self.tables.as_deref() };
+        let place = SchemaScope { socket: SOCKET, schema: &self.schema, tables: self.tables.as_deref() };
         Ok(Code::read(session, &place)?.0)
     }
 }
@@ -104,22 +105,26 @@ impl SequenceDefault {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Change {
-    pub asked: LoadRequest,
+    #[serde(rename = "asked")]
+    pub request: LoadRequest,
     /// The reply to send when the change is complete.
     pub restored: Restored,
-    pub come: Vec<Move>,
-    pub go: Vec<Move>,
-    pub homes: Vec<SchemaChange>,
+    #[serde(rename = "come")]
+    pub incoming: Vec<Move>,
+    #[serde(rename = "go")]
+    pub outgoing: Vec<Move>,
+    #[serde(rename = "homes")]
+    pub schema_changes: Vec<SchemaChange>,
     /// Foreign keys from unchanged tables to replaced ones.
     pub keys: Vec<Key>,
     /// Foreign keys of the loaded tables that must be created after the swap.
     pub own_keys: Vec<Key>,
     /// Foreign keys from replaced tables to unchanged ones. If left in place, they would stop clients from deleting
     /// rows.
-    #[serde(default)]
-    pub gone_keys: Vec<Key>,
-    #[serde(default)]
-    pub numbered: Vec<SequenceDefault>,
+    #[serde(default, rename = "gone_keys")]
+    pub outgoing_keys: Vec<Key>,
+    #[serde(default, rename = "numbered")]
+    pub sequence_defaults: Vec<SequenceDefault>,
     /// `GRANT` statements for a new schema.
     pub grants: Vec<String>,
     /// Empty in the records of releases up to 5afc82c0, which dropped the old triggers first.
@@ -146,51 +151,57 @@ pub(super) enum Outcome {
 
 impl Change {
     /// Whether clients may find objects missing between the swap and the end of the change.
-    fn disturbs(&self) -> bool {
-        let keys = [&self.keys, &self.own_keys, &self.gone_keys].iter().any(|keys| !keys.is_empty());
-        keys || !self.numbered.is_empty() || self.homes.iter().any(|h| h.before.differs(&h.after))
+    fn is_disruptive(&self) -> bool {
+        let keys = [&self.keys, &self.own_keys, &self.outgoing_keys].iter().any(|keys| !keys.is_empty());
+        keys || !self.sequence_defaults.is_empty() || self.schema_changes.iter().any(|it| it.before.differs(&it.after))
     }
 
     /// Plans the swap, and records the change in the database.
     pub fn record(&mut self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
-        let mut incomplete = self.with_triggers(&self.come, |home| &home.after);
-        incomplete.extend(self.numbered.iter().map(|column| Name::new(&column.schema, &column.table)));
-        incomplete.extend(self.own_keys.iter().flat_map(ends));
+        let mut incomplete = self.with_triggers(&self.incoming, |destination| &destination.after);
+        incomplete.extend(self.sequence_defaults.iter().map(|column| Name::new(&column.schema, &column.table)));
+        incomplete.extend(self.own_keys.iter().flat_map(key_tables));
         self.swap = Swap::plan(session, self.loaded(staged), self.replaced(staged), incomplete)?;
-        staged.note(session, false, self)
+        staged.write_change(session, false, self)
     }
 
     /// If this fails, [`Self::recover`] completes the change or rolls it back.
-    pub fn carry_out(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
-        for place in 0..self.homes.len().max(1) {
+    pub fn apply(&self, session: &mut Session, staged: &Staged) -> Result<(), Error> {
+        for place in 0..self.schema_changes.len().max(1) {
             session.change(&format!("CREATE DATABASE {}", quote(&staged.replaced(place))))?;
         }
-        for home in self.homes.iter().filter(|h| h.made) {
-            session.change(&format!("CREATE DATABASE IF NOT EXISTS {}{}", quote(&home.schema), home.options()))?;
+        for destination in self.schema_changes.iter().filter(|it| it.is_new) {
+            session.change(&format!(
+                "CREATE DATABASE IF NOT EXISTS {}{}",
+                quote(&destination.schema),
+                destination.options()
+            ))?;
         }
         session.change(&format!("SET SESSION foreign_key_checks = 0, lock_wait_timeout = {LOCK_WAIT_S}"))?;
         self.swap.prepare(session)?;
-        if self.disturbs() {
+        if self.is_disruptive() {
             staged.enter(session, false, Phase::Changing)?;
         }
         self.commit(session, &self.swap, (staged.mark(false), staged.mark(true)))?;
-        let now: Vec<Code> = self.homes.iter().map(|h| h.before.clone().without_triggers()).collect();
+        let now: Vec<Code> = self.schema_changes.iter().map(|it| it.before.clone().without_triggers()).collect();
         self.swap.clear(session)?;
         self.complete(session, staged, &now)
     }
 
     fn loaded(&self, staged: &Staged) -> Vec<swap::Move> {
-        self.come.iter().map(|table| table.with_aside(&staged.loading(table.place))).collect()
+        self.incoming.iter().map(|table| table.with_aside(&staged.loading(table.place))).collect()
     }
 
     fn replaced(&self, staged: &Staged) -> Vec<swap::Move> {
-        self.go.iter().map(|table| table.with_aside(&staged.replaced(table.place))).collect()
+        self.outgoing.iter().map(|table| table.with_aside(&staged.replaced(table.place))).collect()
     }
 
     /// Those of `tables` that have triggers in the code of their schema.
     fn with_triggers(&self, tables: &[Move], code: impl Fn(&SchemaChange) -> &Code) -> Vec<Name> {
         let has_triggers = |table: &&Move| {
-            self.homes.iter().any(|home| home.schema == table.schema && code(home).has_triggers_on(&table.table))
+            self.schema_changes.iter().any(|destination| {
+                destination.schema == table.schema && code(destination).has_triggers_on(&table.table)
+            })
         };
         tables.iter().filter(has_triggers).map(|table| Name::new(&table.schema, &table.table)).collect()
     }
@@ -199,7 +210,7 @@ impl Change {
     fn complete(&self, session: &mut Session, staged: &Staged, now: &[Code]) -> Result<(), Error> {
         // A view may call a function as an account that needs its privileges by then.
         self.grants.iter().try_for_each(|grant| session.change(grant).map(drop))?;
-        self.numbered.iter().try_for_each(|column| column.ensure(session))?;
+        self.sequence_defaults.iter().try_for_each(|column| column.ensure(session))?;
         self.keys.iter().chain(&self.own_keys).try_for_each(|key| key.ensure(session))?;
         let nothing = Code::default();
         // Views may refer to other schemas, whose functions must exist by then.
@@ -207,16 +218,22 @@ impl Change {
             if kinds.contains(&Kind::Views) {
                 self.swap.release(session)?;
             }
-            for (home, now) in self.homes.iter().zip(now) {
+            for (destination, now) in self.schema_changes.iter().zip(now) {
                 // Existing objects are dropped only if the load replaces live data.
-                let given_up = if self.asked.load.replace { &home.before } else { &nothing };
-                now.reconcile_in(session, (&home.schema, kinds), &home.after, given_up, OnRejection::Fail)?;
+                let given_up = if self.request.load.replace { &destination.before } else { &nothing };
+                now.reconcile_in(
+                    session,
+                    (&destination.schema, kinds),
+                    &destination.after,
+                    given_up,
+                    OnRejection::Fail,
+                )?;
             }
         }
-        for home in &self.homes {
-            let options = home.options();
-            if !home.made && !options.is_empty() {
-                session.change(&format!("ALTER DATABASE {}{options}", quote(&home.schema)))?;
+        for destination in &self.schema_changes {
+            let options = destination.options();
+            if !destination.is_new && !options.is_empty() {
+                session.change(&format!("ALTER DATABASE {}{options}", quote(&destination.schema)))?;
             }
         }
         staged.enter(session, true, Phase::Done)
@@ -254,7 +271,7 @@ impl Change {
                 self.roll_back(session, left, &rollback)?;
             }
             // The rollback is complete. Repeating it could recreate triggers on tables that have no guards any more.
-            (false, Some(_)) if left.phase == Phase::Loading && self.disturbs() => {}
+            (false, Some(_)) if left.phase == Phase::Loading && self.is_disruptive() => {}
             (_, Some(rollback)) => self.roll_back(session, left, rollback)?,
             (false, None) => {
                 self.swap.cancel(session)?;
@@ -264,35 +281,35 @@ impl Change {
             }
         }
         staged.enter(session, false, Phase::Loading)?;
-        for home in self.homes.iter().filter(|h| h.made) {
+        for destination in self.schema_changes.iter().filter(|it| it.is_new) {
             let tables = format!(
                 "SELECT COUNT(*) FROM information_schema.tables WHERE table_schema = {}",
-                literal(&home.schema)
+                literal(&destination.schema)
             );
             if session.first::<u64>(&tables)? == Some(0) {
-                session.change(&format!("DROP DATABASE IF EXISTS {}", quote(&home.schema)))?;
+                session.change(&format!("DROP DATABASE IF EXISTS {}", quote(&destination.schema)))?;
             }
         }
         Ok(false)
     }
 
     fn codes(&self, session: &mut Session) -> Result<Vec<Code>, Error> {
-        self.homes.iter().map(|home| home.code(session)).collect()
+        self.schema_changes.iter().map(|destination| destination.code(session)).collect()
     }
 
     /// Recreates the triggers and views that an earlier release dropped before its swap.
     fn recreate_dropped(&self, session: &mut Session) -> Result<(), Error> {
-        for home in self.homes.iter().filter(|h| h.before.differs(&h.after)) {
-            home.code(session)?.complete_in(session, &home.schema, &home.before)?;
+        for destination in self.schema_changes.iter().filter(|it| it.before.differs(&it.after)) {
+            destination.code(session)?.complete_in(session, &destination.schema, &destination.before)?;
         }
         Ok(())
     }
 
     fn begin_rollback(&self, session: &mut Session, staged: &Staged) -> Result<Swap, Error> {
-        let mut incomplete = self.with_triggers(&self.go, |home| &home.before);
-        incomplete.extend(self.gone_keys.iter().flat_map(ends));
+        let mut incomplete = self.with_triggers(&self.outgoing, |destination| &destination.before);
+        incomplete.extend(self.outgoing_keys.iter().flat_map(key_tables));
         let rollback = Swap::plan(session, self.replaced(staged), self.loaded(staged), incomplete)?;
-        staged.note(session, true, &Self { rollback: Some(rollback.clone()), ..self.clone() })?;
+        staged.write_change(session, true, &Self { rollback: Some(rollback.clone()), ..self.clone() })?;
         Ok(rollback)
     }
 
@@ -303,15 +320,21 @@ impl Change {
             self.commit(session, rollback, (left.staged.mark(true), left.staged.mark(false)))?;
         }
         rollback.clear(session)?;
-        self.keys.iter().chain(&self.gone_keys).try_for_each(|key| key.ensure(session))?;
+        self.keys.iter().chain(&self.outgoing_keys).try_for_each(|key| key.ensure(session))?;
         for kinds in Code::ROUNDS {
             if kinds.contains(&Kind::Views) {
                 rollback.release(session)?;
             }
-            for home in &self.homes {
+            for destination in &self.schema_changes {
                 // An old object that was already broken must not keep the tables guarded. The safety backup has it.
-                let now = home.code(session)?;
-                now.reconcile_in(session, (&home.schema, kinds), &home.before, &home.after, OnRejection::Continue)?;
+                let now = destination.code(session)?;
+                now.reconcile_in(
+                    session,
+                    (&destination.schema, kinds),
+                    &destination.before,
+                    &destination.after,
+                    OnRejection::Continue,
+                )?;
             }
         }
         Ok(())
@@ -329,6 +352,6 @@ impl Change {
     }
 }
 
-fn ends(key: &Key) -> [Name; 2] {
+fn key_tables(key: &Key) -> [Name; 2] {
     [Name::new(&key.schema, &key.table), Name::new(&key.to_schema, &key.to_table)]
 }

@@ -10,13 +10,13 @@ use wire::{Note, code};
 /// Schemas that the server generates itself.
 const NOT_DATA: &str = "('information_schema', 'performance_schema', 'sys')";
 
-pub(super) struct Checked {
+pub(super) struct CheckReport {
     pub schemas: Vec<RestoredSchema>,
     pub tables: u64,
 }
 
 /// Checks that the restored data has the canary row that was written before the backup.
-pub(super) fn canary(session: &mut Session, name: &str) -> Result<(), Error> {
+pub(super) fn require_canary(session: &mut Session, name: &str) -> Result<(), Error> {
     let query = format!("SELECT COUNT(*) FROM quorate.backup_canary WHERE name = {}", literal(name));
     match session.first::<u64>(&query) {
         Ok(Some(1)) => Ok(()),
@@ -25,7 +25,7 @@ pub(super) fn canary(session: &mut Session, name: &str) -> Result<(), Error> {
 }
 
 /// Checks every table, and fails at the first damaged one.
-pub(super) fn check(session: &mut Session) -> Result<Checked, Error> {
+pub(super) fn check(session: &mut Session) -> Result<CheckReport, Error> {
     let tables: Vec<(String, String)> = session.rows(&format!(
         "SELECT table_schema, table_name FROM information_schema.tables \
          WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN {NOT_DATA} ORDER BY 1, 2"
@@ -41,13 +41,13 @@ pub(super) fn check(session: &mut Session) -> Result<Checked, Error> {
         }
         let counted = schemas.entry(schema).or_default();
         counted.0 += 1;
-        counted.1 += rows(session, &quoted)?;
+        counted.1 += count_rows(session, &quoted)?;
     }
     let schema = |(name, (tables, rows)): (&str, (u64, u64))| RestoredSchema { name: name.to_owned(), tables, rows };
-    Ok(Checked { schemas: schemas.into_iter().map(schema).collect(), tables: tables.len() as u64 })
+    Ok(CheckReport { schemas: schemas.into_iter().map(schema).collect(), tables: tables.len() as u64 })
 }
 
 /// The exact row count.
-fn rows(session: &mut Session, quoted: &str) -> Result<u64, Error> {
+fn count_rows(session: &mut Session, quoted: &str) -> Result<u64, Error> {
     Ok(session.first(&format!("SELECT COUNT(*) FROM {quoted}"))?.unwrap_or(0))
 }

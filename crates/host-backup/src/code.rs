@@ -7,7 +7,7 @@ use host_database::mariadb::{SOCKET, Session, SessionError, literal, quote};
 use host_system::Error;
 use serde::{Deserialize, Serialize};
 
-use super::schema::Place;
+use super::schema::SchemaScope;
 use super::script::{self, OnRejection};
 
 /// In order of creation: writes need triggers immediately, views may call functions, and events start to run.
@@ -45,7 +45,7 @@ impl Code {
     pub const ROUNDS: [&[Kind]; 2] = [&[Kind::Triggers, Kind::Routines], &[Kind::Views, Kind::Events]];
 
     /// Also returns the names of the views that refer to missing objects, and so cannot be recreated.
-    pub fn read(session: &mut Session, place: &Place<'_>) -> Result<(Self, Vec<String>), Error> {
+    pub fn read(session: &mut Session, place: &SchemaScope<'_>) -> Result<(Self, Vec<String>), Error> {
         let mut parts = Vec::new();
         let mut unsound = Vec::new();
         for kind in Kind::ALL {
@@ -68,8 +68,8 @@ impl Code {
             }
             let script = match kind {
                 _ if names.is_empty() => String::new(),
-                Kind::Views => script::of_views(place, &names)?,
-                _ => script::of_programs(session, place.schema, &names)?,
+                Kind::Views => script::dump_views(place, &names)?,
+                _ => script::dump_programs(session, place.schema, &names)?,
             };
             let tables = if kind == Kind::Triggers { trigger_tables(session, place)? } else { BTreeSet::new() };
             parts.push((kind, Part { names: names.into_iter().collect(), tables, script }));
@@ -79,9 +79,9 @@ impl Code {
 
     /// Recreates the triggers on a scratch server, and returns the names of those that it rejects and so no longer has. A
     /// trigger outlives a column that it uses.
-    pub fn rehearse_triggers(session: &mut Session, place: &Place<'_>) -> Result<Vec<String>, Error> {
+    pub fn rehearse_triggers(session: &mut Session, place: &SchemaScope<'_>) -> Result<Vec<String>, Error> {
         let before = names(session, Kind::Triggers, place)?;
-        let script = script::of_programs(session, place.schema, &before)?;
+        let script = script::dump_programs(session, place.schema, &before)?;
         script::run(session, place.socket, place.schema, &script, OnRejection::Continue)?;
         let after = names(session, Kind::Triggers, place)?;
         Ok(before.into_iter().filter(|name| !after.contains(name)).map(|(_, name)| name).collect())
@@ -176,7 +176,7 @@ fn drop_statement(schema: &str, (kind, name): &(String, String)) -> String {
 }
 
 /// In the order of creation: triggers as they fire, and a package before its body.
-fn names(session: &mut Session, kind: Kind, place: &Place<'_>) -> Result<Vec<(String, String)>, Error> {
+fn names(session: &mut Session, kind: Kind, place: &SchemaScope<'_>) -> Result<Vec<(String, String)>, Error> {
     let schema = literal(place.schema);
     let query = match kind {
         Kind::Routines => {
@@ -204,7 +204,7 @@ fn names(session: &mut Session, kind: Kind, place: &Place<'_>) -> Result<Vec<(St
     Ok(names)
 }
 
-fn trigger_tables(session: &mut Session, place: &Place<'_>) -> Result<BTreeSet<String>, Error> {
+fn trigger_tables(session: &mut Session, place: &SchemaScope<'_>) -> Result<BTreeSet<String>, Error> {
     let query = "SELECT event_object_table FROM information_schema.triggers WHERE event_object_schema";
     let tables: Vec<String> = session.column(&format!("{query} = {}", literal(place.schema)))?;
     Ok(tables.into_iter().filter(|table| place.tables.is_none_or(|selected| selected.contains(table))).collect())

@@ -11,7 +11,7 @@ use wire::backup::{Load, Piece, Until};
 use wire::{Note, code};
 
 use super::context::Context;
-use super::{live, sealing, whose};
+use super::{backup_keys, live, sealing};
 
 /// The kind of the object.
 pub(super) const KIND: &str = "tables";
@@ -34,9 +34,9 @@ fn read_live(session: &mut Session) -> Result<BTreeSet<(String, String)>, Error>
 }
 
 /// The backup's tables. `None` if there is no list, or the keys do not decrypt it.
-fn of(context: &Context, name: &BackupName, keys: &Secret) -> Option<BTreeSet<(String, String)>> {
+fn read_table_list(context: &Context, name: &BackupName, keys: &Secret) -> Option<BTreeSet<(String, String)>> {
     let object = name.object(KIND);
-    let identity = whose::find_object_key(context, &object, keys).ok()??;
+    let identity = backup_keys::find_object_key(context, &object, keys).ok()??;
     let mut bytes = Vec::new();
     seal::open(context.target.read(&object).ok()?, &object, &identity, &mut bytes).ok()?;
     serde_json::from_slice(&bytes).ok()
@@ -66,11 +66,12 @@ pub(super) fn admit(
     load: &Load,
     keys: &Secret,
 ) -> Result<(), Error> {
-    let Some(what) = of(context, name, keys).filter(|_| *until == Until::Backup).and_then(|t| first_missing(load, &t))
+    let Some(what) =
+        read_table_list(context, name, keys).filter(|_| *until == Until::Backup).and_then(|t| first_missing(load, &t))
     else {
         return Ok(());
     };
-    find_other_backup(context, name, load, keys).map_or(Ok(()), |found| Err(in_another(&what, name, &found)))
+    find_other_backup(context, name, load, keys).map_or(Ok(()), |found| Err(in_other_backup_error(&what, name, &found)))
 }
 
 /// Improves the error for a table or schema that is missing at the recovery target: it names a backup that has it, if
@@ -82,13 +83,13 @@ pub(super) fn explain(context: &Context, name: &BackupName, load: &Load, keys: &
         _ => None,
     };
     let Some(what) = what else { return error };
-    if of(context, name, keys).is_some_and(|tables| first_missing(load, &tables).is_none()) {
+    if read_table_list(context, name, keys).is_some_and(|tables| first_missing(load, &tables).is_none()) {
         return Error::Noted(Note::new("backup-load-gone-by-then").with("what", what).with("backup", name));
     }
-    find_other_backup(context, name, load, keys).map_or(error, |found| in_another(&what, name, &found))
+    find_other_backup(context, name, load, keys).map_or(error, |found| in_other_backup_error(&what, name, &found))
 }
 
-fn in_another(what: &str, name: &BackupName, found: &str) -> Error {
+fn in_other_backup_error(what: &str, name: &BackupName, found: &str) -> Error {
     let note = Note::new("backup-load-in-another").with("what", what).with("backup", name);
     Error::Noted(note.with("found", found))
 }
@@ -98,8 +99,9 @@ fn find_other_backup(context: &Context, name: &BackupName, load: &Load, keys: &S
     let backups = context.backups().ok()?;
     let others = backups.iter().rev().filter(|b| b.failed.is_none() && b.record.name != name.to_string());
     let mut others = others.take(SEARCH_LIMIT).filter_map(|b| BackupName::parse(&b.record.name));
-    let found =
-        others.find(|other| of(context, other, keys).is_some_and(|tables| first_missing(load, &tables).is_none()));
+    let found = others.find(|other| {
+        read_table_list(context, other, keys).is_some_and(|tables| first_missing(load, &tables).is_none())
+    });
     found.map(|other| other.to_string())
 }
 

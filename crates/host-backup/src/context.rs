@@ -50,10 +50,10 @@ impl Context {
     /// Every complete backup, oldest first.
     pub fn backups(&self) -> Result<Vec<ListedBackup>, Error> {
         let objects = self.target.list("base/")?;
-        let verified: BTreeSet<BackupName> = kind(&objects, "verified").collect();
-        let failed: BTreeSet<BackupName> = kind(&objects, "failed").collect();
+        let verified: BTreeSet<BackupName> = backups_with(&objects, "verified").collect();
+        let failed: BTreeSet<BackupName> = backups_with(&objects, "failed").collect();
         let mut backups = Vec::new();
-        for name in kind(&objects, "json") {
+        for name in backups_with(&objects, "json") {
             // A damaged record is not treated as a backup.
             let Ok(record) = self.json::<BackupRecord>(&name.object("json")) else { continue };
             if record.name != name.to_string() {
@@ -73,7 +73,7 @@ impl Context {
     pub fn begun(&self) -> Result<Vec<i64>, Error> {
         let whole = self.backups()?.into_iter().filter(|b| !b.of_another && !b.record.is_safety());
         let mut begun: Vec<i64> = whole.map(|b| b.record.begun_s).collect();
-        for name in kind(&self.target.list("base/")?, "begun") {
+        for name in backups_with(&self.target.list("base/")?, "begun") {
             // The marker is gone if the backup has just ended.
             let of = self.target.get(&name.object("begun"), MAX_RECORD_BYTES).unwrap_or_default();
             if of == self.mark() || of.is_empty() {
@@ -109,7 +109,7 @@ impl Context {
 }
 
 /// The backups that have an object of this kind.
-fn kind<'o>(objects: &'o [String], kind: &'o str) -> impl Iterator<Item = BackupName> + 'o {
+fn backups_with<'o>(objects: &'o [String], kind: &'o str) -> impl Iterator<Item = BackupName> + 'o {
     objects.iter().filter_map(|o| BackupName::of_object(o)).filter(move |(_, k)| *k == kind).map(|(name, _)| name)
 }
 
@@ -123,7 +123,7 @@ fn read<T: DeserializeOwned>(path: &Path) -> Result<T, Error> {
 
 /// Takes the lock that allows one backup or restore per host. It is released on drop, or when the process exits.
 pub(super) fn try_lock_database() -> Result<OwnedFd, Error> {
-    locked("backup.lock", FlockOperation::NonBlockingLockExclusive)?
+    lock_file("backup.lock", FlockOperation::NonBlockingLockExclusive)?
         .ok_or_else(|| Note::new("backup-busy").into_error())
 }
 
@@ -134,7 +134,8 @@ pub(super) fn lock_database() -> Result<OwnedFd, Error> {
 
 /// The lock for the shared files, whose backup does not wait for the database's.
 pub(super) fn try_lock_files() -> Result<OwnedFd, Error> {
-    locked("files.lock", FlockOperation::NonBlockingLockExclusive)?.ok_or_else(|| Note::new("backup-busy").into_error())
+    lock_file("files.lock", FlockOperation::NonBlockingLockExclusive)?
+        .ok_or_else(|| Note::new("backup-busy").into_error())
 }
 
 /// Waits for the lock for archiving logs and snapshots, which is held only briefly.
@@ -148,10 +149,10 @@ pub(super) fn lock_status() -> Result<OwnedFd, Error> {
 }
 
 fn wait_for_lock(name: &str) -> Result<OwnedFd, Error> {
-    locked(name, FlockOperation::LockExclusive)?.ok_or_else(|| Note::new("backup-busy").into_error())
+    lock_file(name, FlockOperation::LockExclusive)?.ok_or_else(|| Note::new("backup-busy").into_error())
 }
 
-fn locked(name: &str, operation: FlockOperation) -> Result<Option<OwnedFd>, Error> {
+fn lock_file(name: &str, operation: FlockOperation) -> Result<Option<OwnedFd>, Error> {
     let directory = Path::new(wire::RUNTIME_DIR);
     fs::create_dir_all(directory).map_err(Error::file("cannot create the directory", directory))?;
     let path = directory.join(name);

@@ -8,7 +8,7 @@ use wire::Note;
 use wire::database::import::TableId;
 
 use super::progress;
-use super::scratch::{STATEMENT, Scratch};
+use super::scratch::{STATEMENT_TIMEOUT, Scratch};
 
 /// The live server keeps serving clients meanwhile.
 const JOBS: usize = 2;
@@ -32,7 +32,7 @@ impl Monitor for Progress {
 pub(super) fn copy(host: &str, scratch: &Scratch, schemas: &[(&str, String)]) -> Result<Vec<TableId>, Error> {
     let target = Target { socket: SOCKET.to_owned(), host: host.to_owned() };
     let open = |_| -> Result<Session, Error> {
-        let mut session = Session::open_with_packet(&scratch.socket(), STATEMENT, PACKET)?;
+        let mut session = Session::open_with_packet(&scratch.socket(), STATEMENT_TIMEOUT, PACKET)?;
         session.change(SETTINGS)?;
         Ok(session)
     };

@@ -23,9 +23,9 @@ const OFFERED: &str = "(offered)";
 const ORPHANED: &str = "(orphaned)";
 const RETURNED: &str = "(returned)";
 /// Shorter than [`HEARTBEAT_TIMEOUT`], because an offered load has no heartbeat.
-const OFFER_LIMIT: Duration = Duration::from_secs(12);
+const OFFER_TIMEOUT: Duration = Duration::from_secs(12);
 /// For how long the local member may fail queries. The swap aborts some, and so does the loss of the writer.
-const ERROR_LIMIT: Duration = Duration::from_secs(60);
+const ERROR_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// `host` owns the load, and its heartbeat must not run meanwhile.
@@ -38,7 +38,7 @@ pub(super) fn delegate(staged: &Staged, host: &str) -> Outcome {
             Ok(Some(outcome)) => return outcome,
             Ok(None) => last_success = Instant::now(),
             // The writer may still be working, so nothing is rolled back.
-            Err(error) if last_success.elapsed() > ERROR_LIMIT => return Outcome::Interrupted(error.note()),
+            Err(error) if last_success.elapsed() > ERROR_TIMEOUT => return Outcome::Interrupted(error.note()),
             Err(_) => {}
         }
         std::thread::sleep(POLL_INTERVAL);
@@ -65,9 +65,9 @@ impl Handover<'_> {
         self.was_offered |= left.host != self.host;
         let outcome = match left.host.as_str() {
             _ if !self.was_offered => return left.transfer(session, OFFERED).map(|_| None),
-            RETURNED => left.noted::<Change>(session)?.outcome.unwrap_or(Outcome::Interrupted(unavailable)),
-            OFFERED if waited > OFFER_LIMIT => Outcome::RolledBack(unavailable),
-            ORPHANED if waited > OFFER_LIMIT => Outcome::Interrupted(unavailable),
+            RETURNED => left.read_change::<Change>(session)?.outcome.unwrap_or(Outcome::Interrupted(unavailable)),
+            OFFERED if waited > OFFER_TIMEOUT => Outcome::RolledBack(unavailable),
+            ORPHANED if waited > OFFER_TIMEOUT => Outcome::Interrupted(unavailable),
             OFFERED | ORPHANED => return Ok(None),
             _ if waited > HEARTBEAT_TIMEOUT => return left.transfer(session, ORPHANED).map(|_| None),
             _ => return Ok(None),
@@ -86,16 +86,17 @@ pub(super) fn publish() -> Result<(), Error> {
     let mut session = live::long_session()?;
     // The offer may not have reached this member yet.
     writer::keep_up(&mut session)?;
-    let offer = staged::left(&mut session)?.into_iter().find(|left| [OFFERED, ORPHANED].contains(&left.host.as_str()));
+    let offer =
+        staged::list_loads(&mut session)?.into_iter().find(|left| [OFFERED, ORPHANED].contains(&left.host.as_str()));
     let Some(offer) = offer else { return Ok(()) };
     let (staged, owner) = (&offer.staged, format!("{host} (writer)"));
-    let change: Change = offer.noted(&mut session)?;
+    let change: Change = offer.read_change(&mut session)?;
     if !offer.transfer(&mut session, &owner)? {
         return Ok(());
     }
     let alive = HeartbeatGuard::new(staged);
     let result = match offer.host.as_str() {
-        OFFERED => change.carry_out(&mut session, staged).map_err(|error| error.note()),
+        OFFERED => change.apply(&mut session, staged).map_err(|error| error.note()),
         _ => Err(Note::new("restore-writer-lost")),
     };
     // The next writer has taken over if this member was cut off.
@@ -107,8 +108,8 @@ pub(super) fn publish() -> Result<(), Error> {
     drop(alive);
     let left = find(&mut session, staged)?;
     if left.host == owner {
-        let ended = Change { outcome: Some(outcome), ..left.noted(&mut session)? };
-        staged.note(&mut session, left.changed, &ended)?;
+        let ended = Change { outcome: Some(outcome), ..left.read_change(&mut session)? };
+        staged.write_change(&mut session, left.changed, &ended)?;
         left.transfer(&mut session, RETURNED)?;
     }
     Ok(())

@@ -23,8 +23,8 @@ use wire::{Note, code};
 
 use super::context::Context;
 use super::progress::{self, Counted};
-use super::sealing::broken;
-use super::{now_s, sets, tar, whose};
+use super::sealing::seal_error;
+use super::{backup_keys, now_s, sets, tar};
 
 /// The prefix of a restore's temporary directory at the top of the storage. The host's name follows.
 const UNPACKING: &str = ".quorate.restoring-";
@@ -43,16 +43,16 @@ pub(super) fn present(context: &Context) -> Result<Present, Error> {
     Ok(Present::of(&context.target.list(PREFIX)?))
 }
 
-pub(super) fn listed(context: &Context) -> Result<Vec<ListedFiles>, Error> {
+pub(super) fn list(context: &Context) -> Result<Vec<ListedFiles>, Error> {
     let present = present(context)?;
-    Ok(present.whole.iter().map(|backup| one(context, backup, verification(context, &present, backup))).collect())
+    Ok(present.whole.iter().map(|backup| to_listed(context, backup, verification(context, &present, backup))).collect())
 }
 
 fn verification(context: &Context, present: &Present, backup: &Snapshot) -> Option<FilesVerified> {
     serde_json::from_slice(&context.target.get(&object(present.verified.get(backup)?, VERIFIED), 1 << 10).ok()?).ok()
 }
 
-fn one(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) -> ListedFiles {
+fn to_listed(context: &Context, backup: &Snapshot, verified: Option<FilesVerified>) -> ListedFiles {
     ListedFiles {
         name: backup.name(),
         begun_s: backup.taken_s,
@@ -74,17 +74,17 @@ pub(super) fn mount() -> Result<PathBuf, Error> {
             .is_some_and(|note| [code::DISK_FULL, code::DISK_INODES_EXHAUSTED].contains(&note.code.as_str()));
     shared_mount::mounted()
         .filter(|_| readable)
-        .ok_or_else(|| unreadable(&seen.note.unwrap_or_else(|| Note::new("mount-missing"))))
+        .ok_or_else(|| unreadable_error(&seen.note.unwrap_or_else(|| Note::new("mount-missing"))))
 }
 
-fn unreadable(why: &Note) -> Error {
+fn unreadable_error(why: &Note) -> Error {
     Error::Noted(Note::new("files-unreadable").with_note("why", why))
 }
 
 /// A backup of stale files would count as the newest, and retention would delete good ones for it.
 fn current_mount(ensure_current: StalenessCheck) -> Result<PathBuf, Error> {
     let mount = mount()?;
-    ensure_current(&mount).map_err(|why| unreadable(&why))?;
+    ensure_current(&mount).map_err(|why| unreadable_error(&why))?;
     Ok(mount)
 }
 
@@ -127,7 +127,7 @@ pub(super) fn take(
     for old in outdated.into_iter().filter(|old| !in_sets.contains(&old.name())) {
         [VERIFIED, ARCHIVE].iter().try_for_each(|kind| target.remove(&object(&old, kind)))?;
     }
-    Ok(one(context, &new, verified))
+    Ok(to_listed(context, &new, verified))
 }
 
 /// Writes concatenated archives: all files; the files that changed while tar read them, which replace the first copy on
@@ -142,7 +142,7 @@ fn archive(
     let mut meter = progress::upload(Kind::FilesBackup, estimate);
     let (credentials, target) = (&context.credentials, &context.target);
     let mut sealer = Sealer::new(target.write(name)?, name, &credentials.recipient, &credentials.seal)
-        .map_err(|error| broken(context, name, error))?;
+        .map_err(|error| seal_error(context, name, error))?;
     let mut add = |top: &Path, paths: BTreeSet<Vec<u8>>, excluded: &[&str]| {
         let top = format!("--directory={}", top.display());
         let arguments =
@@ -152,7 +152,7 @@ fn archive(
             tar.stdin().zip(tar.stdout()).ok_or_else(|| Error::Damaged("cannot open the pipes to tar".to_owned()))?;
         std::thread::spawn(move || input.write_all(&Vec::from_iter(paths).join(&0)));
         io::copy(&mut stream, &mut meter.wrap(Counted(&mut sealer))).map_err(|error| target.failed(&error))?;
-        tar::created(tar)
+        tar::finish_create(tar)
     };
     let mut missed = add(top, [b".".to_vec()].into(), &["--anchored", "--exclude=./.quorate.*"])?;
     for attempt in 0..RETRIES {
@@ -164,14 +164,14 @@ fn archive(
         missed.retain(|complaint| tar::path(complaint).is_none());
         missed.extend(add(top, again, &[])?);
     }
-    tar::only_moved(&missed)?;
+    tar::require_only_moved(&missed)?;
     // If the whole storage has disappeared, tar reports only removed files.
     current_mount(ensure_current)?;
     let runtime = Path::new(wire::RUNTIME_DIR);
     let list: String = missed.iter().flat_map(|line| [line, "\n"]).collect();
     host_system::store::replace(&runtime.join(MISSED), list.as_bytes(), 0o600)?;
     add(runtime, [format!("./{MISSED}").into_bytes()].into(), &[])?;
-    let (object, _, _) = sealer.finish().map_err(|error| broken(context, name, error))?;
+    let (object, _, _) = sealer.finish().map_err(|error| seal_error(context, name, error))?;
     object.finish().map_err(|error| target.failed(&error))?;
     Ok(missed.len() as u64)
 }
@@ -183,10 +183,10 @@ fn feed(context: &Context, backup: &Snapshot, identity: &Secret, mut tar: Runnin
     let opened = seal::open(context.target.read(&name)?, &name, identity, &mut input);
     let opened = opened.and_then(|bytes| input.flush().map(|()| bytes).map_err(Broken::Io));
     drop(input);
-    match (opened, tar::read(tar)) {
+    match (opened, tar::finish_read(tar)) {
         // If tar has stopped reading, its error is the cause.
         (Ok(_) | Err(Broken::Io(_)), Err(error)) => Err(error),
-        (opened, _) => opened.map_err(|error| broken(context, &name, error)),
+        (opened, _) => opened.map_err(|error| seal_error(context, &name, error)),
     }
 }
 
@@ -245,8 +245,8 @@ pub(super) fn restore(
     let note = |code: &str| Error::Noted(Note::new(code).with("backup", name).with("target", &target));
     let backup =
         present(context)?.whole.into_iter().find(|it| it.name() == name).ok_or_else(|| note("files-unknown"))?;
-    let identity =
-        whose::find_object_key(context, &object(&backup, ARCHIVE), keys)?.ok_or_else(|| note("backup-other-key"))?;
+    let identity = backup_keys::find_object_key(context, &object(&backup, ARCHIVE), keys)?
+        .ok_or_else(|| note("backup-other-key"))?;
     let path = mount.join(under);
     if fs::symlink_metadata(&path).is_ok() {
         return Err(Error::Noted(Note::new("files-there").with("path", path.display())));

@@ -6,16 +6,16 @@ use host_database::mariadb::{Session, literal, quote};
 use host_system::Error;
 
 /// The statements that copy the schema-level grants of `schema` to `under`. None if `under` already has grants.
-pub(super) fn like(session: &mut Session, schema: &str, under: &str) -> Result<Vec<String>, Error> {
-    if schema == under || !of(session, under)?.is_empty() {
+pub(super) fn copy_statements(session: &mut Session, schema: &str, under: &str) -> Result<Vec<String>, Error> {
+    if schema == under || !schema_privileges(session, under)?.is_empty() {
         return Ok(vec![]);
     }
-    let of = of(session, schema)?;
+    let of = schema_privileges(session, schema)?;
     Ok(of.into_iter().map(|(account, privileges)| statement(&account, &privileges, under)).collect())
 }
 
 /// The accounts with privileges on a whole schema, in SQL notation.
-pub(super) fn of(session: &mut Session, schema: &str) -> Result<BTreeMap<String, Vec<String>>, Error> {
+pub(super) fn schema_privileges(session: &mut Session, schema: &str) -> Result<BTreeMap<String, Vec<String>>, Error> {
     let rows: Vec<(String, String)> = session.rows(&format!(
         "SELECT grantee, privilege_type FROM information_schema.schema_privileges WHERE table_schema IN ({}, {})",
         literal(schema),

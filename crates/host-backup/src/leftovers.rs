@@ -9,33 +9,33 @@ use wire::backup::Restored;
 
 use super::change::{Change, LoadRequest};
 use super::context::Context;
-use super::staged::{LoadRecord, Phase, Staged, left, sweep};
+use super::staged::{LoadRecord, Phase, Staged, list_loads, sweep};
 use super::{grants, live, progress, ship};
 
 /// Whether an earlier run of the same request has swapped the tables, and only needs to be completed.
-pub(super) fn can_be_completed(session: &mut Session, asked: &LoadRequest) -> Result<bool, Error> {
-    let all = left(session)?;
-    Ok(all.iter().any(|left| is_same(session, left, asked)))
+pub(super) fn can_be_completed(session: &mut Session, request: &LoadRequest) -> Result<bool, Error> {
+    let all = list_loads(session)?;
+    Ok(all.iter().any(|left| is_same(session, left, request)))
 }
 
-fn is_same(session: &mut Session, left: &LoadRecord, asked: &LoadRequest) -> bool {
+fn is_same(session: &mut Session, left: &LoadRecord, request: &LoadRequest) -> bool {
     let unreported = left.changed && left.phase != Phase::Kept;
-    unreported && left.noted::<Change>(session).is_ok_and(|change| change.asked == *asked)
+    unreported && left.read_change::<Change>(session).is_ok_and(|change| change.request == *request)
 }
 
 /// Completes every interrupted load whose tables are live, and rolls back the others. Returns the result of the one
-/// that matches `asked`, if it was completed.
-pub(super) fn settle(context: &Context, asked: &LoadRequest) -> Result<Option<Restored>, Error> {
+/// that matches `request`, if it was completed.
+pub(super) fn settle(context: &Context, request: &LoadRequest) -> Result<Option<Restored>, Error> {
     let mut session = live::long_session()?;
     let mut ended = None;
-    for left in left(&mut session)? {
+    for left in list_loads(&mut session)? {
         progress::stage("settle");
         if !left.is_abandoned(&mut session, &context.config.host)? {
             let note = Note::new("backup-load-under-way").with("what", &left.what);
             return Err(Error::Noted(note.with("host", &left.host)));
         }
-        let same = is_same(&mut session, &left, asked);
-        let change = match left.noted::<Change>(&mut session) {
+        let same = is_same(&mut session, &left, request);
+        let change = match left.read_change::<Change>(&mut session) {
             Ok(change) => Some(change),
             // It was still copying, and had not recorded a change to live data.
             Err(_) if !left.changed && left.phase == Phase::Loading => None,
@@ -47,7 +47,7 @@ pub(super) fn settle(context: &Context, asked: &LoadRequest) -> Result<Option<Re
         };
         match change {
             Some(change) if serves => {
-                let restored = finished(context, &left.staged, &change)?;
+                let restored = finish(context, &left.staged, &change)?;
                 ended = ended.or(same.then_some(Restored { ended: true, ..restored }));
             }
             _ => left.staged.remove(&mut session)?,
@@ -64,12 +64,12 @@ pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
         return Ok(vec![]);
     }
     let (mut session, mut notes) = (live::long_session()?, Vec::new());
-    for left in left(&mut session)?.into_iter().filter(|left| left.phase == Phase::Changing) {
+    for left in list_loads(&mut session)?.into_iter().filter(|left| left.phase == Phase::Changing) {
         // No host name, because this process does not hold the lock that excludes a restore on this host.
         if !left.is_abandoned(&mut session, "")? {
             continue;
         }
-        let note = if left.noted::<Change>(&mut session)?.settle(&mut session, &left)? {
+        let note = if left.read_change::<Change>(&mut session)?.settle(&mut session, &left)? {
             Note::new("restore-swap-completed")
         } else {
             left.staged.remove(&mut session)?;
@@ -81,7 +81,7 @@ pub(super) fn settle_swaps() -> Result<Vec<Note>, Error> {
 }
 
 /// Once the loaded tables are live, builds the result and drops the replaced data if it is recoverable.
-pub(super) fn finished(context: &Context, staged: &Staged, change: &Change) -> Result<Restored, Error> {
+pub(super) fn finish(context: &Context, staged: &Staged, change: &Change) -> Result<Restored, Error> {
     let mut session = live::long_session()?;
     let mut restored = change.restored.clone();
     for key in change.keys.iter().chain(&change.own_keys) {
@@ -89,8 +89,8 @@ pub(super) fn finished(context: &Context, staged: &Staged, change: &Change) -> R
     }
     restored.dangling.sort_by(|a, b| (&a.table, &a.refers_to).cmp(&(&b.table, &b.refers_to)));
     restored.dangling.dedup();
-    for home in change.homes.iter().filter(|h| h.made) {
-        restored.open_to.extend(grants::of(&mut session, &home.schema)?.into_keys());
+    for destination in change.schema_changes.iter().filter(|it| it.is_new) {
+        restored.open_to.extend(grants::schema_privileges(&mut session, &destination.schema)?.into_keys());
         if restored.open_to.is_empty() {
             restored.open_to.push("'root'@'localhost'".to_owned());
         }
@@ -103,7 +103,7 @@ pub(super) fn finished(context: &Context, staged: &Staged, change: &Change) -> R
         Err(error) => {
             tracing::warn!(%error, "verification failed; keeping the replaced data in the database");
             staged.enter(&mut session, true, Phase::Kept)?;
-            let places = (0..change.homes.len()).map(|place| staged.replaced(place));
+            let places = (0..change.schema_changes.len()).map(|place| staged.replaced(place));
             restored.kept = Some(places.collect::<Vec<_>>().join(", "));
         }
     }
@@ -112,7 +112,7 @@ pub(super) fn finished(context: &Context, staged: &Staged, change: &Change) -> R
 
 /// Ensures that the replaced data is recoverable: the safety backup exists, and the logs since then are archived.
 fn ensure_recoverable(context: &Context, change: &Change) -> Result<(), Error> {
-    if change.go.is_empty() {
+    if change.outgoing.is_empty() {
         return Ok(());
     }
     context.backup(change.restored.saved_as.as_deref().unwrap_or_default())?;

@@ -6,6 +6,7 @@
 
 mod accounts;
 mod adjust;
+mod backup_keys;
 mod catch_up;
 mod change;
 mod check;
@@ -20,8 +21,8 @@ mod history;
 mod leftovers;
 mod live;
 mod load;
-mod others;
 mod outcome;
+mod peer_logs;
 mod prepared;
 pub mod probe;
 mod progress;
@@ -44,14 +45,13 @@ mod tar;
 mod target;
 mod timers;
 mod volumes;
-mod whose;
 
 pub(crate) use catch_up::is_diverged;
 use context::Context;
 pub use files::StalenessCheck;
 use host_system::Error;
 pub use snapshots::{open as open_snapshot, open_pki};
-pub use staged::{seen as loads_cut_off, under_way as load_under_way};
+pub use staged::{load_in_progress as load_under_way, probe_interrupted as loads_cut_off};
 pub(crate) use status::inherit as inherit_status;
 pub(crate) use target::absent;
 pub use timers::{run_archive_timer, run_backup_timer, run_files_timer, run_snapshot_timer};
@@ -81,16 +81,16 @@ fn answer_with_backups(
     let context = Context::load()?;
     Ok(match request {
         BackupRequest::Maker => {
-            let maker = live::maker(&context.config.host);
+            let maker = live::server_state(&context.config.host);
             BackupReply::Maker { serves: maker.serves, writes: maker.writes, behind: maker.behind }
         }
         BackupRequest::Take { identity, etcd } => {
-            let has = catch_up::catch_up().or_else(|error| status::noted(&context, || Err(error)))?;
+            let has = catch_up::catch_up().or_else(|error| status::run_recorded(&context, || Err(error)))?;
             let _lock = context::try_lock_database()?;
             if etcd {
                 snapshots::take(&context, EtcdInstance::Cluster, true)?;
             }
-            let (backup, removed) = status::noted(&context, || take::take(&context, has, identity.as_ref()))?;
+            let (backup, removed) = status::run_recorded(&context, || take::take(&context, has, identity.as_ref()))?;
             BackupReply::Taken { backup, removed, own_disk: context.target.own_disk() }
         }
         BackupRequest::TakeSnapshots => {
@@ -104,7 +104,7 @@ fn answer_with_backups(
                     backup::reach(&backup.record, &context.own(false).logs_for(&backup.record, logs.clone()));
             }
             let binlogs = context.own(false).spans(&logs);
-            let [snapshots, of_kubernetes] = EtcdInstance::ALL.map(|of| snapshots::listed(&context, of));
+            let [snapshots, of_kubernetes] = EtcdInstance::ALL.map(|of| snapshots::list(&context, of));
             let (snapshots, of_kubernetes) = (snapshots?, of_kubernetes?);
             BackupReply::Listed { backups, binlogs, snapshots, of_kubernetes, own_disk: context.target.own_disk() }
         }
@@ -114,7 +114,7 @@ fn answer_with_backups(
             let work = || restore::restore(&context, &backup, &until, &identity, wanted);
             // Only a load records its outcome: any other restore is useless once the CLI has disconnected.
             BackupReply::Restored(match &load {
-                Some(load) => outcome::noted(&load::name(load), alone, work)?,
+                Some(load) => outcome::run_recorded(&load::display_name(load), alone, work)?,
                 None => work()?,
             })
         }
@@ -133,7 +133,7 @@ fn answer_with_backups(
             BackupReply::Files { backups, own_disk: context.target.own_disk() }
         }
         BackupRequest::ListFiles => {
-            BackupReply::Files { backups: files::listed(&context)?, own_disk: context.target.own_disk() }
+            BackupReply::Files { backups: files::list(&context)?, own_disk: context.target.own_disk() }
         }
         BackupRequest::RestoreFiles { backup, identity, paths, under } => {
             let _lock = context::try_lock_files()?;

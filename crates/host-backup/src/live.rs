@@ -48,7 +48,7 @@ pub(super) fn across_role_change<T>(read: impl Fn(&mut Session) -> Result<T, Ses
 }
 
 /// Waits until this host is the primary, if that was `promised`: the CLI sees the `lead` stage and switches over.
-pub(super) fn await_lead(promised: bool) -> Result<(), Error> {
+pub(super) fn await_promotion(promised: bool) -> Result<(), Error> {
     let begun = Instant::now();
     while !across_role_change(Session::writable)? {
         if !promised || begun.elapsed() > PROMOTION_TIMEOUT {
@@ -71,11 +71,11 @@ fn has_successor(status: &replication::Status) -> bool {
 }
 
 /// Whether the local server has the data, and whether clients write to it. Both are false if it is unresponsive.
-pub(super) fn maker(host: &str) -> Maker {
-    read_standing(host).unwrap_or_default()
+pub(super) fn server_state(host: &str) -> Maker {
+    read_server_state(host).unwrap_or_default()
 }
 
-fn read_standing(host: &str) -> Result<Maker, SessionError> {
+fn read_server_state(host: &str) -> Result<Maker, SessionError> {
     let mut session = Session::open(Duration::from_secs(2))?;
     if session.first::<u8>("SELECT @@GLOBAL.wsrep_on")? != Some(1) {
         let behind = !is_current(&mut session)? || super::is_diverged();

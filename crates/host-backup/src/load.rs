@@ -15,8 +15,8 @@ use wire::backup::{Load, Piece, Restored};
 use super::change::{Change, LoadRequest, Move, Outcome, SchemaChange};
 use super::code::Code;
 use super::context::Context;
-use super::prepared::{PreparedLoad, numbered};
-use super::schema::{Place, charset, charset_of, comment_of};
+use super::prepared::{PreparedLoad, take_sequence_defaults};
+use super::schema::{SchemaScope, charset_of, comment_of, require_charset};
 use super::scratch::Scratch;
 use super::staged::{HeartbeatGuard, Staged};
 use super::{adjust, copy, delegation, grants, leftovers, live, progress, tables};
@@ -25,19 +25,19 @@ use super::{adjust, copy, delegation, grants, leftovers, live, progress, tables}
 /// data is ready to load.
 ///
 /// If an earlier run of the same request was interrupted after the swap, this completes it and returns its result.
-pub(super) fn admit(context: &Context, asked: &LoadRequest, lead: bool) -> Result<Option<Restored>, Error> {
-    if leftovers::can_be_completed(&mut live::session()?, asked)? {
-        live::await_lead(lead)?;
+pub(super) fn admit(context: &Context, request: &LoadRequest, lead: bool) -> Result<Option<Restored>, Error> {
+    if leftovers::can_be_completed(&mut live::session()?, request)? {
+        live::await_promotion(lead)?;
     }
     // A promotion ends the existing sessions.
     let mut session = live::session()?;
     require_writable(&mut session, lead)?;
     if session.writable()?
-        && let Some(ended) = leftovers::settle(context, asked)?
+        && let Some(ended) = leftovers::settle(context, request)?
     {
         return Ok(Some(ended));
     }
-    require_vacant(&mut session, &asked.load)?;
+    require_vacant(&mut session, &request.load)?;
     Ok(None)
 }
 
@@ -46,7 +46,7 @@ pub(super) fn precheck(load: &Load, lead: bool) -> Result<(), Error> {
     let mut session = live::session()?;
     require_writable(&mut session, lead)?;
     // Undoing an interrupted load may free the destination.
-    if super::staged::left(&mut session)?.is_empty() { require_vacant(&mut session, load) } else { Ok(()) }
+    if super::staged::list_loads(&mut session)?.is_empty() { require_vacant(&mut session, load) } else { Ok(()) }
 }
 
 fn require_writable(session: &mut Session, lead: bool) -> Result<(), Error> {
@@ -57,37 +57,37 @@ fn require_writable(session: &mut Session, lead: bool) -> Result<(), Error> {
 pub(super) fn load(
     context: &Context,
     (scratch, server): (&Scratch, &mut Session),
-    (asked, lead): (&LoadRequest, bool),
+    (request, lead): (&LoadRequest, bool),
     mut restored: Restored,
 ) -> Result<Restored, Error> {
-    let what = name(&asked.load);
-    let ready = match &asked.load.piece {
-        Piece::Tables(list) => tables::ready(scratch, server, list, asked.load.replace)?,
-        schemas => ready(scratch, server, &schemas.schemas())?,
+    let what = display_name(&request.load);
+    let prepared = match &request.load.piece {
+        Piece::Tables(list) => tables::prepare(scratch, server, list, request.load.replace)?,
+        schemas => prepare_schemas(scratch, server, &schemas.schemas())?,
     };
     // Switch over only now, when the backup's content can no longer cause a refusal.
-    live::await_lead(lead)?;
-    if let Some(ended) = leftovers::settle(context, asked)? {
+    live::await_promotion(lead)?;
+    if let Some(ended) = leftovers::settle(context, request)? {
         return Ok(ended);
     }
     let mut session = live::long_session()?;
-    require_vacant(&mut session, &asked.load)?;
+    require_vacant(&mut session, &request.load)?;
     restored.loaded = Some(what.clone());
-    restored.left_out.clone_from(&ready.left_out);
-    restored.events_off.clone_from(&ready.events_off);
-    restored.warnings.clone_from(&ready.warnings);
-    let mut change = against_live(&mut session, asked, &ready)?;
+    restored.left_out.clone_from(&prepared.left_out);
+    restored.events_off.clone_from(&prepared.events_off);
+    restored.warnings.clone_from(&prepared.warnings);
+    let mut change = plan_change(&mut session, request, &prepared)?;
     change.restored = restored;
 
     let staged = Staged::begin(&mut session, &context.config.host, &what)?;
     let mut alive = HeartbeatGuard::new(&staged);
     let schemas: Vec<_> =
-        ready.schemas.iter().enumerate().map(|(place, schema)| (schema.as_str(), staged.loading(place))).collect();
+        prepared.schemas.iter().enumerate().map(|(place, schema)| (schema.as_str(), staged.loading(place))).collect();
     let needs_writer = copy::copy(&context.config.host, scratch, &schemas).and_then(|recomputed| {
         let is_recomputed = |table: &&Move| {
-            recomputed.iter().any(|id| id.schema == ready.schemas[table.place] && id.table == table.aside)
+            recomputed.iter().any(|id| id.schema == prepared.schemas[table.place] && id.table == table.aside)
         };
-        let tables = ready.come.iter().filter(is_recomputed);
+        let tables = prepared.incoming.iter().filter(is_recomputed);
         change.restored.recomputed = tables.map(|table| format!("{}.{}", table.schema, table.table)).collect();
         progress::stage("change");
         change.record(&mut session, &staged)?;
@@ -99,7 +99,7 @@ pub(super) fn load(
         alive = HeartbeatGuard::new(&staged);
         outcome
     } else {
-        let result = needs_writer.and_then(|_| change.carry_out(&mut session, &staged));
+        let result = needs_writer.and_then(|_| change.apply(&mut session, &staged));
         result.map_or_else(|error| change.recover(&staged, error.note()), |()| Outcome::Completed)
     };
     let failure = |code, cause: Note| Error::Noted(Note::new(code).with("what", &what).with_note("error", &cause));
@@ -113,15 +113,16 @@ pub(super) fn load(
     }
     drop(alive);
     // The loaded tables are live. A cleanup error does not fail the load, and the replaced data still exists.
-    leftovers::finished(context, &staged, &change).or_else(|error| {
+    leftovers::finish(context, &staged, &change).or_else(|error| {
         tracing::warn!(%error, "cannot remove the replaced data");
-        let places = || (0..change.homes.len()).map(|place| staged.replaced(place)).collect::<Vec<_>>().join(", ");
-        Ok(Restored { kept: (!change.go.is_empty()).then(places), ..change.restored })
+        let places =
+            || (0..change.schema_changes.len()).map(|place| staged.replaced(place)).collect::<Vec<_>>().join(", ");
+        Ok(Restored { kept: (!change.outgoing.is_empty()).then(places), ..change.restored })
     })
 }
 
 /// The display name of what is loaded.
-pub(super) fn name(load: &Load) -> String {
+pub(super) fn display_name(load: &Load) -> String {
     match &load.piece {
         Piece::Tables(list) => list.iter().map(|t| format!("{}.{}", t.schema, t.under)).collect::<Vec<_>>().join(", "),
         schemas => schemas.schemas().into_iter().map(|(_, under)| under).collect::<Vec<_>>().join(", "),
@@ -129,37 +130,38 @@ pub(super) fn name(load: &Load) -> String {
 }
 
 /// Prepares whole schemas, each given with its new name: their tables and all other objects.
-fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> Result<PreparedLoad, Error> {
-    let mut ready = PreparedLoad::default();
+fn prepare_schemas(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> Result<PreparedLoad, Error> {
+    let mut prepared = PreparedLoad::default();
     // Check all schemas before changing any.
-    let charsets: Vec<_> = schemas.iter().map(|(schema, _)| charset(server, schema)).collect::<Result<_, _>>()?;
+    let charsets: Vec<_> =
+        schemas.iter().map(|(schema, _)| require_charset(server, schema)).collect::<Result<_, _>>()?;
     for (place, ((schema, under), charset)) in schemas.iter().copied().zip(charsets).enumerate() {
         swap::discard_remains(server, schema)?;
         // Events run on their own, so in a renamed copy they would change the data that the operator wants to inspect.
-        ready.events_off.extend(restore_events(server, schema, schema != under)?);
+        prepared.events_off.extend(restore_events(server, schema, schema != under)?);
         let socket = scratch.socket();
-        let whole = Place { socket: &socket, schema, tables: None };
-        ready.warnings.extend(adjust::broken_triggers(server, &whole)?);
-        ready.warnings.extend(adjust::advance_sequences(server, schema)?);
-        ready.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, None)?);
+        let whole = SchemaScope { socket: &socket, schema, tables: None };
+        prepared.warnings.extend(adjust::drop_broken_triggers(server, &whole)?);
+        prepared.warnings.extend(adjust::advance_sequences(server, schema)?);
+        prepared.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, None)?);
         let (after, left_out) = Code::read(server, &whole)?;
-        ready.left_out.extend(left_out);
+        prepared.left_out.extend(left_out);
         let tables = tables::names(server, schema)?;
         if schema != under {
-            ready.warnings.extend(adjust::detach(server, schema, &tables)?);
+            prepared.warnings.extend(adjust::detach(server, schema, &tables)?);
         }
         // Foreign keys between loaded schemas are copied unchanged, and would follow the replaced tables in the swap.
         let comes = |k: &Key| k.to_schema != schema && schemas.iter().any(|(schema, _)| *schema == k.to_schema);
         let keys = if schemas.len() > 1 && !tables.is_empty() { Key::of(server, schema, &tables)? } else { vec![] };
-        ready.own_keys.extend(keys.into_iter().filter(comes));
+        prepared.own_keys.extend(keys.into_iter().filter(comes));
         let moved = |table: String| Move { schema: under.to_owned(), aside: table.clone(), table, place };
-        let come: Vec<Move> = tables.into_iter().map(moved).collect();
-        ready.numbered.extend(numbered(server, schema, &come, (schema, under))?);
-        ready.come.extend(come);
-        ready.schemas.push(schema.to_owned());
-        ready.homes.push(SchemaChange {
+        let incoming: Vec<Move> = tables.into_iter().map(moved).collect();
+        prepared.sequence_defaults.extend(take_sequence_defaults(server, schema, &incoming, (schema, under))?);
+        prepared.incoming.extend(incoming);
+        prepared.schemas.push(schema.to_owned());
+        prepared.schema_changes.push(SchemaChange {
             schema: under.to_owned(),
-            made: false,
+            is_new: false,
             charset: Some(charset),
             comment: Some(comment_of(server, schema)?),
             tables: None,
@@ -167,67 +169,68 @@ fn ready(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &str)]) -> R
             after,
         });
     }
-    Ok(ready)
+    Ok(prepared)
 }
 
 /// Plans the change against the live database: the tables to replace, and what refers to them.
-fn against_live(session: &mut Session, asked: &LoadRequest, ready: &PreparedLoad) -> Result<Change, Error> {
+fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &PreparedLoad) -> Result<Change, Error> {
     let mut change = Change {
-        asked: asked.clone(),
+        request: request.clone(),
         restored: Restored::default(),
-        come: ready.come.clone(),
-        go: vec![],
-        homes: ready.homes.clone(),
+        incoming: prepared.incoming.clone(),
+        outgoing: vec![],
+        schema_changes: prepared.schema_changes.clone(),
         keys: vec![],
-        own_keys: ready.own_keys.clone(),
-        gone_keys: vec![],
-        numbered: ready.numbered.clone(),
+        own_keys: prepared.own_keys.clone(),
+        outgoing_keys: vec![],
+        sequence_defaults: prepared.sequence_defaults.clone(),
         grants: vec![],
         swap: Swap::default(),
         rollback: None,
         outcome: None,
     };
-    for (place, home) in change.homes.iter_mut().enumerate() {
-        let present = tables::names(session, &home.schema)?;
-        let charset = charset_of(session, &home.schema)?;
-        home.made = charset.is_none();
-        if !home.made {
-            let place = Place { socket: SOCKET, schema: &home.schema, tables: home.tables.as_deref() };
-            home.before = Code::read(session, &place)?.0;
+    for (place, destination) in change.schema_changes.iter_mut().enumerate() {
+        let present = tables::names(session, &destination.schema)?;
+        let charset = charset_of(session, &destination.schema)?;
+        destination.is_new = charset.is_none();
+        if !destination.is_new {
+            let place =
+                SchemaScope { socket: SOCKET, schema: &destination.schema, tables: destination.tables.as_deref() };
+            destination.before = Code::read(session, &place)?.0;
         }
-        for (schema, under) in asked.load.piece.schemas() {
-            if home.made && home.schema == under {
-                change.grants.extend(grants::like(session, schema, under)?);
+        for (schema, under) in request.load.piece.schemas() {
+            if destination.is_new && destination.schema == under {
+                change.grants.extend(grants::copy_statements(session, schema, under)?);
             }
         }
         // An existing schema without tables was created for this load. If the cluster file names another character set,
         // the next run reverts it.
-        let stays = home.tables.is_some() || charset == home.charset;
-        home.charset.take_if(|_| !home.made && stays);
-        let comment = comment_of(session, &home.schema)?;
-        home.comment.take_if(|wanted| *wanted == comment);
-        if !asked.load.replace {
+        let stays = destination.tables.is_some() || charset == destination.charset;
+        destination.charset.take_if(|_| !destination.is_new && stays);
+        let comment = comment_of(session, &destination.schema)?;
+        destination.comment.take_if(|wanted| *wanted == comment);
+        if !request.load.replace {
             continue;
         }
-        let goes = |table: &String| home.tables.as_ref().is_none_or(|these| these.contains(table));
+        let goes = |table: &String| destination.tables.as_ref().is_none_or(|these| these.contains(table));
         let going: Vec<String> = present.into_iter().filter(goes).collect();
         // Creating the restored trigger would drop the live one.
-        if let Some((trigger, table)) = home.after.conflicting_trigger(session, &home.schema, &going)? {
+        if let Some((trigger, table)) = destination.after.conflicting_trigger(session, &destination.schema, &going)? {
             let note = Note::new("restore-trigger-name-taken").with("trigger", trigger);
-            return Err(Error::Noted(note.with("table", format!("{}.{table}", home.schema))));
+            return Err(Error::Noted(note.with("table", format!("{}.{table}", destination.schema))));
         }
-        change.keys.extend(Key::into(session, &home.schema, &going)?);
-        change.gone_keys.extend(Key::of(session, &home.schema, &going)?);
+        change.keys.extend(Key::into(session, &destination.schema, &going)?);
+        change.outgoing_keys.extend(Key::of(session, &destination.schema, &going)?);
         for table in going {
-            change.go.push(Move { schema: home.schema.clone(), aside: table.clone(), table, place });
+            change.outgoing.push(Move { schema: destination.schema.clone(), aside: table.clone(), table, place });
         }
     }
     // The keys of tables that are replaced too leave with those tables.
-    let goes = |k: &Key| change.go.iter().any(|m| m.schema == k.schema && m.table == k.table);
+    let goes = |k: &Key| change.outgoing.iter().any(|m| m.schema == k.schema && m.table == k.table);
     change.keys.retain(|k| !goes(k));
-    let stays = |k: &Key| !change.go.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
-    change.gone_keys.retain(stays);
-    let comes = |k: &Key| change.come.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
+    let stays = |k: &Key| !change.outgoing.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
+    change.outgoing_keys.retain(stays);
+    let comes = |k: &Key| change.incoming.iter().any(|m| m.schema == k.to_schema && m.table == k.to_table);
     if let Some(key) = change.keys.iter().find(|k| !comes(k)) {
         let note = Note::new("backup-load-referred").with("table", format!("{}.{}", key.schema, key.table));
         return Err(Error::Noted(note.with("refers", format!("{}.{}", key.to_schema, key.to_table))));

@@ -13,7 +13,7 @@ use wire::backup::{RESTORE_FAILED, RESTORE_UNDER_WAY};
 const FILE: &str = "restore.json";
 
 #[derive(Serialize, Deserialize)]
-struct Noted {
+struct RestoreRecord {
     what: String,
     /// The process that runs the restore.
     pid: u32,
@@ -24,7 +24,7 @@ fn file() -> PathBuf {
     Path::new(wire::STATE_DIR).join(FILE)
 }
 
-fn write(noted: &Noted) {
+fn write(noted: &RestoreRecord) {
     // A connected CLI gets the result anyway. A full disk must not abort a restore that may be the fix.
     let text = serde_json::to_vec(noted).unwrap_or_default();
     if let Err(error) = store::replace(&file(), &text, 0o600) {
@@ -33,12 +33,12 @@ fn write(noted: &Noted) {
 }
 
 /// Runs `work`. The record exists while it runs, and remains if it fails after the CLI has disconnected.
-pub(super) fn noted<T>(
+pub(super) fn run_recorded<T>(
     what: &str,
     alone: &dyn Fn() -> bool,
     work: impl FnOnce() -> Result<T, Error>,
 ) -> Result<T, Error> {
-    let note = |failed| Noted { what: what.to_owned(), pid: std::process::id(), failed };
+    let note = |failed| RestoreRecord { what: what.to_owned(), pid: std::process::id(), failed };
     write(&note(None));
     let done = work();
     match &done {
@@ -51,11 +51,11 @@ pub(super) fn noted<T>(
 /// Adds the recorded outcome to the database's probe result.
 pub(super) fn add_readings(seen: ProbeResult) -> ProbeResult {
     match json_file::read(file()) {
-        Some(Noted { what, failed: Some(error), .. }) => {
+        Some(RestoreRecord { what, failed: Some(error), .. }) => {
             let note = Note::new("restore-failed").with("what", what).with_note("error", &error);
             seen.reading(RESTORE_FAILED, serde_json::to_string(&note).unwrap_or_default())
         }
-        Some(Noted { what, pid, failed: None }) if Path::new("/proc").join(pid.to_string()).exists() => {
+        Some(RestoreRecord { what, pid, failed: None }) if Path::new("/proc").join(pid.to_string()).exists() => {
             seen.reading(RESTORE_UNDER_WAY, what)
         }
         _ => seen,

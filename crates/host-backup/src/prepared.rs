@@ -12,11 +12,11 @@ use super::change::{Move, SchemaChange, SequenceDefault};
 pub(super) struct PreparedLoad {
     /// The schemas of the restored server whose tables are copied.
     pub schemas: Vec<String>,
-    pub come: Vec<Move>,
-    pub homes: Vec<SchemaChange>,
+    pub incoming: Vec<Move>,
+    pub schema_changes: Vec<SchemaChange>,
     pub own_keys: Vec<Key>,
     /// Column defaults that are set after the swap.
-    pub numbered: Vec<SequenceDefault>,
+    pub sequence_defaults: Vec<SequenceDefault>,
     /// Views that cannot be created, because they refer to missing objects.
     pub left_out: Vec<String>,
     /// Events that stay disabled, because it is unknown whether they were enabled.
@@ -27,10 +27,10 @@ pub(super) struct PreparedLoad {
 /// Removes and returns the column defaults that use a sequence, which are set last. They name the sequence with its
 /// schema, such a table can be created only if the sequence exists, and no other table may be used while rows are
 /// loaded. `old` and `new` are the schema's names.
-pub(super) fn numbered(
+pub(super) fn take_sequence_defaults(
     server: &mut Session,
     from: &str,
-    come: &[Move],
+    incoming: &[Move],
     (old, new): (&str, &str),
 ) -> Result<Vec<SequenceDefault>, Error> {
     let columns: Vec<(String, String, String)> = server.rows(&format!(
@@ -40,7 +40,7 @@ pub(super) fn numbered(
     ))?;
     let mut taken = Vec::new();
     for (aside, column, default) in columns {
-        let Some(place) = come.iter().find(|m| m.aside == aside) else { continue };
+        let Some(place) = incoming.iter().find(|m| m.aside == aside) else { continue };
         let table = format!("{}.{}", quote(from), quote(&aside));
         server.change(&format!("ALTER TABLE {table} ALTER COLUMN {} DROP DEFAULT", quote(&column)))?;
         let default = default.replace(&format!("{}.", quote(old)), &format!("{}.", quote(new)));

@@ -16,7 +16,9 @@ const HIDDEN: [&str; 5] = ["/home", "/root", "/run/user", "/tmp", "/var/tmp"];
 const SHORT_INTERVAL_S: u64 = 600;
 
 pub fn fresh(path: &Path, interval_s: u64, directory: Option<&Path>, binlogs_every_s: Option<u64>) -> ProbeResult {
-    let seen = by_status(path, directory, |status, now_s| judge(status, interval_s, binlogs_every_s, now_s));
+    let seen = probe_status_file(path, directory, |status, now_s| {
+        evaluate_database(status, interval_s, binlogs_every_s, now_s)
+    });
     fail_if_diverged(seen, crate::is_diverged())
 }
 
@@ -26,14 +28,18 @@ fn fail_if_diverged(seen: ProbeResult, diverged: bool) -> ProbeResult {
 }
 
 pub fn snapshots(directory: Option<&Path>) -> ProbeResult {
-    by_status(Path::new(STATUS), directory, judge_snapshots)
+    probe_status_file(Path::new(STATUS), directory, evaluate_snapshots)
 }
 
 pub fn files(interval_s: u64, directory: Option<&Path>) -> ProbeResult {
-    by_status(Path::new(STATUS), directory, |status, now_s| judge_files(status, interval_s, now_s))
+    probe_status_file(Path::new(STATUS), directory, |status, now_s| evaluate_files(status, interval_s, now_s))
 }
 
-fn by_status(path: &Path, directory: Option<&Path>, judge: impl Fn(&BackupStatus, i64) -> ProbeResult) -> ProbeResult {
+fn probe_status_file(
+    path: &Path,
+    directory: Option<&Path>,
+    evaluate: impl Fn(&BackupStatus, i64) -> ProbeResult,
+) -> ProbeResult {
     crate::inherit_status();
     let status: BackupStatus = match fs::read(path) {
         Ok(bytes) => serde_json::from_slice(&bytes).unwrap_or_default(),
@@ -49,7 +55,7 @@ fn by_status(path: &Path, directory: Option<&Path>, judge: impl Fn(&BackupStatus
         None => status.gone.clone(),
     };
     let status = BackupStatus { gone, ..status };
-    let seen = judge(&status, time::OffsetDateTime::now_utc().unix_timestamp());
+    let seen = evaluate(&status, time::OffsetDateTime::now_utc().unix_timestamp());
     let seen = [Kind::DatabaseBackup, Kind::FilesBackup].into_iter().fold(seen, host_system::transfer::report);
     let full = directory.filter(|d| is_visible(d) && host_system::disk::full(d));
     let full = full.map(|directory| Note::new("backup-place-full").with("directory", directory.display()));
@@ -83,7 +89,7 @@ fn failed_files(status: &BackupStatus) -> Option<Note> {
     Some(Note::new("files-failed").with("at", stamp(failed.at_s)).with_note("error", &failed.why))
 }
 
-fn judge_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeResult {
+fn evaluate_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeResult {
     // A target that was never reached has no time from which a backup could be late.
     let unreached = || failed_files(status).filter(|_| status.files_s.is_none());
     let seen = match status.gone.clone().or_else(|| late_files(status, interval_s, now_s)).or_else(unreached) {
@@ -97,7 +103,7 @@ fn judge_files(status: &BackupStatus, interval_s: u64, now_s: i64) -> ProbeResul
         .fold(seen, |seen, at_s| seen.reading("files", stamp(at_s)))
 }
 
-fn judge_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
+fn evaluate_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
     let seen = match status.gone.clone().or_else(|| late_snapshots(status, 0, now_s)) {
         Some(note) => ProbeResult::bad(note),
         None => ProbeResult { note: status.trouble.clone().filter(|_| !status.first_trouble), ..ProbeResult::good() },
@@ -109,9 +115,9 @@ fn judge_snapshots(status: &BackupStatus, now_s: i64) -> ProbeResult {
         .fold(seen, |seen, (name, at)| seen.reading(name, at))
 }
 
-fn judge(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, now_s: i64) -> ProbeResult {
+fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Option<u64>, now_s: i64) -> ProbeResult {
     if status.snapshots_alone {
-        return judge_snapshots(status, now_s);
+        return evaluate_snapshots(status, now_s);
     }
     let failed = status.failed.as_ref();
     let said = |why: Option<&Note>| why.map_or_else(|| "-".to_owned(), ToString::to_string);
@@ -171,7 +177,7 @@ mod tests {
         const DAY: i64 = 86_400;
         let said = |files_s: Option<i64>, failed: bool| {
             let files_failed = failed.then(|| wire::backup::FailedBackup { at_s: 9 * DAY, why: Note::new("x") });
-            let seen = judge_files(&BackupStatus { files_s, files_failed, ..Default::default() }, 86_400, 10 * DAY);
+            let seen = evaluate_files(&BackupStatus { files_s, files_failed, ..Default::default() }, 86_400, 10 * DAY);
             (seen.ok, seen.note.map(|note| note.code).unwrap_or_default())
         };
         assert_eq!(said(Some(8 * DAY), false), (true, String::new()));
@@ -179,7 +185,7 @@ mod tests {
         assert_eq!(said(Some(8 * DAY - 1), false), (false, "files-late".to_owned()));
         assert_eq!(said(None, true), (false, "files-failed".to_owned()));
         let awaited = BackupStatus { files_s: Some(9 * DAY), files_awaited: true, ..Default::default() };
-        assert!(judge_files(&awaited, 86_400, 10 * DAY).readings.is_empty());
+        assert!(evaluate_files(&awaited, 86_400, 10 * DAY).readings.is_empty());
     }
 
     #[test]
@@ -187,13 +193,18 @@ mod tests {
         let new = BackupStatus { since_s: 990, ..BackupStatus::default() };
         let database = BackupStatus { database_history: BackupHistory::Lost, ..new.clone() };
         let files = BackupStatus { files_history: BackupHistory::Lost, ..new.clone() };
-        assert_eq!([&new, &database, &files].map(|status| judge(status, 100, Some(60), 1000).ok), [true, false, false]);
-        assert_eq!([&new, &files].map(|status| judge_files(status, 100, 1000).ok), [true, false]);
+        assert_eq!(
+            [&new, &database, &files].map(|status| evaluate_database(status, 100, Some(60), 1000).ok),
+            [true, false, false]
+        );
+        assert_eq!([&new, &files].map(|status| evaluate_files(status, 100, 1000).ok), [true, false]);
     }
 
     #[test]
     fn unverified_stale_and_late_backups_are_reported() {
-        let code = |status: &BackupStatus| judge(status, 100, Some(60), 1000).note.map(|n| n.code).unwrap_or_default();
+        let code = |status: &BackupStatus| {
+            evaluate_database(status, 100, Some(60), 1000).note.map(|n| n.code).unwrap_or_default()
+        };
         let base = BackupStatus { since_s: 0, latest_s: Some(990), binlogs_s: Some(950), ..BackupStatus::default() };
         assert_eq!(code(&base), "backup-never-verified");
         assert_eq!(code(&BackupStatus { verified_s: Some(700), ..base.clone() }), "backup-stale");
@@ -209,7 +220,7 @@ mod tests {
         assert_eq!(code(&late), "kubernetes-snapshots-late");
         let alone = BackupStatus { kubernetes_s: Some(900), ..BackupStatus::default() };
         assert_eq!(code(&BackupStatus { snapshots_alone: true, ..alone.clone() }), "", "no backup was owed so far");
-        assert_eq!([&alone, &late].map(|status| judge_snapshots(status, 1000).ok), [true, false]);
+        assert_eq!([&alone, &late].map(|status| evaluate_snapshots(status, 1000).ok), [true, false]);
         let failed = Some(wire::backup::FailedBackup { at_s: 950, why: Note::new("x") });
         assert_eq!(code(&BackupStatus { files_s: Some(1000 - 2 * 86_400), ..fresh.clone() }), "");
         assert_eq!(code(&BackupStatus { files_s: Some(999 - 2 * 86_400), ..fresh.clone() }), "files-late");
@@ -218,8 +229,8 @@ mod tests {
         let troubled = BackupStatus { verified_s: Some(900), trouble: Some(Note::new("x")), ..base };
         let once = BackupStatus { first_trouble: true, ..troubled.clone() };
         assert_eq!((code(&once).as_str(), code(&troubled).as_str()), ("", "x"));
-        assert!(judge(&once, 100, Some(3600), 1000).note.is_some(), "the next transfer is an hour away");
-        let seen = judge(&troubled, 100, Some(60), 1000);
+        assert!(evaluate_database(&once, 100, Some(3600), 1000).note.is_some(), "the next transfer is an hour away");
+        let seen = evaluate_database(&troubled, 100, Some(60), 1000);
         assert!(seen.ok && seen.note.is_some(), "one failed attempt is worth a word, not an alarm");
     }
 

@@ -19,7 +19,7 @@ use wire::backup::{BackupRecord, Until};
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::scratch::{RELAY, Scratch, require_reserve};
-use super::{sealing, whose};
+use super::{backup_keys, sealing};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Detects the end of a log whose last event does not advance the reported position.
@@ -51,10 +51,10 @@ pub(super) fn replay(
         resources::set_owner(&file, "mysql", "mysql")?;
         let object = log.object();
         let mut sieve = BinlogFilter::new(BufWriter::new(SpaceCheckedFile { file, since: 0 }), &mut window, from);
-        let identity = whose::find_object_key(context, &object, keys)?.unwrap_or_else(|| keys.clone());
+        let identity = backup_keys::find_object_key(context, &object, keys)?.unwrap_or_else(|| keys.clone());
         let opened = seal::open(context.target.read(&object)?, &object, &identity, &mut sieve);
         // The MAC at the end of the object is verified before anything is applied.
-        opened.map_err(|e| require_reserve().err().unwrap_or_else(|| sealing::broken(context, &object, e)))?;
+        opened.map_err(|e| require_reserve().err().unwrap_or_else(|| sealing::seal_error(context, &object, e)))?;
         sieve.finish().map_err(Error::file("cannot use", &path))?;
         if let Some(earlier) = applying.take() {
             earlier.end(session)?;
@@ -78,13 +78,13 @@ pub(super) fn replay(
 pub(super) fn read(context: &Context, logs: &[Binlog], keys: &Secret) -> Result<(), Error> {
     for log in logs {
         let object = log.object();
-        let Some(identity) = whose::find_object_key(context, &object, keys)? else { continue };
+        let Some(identity) = backup_keys::find_object_key(context, &object, keys)? else { continue };
         let mut window = Window::everything();
         let mut sieve = BinlogFilter::new(Counted(io::sink()), &mut window, 0);
         let opened = context.target.read(&object).map(|from| seal::open(from, &object, &identity, &mut sieve));
         let read = match opened? {
             Ok(_) => sieve.finish().map(|_| ()).map_err(|e| Error::Damaged(e.to_string())),
-            Err(error) => Err(sealing::broken(context, &object, error)),
+            Err(error) => Err(sealing::seal_error(context, &object, error)),
         };
         read.map_err(|e| Error::Noted(Note::new("backup-log-unreadable").with("object", &object).with("error", e)))?;
     }

@@ -13,7 +13,7 @@ use super::change::LoadRequest;
 use super::context::Context;
 use super::progress::{self, Counted};
 use super::scratch::Scratch;
-use super::{accounts, check, contents, leftovers, live, load, now_s, replay, safety, sealing, ship, whose};
+use super::{accounts, backup_keys, check, contents, leftovers, live, load, now_s, replay, safety, sealing, ship};
 
 /// A test restore applies at most this many logs of 128 MiB. It only checks that they fit the backup, and a late test
 /// may find many.
@@ -30,7 +30,7 @@ struct RestoreJob<'a> {
 }
 
 /// Runs a test restore, including the binary logs that follow the backup. Nothing is loaded.
-pub(super) fn trial(context: &Context, name: &str, identity: &Secret) -> Result<Restored, Error> {
+pub(super) fn test_restore(context: &Context, name: &str, identity: &Secret) -> Result<Restored, Error> {
     run(context, &RestoreJob { backup: name, until: &Until::Latest, keys: identity, load: None, trial: true })
 }
 
@@ -47,22 +47,22 @@ pub(super) fn restore(
 
 /// Runs every check that does not need the restored data. The restore repeats them, because the operator may take long
 /// to confirm it.
-pub(super) fn precheck(context: &Context, asked: &LoadRequest, keys: &Secret, lead: bool) -> Result<(), Error> {
-    let (parsed, listed) = context.backup(&asked.backup)?;
-    whose::find_backup_key(context, &parsed, keys)?;
-    load::precheck(&asked.load, lead)?;
-    if leftovers::can_be_completed(&mut live::session()?, asked)? {
+pub(super) fn precheck(context: &Context, request: &LoadRequest, keys: &Secret, lead: bool) -> Result<(), Error> {
+    let (parsed, listed) = context.backup(&request.backup)?;
+    backup_keys::find_backup_key(context, &parsed, keys)?;
+    load::precheck(&request.load, lead)?;
+    if leftovers::can_be_completed(&mut live::session()?, request)? {
         return Ok(());
     }
-    contents::admit(context, &parsed, &asked.until, &asked.load, keys)?;
+    contents::admit(context, &parsed, &request.until, &request.load, keys)?;
     let find_gap = || -> Result<Option<Gap>, Error> {
         let binlogs = context.own(false).logs_for(&listed.record, context.binlogs()?);
-        Ok(backup::replay(&listed.record, &asked.until, &binlogs).err())
+        Ok(backup::replay(&listed.record, &request.until, &binlogs).err())
     };
     if find_gap()?.is_some() {
         ship_current_log(context);
         if let Some(gap) = find_gap()? {
-            return Err(gap_error(&listed.record, &asked.until, gap));
+            return Err(gap_error(&listed.record, &request.until, gap));
         }
     }
     Scratch::check_space(listed.record.raw_bytes).map(drop)
@@ -79,26 +79,26 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     let begun = Instant::now();
     let RestoreJob { backup: name, until, keys, load: wanted, trial } = *job;
     let (parsed, listed) = context.backup(name)?;
-    let identity = &whose::find_backup_key(context, &parsed, keys)?;
-    let asked = wanted
+    let identity = &backup_keys::find_backup_key(context, &parsed, keys)?;
+    let request = wanted
         .map(|(load, lead)| (LoadRequest { backup: name.to_owned(), until: until.clone(), load: load.clone() }, lead));
     let took = |restored: Restored| Restored {
         took_ms: u64::try_from(begun.elapsed().as_millis()).unwrap_or(u64::MAX),
         ..restored
     };
-    if let Some((asked, lead)) = &asked
-        && let Some(ended) = load::admit(context, asked, *lead)?
+    if let Some((request, lead)) = &request
+        && let Some(ended) = load::admit(context, request, *lead)?
     {
         // The interrupted restore has left its scratch server's data.
         Scratch::discard()?;
         return Ok(took(ended));
     }
-    if let Some((asked, _)) = &asked {
-        contents::admit(context, &parsed, until, &asked.load, keys)?;
+    if let Some((request, _)) = &request {
+        contents::admit(context, &parsed, until, &request.load, keys)?;
     }
     // Take and verify the safety backup before any live data is replaced.
-    let mut saved = match &asked {
-        Some((asked, _)) if asked.load.replace => Some(safety::Safety::take(context, keys)?),
+    let mut saved = match &request {
+        Some((request, _)) if request.load.replace => Some(safety::SafetyBackup::take(context, keys)?),
         _ => None,
     };
     if *until != Until::Backup {
@@ -123,13 +123,13 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
     match (opened, unpacking.end()) {
         // If mbstream fails, the pipe breaks, and its own error is the cause.
         (Err(seal::Broken::Io(e)), Err(error)) if e.kind() == std::io::ErrorKind::BrokenPipe => return Err(error),
-        (Err(error), _) => return Err(sealing::broken(context, &object, error)),
+        (Err(error), _) => return Err(sealing::seal_error(context, &object, error)),
         (Ok(_), ended) => ended?,
     }
     progress::stage("prepare");
     let mut session = scratch.start()?;
     if listed.record.canary {
-        check::canary(&mut session, name)?;
+        check::require_canary(&mut session, name)?;
     }
     progress::stage("replay");
     let (reached, taken) = replay::replay(context, (&scratch, &mut session), (&listed.record, &logs), until, keys)?;
@@ -153,11 +153,11 @@ fn run(context: &Context, job: &RestoreJob<'_>) -> Result<Restored, Error> {
             .filter(|zone| time_zone::pinned().is_some_and(|own| time_zone::differ(zone, &own))),
         ..Restored::default()
     };
-    if let Some((asked, lead)) = &asked {
-        let loaded = load::load(context, (&scratch, &mut session), (asked, *lead), restored);
-        safety::settle(saved.as_mut(), &loaded);
-        restored = loaded.map_err(|error| contents::explain(context, &parsed, &asked.load, keys, error))?;
-        accounts::restore(&mut session, &asked.load.accounts)?;
+    if let Some((request, lead)) = &request {
+        let loaded = load::load(context, (&scratch, &mut session), (request, *lead), restored);
+        safety::retain_if_needed(saved.as_mut(), &loaded);
+        restored = loaded.map_err(|error| contents::explain(context, &parsed, &request.load, keys, error))?;
+        accounts::restore(&mut session, &request.load.accounts)?;
     }
     progress::stage("remove");
     drop((session, scratch));

@@ -12,21 +12,21 @@ use super::context::Context;
 use super::{live, now_s, staged, take};
 
 /// If deliberately replaced data is needed again at all, it is needed within a month.
-const HELD_S: i64 = 30 * 86_400;
+const RETENTION_S: i64 = 30 * 86_400;
 
-pub(super) struct Safety<'c> {
+pub(super) struct SafetyBackup<'c> {
     context: &'c Context,
     pub name: BackupName,
     held: bool,
 }
 
-impl<'c> Safety<'c> {
+impl<'c> SafetyBackup<'c> {
     /// Takes the backup and verifies it. `keys` must include this cluster's key.
     pub fn take(context: &'c Context, keys: &Secret) -> Result<Self, Error> {
         if catch_up()? != Completeness::All {
             return Err(Error::Noted(wire::Note::new("backup-replica-behind")));
         }
-        let (name, _) = take::take_one(context, Completeness::All, Some(now_s() + HELD_S))?;
+        let (name, _) = take::take_one(context, Completeness::All, Some(now_s() + RETENTION_S))?;
         let safety = Self { context, name, held: false };
         take::verify(context, &safety.name.to_string(), keys)?;
         Ok(safety)
@@ -34,16 +34,18 @@ impl<'c> Safety<'c> {
 }
 
 /// Keeps the backup if data was or may have been replaced, but not if the load failed and was fully rolled back.
-pub(super) fn settle(safety: Option<&mut Safety<'_>>, loaded: &Result<Restored, Error>) {
+pub(super) fn retain_if_needed(safety: Option<&mut SafetyBackup<'_>>, loaded: &Result<Restored, Error>) {
     if let Some(safety) = safety {
         safety.held = match loaded {
             Ok(restored) => !restored.ended,
-            Err(_) => !matches!(live::session().map(|mut s| staged::left(&mut s)), Ok(Ok(left)) if left.is_empty()),
+            Err(_) => {
+                !matches!(live::session().map(|mut s| staged::list_loads(&mut s)), Ok(Ok(left)) if left.is_empty())
+            }
         };
     }
 }
 
-impl Drop for Safety<'_> {
+impl Drop for SafetyBackup<'_> {
     fn drop(&mut self) {
         if !self.held
             && let Err(error) = take::remove(self.context, &self.name)

@@ -5,7 +5,7 @@ use host_system::Error;
 use wire::Note;
 
 /// What to read: a schema on the server at `socket`. With `tables`, only the triggers of those tables.
-pub(super) struct Place<'a> {
+pub(super) struct SchemaScope<'a> {
     pub socket: &'a str,
     pub schema: &'a str,
     pub tables: Option<&'a [String]>,
@@ -21,7 +21,7 @@ pub(super) fn charset_of(server: &mut Session, schema: &str) -> Result<Option<(S
 }
 
 /// The character set and collation of a restored schema, which must exist.
-pub(super) fn charset(server: &mut Session, schema: &str) -> Result<(String, String), Error> {
+pub(super) fn require_charset(server: &mut Session, schema: &str) -> Result<(String, String), Error> {
     charset_of(server, schema)?
         .ok_or_else(|| Error::Noted(Note::new(wire::code::BACKUP_LOAD_NO_SCHEMA).with("schema", schema)))
 }
@@ -34,6 +34,6 @@ pub(super) fn comment_of(server: &mut Session, schema: &str) -> Result<String, E
 }
 
 /// The clause for `CREATE DATABASE` or `ALTER DATABASE`.
-pub(super) fn character_set((charset, collation): &(String, String)) -> String {
+pub(super) fn charset_clause((charset, collation): &(String, String)) -> String {
     format!(" CHARACTER SET {charset} COLLATE {collation}")
 }

@@ -20,7 +20,7 @@ pub(super) const RELAY: &str = "relay";
 const RESERVED_BYTES: u64 = 256 << 20;
 const PREPARE_TIMEOUT: Duration = Duration::from_secs(6 * 3600);
 /// The timeout of one statement, such as the check of a large table.
-pub(super) const STATEMENT: Duration = Duration::from_secs(3600);
+pub(super) const STATEMENT_TIMEOUT: Duration = Duration::from_secs(3600);
 
 pub(super) struct Scratch {
     instance: Instance,
@@ -77,7 +77,7 @@ impl Scratch {
         self.instance.start(Launch {
             properties: &["Description=Restored backup, for a trial", "RuntimeMaxSec=12h"].map(str::to_owned),
             options: &options,
-            limit: STATEMENT,
+            limit: STATEMENT_TIMEOUT,
             failure: Note::new(code::BACKUP_NOT_STARTED),
         })
     }

@@ -14,7 +14,7 @@ use import::lexer::{self, Token};
 use wire::sql::quoted_string;
 
 use super::live::LOCK_WAIT_S;
-use super::schema::{Place, character_set, charset_of};
+use super::schema::{SchemaScope, charset_clause, charset_of};
 
 /// Begins the lines that give a schema the collation with which the following programs were created.
 const CHANGES_SCHEMA: &str = "ALTER DATABASE ";
@@ -91,12 +91,12 @@ impl Program {
 }
 
 /// `mariadb-dump` is not used for these: it breaks definitions that contain comments.
-pub(super) fn of_programs(session: &mut Session, schema: &str, names: &[(String, String)]) -> Result<String, Error> {
+pub(super) fn dump_programs(session: &mut Session, schema: &str, names: &[(String, String)]) -> Result<String, Error> {
     names.iter().map(|name| Ok(Program::read(session, schema, name)?.script(name))).collect()
 }
 
 /// `mariadb-dump` creates placeholders first, so views can depend on each other in any order.
-pub(super) fn of_views(place: &Place<'_>, names: &[(String, String)]) -> Result<String, Error> {
+pub(super) fn dump_views(place: &SchemaScope<'_>, names: &[(String, String)]) -> Result<String, Error> {
     let socket = format!("--socket={}", place.socket);
     let mut arguments = vec![
         "--no-defaults",
@@ -212,7 +212,7 @@ pub(super) fn run(
         return Ok(());
     }
     let own = charset_of(session, schema)?;
-    let options = own.as_ref().map(character_set).unwrap_or_default();
+    let options = own.as_ref().map(charset_clause).unwrap_or_default();
     let script = for_schema(script, schema, &options);
     let mut result = run_resuming(socket, schema, &script);
     if let Err(error) = &result
@@ -264,8 +264,8 @@ fn run_client(socket: &str, schema: &str, script: &str, options: &[&str]) -> Res
     let bytes: Vec<u8> = script.chars().filter_map(|c| u8::try_from(u32::from(c)).ok()).collect();
     let address = format!("--socket={socket}");
     let usual = ["--no-defaults", "--user=root", "--default-character-set=utf8mb4", "--binary-mode", "--comments"];
-    let patience = format!("--init-command=SET SESSION lock_wait_timeout = {LOCK_WAIT_S}");
-    let arguments = [&usual, options, &[&address, &patience, "--", schema]].concat();
+    let init_command = format!("--init-command=SET SESSION lock_wait_timeout = {LOCK_WAIT_S}");
+    let arguments = [&usual, options, &[&address, &init_command, "--", schema]].concat();
     let mut client = Running::start("mariadb", &arguments, &[], Stdio::piped(), Stdio::null())?;
     let written = client.stdin().map_or(Ok(0), |mut input| io::copy(&mut bytes.as_slice(), &mut input));
     client.end()?;

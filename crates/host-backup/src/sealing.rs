@@ -7,7 +7,7 @@ use host_system::Error;
 
 use super::context::Context;
 
-pub(super) fn broken(context: &Context, object: &str, error: Broken) -> Error {
+pub(super) fn seal_error(context: &Context, object: &str, error: Broken) -> Error {
     let note = |code: &str| {
         Error::Noted(wire::Note::new(code).with("object", object).with("target", context.target.to_string()))
     };
@@ -24,8 +24,8 @@ pub(super) fn seal_into(context: &Context, object_name: &str, source: &mut impl 
     let credentials = &context.credentials;
     let object = context.target.write(object_name)?;
     let mut sealer = Sealer::new(object, object_name, &credentials.recipient, &credentials.seal)
-        .map_err(|e| broken(context, object_name, e))?;
+        .map_err(|e| seal_error(context, object_name, e))?;
     io::copy(source, &mut sealer).and_then(|_| sealer.flush()).map_err(|e| context.target.failed(&e))?;
-    let (object, _, _) = sealer.finish().map_err(|e| broken(context, object_name, e))?;
+    let (object, _, _) = sealer.finish().map_err(|e| seal_error(context, object_name, e))?;
     object.finish().map_err(|e| context.target.failed(&e))
 }

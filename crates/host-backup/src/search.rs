@@ -11,7 +11,7 @@ use wire::backup::{SearchFilter, SearchResult};
 
 use super::context::Context;
 use super::progress::{self, Counted};
-use super::{sealing, ship, whose};
+use super::{backup_keys, sealing, ship};
 
 /// `abandoned` tells whether the operator has disconnected.
 pub(super) fn search(
@@ -32,7 +32,7 @@ pub(super) fn search(
             break;
         }
         let object = log.object();
-        let Some(identity) = whose::find_object_key(context, &object, keys)? else {
+        let Some(identity) = backup_keys::find_object_key(context, &object, keys)? else {
             unreadable.push(Note::new("search-log-other-key").with("object", &object));
             continue;
         };
@@ -42,9 +42,9 @@ pub(super) fn search(
             Err(Broken::Io(error)) if error.kind() == ErrorKind::InvalidData => {
                 unreadable.push(Note::new("search-log-damaged").with("object", &object).with("error", error));
             }
-            Err(Broken::Tampered) => unreadable.push(sealing::broken(context, &object, Broken::Tampered).note()),
+            Err(Broken::Tampered) => unreadable.push(sealing::seal_error(context, &object, Broken::Tampered).note()),
             // The target has failed, and would fail for every other log too.
-            Err(error) => return Err(sealing::broken(context, &object, error)),
+            Err(error) => return Err(sealing::seal_error(context, &object, error)),
         }
     }
     Ok(SearchResult {

@@ -12,7 +12,7 @@ use retry::Retry;
 use wire::Note;
 
 use super::context::{self, Context};
-use super::{live, others, sealing};
+use super::{live, peer_logs, sealing};
 
 /// For a server that was just restarted.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
@@ -22,17 +22,17 @@ const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
 /// writes no logs.
 pub(super) fn ship(context: &Context) -> Result<Option<i64>, Error> {
     let _lock = context::lock_archiving()?;
-    match own(context) {
-        Ok(Some(until_s)) if !others::reach(context, until_s)? => {
-            Ok(Some(others::archive_logs(context)?.unwrap_or(until_s)))
+    match ship_local_logs(context) {
+        Ok(Some(until_s)) if !peer_logs::logs_reach(context, until_s)? => {
+            Ok(Some(peer_logs::archive_logs(context)?.unwrap_or(until_s)))
         }
         Ok(until) => Ok(until),
         // The local error is reported only if no other host provides logs.
-        Err(error) => others::archive_logs(context)?.map_or(Err(error), |until_s| Ok(Some(until_s))),
+        Err(error) => peer_logs::archive_logs(context)?.map_or(Err(error), |until_s| Ok(Some(until_s))),
     }
 }
 
-fn own(context: &Context) -> Result<Option<i64>, Error> {
+fn ship_local_logs(context: &Context) -> Result<Option<i64>, Error> {
     let mut session = live::session()?;
     let retry = Retry::new(CATCH_UP_TIMEOUT, CATCH_UP_TIMEOUT / 20);
     while !binlogs::is_current(&mut session)? {

@@ -13,19 +13,19 @@ use wire::etcd::snapshot::{EtcdInstance, SnapshotReply};
 use wire::kubernetes::{PKI, WITH_SNAPSHOTS, pki_file};
 
 use super::context::{self, Context};
-use super::{now_s, sealing, sets, status, whose};
+use super::{backup_keys, now_s, sealing, sets, status};
 
 /// Every snapshot at the target, oldest first.
-fn all(context: &Context, of: EtcdInstance) -> Result<Vec<Snapshot>, Error> {
+fn list_stored(context: &Context, of: EtcdInstance) -> Result<Vec<Snapshot>, Error> {
     let mut all: Vec<_> = context.target.list(folder(of))?.iter().filter_map(|o| Snapshot::of_object(of, o)).collect();
     all.sort();
     Ok(all)
 }
 
-pub(super) fn listed(context: &Context, of: EtcdInstance) -> Result<Vec<ListedSnapshot>, Error> {
+pub(super) fn list(context: &Context, of: EtcdInstance) -> Result<Vec<ListedSnapshot>, Error> {
     let own = context.credentials.cluster.as_deref().unwrap_or_default();
     let one = |s: Snapshot| ListedSnapshot { name: s.name(), taken_s: s.taken_s, of_another: s.cluster != own };
-    Ok(all(context, of)?.into_iter().map(one).collect())
+    Ok(list_stored(context, of)?.into_iter().map(one).collect())
 }
 
 /// Takes a snapshot of each etcd cluster if it is this host's turn, and applies retention.
@@ -53,7 +53,7 @@ pub(super) fn take(context: &Context, of: EtcdInstance, at_once: bool) -> Result
     // Two snapshots in the same second would write to the same file.
     let _lock = context::lock_archiving()?;
     let (config, now_s) = (&context.config, now_s());
-    let present = all(context, of)?;
+    let present = list_stored(context, of)?;
     let latest_s = present.iter().filter(|s| s.cluster == *cluster).map(|s| s.taken_s).max();
     let mut asked_s = now_s;
     status::update(context, |status| {
@@ -124,8 +124,8 @@ fn has_authorities(context: &Context, snapshot: &Snapshot) -> Result<bool, Error
     Ok(context.target.list(folder(EtcdInstance::Kubernetes))?.contains(&snapshot.authorities()))
 }
 
-fn named(context: &Context, of: EtcdInstance, name: &str) -> Result<Snapshot, Error> {
-    all(context, of)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
+fn find(context: &Context, of: EtcdInstance, name: &str) -> Result<Snapshot, Error> {
+    list_stored(context, of)?.into_iter().find(|s| s.name() == name).ok_or_else(|| {
         Error::Noted(Note::new("snapshot-unknown").with("snapshot", name).with("target", context.target.to_string()))
     })
 }
@@ -136,24 +136,24 @@ fn unseal(
     identity: &Secret,
     into: &mut impl Write,
 ) -> Result<(), Error> {
-    let identity = whose::find_object_key(context, object, identity)?.ok_or_else(|| {
+    let identity = backup_keys::find_object_key(context, object, identity)?.ok_or_else(|| {
         Error::Noted(Note::new("backup-other-key").with("backup", name).with("target", context.target.to_string()))
     })?;
     let opened = backup::seal::open(context.target.read(object)?, object, &identity, into);
-    opened.map(drop).map_err(|error| sealing::broken(context, object, error))
+    opened.map(drop).map_err(|error| sealing::seal_error(context, object, error))
 }
 
 /// Decrypts a snapshot, and keeps it on this host until it has been transferred.
 pub fn open(of: EtcdInstance, name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let context = Context::load()?;
-    let object = named(&context, of, name)?.object(of);
+    let object = find(&context, of, name)?.object(of);
     host_etcd::snapshot::keep(|file| unseal(&context, (name, &object), identity, file))
 }
 
 /// Decrypts the CAs that are stored next to a Kubernetes snapshot.
 pub fn open_pki(name: &str, identity: &Secret) -> Result<SnapshotReply, Error> {
     let (context, mut text) = (Context::load()?, Vec::new());
-    let snapshot = named(
+    let snapshot = find(
         &context,
         if context.config.shared_etcd { EtcdInstance::Cluster } else { EtcdInstance::Kubernetes },
         name,

@@ -124,7 +124,7 @@ impl Staged {
     }
 
     /// Records what another host needs to continue, all or nothing.
-    pub fn note(&self, session: &mut Session, changed: bool, what: &impl Serialize) -> Result<(), Error> {
+    pub fn write_change(&self, session: &mut Session, changed: bool, what: &impl Serialize) -> Result<(), Error> {
         let text = serde_json::to_string(what).map_err(|e| Error::Damaged(e.to_string()))?;
         let characters: Vec<char> = text.chars().collect();
         let mark = self.mark(changed);
@@ -147,7 +147,7 @@ impl Staged {
     }
 
     pub fn find(&self, session: &mut Session) -> Result<Option<LoadRecord>, SessionError> {
-        Ok(left(session)?.into_iter().find(|left| left.staged == *self))
+        Ok(list_loads(session)?.into_iter().find(|left| left.staged == *self))
     }
 
     /// Drops all its staging schemas with their content.
@@ -246,8 +246,8 @@ impl LoadRecord {
         }
     }
 
-    /// Reads what [`Staged::note`] recorded.
-    pub fn noted<T: DeserializeOwned>(&self, session: &mut Session) -> Result<T, Error> {
+    /// Reads what [`Staged::write_change`] recorded.
+    pub fn read_change<T: DeserializeOwned>(&self, session: &mut Session) -> Result<T, Error> {
         let mark = self.staged.mark(self.changed);
         let parts: Vec<String> = session.column(&format!("SELECT text FROM {mark} WHERE part > 0 ORDER BY part"))?;
         serde_json::from_str(&parts.concat())
@@ -256,7 +256,7 @@ impl LoadRecord {
 }
 
 /// Every running or interrupted load, oldest first.
-pub(super) fn left(session: &mut Session) -> Result<Vec<LoadRecord>, SessionError> {
+pub(super) fn list_loads(session: &mut Session) -> Result<Vec<LoadRecord>, SessionError> {
     let schemas: Vec<String> =
         session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
     let mut all: Vec<Staged> = schemas.iter().filter_map(|schema| Staged::of(schema)).collect();
@@ -287,7 +287,7 @@ pub(super) fn left(session: &mut Session) -> Result<Vec<LoadRecord>, SessionErro
 fn orphans(session: &mut Session) -> Result<Vec<String>, SessionError> {
     let schemas: Vec<String> =
         session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
-    let marked = left(session)?;
+    let marked = list_loads(session)?;
     let mut found = Vec::new();
     for schema in schemas.into_iter().filter(|s| !marked.iter().any(|l| l.staged.has(s))) {
         let tables: Vec<String> = session.column(&format!(
@@ -319,25 +319,25 @@ pub(super) fn sweep(session: &mut Session) -> Result<(), Error> {
 }
 
 /// What is being loaded into the live database right now.
-pub fn under_way() -> Option<String> {
-    let loads = Session::open(net::probes::LIMIT).and_then(|mut session| left(&mut session)).unwrap_or_default();
+pub fn load_in_progress() -> Option<String> {
+    let loads = Session::open(net::probes::LIMIT).and_then(|mut session| list_loads(&mut session)).unwrap_or_default();
     let active = |l: &LoadRecord| l.phase != Phase::Kept && l.silent_s < HEARTBEAT_TIMEOUT.as_secs().cast_signed();
     loads.into_iter().find(active).map(|l| l.what)
 }
 
 /// Reports interrupted loads in the live database. The probe never fails, because the server works.
-pub fn seen() -> ProbeResult {
-    let found =
-        Session::open(net::probes::LIMIT).and_then(|mut session| Ok((left(&mut session)?, orphans(&mut session)?)));
+pub fn probe_interrupted() -> ProbeResult {
+    let found = Session::open(net::probes::LIMIT)
+        .and_then(|mut session| Ok((list_loads(&mut session)?, orphans(&mut session)?)));
     // The server's own probes report an unresponsive server.
     let (loads, mut orphaned) = found.unwrap_or_default();
     orphaned.retain(|schema| is_stale(schema, now_s()));
     orphaned.sort();
-    let seen = outcome::add_readings(judge(&loads));
+    let seen = outcome::add_readings(evaluate(&loads));
     if orphaned.is_empty() { seen } else { seen.reading(components::RESTORE_ORPHANS, orphaned.join(", ")) }
 }
 
-fn judge(found: &[LoadRecord]) -> ProbeResult {
+fn evaluate(found: &[LoadRecord]) -> ProbeResult {
     let cut_off: Vec<&LoadRecord> = found.iter().filter(|l| l.silent_s > HEARTBEAT_MAX_AGE_S).collect();
     let mut seen = ProbeResult::good();
     if let Some(left) = cut_off.iter().find(|l| l.phase == Phase::Changing) {
@@ -371,7 +371,7 @@ mod tests {
             silent_s,
         };
         let told = |phase, silent_s| {
-            let seen = judge(&[left(phase, silent_s)]);
+            let seen = evaluate(&[left(phase, silent_s)]);
             assert!(seen.ok, "the server works");
             (seen.note.map(|n| n.code), seen.readings.into_iter().next())
         };

@@ -28,7 +28,7 @@ pub(crate) fn inherit() {
 }
 
 /// Runs `work`, records its outcome, and refreshes the status.
-pub(super) fn noted<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
+pub(super) fn run_recorded<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
     let outcome = work();
     let trouble = outcome.as_ref().err().map(Error::note);
     // If the status cannot be written, the probe reports its age. The outcome of `work` takes precedence.
@@ -39,8 +39,8 @@ pub(super) fn noted<T>(context: &Context, work: impl FnOnce() -> Result<T, Error
     outcome
 }
 
-/// Like [`noted`], for a scheduled backup. Its failure is unattended, so the next log archiving must not clear it.
-pub(super) fn noted_backup<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
+/// Like [`run_recorded`], for a scheduled backup. Its failure is unattended, so the next log archiving must not clear it.
+pub(super) fn run_recorded_backup<T>(context: &Context, work: impl FnOnce() -> Result<T, Error>) -> Result<T, Error> {
     let outcome = work();
     let _ = update(context, |status| {
         if let Err(error) = &outcome {

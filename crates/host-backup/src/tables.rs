@@ -15,15 +15,15 @@ use wire::backup::LoadTable;
 
 use super::change::{Move, SchemaChange};
 use super::code::Code;
-use super::prepared::{PreparedLoad, numbered};
-use super::schema::{Place, charset};
+use super::prepared::{PreparedLoad, take_sequence_defaults};
+use super::schema::{SchemaScope, require_charset};
 use super::scratch::Scratch;
 use super::{adjust, live};
 
 /// Where the restored server gathers them; the backup may have one of a load that was under way.
 const GATHERED: &str = "quorate_gathered";
 
-fn named(schema: &str, table: &str) -> String {
+fn display_name(schema: &str, table: &str) -> String {
     format!("{schema}.{table}")
 }
 
@@ -57,7 +57,7 @@ pub(super) fn require_vacant(session: &mut Session, wanted: &[LoadTable], replac
             Some(_) if replace => "backup-load-no-place",
             Some(_) => "backup-load-table-occupied",
         };
-        return Err(Error::Noted(Note::new(code).with("table", named(&one.schema, &one.under))));
+        return Err(Error::Noted(Note::new(code).with("table", display_name(&one.schema, &one.under))));
     }
     Ok(())
 }
@@ -70,7 +70,7 @@ pub(super) fn free_name(table: &str, taken: &[Move]) -> String {
 }
 
 /// Collects the tables in one schema of the restored server, without their foreign keys and triggers.
-pub(super) fn ready(
+pub(super) fn prepare(
     scratch: &Scratch,
     server: &mut Session,
     wanted: &[LoadTable],
@@ -83,9 +83,9 @@ pub(super) fn ready(
             Some(kind) if is_table(kind) => continue,
             _ => Note::new(wire::code::BACKUP_LOAD_NO_TABLE),
         };
-        return Err(Error::Noted(note.with("table", named(&one.schema, &one.table))));
+        return Err(Error::Noted(note.with("table", display_name(&one.schema, &one.table))));
     }
-    let mut ready = PreparedLoad { schemas: vec![GATHERED.to_owned()], ..PreparedLoad::default() };
+    let mut prepared = PreparedLoad { schemas: vec![GATHERED.to_owned()], ..PreparedLoad::default() };
     let mut schemas: BTreeMap<&str, Vec<&LoadTable>> = BTreeMap::new();
     for one in wanted {
         schemas.entry(&one.schema).or_default().push(one);
@@ -99,17 +99,17 @@ pub(super) fn ready(
         let after = match whole.as_slice() {
             [] => Code::default(),
             whole => {
-                let place = Place { socket: &socket, schema, tables: Some(whole) };
-                ready.warnings.extend(adjust::broken_triggers(server, &place)?);
-                ready.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, Some(whole))?);
+                let place = SchemaScope { socket: &socket, schema, tables: Some(whole) };
+                prepared.warnings.extend(adjust::drop_broken_triggers(server, &place)?);
+                prepared.warnings.extend(adjust::missing_definers(server, &mut live::session()?, schema, Some(whole))?);
                 Code::read(server, &place)?.0
             }
         };
-        ready.own_keys.extend(Key::of(server, schema, &whole)?);
-        ready.homes.push(SchemaChange {
+        prepared.own_keys.extend(Key::of(server, schema, &whole)?);
+        prepared.schema_changes.push(SchemaChange {
             schema: (*schema).to_owned(),
-            made: false,
-            charset: Some(charset(server, schema)?),
+            is_new: false,
+            charset: Some(require_charset(server, schema)?),
             comment: None,
             tables: Some(tables.iter().map(|t| t.under.clone()).collect()),
             before: Code::default(),
@@ -124,17 +124,17 @@ pub(super) fn ready(
         for key in Key::of(server, schema, &names)? {
             key.drop_from(server)?;
         }
-        let (all, _) = Code::read(server, &Place { socket: &socket, schema, tables: Some(&names) })?;
+        let (all, _) = Code::read(server, &SchemaScope { socket: &socket, schema, tables: Some(&names) })?;
         all.drop_triggers(server, schema)?;
         for one in tables {
-            let aside = free_name(&one.under, &ready.come);
+            let aside = free_name(&one.under, &prepared.incoming);
             let (from, to) = (quote(&one.table), quote(&aside));
             server.change(&format!("RENAME TABLE {}.{from} TO {GATHERED}.{to}", quote(schema)))?;
-            ready.come.push(Move { schema: one.schema.clone(), table: one.under.clone(), aside, place: 0 });
+            prepared.incoming.push(Move { schema: one.schema.clone(), table: one.under.clone(), aside, place: 0 });
         }
     }
-    ready.numbered = numbered(server, GATHERED, &ready.come, ("", ""))?;
-    Ok(ready)
+    prepared.sequence_defaults = take_sequence_defaults(server, GATHERED, &prepared.incoming, ("", ""))?;
+    Ok(prepared)
 }
 
 #[cfg(test)]

@@ -17,8 +17,8 @@ use wire::transfer::Kind;
 use super::catch_up::Completeness;
 use super::context::Context;
 use super::progress::{self, Counted};
-use super::sealing::broken;
-use super::{contents, live, now_s, restore, sets, whose};
+use super::sealing::seal_error;
+use super::{backup_keys, contents, live, now_s, restore, sets};
 
 /// A temporary directory for mariabackup's metadata. No data is written here.
 const METADATA_DIR: &str = "/run/quorate/backup";
@@ -34,11 +34,11 @@ pub(super) fn take(
     let mut listed = ListedBackup { record, verified: None, failed: None, reaches_s: None, of_another: false };
     if let Some(identity) = identity {
         listed.verified = Some(verify(context, &name.to_string(), identity)?);
-        whose::adopt(context, identity)?;
+        backup_keys::adopt(context, identity)?;
     }
     super::record(Note::new("history-database-backup").with("name", &name));
     progress::stage("remove");
-    Ok((listed, tidy(context, identity.is_some())?))
+    Ok((listed, prune(context, identity.is_some())?))
 }
 
 pub(super) fn take_one(
@@ -50,7 +50,7 @@ pub(super) fn take_one(
     progress::stage("copy");
     // Written first: it checks that the target is available, and stops other hosts from starting a backup too.
     context.target.put(&name.object("begun"), context.mark())?;
-    let made = make(context, &name, has, held_until_s);
+    let made = write_backup(context, &name, has, held_until_s);
     if made.is_err() {
         let _ = context.target.remove(&name.object(contents::KIND));
     }
@@ -63,7 +63,7 @@ pub(super) fn take_one(
 /// Runs a test restore, and stores the result next to the backup.
 pub(super) fn verify(context: &Context, name: &str, identity: &Secret) -> Result<Verification, Error> {
     let (parsed, _) = context.backup(name)?;
-    let restored = match restore::trial(context, name, identity) {
+    let restored = match restore::test_restore(context, name, identity) {
         Err(error) if is_damage(&error, &parsed.object("age")) => {
             let failed = FailedVerification { host: context.config.host.clone(), at_s: now_s(), why: error.note() };
             let bytes = serde_json::to_vec_pretty(&failed).map_err(|e| Error::Damaged(e.to_string()))?;
@@ -98,7 +98,7 @@ fn is_damage(error: &Error, object: &str) -> bool {
     matches!(error, Error::Noted(note) if codes.contains(&note.code.as_str()) && its_own(note))
 }
 
-fn make(
+fn write_backup(
     context: &Context,
     name: &BackupName,
     has: Completeness,
@@ -117,7 +117,7 @@ fn make(
     let object_name = name.object("age");
     let object = context.target.write(&object_name)?;
     let mut sealer = Sealer::new(object, &object_name, &context.credentials.recipient, &context.credentials.seal)
-        .map_err(|e| broken(context, &object_name, e))?;
+        .map_err(|e| seal_error(context, &object_name, e))?;
     let description = format!("--extra-lsndir={METADATA_DIR}");
     let socket = format!("--socket={}", host_database::mariadb::SOCKET);
     let target = format!("--target-dir={METADATA_DIR}");
@@ -136,7 +136,7 @@ fn make(
     let read = |name| fs::read_to_string(Path::new(METADATA_DIR).join(name)).ok();
     let described = ["mariadb_backup_info", "xtrabackup_info"].into_iter().find_map(read).unwrap_or_default();
     let _ = fs::remove_dir_all(METADATA_DIR);
-    let (object, raw_bytes, stored_bytes) = sealer.finish().map_err(|e| broken(context, &object_name, e))?;
+    let (object, raw_bytes, stored_bytes) = sealer.finish().map_err(|e| seal_error(context, &object_name, e))?;
     object.finish().map_err(|e| context.target.failed(&e))?;
     let record = BackupRecord {
         name: name.to_string(),
@@ -182,7 +182,7 @@ pub(super) fn remove(context: &Context, name: &BackupName) -> Result<(), Error> 
 
 /// Applies retention, and removes the remains of this host's interrupted backups. `proven` means that a key has shown
 /// which backups of older versions are this cluster's.
-pub(super) fn tidy(context: &Context, proven: bool) -> Result<Vec<String>, Error> {
+pub(super) fn prune(context: &Context, proven: bool) -> Result<Vec<String>, Error> {
     context.target.abort_stale_uploads(&context.config.host, now_s());
     let (backups, binlogs) = (context.backups()?, context.binlogs()?);
     let mut gone = backup::retention(context.config.keep, &backups, &binlogs, context.own(proven), now_s());

@@ -24,21 +24,21 @@ const MOVED: [&str; 4] =
 const HARMLESS: [&str; 4] =
     ["file changed as we read it", "socket ignored", "Operation not supported", "Exiting with failure status"];
 /// This many messages indicate a different problem.
-const MOST: usize = 100_000;
+const MAX_MESSAGES: usize = 100_000;
 
 pub(super) fn start(arguments: &[&str], stdin: Stdio, stdout: Stdio) -> Result<Running, Error> {
     let hear = |pipe| {
         let lines = BufReader::new(pipe).split(b'\n').map_while(Result::ok);
         let mut lines =
-            lines.map(|line| String::from_utf8_lossy(&line).into_owned()).filter(|line| !has(line, &HARMLESS));
-        let kept = lines.by_ref().take(MOST).collect();
+            lines.map(|line| String::from_utf8_lossy(&line).into_owned()).filter(|line| !contains_any(line, &HARMLESS));
+        let kept = lines.by_ref().take(MAX_MESSAGES).collect();
         lines.for_each(drop);
         kept
     };
     Running::start_with_stderr_reader(hear, "tar", &[&COMMON_OPTIONS[..], arguments].concat(), &[], stdin, stdout)
 }
 
-fn has(complaint: &str, words: &[&str]) -> bool {
+fn contains_any(complaint: &str, words: &[&str]) -> bool {
     let why = complaint.strip_prefix("tar: ").unwrap_or(complaint);
     words.iter().any(|word| why[path_end(why).unwrap_or(0)..].contains(word))
 }
@@ -79,13 +79,13 @@ fn failed(outcome: String, complaints: &[&String]) -> Error {
 
 /// Waits for `tar --create`, and returns its messages about single files. GlusterFS returns all kinds of errors for a
 /// file that is being replaced, so only a retry shows what they mean.
-pub(super) fn created(tar: Running) -> Result<Vec<String>, Error> {
+pub(super) fn finish_create(tar: Running) -> Result<Vec<String>, Error> {
     let (status, complaints) = tar.outcome();
     let status = status.map_err(|error| failed(error.to_string(), &[]))?;
     let of_a_file = |c: &&String| path(c).is_some() || c.contains(": Warning: ");
     let (of_files, others): (Vec<_>, Vec<_>) = complaints.iter().partition(of_a_file);
     match status.code() {
-        _ if complaints.len() == MOST => Err(failed(format!("reported {MOST} errors"), &of_files)),
+        _ if complaints.len() == MAX_MESSAGES => Err(failed(format!("reported {MAX_MESSAGES} errors"), &of_files)),
         Some(0 | 1) => Ok(of_files.into_iter().cloned().collect()),
         Some(2) if others.is_empty() && !of_files.is_empty() => Ok(complaints),
         _ => Err(failed(format!("failed ({status})"), &others)),
@@ -93,20 +93,20 @@ pub(super) fn created(tar: Running) -> Result<Vec<String>, Error> {
 }
 
 /// Checks the messages that remain after the retries: an existing file that cannot be read is a failure.
-pub(super) fn only_moved(complaints: &[String]) -> Result<(), Error> {
-    let unreadable: Vec<_> = complaints.iter().filter(|c| path(c).is_some() && !has(c, &MOVED)).collect();
+pub(super) fn require_only_moved(complaints: &[String]) -> Result<(), Error> {
+    let unreadable: Vec<_> = complaints.iter().filter(|c| path(c).is_some() && !contains_any(c, &MOVED)).collect();
     if unreadable.is_empty() { Ok(()) } else { Err(failed("cannot read all files".to_owned(), &unreadable)) }
 }
 
 /// Waits for a tar process that reads an archive.
-pub(super) fn read(tar: Running) -> Result<(), Error> {
+pub(super) fn finish_read(tar: Running) -> Result<(), Error> {
     let (status, complaints) = tar.outcome();
     let status = status.map_err(|error| failed(error.to_string(), &[]))?;
     if status.success() {
         return Ok(());
     }
     let about = |words: &str, code: &str| {
-        let path = path(complaints.iter().find(|complaint| has(complaint, &[words]))?)?;
+        let path = path(complaints.iter().find(|complaint| contains_any(complaint, &[words]))?)?;
         Some(Error::Noted(Note::new(code).with("path", sanitize_line(&String::from_utf8_lossy(&path[2..])))))
     };
     let known = about("Not found in archive", "files-no-such").or_else(|| about("Cannot hard link", "files-hard-link"));
@@ -130,7 +130,7 @@ mod tests {
             // Without its directory it may have ended already.
             let _ = tar.stdin().unwrap().write_all(name);
             std::io::copy(&mut tar.stdout().unwrap(), &mut std::io::sink()).unwrap();
-            created(tar)
+            finish_create(tar)
         };
         let odd = b"./a\\: socket ignored\n\xc9\xcf\\";
         let complaints = of(directory.path(), odd).unwrap();
@@ -138,7 +138,7 @@ mod tests {
         std::fs::write(directory.path().join(std::ffi::OsStr::from_bytes(odd)), "").unwrap();
         assert_eq!(of(directory.path(), odd).unwrap(), [""; 0]);
         let unreadable = of(directory.path(), &[&odd[..], b"/below-a-file"].concat()).unwrap();
-        assert!(only_moved(&complaints).is_ok() && only_moved(&unreadable).is_err());
+        assert!(require_only_moved(&complaints).is_ok() && require_only_moved(&unreadable).is_err());
         assert!(of(&directory.path().join("none"), b".").is_err());
     }
 }

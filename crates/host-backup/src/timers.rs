@@ -26,12 +26,12 @@ const NOT_DUE: &str =
 pub fn run_backup_timer() -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
-        let maker = live::maker(&context.config.host);
-        let Some(patience) = backup::patience(&context.config.makers, &context.config.host, maker) else {
+        let maker = live::server_state(&context.config.host);
+        let Some(delay) = backup::patience(&context.config.makers, &context.config.host, maker) else {
             return Ok("the database on this host is not serving; leaving the backup to the other hosts".to_owned());
         };
-        std::thread::sleep(patience);
-        status::noted_backup(&context, || {
+        std::thread::sleep(delay);
+        status::run_recorded_backup(&context, || {
             let due = || context.begun().map(|begun| backup::is_due(now_s(), context.config.interval_s, begun));
             if !due()? {
                 return Ok(NOT_DUE.to_owned());
@@ -64,12 +64,12 @@ pub fn run_archive_timer() -> ExitCode {
         let context = Context::load()?;
         // A failed snapshot does not prevent the archiving.
         let taken = snapshots::take_if_due(&context);
-        let shipped = status::noted(&context, || ship::ship(&context).and_then(|until| taken.map(|()| until)))?;
+        let shipped = status::run_recorded(&context, || ship::ship(&context).and_then(|until| taken.map(|()| until)))?;
         let last = context.backups()?.into_iter().rfind(|b| !b.of_another);
         let late =
             last.filter(|b| b.verified.is_none() && b.failed.is_none() && now_s() - b.record.ended_s > UNVERIFIED_S);
         if let (Some(late), Some(identity), Ok(_lock)) = (late, identity()?, context::try_lock_database()) {
-            status::noted_backup(&context, || take::verify(&context, &late.record.name, &identity))?;
+            status::run_recorded_backup(&context, || take::verify(&context, &late.record.name, &identity))?;
         }
         Ok(shipped.map_or_else(
             || "the server has no closed binary log to archive".to_owned(),
@@ -82,7 +82,7 @@ pub fn run_archive_timer() -> ExitCode {
 pub fn run_snapshot_timer() -> ExitCode {
     run_and_report(|| {
         let context = Context::load()?;
-        status::noted(&context, || snapshots::take_if_due(&context)).map(|()| "no snapshot is due".to_owned())
+        status::run_recorded(&context, || snapshots::take_if_due(&context)).map(|()| "no snapshot is due".to_owned())
     })
 }
 

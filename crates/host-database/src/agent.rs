@@ -20,10 +20,10 @@ pub struct Silent(String);
 /// This host's replication settings, if it is a member of a replicated database.
 pub fn replication() -> Option<Replication> {
     #[derive(Deserialize)]
-    struct Part {
+    struct PartialConfig {
         replication: Option<Replication>,
     }
-    json_file::read::<Part>(components::AGENT_CONFIGURATION)?.replication
+    json_file::read::<PartialConfig>(components::AGENT_CONFIGURATION)?.replication
 }
 
 /// This host's name in the cluster file.

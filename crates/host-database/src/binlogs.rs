@@ -17,10 +17,10 @@ const MAX_LAG_S: u64 = 60;
 /// The magic number of a binary log. The first event follows it, and begins with its timestamp.
 const MAGIC: [u8; 4] = [0xfe, b'b', b'i', b'n'];
 /// The offset of the field in the first event that is set only after a server's start.
-const CREATED: usize = 75;
+const CREATED_OFFSET: usize = 75;
 /// The type of the event that names the next log, and the offset of that name in it.
-const ROTATE: u8 = 4;
-const ROTATE_NAME: usize = 27;
+const ROTATE_EVENT: u8 = 4;
+const ROTATE_NAME_OFFSET: usize = 27;
 
 /// Whether the server is up to date: a synced Galera member, a primary, or a replica with little lag.
 pub fn is_current(session: &mut Session) -> Result<bool, SessionError> {
@@ -65,7 +65,7 @@ pub fn closed(session: &mut Session) -> Result<Option<Vec<Closed>>, Error> {
     let pair = |pair: &[PathBuf]| {
         let [log, next] = pair else { return None };
         // Purged by the server in the meantime: it was archived before, or is lost.
-        let (Ok(own), Ok(following)) = (head(log), head(next)) else { return None };
+        let (Ok(own), Ok(following)) = (read_head(log), read_head(next)) else { return None };
         Some((own.begun_s, own.sequence, complete_until(log, next, &following).ok()?, log.clone()))
     };
     Ok(Some(logs.windows(2).filter_map(pair).collect()))
@@ -78,14 +78,14 @@ struct Head {
     follows_start: bool,
 }
 
-fn head(path: &Path) -> Result<Head, Error> {
-    let mut bytes = [0; CREATED + 4];
+fn read_head(path: &Path) -> Result<Head, Error> {
+    let mut bytes = [0; CREATED_OFFSET + 4];
     let mut file = fs::File::open(path).map_err(Error::file("cannot open", path))?;
     file.read_exact(&mut bytes).map_err(Error::file("cannot read", path))?;
     let sequence = path.extension().and_then(|e| e.to_str()?.parse().ok());
     match sequence {
         Some(sequence) if bytes.starts_with(&MAGIC) => {
-            let (begun_s, follows_start) = (number(&bytes, MAGIC.len()).into(), number(&bytes, CREATED) != 0);
+            let (begun_s, follows_start) = (u32_at(&bytes, MAGIC.len()).into(), u32_at(&bytes, CREATED_OFFSET) != 0);
             Ok(Head { begun_s, sequence, follows_start })
         }
         _ => Err(Error::Noted(Note::new("backup-no-binlog").with("path", path.display()))),
@@ -103,16 +103,19 @@ fn complete_until(log: &Path, next: &Path, following: &Head) -> io::Result<i64> 
 fn rotated_at(log: &Path, next: &Path) -> io::Result<Option<i64>> {
     let (file, name) = (fs::File::open(log)?, next.file_name().unwrap_or_default().as_encoded_bytes());
     for checksum in [4, 0] {
-        let mut event = vec![0; ROTATE_NAME + name.len() + checksum];
+        let mut event = vec![0; ROTATE_NAME_OFFSET + name.len() + checksum];
         let Some(offset) = file.metadata()?.len().checked_sub(event.len() as u64) else { continue };
         file.read_exact_at(&mut event, offset)?;
-        if event[4] == ROTATE && number(&event, 9) as usize == event.len() && event[ROTATE_NAME..].starts_with(name) {
-            return Ok(Some(number(&event, 0).into()));
+        if event[4] == ROTATE_EVENT
+            && u32_at(&event, 9) as usize == event.len()
+            && event[ROTATE_NAME_OFFSET..].starts_with(name)
+        {
+            return Ok(Some(u32_at(&event, 0).into()));
         }
     }
     Ok(None)
 }
 
-fn number(bytes: &[u8], offset: usize) -> u32 {
+fn u32_at(bytes: &[u8], offset: usize) -> u32 {
     bytes.get(offset..).and_then(<[u8]>::first_chunk).map_or(0, |bytes| u32::from_le_bytes(*bytes))
 }

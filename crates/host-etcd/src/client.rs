@@ -14,8 +14,8 @@ use serde_json::{Value, json};
 use ureq::BodyReader;
 use wire::facts::EtcdMember;
 
-use super::answer::{ErrorReply, GrantReply, KeepAliveReply, Members, Range, RangeReply, Status, TxnReply};
-use super::trouble::EtcdError;
+use super::error::EtcdError;
+use super::reply::{ErrorReply, GrantReply, KeepAliveReply, Members, Range, RangeReply, Status, TxnReply};
 use super::txn::{Change, Swap, Txn, b64};
 
 /// The time for one of several endpoints to accept a connection, or to answer a request that can be retried.
@@ -57,7 +57,7 @@ impl EndpointPreference {
 
 /// Whether a request may be retried if its outcome is unknown.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Retry {
+enum RetryPolicy {
     Safe,
     Never,
 }
@@ -77,18 +77,18 @@ impl Client {
 
     /// The answering member's own view, which needs no quorum.
     pub fn status(&self, deadline: Instant) -> Result<Status, EtcdError> {
-        self.request("/v3/maintenance/status", &json!({}), Retry::Safe, deadline)
+        self.request("/v3/maintenance/status", &json!({}), RetryPolicy::Safe, deadline)
     }
 
     /// Transfers leadership to another member, and waits until that is done. The endpoint must be the leader.
     pub fn transfer_leadership(&self, to: &str, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "targetID": to });
-        self.request::<Value>("/v3/maintenance/transfer-leadership", &body, Retry::Never, deadline).map(drop)
+        self.request::<Value>("/v3/maintenance/transfer-leadership", &body, RetryPolicy::Never, deadline).map(drop)
     }
 
     /// Clears every CORRUPT alarm. Each is stored under a member ID, which may be that of a previous cluster.
     pub fn disarm_corrupt(&self, deadline: Instant) -> Result<(), EtcdError> {
-        let send = |body| self.request::<Value>("/v3/maintenance/alarm", &body, Retry::Safe, deadline);
+        let send = |body| self.request::<Value>("/v3/maintenance/alarm", &body, RetryPolicy::Safe, deadline);
         let listed = send(json!({ "action": "GET" }))?;
         let alarms = listed["alarms"].as_array().into_iter().flatten();
         alarms.filter(|alarm| alarm["alarm"] == "CORRUPT").try_for_each(|alarm| {
@@ -99,7 +99,7 @@ impl Client {
     /// Discards the history before a revision, and waits until the answering member has removed it from its database.
     pub(super) fn compact(&self, revision: u64, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "revision": revision.to_string(), "physical": true });
-        match self.request::<Value>("/v3/kv/compaction", &body, Retry::Safe, deadline) {
+        match self.request::<Value>("/v3/kv/compaction", &body, RetryPolicy::Safe, deadline) {
             // The member also waits for the earlier compaction before it reports this.
             Err(EtcdError::Refused { words, .. }) if words.contains("has been compacted") => Ok(()),
             other => other.map(drop),
@@ -108,45 +108,47 @@ impl Client {
 
     /// Rewrites the answering member's database without its free pages.
     pub(super) fn defragment(&self, deadline: Instant) -> Result<(), EtcdError> {
-        self.request::<Value>("/v3/maintenance/defragment", &json!({}), Retry::Never, deadline).map(drop)
+        self.request::<Value>("/v3/maintenance/defragment", &json!({}), RetryPolicy::Never, deadline).map(drop)
     }
 
     pub fn members(&self, deadline: Instant) -> Result<Vec<EtcdMember>, EtcdError> {
-        self.request::<Members>("/v3/cluster/member/list", &json!({}), Retry::Safe, deadline).map(Into::into)
+        self.request::<Members>("/v3/cluster/member/list", &json!({}), RetryPolicy::Safe, deadline).map(Into::into)
     }
 
     /// Adds a learner, which has no vote until it is promoted.
     pub fn add_learner(&self, peer_url: &str, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "peerURLs": [peer_url], "isLearner": true });
-        self.request::<Value>("/v3/cluster/member/add", &body, Retry::Never, deadline).map(drop)
+        self.request::<Value>("/v3/cluster/member/add", &body, RetryPolicy::Never, deadline).map(drop)
     }
 
     /// Changes the address at which the other members reach a member.
     pub fn update_member(&self, member: &str, peer_url: &str, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "ID": member, "peerURLs": [peer_url] });
-        self.request::<Value>("/v3/cluster/member/update", &body, Retry::Never, deadline).map(drop)
+        self.request::<Value>("/v3/cluster/member/update", &body, RetryPolicy::Never, deadline).map(drop)
     }
 
     /// Promotes a learner. etcd refuses until the learner has caught up.
     pub fn promote(&self, member: &str, deadline: Instant) -> Result<(), EtcdError> {
-        self.request::<Value>("/v3/cluster/member/promote", &json!({ "ID": member }), Retry::Never, deadline).map(drop)
+        self.request::<Value>("/v3/cluster/member/promote", &json!({ "ID": member }), RetryPolicy::Never, deadline)
+            .map(drop)
     }
 
     /// Removes a member permanently. It exits, and cannot rejoin with the same identity.
     pub fn remove(&self, member: &str, deadline: Instant) -> Result<(), EtcdError> {
-        self.request::<Value>("/v3/cluster/member/remove", &json!({ "ID": member }), Retry::Never, deadline).map(drop)
+        self.request::<Value>("/v3/cluster/member/remove", &json!({ "ID": member }), RetryPolicy::Never, deadline)
+            .map(drop)
     }
 
     /// A linearizable read of all keys that begin with `prefix`, at one revision.
     pub fn range(&self, prefix: &str, deadline: Instant) -> Result<Range, EtcdError> {
         let body = json!({ "key": b64(prefix), "rangeEnd": b64(prefix_end(prefix)) });
-        let RangeReply { header, kvs } = self.request("/v3/kv/range", &body, Retry::Safe, deadline)?;
+        let RangeReply { header, kvs } = self.request("/v3/kv/range", &body, RetryPolicy::Safe, deadline)?;
         Ok(Range { cluster: header.cluster_id, revision: header.revision, entries: kvs })
     }
 
     /// Executes a transaction. Unless the error is [`EtcdError::untouched`], it may have been applied, or may still be.
     pub fn txn(&self, txn: &Txn, deadline: Instant) -> Result<Swap, EtcdError> {
-        let TxnReply { header, succeeded } = self.request("/v3/kv/txn", &txn.body(), Retry::Never, deadline)?;
+        let TxnReply { header, succeeded } = self.request("/v3/kv/txn", &txn.body(), RetryPolicy::Never, deadline)?;
         Ok(if succeeded { Swap::Done(header.revision) } else { Swap::Changed })
     }
 
@@ -163,7 +165,7 @@ impl Client {
     /// Deletes every key that begins with `prefix`.
     pub fn delete_all(&self, prefix: &str, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "key": b64(prefix), "rangeEnd": b64(prefix_end(prefix)) });
-        self.request::<Value>("/v3/kv/deleterange", &body, Retry::Safe, deadline).map(drop)
+        self.request::<Value>("/v3/kv/deleterange", &body, RetryPolicy::Safe, deadline).map(drop)
     }
 
     fn apply_unconditionally(&self, change: Change, deadline: Instant) -> Result<u64, EtcdError> {
@@ -176,7 +178,7 @@ impl Client {
     /// Grants a lease, and returns its ID. If the reply is lost, the unused lease expires.
     pub fn grant(&self, seconds: u64, deadline: Instant) -> Result<u64, EtcdError> {
         let body = json!({ "TTL": seconds.to_string() });
-        self.request::<GrantReply>("/v3/lease/grant", &body, Retry::Safe, deadline).map(|granted| granted.id)
+        self.request::<GrantReply>("/v3/lease/grant", &body, RetryPolicy::Safe, deadline).map(|granted| granted.id)
     }
 
     /// Renews a lease. Returns `false` if it no longer exists.
@@ -187,14 +189,14 @@ impl Client {
     /// The same, returning the lease's TTL; zero when there is no such lease.
     pub fn keep_alive(&self, lease: u64, deadline: Instant) -> Result<Duration, EtcdError> {
         let body = json!({ "ID": lease.to_string() });
-        let kept: KeepAliveReply = self.request("/v3/lease/keepalive", &body, Retry::Safe, deadline)?;
+        let kept: KeepAliveReply = self.request("/v3/lease/keepalive", &body, RetryPolicy::Safe, deadline)?;
         Ok(Duration::from_secs(kept.result.ttl))
     }
 
     /// Revokes a lease, which deletes its keys. A lease that no longer exists is not an error.
     pub fn revoke(&self, lease: u64, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "ID": lease.to_string() });
-        match self.request::<Value>("/v3/lease/revoke", &body, Retry::Safe, deadline) {
+        match self.request::<Value>("/v3/lease/revoke", &body, RetryPolicy::Safe, deadline) {
             Err(trouble) if trouble.missing() => Ok(()),
             other => other.map(drop),
         }
@@ -204,7 +206,7 @@ impl Client {
         &self,
         path: &str,
         body: &Value,
-        retry: Retry,
+        retry: RetryPolicy,
         deadline: Instant,
     ) -> Result<A, EtcdError> {
         let count = self.endpoints.len();
@@ -217,10 +219,10 @@ impl Client {
             }
             // A single endpoint gets all the time, because there is no other to try.
             let connect = if count > 1 { left.min(ATTEMPT_TIMEOUT) } else { left };
-            let limit = if retry == Retry::Safe { connect } else { left };
+            let limit = if retry == RetryPolicy::Safe { connect } else { left };
             let mut outcome = self.attempt(index, path, body, (connect, limit));
             // This member can answer now, whereas the next one may be the lost leader.
-            if retry == Retry::Safe && outcome.as_ref().is_err_and(EtcdError::leader_changed) {
+            if retry == RetryPolicy::Safe && outcome.as_ref().is_err_and(EtcdError::leader_changed) {
                 let limit = limit.min(deadline.saturating_duration_since(Instant::now()));
                 outcome = self.attempt(index, path, body, (limit, limit));
             }
@@ -230,7 +232,7 @@ impl Client {
                     return Ok(answer);
                 }
                 Err(trouble) => {
-                    let try_next = if retry == Retry::Safe {
+                    let try_next = if retry == RetryPolicy::Safe {
                         trouble.may_succeed_elsewhere()
                     } else {
                         matches!(trouble, EtcdError::Unsent(_))
@@ -305,12 +307,12 @@ fn parse_reply<A: for<'de> Deserialize<'de>>(is_success: bool, text: &str) -> Re
     match (is_success, answer.get("error")) {
         (true, None) => serde_json::from_value(answer).map_err(damaged),
         // In a stream, `error` is an object with the details. Otherwise it only repeats the message.
-        (_, Some(error)) if error.is_object() => Err(refusal(error)),
-        _ => Err(refusal(&answer)),
+        (_, Some(error)) if error.is_object() => Err(parse_error_reply(error)),
+        _ => Err(parse_error_reply(&answer)),
     }
 }
 
-fn refusal(answer: &Value) -> EtcdError {
+fn parse_error_reply(answer: &Value) -> EtcdError {
     let ErrorReply { code, message } = serde_json::from_value(answer.clone()).unwrap_or_default();
     let words =
         if message.is_empty() { "etcd rejected the request without an error message".to_owned() } else { message };

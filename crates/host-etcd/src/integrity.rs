@@ -20,15 +20,15 @@ use host_system::{Error, chroot, command, store};
 use serde_json::Value;
 use wire::Note;
 
-use super::answer::Status;
+use super::reply::Status;
 use super::{Access, Client};
 
 const STATUS_TIMEOUT: Duration = Duration::from_secs(1);
 /// Hashing before a start counts against the unit's start timeout. The monitor verifies larger databases afterwards.
-const QUICK_HASH: Duration = Duration::from_secs(20);
+const STARTUP_HASH_TIMEOUT: Duration = Duration::from_secs(20);
 /// Enough for all members to hash a full database on slow disks, one after another.
 const HASH_TIMEOUT: Duration = Duration::from_secs(1800);
-const RETRY: Duration = Duration::from_millis(500);
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 const UPGRADE_POLL: Duration = Duration::from_secs(5);
 const INTERVAL: Duration = Duration::from_secs(60);
 const MAX_INTERVAL: Duration = Duration::from_secs(600);
@@ -77,7 +77,7 @@ pub fn starting(unit: &str) -> Result<(), Error> {
     // etcd's initial check makes every peer hash, including the leader. The monitor compares a large database instead.
     let check = !is_large(&peers);
     let has_intact_peers = if check {
-        peers_agree(&hashes(&member.access, &peers, voters, QUICK_HASH), voters)
+        peers_agree(&hashes(&member.access, &peers, voters, STARTUP_HASH_TIMEOUT), voters)
     } else {
         peers.values().filter(|peer| !peer.leaderless() && !peer.has_corrupt_alarm()).count() > voters / 2
     };
@@ -105,7 +105,7 @@ pub fn monitor(unit: &str) -> Result<(), Error> {
     let access = member.access.clone();
     // This is the only daemon that accompanies every member of both etcd clusters.
     thread::spawn(move || super::leadership::watch(&access));
-    let (mut pause, mut suspected) = (RETRY, false);
+    let (mut pause, mut suspected) = (RETRY_INTERVAL, false);
     loop {
         wait(&member, pause)?;
         let started = Instant::now();
@@ -119,11 +119,11 @@ pub fn monitor(unit: &str) -> Result<(), Error> {
                 return quarantine(&member, &format!("HashKV mismatch at revision {revision}"));
             }
             // A single mismatch may be a race with a compaction.
-            Some(Verdict::Outvoted { .. }) => (pause, suspected) = (RETRY, true),
+            Some(Verdict::Outvoted { .. }) => (pause, suspected) = (RETRY_INTERVAL, true),
             // Not at once: at boot, the member may still be waiting for the network.
             None if pause >= INTERVAL && unit::at_rest(unit) => return Ok(()),
             // Quick retries would keep a slow disk busy.
-            None if hashed_large || started.elapsed() >= QUICK_HASH => pause = MAX_INTERVAL,
+            None if hashed_large || started.elapsed() >= STARTUP_HASH_TIMEOUT => pause = MAX_INTERVAL,
             None => pause = (pause * 5 / 4).min(INTERVAL),
         }
     }
@@ -193,7 +193,7 @@ fn compare(member: &LocalEtcdMember) -> Option<(Option<Verdict>, bool)> {
     if sample.len() < all.len() && is_disputed(&found, voters.len()) {
         found = hashes(&member.access, &all, voters.len(), HASH_TIMEOUT);
     }
-    Some((judge(own, &found, voters.len()), is_large(&all)))
+    Some((evaluate(own, &found, voters.len()), is_large(&all)))
 }
 
 fn is_large(statuses: &Statuses) -> bool {
@@ -215,7 +215,7 @@ fn is_disputed(hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> bool {
     majority(hashes, voters).is_none() && hashes.values().any(differs)
 }
 
-fn judge(own: &SocketAddr, hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> Option<Verdict> {
+fn evaluate(own: &SocketAddr, hashes: &BTreeMap<SocketAddr, KvHash>, voters: usize) -> Option<Verdict> {
     let own = hashes.get(own)?;
     let agreed = majority(hashes, voters).filter(|agreed| agreed.scope == own.scope)?;
     Some(if agreed == own { Verdict::Intact } else { Verdict::Outvoted { revision: own.scope.2 } })
@@ -296,7 +296,7 @@ mod tests {
     fn verdict(members: &[(i64, u64)], voters: usize) -> Option<Verdict> {
         let endpoint = |port| SocketAddr::from(([127, 0, 0, 1], port));
         let hashes = members.iter().map(|&(compacted, hash)| KvHash { scope: (1, compacted, 9), hash });
-        judge(&endpoint(1), &(1..).map(endpoint).zip(hashes).collect(), voters)
+        evaluate(&endpoint(1), &(1..).map(endpoint).zip(hashes).collect(), voters)
     }
 
     #[test]

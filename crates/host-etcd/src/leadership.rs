@@ -13,20 +13,20 @@ use wire::network::NetworkReport;
 
 use super::{Access, Client, EtcdError};
 
-const INTERVAL: Duration = Duration::from_secs(2);
-const QUERY: Duration = Duration::from_millis(500);
-const TRANSFER: Duration = Duration::from_secs(3);
+const CHECK_INTERVAL: Duration = Duration::from_secs(2);
+const QUERY_TIMEOUT: Duration = Duration::from_millis(500);
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(3);
 /// etcd rejects writes for an election timeout during each failed transfer.
-const RETRY: Duration = Duration::from_secs(5);
+const FAILURE_BACKOFF: Duration = Duration::from_secs(5);
 
 pub(super) fn watch(own: &Access) -> ! {
     let mut failures = 0;
     loop {
-        thread::sleep(INTERVAL);
+        thread::sleep(CHECK_INTERVAL);
         if let Err(error) = resign_if_impaired(own, failures) {
             tracing::warn!(%error, "cannot transfer etcd leadership away from this impaired host");
             failures += 1;
-            thread::sleep(RETRY);
+            thread::sleep(FAILURE_BACKOFF);
         }
     }
 }
@@ -38,17 +38,17 @@ fn resign_if_impaired(own: &Access, failures: usize) -> Result<(), EtcdError> {
         return Ok(());
     }
     let client = Client::new(own)?;
-    let Some(status) = client.status(Instant::now() + QUERY).ok().filter(|it| it.leader == it.member()) else {
+    let Some(status) = client.status(Instant::now() + QUERY_TIMEOUT).ok().filter(|it| it.leader == it.member()) else {
         return Ok(());
     };
-    let mut candidates = client.members(Instant::now() + QUERY)?;
+    let mut candidates = client.members(Instant::now() + QUERY_TIMEOUT)?;
     let report = local.or_else(|| report_of_peers(status.member(), &candidates)).unwrap_or_default();
     let Some(impairment) = report.own_impairment() else { return Ok(()) };
     candidates.retain(|member| !member.learner && !report.impaired.contains_key(&member.name));
     // A status request would need a TLS handshake, which does not pass an MTU black hole.
-    candidates.retain(|member| net::probe_ports(&endpoints(member), QUERY).into_values().any(|open| open));
+    candidates.retain(|member| net::probe_ports(&endpoints(member), QUERY_TIMEOUT).into_values().any(|open| open));
     let Some(successor) = candidates.iter().cycle().nth(failures) else { return Ok(()) };
-    client.transfer_leadership(&successor.id, Instant::now() + TRANSFER)?;
+    client.transfer_leadership(&successor.id, Instant::now() + TRANSFER_TIMEOUT)?;
     tracing::info!(to = successor.name, "transferred etcd leadership away from this impaired host");
     let note = Note::new("network-etcd-leader").with("successor", &successor.name);
     history::notice_repair(None, note.with_note("fault", &impairment.note()));

@@ -5,8 +5,8 @@
 //! idempotent requests are retried on the next endpoint. Other requests are retried only if they certainly were not
 //! sent, because a rejected second attempt would hide that the first succeeded.
 
-mod answer;
 mod client;
+mod error;
 pub mod integrity;
 mod leadership;
 mod membership;
@@ -14,18 +14,18 @@ mod probe;
 mod purge;
 mod redirect;
 mod relocation;
+mod reply;
 mod retries;
 pub mod snapshot;
-mod trouble;
 mod txn;
 
-pub use answer::{Entry, Range, Status};
 pub use client::{Client, EndpointPreference};
 pub use components::agent_config::Access;
+pub use error::EtcdError;
 pub use membership::{change, change_of_kubernetes};
 pub use probe::{member, members};
 pub use purge::purge_history;
-pub use trouble::EtcdError;
+pub use reply::{Entry, Range, Status};
 pub use txn::{Change, Compare, Swap, Txn};
 
 fn settings() -> String {

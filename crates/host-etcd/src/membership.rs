@@ -14,7 +14,7 @@ use wire::facts::EtcdMember;
 use wire::{EtcdChange, Note};
 
 use super::relocation::{rename_host, start_redirected, update_peers};
-use super::retries::{refused, request_deadline, retry_change};
+use super::retries::{change_error, request_deadline, retry_change};
 use super::snapshot::{activate_restored, restore, set_aside};
 use super::{Access, Client, EtcdError};
 
@@ -48,7 +48,7 @@ pub fn change_of_kubernetes(name: &str, through: &[SocketAddr], change: &EtcdCha
 }
 
 fn change_in(access: &Access, (unit, data): (&str, &Path), name: &str, change: &EtcdChange) -> Result<(), Error> {
-    let client = Client::new(access).map_err(|t| refused(name, &t))?;
+    let client = Client::new(access).map_err(|t| change_error(name, &t))?;
     match change {
         EtcdChange::Join { peer_url, flag } => {
             let me = |m: &&EtcdMember| m.name == name || m.peer_urls.contains(peer_url);

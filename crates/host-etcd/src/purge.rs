@@ -8,8 +8,8 @@ use wire::Note;
 
 use super::{Access, Client, EtcdError};
 
-const QUERY: Duration = Duration::from_secs(10);
-const MAINTENANCE: Duration = Duration::from_secs(300);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
+const MAINTENANCE_TIMEOUT: Duration = Duration::from_secs(300);
 /// A leader renews no leases while it defragments. From this size on, that can take longer than a leadership transfer.
 const LARGE_BYTES: u64 = 32 << 20;
 
@@ -21,7 +21,10 @@ pub fn purge_history(shared: bool) -> Result<(), Error> {
     };
     let survey = || {
         let local = Client::new(&access)?;
-        Ok((local.members(Instant::now() + QUERY)?, local.range("quorate-revision", Instant::now() + QUERY)?.revision))
+        Ok((
+            local.members(Instant::now() + QUERY_TIMEOUT)?,
+            local.range("quorate-revision", Instant::now() + QUERY_TIMEOUT)?.revision,
+        ))
     };
     let (members, revision) = survey().map_err(|trouble| failed("127.0.0.1", trouble))?;
     let mut clients = Vec::new();
@@ -30,7 +33,7 @@ pub fn purge_history(shared: bool) -> Result<(), Error> {
         let parse = |url: &String| url.strip_prefix("https://")?.parse::<SocketAddr>().ok();
         let endpoints = member.client_urls.iter().filter_map(parse).take(1).collect();
         let client = Client::new(&Access { endpoints, ..access.clone() })
-            .and_then(|client| client.status(Instant::now() + QUERY).map(|_| client));
+            .and_then(|client| client.status(Instant::now() + QUERY_TIMEOUT).map(|_| client));
         clients.push(client.map_err(|trouble| failed(&member.name, trouble))?);
     }
     for (member, client) in members.iter().zip(&clients) {
@@ -41,10 +44,10 @@ pub fn purge_history(shared: bool) -> Result<(), Error> {
 }
 
 fn purge(client: &Client, revision: u64, successor: Option<&str>) -> Result<(), EtcdError> {
-    client.compact(revision, Instant::now() + MAINTENANCE)?;
-    let status = client.status(Instant::now() + QUERY)?;
+    client.compact(revision, Instant::now() + MAINTENANCE_TIMEOUT)?;
+    let status = client.status(Instant::now() + QUERY_TIMEOUT)?;
     if let Some(to) = successor.filter(|_| status.leader == status.member() && status.db_size_in_use >= LARGE_BYTES) {
-        client.transfer_leadership(to, Instant::now() + QUERY)?;
+        client.transfer_leadership(to, Instant::now() + QUERY_TIMEOUT)?;
     }
-    client.defragment(Instant::now() + MAINTENANCE)
+    client.defragment(Instant::now() + MAINTENANCE_TIMEOUT)
 }

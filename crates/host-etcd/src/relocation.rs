@@ -8,11 +8,11 @@ use host_system::resources::file;
 use host_system::{Error, command};
 use serde_json::Value;
 
-use super::retries::{refused, request_deadline, retry_change};
+use super::retries::{change_error, request_deadline, retry_change};
 use super::{Access, Change, Client, Compare, Entry, EtcdError, Swap, Txn, redirect};
 
 /// For a member to replay its log and find a quorum.
-const START: Duration = Duration::from_secs(300);
+const START_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// Starts the member behind a proxy, and waits until it is part of a quorum under its name.
 pub(crate) fn start_redirected(
@@ -21,15 +21,15 @@ pub(crate) fn start_redirected(
     moved: &[(SocketAddr, SocketAddr)],
     peers: &[SocketAddr],
 ) -> Result<(), Error> {
-    let client = Client::new(access).map_err(|trouble| refused(name, &trouble))?;
+    let client = Client::new(access).map_err(|trouble| change_error(name, &trouble))?;
     let routes = peers.iter().map(|peer| (*peer, *peer)).chain(moved.iter().copied()).collect();
-    let proxy = redirect::start(routes).map_err(|error| refused(name, &EtcdError::Unsent(error.to_string())))?;
+    let proxy = redirect::start(routes).map_err(|error| change_error(name, &EtcdError::Unsent(error.to_string())))?;
     // etcd's JSON gateway connects to the member's own client port.
     let direct: Vec<_> = access.endpoints.iter().map(SocketAddr::to_string).collect();
     let environment = format!("HTTPS_PROXY=http://{proxy}\nNO_PROXY={}\n", direct.join(","));
     file::write_flag(flag, &environment)?;
     command::succeed("systemctl", &["start", "--no-block", unit], command::SHORT)?;
-    retry_change(name, START, || {
+    retry_change(name, START_TIMEOUT, || {
         let published = client.members(request_deadline()).and_then(|members| {
             let unnamed = || EtcdError::Silent("the member has not published its name yet".to_owned());
             members.iter().any(|member| member.name == name).then_some(()).ok_or_else(unnamed)

@@ -22,9 +22,9 @@ pub(crate) fn retry_change<T>(
     timeout: Duration,
     attempt: impl Fn() -> Result<T, EtcdError>,
 ) -> Result<T, Error> {
-    Retry::new(timeout, RETRY_INTERVAL).until_ok(attempt).map_err(|error| refused(name, &error))
+    Retry::new(timeout, RETRY_INTERVAL).until_ok(attempt).map_err(|error| change_error(name, &error))
 }
 
-pub(crate) fn refused(name: &str, trouble: &EtcdError) -> Error {
+pub(crate) fn change_error(name: &str, trouble: &EtcdError) -> Error {
     Error::Noted(Note::new("etcd-members-unchanged").with("member", name).with("error", trouble))
 }

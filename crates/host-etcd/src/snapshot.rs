@@ -102,7 +102,7 @@ pub fn keep(write: impl FnOnce(&mut fs::File) -> Result<(), Error>) -> Result<Sn
     let path = staging_path();
     let mut file = open(&path, true)?;
     write(&mut file)?;
-    kept(&path)
+    describe_staged(&path)
 }
 
 /// Takes a snapshot of the running etcd, and stages it.
@@ -146,7 +146,7 @@ pub fn write(at: u64, data: &str) -> Result<SnapshotReply, Error> {
     let data = STANDARD.decode(data).map_err(|e| Error::Damaged(e.to_string()))?;
     let mut file = open(&path, at == 0)?;
     file.seek(SeekFrom::Start(at)).and_then(|_| file.write_all(&data)).map_err(Error::file("cannot write", &path))?;
-    kept(&path)
+    describe_staged(&path)
 }
 
 pub fn remove_staged() -> Result<SnapshotReply, Error> {
@@ -165,7 +165,7 @@ fn open(path: &Path, empty: bool) -> Result<fs::File, Error> {
         .map_err(Error::file("cannot open", path))
 }
 
-fn kept(path: &Path) -> Result<SnapshotReply, Error> {
+fn describe_staged(path: &Path) -> Result<SnapshotReply, Error> {
     let bytes = fs::metadata(path).map_err(Error::file("cannot inspect", path))?.len();
     Ok(SnapshotReply::Kept { path: path.to_owned(), bytes, warning: None })
 }
@@ -184,14 +184,14 @@ pub fn remove_orphans() {
 }
 
 /// The directory for restored data, until the member switches to it.
-fn restored(data: &Path) -> PathBuf {
+fn restored_path(data: &Path) -> PathBuf {
     data.with_extension("restored")
 }
 
 /// Restores a snapshot as a single-member cluster, into a separate directory. Nothing else changes, so any failure
 /// happens while etcd still works.
 pub(crate) fn restore(data: &Path, name: &str, snapshot: &Path, peer_url: &str) -> Result<(), Error> {
-    let new = restored(data);
+    let new = restored_path(data);
     match fs::remove_dir_all(&new) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(Error::file("cannot remove", &new)(error)),
         _ => {}
@@ -246,7 +246,7 @@ fn restore_tool(data: &Path) -> String {
 /// Switches a stopped member to the restored data. Its previous data is kept in a sibling directory.
 pub(crate) fn activate_restored(data: &Path) -> Result<(), Error> {
     set_aside(data)?;
-    fs::rename(restored(data), data).map_err(Error::file("cannot move etcd's data to", data))
+    fs::rename(restored_path(data), data).map_err(Error::file("cannot move etcd's data to", data))
 }
 
 impl Client {

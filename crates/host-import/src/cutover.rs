@@ -17,11 +17,11 @@ use crate::worker::Run;
 use crate::{publish, source};
 
 /// Writes are stopped once a round of catching up is this short.
-const CAUGHT_UP: Duration = Duration::from_millis(500);
+const CAUGHT_UP_THRESHOLD: Duration = Duration::from_millis(500);
 /// Rounds in a row that are no shorter than the shortest so far.
 const MAX_ROUNDS_WITHOUT_GAIN: u32 = 10;
 /// The time in the pause for comparisons that the announced downtime does not include.
-const BUDGET: Duration = Duration::from_secs(1);
+const EXTRA_COMPARE_BUDGET: Duration = Duration::from_secs(1);
 const MAX_REFRESHES: u32 = 2;
 
 impl Run<'_> {
@@ -31,7 +31,7 @@ impl Run<'_> {
         for refreshes in 0.. {
             self.converge()?;
             let unexpected = self.unexpectedly_stale();
-            if self.time_to_compare(&unexpected).is_some_and(|time| time <= BUDGET) {
+            if self.time_to_compare(&unexpected).is_some_and(|time| time <= EXTRA_COMPARE_BUDGET) {
                 break;
             }
             if refreshes == MAX_REFRESHES {
@@ -49,7 +49,7 @@ impl Run<'_> {
 
     fn converge(&mut self) -> Result<(), Error> {
         let (mut shortest, mut rounds) = (Duration::MAX, 0);
-        while shortest > CAUGHT_UP {
+        while shortest > CAUGHT_UP_THRESHOLD {
             let started = Instant::now();
             self.catch_up()?;
             (shortest, rounds) =
@@ -127,7 +127,7 @@ impl Run<'_> {
         let mut total = Duration::ZERO;
         let affordable = changed.into_iter().take_while(|(time, _)| {
             total += **time;
-            total <= BUDGET
+            total <= EXTRA_COMPARE_BUDGET
         });
         affordable.map(|(_, id)| id).cloned().collect()
     }

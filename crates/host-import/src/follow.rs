@@ -39,35 +39,35 @@ pub(crate) struct Follower {
 }
 
 /// Why the log must be read again from the committed position.
-enum Setback {
+enum FollowError {
     Rejected(TableId, String),
     LogLost(String),
     Failed(Error),
 }
 
-impl From<Error> for Setback {
+impl From<Error> for FollowError {
     fn from(error: Error) -> Self {
         Self::Failed(error)
     }
 }
 
-impl From<SessionError> for Setback {
+impl From<SessionError> for FollowError {
     fn from(trouble: SessionError) -> Self {
         Self::Failed(trouble.into())
     }
 }
 
-impl From<std::io::Error> for Setback {
+impl From<std::io::Error> for FollowError {
     fn from(error: std::io::Error) -> Self {
         Self::LogLost(error.to_string())
     }
 }
 
 impl Follower {
-    fn connect(server: &ExternalServer, cursor: &Cursor) -> Result<Self, Setback> {
+    fn connect(server: &ExternalServer, cursor: &Cursor) -> Result<Self, FollowError> {
         let mut session = source::open_short(server)?;
         if source::identity(&mut session)? != cursor.server {
-            return Err(Setback::LogLost("another server answers at the address".to_owned()));
+            return Err(FollowError::LogLost("another server answers at the address".to_owned()));
         }
         // MariaDB would otherwise rewrite its own events, and MySQL 8.4 reads the checksum setting under this name.
         let settings = "SET @mariadb_slave_capability = 4, @source_binlog_checksum = 'ALL'";
@@ -80,11 +80,11 @@ impl Follower {
         Ok(Self { events, cursor: cursor.clone(), has_format: false, maps: BTreeMap::new() })
     }
 
-    fn next(&mut self) -> Result<Event, Setback> {
+    fn next(&mut self) -> Result<Event, FollowError> {
         match self.events.next() {
             Some(Ok(event)) => Ok(event),
             Some(Err(mysql::Error::MySqlError(error))) if error.code == LOG_UNAVAILABLE => {
-                Err(Setback::LogLost(error.message))
+                Err(FollowError::LogLost(error.message))
             }
             Some(Err(error)) => Err(source::error(error).into()),
             None => Err(source::error(SessionError::Silent("the server closed the connection".to_owned())).into()),
@@ -99,29 +99,29 @@ impl Run<'_> {
             let Err(setback) = self.try_follow(end) else { return Ok(()) };
             self.reload()?;
             match setback {
-                Setback::Rejected(table, error) => {
+                FollowError::Rejected(table, error) => {
                     tracing::warn!(%table, error, "cannot apply a change; the table will be synchronized");
                     if !self.rejected.insert(table.clone()) {
                         self.defer([table.clone()])?;
                     }
                     self.mark_stale([table])?;
                 }
-                Setback::LogLost(error) => {
+                FollowError::LogLost(error) => {
                     tracing::warn!(error, "cannot continue in the binary log; all tables will be synchronized");
                     self.mark_all_stale()?;
                 }
-                Setback::Failed(error) => return Err(error),
+                FollowError::Failed(error) => return Err(error),
             }
         }
     }
 
-    fn try_follow(&mut self, end: &Cursor) -> Result<(), Setback> {
+    fn try_follow(&mut self, end: &Cursor) -> Result<(), FollowError> {
         let Some(cursor) = self.cursor.clone().filter(|_| !self.is_all_stale()) else {
             self.follower = None;
             return Ok(self.save_cursor(Some(end.clone()))?);
         };
         if cursor.server != end.server || !end.position.has_reached(&cursor.position) {
-            return Err(Setback::LogLost("the log was reset, or belongs to another server".to_owned()));
+            return Err(FollowError::LogLost("the log was reset, or belongs to another server".to_owned()));
         }
         while self.cursor.as_ref().is_some_and(|cursor| !cursor.position.has_reached(&end.position)) {
             let mut follower = match self.follower.take() {
@@ -134,7 +134,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    fn apply_batch(&mut self, follower: &mut Follower, end: &Position) -> Result<(), Setback> {
+    fn apply_batch(&mut self, follower: &mut Follower, end: &Position) -> Result<(), FollowError> {
         let (started, mut bytes) = (Instant::now(), 0);
         self.session.change("BEGIN")?;
         while !follower.cursor.position.has_reached(end) {
@@ -153,7 +153,7 @@ impl Run<'_> {
     }
 
     /// Returns whether the event ends a transaction.
-    fn apply(&mut self, follower: &mut Follower, event: &Event) -> Result<bool, Setback> {
+    fn apply(&mut self, follower: &mut Follower, event: &Event) -> Result<bool, FollowError> {
         use EventType::*;
         let (header, position) = (event.header(), &mut follower.cursor.position);
         // Events that the server makes up or repeats have no position.
@@ -180,7 +180,7 @@ impl Run<'_> {
                 position.offset = position.offset.max(header.log_pos().into());
                 follower.has_format = true;
                 match self.session.change(&row_event::format_statement(event)?) {
-                    Err(SessionError::Refused(error)) => return Err(Setback::LogLost(error.to_string())),
+                    Err(SessionError::Refused(error)) => return Err(FollowError::LogLost(error.to_string())),
                     result => result.map(drop)?,
                 }
             }
@@ -213,7 +213,7 @@ impl Run<'_> {
         self.mark_all_stale()
     }
 
-    fn map(&mut self, follower: &mut Follower, event: &Event) -> Result<(), Setback> {
+    fn map(&mut self, follower: &mut Follower, event: &Event) -> Result<(), FollowError> {
         let map: TableMapEvent<'_> = event.read_event()?;
         let table = TableId { schema: map.database_name().into_owned(), table: map.table_name().into_owned() };
         // With `lower_case_table_names=2`, the log spells a name differently from the definitions.
@@ -232,7 +232,7 @@ impl Run<'_> {
         Ok(())
     }
 
-    fn apply_rows(&mut self, follower: &Follower, event: &Event) -> Result<(), Setback> {
+    fn apply_rows(&mut self, follower: &Follower, event: &Event) -> Result<(), FollowError> {
         let Some((table, map)) = row_event::table_id(event).and_then(|id| follower.maps.get(&id)) else {
             return Ok(());
         };
@@ -245,14 +245,14 @@ impl Run<'_> {
         // Unlike MySQL, MariaDB then omits stored generated columns, and the target would keep their old values.
         if row_event::is_partial_mariadb_update(event)? && self.has_stored_generated_column(table) {
             let error = "the update may omit a stored generated column, because binlog_row_image is not FULL";
-            return Err(Setback::Rejected(table.clone(), error.to_owned()));
+            return Err(FollowError::Rejected(table.clone(), error.to_owned()));
         }
         self.unverified.insert(table.clone());
         match self.session.change(&row_event::rows_statement(map, event)?) {
             // A lock conflict says nothing about the event.
             Err(trouble) if trouble.is_lock_conflict() => Err(trouble.into()),
-            Err(SessionError::Refused(error)) => Err(Setback::Rejected(table.clone(), error.to_string())),
-            Err(SessionError::Missing(error)) => Err(Setback::Rejected(table.clone(), error)),
+            Err(SessionError::Refused(error)) => Err(FollowError::Rejected(table.clone(), error.to_string())),
+            Err(SessionError::Missing(error)) => Err(FollowError::Rejected(table.clone(), error)),
             result => Ok(result.map(drop)?),
         }
     }

@@ -11,7 +11,7 @@ use wire::Note;
 use crate::source::{self, Channel};
 
 /// For open commits and table locks, and for ended sessions to roll back.
-const PATIENCE: Duration = Duration::from_secs(10);
+const FREEZE_TIMEOUT: Duration = Duration::from_secs(10);
 const CLIENTS: &str = "SELECT ID FROM information_schema.PROCESSLIST WHERE ID <> CONNECTION_ID() \
      AND USER NOT IN ('system user', 'event_scheduler') AND COMMAND NOT IN ('Daemon', 'Binlog Dump')";
 
@@ -66,7 +66,7 @@ impl Settings {
 }
 
 /// Names the privileges that the cutover needs, unless the source is unreachable.
-fn cannot_freeze(trouble: SessionError) -> Error {
+fn freeze_error(trouble: SessionError) -> Error {
     match trouble {
         SessionError::Silent(_) => source::error(trouble),
         trouble => Error::Noted(Note::new("import-job-cannot-freeze").with("error", trouble)),
@@ -76,7 +76,7 @@ fn cannot_freeze(trouble: SessionError) -> Error {
 /// Refuses a source that receives writes from other servers, because those ignore `read_only`, or that lacks writes which
 /// it has received. Returns the servers of its stopped channels.
 pub(crate) fn require_standalone(session: &mut Session) -> Result<Vec<String>, Error> {
-    let channels = Channel::read_all(session).map_err(cannot_freeze)?;
+    let channels = Channel::read_all(session).map_err(freeze_error)?;
     if channels.iter().any(Channel::is_running) {
         return Err(Error::Noted(Note::new("import-job-source-replicates")));
     }
@@ -94,19 +94,19 @@ pub(crate) fn require_standalone(session: &mut Session) -> Result<Vec<String>, E
 /// Returns once no further commit is possible. It can be repeated.
 pub(crate) fn freeze(session: &mut Session) -> Result<(), Error> {
     let settings = Settings::read(session)?;
-    session.change(&format!("SET SESSION lock_wait_timeout = {}", PATIENCE.as_secs())).map_err(cannot_freeze)?;
+    session.change(&format!("SET SESSION lock_wait_timeout = {}", FREEZE_TIMEOUT.as_secs())).map_err(freeze_error)?;
     for (name, _, value) in settings.changes() {
         // A source that restarts should not accept writes again.
         let scope = if name == "super_read_only" && settings.can_persist() { "PERSIST" } else { "GLOBAL" };
-        session.change(&format!("SET {scope} {name} = {value}")).map_err(cannot_freeze)?;
+        session.change(&format!("SET {scope} {name} = {value}")).map_err(freeze_error)?;
     }
-    if settings.has_super_read_only() { Ok(()) } else { end_clients(session).map_err(cannot_freeze) }
+    if settings.has_super_read_only() { Ok(()) } else { end_clients(session).map_err(freeze_error) }
 }
 
 /// Refuses a stopped source with a prepared XA transaction, because `XA COMMIT` ignores `read_only`.
 pub(crate) fn require_no_prepared(session: &mut Session) -> Result<(), Error> {
     // On MySQL 8, `XA RECOVER` would need a privilege of its own.
-    if lists_prepared(&engine_report(session).map_err(cannot_freeze)?) {
+    if lists_prepared(&engine_report(session).map_err(freeze_error)?) {
         return Err(Error::Noted(Note::new("import-job-source-prepared")));
     }
     Ok(())
@@ -144,7 +144,7 @@ fn end_clients(session: &mut Session) -> Result<(), SessionError> {
             result => result.map(drop)?,
         }
     }
-    let retry = Retry::new(PATIENCE, Duration::from_millis(10));
+    let retry = Retry::new(FREEZE_TIMEOUT, Duration::from_millis(10));
     while session.column::<u64>(CLIENTS)?.iter().any(|id| clients.contains(id)) {
         if !retry.pause() {
             return Err(SessionError::unexpected("a client's transaction is still rolling back"));

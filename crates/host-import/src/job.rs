@@ -40,7 +40,7 @@ impl Job {
     }
 
     /// The job after an order; `None` if the order is already being carried out.
-    pub fn ordered(&self, order: Order) -> Result<Option<Self>, Note> {
+    pub fn after_order(&self, order: Order) -> Result<Option<Self>, Note> {
         use Order::{Cutover, ManualCutover, Verify};
         use Phase::{Aborted, Aborting, Copying, CuttingOver, Done, Following, Publishing, Verifying};
         let mut next = self.clone();
@@ -66,7 +66,7 @@ impl Job {
     }
 
     /// Ends a cutover or a publication that has changed nothing live. The worker then restores writes on the source.
-    pub fn call_off(&mut self) {
+    pub fn cancel_cutover(&mut self) {
         if matches!(self.status.phase, Phase::Verifying | Phase::CuttingOver | Phase::Publishing) {
             (self.status.phase, self.order, self.is_called_off) = (Phase::Following, None, true);
         } else if self.freeze.is_none() {
@@ -111,7 +111,7 @@ mod tests {
             (Publishing, true, Order::Abort, Err("import-job-too-late")),
             (Copying, false, Order::Retry, Ok(None)),
         ] {
-            let result = job(phase, is_complete).ordered(order);
+            let result = job(phase, is_complete).after_order(order);
             let result = result.map(|next| next.map(|job| job.status.phase)).map_err(|note| note.code);
             assert_eq!(result, expected.map_err(str::to_owned), "{order:?} in {phase:?}");
         }
@@ -123,7 +123,7 @@ mod tests {
         for (order, expected) in
             [(Order::ManualCutover { verify_all: false }, true), (Order::Verify, false), (CUTOVER, false)]
         {
-            assert_eq!(verified.ordered(order).unwrap().unwrap().verified.is_some(), expected, "{order:?}");
+            assert_eq!(verified.after_order(order).unwrap().unwrap().verified.is_some(), expected, "{order:?}");
         }
     }
 
@@ -131,9 +131,9 @@ mod tests {
     fn only_the_reason_for_a_failed_cutover_outlasts_a_recovery() {
         for (freeze, expected) in [(None, false), (Some(Freeze::default()), true)] {
             let mut job = Job { freeze, ..job(Verifying, true) };
-            job.call_off();
+            job.cancel_cutover();
             assert!(job.is_called_off);
-            job.call_off();
+            job.cancel_cutover();
             assert_eq!(job.is_called_off, expected, "after a later failure with {:?}", job.freeze);
         }
     }
@@ -143,7 +143,7 @@ mod tests {
         for phase in [CuttingOver, Publishing] {
             let mut job = Job { freeze: Some(Freeze::default()), order: Some(CUTOVER), ..job(phase, true) };
             assert!(!job.must_thaw());
-            job.call_off();
+            job.cancel_cutover();
             assert!(job.must_thaw() && job.order.is_none());
         }
         assert!(!Job { freeze: Some(Freeze::default()), ..job(Done, true) }.must_thaw());

@@ -15,13 +15,13 @@ use crate::control::Control;
 use crate::record::{self, Holder, JOB, LEASE, Row, TABLE};
 use crate::target::Target;
 
-const HEARTBEAT: Duration = Duration::from_secs(1);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 /// A holder whose heartbeats have failed for so long stops working.
 const VALIDITY: Duration = Duration::from_secs(15);
 /// Another process takes over after this time without a heartbeat.
 const EXPIRY: Duration = Duration::from_secs(30);
 /// For cancelled work to end. A thread that waits for an unresponsive source reaches no checkpoint.
-const GRACE: Duration = Duration::from_secs(10);
+const CANCEL_GRACE: Duration = Duration::from_secs(10);
 
 /// Measures the age of another process's heartbeat on this host's own clock.
 #[derive(Default)]
@@ -104,7 +104,7 @@ impl Heartbeat {
     fn run(mut self, session: Session, stopped: &Receiver<()>) {
         let (mut session, mut renewed) = (Some(session), Instant::now());
         let mut cancelled = None;
-        while stopped.recv_timeout(HEARTBEAT) == Err(RecvTimeoutError::Timeout) {
+        while stopped.recv_timeout(HEARTBEAT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
             let sent = Instant::now();
             match self.renew(&mut session) {
                 Ok(()) => renewed = sent,
@@ -114,7 +114,7 @@ impl Heartbeat {
                 }
                 Err(_) => {}
             }
-            let is_stuck = self.control.is_cancelled() && cancelled.get_or_insert(sent).elapsed() > GRACE;
+            let is_stuck = self.control.is_cancelled() && cancelled.get_or_insert(sent).elapsed() > CANCEL_GRACE;
             if is_stuck && !self.holder.is_loader {
                 tracing::warn!("the import does not react to its cancellation; exiting so that systemd restarts it");
                 std::process::exit(1);

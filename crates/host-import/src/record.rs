@@ -56,7 +56,7 @@ pub(crate) fn read<T: DeserializeOwned>(session: &mut Session, name: &str) -> Re
 
 /// The value of a row that every record has.
 pub(crate) fn value<T: DeserializeOwned>(session: &mut Session, name: &str) -> Result<T, Error> {
-    Ok(read(session, name)?.ok_or_else(replaced)?.value)
+    Ok(read(session, name)?.ok_or_else(replaced_error)?.value)
 }
 
 fn select<T: DeserializeOwned>(session: &mut Session, name: &str, lock: &str) -> Result<Option<Row<T>>, Error> {
@@ -87,7 +87,7 @@ fn json(value: &impl Serialize) -> Result<String, Error> {
     serde_json::to_string(value).map(|text| literal(&text)).map_err(|error| Error::Damaged(error.to_string()))
 }
 
-fn replaced() -> Error {
+fn replaced_error() -> Error {
     Error::Noted(Note::new("import-job-unknown"))
 }
 
@@ -106,7 +106,7 @@ pub(crate) fn with_job<T>(
 
 /// The job, unless another import has taken its place.
 pub(crate) fn require(job: Option<Row<Job>>, id: &str) -> Result<Row<Job>, Error> {
-    job.filter(|job| job.value.status.id == id).ok_or_else(replaced)
+    job.filter(|job| job.value.status.id == id).ok_or_else(replaced_error)
 }
 
 /// Replaces the record of a finished import.
@@ -170,7 +170,7 @@ pub(crate) fn status(session: &mut Session) -> Result<Option<Status>, Error> {
 pub(crate) fn order(session: &mut Session, id: &str, order: Order) -> Result<(), Error> {
     with_job(session, |session, job| {
         let Row { value: job, token, .. } = require(job, id)?;
-        if let Some(next) = job.ordered(order).map_err(Error::Noted)? {
+        if let Some(next) = job.after_order(order).map_err(Error::Noted)? {
             write(session, token, JOB, &next)?;
             session.change(&format!("UPDATE {TABLE} SET token = token + 1 WHERE name <> '{LEASE}'"))?;
         }

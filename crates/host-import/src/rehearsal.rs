@@ -20,7 +20,7 @@ const SETTINGS: &str = "character_set_collations character_set_server collation_
     innodb_default_row_format innodb_file_per_table innodb_page_size innodb_strict_mode lower_case_table_names old_mode \
     sql_mode time_zone";
 /// The tables stay empty.
-const SMALL: [&str; 6] = [
+const SMALL_SERVER_OPTIONS: [&str; 6] = [
     "--aria-pagecache-buffer-size=4M",
     "--innodb-buffer-pool-size=32M",
     "--innodb-log-buffer-size=2M",
@@ -37,7 +37,7 @@ const ROW_TOO_LARGE: u16 = 1118;
 const GENERATED_EXPRESSION: u16 = 1901;
 
 /// A scratch server that cannot be used is only a warning, because the staging tries the definitions again.
-pub(crate) fn on_this_host(target: &Target, plan: &Plan) -> Vec<Finding> {
+pub(crate) fn rehearse_locally(target: &Target, plan: &Plan) -> Vec<Finding> {
     if plan.check.tables + plan.check.objects == 0 {
         return Vec::new();
     }
@@ -63,7 +63,11 @@ fn with_scratch_server(target: &Target, plan: &Plan) -> Result<Vec<Finding>, Err
     let settings = settings(&mut target.reader()?)?;
     let options = |is_wanted: fn(&str) -> bool| -> Vec<String> {
         let wanted = settings.iter().filter(|(name, _)| is_wanted(name));
-        SMALL.map(str::to_owned).into_iter().chain(wanted.map(|(name, value)| format!("--{name}={value}"))).collect()
+        SMALL_SERVER_OPTIONS
+            .map(str::to_owned)
+            .into_iter()
+            .chain(wanted.map(|(name, value)| format!("--{name}={value}")))
+            .collect()
     };
     instance.start(Launch {
         properties: &[

@@ -17,7 +17,7 @@ pub fn answer(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -> Result
     let target = Target::local()?;
     let ImportRequest::Check { origin, options } = &request else { return answer_for(&target, request, is_abandoned) };
     let plan = plan(&target, origin, options)?;
-    let rehearsed = rehearsal::on_this_host(&target, &plan);
+    let rehearsed = rehearsal::rehearse_locally(&target, &plan);
     let mut check = plan.check;
     check.findings.extend(rehearsed);
     check.findings.sort_by_key(|finding| finding.severity);

@@ -21,8 +21,8 @@ use crate::target::PACKET;
 pub(crate) const UNREACHABLE: &str = "import-job-source-unreachable";
 pub(crate) const BUSY: &str = "import-job-source-busy";
 /// A table without a primary key is compared in one query. TCP keepalive notices a lost host earlier.
-const LONG: Duration = Duration::from_secs(24 * 3600);
-const SHORT: Duration = Duration::from_secs(20);
+const LONG_IO_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
+const SHORT_IO_TIMEOUT: Duration = Duration::from_secs(20);
 const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = '', time_zone = '+00:00', autocommit = 1, \
      sql_quote_show_create = 1, sql_select_limit = 18446744073709551615, sql_big_selects = 1, wait_timeout = 604800, \
      net_write_timeout = 3600";
@@ -37,12 +37,12 @@ const OPTIONAL_SETTINGS: [&str; 5] = [
 
 /// A session for long queries.
 pub(crate) fn open(server: &ExternalServer) -> Result<Session, Error> {
-    open_within(server, LONG)
+    open_within(server, LONG_IO_TIMEOUT)
 }
 
 /// A session that gives up soon on an unresponsive server.
 pub(crate) fn open_short(server: &ExternalServer) -> Result<Session, Error> {
-    open_within(server, SHORT)
+    open_within(server, SHORT_IO_TIMEOUT)
 }
 
 fn open_within(server: &ExternalServer, io: Duration) -> Result<Session, Error> {

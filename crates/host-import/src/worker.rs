@@ -22,8 +22,8 @@ use crate::staging::Staging;
 use crate::target::{self, NOT_WRITER, Target};
 use crate::{publish, unit};
 
-const POLL: Duration = Duration::from_millis(250);
-const STANDBY_POLL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const STANDBY_POLL_INTERVAL: Duration = Duration::from_secs(1);
 const RETRY_PAUSE: Duration = Duration::from_secs(2);
 /// Errors in a row, other than outages and long queries on the source, after which the worker waits for the operator.
 const MAX_FAILURES: u32 = 3;
@@ -43,7 +43,7 @@ pub fn run() -> Result<(), Error> {
 pub fn serve(target: &Target, id: &str, source: Option<&ExternalServer>) {
     let (mut observer, mut last_error) = (Observer::default(), None);
     loop {
-        let error = match take_turn(target, id, source, &mut observer) {
+        let error = match work_if_lease_available(target, id, source, &mut observer) {
             Ok(true) => return,
             Ok(false) => None,
             // An order is waiting.
@@ -54,12 +54,12 @@ pub fn serve(target: &Target, id: &str, source: Option<&ExternalServer>) {
             tracing::warn!(error, "the import waits for the local database");
         }
         last_error = error;
-        sleep(STANDBY_POLL);
+        sleep(STANDBY_POLL_INTERVAL);
     }
 }
 
 /// Works if this host can get the lease. Returns whether the import has ended.
-fn take_turn(
+fn work_if_lease_available(
     target: &Target,
     id: &str,
     source: Option<&ExternalServer>,
@@ -158,7 +158,7 @@ impl<'w> Run<'w> {
             Phase::Aborting => self.abort(),
             _ if self.job.must_thaw() => self.thaw(),
             _ if self.job.status.has_failed => {
-                sleep(POLL);
+                sleep(POLL_INTERVAL);
                 Ok(())
             }
             // This worker has the lease, so the loader is gone.
@@ -190,7 +190,7 @@ impl<'w> Run<'w> {
         if !self.job.is_called_off && self.job.status.error.take().is_some() {
             self.save()?;
         }
-        sleep(if self.cursor.is_some() { POLL } else { STANDBY_POLL });
+        sleep(if self.cursor.is_some() { POLL_INTERVAL } else { STANDBY_POLL_INTERVAL });
         Ok(())
     }
 
@@ -204,7 +204,7 @@ impl<'w> Run<'w> {
         }
         let is_committed = phase == Phase::Publishing && publish::has_begun(&mut self.session, &self.staging)?;
         if !is_committed {
-            self.job.call_off();
+            self.job.cancel_cutover();
         }
         let is_stuck = phase == Phase::Publishing && self.job.has_no_cutover();
         self.job.status.has_failed = !is_committed && phase != Phase::Aborting && (is_final || is_stuck);

@@ -13,9 +13,9 @@ use crate::mariadb::{SOCKET, Session, SessionError};
 /// The largest statement that a server accepts.
 pub const PACKET: usize = 1 << 30;
 pub const NOT_WRITER: &str = "import-job-not-writer";
-const SHORT: Duration = Duration::from_secs(10);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(10);
 /// For statements that read or index a whole table.
-const LONG: Duration = Duration::from_secs(24 * 3600);
+const BULK_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 /// Rows arrive unchanged, whatever the server's defaults are. The time zone stays the server's, in which Galera members read a
 /// replicated definition, and in which generated columns are computed.
 const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', \
@@ -24,7 +24,7 @@ const SETTINGS: &str = "SET NAMES utf8mb4, SESSION sql_mode = 'NO_AUTO_VALUE_ON_
      lock_wait_timeout = 60, explicit_defaults_for_timestamp = 1, binlog_annotate_row_events = 0";
 
 /// Keeps one thread from mistaking another's raised `max_allowed_packet` for the configured value.
-static RAISING: Mutex<()> = Mutex::new(());
+static PACKET_LIMIT_LOCK: Mutex<()> = Mutex::new(());
 
 #[derive(Clone, Debug)]
 pub struct Target {
@@ -41,22 +41,22 @@ impl Target {
 
     /// A session for short queries, on any member.
     pub fn reader(&self) -> Result<Session, Error> {
-        self.connect(SHORT)
+        self.connect(QUERY_TIMEOUT)
     }
 
     /// A session for short changes. It fails on a replica, where root could write despite `read_only`.
     pub fn writer(&self) -> Result<Session, Error> {
-        self.require_writable(self.connect(SHORT)?)
+        self.require_writable(self.connect(QUERY_TIMEOUT)?)
     }
 
     /// A [`Self::writer`] for long and large statements.
     pub fn open(&self) -> Result<Session, Error> {
-        let _turn = RAISING.lock().unwrap_or_else(PoisonError::into_inner);
+        let _turn = PACKET_LIMIT_LOCK.lock().unwrap_or_else(PoisonError::into_inner);
         let mut admin = self.writer()?;
         // A session's limit is the global one at the time of its login.
         let configured: usize = admin.first("SELECT @@GLOBAL.max_allowed_packet")?.unwrap_or(PACKET);
         admin.change(&format!("SET GLOBAL max_allowed_packet = {PACKET}"))?;
-        let session = self.connect(LONG);
+        let session = self.connect(BULK_TIMEOUT);
         admin.change(&format!("SET GLOBAL max_allowed_packet = {configured}"))?;
         self.require_writable(session?)
     }

@@ -10,8 +10,8 @@ use serde::Deserialize;
 use super::lock;
 use crate::agent;
 
-const INTERVAL: Duration = Duration::from_secs(1);
-const POLL: Duration = Duration::from_millis(250);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Half of the lag at which a replica stops serving reads.
 const MAX_LAG_MS: u64 = 5_000;
 /// A replica that is unreachable, or lags for another reason, must not stop the import.
@@ -36,8 +36,8 @@ impl Throttle {
             let started = Instant::now();
             let pause = loop {
                 match lag_ms(*agent) {
-                    Some(lag) if lag <= MAX_LAG_MS || is_cancelled() => break INTERVAL,
-                    Some(_) if started.elapsed() < MAX_WAIT => sleep(POLL),
+                    Some(lag) if lag <= MAX_LAG_MS || is_cancelled() => break CHECK_INTERVAL,
+                    Some(_) if started.elapsed() < MAX_WAIT => sleep(POLL_INTERVAL),
                     _ => break IGNORED_FOR,
                 }
             };
@@ -50,9 +50,9 @@ impl Throttle {
 fn lag_ms(agent: SocketAddr) -> Option<u64> {
     #[derive(Deserialize)]
     #[serde(rename_all = "camelCase")]
-    struct Answer {
+    struct ReplicaReply {
         lag_ms: Option<u64>,
     }
     let body = net::probes::http::body(agent, &format!("/replica?max_lag={}", u32::MAX))?;
-    serde_json::from_str::<Answer>(&body).ok()?.lag_ms
+    serde_json::from_str::<ReplicaReply>(&body).ok()?.lag_ms
 }

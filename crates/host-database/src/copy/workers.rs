@@ -21,7 +21,7 @@ const SETTINGS: [&str; 2] = [
     "SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED",
 ];
 const ATTEMPTS: u32 = 10;
-const PAUSE: Duration = Duration::from_millis(100);
+const BACKOFF_STEP: Duration = Duration::from_millis(100);
 
 pub(super) struct Shared<'a> {
     monitor: &'a dyn Monitor,
@@ -62,7 +62,7 @@ impl<'a> Shared<'a> {
             self.checkpoint()?;
             match transaction(target) {
                 Err(trouble) if attempt < ATTEMPTS && trouble.is_lock_conflict() => {
-                    sleep(PAUSE * attempt);
+                    sleep(BACKOFF_STEP * attempt);
                     attempt += 1;
                 }
                 result => return result.map_err(|trouble| CopyError::target(table, trouble)),

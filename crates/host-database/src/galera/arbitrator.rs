@@ -40,7 +40,7 @@ pub fn counted(name: &str, agents: &[SocketAddr]) -> ProbeResult {
             break;
         }
     }
-    match judge(&views) {
+    match combine_views(&views) {
         MemberView::WithArbitrator => seen,
         MemberView::WithoutArbitrator => {
             seen.note = Some(Note::new("arbitrator-not-counted"));
@@ -53,7 +53,7 @@ pub fn counted(name: &str, agents: &[SocketAddr]) -> ProbeResult {
     }
 }
 
-fn judge(views: &[MemberView]) -> MemberView {
+fn combine_views(views: &[MemberView]) -> MemberView {
     [MemberView::WithArbitrator, MemberView::WithoutArbitrator]
         .into_iter()
         .find(|view| views.contains(view))
@@ -103,8 +103,11 @@ mod tests {
 
     #[test]
     fn one_member_that_sees_the_arbitrator_is_enough() {
-        assert_eq!(judge(&[MemberView::NoPrimary, MemberView::WithArbitrator]), MemberView::WithArbitrator);
-        assert_eq!(judge(&[MemberView::NoPrimary, MemberView::WithoutArbitrator]), MemberView::WithoutArbitrator);
-        assert_eq!(judge(&[]), MemberView::NoPrimary);
+        assert_eq!(combine_views(&[MemberView::NoPrimary, MemberView::WithArbitrator]), MemberView::WithArbitrator);
+        assert_eq!(
+            combine_views(&[MemberView::NoPrimary, MemberView::WithoutArbitrator]),
+            MemberView::WithoutArbitrator
+        );
+        assert_eq!(combine_views(&[]), MemberView::NoPrimary);
     }
 }

@@ -15,8 +15,8 @@ use crate::mariadb::UNIT;
 /// The end and the length of the last delay.
 const PATH: &str = "/run/quorate/galera-backoff.json";
 /// Galera's suspect timeout. A server that reconnects before its former process is evicted causes a second pause.
-const EVICTION: Duration = Duration::from_secs(4);
-const POLL: Duration = Duration::from_millis(500);
+const SUSPECT_TIMEOUT: Duration = Duration::from_secs(4);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// Runs before each start of the server.
 pub(super) fn wait() -> Result<(), Error> {
@@ -25,14 +25,14 @@ pub(super) fn wait() -> Result<(), Error> {
     if restarts.stdout.trim() == "0" || !has_primary_peer() {
         return Ok(());
     }
-    let delay = backoff(EVICTION, json_file::read(PATH), clock::now());
+    let delay = backoff(SUSPECT_TIMEOUT, json_file::read(PATH), clock::now());
     let end = clock::now() + delay;
     json_file::publish(PATH, &(end, delay))?;
-    if delay > EVICTION {
+    if delay > SUSPECT_TIMEOUT {
         notice_repair(Some("galera"), crash_note(delay));
     }
     while clock::now() < end && has_primary_peer() {
-        std::thread::sleep(POLL);
+        std::thread::sleep(POLL_INTERVAL);
     }
     json_file::publish(PATH, &(clock::now(), delay))
 }

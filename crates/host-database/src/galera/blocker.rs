@@ -4,12 +4,12 @@ use std::time::Duration;
 
 use wire::Note;
 
-use super::{Membership, Status, hindrance};
+use super::{Membership, Status, writability};
 use crate::mariadb::{Session, blocker};
 
 const CHANGES_SCHEMA: &str = "TIME >= 2 AND INFO RLIKE '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|TRUNCATE)'";
 /// Between the two samples that show whether a write set is being sent.
-const SAMPLE: Duration = Duration::from_millis(200);
+const SAMPLE_INTERVAL: Duration = Duration::from_millis(200);
 
 pub struct Blocker {
     pub note: Note,
@@ -24,7 +24,7 @@ impl Blocker {
         if let Ok(Some(note)) = blocker::writer_row_holder(session) {
             return Some(Self { note, blocks_cluster: false });
         }
-        if !hindrance::is_heartbeat_overdue() {
+        if !writability::is_heartbeat_overdue() {
             return None;
         }
         if let Ok(Some(note)) = blocker::lock_holder(session, "galera-locked-by") {
@@ -41,6 +41,6 @@ impl Blocker {
 fn large_commit(session: &mut Session) -> Option<Note> {
     let note = blocker::statement(session, blocker::RUNS_LONG).ok()??;
     let before = Status::read(session).ok()?;
-    std::thread::sleep(SAMPLE);
+    std::thread::sleep(SAMPLE_INTERVAL);
     Status::read(session).ok()?.has_sent_fragments_since(&before).then_some(note)
 }

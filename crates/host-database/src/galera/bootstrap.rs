@@ -17,14 +17,14 @@ use crate::mariadb;
 use crate::mariadb::{DATA, UNIT, foreign_schemas};
 
 /// Whether this data directory has ever been part of a primary component. Galera creates its tables in the first one.
-pub fn formed() -> bool {
+pub fn has_formed() -> bool {
     ["wsrep_cluster.ibd", "wsrep_cluster.frm"].iter().any(|f| Path::new(DATA).join("mysql").join(f).exists())
 }
 
 /// Sets `safe_to_bootstrap` on this stopped member.
 pub fn lead() -> Result<(), Error> {
     PositionLock::of_host().wait();
-    if runs(&systemd::unit(UNIT).active) {
+    if is_running(&systemd::unit(UNIT).active) {
         // The member has started meanwhile, so it will not bootstrap, whether or not it has joined a cluster.
         return Ok(());
     }
@@ -43,7 +43,7 @@ pub fn lead() -> Result<(), Error> {
 pub fn reset_cluster_identity() -> Result<(), Error> {
     const RANDOM_UUID: &str = "/proc/sys/kernel/random/uuid";
     PositionLock::of_host().wait();
-    if runs(&systemd::unit(UNIT).active) {
+    if is_running(&systemd::unit(UNIT).active) {
         return Ok(());
     }
     let identity = fs::read_to_string(RANDOM_UUID).map_err(Error::file("cannot read", RANDOM_UUID))?;
@@ -63,7 +63,7 @@ fn saved_state(cluster: &str, safe_to_bootstrap: bool) -> String {
     )
 }
 
-fn runs(active: &str) -> bool {
+fn is_running(active: &str) -> bool {
     !matches!(active, "inactive" | "failed" | "")
 }
 
@@ -77,7 +77,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
     let Some(seed) = seed else {
         return Err(Error::Damaged("the step is missing the Galera member identities".to_owned()));
     };
-    if formed() {
+    if has_formed() {
         return Err(Error::Noted(Note::new("galera-already-formed").with("host", member)));
     }
     let foreign = foreign_schemas();
@@ -95,7 +95,7 @@ pub fn seed(member: &str, members: &[String], seed: Option<&GaleraSeed>) -> Resu
             // The server waits for peers with an older seed. It has no data open, and ignores a request to stop.
             unit::kill(UNIT)?;
         }
-        if formed() {
+        if has_formed() {
             return Err(Error::Noted(Note::new("galera-already-formed").with("host", member)));
         }
     }

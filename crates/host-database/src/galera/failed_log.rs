@@ -16,7 +16,7 @@ use super::writer;
 use crate::agent;
 use crate::mariadb::{DATA, Session, SessionError};
 
-const SERVES: &str = "SELECT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_reject_queries = 'NONE'";
+const IS_SERVING: &str = "SELECT @@GLOBAL.wsrep_on AND @@GLOBAL.wsrep_reject_queries = 'NONE'";
 
 /// Marks a member that may have acknowledged such writes. A full state transfer deletes it.
 pub(super) const MARKER: &str = "quorate-log-failed";
@@ -59,7 +59,7 @@ impl LogGuard {
         let standby_epoch = row.zip(agent::host_name()).filter(|(row, me)| row.host != *me).map(|(row, _)| row.epoch);
         let state = match has_failed(session)? {
             false => LogState::Working,
-            true if session.first(SERVES)? == Some(true) => LogState::Failed,
+            true if session.first(IS_SERVING)? == Some(true) => LogState::Failed,
             true => LogState::Fenced,
         };
         self.is_marker_due |= self.detector.observe(state, standby_epoch);

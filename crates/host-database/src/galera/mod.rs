@@ -8,7 +8,6 @@ mod bootstrap;
 mod divergence;
 mod donors;
 pub mod failed_log;
-mod hindrance;
 mod isolation;
 mod position;
 mod position_lock;
@@ -21,6 +20,7 @@ mod status;
 mod suspect_data;
 mod transfer;
 mod verify;
+mod writability;
 pub mod writer;
 
 pub use arbitrator::counted;
@@ -28,7 +28,6 @@ pub use blocker::Blocker;
 pub use bootstrap::{lead as mark_leader, reset_cluster_identity, seed};
 pub(crate) use components::GALERA_PORT as GROUP_PORT;
 pub use divergence::Divergence;
-pub use hindrance::{delay_cause, probe_writer_eligibility};
 pub use isolation::{MemberReport, QuarantineReport, is_applier_locked, is_disconnected, set_isolated};
 pub use position::position as known_position;
 pub use probe::{member, silent};
@@ -39,3 +38,4 @@ pub use recovery::{
 pub use status::{Membership, Status};
 pub use suspect_data::{is_doubtful, may_differ, note_switched_off, was_switched_off};
 pub use verify::verify;
+pub use writability::{delay_cause, probe_writer_eligibility};

@@ -10,13 +10,13 @@ use net::probes::LIMIT;
 use wire::facts::GaleraPosition;
 
 use super::Status;
-use super::bootstrap::formed;
+use super::bootstrap::has_formed;
 use super::position_lock::PositionLock;
-use super::saved_state::{Saved, is_uuid, saved};
+use super::saved_state::{SavedState, is_uuid, read_saved_state};
 use crate::mariadb::{DATA, Session, UNIT, neighbours};
 
 /// Marks a member that was stopped for a recovery, and stores its position. Any start of the unit removes it.
-pub(super) const HELD: &str = "/run/quorate/galera-held.json";
+pub(super) const HELD_FILE: &str = "/run/quorate/galera-held.json";
 /// A recovery run replays the redo log, which can be large.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -41,14 +41,14 @@ pub fn position() -> GaleraPosition {
     let unit_state = || unit::state(UNIT).unwrap_or_default();
     let mut state = unit_state();
     let data = Path::new(DATA);
-    let Saved { mut uuid, mut seqno, given_up } = saved();
+    let SavedState { mut uuid, mut seqno, given_up } = read_saved_state();
     let initialised = data.join("mysql").is_dir();
     // A crash while the position was being saved may have lost the cluster UUID too.
-    let needs_recovery = !given_up && seqno.is_none() && (uuid.is_some() || formed());
+    let needs_recovery = !given_up && seqno.is_none() && (uuid.is_some() || has_formed());
     if needs_recovery && initialised && is_stopped(&state) {
-        let held = || held_position(held(), uuid.as_deref());
+        let held = || held_position(read_held(), uuid.as_deref());
         let recovered = held().or_else(|| {
-            PositionLock::of_host().while_stopped(|| is_stopped(&unit_state()), || held().or_else(recover))
+            PositionLock::of_host().while_stopped(|| is_stopped(&unit_state()), || held().or_else(run_recovery))
         });
         // A start may have begun meanwhile.
         state = unit_state();
@@ -74,8 +74,8 @@ fn is_stopped(unit_state: &str) -> bool {
     matches!(unit_state, "inactive" | "failed" | "unknown" | "")
 }
 
-pub(super) fn held() -> Option<GaleraPosition> {
-    json_file::read(HELD)
+pub(super) fn read_held() -> Option<GaleraPosition> {
+    json_file::read(HELD_FILE)
 }
 
 /// The position that the recovery daemon found when it stopped the member, unless the data is now another cluster's.
@@ -98,17 +98,17 @@ fn start_position(command_line: &str) -> Option<i64> {
     command_line.split('\0').find_map(option).map(|(_, seqno)| seqno)
 }
 
-fn recover() -> Option<(String, i64)> {
+fn run_recovery() -> Option<(String, i64)> {
     if neighbours::data_in_use() {
         return None;
     }
     let arguments = ["--user=mysql", "--wsrep-recover", "--disable-log-error"];
     let output = command::run("/usr/sbin/mariadbd", &arguments, RECOVERY_TIMEOUT).ok()?;
-    recovered(&output.stderr).or_else(|| recovered(&output.stdout))
+    parse_recovered(&output.stderr).or_else(|| parse_recovered(&output.stdout))
 }
 
 /// Parses the last position that a recovery run printed: `WSREP: Recovered position: <uuid>:<seqno>`.
-fn recovered(log: &str) -> Option<(String, i64)> {
+fn parse_recovered(log: &str) -> Option<(String, i64)> {
     let (_, position) = log.rsplit_once("Recovered position:")?;
     parse_position(position)
 }
@@ -158,8 +158,8 @@ mod tests {
         let log = format!(
             "x [Note] WSREP: Recovered position: {UUID}:7\ny [Note] WSREP: Recovered position: {UUID}:9,0-1-2\nend\n"
         );
-        assert_eq!(recovered(&log), Some((UUID.to_owned(), 9)));
-        assert_eq!(recovered(&format!("WSREP: Recovered position: {NO_UUID}:-1\n")), None);
-        assert_eq!(recovered("[ERROR] cannot lock"), None);
+        assert_eq!(parse_recovered(&log), Some((UUID.to_owned(), 9)));
+        assert_eq!(parse_recovered(&format!("WSREP: Recovered position: {NO_UUID}:-1\n")), None);
+        assert_eq!(parse_recovered("[ERROR] cannot lock"), None);
     }
 }

@@ -14,7 +14,7 @@ use host_system::history::notice_repair;
 use host_system::{Error, clock, disk, json_file, store};
 use wire::Note;
 
-use super::saved_state::saved;
+use super::saved_state::read_saved_state;
 use super::suspect_data::{may_differ, may_have_only_copy};
 use super::transfer::{self, SST_DIRECTORY};
 use super::{Status, failed_log, writer};
@@ -23,13 +23,13 @@ use crate::mariadb::{DATA, Session};
 
 pub(super) const ONLY_COPY: &str = "galera-only-copy";
 /// Marks data that has continued in a second primary component.
-const FORKED: &str = "quorate-forked";
+const FORKED_MARKER: &str = "quorate-forked";
 /// Every server has this file, and only an SST replaces it.
 const TABLESPACE: &str = "ibdata1";
 /// Identifies the tablespace from before a start, until the server has joined.
-const STARTED: &str = "/run/quorate/galera-started.json";
+const STARTED_FILE: &str = "/run/quorate/galera-started.json";
 /// The SST keeps these, and the server then overwrites them.
-const REUSED: [&str; 4] = ["galera.cache", "grastate.dat", "gvwstate.dat", "lost+found"];
+const REUSED_FILES: [&str; 4] = ["galera.cache", "grastate.dat", "gvwstate.dat", "lost+found"];
 /// The share of the disk that must remain free after the SST.
 const RESERVE_PERCENT: u64 = 10;
 
@@ -53,7 +53,7 @@ pub fn note_eviction(session: &mut Session) -> Result<(), Error> {
 /// Makes the next start request an SST. The fork has the cluster's UUID, so Galera would otherwise apply an incremental
 /// transfer on top of it.
 pub fn mark_forked() -> Result<(), Error> {
-    json_file::publish(Path::new(DATA).join(FORKED), &true)
+    json_file::publish(Path::new(DATA).join(FORKED_MARKER), &true)
 }
 
 /// Why the member must not be restarted automatically.
@@ -74,10 +74,10 @@ pub(super) fn transfer_obstacle() -> Option<Note> {
 /// Runs before each start of the server.
 pub(super) fn before_start() -> Result<(), Error> {
     let data = Path::new(DATA);
-    if data.join(FORKED).exists() {
+    if data.join(FORKED_MARKER).exists() {
         // Clients may have written to it, as to an evicted writer.
         json_file::publish(data.join(EVICTED), &true)?;
-        ["grastate.dat", "gvwstate.dat", FORKED]
+        ["grastate.dat", "gvwstate.dat", FORKED_MARKER]
             .iter()
             .try_for_each(|name| store::remove_if_present(&data.join(name)))?;
     }
@@ -86,19 +86,19 @@ pub(super) fn before_start() -> Result<(), Error> {
     if data.join(SST_DIRECTORY).exists() && data.join(GALERA_PRESERVED).join(PENDING).exists() {
         return Ok(());
     }
-    settle(data).map_err(Error::file("cannot preserve the data in", data))?;
+    finalize_links(data).map_err(Error::file("cannot preserve the data in", data))?;
     // A member without a saved position is new, evicted, or being resynced by an operator.
-    let has_position = saved().uuid.is_some();
+    let has_position = read_saved_state().uuid.is_some();
     // Without room, a failed SST is better than the loss of those writes.
     let is_needed = has_position && may_have_only_copy();
     if is_needed || ((data.join(EVICTED).exists() || may_differ()) && has_room(data)) {
         // The unit takes the directory as proof of a complete copy.
         let discard = |_: &io::Error| drop(fs::remove_dir_all(data.join(GALERA_PRESERVED).join(PENDING)));
-        link(data).inspect_err(discard).map_err(Error::file("cannot preserve the data in", data))?;
+        link_data(data).inspect_err(discard).map_err(Error::file("cannot preserve the data in", data))?;
     }
     match tablespace_id(data) {
-        Some(id) if (has_position || data.join(EVICTED).exists()) && !Path::new(STARTED).exists() => {
-            json_file::publish(STARTED, &id)
+        Some(id) if (has_position || data.join(EVICTED).exists()) && !Path::new(STARTED_FILE).exists() => {
+            json_file::publish(STARTED_FILE, &id)
         }
         _ => Ok(()),
     }
@@ -107,12 +107,12 @@ pub(super) fn before_start() -> Result<(), Error> {
 /// Settles the links, and records an SST, once the server is in the primary component.
 pub fn after_start(session: &mut Session) -> Result<(), Error> {
     let data = Path::new(DATA);
-    let started: Option<FileId> = json_file::read(STARTED);
+    let started: Option<FileId> = json_file::read(STARTED_FILE);
     let is_due = started.is_some() || data.join(GALERA_PRESERVED).join(PENDING).exists() || data.join(EVICTED).exists();
     if !is_due || !Status::read(session)?.primary {
         return Ok(());
     }
-    if let Some(path) = settle(data).map_err(Error::file("cannot preserve the data in", data))? {
+    if let Some(path) = finalize_links(data).map_err(Error::file("cannot preserve the data in", data))? {
         notice_repair(Some("galera"), Note::new("history-galera-preserved").with("path", path.display()));
         if started.is_none() {
             // An operator has requested this SST.
@@ -121,12 +121,12 @@ pub fn after_start(session: &mut Session) -> Result<(), Error> {
     } else if started.is_some() && started != tablespace_id(data) {
         notice_repair(Some("galera"), Note::new("history-galera-copied"));
     }
-    store::remove_if_present(Path::new(STARTED))?;
+    store::remove_if_present(Path::new(STARTED_FILE))?;
     store::remove_if_present(&data.join(EVICTED))
 }
 
 /// The warning about a failed binary log outlasts an automatic SST, until an operator deletes the replaced data.
-pub(super) fn unexamined() -> Option<Note> {
+pub(super) fn unexamined_copy() -> Option<Note> {
     let copies = fs::read_dir(Path::new(DATA).join(GALERA_PRESERVED)).ok()?.flatten().map(|entry| entry.path());
     let path = copies.filter(|path| !path.ends_with(PENDING) && path.join(failed_log::MARKER).exists()).min()?;
     Some(Note::new("galera-only-copy-kept").with("path", path.display()))
@@ -152,7 +152,7 @@ fn entries(data: &Path) -> io::Result<Vec<(PathBuf, fs::Metadata)>> {
         for entry in fs::read_dir(data.join(&directory))? {
             let entry = entry?;
             let name = entry.file_name();
-            if !name.as_encoded_bytes().starts_with(b".") && !REUSED.iter().any(|reused| name == *reused) {
+            if !name.as_encoded_bytes().starts_with(b".") && !REUSED_FILES.iter().any(|reused| name == *reused) {
                 let (path, metadata) = (directory.join(name), entry.metadata()?);
                 directories.extend(metadata.is_dir().then(|| path.clone()));
                 found.push((path, metadata));
@@ -162,7 +162,7 @@ fn entries(data: &Path) -> io::Result<Vec<(PathBuf, fs::Metadata)>> {
     Ok(found)
 }
 
-fn link(data: &Path) -> io::Result<()> {
+fn link_data(data: &Path) -> io::Result<()> {
     let create = |path: &Path, like: &fs::Metadata| {
         fs::create_dir_all(path)?;
         lchown(path, Some(like.uid()), Some(like.gid()))
@@ -178,7 +178,7 @@ fn link(data: &Path) -> io::Result<()> {
 }
 
 /// Returns the permanent path of the pending links if the data was replaced, and deletes them otherwise.
-fn settle(data: &Path) -> io::Result<Option<PathBuf>> {
+fn finalize_links(data: &Path) -> io::Result<Option<PathBuf>> {
     let root = data.join(GALERA_PRESERVED);
     let pending = root.join(PENDING);
     if !pending.exists() {
@@ -207,18 +207,18 @@ mod tests {
         fs::create_dir(data.join("shop")).unwrap();
         files.iter().for_each(|name| fs::write(data.join(name), "old").unwrap());
 
-        link(data).unwrap();
-        assert_eq!(settle(data).unwrap(), None);
+        link_data(data).unwrap();
+        assert_eq!(finalize_links(data).unwrap(), None);
         assert!(!data.join(GALERA_PRESERVED).exists());
 
-        link(data).unwrap();
+        link_data(data).unwrap();
         for name in files {
             fs::remove_file(data.join(name)).unwrap();
             fs::write(data.join(name), "new").unwrap();
         }
-        let kept = settle(data).unwrap().unwrap();
-        link(data).unwrap();
-        assert_eq!(settle(data).unwrap(), None);
+        let kept = finalize_links(data).unwrap().unwrap();
+        link_data(data).unwrap();
+        assert_eq!(finalize_links(data).unwrap(), None);
         assert_eq!(files.map(|name| fs::read_to_string(kept.join(name)).unwrap_or_default()), ["old", "old", ""]);
     }
 }

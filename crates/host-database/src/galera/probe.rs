@@ -6,8 +6,8 @@ use wire::{BLOCKS_CLUSTER, Note};
 
 use super::backoff::starting_note;
 use super::preserve::{self, ONLY_COPY};
-use super::{Blocker, Membership, QuarantineReport, Status, hindrance, recovery, transfer, writer};
-use crate::mariadb::{DATA, Session, SessionError, UNIT, not_started};
+use super::{Blocker, Membership, QuarantineReport, Status, recovery, transfer, writability, writer};
+use crate::mariadb::{DATA, Session, SessionError, UNIT, start_failure_note};
 
 impl Status {
     /// The probe result. `members` is the expected cluster size.
@@ -21,7 +21,7 @@ impl Status {
             )
         } else if let Some(note) = QuarantineReport::current().and_then(|report| report.note) {
             ProbeResult::bad(note)
-        } else if !self.primary && !self.catching_up() {
+        } else if !self.primary && !self.is_catching_up() {
             ProbeResult::bad(recovery::blocked_note().unwrap_or_else(|| Note::new("galera-not-primary")))
         } else if self.membership == Membership::Other && !comment.is_empty() {
             ProbeResult::bad(Note::new("galera-joining").with("state", comment))
@@ -75,7 +75,7 @@ pub fn member(members: usize) -> ProbeResult {
         Ok(session) => session,
         Err(trouble) => {
             let is_starting = || unit::state(UNIT).is_ok_and(|state| state == "activating");
-            let explained = || recovery::blocked_note().or_else(not_started).map(ProbeResult::bad);
+            let explained = || recovery::blocked_note().or_else(start_failure_note).map(ProbeResult::bad);
             let transfer = preserve::transfer_obstacle().map(ProbeResult::bad).or_else(transfer::receiving_sst);
             return transfer.or_else(explained).unwrap_or_else(|| silent(&trouble, is_starting()));
         }
@@ -83,12 +83,12 @@ pub fn member(members: usize) -> ProbeResult {
     match Status::read(&mut session) {
         Err(trouble) => silent(&trouble, false),
         Ok(status) => {
-            let mut seen = transfer::report(status.judge(members), &status);
+            let mut seen = transfer::add_progress(status.judge(members), &status);
             if status.full {
                 // The disk probe reports this in more detail.
                 seen.note = None;
             }
-            if let Some(note) = hindrance::holds_all_up(&status, &mut session) {
+            if let Some(note) = writability::flow_control_stall(&status, &mut session) {
                 seen = ProbeResult { note: Some(note), ..seen.reading(BLOCKS_CLUSTER, "yes") };
             } else if let Some(blocker) = seen.ok.then(|| Blocker::find(&mut session)).flatten() {
                 seen.note = Some(blocker.note);

@@ -14,9 +14,9 @@ use retry::Retry;
 use wire::Note;
 use wire::facts::GaleraPosition;
 
-use super::position::{self, HELD, held};
+use super::position::{self, HELD_FILE, read_held};
 use super::position_lock::PositionLock;
-use super::saved_state::{Saved, is_uuid, saved};
+use super::saved_state::{SavedState, is_uuid, read_saved_state};
 use super::{GROUP_PORT, Status, backoff, bootstrap, donors, preserve, writer};
 use crate::mariadb;
 use crate::mariadb::{DATA, Session, SessionError, UNIT, foreign_schemas, log_files};
@@ -62,13 +62,13 @@ pub enum Doing {
 
 /// Returns the member's current state.
 pub fn doing() -> Doing {
-    if let Ok(runs) = runs() {
+    if let Ok(runs) = query_running_state() {
         return runs;
     }
     let shown = systemd::show(UNIT);
     let value = |name: &str| shown.get(name).map_or("", String::as_str);
     match value("ActiveState") {
-        "inactive" | "failed" => match (held(), value("ActiveState")) {
+        "inactive" | "failed" => match (read_held(), value("ActiveState")) {
             (Some(position), _) => Doing::Held(position),
             // A member whose `hold` was interrupted also counts as failed.
             (None, "failed") => Doing::Failed,
@@ -84,11 +84,11 @@ pub fn doing() -> Doing {
     }
 }
 
-fn runs() -> Result<Doing, SessionError> {
+fn query_running_state() -> Result<Doing, SessionError> {
     let mut session = Session::open(QUERY_TIMEOUT)?;
     let status = Status::read(&mut session)?;
     let uuid = Some(status.value("wsrep_cluster_state_uuid").to_owned()).filter(|u| is_uuid(u));
-    let catching_up = if status.catching_up() {
+    let catching_up = if status.is_catching_up() {
         let applying = session.first::<u64>(APPLYING)?.is_some();
         Some(CatchUp { committed: status.number("wsrep_last_committed"), applying })
     } else {
@@ -100,7 +100,7 @@ fn runs() -> Result<Doing, SessionError> {
 /// The member's position. For a stopped member, this may need a recovery run (`mariadbd --wsrep-recover`).
 pub fn position() -> GaleraPosition {
     let mut position = position::position();
-    position.formed = position.primary || bootstrap::formed();
+    position.formed = position.primary || bootstrap::has_formed();
     position
 }
 
@@ -121,14 +121,14 @@ pub fn facts() -> GaleraPosition {
 
 /// The cluster identity in the saved state, if any, for a member that is not stopped. It has no sequence number.
 pub fn group() -> GaleraPosition {
-    let Saved { uuid, given_up, .. } = saved();
-    GaleraPosition { uuid, given_up, formed: bootstrap::formed(), ..GaleraPosition::default() }
+    let SavedState { uuid, given_up, .. } = read_saved_state();
+    GaleraPosition { uuid, given_up, formed: bootstrap::has_formed(), ..GaleraPosition::default() }
 }
 
 /// Kills the server and deletes its saved view, so that it can only join or be bootstrapped. Returns its position.
 pub fn hold() -> Result<GaleraPosition, Error> {
     // Written first, so that a process that waits for the current start can tell why it ends.
-    write_flag(Path::new(HELD), "")?;
+    write_flag(Path::new(HELD_FILE), "")?;
     unit::kill(UNIT)?;
     let view = Path::new(DATA).join(VIEW);
     match fs::remove_file(&view) {
@@ -136,7 +136,7 @@ pub fn hold() -> Result<GaleraPosition, Error> {
         _ => {}
     }
     let position = position();
-    write_flag(Path::new(HELD), &serde_json::to_string(&position).unwrap_or_default())?;
+    write_flag(Path::new(HELD_FILE), &serde_json::to_string(&position).unwrap_or_default())?;
     Ok(position)
 }
 
@@ -179,7 +179,7 @@ pub fn force_stop() -> Result<(), Error> {
 
 /// Whether a unit is the member's and is held for a recovery.
 pub fn is_held(name: &str) -> bool {
-    name == UNIT && fs::exists(HELD).unwrap_or(false)
+    name == UNIT && fs::exists(HELD_FILE).unwrap_or(false)
 }
 
 /// Whether a unit is the member's and waits for its peers. Its server then ignores a request to stop, and systemd would

@@ -87,7 +87,7 @@ pub fn hazard() -> Option<Note> {
         .exists()
         .then(|| Note::new("galera-split"))
         .or_else(|| json_file::read(HAZARD))
-        .or_else(preserve::unexamined)
+        .or_else(preserve::unexamined_copy)
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ pub(super) const NO_UUID: &str = "00000000-0000-0000-0000-000000000000";
 
 /// The member's saved state (`grastate.dat`).
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct Saved {
+pub(crate) struct SavedState {
     pub uuid: Option<String>,
     /// `None` while the member runs, or when it crashed.
     pub seqno: Option<i64>,
@@ -19,22 +19,22 @@ pub(crate) struct Saved {
     pub given_up: bool,
 }
 
-pub(crate) fn saved() -> Saved {
-    read_saved(&fs::read_to_string(Path::new(DATA).join("grastate.dat")).unwrap_or_default())
+pub(crate) fn read_saved_state() -> SavedState {
+    parse_saved_state(&fs::read_to_string(Path::new(DATA).join("grastate.dat")).unwrap_or_default())
 }
 
 pub(crate) fn is_uuid(text: &str) -> bool {
     text.len() == NO_UUID.len() && text != NO_UUID
 }
 
-fn read_saved(grastate: &str) -> Saved {
+fn parse_saved_state(grastate: &str) -> SavedState {
     let value = |name: &str| grastate.lines().filter_map(|l| l.split_once(':')).find(|(n, _)| n.trim() == name);
     let uuid = value("uuid").map(|(_, v)| v.trim().to_owned());
     let given_up = uuid.as_deref() == Some(NO_UUID);
     let uuid = uuid.filter(|u| is_uuid(u));
     // A sequence number is meaningless without a cluster UUID.
     let seqno = value("seqno").filter(|_| uuid.is_some());
-    Saved { uuid, seqno: seqno.and_then(|(_, v)| v.trim().parse().ok()).filter(|s| *s >= 0), given_up }
+    SavedState { uuid, seqno: seqno.and_then(|(_, v)| v.trim().parse().ok()).filter(|s| *s >= 0), given_up }
 }
 
 #[cfg(test)]
@@ -46,19 +46,19 @@ mod tests {
     #[test]
     fn the_saved_position_is_read_as_galera_writes_it() {
         let file = |uuid: &str, seqno: &str| {
-            read_saved(&format!(
+            parse_saved_state(&format!(
                 "# GALERA saved state\nversion: 2.1\nuuid:    {uuid}\nseqno:   {seqno}\nsafe_to_bootstrap: 0\n"
             ))
         };
-        let member = |seqno| Saved { uuid: Some(UUID.to_owned()), seqno, given_up: false };
+        let member = |seqno| SavedState { uuid: Some(UUID.to_owned()), seqno, given_up: false };
         assert_eq!(file(UUID, "42"), member(Some(42)));
         assert_eq!(file(UUID, "-1"), member(None));
         // Galera writes the zero UUID before it requests a state transfer. A truncated file has no information.
-        let given_up = || Saved { given_up: true, ..Saved::default() };
+        let given_up = || SavedState { given_up: true, ..SavedState::default() };
         assert_eq!([file(NO_UUID, "-1"), file(NO_UUID, "7")], [given_up(), given_up()]);
         assert_eq!(
-            [read_saved(""), read_saved("# GALERA saved state\nuuid:  e7a0")],
-            [Saved::default(), Saved::default()]
+            [parse_saved_state(""), parse_saved_state("# GALERA saved state\nuuid:  e7a0")],
+            [SavedState::default(), SavedState::default()]
         );
     }
 }

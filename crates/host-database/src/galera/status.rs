@@ -82,7 +82,7 @@ impl Status {
     pub fn standing(&self) -> Standing {
         if self.primary && self.membership == Membership::Synced {
             Standing::Synced { votes: self.size, arbitrators: self.arbitrators() }
-        } else if self.primary || self.catching_up() {
+        } else if self.primary || self.is_catching_up() {
             Standing::Transferring
         } else if self.value("wsrep_cluster_status") == "non-Primary" && self.size > 0 {
             Standing::NonPrimary
@@ -109,13 +109,13 @@ impl Status {
 
     /// Whether it is receiving a state transfer. Meanwhile it reports non-primary, whatever the state of its component
     /// is.
-    pub(super) fn catching_up(&self) -> bool {
+    pub(super) fn is_catching_up(&self) -> bool {
         self.value("wsrep_local_state") == "1" && self.value("wsrep_local_state_comment").ends_with("State Transfer")
     }
 
     /// Whether it applies missed write sets: those of an incremental transfer, or those queued during any transfer.
     pub(super) fn is_joining(&self) -> bool {
-        self.catching_up() || self.primary && matches!(self.value("wsrep_local_state"), "1" | "3")
+        self.is_catching_up() || self.primary && matches!(self.value("wsrep_local_state"), "1" | "3")
     }
 
     /// A status variable that is a whole number, such as `wsrep_cluster_conf_id`.

@@ -54,7 +54,7 @@ pub(super) fn receiving_sst() -> Option<ProbeResult> {
 }
 
 /// Adds how far a running joiner is, or the totals that only the other members know.
-pub(super) fn report(mut result: ProbeResult, status: &Status) -> ProbeResult {
+pub(super) fn add_progress(mut result: ProbeResult, status: &Status) -> ProbeResult {
     if let Some(seqno) = status.number("wsrep_last_committed") {
         if status.is_joining() {
             result = result.reading(&Kind::Ist.done_reading(), seqno);

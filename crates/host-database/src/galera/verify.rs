@@ -28,7 +28,7 @@ use crate::mariadb::{Session, SessionError, damage};
 
 /// Clients would wait for the lock about as long as the comparison without locks took.
 const MAX_LOCK_TIME: Duration = Duration::from_millis(500);
-const RETRY: Duration = Duration::from_millis(300);
+const RETRY_INTERVAL: Duration = Duration::from_millis(300);
 
 /// Compares all InnoDB application tables and records those that differ.
 pub fn verify(is_cancelled: &dyn Fn() -> bool) -> Verification {
@@ -227,7 +227,7 @@ impl<'c> Comparison<'c> {
             let _ = lock.change("ROLLBACK");
             match outcome {
                 // A client holds a lock, or another member wrote to the chunk.
-                Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(RETRY),
+                Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(RETRY_INTERVAL),
                 decided => return decided,
             }
         }

@@ -12,7 +12,7 @@ const WARNING_PERCENT: u64 = 90;
 pub fn taken() -> ProbeResult {
     let counted = Session::open(LIMIT).and_then(|mut session| session.connections());
     match counted {
-        Ok((taken, limit)) => judge(taken, limit),
+        Ok((taken, limit)) => evaluate(taken, limit),
         Err(SessionError::TooMany) => {
             ProbeResult { note: Some(Note::new("database-connections-used-up")), ..ProbeResult::good() }
         }
@@ -21,7 +21,7 @@ pub fn taken() -> ProbeResult {
     }
 }
 
-fn judge(taken: u64, limit: u64) -> ProbeResult {
+fn evaluate(taken: u64, limit: u64) -> ProbeResult {
     let code = match taken {
         _ if limit == 0 => None,
         taken if taken >= limit => Some("database-connections-used-up"),
@@ -40,12 +40,12 @@ mod tests {
 
     #[test]
     fn the_probe_warns_before_connections_run_out() {
-        let judged = |taken| judge(taken, 500).note.map(|n| n.code).unwrap_or_default();
+        let judged = |taken| evaluate(taken, 500).note.map(|n| n.code).unwrap_or_default();
         assert_eq!(
             [3, 449, 450, 499].map(judged),
             ["", "", "database-connections-nearly", "database-connections-nearly"]
         );
         assert_eq!([500, 517].map(judged), ["database-connections-used-up"; 2]);
-        assert!(judge(500, 500).ok, "those who have one go on");
+        assert!(evaluate(500, 500).ok, "those who have one go on");
     }
 }

@@ -19,7 +19,7 @@ use wire::{Difference, ExternalError, ExternalFacts, ExternalServer, Grant, Sche
 use super::{first, found, rows, sql, takes_writes, verified};
 
 /// The timeout for connecting, and for each read and write.
-pub(crate) const LIMIT: Duration = Duration::from_secs(3);
+pub(crate) const IO_TIMEOUT: Duration = Duration::from_secs(3);
 /// Notices a lost server during a long query.
 const KEEPALIVE_MS: u32 = 15_000;
 /// The minimum number of round trips to measure. The fastest one counts, because a slow one may be due to load.
@@ -27,15 +27,15 @@ const SAMPLES: usize = 5;
 /// The errors for a wrong user or password (1044, 1045, 1698), and for a locked account (3118).
 const DENIED: [u16; 4] = [1044, 1045, 1698, 3118];
 /// The client host is blocked after too many errors (1129), or is not allowed to connect (1130).
-const NOT_FROM_HERE: [u16; 2] = [1129, 1130];
+const HOST_REJECTED: [u16; 2] = [1129, 1130];
 /// No such schema, no such table.
 const NO_TABLE: [u16; 2] = [1049, 1146];
 
 /// Servers that this process has found not to offer TLS. Each TLS attempt is an aborted login, which the server would
 /// log at every probe of the agent.
-static PLAIN: Mutex<BTreeMap<SocketAddr, Instant>> = Mutex::new(BTreeMap::new());
+static SERVERS_WITHOUT_TLS: Mutex<BTreeMap<SocketAddr, Instant>> = Mutex::new(BTreeMap::new());
 /// After this time TLS is tried again, in case it was enabled.
-const PLAIN_FOR: Duration = Duration::from_secs(600);
+const TLS_RETRY_INTERVAL: Duration = Duration::from_secs(600);
 
 /// Servers whose last TLS handshake failed. MySQL blocks a client host after 100 aborted handshakes in a row
 /// (`max_connect_errors`), and with it the platform on that host, so the agent must not try at every probe.
@@ -121,11 +121,11 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Resul
             .max_allowed_packet(Some(limits.packet))
     };
     if let Some(verification) = &server.verify {
-        let connection = verified::connect(options(), &server.host, address, verification).map_err(trouble)?;
+        let connection = verified::connect(options(), &server.host, address, verification).map_err(classify_error)?;
         return Ok((connection, true));
     }
-    let plain = || PLAIN.lock().unwrap_or_else(PoisonError::into_inner);
-    let known_plain = plain().get(&address).is_some_and(|since| since.elapsed() < PLAIN_FOR);
+    let plain = || SERVERS_WITHOUT_TLS.lock().unwrap_or_else(PoisonError::into_inner);
+    let known_plain = plain().get(&address).is_some_and(|since| since.elapsed() < TLS_RETRY_INTERVAL);
     if server.tls.unwrap_or(!known_plain) {
         let tls = SslOpts::default().with_danger_accept_invalid_certs(true).with_danger_skip_domain_validation(true);
         match Conn::new(options().ssl_opts(Some(tls))) {
@@ -133,13 +133,13 @@ fn log_in(server: &ExternalServer, address: SocketAddr, limits: Limits) -> Resul
             Err(mysql::Error::DriverError(DriverError::TlsNotSupported)) if server.tls.is_none() => {
                 plain().insert(address, Instant::now());
             }
-            Err(error) => return Err(trouble(error)),
+            Err(error) => return Err(classify_error(error)),
         }
     }
     Conn::new(options()).map(|connection| (connection, false)).map_err(|error| {
         // The server may require TLS by now.
         plain().remove(&address);
-        trouble(error)
+        classify_error(error)
     })
 }
 
@@ -151,7 +151,7 @@ fn describe(error: &rustls::CertificateError) -> String {
     }
 }
 
-fn io_trouble(error: &std::io::Error) -> ExternalError {
+fn classify_io_error(error: &std::io::Error) -> ExternalError {
     match error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>()) {
         Some(tls @ rustls::Error::InvalidCertificate(why)) => ExternalError::Certificate {
             cause: TlsFailure(tls.clone()).cause().to_owned(),
@@ -164,14 +164,14 @@ fn io_trouble(error: &std::io::Error) -> ExternalError {
     }
 }
 
-fn trouble(error: mysql::Error) -> ExternalError {
+fn classify_error(error: mysql::Error) -> ExternalError {
     match error {
         mysql::Error::MySqlError(e) if DENIED.contains(&e.code) => ExternalError::Denied(e.message),
-        mysql::Error::MySqlError(e) if NOT_FROM_HERE.contains(&e.code) => ExternalError::NotFromHere(e.message),
+        mysql::Error::MySqlError(e) if HOST_REJECTED.contains(&e.code) => ExternalError::NotFromHere(e.message),
         mysql::Error::MySqlError(e) => ExternalError::Refused(format!("{} {}", e.code, e.message)),
-        mysql::Error::IoError(e) => io_trouble(&e),
+        mysql::Error::IoError(e) => classify_io_error(&e),
         mysql::Error::CodecError(e) => match std::error::Error::source(&e).and_then(|source| source.downcast_ref()) {
-            Some(source) => io_trouble(source),
+            Some(source) => classify_io_error(source),
             None => ExternalError::Refused(e.to_string()),
         },
         mysql::Error::DriverError(DriverError::TlsNotSupported) => ExternalError::TlsNotOffered,
@@ -195,11 +195,13 @@ fn trouble(error: mysql::Error) -> ExternalError {
 
 /// Collects the facts for preflight. Changes nothing.
 pub fn look(server: &ExternalServer, schemas: &[String]) -> Result<Box<ExternalFacts>, ExternalError> {
-    let (mut connection, encrypted) = connect(server, LIMIT)?;
-    gather(&mut connection, schemas).map(|facts| Box::new(ExternalFacts { encrypted, ..facts })).map_err(trouble)
+    let (mut connection, encrypted) = connect(server, IO_TIMEOUT)?;
+    read_facts(&mut connection, schemas)
+        .map(|facts| Box::new(ExternalFacts { encrypted, ..facts }))
+        .map_err(classify_error)
 }
 
-fn gather(connection: &mut Conn, schemas: &[String]) -> mysql::Result<ExternalFacts> {
+fn read_facts(connection: &mut Conn, schemas: &[String]) -> mysql::Result<ExternalFacts> {
     let row = first(connection, "SELECT @@version, @@version_comment, @@GLOBAL.read_only")?;
     let (version, comment, read_only): (String, String, String) = row.unwrap_or_default();
     let read_only = !takes_writes(&read_only);
@@ -243,20 +245,22 @@ fn schema(connection: &mut Conn, name: &str) -> mysql::Result<Option<SchemaFacts
 
 /// Checks only that the schema exists. Preflight checks its character set and collation.
 pub fn observe_schema(server: &ExternalServer, name: &str) -> Result<Difference, Error> {
-    let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
-    let found = schema(&mut connection, name).map_err(|e| refused(server, &trouble(e)))?;
+    let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|t| external_error(server, &t))?;
+    let found = schema(&mut connection, name).map_err(|e| external_error(server, &classify_error(e)))?;
     Ok(if found.is_some() { Difference::None } else { Difference::Missing })
 }
 
 /// Creates the schema. It is not recorded as owned by Quorate, because it is not on this host and is never removed.
 pub fn apply_schema(server: &ExternalServer, name: &str, charset: &str, collation: Option<&str>) -> Result<(), Error> {
-    let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
-    connection.query_drop(sql::create_schema(name, charset, collation)).map_err(|e| refused(server, &trouble(e)))
+    let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|t| external_error(server, &t))?;
+    connection
+        .query_drop(sql::create_schema(name, charset, collation))
+        .map_err(|e| external_error(server, &classify_error(e)))
 }
 
 /// Executes one statement. Returns `None` if its table does not exist.
 pub fn statement(Statement { server, text, values }: &Statement) -> Result<Option<Rows>, Error> {
-    let (mut connection, _) = connect(server, LIMIT).map_err(|t| refused(server, &t))?;
+    let (mut connection, _) = connect(server, IO_TIMEOUT).map_err(|t| external_error(server, &t))?;
     let text_of = |value| mysql::from_value_opt::<String>(value).unwrap_or_default();
     match connection.exec_opt::<mysql::Row, _, _>(text, values.clone()) {
         Ok(rows) => {
@@ -265,11 +269,11 @@ pub fn statement(Statement { server, text, values }: &Statement) -> Result<Optio
             Ok(Some(Rows { rows: rows.collect(), changed: connection.affected_rows() }))
         }
         Err(mysql::Error::MySqlError(e)) if NO_TABLE.contains(&e.code) => Ok(None),
-        Err(error) => Err(refused(server, &trouble(error))),
+        Err(error) => Err(external_error(server, &classify_error(error))),
     }
 }
 
-fn refused(server: &ExternalServer, trouble: &ExternalError) -> Error {
+fn external_error(server: &ExternalServer, trouble: &ExternalError) -> Error {
     Error::Noted(trouble.note(&server.place(), &server.user))
 }
 
@@ -280,13 +284,17 @@ mod tests {
     #[test]
     fn server_errors_are_classified_by_code() {
         let error = |code| {
-            trouble(mysql::Error::MySqlError(mysql::MySqlError { state: "HY000".into(), message: "no".into(), code }))
+            classify_error(mysql::Error::MySqlError(mysql::MySqlError {
+                state: "HY000".into(),
+                message: "no".into(),
+                code,
+            }))
         };
         assert_eq!(error(1045), ExternalError::Denied("no".into()));
         assert_eq!(error(1130), ExternalError::NotFromHere("no".into()));
         assert_eq!(error(1040), ExternalError::Refused("1040 no".into()));
         let timed_out = mysql::Error::IoError(std::io::ErrorKind::WouldBlock.into());
-        assert!(matches!(trouble(timed_out), ExternalError::Unreachable(_)));
+        assert!(matches!(classify_error(timed_out), ExternalError::Unreachable(_)));
     }
 
     #[test]

@@ -23,7 +23,7 @@ pub fn foreign_schemas() -> Vec<String> {
                 && !n.starts_with('.')
                 && !n.starts_with('#')
         })
-        .map(|n| schema(&n))
+        .map(|n| decode_schema_name(&n))
         .collect();
     found.sort();
     found
@@ -31,7 +31,7 @@ pub fn foreign_schemas() -> Vec<String> {
 
 /// Decodes a directory name. MariaDB encodes most characters other than ASCII letters and digits, such as `-` as
 /// `@002d`.
-fn schema(directory: &str) -> String {
+fn decode_schema_name(directory: &str) -> String {
     let mut pieces = directory.split('@');
     let mut name = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
@@ -58,6 +58,6 @@ mod tests {
     fn directory_names_are_decoded() {
         // The directories that MariaDB 10.11 creates for `web-shop` and `商店`.
         let directories = ["platform", "web@002dshop", "@5546@5e97", "a@b", "@"];
-        assert_eq!(directories.map(schema), ["platform", "web-shop", "商店", "a@b", "@"]);
+        assert_eq!(directories.map(decode_schema_name), ["platform", "web-shop", "商店", "a@b", "@"]);
     }
 }

@@ -14,10 +14,10 @@ const OVERRIDDEN: [&str; 3] = ["datadir", "pid_file", "socket"];
 /// Names the options that the cluster's server would inherit.
 pub fn options() -> Option<Note> {
     let [common, _] = OPTION_FILES;
-    of_file(common.into())
+    options_in(common.into())
 }
 
-fn of_file(file: PathBuf) -> Option<Note> {
+fn options_in(file: PathBuf) -> Option<Note> {
     let read = OptionFiles::read(&[file]);
     let mut names: BTreeMap<&Path, BTreeSet<&str>> = BTreeMap::new();
     for option in read.all().iter().filter(|option| !OVERRIDDEN.contains(&option.name.as_str())) {
@@ -52,7 +52,7 @@ mod tests {
             ),
         ] {
             std::fs::write(&file, text).unwrap();
-            let found = of_file(file.clone()).map(|note| note.to_string().replace(file.to_str().unwrap(), "FILE"));
+            let found = options_in(file.clone()).map(|note| note.to_string().replace(file.to_str().unwrap(), "FILE"));
             assert_eq!(found.as_deref(), expected);
         }
     }

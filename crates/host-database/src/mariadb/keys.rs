@@ -36,7 +36,7 @@ impl Key {
              AND r.constraint_name = k.constraint_name \
              WHERE k.referenced_table_name IS NOT NULL AND ({condition}) ORDER BY k.ordinal_position"
         ))?;
-        Ok(joined(columns))
+        Ok(group_columns(columns))
     }
 
     /// The keys of these tables of a schema.
@@ -99,7 +99,7 @@ impl Key {
     #[cfg(test)]
     pub(crate) fn between(name: &str, schema: &str, table: &str, to_table: &str) -> Self {
         let column = [schema, table, name, "id", schema, to_table, "id", "RESTRICT", "RESTRICT"].map(str::to_owned);
-        joined(vec![column.into()]).remove(0)
+        group_columns(vec![column.into()]).remove(0)
     }
 
     pub fn drop_from(&self, session: &mut Session) -> Result<(), SessionError> {
@@ -145,7 +145,7 @@ fn list(names: &[String]) -> String {
     if names.is_empty() { "NULL".to_owned() } else { names.join(",") }
 }
 
-fn joined(columns: Vec<Column>) -> Vec<Key> {
+fn group_columns(columns: Vec<Column>) -> Vec<Key> {
     let mut keys: BTreeMap<(String, String, String), Key> = BTreeMap::new();
     for (schema, table, name, column, to_schema, to_table, to_column, on_update, on_delete) in columns {
         let key = keys.entry((schema.clone(), table.clone(), name.clone())).or_insert_with(|| Key {
@@ -177,7 +177,7 @@ mod tests {
             let rules = (of("RESTRICT"), of("CASCADE"));
             (place.0, place.1, place.2, of(column), of("shop"), of("orders"), of(to), rules.0, rules.1)
         };
-        let keys = joined(vec![column("a", "x"), column("b", "y")]);
+        let keys = group_columns(vec![column("a", "x"), column("b", "y")]);
         let [key] = keys.as_slice() else { panic!("{keys:?}") };
         assert_eq!((key.columns.join(","), key.to_columns.join(",")), ("a,b".to_owned(), "x,y".to_owned()));
         assert_eq!(

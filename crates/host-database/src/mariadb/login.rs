@@ -13,7 +13,7 @@ use super::{SessionError, verified};
 
 const TIMEOUT: Duration = Duration::from_secs(180);
 const ATTEMPT_TIMEOUT: Option<Duration> = Some(Duration::from_secs(5));
-const PAUSE: Duration = Duration::from_millis(500);
+const RETRY_INTERVAL: Duration = Duration::from_millis(500);
 /// A new HAProxy uses every server until its first health checks have finished, so a single login proves nothing.
 const CONSECUTIVE_LOGINS: u32 = 3;
 
@@ -58,6 +58,6 @@ pub fn wait_for_login((host, port): (&str, u16), user: &str, password: Option<&S
                 return Err(Error::Noted(note.with("address", format!("{host}:{port}"))));
             }
         }
-        std::thread::sleep(PAUSE);
+        std::thread::sleep(RETRY_INTERVAL);
     }
 }

@@ -54,13 +54,13 @@ impl Server {
         let nested = |line: &str| line.starts_with("NSpid:") && line.split_whitespace().count() > 2;
         let etc = process.join("root/etc");
         let has_our_etc =
-            if etc.exists() { same(&etc, Path::new("/etc")) } else { !text("status")?.lines().any(nested) };
+            if etc.exists() { is_same_file(&etc, Path::new("/etc")) } else { !text("status")?.lines().any(nested) };
         Some(Self {
             pid: process.file_name()?.to_string_lossy().into_owned(),
             arguments,
             in_our_unit: text("cgroup")?.contains(&format!("/{UNIT}")),
             has_our_etc,
-            in_our_data: same(&process.join("cwd"), Path::new(DATA)),
+            in_our_data: is_same_file(&process.join("cwd"), Path::new(DATA)),
         })
     }
 
@@ -76,7 +76,7 @@ impl Server {
         self.has_our_etc && !self.has_any_option(&OWN_FILES)
     }
 
-    fn is_in_the_way(&self) -> bool {
+    fn conflicts(&self) -> bool {
         // A server in our unit and on our data is the host's own. Its schemas determine whether it may be taken over.
         let shares = if self.in_our_unit { !self.in_our_data } else { self.reads_our_files() || self.in_our_data };
         shares && !self.has_any_option(&SHORT_LIVED)
@@ -88,7 +88,7 @@ fn is_server(name: &str) -> bool {
 }
 
 /// Whether two paths refer to the same file, after following symlinks.
-fn same(one: &Path, other: &Path) -> bool {
+fn is_same_file(one: &Path, other: &Path) -> bool {
     let identity = |path: &Path| fs::metadata(path).ok().map(|m| (m.dev(), m.ino()));
     one == other || identity(one).is_some_and(|one| Some(one) == identity(other))
 }
@@ -107,16 +107,16 @@ pub fn is_foreign_server(process: &Path) -> bool {
 /// files.
 pub fn in_the_way(from_image: bool) -> Option<Note> {
     let running = || {
-        let server = Server::all().into_iter().find(Server::is_in_the_way)?;
+        let server = Server::all().into_iter().find(Server::conflicts)?;
         Some(Note::new("preflight-server-shares-files").with("pid", server.pid))
     };
-    of_files(&OPTION_FILES.map(PathBuf::from), from_image)
+    option_file_conflict(&OPTION_FILES.map(PathBuf::from), from_image)
         .or_else(running)
-        .or_else(|| if from_image { None } else { of_packages() })
+        .or_else(|| if from_image { None } else { package_conflict() })
 }
 
 /// MariaDB's packages conflict with MySQL's. apt takes a second to check that, so it runs only if MySQL is installed.
-fn of_packages() -> Option<Note> {
+fn package_conflict() -> Option<Note> {
     let has = |programs: [&str; 2]| programs.iter().any(|program| Path::new(program).exists());
     let mysql = has(["/usr/sbin/mysqld", "/usr/bin/mysql"]) && !has(["/usr/sbin/mariadbd", "/usr/bin/mariadb"]);
     let displaced = if mysql { package::displaced_by(ENGINE.package) } else { vec![] };
@@ -124,11 +124,11 @@ fn of_packages() -> Option<Note> {
 }
 
 /// `files`: the one that all distributions read, and Debian's, which is read after it.
-fn of_files(files: &[PathBuf; 2], from_image: bool) -> Option<Note> {
+fn option_file_conflict(files: &[PathBuf; 2], from_image: bool) -> Option<Note> {
     let (read, [common, debian]) = (OptionFiles::read(files), files);
     // A relative path begins at the data directory.
     let elsewhere = |name: &str, ours: &str| {
-        read.last(name).filter(|set| !same(&Path::new(DATA).join(&set.value), Path::new(ours)))
+        read.last(name).filter(|set| !is_same_file(&Path::new(DATA).join(&set.value), Path::new(ours)))
     };
     let on = |set: &&Set| !matches!(set.value.to_ascii_lowercase().as_str(), "0" | "off" | "false");
     // MariaDB does not start with a MySQL-only option. Other options would store the data differently from other
@@ -165,16 +165,16 @@ mod tests {
             has_our_etc: true,
             in_our_data: false,
         };
-        assert!(server("mariadbd --defaults-group-suffix=.shop").is_in_the_way());
-        assert!(server("mysqld --defaults-extra-file=/srv/my.cnf").is_in_the_way());
-        assert!(Server { in_our_data: true, ..server("mysqld --no-defaults") }.is_in_the_way());
-        assert!(!server("mysqld --defaults-file=/srv/my.cnf").is_in_the_way());
-        assert!(server("mysqld --version-comment=ours --version=5.7").is_in_the_way());
-        assert!(!server("mariadbd --wsrep_recover").is_in_the_way());
-        assert!(!server("mariadbd --verbose --help").is_in_the_way());
-        assert!(!Server { has_our_etc: false, ..server("mysqld") }.is_in_the_way());
-        assert!(Server { in_our_unit: true, ..server("mariadbd --defaults-file=/srv/my.cnf") }.is_in_the_way());
-        assert!(!Server { in_our_unit: true, in_our_data: true, ..server("mariadbd") }.is_in_the_way());
+        assert!(server("mariadbd --defaults-group-suffix=.shop").conflicts());
+        assert!(server("mysqld --defaults-extra-file=/srv/my.cnf").conflicts());
+        assert!(Server { in_our_data: true, ..server("mysqld --no-defaults") }.conflicts());
+        assert!(!server("mysqld --defaults-file=/srv/my.cnf").conflicts());
+        assert!(server("mysqld --version-comment=ours --version=5.7").conflicts());
+        assert!(!server("mariadbd --wsrep_recover").conflicts());
+        assert!(!server("mariadbd --verbose --help").conflicts());
+        assert!(!Server { has_our_etc: false, ..server("mysqld") }.conflicts());
+        assert!(Server { in_our_unit: true, ..server("mariadbd --defaults-file=/srv/my.cnf") }.conflicts());
+        assert!(!Server { in_our_unit: true, in_our_data: true, ..server("mariadbd") }.conflicts());
     }
 
     #[test]
@@ -185,7 +185,7 @@ mod tests {
             fs::write(&files[0], first).unwrap();
             let _ = fs::remove_file(&files[1]);
             debian.into_iter().for_each(|text| fs::write(&files[1], text).unwrap());
-            let note = of_files(&files, from_image);
+            let note = option_file_conflict(&files, from_image);
             note.map(|note| format!("{} {}", note.code, note.args.get("options").map_or("-", String::as_str)))
                 .map(|said| said.replace(&format!("{}/", made.path().display()), ""))
         };

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use super::options::normalize_name;
 
 /// As deep as the server follows `!include`.
-const DEPTH: usize = 10;
+const MAX_INCLUDE_DEPTH: usize = 10;
 /// The groups that a server reads. Each may have a version suffix.
 const GROUPS: [&str; 6] = ["client-server", "galera", "mariadb", "mariadbd", "mysqld", "server"];
 
@@ -33,7 +33,7 @@ pub struct OptionFiles {
 impl OptionFiles {
     pub fn read(files: &[PathBuf]) -> Self {
         let mut all = Self::default();
-        files.iter().for_each(|file| all.follow(file, DEPTH));
+        files.iter().for_each(|file| all.follow(file, MAX_INCLUDE_DEPTH));
         all
     }
 
@@ -69,9 +69,9 @@ impl OptionFiles {
                 of_server = is_server_group(&group);
                 self.others.extend(is_other_server_group(&group).then(|| (file.to_owned(), group)));
             } else if of_server && line.starts_with(|c: char| c.is_ascii_alphabetic()) {
-                let (name, value) = line.split_once('=').unwrap_or((plain(line), ""));
+                let (name, value) = line.split_once('=').unwrap_or((bare_value(line), ""));
                 let name = normalize_name(name);
-                self.options.push(Set { file: file.to_owned(), name, value: plain(value.trim()).to_owned() });
+                self.options.push(Set { file: file.to_owned(), name, value: bare_value(value.trim()).to_owned() });
             }
         }
     }
@@ -91,7 +91,7 @@ fn is_other_server_group(group: &str) -> bool {
 }
 
 /// Strips a value's quotes or trailing comment.
-fn plain(value: &str) -> &str {
+fn bare_value(value: &str) -> &str {
     let quoted = ['"', '\''].into_iter().find_map(|quote| value.strip_prefix(quote)?.split_once(quote));
     quoted.or_else(|| value.split_once('#')).map_or(value, |(value, _)| value.trim())
 }

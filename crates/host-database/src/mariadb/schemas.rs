@@ -14,7 +14,7 @@ pub fn there(names: &[String]) -> ProbeResult {
         Ok((session.column::<String>(&query)?, folds))
     };
     match Session::open(LIMIT).and_then(read_schemas) {
-        Ok((present, folds)) => match judge(names, &present, folds) {
+        Ok((present, folds)) => match evaluate(names, &present, folds) {
             judged if judged.note.is_some() && is_being_cloned() => ProbeResult::good(),
             judged => judged,
         },
@@ -29,7 +29,7 @@ fn is_being_cloned() -> bool {
 }
 
 /// With `folds`, the server compares schema names case-insensitively.
-fn judge(names: &[String], present: &[String], folds: bool) -> ProbeResult {
+fn evaluate(names: &[String], present: &[String], folds: bool) -> ProbeResult {
     let same = |a: &str, b: &str| a == b || (folds && a.to_lowercase() == b.to_lowercase());
     let is_there = |name: &&String| present.iter().any(|p| same(p, name));
     let missing: Vec<&str> = names.iter().filter(|n| !is_there(n)).map(String::as_str).collect();
@@ -45,12 +45,12 @@ mod tests {
     fn missing_schemas_are_only_a_warning() {
         let names = ["Platform", "console", "region"].map(str::to_owned);
         let missing = |present: &str, folds| {
-            let judged = judge(&names, &[present.to_owned()], folds);
+            let judged = evaluate(&names, &[present.to_owned()], folds);
             assert!(judged.ok);
             judged.note.map(|note| note.args["schemas"].clone()).unwrap_or_default()
         };
         assert_eq!(missing("platform", true), "console, region");
         assert_eq!(missing("platform", false), "Platform, console, region");
-        assert_eq!(judge(&names, &names, false), ProbeResult::good());
+        assert_eq!(evaluate(&names, &names, false), ProbeResult::good());
     }
 }

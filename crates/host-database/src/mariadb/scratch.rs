@@ -13,8 +13,8 @@ use wire::Note;
 use super::{DATA, Session, time_zone};
 
 /// A scratch server has nothing to recover.
-const START: Duration = Duration::from_secs(120);
-const PAUSE: Duration = Duration::from_millis(50);
+const START_TIMEOUT: Duration = Duration::from_secs(120);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// It cannot reach the live server, and yields to it.
 const SANDBOX: [&str; 10] = [
     "PrivateNetwork=yes",
@@ -108,10 +108,10 @@ impl Instance {
         ]);
         let options = launch.options.iter().map(String::as_str).chain(OPTIONS);
         let arguments: Vec<&str> = arguments.iter().map(String::as_str).chain(options).collect();
-        command::succeed("systemd-run", &arguments, START)?;
+        command::succeed("systemd-run", &arguments, START_TIMEOUT)?;
 
         let connect = || Session::open_at(&self.socket(), launch.limit);
-        Retry::new(START, PAUSE).while_err(connect, |_| self.is_running()).map_err(|session_error| {
+        Retry::new(START_TIMEOUT, POLL_INTERVAL).while_err(connect, |_| self.is_running()).map_err(|session_error| {
             let log = fs::read_to_string(&log).unwrap_or_default();
             let logged = log.lines().rfind(|line| line.contains("[ERROR]")).map(str::to_owned);
             Error::Noted(launch.failure.with("error", logged.unwrap_or_else(|| session_error.to_string())))

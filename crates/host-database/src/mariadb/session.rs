@@ -16,7 +16,7 @@ use wire::Note;
 
 use super::error::{SessionError, TIMED_OUT, is_timeout};
 use super::os_account::account;
-use super::{SOCKET, not_started, root_login};
+use super::{SOCKET, root_login, start_failure_note};
 
 /// A persistent connection is replaced after this many uses. The library advances through a 4 MiB read buffer, which
 /// would become fully resident within minutes: each inspection of a replica reads about 5 KiB.
@@ -242,12 +242,12 @@ pub(crate) fn found<R>(answer: mysql::Result<Option<Result<R, FromRowError>>>) -
 
 pub fn writable() -> ProbeResult {
     match Session::open(LIMIT) {
-        Ok(mut session) => judge(session.writable()),
-        Err(trouble) => not_started().map_or_else(|| judge(Err(trouble)), ProbeResult::bad),
+        Ok(mut session) => evaluate_writable(session.writable()),
+        Err(trouble) => start_failure_note().map_or_else(|| evaluate_writable(Err(trouble)), ProbeResult::bad),
     }
 }
 
-fn judge(answer: Result<bool, SessionError>) -> ProbeResult {
+fn evaluate_writable(answer: Result<bool, SessionError>) -> ProbeResult {
     match answer {
         Ok(true) => ProbeResult::good(),
         Ok(false) => ProbeResult::bad(Note::new("database-read-only")),
@@ -257,7 +257,7 @@ fn judge(answer: Result<bool, SessionError>) -> ProbeResult {
 
 /// The [`writable`] probe on an open session.
 pub fn probe_writable_with(session: &mut Session) -> Result<ProbeResult, SessionError> {
-    session.writable().map(|w| judge(Ok(w)))
+    session.writable().map(|w| evaluate_writable(Ok(w)))
 }
 
 #[cfg(test)]
@@ -272,8 +272,8 @@ mod tests {
 
     #[test]
     fn a_read_only_server_fails_the_probe() {
-        assert_eq!(judge(Ok(true)), ProbeResult::good());
-        assert_eq!(judge(Ok(false)).note.unwrap().code, "database-read-only");
-        assert_eq!(judge(Err(SessionError::NotPrepared)).note.unwrap().code, "galera-not-primary");
+        assert_eq!(evaluate_writable(Ok(true)), ProbeResult::good());
+        assert_eq!(evaluate_writable(Ok(false)).note.unwrap().code, "database-read-only");
+        assert_eq!(evaluate_writable(Err(SessionError::NotPrepared)).note.unwrap().code, "galera-not-primary");
     }
 }

@@ -11,7 +11,7 @@ use wire::{Note, code};
 use super::{Session, literal};
 
 /// The path prefix of the temporary option files. Each validation has its own file.
-const TRIAL: &str = "/run/quorate/settings-trial";
+const TEMP_FILE_PREFIX: &str = "/run/quorate/settings-trial";
 const SERVER: &str = "mariadbd";
 
 /// Why the installed server would reject `content` as the option file at `path`. An unchanged file is not checked
@@ -36,7 +36,7 @@ fn unmet_requirement(content: &str, data: &Path) -> Option<Note> {
         }
         // The new log is written beside the old one.
         "innodb_log_file_size" => {
-            let (wanted, free) = (bytes(value)?, host_system::disk::under(data)?.free);
+            let (wanted, free) = (parse_size(value)?, host_system::disk::under(data)?.free);
             let same = fs::metadata(data.join("ib_logfile0")).is_ok_and(|log| log.len() == wanted);
             let note = Note::new("settings-no-room").with("setting", name).with("directory", data.display());
             (wanted > free && !same).then(|| note.with("needed", wanted >> 20).with("free", free >> 20))
@@ -54,7 +54,7 @@ fn unmet_requirement(content: &str, data: &Path) -> Option<Note> {
 }
 
 /// Parses a size in an option file, such as `2G`.
-fn bytes(size: &str) -> Option<u64> {
+fn parse_size(size: &str) -> Option<u64> {
     let digits = size.trim_end_matches(char::is_alphabetic);
     let power = ["", "K", "M", "G", "T"].iter().position(|unit| unit.eq_ignore_ascii_case(&size[digits.len()..]))?;
     digits.parse::<u64>().ok()?.checked_mul(1 << (10 * power))
@@ -92,8 +92,9 @@ fn refusal(cause: &str, error: &str) -> Error {
 }
 
 fn try_settings(content: &str) -> Result<(), Error> {
-    static TRIALS: AtomicU32 = AtomicU32::new(0);
-    let trial = format!("{TRIAL}-{}-{}.cnf", std::process::id(), TRIALS.fetch_add(1, Ordering::Relaxed));
+    static TEMP_FILE_COUNTER: AtomicU32 = AtomicU32::new(0);
+    let trial =
+        format!("{TEMP_FILE_PREFIX}-{}-{}.cnf", std::process::id(), TEMP_FILE_COUNTER.fetch_add(1, Ordering::Relaxed));
     host_system::resources::file::write_flag(Path::new(&trial), content)?;
     // In addition to the existing files, because a plugin that another file loads has settings of its own.
     let read = command::run(
@@ -103,13 +104,13 @@ fn try_settings(content: &str) -> Result<(), Error> {
     );
     let _ = fs::remove_file(&trial);
     let read = read?;
-    let words = complaints(&read.stderr);
+    let words = rejection_messages(&read.stderr);
     if words.is_empty() && read.success {
         return Ok(());
     }
     // Ignore the messages that the server also prints without the new settings.
     let before = command::run(SERVER, &["--user=mysql", "--verbose", "--help"], command::SHORT)?;
-    let known = complaints(&before.stderr);
+    let known = rejection_messages(&before.stderr);
     let new: Vec<String> = words.into_iter().filter(|line| !known.contains(line)).collect();
     match new.join("; ") {
         new if !new.is_empty() => Err(refusal("other", &new)),
@@ -119,7 +120,7 @@ fn try_settings(content: &str) -> Result<(), Error> {
 }
 
 /// The server's messages about settings that it rejects or adjusts. It logs some of them only as warnings.
-fn complaints(stderr: &str) -> Vec<String> {
+fn rejection_messages(stderr: &str) -> Vec<String> {
     const WARNINGS: [&str; 3] = ["wasn't recognized", "unique option prefix", "adjusted to"];
     let about = |line: &&str| line.contains("[ERROR]") || WARNINGS.iter().any(|w| line.contains(w));
     let words = |line: &str| line.split_once("] ").map_or(line, |(_, words)| words).trim().to_owned();
@@ -147,8 +148,8 @@ mod tests {
 ";
         let expected = "mariadbd: unknown variable 'slow_qery_log=ON'; option 'slow_query_log': boolean value 'perhaps' \
                         wasn't recognized. Set to OFF.";
-        assert_eq!(complaints(said).join("; "), expected);
-        assert!(complaints(said.lines().next().unwrap()).is_empty());
+        assert_eq!(rejection_messages(said).join("; "), expected);
+        assert!(rejection_messages(said.lines().next().unwrap()).is_empty());
     }
 
     #[test]

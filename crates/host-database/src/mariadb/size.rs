@@ -5,12 +5,12 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// A probe must not time out on a server with very many tables.
-const LIMIT: Duration = Duration::from_millis(300);
+const SCAN_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// The bytes of the schemas and the system and undo tablespaces in a data directory. Logs, caches and earlier copies
 /// are not part of a copy. `None` if the directory is unreadable, or has too many files to count quickly.
 pub fn data_size(directory: &Path) -> Option<u64> {
-    let deadline = Instant::now() + LIMIT;
+    let deadline = Instant::now() + SCAN_TIMEOUT;
     // A table may be dropped at any time.
     let length = |entry: &DirEntry| entry.metadata().map_or(0, |metadata| metadata.len());
     let mut bytes = 0;

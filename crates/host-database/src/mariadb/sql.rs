@@ -36,11 +36,11 @@ fn connect() -> Result<Option<Conn>, Error> {
     }
 }
 
-fn connected() -> Result<Conn, Error> {
+fn require_connection() -> Result<Conn, Error> {
     connect()?.ok_or_else(|| Error::Sql(format!("the database is not responding at {SOCKET}")))
 }
 
-fn sql(e: mysql::Error) -> Error {
+fn sql_error(e: mysql::Error) -> Error {
     Error::Sql(match e {
         mysql::Error::CodecError(e) => e.to_string(),
         other => other.to_string(),
@@ -56,7 +56,7 @@ pub fn observe_schema(name: &str, charset: &str, collation: Option<&str>, held: 
     let Some(mut connection) = connect()? else { return Ok(Difference::Missing) };
     let query = "SELECT default_character_set_name, default_collation_name FROM information_schema.schemata \
                  WHERE schema_name = ?";
-    let row: Option<(String, String)> = found(connection.exec_first_opt(query, (name,))).map_err(sql)?;
+    let row: Option<(String, String)> = found(connection.exec_first_opt(query, (name,))).map_err(sql_error)?;
     let Some((present, collated)) = row else { return Ok(Difference::Missing) };
     let mut changes = Vec::new();
     if canonical_charset(&present) != canonical_charset(charset) {
@@ -87,11 +87,11 @@ pub fn apply_schema(
     collation: Option<&str>,
 ) -> Result<(), Error> {
     store.own(cluster, &format!("schema:{name}"), || Ok(Before::Nothing))?;
-    let mut connection = connected()?;
-    connection.query_drop(create_schema(name, charset, collation)).map_err(sql)?;
+    let mut connection = require_connection()?;
+    connection.query_drop(create_schema(name, charset, collation)).map_err(sql_error)?;
     // In an existing schema, this affects only tables that are created later.
     let alter = format!("ALTER DATABASE {} {}", quote(name), character_set(charset, collation));
-    connection.query_drop(alter).map_err(sql)
+    connection.query_drop(alter).map_err(sql_error)
 }
 
 pub fn observe_writer_table() -> Result<Difference, Error> {
@@ -99,14 +99,14 @@ pub fn observe_writer_table() -> Result<Difference, Error> {
     match first::<u8>(&mut connection, "SELECT id FROM quorate.writer WHERE id = 1") {
         Ok(Some(_)) => Ok(Difference::None),
         Ok(None) | Err(mysql::Error::MySqlError(_)) => Ok(Difference::Missing),
-        Err(e) => Err(sql(e)),
+        Err(e) => Err(sql_error(e)),
     }
 }
 
 pub fn apply_writer_table(store: &Store, cluster: &str) -> Result<(), Error> {
     store.own(cluster, "table:quorate.writer", || Ok(Before::Nothing))?;
-    let mut connection = connected()?;
-    writer_table(0).into_iter().try_for_each(|statement| connection.query_drop(statement)).map_err(sql)
+    let mut connection = require_connection()?;
+    writer_table(0).into_iter().try_for_each(|statement| connection.query_drop(statement)).map_err(sql_error)
 }
 
 /// The statements that create the table and its row, with no writer in this epoch.
@@ -127,7 +127,7 @@ pub fn native_hash(password: &str) -> String {
     format!("*{}", hex(&Sha1::digest(Sha1::digest(password.as_bytes()))).to_uppercase())
 }
 
-fn identified(auth: &SqlAuth) -> Result<(String, String), Error> {
+fn auth_clause(auth: &SqlAuth) -> Result<(String, String), Error> {
     match auth {
         SqlAuth::Socket => Ok(("unix_socket".to_owned(), String::new())),
         SqlAuth::Certificate | SqlAuth::Subject(_) => Ok(("mysql_native_password".to_owned(), String::new())),
@@ -172,17 +172,21 @@ fn canonical_privilege(privilege: &str) -> String {
 
 /// An account's grants, with each object as the server prints it. With `within`, omits grants on schemas other than
 /// these and the server's own, because Quorate does not manage them.
-fn present_grants(connection: &mut Conn, account: &str, within: Option<&[String]>) -> Result<Vec<Present>, Error> {
-    let lines: Vec<String> = rows(connection, &format!("SHOW GRANTS FOR {account}")).map_err(sql)?;
+fn existing_grants(
+    connection: &mut Conn,
+    account: &str,
+    within: Option<&[String]>,
+) -> Result<Vec<ExistingGrant>, Error> {
+    let lines: Vec<String> = rows(connection, &format!("SHOW GRANTS FOR {account}")).map_err(sql_error)?;
     let present = |line: &String| {
         let on = line.split_once(" ON ")?.1.split_once(" TO ")?.0.to_owned();
         let ours = within.is_none_or(|schemas| concerns(&on, schemas));
-        ours.then_some(Present { grant: parse_grant(line)?, on })
+        ours.then_some(ExistingGrant { grant: parse_grant(line)?, on })
     };
     Ok(lines.iter().filter_map(present).collect())
 }
 
-struct Present {
+struct ExistingGrant {
     grant: (BTreeSet<String>, String),
     on: String,
 }
@@ -243,7 +247,7 @@ pub fn observe_account(
                  COALESCE(JSON_VALUE(Priv, '$.authentication_string'), ''), COALESCE(JSON_VALUE(Priv, '$.ssl_type'), ''), \
                  COALESCE(JSON_VALUE(Priv, '$.x509_subject'), '') FROM mysql.global_priv WHERE User = ? AND Host = ?";
     let row: Option<(String, String, String, String)> =
-        found(connection.exec_first_opt(query, (user, host))).map_err(sql)?;
+        found(connection.exec_first_opt(query, (user, host))).map_err(sql_error)?;
     let Some((plugin, hash, tls, subject)) = row else { return Ok(Difference::Missing) };
     let mut changes = Vec::new();
     let has_requirement = match auth {
@@ -251,13 +255,13 @@ pub fn observe_account(
         SqlAuth::Subject(wanted) => tls == SPECIFIED && subject == *wanted,
         SqlAuth::Socket | SqlAuth::Password { .. } => true,
     };
-    if (plugin, hash) != identified(auth)? || !has_requirement {
+    if (plugin, hash) != auth_clause(auth)? || !has_requirement {
         // Neither hash is shown, because it would allow guessing the password.
         changes.push(change("authentication", "another", "the cluster's"));
     }
     let account = format!("{}@{}", quoted_string(user), quoted_string(host));
     let wanted: BTreeSet<_> = grants.iter().map(|g| canonical(&g.privileges, &g.on)).collect();
-    let present = present_grants(&mut connection, &account, within)?;
+    let present = existing_grants(&mut connection, &account, within)?;
     let present: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
     if present != wanted {
         let shown = |grants: &BTreeSet<(BTreeSet<String>, String)>| {
@@ -281,7 +285,7 @@ pub fn apply_account(
     (grants, within): (&[Grant], Option<&[String]>),
 ) -> Result<(), Error> {
     store.own(cluster, &format!("account:{user}@{host}"), || Ok(Before::Nothing))?;
-    let (plugin, hash) = identified(auth)?;
+    let (plugin, hash) = auth_clause(auth)?;
     let account = format!("{}@{}", quoted_string(user), quoted_string(host));
     let using = if hash.is_empty() { String::new() } else { format!(" USING {}", quoted_string(&hash)) };
     // In the same statement: an account without its requirement never exists.
@@ -290,21 +294,23 @@ pub fn apply_account(
         SqlAuth::Subject(subject) => format!(" REQUIRE SUBJECT {}", quoted_string(subject)),
         SqlAuth::Socket | SqlAuth::Password { .. } => String::new(),
     };
-    let mut connection = connected()?;
+    let mut connection = require_connection()?;
     // Only the hash ever reaches the server: neither its logs nor the replication stream see the password.
     for verb in ["CREATE USER IF NOT EXISTS", "ALTER USER"] {
-        connection.query_drop(format!("{verb} {account} IDENTIFIED VIA {plugin}{using}{requires}")).map_err(sql)?;
+        connection
+            .query_drop(format!("{verb} {account} IDENTIFIED VIA {plugin}{using}{requires}"))
+            .map_err(sql_error)?;
     }
     let wanted: BTreeSet<_> = grants.iter().map(|g| canonical(&g.privileges, &g.on)).collect();
-    let present = present_grants(&mut connection, &account, within)?;
-    for Present { on, .. } in present.iter().filter(|p| !wanted.contains(&p.grant)) {
-        connection.query_drop(format!("REVOKE ALL PRIVILEGES ON {on} FROM {account}")).map_err(sql)?;
+    let present = existing_grants(&mut connection, &account, within)?;
+    for ExistingGrant { on, .. } in present.iter().filter(|p| !wanted.contains(&p.grant)) {
+        connection.query_drop(format!("REVOKE ALL PRIVILEGES ON {on} FROM {account}")).map_err(sql_error)?;
         // Fails if the account has no `GRANT OPTION`.
         let _ = connection.query_drop(format!("REVOKE GRANT OPTION ON {on} FROM {account}"));
     }
     let there: BTreeSet<_> = present.into_iter().map(|p| p.grant).collect();
     for grant in grants.iter().filter(|g| !there.contains(&canonical(&g.privileges, &g.on))) {
-        apply_grant(&mut connection, grant, &account).map_err(sql)?;
+        apply_grant(&mut connection, grant, &account).map_err(sql_error)?;
     }
     Ok(())
 }

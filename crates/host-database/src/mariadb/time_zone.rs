@@ -14,7 +14,7 @@ use super::{Session, UNIT};
 
 const LOCALTIME: &str = "/etc/localtime";
 /// An average month in seconds.
-const MONTH: i64 = 2_629_746;
+const MONTH_S: i64 = 2_629_746;
 
 /// The zone that the server's unit is pinned to.
 pub fn pinned() -> Option<String> {
@@ -76,7 +76,7 @@ fn installed(directory: &Path) -> BTreeSet<String> {
 /// The middle of each month from 1970 to the end of this year. TIMESTAMP columns depend on past offsets too.
 fn instants() -> Vec<i64> {
     let years = i64::from(OffsetDateTime::now_utc().year().clamp(1970, 2037) - 1969);
-    (0..years * 12).map(|month| month * MONTH + MONTH / 2).collect()
+    (0..years * 12).map(|month| month * MONTH_S + MONTH_S / 2).collect()
 }
 
 /// Like the C library, treats an unknown zone as UTC.

@@ -14,7 +14,7 @@ use crate::mariadb::{Session, SessionError, foreign_schemas, literal};
 
 /// The replication account's user name. There is one account for each host's address.
 pub(super) const REPLICA: &str = "quorate_replica";
-const LIMIT: Duration = Duration::from_secs(5);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The agent's account for when clients have taken all other connections. It has root's privileges, is valid only from
 /// the host itself, and requires a cluster key that only the host's own services can read.
@@ -29,7 +29,7 @@ const CANARY: &str =
 
 /// Creates the missing accounts and the heartbeat table. Only for the primary, because the statements are logged.
 pub fn provide(site: &Site) -> Result<(), SessionError> {
-    let mut session = Session::open(LIMIT)?;
+    let mut session = Session::open(QUERY_TIMEOUT)?;
     let known: Vec<String> = session
         .column(&format!("SELECT Host FROM mysql.user WHERE User = {} AND Select_priv = 'Y'", literal(REPLICA)))?;
     // A running cluster whose heartbeat table was dropped keeps its log.

@@ -15,7 +15,7 @@ use super::relay::{Event, gtid_of};
 use super::{COMPONENT, binary_log, divergence, instance, source_login};
 use crate::mariadb::{Session, SessionError, literal};
 
-const LIMIT: Duration = Duration::from_secs(60);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
 /// The error for an event larger than `max_allowed_packet`, or a damaged one. A retry would fail too.
 const UNREADABLE: u16 = 1220;
 
@@ -24,7 +24,7 @@ const OBJECTS: &str = "SELECT 0, BINARY SCHEMA_NAME, BINARY '' FROM information_
     UNION ALL SELECT 2, BINARY User, BINARY Host FROM mysql.global_priv";
 
 pub(super) fn run(data: &Path) -> Result<(), Error> {
-    let mut session = Session::open_for_large_rows(LIMIT)?;
+    let mut session = Session::open_for_large_rows(QUERY_TIMEOUT)?;
     // First, because discarding an errant transaction resets the log.
     check_for_gaps(&mut session, data)?;
     let Some(gtid) = divergence::unaudited_errant(data) else { return Ok(()) };
@@ -115,7 +115,7 @@ fn has_primarys_objects(replica: &mut Session) -> Result<bool, SessionError> {
     let Some(source) = replica.named("SHOW SLAVE STATUS")?.first().and_then(source_login) else { return Ok(false) };
     let objects = |session: &mut Session| session.rows::<(u8, Vec<u8>, Vec<u8>)>(OBJECTS).map(BTreeSet::from_iter);
     // Otherwise an unreachable primary would keep this replica from following the next one.
-    let expected = Session::open_reserved(&source, LIMIT).and_then(|mut primary| objects(&mut primary));
+    let expected = Session::open_reserved(&source, QUERY_TIMEOUT).and_then(|mut primary| objects(&mut primary));
     Ok(expected.ok() == Some(objects(replica)?))
 }
 

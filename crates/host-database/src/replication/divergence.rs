@@ -19,7 +19,7 @@ const SKIPPED_MARKER: &str = "quorate-skipped";
 const TABLES_MARKER: &str = "quorate-rows-differ";
 
 pub fn is_known(data: &Path) -> bool {
-    needs_clone(data) || rows_differ(data) || super::filter::marked(data)
+    needs_clone(data) || rows_differ(data) || super::filter::is_marked(data)
 }
 
 pub(super) fn needs_clone(data: &Path) -> bool {

@@ -86,14 +86,14 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut EventSyncState) -> Re
         }
         known.epoch = Some(epoch);
     }
-    let events = all(session)?;
-    let kept = kept(session)?;
+    let events = read_events(session)?;
+    let kept = stored_states(session)?;
     let work = compare(&events, &kept);
     for (event, status) in work.put {
         if known.failed.contains(&event.name) {
             continue;
         }
-        match put(session, event, status) {
+        match set_status(session, event, status) {
             Ok(()) => {
                 tracing::info!(event = ?event.name, status, "restored a scheduled event to its state on the previous primary")
             }
@@ -104,7 +104,7 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut EventSyncState) -> Re
             Err(trouble) => return Err(trouble),
         }
     }
-    work.keep.into_iter().try_for_each(|event| keep(session, event))?;
+    work.keep.into_iter().try_for_each(|event| store_state(session, event))?;
     for (schema, name) in work.forget {
         let (schema, name) = (literal(schema), literal(name));
         session.change(&format!("DELETE FROM quorate.events WHERE of_schema = {schema} AND name = {name}"))?;
@@ -114,10 +114,10 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut EventSyncState) -> Re
             tracing::warn!(event = ?name, "the previous state of this scheduled event is unknown: it stays disabled until `ALTER EVENT … ENABLE`");
         }
     }
-    scheduler(session, epoch)
+    restore_scheduler(session, epoch)
 }
 
-fn all(session: &mut Session) -> Result<Vec<Event>, SessionError> {
+fn read_events(session: &mut Session) -> Result<Vec<Event>, SessionError> {
     let rows = session.rows::<(String, String, String, bool, String, String, String)>(
         // Galera members may share one server ID. There, the status shows that another member created the event.
         "SELECT db, name, CAST(status AS CHAR), \
@@ -136,7 +136,7 @@ fn all(session: &mut Session) -> Result<Vec<Event>, SessionError> {
 }
 
 /// The stored states in `quorate.events`.
-fn kept(session: &mut Session) -> Result<BTreeMap<Name, String>, SessionError> {
+fn stored_states(session: &mut Session) -> Result<BTreeMap<Name, String>, SessionError> {
     let rows = session.rows::<(String, String, String)>("SELECT of_schema, name, status FROM quorate.events")?;
     Ok(rows.into_iter().map(|(schema, name, status)| ((schema, name), status)).collect())
 }
@@ -145,12 +145,12 @@ fn kept(session: &mut Session) -> Result<BTreeMap<Name, String>, SessionError> {
 /// replica, where none is enabled. With `off`, disables all of them. Returns the events whose state is unknown, which
 /// stay disabled.
 pub fn restore(session: &mut Session, schema: &str, off: bool) -> Result<Vec<String>, SessionError> {
-    let kept = match kept(session) {
+    let kept = match stored_states(session) {
         Err(SessionError::Missing(_)) => BTreeMap::new(),
         other => other?,
     };
     let mut unknown = Vec::new();
-    for event in all(session)?.iter().filter(|e| e.name.0 == schema) {
+    for event in read_events(session)?.iter().filter(|e| e.name.0 == schema) {
         let status = match kept.get(&event.name) {
             _ if off => "DISABLED",
             Some(status) => status,
@@ -161,14 +161,14 @@ pub fn restore(session: &mut Session, schema: &str, off: bool) -> Result<Vec<Str
             None => &event.status,
         };
         if event.status != status {
-            put(session, event, status)?;
+            set_status(session, event, status)?;
         }
     }
     Ok(unknown)
 }
 
 /// Changes an event's state and nothing else of it.
-fn put(session: &mut Session, event: &Event, status: &str) -> Result<(), SessionError> {
+fn set_status(session: &mut Session, event: &Event, status: &str) -> Result<(), SessionError> {
     session.change(&format!(
         "SET SESSION character_set_client = {}, collation_connection = {}",
         literal(&event.charset),
@@ -181,7 +181,7 @@ fn put(session: &mut Session, event: &Event, status: &str) -> Result<(), Session
 }
 
 /// Sets `event_scheduler` as on the previous primary if it was changed manually there, and otherwise as configured.
-fn scheduler(session: &mut Session, epoch: u64) -> Result<(), SessionError> {
+fn restore_scheduler(session: &mut Session, epoch: u64) -> Result<(), SessionError> {
     let runs = session.first::<String>("SELECT @@GLOBAL.event_scheduler")?.is_some_and(|s| s == "ON");
     let last = "SELECT epoch, configured, runs FROM quorate.event_scheduler WHERE id = 1";
     let last = session.first::<(u64, bool, bool)>(last)?;
@@ -193,7 +193,7 @@ fn scheduler(session: &mut Session, epoch: u64) -> Result<(), SessionError> {
             (configured, runs)
         }
         last => {
-            let configured = self::configured();
+            let configured = self::is_scheduler_configured();
             let wanted = match last {
                 Some((_, before, by_hand)) if before != by_hand => by_hand,
                 Some(_) => configured,
@@ -218,7 +218,7 @@ fn scheduler(session: &mut Session, epoch: u64) -> Result<(), SessionError> {
         .map(drop)
 }
 
-fn keep(session: &mut Session, event: &Event) -> Result<(), SessionError> {
+fn store_state(session: &mut Session, event: &Event) -> Result<(), SessionError> {
     let (schema, name) = &event.name;
     let row = [schema, name, &event.status].map(|text| literal(text)).join(", ");
     session.change(&format!("REPLACE INTO quorate.events (of_schema, name, status) VALUES ({row})")).map(drop)
@@ -233,12 +233,12 @@ pub fn hand_over(session: &mut Session) -> Result<(), SessionError> {
 
 /// Stores the states of this server's own events for the next primary. Returns whether the state table exists.
 pub fn remember(session: &mut Session) -> Result<bool, SessionError> {
-    let kept = match kept(session) {
+    let kept = match stored_states(session) {
         Err(SessionError::Missing(_)) => return Ok(false),
         other => other?,
     };
-    let events = all(session)?;
-    compare(&events, &kept).keep.into_iter().try_for_each(|event| keep(session, event))?;
+    let events = read_events(session)?;
+    compare(&events, &kept).keep.into_iter().try_for_each(|event| store_state(session, event))?;
     Ok(true)
 }
 
@@ -262,7 +262,7 @@ fn alter(Event { name: (schema, name), definer, .. }: &Event, status: &str) -> S
 }
 
 /// Whether the server's settings switch the scheduler on.
-pub(super) fn configured() -> bool {
+pub(super) fn is_scheduler_configured() -> bool {
     Options::read()
         .last("event_scheduler")
         .is_some_and(|value| matches!(value.to_ascii_uppercase().as_str(), "ON" | "1"))

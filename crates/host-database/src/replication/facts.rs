@@ -20,11 +20,11 @@ pub fn facts() -> ReplicaFacts {
     // The agent gives every data directory an identity, but only data from a primary has the heartbeat table.
     let (data, agent) = (data_file_exists(DATA_FILE) && opened(), agent::status().ok());
     let down = !agent.as_ref().is_some_and(|agent| agent.server.up);
-    ReplicaFacts { data, foreign_schemas: schemas, agent, log: if data && down { logged() } else { None } }
+    ReplicaFacts { data, foreign_schemas: schemas, agent, log: if data && down { logged_position() } else { None } }
 }
 
 /// The binary log position of a stopped server, read from its files. The newest file may have no transaction yet.
-fn logged() -> Option<u64> {
+fn logged_position() -> Option<u64> {
     let index = fs::read_to_string(Path::new(DATA).join(LOGS)).ok()?;
     let logs: Vec<_> = index.lines().map(|log| Path::new(DATA).join(log)).collect();
     logs.iter().rev().find_map(|log| {

@@ -7,7 +7,7 @@ use std::path::Path;
 use host_system::{Error, store};
 
 /// In the data directory, and so replaced with the data.
-const MARK: &str = "quorate-filtered";
+const MARKER: &str = "quorate-filtered";
 
 /// Variables with the effect of a filter, and their harmless values. MariaDB does not show them in the replica's status,
 /// so readers add them.
@@ -15,7 +15,7 @@ pub(super) const VARIABLES: [(&str, &str); 2] =
     [("slave_skip_errors", "OFF"), ("replicate_events_marked_for_skip", "REPLICATE")];
 
 /// The first filter in a replica's status, such as `replicate_do_db=shop`.
-pub(super) fn of(status: &BTreeMap<String, String>) -> Option<String> {
+pub(super) fn find(status: &BTreeMap<String, String>) -> Option<String> {
     let mut set = status.iter().filter(|(name, value)| match VARIABLES.iter().find(|(variable, _)| variable == name) {
         _ if value.is_empty() => false,
         Some((_, harmless)) => value != harmless,
@@ -26,9 +26,9 @@ pub(super) fn of(status: &BTreeMap<String, String>) -> Option<String> {
 
 /// Records that this data may lack writes.
 pub(super) fn mark(data: &Path, filter: &str) -> Result<(), Error> {
-    if marked(data) { Ok(()) } else { store::replace(&data.join(MARK), filter.as_bytes(), 0o644) }
+    if is_marked(data) { Ok(()) } else { store::replace(&data.join(MARKER), filter.as_bytes(), 0o644) }
 }
 
-pub(super) fn marked(data: &Path) -> bool {
-    data.join(MARK).exists()
+pub(super) fn is_marked(data: &Path) -> bool {
+    data.join(MARKER).exists()
 }

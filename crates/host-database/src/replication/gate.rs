@@ -15,11 +15,11 @@ use host_system::netlink::{self, Change};
 use host_system::{Error, clock, command, network};
 use wire::database::replication::GATE;
 
-const LIMIT: Duration = Duration::from_secs(5);
+const NFT_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long a source stays blocked unless [`Gate::unblock_sources`] is called.
-const SOURCE_REFUSED: Duration = Duration::from_secs(5);
+const SOURCE_BLOCK_DURATION: Duration = Duration::from_secs(5);
 /// How long connections to a released address are rejected: longer than any promotion that is worth waiting for.
-const YIELDED: Duration = Duration::from_secs(10);
+const ADDRESS_REJECT_DURATION: Duration = Duration::from_secs(10);
 
 /// The gate in front of one server.
 #[derive(Clone, Copy, Debug)]
@@ -58,7 +58,7 @@ impl Gate {
         if left.as_millis() == 0 {
             return self.shut().map(|()| false);
         }
-        change(&[&self.opening(left), besides].concat())?;
+        change(&[&self.open_changes(left), besides].concat())?;
         // The kernel starts the timeout only when it receives the change.
         if clock::now() >= until {
             return self.shut().map(|()| false);
@@ -82,12 +82,16 @@ impl Gate {
 
     /// Temporarily rejects connections to an address that this host is about to release.
     pub fn refuse_at(&self, address: IpAddr) -> Result<(), Error> {
-        change(&[Change::Put { set: set_of("yielded", address), key: key(address), life: Some(YIELDED) }])
+        change(&[Change::Put {
+            set: set_of("yielded", address),
+            key: key(address),
+            life: Some(ADDRESS_REJECT_DURATION),
+        }])
     }
 
     /// Admits exactly these replicas to the replication port.
     pub fn admit(&self, replicas: &[IpAddr]) -> Result<(), Error> {
-        change(&admission(replicas))
+        change(&admit_changes(replicas))
     }
 
     /// Briefly rejects new connections to this source. If the source is frozen or lost, the I/O thread would otherwise
@@ -96,7 +100,7 @@ impl Gate {
     /// The close of the old connection must still reach the source, or the source hangs when the replica reconnects
     /// (see [`close_stale_connections`](super::end_stale)).
     pub fn block_source(&self, source: IpAddr) -> Result<(), Error> {
-        change(&[Change::Put { set: set_of("forsaken", source), key: key(source), life: Some(SOURCE_REFUSED) }])
+        change(&[Change::Put { set: set_of("forsaken", source), key: key(source), life: Some(SOURCE_BLOCK_DURATION) }])
     }
 
     /// Reverts [`Self::block_source`] for all sources.
@@ -143,14 +147,14 @@ add rule inet {GATE} passing tcp dport {port} ip6 daddr @yielded6 reject with tc
     }
 
     /// Adding an existing element keeps its old expiry, so it is deleted and added again in one transaction.
-    fn opening(&self, left: Duration) -> [Change<'static>; 3] {
+    fn open_changes(&self, left: Duration) -> [Change<'static>; 3] {
         let key = || self.port.to_be_bytes().to_vec();
         let new = Change::Put { set: "open", key: key(), life: Some(left) };
         [new.clone(), Change::Take { set: "open", key: key() }, new]
     }
 }
 
-fn admission(replicas: &[IpAddr]) -> Vec<Change<'static>> {
+fn admit_changes(replicas: &[IpAddr]) -> Vec<Change<'static>> {
     let mut changes = vec![Change::Empty { set: "replicas" }, Change::Empty { set: "replicas6" }];
     let member = |r: &IpAddr| Change::Put { set: set_of("replicas", *r), key: key(*r), life: None };
     changes.extend(replicas.iter().map(member));
@@ -181,7 +185,7 @@ fn change(changes: &[Change<'_>]) -> Result<(), Error> {
 
 /// Runs an `nft` script as one transaction.
 fn run(script: &str) -> Result<(), Error> {
-    command::succeed("nft", &[script], LIMIT).map(drop)
+    command::succeed("nft", &[script], NFT_TIMEOUT).map(drop)
 }
 
 #[cfg(test)]
@@ -207,8 +211,8 @@ mod tests {
     }
 
     #[test]
-    fn each_opening_replaces_the_previous_expiry() {
-        let [first, taken, last] = GATE.opening(Duration::from_millis(3500));
+    fn opening_the_gate_replaces_the_previous_expiry() {
+        let [first, taken, last] = GATE.open_changes(Duration::from_millis(3500));
         let key = vec![0x0c, 0xea];
         let life = Some(Duration::from_millis(3500));
         assert_eq!(first, Change::Put { set: "open", key: key.clone(), life });
@@ -217,7 +221,7 @@ mod tests {
 
     #[test]
     fn exactly_the_named_replicas_are_admitted() {
-        let changes = admission(&["10.0.0.2".parse().unwrap(), "fd00::3".parse().unwrap()]);
+        let changes = admit_changes(&["10.0.0.2".parse().unwrap(), "fd00::3".parse().unwrap()]);
         let empty = |set| Change::Empty { set };
         assert_eq!(changes[..2], [empty("replicas"), empty("replicas6")]);
         assert_eq!(changes[2], Change::Put { set: "replicas", key: vec![10, 0, 0, 2], life: None });
@@ -225,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_that_was_given_up_is_refused_before_routing() {
+    fn a_released_address_is_refused_before_routing() {
         let rules = GATE.refusal_rules();
         assert!(rules.contains("hook prerouting") && rules.contains("ip6 daddr @yielded6 reject"), "{rules}");
         assert!(!GATE.rules().contains("prerouting"));

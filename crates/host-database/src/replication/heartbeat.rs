@@ -11,7 +11,7 @@ use super::{COMPONENT, Site, accounts};
 use crate::mariadb::{Session, SessionError, blocker, code, literal, root_login};
 
 /// A heartbeat is not abandoned, because the next one would wait for its row lock, and mistake it for a client.
-const LIMIT: Duration = Duration::from_secs(3600);
+const QUERY_TIMEOUT: Duration = Duration::from_secs(3600);
 /// Errors of files, storage engines and the binary log.
 const STORAGE_ERRORS: [u16; 9] = [3, 1021, 1026, 1030, 1036, 1114, 1180, 1534, 1598];
 
@@ -27,7 +27,7 @@ pub enum Beat {
 
 /// Writes a heartbeat, and returns when it was acknowledged.
 pub fn beat(site: &Site, kept: &mut Option<Session>) -> Beat {
-    let outcome = Session::kept(kept, LIMIT).and_then(|session| {
+    let outcome = Session::kept(kept, QUERY_TIMEOUT).and_then(|session| {
         let written = match write(session, &site.me) {
             Err(SessionError::Missing(_)) => create_tables(session, site).and_then(|()| write(session, &site.me)),
             written => written,

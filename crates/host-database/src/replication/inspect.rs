@@ -12,11 +12,11 @@ use wire::database::replication::{FILTERED, WAS_FILTERED};
 
 use super::applier::{self, Applier};
 use super::settings::{Role, Settings};
-use super::{Site, accounts, binary_log, divergence, filter, instance, place};
+use super::{Site, accounts, binary_log, data_identity, divergence, filter, instance};
 use crate::mariadb::{Session, SessionError, blocker, log_files, takes_writes};
 
 /// The timeout of each query.
-const LIMIT: Duration = Duration::from_millis(500);
+const QUERY_TIMEOUT: Duration = Duration::from_millis(500);
 /// The error when the source's binary log lacks the position that this replica requests.
 const POSITION_NOT_IN_SOURCE: &str = "1236";
 /// `RESET MASTER` deletes the index of the binary log, and recreates it at once.
@@ -58,9 +58,9 @@ impl Inspector {
     /// With `reconnect`, the server must also accept a new connection.
     pub fn inspect(&mut self, reconnect: bool) -> Inspection {
         let mut found = Inspection::default();
-        found.local.data = place::identity(&self.site.data_dir);
+        found.local.data = data_identity::identity(&self.site.data_dir);
         let runs = processes::runs(&self.site.unit);
-        self.session.take_if(|open| !runs || (reconnect && open.renew(LIMIT).is_err()));
+        self.session.take_if(|open| !runs || (reconnect && open.renew(QUERY_TIMEOUT).is_err()));
         if !runs {
             return found;
         }
@@ -81,18 +81,18 @@ impl Inspector {
         blocker::find(self.session.as_mut()?).inspect_err(|_| self.session = None).ok()?
     }
 
-    fn query(&mut self) -> Result<(Read, Up), SessionError> {
+    fn query(&mut self) -> Result<(RawStatus, Up), SessionError> {
         let restarted = || SessionError::Silent("the server restarted during the health check".to_owned());
         // Restored only on success, because a response may still be on its way after an error.
         let mut kept = self.session.take();
-        let session = Session::kept(&mut kept, LIMIT)?;
-        let instance = instance::now(&self.site.unit).ok_or_else(restarted)?;
+        let session = Session::kept(&mut kept, QUERY_TIMEOUT)?;
+        let instance = instance::current_id(&self.site.unit).ok_or_else(restarted)?;
         let read = read(session)?;
         if let Err(error) = read.record_suspicions(&self.site.data_dir) {
             tracing::warn!(%error, "cannot record that the replica may have diverged");
         }
         let unparsed = || SessionError::Silent("cannot parse the server's responses".to_owned());
-        let mut up = read.judge(&self.site, instance).ok_or_else(unparsed)?;
+        let mut up = read.evaluate(&self.site, instance).ok_or_else(unparsed)?;
         // Following the primary again starts a new relay log, and fetches what the deleted one held.
         if let Some(source) = up.source.as_mut().filter(|source| source.sql && source.io) {
             source.sql = !log_files::lacks_relay_log(&self.site.data_dir);
@@ -103,12 +103,12 @@ impl Inspector {
         // After the position, so that an intact log vouches for every commit up to it.
         up.log = if self.has_relay_failed(&read, &up) { BinaryLog::Failed } else { self.log(session, &up)? };
         self.track_applier(&read, &up);
-        instance::now(&self.site.unit).filter(|now| *now == up.instance).ok_or_else(restarted)?;
+        instance::current_id(&self.site.unit).filter(|now| *now == up.instance).ok_or_else(restarted)?;
         self.session = kept;
         Ok((read, up))
     }
 
-    fn track_applier(&self, read: &Read, up: &Up) {
+    fn track_applier(&self, read: &RawStatus, up: &Up) {
         // A log that is off has gaps although nothing was skipped, and the audit of an errant transaction may reset it.
         let is_tracked = up.source.is_some() && up.log == BinaryLog::Complete && read.errant_transaction().is_none();
         let current = systemd::invocation(&self.site.unit).zip(read.applied()).filter(|_| is_tracked);
@@ -125,7 +125,7 @@ impl Inspector {
     }
 
     /// Like the binary log, it stays off until the server restarts. Attempts to restart replication erase the error, or hang.
-    fn has_relay_failed(&mut self, read: &Read, up: &Up) -> bool {
+    fn has_relay_failed(&mut self, read: &RawStatus, up: &Up) -> bool {
         let has = |(name, value): (&str, &str)| {
             read.source.as_ref().and_then(|it| it.get(name)).is_some_and(|it| it == value)
         };
@@ -157,7 +157,7 @@ impl Inspector {
 
 /// The raw results of the inspection's queries.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Read {
+struct RawStatus {
     variables: BTreeMap<String, String>,
     status: BTreeMap<String, String>,
     /// The connection to a source, if one is set.
@@ -174,7 +174,7 @@ const VARIABLES: &str = "SELECT @@GLOBAL.read_only AS read_only, @@GLOBAL.gtid_b
     @@GLOBAL.rpl_semi_sync_master_wait_no_slave AS waits_alone";
 const THREADS: &str = "SELECT ID, COMMAND = 'Slave_SQL', USER FROM information_schema.PROCESSLIST WHERE COMMAND IN ('Slave_SQL', 'Binlog Dump')";
 
-fn read(session: &mut Session) -> Result<Read, SessionError> {
+fn read(session: &mut Session) -> Result<RawStatus, SessionError> {
     // The replica status is read first, so that the log position is at least as recent as the received position.
     let mut source = session.named("SHOW ALL SLAVES STATUS")?.into_iter().next();
     let variables = session.named(VARIABLES)?.into_iter().next().unwrap_or_default();
@@ -191,14 +191,14 @@ fn read(session: &mut Session) -> Result<Read, SessionError> {
     };
     let applier = threads.iter().find(|(_, applies, _)| *applies).map(|(id, ..)| *id);
     let foreign_replica = threads.iter().any(|(_, applies, user)| !applies && user != accounts::REPLICA);
-    Ok(Read { variables, status, source, applier, foreign_replica })
+    Ok(RawStatus { variables, status, source, applier, foreign_replica })
 }
 
 pub(super) fn role(session: &mut Session) -> Result<Role, SessionError> {
     Ok(read(session)?.role())
 }
 
-impl Read {
+impl RawStatus {
     fn role(&self) -> Role {
         let acknowledges = self.variables.get("semi_replica").is_some_and(|on| on == "1");
         match &self.source {
@@ -210,7 +210,7 @@ impl Read {
 
     /// The server forgets these as soon as the filter is removed or replication is restarted.
     fn record_suspicions(&self, data: &Path) -> Result<(), Error> {
-        if let Some(filter) = self.source.as_ref().and_then(filter::of) {
+        if let Some(filter) = self.source.as_ref().and_then(filter::find) {
             filter::mark(data, &filter)?;
         }
         if let Some(gtid) = self.errant_transaction() {
@@ -246,10 +246,10 @@ impl Read {
 
     fn halted(&self, site: &Site, up: &Up) -> Option<Note> {
         let status = self.source.as_ref()?;
-        if let Some(filter) = filter::of(status) {
+        if let Some(filter) = filter::find(status) {
             return Some(Note::new(FILTERED).with("filter", filter));
         }
-        if filter::marked(&site.data_dir) {
+        if filter::is_marked(&site.data_dir) {
             return Some(Note::new(WAS_FILTERED));
         }
         if let Some(note) = divergence::note(&site.data_dir, &site.me) {
@@ -279,7 +279,7 @@ impl Read {
         status.get("seconds_behind_master")?.parse().ok().map(Duration::from_secs)
     }
 
-    fn judge(&self, site: &Site, instance: String) -> Option<Up> {
+    fn evaluate(&self, site: &Site, instance: String) -> Option<Up> {
         let variable = |name: &str| self.variables.get(name).map(String::as_str);
         let position = |text: Option<&str>| text.unwrap_or_default().parse::<Position>().ok();
         let status = |name: &str| self.status.get(&format!("rpl_semi_sync_{name}")).map(String::as_str);
@@ -314,7 +314,7 @@ fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) ->
         return None;
     }
     let host = address.parse::<IpAddr>().ok().and_then(|a| site.host_at(a));
-    let filters = filter::of(status).is_some();
+    let filters = filter::find(status).is_some();
     let may_have_skipped =
         divergence::suspect(&site.data_dir).is_some_and(|range| applied.sequence() >= *range.start());
     Some(Source {
@@ -326,7 +326,7 @@ fn source(site: &Site, status: &BTreeMap<String, String>, applied: &Position) ->
         received: field("gtid_io_pos").parse().ok()?,
         // The clone waits until the filter is removed, because one in an option file would corrupt every new clone too.
         diverged: field("last_io_errno") == POSITION_NOT_IN_SOURCE
-            || (!filters && filter::marked(&site.data_dir))
+            || (!filters && filter::is_marked(&site.data_dir))
             || may_have_skipped
             || divergence::needs_clone(&site.data_dir),
         unaudited: may_have_skipped || divergence::unaudited_errant(&site.data_dir).is_some(),
@@ -373,14 +373,19 @@ mod tests {
             ("last_io_errno", "2003"),
         ]);
         let status = map(&[("rpl_semi_sync_slave_status", "ON"), ("rpl_semi_sync_master_clients", "0")]);
-        let read = Read { variables: variables("0-2-11", "0-2-11"), status, source: Some(source), ..Read::default() };
-        let up = read.judge(&site(), "i".into()).unwrap();
+        let read = RawStatus {
+            variables: variables("0-2-11", "0-2-11"),
+            status,
+            source: Some(source),
+            ..RawStatus::default()
+        };
+        let up = read.evaluate(&site(), "i".into()).unwrap();
         let source = up.source.unwrap();
         assert_eq!((source.host.as_str(), source.io, source.sql, source.diverged), ("b", true, true, false));
         assert_eq!(source.received, Position::at(2, 12));
         assert_eq!(up.written, Position::at(2, 11));
         // The lag is unknown while the replica is disconnected.
-        assert_eq!(read.lag(&read.judge(&site(), "i".into()).unwrap()), None);
+        assert_eq!(read.lag(&read.evaluate(&site(), "i".into()).unwrap()), None);
         // The variable is already off, but the connection still acknowledges.
         assert!(up.semi_replica && !up.writable && !up.semi_primary);
     }
@@ -390,7 +395,7 @@ mod tests {
         for (waits_alone, clients, expected) in [("1", "0", true), ("0", "1", true), ("0", "0", false)] {
             let status = map(&[("rpl_semi_sync_master_status", "ON"), ("rpl_semi_sync_master_clients", clients)]);
             let variables = map(&[("semi_primary", "1"), ("waits_alone", waits_alone)]);
-            let up = Read { variables, status, ..Read::default() }.judge(&site(), "i".into()).unwrap();
+            let up = RawStatus { variables, status, ..RawStatus::default() }.evaluate(&site(), "i".into()).unwrap();
             assert_eq!(up.semi_primary, expected, "{waits_alone} {clients}");
         }
     }
@@ -398,9 +403,13 @@ mod tests {
     #[test]
     fn a_replica_has_diverged_if_the_source_lacks_its_position() {
         let source = map(&[("master_host", "10.0.0.9"), ("slave_io_running", "No"), ("last_io_errno", "1236")]);
-        let read =
-            Read { variables: variables("", "0-1-10"), status: map(&[]), source: Some(source), ..Read::default() };
-        let up = read.judge(&site(), "i".into()).unwrap();
+        let read = RawStatus {
+            variables: variables("", "0-1-10"),
+            status: map(&[]),
+            source: Some(source),
+            ..RawStatus::default()
+        };
+        let up = read.evaluate(&site(), "i".into()).unwrap();
         let source = up.source.unwrap();
         assert!(source.diverged && !source.io);
         assert_eq!(source.host, "10.0.0.9");
@@ -411,11 +420,11 @@ mod tests {
     #[test]
     fn errant_transactions_are_found_in_any_domain() {
         let errant = |logged, applied| {
-            let mut read = Read {
+            let mut read = RawStatus {
                 variables: variables(logged, applied),
                 status: map(&[]),
                 source: Some(map(&[])),
-                ..Read::default()
+                ..RawStatus::default()
             };
             read.variables.insert("server_id".into(), "7".into());
             read.errant_transaction()
@@ -430,8 +439,13 @@ mod tests {
     fn a_replica_reports_why_it_does_not_apply() {
         let seen = |running, field| {
             let source = map(&[("master_host", "10.0.0.2"), ("slave_sql_running", running), field]);
-            let read = Read { variables: variables("", ""), status: map(&[]), source: Some(source), ..Read::default() };
-            let applies = read.judge(&site(), "i".into()).unwrap().source.unwrap().sql;
+            let read = RawStatus {
+                variables: variables("", ""),
+                status: map(&[]),
+                source: Some(source),
+                ..RawStatus::default()
+            };
+            let applies = read.evaluate(&site(), "i".into()).unwrap().source.unwrap().sql;
             (applies, read.halted(&site(), &Up::default()).map(|note| note.to_string()).unwrap_or_default())
         };
         assert_eq!(seen("Yes", ("replicate_do_db", "")), (true, String::new()));
@@ -445,21 +459,21 @@ mod tests {
 
     #[test]
     fn a_primary_is_synchronous_only_if_its_status_is_on() {
-        let mut read = Read { variables: variables("0-1-5", ""), ..Read::default() };
+        let mut read = RawStatus { variables: variables("0-1-5", ""), ..RawStatus::default() };
         read.variables.insert("semi_primary".into(), "1".into());
         read.variables.insert("read_only".into(), "0".into());
         read.status = map(&[("rpl_semi_sync_master_status", "OFF"), ("rpl_semi_sync_master_wait_sessions", "2")]);
-        let up = read.judge(&site(), "i".into()).unwrap();
+        let up = read.evaluate(&site(), "i".into()).unwrap();
         assert!(!up.semi_primary && up.writable);
         assert_eq!((up.waiting, up.source), (2, None));
         // The values of MariaDB 12.
         for (word, writable) in [("OFF", true), ("ON", false), ("NO_LOCK", false)] {
             read.variables.insert("read_only".into(), word.into());
-            assert_eq!(read.judge(&site(), "i".into()).unwrap().writable, writable, "{word}");
+            assert_eq!(read.evaluate(&site(), "i".into()).unwrap().writable, writable, "{word}");
         }
         read.status.insert("rpl_semi_sync_master_status".into(), "ON".into());
-        assert!(read.judge(&site(), "i".into()).unwrap().semi_primary);
+        assert!(read.evaluate(&site(), "i".into()).unwrap().semi_primary);
         read.variables.insert("gtid_binlog_pos".into(), "garbage".into());
-        assert_eq!(read.judge(&site(), "i".into()), None);
+        assert_eq!(read.evaluate(&site(), "i".into()), None);
     }
 }

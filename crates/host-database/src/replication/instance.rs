@@ -14,30 +14,30 @@ use super::RUN;
 const FILE: &str = "mariadb-instance";
 
 /// The current instance ID. `None` while no process of the unit is known.
-pub fn now(unit: &str) -> Option<String> {
+pub fn current_id(unit: &str) -> Option<String> {
     let invocation = host_system::systemd::invocation(unit)?;
     let part = fs::read_to_string(Path::new(RUN).join(FILE)).unwrap_or_default();
-    Some(named(&invocation.to_string_lossy(), part.trim()))
+    Some(format_id(&invocation.to_string_lossy(), part.trim()))
 }
 
-fn named(invocation: &str, part: &str) -> String {
+fn format_id(invocation: &str, part: &str) -> String {
     if part.is_empty() { invocation.to_owned() } else { format!("{invocation}-{part}") }
 }
 
-/// Starts a new instance. Returns the previous suffix, for [`keep`] if the relay log turns out to be intact.
+/// Starts a new instance. Returns the previous suffix, for [`restore`] if the relay log turns out to be intact.
 pub fn renew() -> Result<String, Error> {
     let path = Path::new(RUN).join(FILE);
     let before = fs::read_to_string(&path).unwrap_or_default();
-    set(&random()?)?;
+    write_suffix(&random()?)?;
     Ok(before)
 }
 
 /// Restores the instance that [`renew`] ended.
-pub fn keep(before: &str) -> Result<(), Error> {
-    set(before.trim())
+pub fn restore(before: &str) -> Result<(), Error> {
+    write_suffix(before.trim())
 }
 
-fn set(part: &str) -> Result<(), Error> {
+fn write_suffix(part: &str) -> Result<(), Error> {
     let path = Path::new(RUN).join(FILE);
     fs::create_dir_all(RUN)
         .and_then(|()| atomic_file::write_unsynced(&path, part.as_bytes(), atomic_file::DEFAULT_MODE))
@@ -58,8 +58,8 @@ mod tests {
 
     #[test]
     fn an_instance_id_has_the_invocation_and_a_suffix() {
-        assert_eq!(named("0a1b", ""), "0a1b");
-        assert_eq!(named("0a1b", "77"), "0a1b-77");
+        assert_eq!(format_id("0a1b", ""), "0a1b");
+        assert_eq!(format_id("0a1b", "77"), "0a1b-77");
         assert_ne!(random().unwrap(), random().unwrap());
     }
 }

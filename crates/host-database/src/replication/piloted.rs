@@ -96,7 +96,7 @@ pub fn apply(store: &Store, cluster: &str, name: &str, address: Option<&str>) ->
         if !ours {
             stop(name)?;
         } else if owes == Some(UnitEffect::Restart) {
-            super::relief::wait()?;
+            super::handover::release_roles()?;
             stop(name)?;
         } else if owes == Some(UnitEffect::Reload) {
             mariadb::systemctl("reload", name)?;

@@ -13,14 +13,14 @@ const MAX_LAG_MS: u64 = 5_000;
 
 pub fn member() -> ProbeResult {
     match agent::status() {
-        Ok(status) => transfer::report(judge(&status), Kind::ReplicaClone),
+        Ok(status) => transfer::report(evaluate(&status), Kind::ReplicaClone),
         Err(silent) => ProbeResult::bad(Note::new("replication-agent-silent").with("error", silent)),
     }
 }
 
 /// A member is healthy if it is the writable primary, or if it replicates from the current primary and a failover is
 /// possible, either to itself or through another replica.
-fn judge(status: &Status) -> ProbeResult {
+fn evaluate(status: &Status) -> ProbeResult {
     let server = &status.server;
     let why = || status.why.clone().unwrap_or_default();
     let bad = |code: &str| Some((false, Note::new(code)));
@@ -41,7 +41,7 @@ fn judge(status: &Status) -> ProbeResult {
             Some((false, Note::new("replication-changes").with("why", why())))
         }
         MemberState::Fencing => Some((false, Note::new("replication-fenced").with("why", why()))),
-        MemberState::Following => follower(status),
+        MemberState::Following => evaluate_replica(status),
     };
     let mut seen = match verdict {
         None => ProbeResult::good(),
@@ -77,7 +77,7 @@ fn judge(status: &Status) -> ProbeResult {
     seen
 }
 
-fn follower(status: &Status) -> Option<(bool, Note)> {
+fn evaluate_replica(status: &Status) -> Option<(bool, Note)> {
     let server = &status.server;
     let bad = |note: Note| Some((false, note));
     let Some(record) = &status.record else { return bad(Note::new("replication-not-founded")) };
@@ -140,10 +140,10 @@ mod tests {
         }
     }
 
-    fn judged(change: impl FnOnce(&mut Status)) -> String {
+    fn evaluate_with(change: impl FnOnce(&mut Status)) -> String {
         let mut status = replica();
         change(&mut status);
-        let seen = judge(&status);
+        let seen = evaluate(&status);
         format!("{} {}", seen.ok, seen.note.map(|n| n.code).unwrap_or_default()).trim().to_owned()
     }
 
@@ -155,43 +155,43 @@ mod tests {
 
     #[test]
     fn the_primary_and_its_replicas_are_healthy() {
-        assert_eq!(judged(|_| {}), "true");
-        assert_eq!(judged(primary), "true");
+        assert_eq!(evaluate_with(|_| {}), "true");
+        assert_eq!(evaluate_with(primary), "true");
         let asynchronous = |s: &mut Status| {
             primary(s);
             s.asynchronous = true;
         };
-        assert_eq!(judged(asynchronous), "true replication-asynchronous");
+        assert_eq!(evaluate_with(asynchronous), "true replication-asynchronous");
         let overdue = |s: &mut Status| {
             primary(s);
             s.lease_overdue = true;
         };
-        assert_eq!(judged(overdue), "true replication-lease-overdue");
-        assert_eq!(judged(|s| s.server.lag_ms = Some(60_000)), "false replication-lags");
-        assert_eq!(judge(&replica()).readings["synchronous"], "yes");
+        assert_eq!(evaluate_with(overdue), "true replication-lease-overdue");
+        assert_eq!(evaluate_with(|s| s.server.lag_ms = Some(60_000)), "false replication-lags");
+        assert_eq!(evaluate(&replica()).readings["synchronous"], "yes");
     }
 
     #[test]
     fn every_unhealthy_state_has_a_note() {
-        assert_eq!(judged(|s| s.leader = None), "false replication-no-primary");
-        assert_eq!(judged(|s| s.record = None), "false replication-not-founded");
-        assert_eq!(judged(|s| s.server.up = false), "false replication-server-down");
+        assert_eq!(evaluate_with(|s| s.leader = None), "false replication-no-primary");
+        assert_eq!(evaluate_with(|s| s.record = None), "false replication-not-founded");
+        assert_eq!(evaluate_with(|s| s.server.up = false), "false replication-server-down");
         let fails = |s: &mut Status| {
             s.server.up = false;
             s.trouble = Some(Note::new("replication-start-fails"));
         };
-        assert_eq!(judged(fails), "false replication-start-fails");
-        assert_eq!(judged(|s| s.server.source = None), "false replication-not-following");
-        assert_eq!(judged(|s| s.leader = Some("node3".to_owned())), "false replication-wrong-source");
-        assert_eq!(judged(|s| s.server.io = false), "false replication-not-receiving");
-        assert_eq!(judged(|s| s.server.sql = false), "false replication-not-applying");
-        assert_eq!(judged(|s| s.record.as_mut().unwrap().sync.clear()), "false replication-not-synchronous");
-        assert_eq!(judged(|s| s.state = MemberState::Fencing), "false replication-fenced");
-        assert_eq!(judged(|s| s.state = MemberState::Starting), "false replication-no-etcd");
+        assert_eq!(evaluate_with(fails), "false replication-start-fails");
+        assert_eq!(evaluate_with(|s| s.server.source = None), "false replication-not-following");
+        assert_eq!(evaluate_with(|s| s.leader = Some("node3".to_owned())), "false replication-wrong-source");
+        assert_eq!(evaluate_with(|s| s.server.io = false), "false replication-not-receiving");
+        assert_eq!(evaluate_with(|s| s.server.sql = false), "false replication-not-applying");
+        assert_eq!(evaluate_with(|s| s.record.as_mut().unwrap().sync.clear()), "false replication-not-synchronous");
+        assert_eq!(evaluate_with(|s| s.state = MemberState::Fencing), "false replication-fenced");
+        assert_eq!(evaluate_with(|s| s.state = MemberState::Starting), "false replication-no-etcd");
         let shut = |s: &mut Status| {
             primary(s);
             s.server.writable = false;
         };
-        assert_eq!(judged(shut), "false replication-primary-shut");
+        assert_eq!(evaluate_with(shut), "false replication-primary-shut");
     }
 }

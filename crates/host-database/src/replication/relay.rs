@@ -27,9 +27,9 @@ const TRUNCATED_EVENT: &str = "1594";
 /// The offset of a log's first event.
 const FIRST_EVENT: u64 = 4;
 /// The number of events that one query lists.
-const PAGE: usize = 4096;
-const QUERY_LIMIT: Duration = Duration::from_secs(60);
-const POLL: Duration = Duration::from_millis(50);
+const EVENTS_PER_QUERY: usize = 4096;
+const QUERY_TIMEOUT: Duration = Duration::from_secs(60);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Flushes every event. MariaDB cannot flush only the events that it acknowledges.
 const SYNCED: &str = "SET GLOBAL sync_relay_log = 1";
@@ -81,7 +81,7 @@ pub(super) fn unmark(data: &Path) -> Result<(), Error> {
 }
 
 /// Preserves the files of a relay log that could not be applied. A failure must not prevent a failover, so it is only logged.
-pub(super) fn keep(session: &mut Session, data: &Path) {
+pub(super) fn preserve(session: &mut Session, data: &Path) {
     let kept = data.join(copy::OLD).join(format!("relay-{}", clock::now_ms()));
     let link = |index: PathBuf| {
         fs::create_dir_all(&kept)?;
@@ -103,7 +103,7 @@ pub(super) fn forget_positions(data: &Path) -> Result<(), Error> {
 /// Replication must not have resumed since the server started. The server must not have the server ID with which it writes.
 pub(super) fn replay(data: &Path) -> Result<(), Error> {
     // Listed events include whole statements.
-    let mut session = Session::open_for_large_rows(QUERY_LIMIT)?;
+    let mut session = Session::open_for_large_rows(QUERY_TIMEOUT)?;
     let index = index_path(&mut session)?;
     let files = log_names(&index).map_err(Error::file("reading", &index))?;
     if let Some(first) = files.first() {
@@ -128,7 +128,7 @@ pub(super) fn replay(data: &Path) -> Result<(), Error> {
 /// Runs the applier to the end of the relay log. Returns its error number if it stopped earlier, as it does at an event
 /// that a power loss cut short.
 fn apply(session: &mut Session) -> Result<Option<String>, Error> {
-    if let Some(filter) = filter::of(&replica_status(session)?) {
+    if let Some(filter) = filter::find(&replica_status(session)?) {
         return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
     }
     // A parallel applier reports the end of the log before its workers have committed.
@@ -142,7 +142,7 @@ fn apply(session: &mut Session) -> Result<Option<String>, Error> {
         if status.get("slave_sql_running_state").is_some_and(|state| state.contains("has read all relay log")) {
             break None;
         }
-        std::thread::sleep(POLL);
+        std::thread::sleep(POLL_INTERVAL);
     };
     // Rolls back a transaction whose end was never received.
     session.change("STOP SLAVE")?;
@@ -160,7 +160,7 @@ fn first_unapplied<'f>(
     };
     for file in files {
         // Each page begins with the last event of the previous one.
-        let (mut from, mut page) = (FIRST_EVENT, PAGE);
+        let (mut from, mut page) = (FIRST_EVENT, EVENTS_PER_QUERY);
         while page > 1 {
             let query = format!("SHOW RELAYLOG EVENTS IN {} FROM {from} LIMIT {page}", literal(file));
             let events: Vec<Event> = match session.rows(&query) {

@@ -11,7 +11,7 @@ use wire::database::replication::ROLE_FILE;
 use wire::{Note, code};
 
 use super::{RUN, events};
-use crate::mariadb::{complaint, is_failed_recovery};
+use crate::mariadb::{is_failed_recovery, start_error};
 
 /// Allows for crash recovery with a large log.
 const START_TIMEOUT: Duration = Duration::from_secs(600);
@@ -24,7 +24,7 @@ const SYSTEMCTL_TIMEOUT: Duration = Duration::from_secs(20);
 /// As a replica, the server truncates its unacknowledged transactions if they can be rolled back. As a primary, it
 /// keeps them. The role is valid for this start only, so nothing else can start the server.
 pub fn start(unit: &str, role: Role) -> Result<(), Error> {
-    until_stopped(unit);
+    wait_until_stopped(unit);
     // An operator who stops both units with one command assumes that the server is down, and may then change its files.
     if systemd::has_stop_job(components::AGENT_UNIT) {
         return Err(Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", "the agent is being stopped")));
@@ -34,7 +34,7 @@ pub fn start(unit: &str, role: Role) -> Result<(), Error> {
     let _ = command::run("systemctl", &["reset-failed", unit], SYSTEMCTL_TIMEOUT);
     let started = command::succeed("systemctl", &["start", unit], START_TIMEOUT);
     let _ = fs::remove_file(ROLE_FILE);
-    started.map(drop).map_err(|error| match complaint(unit) {
+    started.map(drop).map_err(|error| match start_error(unit) {
         Some(message) if role == Role::Replica && is_failed_recovery(&message) => Error::RecoveryFailed(message),
         Some(message) => Error::Noted(Note::new(code::DATABASE_NOT_STARTED).with("error", message)),
         None => error,
@@ -48,7 +48,7 @@ pub fn allow_start(role: Role) -> Result<(), Error> {
         Role::Replica => "SLAVE",
     };
     // Only the writable primary runs scheduled events, and its agent enables the scheduler.
-    let events = if events::configured() { " --event-scheduler=OFF" } else { "" };
+    let events = if events::is_scheduler_configured() { " --event-scheduler=OFF" } else { "" };
     fs::create_dir_all(RUN)
         .and_then(|()| fs::write(ROLE_FILE, format!("MYSQLD_OPTS=--init-rpl-role={word}{events}\n")))
         .map_err(Error::file("writing", ROLE_FILE))
@@ -56,7 +56,7 @@ pub fn allow_start(role: Role) -> Result<(), Error> {
 
 /// Waits for systemd to finish stopping the unit. Its last action deletes the role file, which would be the next
 /// start's.
-fn until_stopped(unit: &str) {
+fn wait_until_stopped(unit: &str) {
     let is_up = || unit::state(unit).is_ok_and(|state| state == "active" || state == "deactivating");
     Retry::new(STOP_TIMEOUT, Duration::from_millis(20)).until_true(|| !is_up());
 }

@@ -14,24 +14,24 @@ use host_system::{Error, command, network};
 const STALE_TIMEOUT: Duration = Duration::from_millis(1500);
 /// Longer than any running replica waits for its source.
 const DEAD_TIMEOUT: Duration = Duration::from_secs(5);
-const LIMIT: Duration = Duration::from_secs(2);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Closes the connections to this port that have had no recent TCP acknowledgement. Returns their number.
 pub fn close_stale_connections(port: u16) -> Result<usize, Error> {
-    end(port, stale)
+    close_selected(port, stale_peers)
 }
 
 /// Like [`close_stale_connections`], for when no commit waits: closes only connections that are certainly dead. A dump thread that is
 /// blocked on a full send buffer cannot be killed for up to `net_write_timeout`. Until then, its replica receives
 /// nothing on a new connection.
 pub fn close_dead_connections(port: u16) -> Result<usize, Error> {
-    end(port, dead)
+    close_selected(port, dead_peers)
 }
 
-fn end(port: u16, chosen: fn(&str) -> Vec<&str>) -> Result<usize, Error> {
+fn close_selected(port: u16, chosen: fn(&str) -> Vec<&str>) -> Result<usize, Error> {
     let local = format!(":{port}");
     let established = ["state", "established", "sport", "=", &local];
-    let listed = command::succeed("ss", &[&["-tinH"], &established[..]].concat(), LIMIT)?;
+    let listed = command::succeed("ss", &[&["-tinH"], &established[..]].concat(), COMMAND_TIMEOUT)?;
     let peers = chosen(&listed.stdout);
     for peer in &peers {
         let address = peer.parse::<SocketAddr>().ok().map(|it| SocketAddr::new(it.ip().to_canonical(), it.port()));
@@ -41,12 +41,12 @@ fn end(port: u16, chosen: fn(&str) -> Vec<&str>) -> Result<usize, Error> {
     Ok(peers.len())
 }
 
-fn stale(listed: &str) -> Vec<&str> {
+fn stale_peers(listed: &str) -> Vec<&str> {
     peers(listed, |known| since_last_ack(known).is_some_and(|ago| ago > STALE_TIMEOUT))
 }
 
 /// Requires unacknowledged data, because a replica that has merely stopped reading has acknowledged everything.
-fn dead(listed: &str) -> Vec<&str> {
+fn dead_peers(listed: &str) -> Vec<&str> {
     peers(listed, |known| known.contains(" unacked:") && since_last_ack(known).is_some_and(|ago| ago > DEAD_TIMEOUT))
 }
 
@@ -83,9 +83,9 @@ mod tests {
 \t cubic wscale:10,10 rto:204 rtt:0.059/0.029 cwnd:10 lastsnd:320 lastrcv:7777 lastack:320\n\
 0      0              [fd00::b]:3307          [fd00::c]:40000\n\
 \t cubic lastack:1501 minrtt:0.06\n";
-        assert_eq!(stale(listed), ["10.88.0.12:45088", "[fd00::c]:40000"]);
-        assert_eq!(dead(listed), ["10.88.0.12:45088"]);
-        assert_eq!(dead(&listed.replace(" unacked:9", "")), [""; 0], "its window is full");
-        assert_eq!(stale(""), Vec::<&str>::new());
+        assert_eq!(stale_peers(listed), ["10.88.0.12:45088", "[fd00::c]:40000"]);
+        assert_eq!(dead_peers(listed), ["10.88.0.12:45088"]);
+        assert_eq!(dead_peers(&listed.replace(" unacked:9", "")), [""; 0], "its window is full");
+        assert_eq!(stale_peers(""), Vec::<&str>::new());
     }
 }

@@ -12,13 +12,13 @@ use host_system::tls::Trust;
 use host_system::{Error, clock, processes};
 
 use super::{
-    COMPONENT, Donor, Gate, Settings, Site, accounts, audit, binary_log, copy, divergence, events, filter, inspect,
-    instance, place, relay, server, upgrade,
+    COMPONENT, Donor, Gate, Settings, Site, accounts, audit, binary_log, copy, data_identity, divergence, events,
+    filter, inspect, instance, relay, server, upgrade,
 };
 use crate::mariadb::{Session, SessionError, blocker, guarded, literal, log_files, quote};
 
 /// For statements that wait for threads to end.
-const LIMIT: Duration = Duration::from_secs(20);
+const STATEMENT_TIMEOUT: Duration = Duration::from_secs(20);
 /// For `read_only=1`, which waits for in-flight commits, and indefinitely if one of them waits for an acknowledgement.
 const QUIESCE_TIMEOUT: Duration = Duration::from_secs(2);
 /// `slave_net_timeout`, after which a replica reconnects. The source sends a heartbeat twice a second.
@@ -44,8 +44,8 @@ impl Tasks {
             Task::Follow(host) => self.follow(host),
             Task::StopIo => self.stop_io(),
             Task::StartIo => start_io(&mut open()?, false),
-            Task::SemiReplica(on) => self.semi_replica(*on),
-            Task::SemiPrimary(on) => semi_primary(*on),
+            Task::SemiReplica(on) => self.set_semi_sync_replica(*on),
+            Task::SemiPrimary(on) => set_semi_sync_primary(*on),
             Task::Confirm(received) => confirm(received),
             Task::Dismiss => end_sessions(&mut open()?),
             Task::Detach => self.detach(),
@@ -80,7 +80,7 @@ impl Tasks {
 
     fn start(&self, role: failover::Role) -> Result<(), Error> {
         copy::repair(&self.site.data_dir)?;
-        if place::identity(&self.site.data_dir).is_none() {
+        if data_identity::identity(&self.site.data_dir).is_none() {
             let data = self.site.data_dir.display();
             let message = format!(
                 "{data} holds no database; mount its disk or, if the disk is new, run `quorate apply` to copy \
@@ -112,7 +112,7 @@ impl Tasks {
         // The primary normally has the same transactions, so a failure must not keep this host from following it.
         if let Err(error) = relay::replay(&self.site.data_dir) {
             tracing::error!(%error, "cannot apply the relay log; a forced failover to this host may lose acknowledged writes");
-            relay::keep(&mut open()?, &self.site.data_dir);
+            relay::preserve(&mut open()?, &self.site.data_dir);
         }
         sql(&mut open()?, &format!("SET GLOBAL server_id = {}", self.settings.server_id))
     }
@@ -129,7 +129,7 @@ impl Tasks {
         let address = self.address(host)?;
         let mut session = open()?;
         let version: Option<String> = session.first("SELECT VERSION()").map_err(sql_error)?;
-        if upgrade::under_way(&self.site.unit, &version.unwrap_or_default()) {
+        if upgrade::is_in_progress(&self.site.unit, &version.unwrap_or_default()) {
             return Err(Error::Sql("the system tables are being upgraded".to_owned()));
         }
         // Semi-sync is turned off below, or the replica would wait for acknowledgements of what it applies. A commit
@@ -162,11 +162,11 @@ impl Tasks {
             guarded::record(COMPONENT, "MASTER_DELAY", &delay, "0");
         }
         sql(&mut session, relay::LIMIT_SIZE)?;
-        if let Some(filter) = status(&mut session)?.as_ref().and_then(filter::of) {
+        if let Some(filter) = status(&mut session)?.as_ref().and_then(filter::find) {
             return Err(Error::Damaged(format!("cannot apply the relay log while {filter} is set")));
         }
         sql(&mut session, "START SLAVE")?;
-        copy::settled(&self.site.data_dir)
+        copy::remove_position(&self.site.data_dir)
     }
 
     /// Sets `gtid_slave_pos` to the position of the data: the applied transactions, and those that this server logged
@@ -225,7 +225,7 @@ impl Tasks {
         }
     }
 
-    fn semi_replica(&self, on: bool) -> Result<(), Error> {
+    fn set_semi_sync_replica(&self, on: bool) -> Result<(), Error> {
         let mut session = open()?;
         // The I/O thread can be restarted without discarding the relay log only while the SQL thread runs.
         if !threads(&mut session)?.is_some_and(|t| t.sql) {
@@ -247,7 +247,7 @@ impl Tasks {
         let mut session = open()?;
         // The last chance before the relay log is deleted.
         if relay::has_failed_applier(&mut session, &self.site.data_dir)? {
-            relay::keep(&mut session, &self.site.data_dir);
+            relay::preserve(&mut session, &self.site.data_dir);
         }
         self.resume_replay(&mut session)?;
         self.block_failed_source(&mut session);
@@ -304,7 +304,7 @@ fn acknowledges(session: &mut Session) -> Result<bool, SessionError> {
     Ok(session.first("SELECT @@GLOBAL.rpl_semi_sync_slave_enabled")? == Some(true))
 }
 
-fn semi_primary(on: bool) -> Result<(), Error> {
+fn set_semi_sync_primary(on: bool) -> Result<(), Error> {
     let mut session = open()?;
     // After a fallback to asynchronous mode the variable is still on, and only switching it off rearms it.
     if !on || session.status("Rpl_semi_sync_master_status")?.values().any(|status| status == "OFF") {
@@ -329,7 +329,7 @@ fn restart_log(after: u64) -> Result<(), Error> {
     let mut session = open()?;
     // First, so that no client is told that its waiting commit has succeeded.
     end_sessions(&mut session)?;
-    semi_primary(false)?;
+    set_semi_sync_primary(false)?;
     kill_sessions(&mut session, "COMMAND = 'Binlog Dump'")?;
     Ok(binary_log::restart_after(&mut session, after)?)
 }
@@ -383,7 +383,7 @@ fn status(session: &mut Session) -> Result<Option<BTreeMap<String, String>>, Err
 fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
     let before = instance::renew()?;
     if !threads(session)?.is_some_and(|t| t.sql) {
-        return instance::keep(&before).and(Err(Error::Sql(
+        return instance::restore(&before).and(Err(Error::Sql(
             "the replication SQL thread is not running: the relay log would be discarded".to_owned(),
         )));
     }
@@ -392,7 +392,7 @@ fn start_io(session: &mut Session, reconnect: bool) -> Result<(), Error> {
     }
     sql(session, "START SLAVE IO_THREAD")?;
     if threads(session)?.is_some_and(|t| t.sql) {
-        return instance::keep(&before);
+        return instance::restore(&before);
     }
     tracing::warn!("the replication SQL thread stopped: the relay log may have been discarded");
     Ok(())
@@ -453,7 +453,7 @@ fn kill_sessions(session: &mut Session, condition: &str) -> Result<(), Error> {
 }
 
 fn open() -> Result<Session, Error> {
-    Session::open(LIMIT).map_err(sql_error)
+    Session::open(STATEMENT_TIMEOUT).map_err(sql_error)
 }
 
 fn sql(session: &mut Session, statement: &str) -> Result<(), Error> {

@@ -9,7 +9,7 @@ use components::server::ENGINE;
 use host_system::procfs;
 
 /// Whether the tables are not yet upgraded to this version, and the unit has another process besides the server.
-pub(super) fn under_way(unit: &str, version: &str) -> bool {
+pub(super) fn is_in_progress(unit: &str, version: &str) -> bool {
     let done = |path: &&str| fs::read_to_string(path).is_ok_and(|noted| same_series(&noted, version));
     !ENGINE.noted.iter().any(done) && procfs::processes(unit).is_ok_and(|all| all.len() > 1)
 }

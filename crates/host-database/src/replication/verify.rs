@@ -16,8 +16,8 @@ use super::{divergence, source_login};
 use crate::mariadb::checksum::{self, ATTEMPTS, CHUNK_ROWS, Checksum, Chunk, MAX_LOCKED_ROWS, TIMEOUT, Table};
 use crate::mariadb::{Session, SessionError, damage, literal};
 
-const CATCH_UP: Duration = Duration::from_secs(20);
-const CATCH_UP_LOCKED: Duration = Duration::from_millis(300);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(20);
+const LOCKED_CATCH_UP_TIMEOUT: Duration = Duration::from_millis(300);
 
 /// In order of severity.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -116,7 +116,7 @@ impl Comparison {
         let query = &table.checksum_query(chunk.0, chunk.1);
         for attempt in 0..ATTEMPTS {
             let expected: Checksum = self.primary.first(query)?;
-            if !self.catch_up(CATCH_UP)? {
+            if !self.catch_up(CATCH_UP_TIMEOUT)? {
                 return Err(SessionError::Silent("the replica did not catch up with the primary".to_owned()));
             }
             if checksum::read(&mut self.replica, query)? == expected {
@@ -131,7 +131,7 @@ impl Comparison {
                 self.primary.change("ROLLBACK AND NO CHAIN NO RELEASE")?;
                 match outcome {
                     // A client holds a lock, or the replica lags.
-                    Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(CATCH_UP_LOCKED),
+                    Ok(Outcome::Skipped) | Err(SessionError::Refused(_)) => sleep(LOCKED_CATCH_UP_TIMEOUT),
                     decided => return decided,
                 }
             }
@@ -142,7 +142,7 @@ impl Comparison {
     fn compare_locked(&mut self, query: &str) -> Result<Outcome, SessionError> {
         let query = checksum::with_time_limit(query);
         let expected: Checksum = self.primary.first(&format!("{query} LOCK IN SHARE MODE"))?;
-        if !self.catch_up(CATCH_UP_LOCKED)? {
+        if !self.catch_up(LOCKED_CATCH_UP_TIMEOUT)? {
             return Ok(Outcome::Skipped);
         }
         if checksum::read(&mut self.replica, &query)? == expected {

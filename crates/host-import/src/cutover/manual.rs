@@ -15,7 +15,7 @@ use crate::worker::Run;
 use crate::{catalog, freeze};
 
 /// The imported schemas must stay unchanged for at least this long.
-const QUIET: Duration = Duration::from_secs(5);
+const MIN_IDLE_TIME: Duration = Duration::from_secs(5);
 /// Shorter transactions can be the provider's, or belong to other schemas.
 const OPEN_TRANSACTION_SECONDS: u64 = 3;
 
@@ -49,7 +49,7 @@ impl Run<'_> {
         self.require_log()?;
         self.synchronize(&mut snapshot.sessions, &suspect.unwrap_or_else(|| self.tables.clone()), true)?;
         snapshot.sessions.clear();
-        sleep(QUIET.saturating_sub(snapshot.taken.elapsed()));
+        sleep(MIN_IDLE_TIME.saturating_sub(snapshot.taken.elapsed()));
 
         // The log is read last, because it includes a transaction that commits meanwhile.
         let mut session = source::open_short(server)?;

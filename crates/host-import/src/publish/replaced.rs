@@ -26,7 +26,7 @@ pub(super) struct ReplacedSchema {
 impl ReplacedSchema {
     /// Creates the schema for the old tables, and saves the definitions in it.
     pub fn save(session: &mut Session, id: &str, name: &str, contents: &Contents) -> Result<Self, Error> {
-        let schema = Self { name: name.to_owned(), kept_in: kept_name(id, name), objects: contents.objects.clone() };
+        let schema = Self { name: name.to_owned(), kept_in: archive_name(id, name), objects: contents.objects.clone() };
         save_definitions(session, &schema)?;
         Ok(schema)
     }
@@ -38,7 +38,7 @@ impl ReplacedSchema {
 
 /// Undoes [`ReplacedSchema::save`] for a publication that has not begun.
 pub(super) fn discard(session: &mut Session, id: &str) -> Result<(), Error> {
-    for schema in schemas_with_prefix(session, &kept_prefix(id))? {
+    for schema in schemas_with_prefix(session, &archive_prefix(id))? {
         if Contents::tables_of(session, &schema)?.tables.iter().all(|table| table == DEFINITIONS) {
             session.change(&format!("DROP DATABASE {}", quote(&schema)))?;
         }
@@ -118,13 +118,13 @@ fn definition(session: &mut Session, schema: &str, object: &StoredObject) -> Res
     Ok(format!("{}, {}, {}, {}", literal(&object.kind), literal(&object.name), literal(statement), settings.join(", ")))
 }
 
-fn kept_prefix(id: &str) -> String {
+fn archive_prefix(id: &str) -> String {
     format!("quorate_kept_{id}_")
 }
 
 /// Ends with the schema's own name if that is safe on every server and file system.
-fn kept_name(id: &str, schema: &str) -> String {
-    let prefix = kept_prefix(id);
+fn archive_name(id: &str, schema: &str) -> String {
+    let prefix = archive_prefix(id);
     let is_plain = schema.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_'));
     if is_plain && prefix.len() + schema.len() <= MAX_NAME { prefix + schema } else { prefix + &digest(schema) }
 }
@@ -136,10 +136,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_kept_schema_has_a_valid_name_of_its_own() {
-        assert_eq!(kept_name("7", "shop"), "quorate_kept_7_shop");
+    fn an_archive_schema_has_a_valid_unique_name() {
+        assert_eq!(archive_name("7", "shop"), "quorate_kept_7_shop");
         let names =
-            ["shop", "Shop", "商店", &"a".repeat(63), &"a".repeat(64)].map(|name| kept_name("20270102193000", name));
+            ["shop", "Shop", "商店", &"a".repeat(63), &"a".repeat(64)].map(|name| archive_name("20270102193000", name));
         assert!(names.iter().all(|name| name.len() <= MAX_NAME && name.is_ascii() && *name == name.to_lowercase()));
         assert_eq!(names.iter().collect::<BTreeSet<_>>().len(), names.len());
     }

@@ -5,7 +5,7 @@ use std::io::{self, Read};
 use rusty_s3::S3Action;
 use ureq::BodyReader;
 
-use super::http::{Refused, Response};
+use super::http::{ErrorResponse, Response};
 use super::{SIGNED_FOR, Store};
 
 pub(super) const RANGE: u64 = 16 << 20;
@@ -44,7 +44,7 @@ impl<'a> Download<'a> {
         let mut stream = match self.stream.take() {
             Some(stream) => stream,
             None => match self.request() {
-                Err(error) if self.size.is_none() && Refused::of(&error).is_some_and(|r| r.status == 416) => {
+                Err(error) if self.size.is_none() && ErrorResponse::of(&error).is_some_and(|r| r.status == 416) => {
                     return Ok(Vec::new());
                 }
                 Ok(response) if response.status() == 206 => return self.read_partial(response),

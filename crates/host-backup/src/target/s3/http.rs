@@ -13,9 +13,9 @@ use super::Store;
 
 pub(super) const RESPONSE_TIMEOUT: Duration = Duration::from_secs(120);
 /// How long the first request is retried. The endpoint may simply be wrong.
-const FIRST_CONTACT_LIMIT: Duration = Duration::from_secs(15);
+const FIRST_CONTACT_TIMEOUT: Duration = Duration::from_secs(15);
 /// How long later requests are retried: enough for a restart of the store, which must not discard a long upload.
-const OUTAGE_LIMIT: Duration = Duration::from_secs(120);
+const OUTAGE_TIMEOUT: Duration = Duration::from_secs(120);
 /// For responses other than objects.
 const MAX_RESPONSE_BYTES: u64 = 16 << 20;
 const NAMESPACE: &str = "http://s3.amazonaws.com/doc/2006-03-01/";
@@ -30,7 +30,7 @@ pub(super) struct RetryPolicy {
 
 impl Default for RetryPolicy {
     fn default() -> Self {
-        Self { outage: OUTAGE_LIMIT, limit: Mutex::new(FIRST_CONTACT_LIMIT) }
+        Self { outage: OUTAGE_TIMEOUT, limit: Mutex::new(FIRST_CONTACT_TIMEOUT) }
     }
 }
 
@@ -47,7 +47,7 @@ impl Store {
                     return result;
                 }
             };
-            let requested = Refused::of(&error).and_then(|refused| refused.retry_after);
+            let requested = ErrorResponse::of(&error).and_then(|refused| refused.retry_after);
             let allowed = if requested.is_some() && !limit().is_zero() { self.retries.outage } else { *limit() };
             let Some(pause) = backoff.next_pause(allowed, requested) else {
                 *limit() = Duration::ZERO;
@@ -69,14 +69,14 @@ impl Store {
             return Ok(response);
         }
         let (status, retry_after) = (response.status().as_u16(), retry_after(response.headers()));
-        Err(Refused { retry_after, ..Refused::read(status, &text(response).unwrap_or_default()) }.into())
+        Err(ErrorResponse { retry_after, ..ErrorResponse::read(status, &text(response).unwrap_or_default()) }.into())
     }
 }
 
 fn may_recover(error: &io::Error) -> bool {
-    match Refused::of(error) {
+    match ErrorResponse::of(error) {
         // Amazon reports a failed completion with 200, a stalled upload with 400 and a conflicting one with 409.
-        Some(Refused { status, code, .. }) => {
+        Some(ErrorResponse { status, code, .. }) => {
             is_transient(*status) || *status == 200 || ["RequestTimeout", "OperationAborted"].contains(&code.as_str())
         }
         None => TlsFailure::of(error).is_none(),
@@ -89,14 +89,14 @@ pub(super) fn text(mut response: Response) -> io::Result<String> {
 
 /// An error response: its code and message, without resources and signatures.
 #[derive(Clone, Debug)]
-pub(super) struct Refused {
+pub(super) struct ErrorResponse {
     pub status: u16,
     pub code: String,
     pub message: String,
     retry_after: Option<Duration>,
 }
 
-impl Refused {
+impl ErrorResponse {
     pub fn read(status: u16, body: &str) -> Self {
         let part = |tag| sanitize_line(element(body, tag).unwrap_or_default());
         Self { status, code: part("Code"), message: part("Message"), retry_after: None }
@@ -108,9 +108,9 @@ impl Refused {
     }
 }
 
-impl std::error::Error for Refused {}
+impl std::error::Error for ErrorResponse {}
 
-impl fmt::Display for Refused {
+impl fmt::Display for ErrorResponse {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "it answered {}", self.status)?;
         let said = [&self.code, &self.message].into_iter().filter(|t| !t.is_empty());
@@ -118,8 +118,8 @@ impl fmt::Display for Refused {
     }
 }
 
-impl From<Refused> for io::Error {
-    fn from(refused: Refused) -> Self {
+impl From<ErrorResponse> for io::Error {
+    fn from(refused: ErrorResponse) -> Self {
         let kind = if refused.status == 404 { io::ErrorKind::NotFound } else { io::ErrorKind::Other };
         Self::new(kind, refused)
     }

@@ -22,7 +22,7 @@ use wire::backup::Credentials;
 
 use super::Object;
 use download::Download;
-use http::{RESPONSE_TIMEOUT, Refused, Response, RetryPolicy, in_one_namespace, text};
+use http::{ErrorResponse, RESPONSE_TIMEOUT, Response, RetryPolicy, in_one_namespace, text};
 use upload::Upload;
 
 /// How long a signed request may be used; longer than any one takes.
@@ -80,7 +80,7 @@ impl Store {
             let url = action.sign(SIGNED_FOR);
             // The actual request reports any other error.
             let refused = self.attempt(|| self.agent.get(url.as_str()).call()).err();
-            let code = refused.as_ref().and_then(Refused::of).map(|r| r.code.as_str());
+            let code = refused.as_ref().and_then(ErrorResponse::of).map(|r| r.code.as_str());
             if code.is_some_and(|c| VIRTUAL_HOST_REQUIRED.contains(&c)) {
                 UrlStyle::VirtualHost
             } else {
@@ -106,7 +106,7 @@ impl Store {
                 action.with_continuation_token(token);
             }
             let url = action.sign(SIGNED_FOR);
-            let body = self.answer(|| self.agent.get(url.as_str()).call())?;
+            let body = self.send(|| self.agent.get(url.as_str()).call())?;
             let page = ListObjectsV2::parse_response(&in_one_namespace(&body))
                 .map_err(|e| io::Error::other(format!("cannot parse the bucket listing: {e}")))?;
             names.extend(page.contents.iter().filter_map(|o| o.key.strip_prefix(&self.prefix)).map(str::to_owned));
@@ -128,15 +128,15 @@ impl Store {
     pub fn remove(&self, name: &str) -> io::Result<()> {
         let key = self.key(name);
         let url = self.bucket().delete_object(Some(&self.credentials), &key).sign(SIGNED_FOR);
-        match self.answer(|| self.agent.delete(url.as_str()).call()) {
+        match self.send(|| self.agent.delete(url.as_str()).call()) {
             // Amazon succeeds if the object does not exist; Google returns 404.
-            Err(e) if Refused::of(&e).is_some_and(|r| r.status == 404 && r.code != "NoSuchBucket") => Ok(()),
+            Err(e) if ErrorResponse::of(&e).is_some_and(|r| r.status == 404 && r.code != "NoSuchBucket") => Ok(()),
             outcome => outcome.map(|_| ()),
         }
     }
 
     /// Sends a request with retries, and returns the response body.
-    fn answer(&self, request: impl Fn() -> Result<Response, ureq::Error>) -> io::Result<String> {
+    fn send(&self, request: impl Fn() -> Result<Response, ureq::Error>) -> io::Result<String> {
         self.retry(|| text(self.check(request())?))
     }
 }

@@ -58,18 +58,18 @@ impl Request {
 }
 
 /// Status, additional headers and body. `None` closes the connection without a response.
-type Answer = Option<(u16, String, String)>;
+type MockResponse = Option<(u16, String, String)>;
 
-fn said(status: u16, body: &str) -> Answer {
+fn respond(status: u16, body: &str) -> MockResponse {
     Some((status, String::new(), body.to_owned()))
 }
 
-fn error(status: u16, code: &str, message: &str) -> Answer {
-    said(status, &format!("<?xml version=\"1.0\"?>\n<Error><Code>{code}</Code><Message>{message}</Message></Error>"))
+fn error(status: u16, code: &str, message: &str) -> MockResponse {
+    respond(status, &format!("<?xml version=\"1.0\"?>\n<Error><Code>{code}</Code><Message>{message}</Message></Error>"))
 }
 
 /// A client of a mock store, and the requests that the mock received.
-fn store(answer: impl Fn(&Request, usize) -> Answer + Send + 'static) -> (Store, Arc<Mutex<Vec<Request>>>) {
+fn store(answer: impl Fn(&Request, usize) -> MockResponse + Send + 'static) -> (Store, Arc<Mutex<Vec<Request>>>) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let port = listener.local_addr().unwrap().port();
     let asked = Arc::new(Mutex::new(Vec::new()));
@@ -125,9 +125,9 @@ fn upload(store: &Store) -> std::io::Result<()> {
 }
 
 /// The responses that all stores give before an upload is completed.
-fn in_parts(request: &Request) -> Answer {
+fn in_parts(request: &Request) -> MockResponse {
     match request.method.as_str() {
-        "POST" if request.target.split(['?', '&']).any(|pair| pair == "uploads=") => said(
+        "POST" if request.target.split(['?', '&']).any(|pair| pair == "uploads=") => respond(
             200,
             &format!(
                 "<InitiateMultipartUploadResult xmlns=\"{AMAZON}\"><Bucket>db</Bucket><Key>k</Key><UploadId>u1</UploadId>\
@@ -135,8 +135,8 @@ fn in_parts(request: &Request) -> Answer {
             ),
         ),
         "PUT" => Some((200, "etag: \"part\"\r\n".to_owned(), String::new())),
-        "GET" => said(200, &listing(AMAZON, &[])),
-        _ => said(204, ""),
+        "GET" => respond(200, &listing(AMAZON, &[])),
+        _ => respond(204, ""),
     }
 }
 
@@ -148,9 +148,9 @@ fn virtual_hosted_urls_are_used_if_the_store_requires_them() {
         let (store, asked) = store(move |request, _| {
             if request.host.starts_with("db.localhost") {
                 return if request.method == "GET" {
-                    said(200, &listing(AMAZON, &["lab/base/a.json"]))
+                    respond(200, &listing(AMAZON, &["lab/base/a.json"]))
                 } else {
-                    said(200, "")
+                    respond(200, "")
                 };
             }
             error(403, code, "use the other style")
@@ -173,7 +173,7 @@ fn uploads_have_the_md5_that_object_lock_requires() {
                 "InvalidRequest",
                 "Content-MD5 HTTP header is required for Put Object requests with Object Lock",
             ),
-            "POST" if request.target.contains("uploadId") => said(200, COMPLETED),
+            "POST" if request.target.contains("uploadId") => respond(200, COMPLETED),
             _ => in_parts(request),
         }
     });
@@ -189,7 +189,7 @@ fn googles_listings_are_parsed_and_deleting_a_missing_object_succeeds() {
         let (store, _) = store(move |request, _| match request.method.as_str() {
             "DELETE" if request.target.contains("bucketless") => error(404, "NoSuchBucket", "no such bucket"),
             "DELETE" => error(404, "NoSuchKey", "The specified key does not exist."),
-            _ => said(200, &listing(namespace, &["lab/base/a.json", "lab/base/b.age"])),
+            _ => respond(200, &listing(namespace, &["lab/base/a.json", "lab/base/b.age"])),
         });
         assert_eq!(store.list("base/").unwrap(), ["base/a.json", "base/b.age"], "{namespace}");
         store.remove("base/a.json").unwrap();
@@ -203,7 +203,7 @@ fn completion_is_retried_after_an_error_with_status_200() {
         "POST" if request.target.contains("uploadId") && earlier < 3 => {
             error(200, "InternalError", "We encountered an internal error. Please try again.")
         }
-        "POST" if request.target.contains("uploadId") => said(200, &format!("   \n{COMPLETED}")),
+        "POST" if request.target.contains("uploadId") => respond(200, &format!("   \n{COMPLETED}")),
         _ => in_parts(request),
     });
     upload(&store).unwrap();
@@ -229,7 +229,7 @@ fn an_upload_succeeds_if_only_the_completion_response_was_lost() {
                 error(404, "NoSuchUpload", "The specified upload does not exist.")
             }
             "HEAD" if whole => Some((200, "content-length: 17825792\r\n".to_owned(), String::new())),
-            "HEAD" => said(404, ""),
+            "HEAD" => respond(404, ""),
             _ => in_parts(request),
         });
         match upload(&store) {
@@ -252,7 +252,7 @@ fn old_interrupted_uploads_of_this_host_are_aborted() {
             )
         };
         let uploads = [upload("mine", "old", 1), upload("mine", "new", 20), upload("theirs", "other", 1)].concat();
-        said(200, &format!("<ListMultipartUploadsResult>{uploads}</ListMultipartUploadsResult>"))
+        respond(200, &format!("<ListMultipartUploadsResult>{uploads}</ListMultipartUploadsResult>"))
     });
     // 2026-11-20 14:05 UTC.
     store.abort_stale_uploads(&|name| name == "mine", 1_795_183_500).unwrap();
@@ -268,7 +268,7 @@ fn content(size: usize) -> String {
     "0123456".repeat(size / 7 + 1)[..size].to_owned()
 }
 
-fn partial(object: &str, first: usize, last: usize) -> Answer {
+fn partial(object: &str, first: usize, last: usize) -> MockResponse {
     Some((206, format!("content-range: bytes {first}-{last}/{}\r\n", object.len()), object[first..=last].to_owned()))
 }
 
@@ -282,7 +282,7 @@ fn later_ranges_never_pass_the_end_of_the_object() {
         let (store, requests) = store(move |request, _| match request.range {
             Some((first, last)) if last < size => partial(&content(size), first, last),
             // As Alibaba's OSS does.
-            Some(_) => said(200, &content(size)),
+            Some(_) => respond(200, &content(size)),
             None => in_parts(request),
         });
         assert!(download(&store).unwrap() == content(size), "{size}");
@@ -297,7 +297,7 @@ fn an_interrupted_download_resumes_on_a_store_that_ignores_ranges() {
     let (store, _) = store(move |request, earlier| match earlier {
         0 => in_parts(request),
         1 => Some((200, format!("content-length: {size}\r\n"), content(size - 100))),
-        _ => said(200, &content(size)),
+        _ => respond(200, &content(size)),
     });
     assert!(download(&store).unwrap() == content(size));
 }
@@ -321,7 +321,7 @@ fn an_upload_survives_a_restart_of_the_store() {
         ("PUT", 1 | 2) => None,
         ("PUT", 3) => error(503, "XMinioServerNotInitialized", ""),
         ("PUT", 4) => error(400, "RequestTimeout", ""),
-        ("POST", 1) => said(200, COMPLETED),
+        ("POST", 1) => respond(200, COMPLETED),
         _ => in_parts(request),
     });
     upload(&store).unwrap();

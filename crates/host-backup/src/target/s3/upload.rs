@@ -13,12 +13,12 @@ use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
 use super::super::Object;
-use super::http::{Refused, element, in_one_namespace, text};
+use super::http::{ErrorResponse, element, in_one_namespace, text};
 use super::{SIGNED_FOR, Store};
 
 /// The size of the first parts. A store accepts 10,000 parts, so later ones grow, and 880 GB fit.
-const PART: usize = 16 << 20;
-/// The part size grows by [`PART`] after every this many parts.
+const PART_BYTES: usize = 16 << 20;
+/// The part size grows by [`PART_BYTES`] after every this many parts.
 const PARTS_PER_SIZE: usize = 1000;
 /// An unfinished upload of this age is abandoned: none takes that long.
 const ABANDONED_AFTER_S: i64 = 2 * 86_400;
@@ -40,7 +40,7 @@ impl<'a> Upload<'a> {
     }
 
     fn part_size(&self) -> usize {
-        PART * (1 + self.tags.len() / PARTS_PER_SIZE)
+        PART_BYTES * (1 + self.tags.len() / PARTS_PER_SIZE)
     }
 
     /// Sends the buffer as the next part.
@@ -76,15 +76,15 @@ impl<'a> Upload<'a> {
             attempts += 1;
             match store.check(store.agent.post(url.as_str()).send(body.as_str())).and_then(text) {
                 Ok(answer) if answer.contains("<CompleteMultipartUploadResult") => Ok(()),
-                Ok(answer) => Err(Refused::read(200, &answer).into()),
-                Err(error) if error.kind() == io::ErrorKind::NotFound && attempts > 1 && self.arrived() => Ok(()),
+                Ok(answer) => Err(ErrorResponse::read(200, &answer).into()),
+                Err(error) if error.kind() == io::ErrorKind::NotFound && attempts > 1 && self.is_stored() => Ok(()),
                 Err(error) => Err(error),
             }
         })
     }
 
     /// Whether the whole object is there.
-    fn arrived(&self) -> bool {
+    fn is_stored(&self) -> bool {
         let store = self.store;
         let url = store.bucket().head_object(Some(&store.credentials), &self.key).sign(SIGNED_FOR);
         let length = store
@@ -157,13 +157,13 @@ impl Store {
             iter::once(("uploads", "")),
             iter::empty(),
         );
-        self.answer(|| self.agent.post(url.as_str()).send_empty())
+        self.send(|| self.agent.post(url.as_str()).send_empty())
     }
 
     fn abort(&self, key: &str, upload: &str) -> io::Result<()> {
         let action = self.bucket().abort_multipart_upload(Some(&self.credentials), key, upload);
         let url = action.sign(SIGNED_FOR);
-        self.answer(|| self.agent.delete(url.as_str()).call()).map(|_| ())
+        self.send(|| self.agent.delete(url.as_str()).call()).map(|_| ())
     }
 
     /// Aborts old interrupted uploads, whose parts are invisible but still billed. `own` reports whether this host
@@ -174,7 +174,7 @@ impl Store {
         action.query_mut().insert("uploads", "");
         action.query_mut().insert("prefix", self.prefix.as_str());
         let url = action.sign(SIGNED_FOR);
-        let body = self.answer(|| self.agent.get(url.as_str()).call())?;
+        let body = self.send(|| self.agent.get(url.as_str()).call())?;
         for upload in body.split("<Upload>").skip(1) {
             let part = |name| element(upload, name);
             let (Some(key), Some(id)) = (part("Key"), part("UploadId")) else { continue };

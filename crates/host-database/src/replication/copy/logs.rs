@@ -18,7 +18,7 @@ use crate::binlogs::{closed, is_current};
 use crate::mariadb::Session;
 
 /// The first byte of a request for logs. Any other value requests a clone.
-pub(super) const LOGS: u8 = 1;
+pub(super) const LOGS_REQUEST: u8 = 1;
 
 /// Selects the logs to send.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -40,20 +40,20 @@ pub struct Log {
 }
 
 impl Wanted {
-    fn holds(&self, log: &Log) -> bool {
+    fn includes(&self, log: &Log) -> bool {
         log.to_s >= self.since_s && self.after.is_none_or(|after| (log.from_s, log.sequence) > after)
     }
 }
 
 /// Serves a request for logs.
-pub(super) fn give(to: &mut (impl Read + Write)) -> io::Result<()> {
+pub(super) fn serve_logs(to: &mut (impl Read + Write)) -> io::Result<()> {
     let wanted: Wanted = read_message(to)?;
     let logs = match closed_logs() {
         Ok(logs) => logs,
         Err(error) => return write_message(to, &Head::Refused(error.note().to_string())),
     };
     write_message(to, &Head::Logs)?;
-    for (log, path) in logs.into_iter().filter(|(log, _)| wanted.holds(log)) {
+    for (log, path) in logs.into_iter().filter(|(log, _)| wanted.includes(log)) {
         // The server has purged it meanwhile.
         let Ok(mut file) = File::open(path) else { continue };
         write_message(to, &Some(log))?;
@@ -83,7 +83,7 @@ pub fn fetch_logs(
     let failed = |e: io::Error| failed("binary logs", donor, &e);
     let stream: TcpStream = connect(donor).map_err(failed)?;
     let mut tls = StreamOwned::new(trust.receiver(donor.address.ip())?, stream);
-    tls.write_all(&[LOGS]).and_then(|()| write_message(&mut tls, &wanted)).map_err(failed)?;
+    tls.write_all(&[LOGS_REQUEST]).and_then(|()| write_message(&mut tls, &wanted)).map_err(failed)?;
     match read_message(&mut tls).map_err(failed)? {
         Head::Logs => {}
         Head::Refused(why) => return Err(failed(io::Error::other(why))),
@@ -125,11 +125,11 @@ mod tests {
     fn only_what_is_missing_is_sent() {
         let log = |from_s: i64, sequence| Log { from_s, sequence, to_s: from_s + 100 };
         let wanted = Wanted { since_s: 250, after: None };
-        assert_eq!([100, 150, 200].map(|from_s| wanted.holds(&log(from_s, 1))), [false, true, true]);
+        assert_eq!([100, 150, 200].map(|from_s| wanted.includes(&log(from_s, 1))), [false, true, true]);
         // A reinstalled server numbers its logs from one again.
         let wanted = Wanted { since_s: 0, after: Some((200, 7)) };
         assert_eq!(
-            [log(100, 6), log(200, 7), log(300, 8), log(400, 1)].map(|l| wanted.holds(&l)),
+            [log(100, 6), log(200, 7), log(300, 8), log(400, 1)].map(|l| wanted.includes(&l)),
             [false, false, true, true]
         );
     }

@@ -1,8 +1,8 @@
 //! Clones another host's data. mariabackup copies it there while the server runs, and the agents transfer it over
 //! mutual TLS. It is then prepared here and replaces the old data, which is kept.
 
+mod donor;
 mod frames;
-mod give;
 mod logs;
 mod receive;
 mod retention;
@@ -15,7 +15,7 @@ use std::path::Path;
 use failover::Position;
 use host_system::Error;
 
-pub use give::give;
+pub use donor::give;
 pub use logs::{Wanted, fetch_logs};
 pub use receive::receive;
 pub use swap::{repair, replace};
@@ -40,7 +40,7 @@ pub fn position(data: &Path) -> Option<Position> {
 }
 
 /// Deletes the clone's position file, because the server tracks its position from now on.
-pub fn settled(data: &Path) -> Result<(), Error> {
+pub fn remove_position(data: &Path) -> Result<(), Error> {
     let path = data.join(POSITION);
     match fs::remove_file(&path) {
         Err(e) if e.kind() != std::io::ErrorKind::NotFound => Err(Error::file("removing", path)(e)),
@@ -49,12 +49,12 @@ pub fn settled(data: &Path) -> Result<(), Error> {
 }
 
 /// The approximate size of a clone: the whole directory, except for the leftovers of other clones.
-fn size(directory: &Path) -> u64 {
+fn clone_size(directory: &Path) -> u64 {
     let Ok(entries) = fs::read_dir(directory) else { return 0 };
     let one = |entry: fs::DirEntry| {
         let name = entry.file_name();
         match entry.file_type() {
-            Ok(kind) if kind.is_dir() && name != NEW && name != OLD => size(&entry.path()),
+            Ok(kind) if kind.is_dir() && name != NEW && name != OLD => clone_size(&entry.path()),
             Ok(kind) if kind.is_file() => entry.metadata().map_or(0, |m| m.len()),
             _ => 0,
         }

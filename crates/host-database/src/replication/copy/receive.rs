@@ -17,7 +17,7 @@ use wire::transfer::Kind;
 
 use super::frames::{End, Head, read_frame, read_message};
 use super::{Donor, NEW, POSITION, retention};
-use crate::replication::place;
+use crate::replication::data_identity;
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 /// The wait for the next frame. The donor's server may be busy.
@@ -25,9 +25,9 @@ const IO_TIMEOUT: Duration = Duration::from_secs(60);
 /// The timeout of `mariabackup --prepare`.
 pub(super) const PREPARE_TIMEOUT: Duration = Duration::from_secs(3600);
 /// The space that must remain free after the clone.
-const SPARE: u64 = 64 << 20;
+const RESERVED_BYTES: u64 = 64 << 20;
 /// The file in which mariabackup records the clone's binary log position. Newer versions use the first name.
-const INFO: [&str; 2] = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
+const BINLOG_INFO_FILES: [&str; 2] = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
 
 /// Receives a copy beside the data. Returns the directory in which it is ready, and the connection to the donor.
 pub fn receive(donor: &Donor, trust: &Trust, data: &Path) -> Result<(PathBuf, TcpStream), Error> {
@@ -44,7 +44,7 @@ fn fetch(donor: &Donor, trust: &Trust, new: &Path, data: &Path) -> Result<TcpStr
     let mut tls = StreamOwned::new(trust.receiver(donor.address.ip())?, stream);
     tls.write_all(&[0]).and_then(|()| tls.flush()).map_err(failed)?;
     let estimate = match read_message(&mut tls).map_err(failed)? {
-        Head::Coming { bytes, estimate } => room(data, bytes).map(|()| estimate)?,
+        Head::Coming { bytes, estimate } => ensure_space(data, bytes).map(|()| estimate)?,
         Head::Refused(why) => return Err(failed(io::Error::other(why))),
         Head::Logs => return Err(failed(io::ErrorKind::InvalidData.into())),
     };
@@ -68,9 +68,9 @@ pub(super) fn failed(what: &str, donor: &Donor, error: &io::Error) -> Error {
 }
 
 /// Fails if a clone of this size would fill the data disk, even after earlier replaced data is deleted.
-fn room(directory: &Path, bytes: u64) -> Result<(), Error> {
-    let needed = bytes.saturating_add(bytes / 10).saturating_add(SPARE);
-    retention::make_room(directory, needed, || host_system::disk::room(directory))
+fn ensure_space(directory: &Path, bytes: u64) -> Result<(), Error> {
+    let needed = bytes.saturating_add(bytes / 10).saturating_add(RESERVED_BYTES);
+    retention::free_space(directory, needed, || host_system::disk::room(directory))
         .map_err(Error::file("deleting replaced data in", directory))?;
     let disk = rustix::fs::statvfs(directory)
         .map_err(|e| Error::file("checking the free space at", directory)(io::Error::from(e)))?;
@@ -120,11 +120,11 @@ fn unpack(from: &mut impl Read, new: &Path) -> io::Result<End> {
 fn prepare(new: &Path, data: &Path) -> Result<(), Error> {
     let target = format!("--target-dir={}", new.display());
     command::succeed("mariabackup", &["--prepare", &target], PREPARE_TIMEOUT)?;
-    let info = INFO.iter().find_map(|name| fs::read_to_string(new.join(name)).ok()).unwrap_or_default();
+    let info = BINLOG_INFO_FILES.iter().find_map(|name| fs::read_to_string(new.join(name)).ok()).unwrap_or_default();
     let position = gtid(&info).ok_or_else(|| Error::Damaged("the data copy has no binary log position".to_owned()))?;
     let path = new.join(POSITION);
     fs::write(&path, position.to_string()).map_err(Error::file("writing", path))?;
-    place::mark(new)?;
+    data_identity::assign(new)?;
     // These files tell Debian's packages the version of the data.
     for entry in fs::read_dir(data).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
@@ -163,13 +163,13 @@ fn clear(directory: &Path) -> Result<(), Error> {
 
 /// Reads a process's stderr on a separate thread. The returned closure yields the last lines.
 pub(super) fn stderr_tail(pipe: Option<ChildStderr>) -> impl FnOnce() -> String {
-    const KEPT: usize = 4096;
+    const TAIL_BYTES: usize = 4096;
     let reader = pipe.map(|mut pipe| {
         std::thread::spawn(move || {
             let (mut kept, mut buffer) = (Vec::new(), [0; 4096]);
             while let Ok(read @ 1..) = pipe.read(&mut buffer) {
                 kept.extend_from_slice(buffer.get(..read).unwrap_or_default());
-                kept.drain(..kept.len().saturating_sub(KEPT));
+                kept.drain(..kept.len().saturating_sub(TAIL_BYTES));
             }
             let text = String::from_utf8_lossy(&kept).into_owned();
             let tail: Vec<_> = text.trim().lines().rev().take(4).collect();
@@ -193,8 +193,8 @@ mod tests {
     #[test]
     fn a_clone_that_does_not_fit_is_refused_before_the_transfer() {
         let directory = std::env::temp_dir();
-        assert!(room(&directory, 0).is_ok());
-        let error = room(&directory, 1 << 60).unwrap_err().to_string();
+        assert!(ensure_space(&directory, 0).is_ok());
+        let error = ensure_space(&directory, 1 << 60).unwrap_err().to_string();
         assert!(error.contains("MiB are free"), "{error}");
     }
 }

@@ -6,7 +6,7 @@ use std::{fs, io};
 use host_system::history::notice_repair;
 use wire::{Disk, Note};
 
-use super::{OLD, size};
+use super::{OLD, clone_size};
 use crate::replication::COMPONENT;
 
 /// The prefix of the directories, inside the latest replaced data, that hold earlier generations.
@@ -26,10 +26,10 @@ pub(super) fn archive(data: &Path) -> io::Result<()> {
 
 /// Deletes generations, oldest first, until a quarter of the disk stays free beside a clone of `needed` bytes.
 /// Deletes nothing if the clone would not fit even then.
-pub(super) fn make_room(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
+pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
     let is_short = |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.scarce());
     let old = data.join(OLD);
-    if disk().is_some_and(|disk| disk.free + size(&old) < needed) {
+    if disk().is_some_and(|disk| disk.free + clone_size(&old) < needed) {
         return Ok(());
     }
     let generations = entries(&old).0.into_iter().map(|(_, path)| path).chain(old.exists().then_some(old));
@@ -70,7 +70,7 @@ mod tests {
         let kept = || files.map(|file| fs::read_to_string(old.join(file)).unwrap_or_default()).concat();
         let disk = || Some(Disk { size: 100, free: 80 - 10 * kept().len() as u64, ..Disk::default() });
         for (needed, expected) in [(20, "abc"), (90, "abc"), (30, "bc"), (50, "")] {
-            make_room(data.path(), needed, disk).unwrap();
+            free_space(data.path(), needed, disk).unwrap();
             assert_eq!(kept(), expected);
         }
     }

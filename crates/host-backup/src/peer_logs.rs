@@ -19,7 +19,7 @@ pub(super) fn is_replicated() -> bool {
 }
 
 /// Whether this cluster's archived logs continue from its latest backup up to `until_s`. True if there is no backup.
-pub(super) fn reach(context: &Context, until_s: i64) -> Result<bool, Error> {
+pub(super) fn logs_reach(context: &Context, until_s: i64) -> Result<bool, Error> {
     let Some(latest) = latest(context)? else { return Ok(true) };
     let logs = context.own(false).logs_for(&latest, context.binlogs()?);
     Ok(matches!(replay(&latest, &Until::Time(until_s), &logs), Ok(_) | Err(Gap::Before)))

@@ -11,9 +11,9 @@ use wire::{Note, code};
 use super::{Options, UNIT};
 
 /// The number of journal lines to read. Crash recovery logs every transaction.
-const LINES: &str = "2000";
+const JOURNAL_LINES: &str = "2000";
 /// The number of bytes to read if the server logs to a file.
-const BYTES: u64 = 256 << 10;
+const LOG_TAIL_BYTES: u64 = 256 << 10;
 /// MariaDB 10.11 to 11.8, started as a replica after a crash, truncates its log at the first unacknowledged
 /// transaction. That fails if a schema change follows, which has already taken effect and cannot be rolled back.
 const CANNOT_TRUNCATE: &str = "Cannot truncate the binary log";
@@ -23,11 +23,11 @@ const MISSING_FILE_RECORD: &str = "Missing FILE_CREATE, FILE_DELETE or FILE_MODI
 const START_MARKER: &str = " as process ";
 
 /// The error from the last start of the unit's server, if one is known.
-pub fn complaint(unit: &str) -> Option<String> {
+pub fn start_error(unit: &str) -> Option<String> {
     let shown = command::run("systemctl", &["show", "-p", "InvocationID,Result", "--", unit], command::SHORT).ok()?;
     let property = |name: &str| shown.stdout.lines().find_map(|l| l.strip_prefix(name)?.strip_prefix('='));
     let start = format!("_SYSTEMD_INVOCATION_ID={}", property("InvocationID").filter(|id| !id.is_empty())?);
-    let journal = ["--no-pager", "-q", "-o", "cat", "-n", LINES, &start];
+    let journal = ["--no-pager", "-q", "-o", "cat", "-n", JOURNAL_LINES, &start];
     let journal = command::run("journalctl", &journal, command::SHORT).map(|o| o.stdout).unwrap_or_default();
     let message = error_in(&journal).or_else(|| error_in(&log_file_tail()?)).or_else(|| {
         let last = journal.lines().rfind(|l| !l.trim().is_empty()).map(net::sanitize_line);
@@ -40,7 +40,7 @@ pub fn complaint(unit: &str) -> Option<String> {
 
 /// The reason for any unit's failure: the server's own error if the unit is MariaDB's, or else the end of its journal.
 pub fn failure_log(unit: &str) -> String {
-    (unit == UNIT).then(|| complaint(unit)).flatten().unwrap_or_else(|| journal_tail(unit))
+    (unit == UNIT).then(|| start_error(unit)).flatten().unwrap_or_else(|| journal_tail(unit))
 }
 
 /// Runs a verb on a unit that may be MariaDB's. A failure carries the [`failure_log`].
@@ -49,16 +49,16 @@ pub fn systemctl(verb: &str, unit: &str) -> Result<(), Error> {
 }
 
 /// Why the server is not running, if its last start failed.
-pub fn not_started() -> Option<Note> {
+pub fn start_failure_note() -> Option<Note> {
     // Only root reads its log.
     let failed = rustix::process::geteuid().is_root() && unit::state(UNIT).is_ok_and(|s| s == "failed");
-    let message = failed.then(|| complaint(UNIT)).flatten()?;
+    let message = failed.then(|| start_error(UNIT)).flatten()?;
     Some(Note::new(code::DATABASE_NOT_STARTED).with("error", message))
 }
 
 /// Whether crash recovery failed in a way that only a clone repairs.
-pub fn is_failed_recovery(complaint: &str) -> bool {
-    [CANNOT_TRUNCATE, MISSING_FILE_RECORD].iter().any(|text| complaint.contains(text))
+pub fn is_failed_recovery(error: &str) -> bool {
+    [CANNOT_TRUNCATE, MISSING_FILE_RECORD].iter().any(|text| error.contains(text))
 }
 
 /// The first error of the last start. Later errors are its consequences.
@@ -72,9 +72,9 @@ fn error_in(log: &str) -> Option<String> {
 fn log_file_tail() -> Option<String> {
     let mut file = File::open(Options::read().last("log_error")?).ok()?;
     let length = file.metadata().ok()?.len();
-    file.seek(SeekFrom::Start(length.saturating_sub(BYTES))).ok()?;
+    file.seek(SeekFrom::Start(length.saturating_sub(LOG_TAIL_BYTES))).ok()?;
     let mut bytes = Vec::new();
-    file.take(BYTES).read_to_end(&mut bytes).ok()?;
+    file.take(LOG_TAIL_BYTES).read_to_end(&mut bytes).ok()?;
     Some(String::from_utf8_lossy(&bytes).into_owned())
 }
 

@@ -15,7 +15,7 @@ use nix::unistd::Pid;
 use rustls::StreamOwned;
 
 use super::frames::{End, Head, IO_TIMEOUT, pump, write_frame, write_message};
-use super::{logs, size};
+use super::{clone_size, logs};
 use crate::mariadb::{Session, SessionError, data_size};
 use crate::replication::Site;
 
@@ -64,8 +64,8 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
         if !is_at(&tls.conn, peer) {
             return Ok(Err(Error::Damaged(format!("{peer} requested a data copy with another host's certificate"))));
         }
-        if request == [logs::LOGS] {
-            logs::give(&mut tls)?;
+        if request == [logs::LOGS_REQUEST] {
+            logs::serve_logs(&mut tls)?;
             tls.conn.send_close_notify();
             return tls.flush().map(Ok);
         }
@@ -73,10 +73,13 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
             write_message(&mut tls, &Head::Refused("a data copy to another host is in progress".to_owned()))?;
             return Ok(Ok(()));
         };
-        write_message(&mut tls, &Head::Coming { bytes: size(&site.data_dir), estimate: data_size(&site.data_dir) })?;
+        write_message(
+            &mut tls,
+            &Head::Coming { bytes: clone_size(&site.data_dir), estimate: data_size(&site.data_dir) },
+        )?;
         let other_end = tls.sock.try_clone()?;
         other_end.set_read_timeout(Some(CHECK_INTERVAL))?;
-        let end = match backup(&mut tls, &other_end)? {
+        let end = match stream_backup(&mut tls, &other_end)? {
             Ok(()) => End::Whole,
             Err(why) => End::Failed(why),
         };
@@ -97,7 +100,7 @@ pub fn give(stream: TcpStream, trust: &Trust, site: &Site) -> Result<(), Error> 
 }
 
 /// Sends mariabackup's stream; the inner error is mariabackup's, the outer one the connection's.
-fn backup(to: &mut impl Write, other_end: &TcpStream) -> io::Result<Result<(), String>> {
+fn stream_backup(to: &mut impl Write, other_end: &TcpStream) -> io::Result<Result<(), String>> {
     let mut child = command::engine("mariabackup")
         .args(["--backup", "--stream=mbstream", "--target-dir=/tmp"])
         .stdin(Stdio::null())
@@ -114,7 +117,7 @@ fn backup(to: &mut impl Write, other_end: &TcpStream) -> io::Result<Result<(), S
         sent
     });
     if sent.is_err() {
-        end(&mut child);
+        kill_backup(&mut child);
     }
     let status = child.wait()?;
     let stderr = stderr();
@@ -168,7 +171,7 @@ fn release_blocking_commits() -> Result<(), SessionError> {
     Ok(())
 }
 
-fn end(child: &mut Child) {
+fn kill_backup(child: &mut Child) {
     let _ = child.kill();
 }
 

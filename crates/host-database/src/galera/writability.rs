@@ -12,7 +12,7 @@ use crate::mariadb::{Session, blocker, takes_writes};
 /// The writer sends a heartbeat every second. A merely slow member also pauses the others, but still applies
 /// heartbeats.
 const STALLED_MS: u64 = 5_000;
-const APPLIER: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
+const APPLIER_STATE: &str = "SELECT STATE FROM information_schema.PROCESSLIST \
     WHERE USER = 'system user' AND STATE <> '' AND STATE NOT LIKE 'wsrep%'";
 
 /// Probes whether this member could be the writer. An unresponsive server passes, because the member's probe reports
@@ -54,12 +54,12 @@ fn is_locked(session: &mut Session) -> bool {
 }
 
 /// A note if this member has paused the cluster with flow control, and has applied no heartbeat for [`STALLED_MS`].
-pub(super) fn holds_all_up(status: &Status, session: &mut Session) -> Option<Note> {
+pub(super) fn flow_control_stall(status: &Status, session: &mut Session) -> Option<Note> {
     if !status.pauses_others() {
         return None;
     }
     let age = canary_age_ms().filter(|age| *age >= STALLED_MS)?;
-    let state = session.first::<String>(APPLIER).ok().flatten().unwrap_or_else(|| "-".to_owned());
+    let state = session.first::<String>(APPLIER_STATE).ok().flatten().unwrap_or_else(|| "-".to_owned());
     Some(Note::new("galera-holds-all-up").with("seconds", age / 1000).with("state", state))
 }
 

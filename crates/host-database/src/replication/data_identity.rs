@@ -15,13 +15,13 @@ const SYSTEM: &str = "mysql";
 pub fn identity(data: &Path) -> Option<String> {
     match fs::read_to_string(data.join(DATA_FILE)) {
         Ok(identity) if !identity.trim().is_empty() => Some(identity.trim().to_owned()),
-        Ok(_) | Err(_) if data.join(SYSTEM).is_dir() => mark(data).ok(),
+        Ok(_) | Err(_) if data.join(SYSTEM).is_dir() => assign(data).ok(),
         Ok(_) | Err(_) => None,
     }
 }
 
 /// Gives the directory a new identity, on disk when this returns.
-pub fn mark(data: &Path) -> Result<String, Error> {
+pub fn assign(data: &Path) -> Result<String, Error> {
     let identity = instance::random()?;
     let path = data.join(DATA_FILE);
     atomic_file::write(&path, identity.as_bytes(), atomic_file::DEFAULT_MODE).map_err(Error::file("writing", &path))?;

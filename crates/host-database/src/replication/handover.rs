@@ -14,7 +14,7 @@ use crate::agent;
 
 /// The timeout of a switchover.
 const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(60);
-const PAUSE: Duration = Duration::from_millis(100);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Hands this host's roles over if the host is shutting down and another one can take them. systemd bounds the wait.
 pub fn before_shutdown() -> Result<(), Error> {
@@ -22,11 +22,11 @@ pub fn before_shutdown() -> Result<(), Error> {
     let Ok(status) = agent::status() else { return Ok(()) };
     let Some(record) = status.record.filter(|record| !record.sync.is_empty()) else { return Ok(()) };
     let is_pinned = record.paused && record.primary == status.host;
-    if stopping && status.coordinated && status.leader.is_some() && !is_pinned { wait() } else { Ok(()) }
+    if stopping && status.coordinated && status.leader.is_some() && !is_pinned { release_roles() } else { Ok(()) }
 }
 
 /// Returns when the server here may be stopped.
-pub(super) fn wait() -> Result<(), Error> {
+pub(super) fn release_roles() -> Result<(), Error> {
     let mut begun = Instant::now();
     let mut handed_over = false;
     let mut last: Option<Note> = None;
@@ -52,7 +52,7 @@ pub(super) fn wait() -> Result<(), Error> {
                 _ => Ok(()),
             };
         }
-        thread::sleep(PAUSE);
+        thread::sleep(POLL_INTERVAL);
     }
 }
 
@@ -72,7 +72,7 @@ fn hand_over() -> Result<(), Error> {
         Err(silent) => return Err(refused(Note::new("replication-handover-refused").with("why", silent))),
     }
     let has_moved = || agent::status().is_ok_and(|s| !leads(s.state) && s.leader.is_some_and(|l| l != s.host));
-    if Retry::new(SWITCHOVER_TIMEOUT, PAUSE).until_true(has_moved) {
+    if Retry::new(SWITCHOVER_TIMEOUT, POLL_INTERVAL).until_true(has_moved) {
         return Ok(());
     }
     Err(refused(Note::new("replication-handover-late").with("seconds", SWITCHOVER_TIMEOUT.as_secs())))
