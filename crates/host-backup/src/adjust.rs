@@ -22,7 +22,7 @@ pub(super) fn drop_broken_triggers(server: &mut Session, place: &SchemaScope<'_>
 
 /// Separates a copy from the live data: its rows must not keep clients from deleting the rows of other schemas.
 pub(super) fn detach(server: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Note>, Error> {
-    let mut keys = Key::of(server, schema, tables)?;
+    let mut keys = Key::of_tables(server, schema, tables)?;
     keys.retain(|key| key.to_schema != key.schema);
     keys.iter().try_for_each(|key| key.drop_from(server))?;
     let keys: Vec<_> = keys.iter().map(|key| format!("{}.{}", key.table, key.name)).collect();

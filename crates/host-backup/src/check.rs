@@ -8,7 +8,7 @@ use wire::backup::RestoredSchema;
 use wire::{Note, code};
 
 /// Schemas that the server generates itself.
-const NOT_DATA: &str = "('information_schema', 'performance_schema', 'sys')";
+const VIRTUAL_SCHEMAS: &str = "('information_schema', 'performance_schema', 'sys')";
 
 pub(super) struct CheckReport {
     pub schemas: Vec<RestoredSchema>,
@@ -28,7 +28,7 @@ pub(super) fn require_canary(session: &mut Session, name: &str) -> Result<(), Er
 pub(super) fn check(session: &mut Session) -> Result<CheckReport, Error> {
     let tables: Vec<(String, String)> = session.rows(&format!(
         "SELECT table_schema, table_name FROM information_schema.tables \
-         WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN {NOT_DATA} ORDER BY 1, 2"
+         WHERE table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') AND table_schema NOT IN {VIRTUAL_SCHEMAS} ORDER BY 1, 2"
     ))?;
     let mut schemas: BTreeMap<&str, (u64, u64)> = BTreeMap::new();
     for (schema, table) in &tables {

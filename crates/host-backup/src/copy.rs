@@ -85,7 +85,7 @@ fn definition(source: &mut Session, table: &str, keyword: &str) -> Result<String
 fn describe(error: CopyError) -> Error {
     let (table, fault) = match error {
         CopyError::Table(table, fault) => (table, fault),
-        CopyError::Source(trouble) => return trouble.into(),
+        CopyError::Source(error) => return error.into(),
         CopyError::Other(error) if error.note().code == NOT_WRITER => {
             return Error::Noted(Note::new("backup-load-not-writable"));
         }

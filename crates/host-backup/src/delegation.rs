@@ -80,7 +80,7 @@ fn find(session: &mut Session, staged: &Staged) -> Result<LoadRecord, Error> {
     staged.find(session)?.ok_or_else(|| Error::Damaged("the record of the restore is missing".to_owned()))
 }
 
-/// Carries out the offered change, if this member is the writer.
+/// Applies the offered change, if this member is the writer.
 pub(super) fn publish() -> Result<(), Error> {
     let Some(host) = writer::local(&mut live::brief_session()?)? else { return Ok(()) };
     let mut session = live::long_session()?;

@@ -58,10 +58,10 @@ pub use timers::{run_archive_timer, run_backup_timer, run_files_timer, run_snaps
 use wire::backup::{BackupReply, BackupRequest};
 use wire::etcd::snapshot::EtcdInstance;
 
-/// Handles a request from the CLI. `alone` reports whether the CLI has disconnected.
+/// Handles a request from the CLI. `is_abandoned` reports whether the CLI has disconnected.
 pub fn answer(
     request: BackupRequest,
-    alone: &dyn Fn() -> bool,
+    is_abandoned: &dyn Fn() -> bool,
     ensure_current: StalenessCheck,
 ) -> Result<BackupReply, Error> {
     // These need no backup configuration, which only the hosts that reach the backups have.
@@ -69,13 +69,13 @@ pub fn answer(
         BackupRequest::Progress => Ok(progress::read()),
         BackupRequest::Settle => Ok(BackupReply::Settled { notes: leftovers::settle_swaps()? }),
         BackupRequest::Publish => delegation::publish().map(|()| BackupReply::Settled { notes: vec![] }),
-        request => answer_with_backups(request, alone, ensure_current),
+        request => answer_with_backups(request, is_abandoned, ensure_current),
     }
 }
 
 fn answer_with_backups(
     request: BackupRequest,
-    alone: &dyn Fn() -> bool,
+    is_abandoned: &dyn Fn() -> bool,
     ensure_current: StalenessCheck,
 ) -> Result<BackupReply, Error> {
     let context = Context::load()?;
@@ -114,7 +114,7 @@ fn answer_with_backups(
             let work = || restore::restore(&context, &backup, &until, &identity, wanted);
             // Only a load records its outcome: any other restore is useless once the CLI has disconnected.
             BackupReply::Restored(match &load {
-                Some(load) => outcome::run_recorded(&load::display_name(load), alone, work)?,
+                Some(load) => outcome::run_recorded(&load::display_name(load), is_abandoned, work)?,
                 None => work()?,
             })
         }
@@ -124,7 +124,7 @@ fn answer_with_backups(
             BackupReply::RestoreChecked
         }
         BackupRequest::Search { filter, identity } => {
-            BackupReply::Searched(search::search(&context, &filter, &identity, alone)?)
+            BackupReply::Searched(search::search(&context, &filter, &identity, is_abandoned)?)
         }
         BackupRequest::TakeFiles { identity } => {
             let _lock = context::try_lock_files()?;
@@ -156,7 +156,7 @@ fn answer_with_backups(
             BackupReply::Sets(vec![set])
         }
         BackupRequest::Progress | BackupRequest::Settle | BackupRequest::Publish => {
-            answer(request, alone, ensure_current)?
+            answer(request, is_abandoned, ensure_current)?
         }
     })
 }

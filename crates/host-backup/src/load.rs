@@ -152,7 +152,8 @@ fn prepare_schemas(scratch: &Scratch, server: &mut Session, schemas: &[(&str, &s
         }
         // Foreign keys between loaded schemas are copied unchanged, and would follow the replaced tables in the swap.
         let comes = |k: &Key| k.to_schema != schema && schemas.iter().any(|(schema, _)| *schema == k.to_schema);
-        let keys = if schemas.len() > 1 && !tables.is_empty() { Key::of(server, schema, &tables)? } else { vec![] };
+        let keys =
+            if schemas.len() > 1 && !tables.is_empty() { Key::of_tables(server, schema, &tables)? } else { vec![] };
         prepared.own_keys.extend(keys.into_iter().filter(comes));
         let moved = |table: String| Move { schema: under.to_owned(), aside: table.clone(), table, place };
         let incoming: Vec<Move> = tables.into_iter().map(moved).collect();
@@ -219,8 +220,8 @@ fn plan_change(session: &mut Session, request: &LoadRequest, prepared: &Prepared
             let note = Note::new("restore-trigger-name-taken").with("trigger", trigger);
             return Err(Error::Noted(note.with("table", format!("{}.{table}", destination.schema))));
         }
-        change.keys.extend(Key::into(session, &destination.schema, &going)?);
-        change.outgoing_keys.extend(Key::of(session, &destination.schema, &going)?);
+        change.keys.extend(Key::referencing(session, &destination.schema, &going)?);
+        change.outgoing_keys.extend(Key::of_tables(session, &destination.schema, &going)?);
         for table in going {
             change.outgoing.push(Move { schema: destination.schema.clone(), aside: table.clone(), table, place });
         }

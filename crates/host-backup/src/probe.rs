@@ -120,8 +120,9 @@ fn evaluate_database(status: &BackupStatus, interval_s: u64, binlogs_every_s: Op
         return evaluate_snapshots(status, now_s);
     }
     let failed = status.failed.as_ref();
-    let said = |why: Option<&Note>| why.map_or_else(|| "-".to_owned(), ToString::to_string);
-    let (why, why_none) = (said(status.trouble.as_ref()), said(failed.map(|f| &f.why).or(status.trouble.as_ref())));
+    let describe = |why: Option<&Note>| why.map_or_else(|| "-".to_owned(), ToString::to_string);
+    let (why, why_none) =
+        (describe(status.trouble.as_ref()), describe(failed.map(|f| &f.why).or(status.trouble.as_ref())));
     let late = binlogs_every_s.and_then(|every_s| binlogs_late(status, every_s, now_s));
     let snapshots = late_snapshots(status, binlogs_every_s.unwrap_or_default(), now_s);
     let files = late_files(status, interval_s, now_s);
@@ -175,15 +176,15 @@ mod tests {
     #[test]
     fn the_files_probe_fails_after_two_intervals_or_if_the_target_was_never_reached() {
         const DAY: i64 = 86_400;
-        let said = |files_s: Option<i64>, failed: bool| {
+        let describe = |files_s: Option<i64>, failed: bool| {
             let files_failed = failed.then(|| wire::backup::FailedBackup { at_s: 9 * DAY, why: Note::new("x") });
             let seen = evaluate_files(&BackupStatus { files_s, files_failed, ..Default::default() }, 86_400, 10 * DAY);
             (seen.ok, seen.note.map(|note| note.code).unwrap_or_default())
         };
-        assert_eq!(said(Some(8 * DAY), false), (true, String::new()));
-        assert_eq!(said(Some(8 * DAY), true), (true, "files-failed".to_owned()));
-        assert_eq!(said(Some(8 * DAY - 1), false), (false, "files-late".to_owned()));
-        assert_eq!(said(None, true), (false, "files-failed".to_owned()));
+        assert_eq!(describe(Some(8 * DAY), false), (true, String::new()));
+        assert_eq!(describe(Some(8 * DAY), true), (true, "files-failed".to_owned()));
+        assert_eq!(describe(Some(8 * DAY - 1), false), (false, "files-late".to_owned()));
+        assert_eq!(describe(None, true), (false, "files-failed".to_owned()));
         let awaited = BackupStatus { files_s: Some(9 * DAY), files_awaited: true, ..Default::default() };
         assert!(evaluate_files(&awaited, 86_400, 10 * DAY).readings.is_empty());
     }

@@ -71,8 +71,8 @@ impl Staged {
         Self { id: backup::stamp(time_s).chars().filter(char::is_ascii_digit).collect() }
     }
 
-    /// The load that a schema belongs to, judging by its name.
-    fn of(schema: &str) -> Option<Self> {
+    /// The load that a schema belongs to, according to its name.
+    fn from_schema(schema: &str) -> Option<Self> {
         let id = schema.strip_prefix(LOADING).or_else(|| schema.strip_prefix(REPLACED))?.split('_').next()?;
         (!id.is_empty() && id.bytes().all(|b| b.is_ascii_digit())).then(|| Self { id: id.to_owned() })
     }
@@ -241,7 +241,7 @@ impl LoadRecord {
         let (mark, from, to) = (self.staged.mark(self.changed), literal(&self.host), literal(to));
         let condition = format!("part = 0 AND host = {from} AND beat = {}", self.beat);
         match session.change(&format!("UPDATE {mark} SET host = {to}, beat = UNIX_TIMESTAMP() WHERE {condition}")) {
-            Err(trouble) if trouble.is_lock_conflict() => Ok(false),
+            Err(error) if error.is_lock_conflict() => Ok(false),
             changed => Ok(changed? == 1),
         }
     }
@@ -259,7 +259,7 @@ impl LoadRecord {
 pub(super) fn list_loads(session: &mut Session) -> Result<Vec<LoadRecord>, SessionError> {
     let schemas: Vec<String> =
         session.column(&format!("SELECT schema_name FROM information_schema.schemata WHERE {IS_STAGING_NAME}"))?;
-    let mut all: Vec<Staged> = schemas.iter().filter_map(|schema| Staged::of(schema)).collect();
+    let mut all: Vec<Staged> = schemas.iter().filter_map(|schema| Staged::from_schema(schema)).collect();
     all.sort();
     all.dedup();
     let mut found = Vec::new();
@@ -275,7 +275,7 @@ pub(super) fn list_loads(session: &mut Session) -> Result<Vec<LoadRecord>, Sessi
                     found.push(LoadRecord { staged: staged.clone(), what, host, phase, changed, beat, silent_s });
                 }
                 Ok(None) | Err(SessionError::Missing(_)) => {}
-                Err(trouble) => return Err(trouble),
+                Err(error) => return Err(error),
             }
         }
     }
@@ -302,12 +302,12 @@ fn orphans(session: &mut Session) -> Result<Vec<String>, SessionError> {
 }
 
 fn is_empty_staging(schema: &str, tables: &[String]) -> bool {
-    Staged::of(schema).is_some() && tables.iter().all(|table| table == MARK)
+    Staged::from_schema(schema).is_some() && tables.iter().all(|table| table == MARK)
 }
 
 /// Whether the schema is too old to belong to a load that is just starting.
 fn is_stale(schema: &str, time_s: i64) -> bool {
-    Staged::of(schema).is_some_and(|staged| staged < Staged::at(time_s - HEARTBEAT_MAX_AGE_S))
+    Staged::from_schema(schema).is_some_and(|staged| staged < Staged::at(time_s - HEARTBEAT_MAX_AGE_S))
 }
 
 /// Drops the orphaned staging schemas.

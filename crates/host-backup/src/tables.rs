@@ -20,7 +20,7 @@ use super::schema::{SchemaScope, require_charset};
 use super::scratch::Scratch;
 use super::{adjust, live};
 
-/// Where the restored server gathers them; the backup may have one of a load that was under way.
+/// The schema in which the restored server collects the tables. A backup taken during a load may already have it.
 const GATHERED: &str = "quorate_gathered";
 
 fn display_name(schema: &str, table: &str) -> String {
@@ -105,7 +105,7 @@ pub(super) fn prepare(
                 Code::read(server, &place)?.0
             }
         };
-        prepared.own_keys.extend(Key::of(server, schema, &whole)?);
+        prepared.own_keys.extend(Key::of_tables(server, schema, &whole)?);
         prepared.schema_changes.push(SchemaChange {
             schema: (*schema).to_owned(),
             is_new: false,
@@ -121,7 +121,7 @@ pub(super) fn prepare(
     server.change(&format!("CREATE DATABASE {GATHERED}"))?;
     for (schema, tables) in &schemas {
         let names: Vec<String> = tables.iter().map(|t| t.table.clone()).collect();
-        for key in Key::of(server, schema, &names)? {
+        for key in Key::of_tables(server, schema, &names)? {
             key.drop_from(server)?;
         }
         let (all, _) = Code::read(server, &SchemaScope { socket: &socket, schema, tables: Some(&names) })?;

@@ -101,7 +101,7 @@ impl Client {
         let body = json!({ "revision": revision.to_string(), "physical": true });
         match self.request::<Value>("/v3/kv/compaction", &body, RetryPolicy::Safe, deadline) {
             // The member also waits for the earlier compaction before it reports this.
-            Err(EtcdError::Refused { words, .. }) if words.contains("has been compacted") => Ok(()),
+            Err(EtcdError::Refused { message, .. }) if message.contains("has been compacted") => Ok(()),
             other => other.map(drop),
         }
     }
@@ -197,7 +197,7 @@ impl Client {
     pub fn revoke(&self, lease: u64, deadline: Instant) -> Result<(), EtcdError> {
         let body = json!({ "ID": lease.to_string() });
         match self.request::<Value>("/v3/lease/revoke", &body, RetryPolicy::Safe, deadline) {
-            Err(trouble) if trouble.missing() => Ok(()),
+            Err(error) if error.missing() => Ok(()),
             other => other.map(drop),
         }
     }
@@ -231,17 +231,17 @@ impl Client {
                     self.preference.last.store(index, Ordering::Relaxed);
                     return Ok(answer);
                 }
-                Err(trouble) => {
+                Err(error) => {
                     let try_next = if retry == RetryPolicy::Safe {
-                        trouble.may_succeed_elsewhere()
+                        error.may_succeed_elsewhere()
                     } else {
-                        matches!(trouble, EtcdError::Unsent(_))
+                        matches!(error, EtcdError::Unsent(_))
                     };
                     // Whether or not this request is retried, the next one starts with another endpoint.
-                    if trouble.may_succeed_elsewhere() {
+                    if error.may_succeed_elsewhere() {
                         self.preference.last.store((index + 1) % count, Ordering::Relaxed);
                     }
-                    last = trouble;
+                    last = error;
                     if !try_next {
                         break;
                     }
@@ -257,10 +257,10 @@ impl Client {
         for (index, endpoint) in self.endpoints.iter().enumerate() {
             // An isolated member would still answer, possibly with stale data.
             let read = json!({ "key": b64(b"quorate") });
-            if let Err(trouble) =
+            if let Err(error) =
                 self.attempt::<RangeReply>(index, "/v3/kv/range", &read, (ATTEMPT_TIMEOUT, STREAM_START_TIMEOUT))
             {
-                last = trouble;
+                last = error;
                 continue;
             }
             let request = self.agent.post(format!("https://{endpoint}{path}"));
@@ -314,9 +314,9 @@ fn parse_reply<A: for<'de> Deserialize<'de>>(is_success: bool, text: &str) -> Re
 
 fn parse_error_reply(answer: &Value) -> EtcdError {
     let ErrorReply { code, message } = serde_json::from_value(answer.clone()).unwrap_or_default();
-    let words =
+    let message =
         if message.is_empty() { "etcd rejected the request without an error message".to_owned() } else { message };
-    EtcdError::Refused { code, words }
+    EtcdError::Refused { code, message }
 }
 
 /// The first key after all that begin with `prefix`.
@@ -367,7 +367,7 @@ mod tests {
         assert_eq!(kept.result.ttl, 5);
         let refused =
             parse_reply::<KeepAliveReply>(true, r#"{"error":{"grpc_code":14,"http_code":503,"message":"no leader"}}"#);
-        assert_eq!(refused.unwrap_err(), EtcdError::Refused { code: 14, words: "no leader".into() });
+        assert_eq!(refused.unwrap_err(), EtcdError::Refused { code: 14, message: "no leader".into() });
         let plain = r#"{"error":"etcdserver: requested lease not found","code":5,"message":"etcdserver: requested lease not found"}"#;
         assert!(parse_reply::<Value>(false, plain).unwrap_err().missing());
         assert!(!parse_reply::<Value>(false, "<html>").unwrap_err().untouched());

@@ -18,8 +18,8 @@ pub enum EtcdError {
     #[error("{0}")]
     Silent(String),
     /// etcd rejected the request with this gRPC status code.
-    #[error("{words}")]
-    Refused { code: u64, words: String },
+    #[error("{message}")]
+    Refused { code: u64, message: String },
 }
 
 /// gRPC codes after which nothing has changed: invalid argument, not found, already exists, permission denied, failed
@@ -51,17 +51,17 @@ impl EtcdError {
 
     /// Whether the member cancelled a read because an election has just ended.
     pub(super) fn leader_changed(&self) -> bool {
-        matches!(self, Self::Refused { words, .. } if words.contains("leader changed"))
+        matches!(self, Self::Refused { message, .. } if message.contains("leader changed"))
     }
 
     /// Whether etcd takes no writes at all, since its database has reached its quota.
     pub fn full(&self) -> bool {
-        matches!(self, Self::Refused { code: EXHAUSTED, words } if words.contains("database space exceeded"))
+        matches!(self, Self::Refused { code: EXHAUSTED, message } if message.contains("database space exceeded"))
     }
 
     /// Whether etcd rejects writes because of the CORRUPT alarm.
     pub fn corrupt(&self) -> bool {
-        matches!(self, Self::Refused { words, .. } if words.contains("corrupt cluster"))
+        matches!(self, Self::Refused { message, .. } if message.contains("corrupt cluster"))
     }
 
     /// Whether the requested object does not exist, such as an expired lease.
@@ -100,13 +100,13 @@ mod tests {
 
     #[test]
     fn only_definite_failures_count_as_not_applied() {
-        let refused = |code| EtcdError::Refused { code, words: "no".into() };
+        let refused = |code| EtcdError::Refused { code, message: "no".into() };
         assert!(EtcdError::Unsent("refused".into()).untouched());
         assert!(refused(5).untouched() && refused(5).missing() && !refused(5).may_succeed_elsewhere());
         for unknown in [EtcdError::Late, EtcdError::Silent("reset".into()), refused(14), refused(4), refused(2)] {
             assert!(!unknown.untouched() && unknown.may_succeed_elsewhere(), "{unknown:?}");
         }
-        let exhausted = |words: &str| EtcdError::Refused { code: 8, words: words.into() }.full();
+        let exhausted = |message: &str| EtcdError::Refused { code: 8, message: message.into() }.full();
         assert!(exhausted("etcdserver: mvcc: database space exceeded") && !exhausted("etcdserver: too many requests"));
         let io = |kind: ErrorKind| EtcdError::from(ureq::Error::Io(kind.into()));
         assert!(io(ErrorKind::ConnectionRefused).untouched());

@@ -2,7 +2,7 @@
 //! check, and its checks of the Raft log.
 //!
 //! etcd's own reactions do not identify the damaged member: the initial check also stops an intact member that has a
-//! damaged peer, and the CORRUPT alarm stops writes on all members. So a member is judged only against a majority of other
+//! damaged peer, and the CORRUPT alarm stops writes on all members. So a member is compared only with a majority of other
 //! members that agree with each other.
 //!
 //! A member applies no writes while it hashes, and a leader renews no leases. Hashing a large database on the leader could
@@ -292,7 +292,7 @@ mod tests {
 
     use super::*;
 
-    /// Judges the first member. Each is given as its compact revision and hash.
+    /// Evaluates the first member. Each is given as its compact revision and hash.
     fn verdict(members: &[(i64, u64)], voters: usize) -> Option<Verdict> {
         let endpoint = |port| SocketAddr::from(([127, 0, 0, 1], port));
         let hashes = members.iter().map(|&(compacted, hash)| KvHash { scope: (1, compacted, 9), hash });

@@ -37,7 +37,7 @@ pub fn members(address: SocketAddr, ca: &Path, certificate: &Path, key: &Path) -
     let deadline = Instant::now() + MEMBER_LIST_TIMEOUT;
     client(&Access::one(address, ca, certificate, key))
         .and_then(|client| client.members(deadline))
-        .map_err(|trouble| format!("etcd at {address}: {trouble}"))
+        .map_err(|error| format!("etcd at {address}: {error}"))
 }
 
 pub fn member(address: SocketAddr, access: &Access, expected: &[String]) -> ProbeResult {
@@ -60,12 +60,12 @@ fn probe_member(address: SocketAddr, access: &Access, expected: &[String]) -> Pr
     let deadline = Instant::now() + LIMIT;
     let client = match client(access) {
         Ok(client) => client,
-        Err(trouble) => return ProbeResult::bad(note(&trouble, address)),
+        Err(error) => return ProbeResult::bad(note(&error, address)),
     };
     // The member's status comes first: it needs no quorum, and explains why the next request may fail.
     let status = match client.status(deadline) {
         Ok(status) => status,
-        Err(trouble) => return ProbeResult::bad(note(&trouble, address)),
+        Err(error) => return ProbeResult::bad(note(&error, address)),
     };
     // A write whose condition never holds. It is replicated and rejected like any other write, but creates no key.
     let write = Txn {
@@ -80,15 +80,15 @@ fn probe_member(address: SocketAddr, access: &Access, expected: &[String]) -> Pr
     let seen = match client.txn(&write, deadline) {
         Ok(_) => match client.members(deadline) {
             Ok(members) => compare(expected, &members),
-            Err(trouble) => ProbeResult::bad(note(&trouble, address)),
+            Err(error) => ProbeResult::bad(note(&error, address)),
         },
         Err(_) if status.leaderless() => ProbeResult::bad(Note::new("etcd-no-leader")),
         Err(EtcdError::Late) => ProbeResult::bad(Note::new("etcd-no-quorum")),
-        Err(trouble) if trouble.full() => {
+        Err(error) if error.full() => {
             alarm(Note::new("etcd-full").with("address", address)).reading(ETCD_FULL.reading, 1)
         }
-        Err(trouble) if trouble.corrupt() => alarm(Note::new("etcd-corrupt")).reading(ETCD_CORRUPT.reading, 1),
-        Err(trouble) => ProbeResult::bad(note(&trouble, address)),
+        Err(error) if error.corrupt() => alarm(Note::new("etcd-corrupt")).reading(ETCD_CORRUPT.reading, 1),
+        Err(error) => ProbeResult::bad(note(&error, address)),
     };
     if seen.ok {
         *CACHED_CLIENT.lock().unwrap_or_else(PoisonError::into_inner) = Some((access.clone(), client));
@@ -125,14 +125,14 @@ fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
     seen.reading("members", names.join(" "))
 }
 
-fn note(trouble: &EtcdError, address: SocketAddr) -> Note {
-    match trouble {
-        EtcdError::File { .. } => Note::new("etcd-certificate").with("error", trouble),
+fn note(error: &EtcdError, address: SocketAddr) -> Note {
+    match error {
+        EtcdError::File { .. } => Note::new("etcd-certificate").with("error", error),
         EtcdError::Unsent(_) | EtcdError::Late | EtcdError::Silent(_) => {
-            Note::new("etcd-silent").with("address", address).with("error", trouble).with(UNIT, "etcd")
+            Note::new("etcd-silent").with("address", address).with("error", error).with(UNIT, "etcd")
         }
-        EtcdError::Refused { words, .. } => {
-            Note::new("etcd-refuses").with("address", address).with("error", words).with(UNIT, "etcd")
+        EtcdError::Refused { message, .. } => {
+            Note::new("etcd-refuses").with("address", address).with("error", message).with(UNIT, "etcd")
         }
     }
 }

@@ -16,8 +16,8 @@ const LARGE_BYTES: u64 = 32 << 20;
 /// Compacts the history, then defragments one member at a time. Compaction alone leaves the values in free pages.
 pub fn purge_history(shared: bool) -> Result<(), Error> {
     let access = if shared { super::own() } else { super::of_kubernetes() };
-    let failed = |member: &str, trouble: EtcdError| {
-        Error::Noted(Note::new("kubernetes-purge-failed").with("member", member).with("error", trouble))
+    let failed = |member: &str, error: EtcdError| {
+        Error::Noted(Note::new("kubernetes-purge-failed").with("member", member).with("error", error))
     };
     let survey = || {
         let local = Client::new(&access)?;
@@ -26,7 +26,7 @@ pub fn purge_history(shared: bool) -> Result<(), Error> {
             local.range("quorate-revision", Instant::now() + QUERY_TIMEOUT)?.revision,
         ))
     };
-    let (members, revision) = survey().map_err(|trouble| failed("127.0.0.1", trouble))?;
+    let (members, revision) = survey().map_err(|error| failed("127.0.0.1", error))?;
     let mut clients = Vec::new();
     // A member stops serving while it defragments, so all others must be up.
     for member in &members {
@@ -34,11 +34,11 @@ pub fn purge_history(shared: bool) -> Result<(), Error> {
         let endpoints = member.client_urls.iter().filter_map(parse).take(1).collect();
         let client = Client::new(&Access { endpoints, ..access.clone() })
             .and_then(|client| client.status(Instant::now() + QUERY_TIMEOUT).map(|_| client));
-        clients.push(client.map_err(|trouble| failed(&member.name, trouble))?);
+        clients.push(client.map_err(|error| failed(&member.name, error))?);
     }
     for (member, client) in members.iter().zip(&clients) {
         let successor = members.iter().find(|other| other.id != member.id && !other.learner);
-        purge(client, revision, successor.map(|it| it.id.as_str())).map_err(|trouble| failed(&member.name, trouble))?;
+        purge(client, revision, successor.map(|it| it.id.as_str())).map_err(|error| failed(&member.name, error))?;
     }
     Ok(())
 }

@@ -21,7 +21,7 @@ pub(crate) fn start_redirected(
     moved: &[(SocketAddr, SocketAddr)],
     peers: &[SocketAddr],
 ) -> Result<(), Error> {
-    let client = Client::new(access).map_err(|trouble| change_error(name, &trouble))?;
+    let client = Client::new(access).map_err(|error| change_error(name, &error))?;
     let routes = peers.iter().map(|peer| (*peer, *peer)).chain(moved.iter().copied()).collect();
     let proxy = redirect::start(routes).map_err(|error| change_error(name, &EtcdError::Unsent(error.to_string())))?;
     // etcd's JSON gateway connects to the member's own client port.

@@ -25,6 +25,6 @@ pub(crate) fn retry_change<T>(
     Retry::new(timeout, RETRY_INTERVAL).until_ok(attempt).map_err(|error| change_error(name, &error))
 }
 
-pub(crate) fn change_error(name: &str, trouble: &EtcdError) -> Error {
-    Error::Noted(Note::new("etcd-members-unchanged").with("member", name).with("error", trouble))
+pub(crate) fn change_error(name: &str, error: &EtcdError) -> Error {
+    Error::Noted(Note::new("etcd-members-unchanged").with("member", name).with("error", error))
 }

@@ -107,8 +107,8 @@ pub fn keep(write: impl FnOnce(&mut fs::File) -> Result<(), Error>) -> Result<Sn
 
 /// Takes a snapshot of the running etcd, and stages it.
 pub fn take(client: &Client) -> Result<SnapshotReply, Error> {
-    let failed = |trouble: &dyn std::fmt::Display| Error::Noted(Note::new("snapshot-failed").with("error", trouble));
-    let mut stream = client.snapshot().map_err(|trouble| failed(&trouble))?;
+    let failed = |error: &dyn std::fmt::Display| Error::Noted(Note::new("snapshot-failed").with("error", error));
+    let mut stream = client.snapshot().map_err(|error| failed(&error))?;
     let mut reply = keep(|file| io::copy(&mut stream, file).map(drop).map_err(|error| failed(&error)))?;
     // Only a warning: this may be the last copy.
     if let SnapshotReply::Kept { warning, .. } = &mut reply {

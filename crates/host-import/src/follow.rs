@@ -52,8 +52,8 @@ impl From<Error> for FollowError {
 }
 
 impl From<SessionError> for FollowError {
-    fn from(trouble: SessionError) -> Self {
-        Self::Failed(trouble.into())
+    fn from(error: SessionError) -> Self {
+        Self::Failed(error.into())
     }
 }
 
@@ -250,7 +250,7 @@ impl Run<'_> {
         self.unverified.insert(table.clone());
         match self.session.change(&row_event::rows_statement(map, event)?) {
             // A lock conflict says nothing about the event.
-            Err(trouble) if trouble.is_lock_conflict() => Err(trouble.into()),
+            Err(error) if error.is_lock_conflict() => Err(error.into()),
             Err(SessionError::Refused(error)) => Err(FollowError::Rejected(table.clone(), error.to_string())),
             Err(SessionError::Missing(error)) => Err(FollowError::Rejected(table.clone(), error)),
             result => Ok(result.map(drop)?),

@@ -66,10 +66,10 @@ impl Settings {
 }
 
 /// Names the privileges that the cutover needs, unless the source is unreachable.
-fn freeze_error(trouble: SessionError) -> Error {
-    match trouble {
-        SessionError::Silent(_) => source::error(trouble),
-        trouble => Error::Noted(Note::new("import-job-cannot-freeze").with("error", trouble)),
+fn freeze_error(cause: SessionError) -> Error {
+    match cause {
+        SessionError::Silent(_) => source::error(cause),
+        cause => Error::Noted(Note::new("import-job-cannot-freeze").with("error", cause)),
     }
 }
 
@@ -156,9 +156,9 @@ fn end_clients(session: &mut Session) -> Result<(), SessionError> {
 /// Runs the statements of [`Settings::resume`].
 pub(crate) fn thaw(session: &mut Session, resume: &[String]) -> Result<(), Error> {
     let present = Settings::read(session)?;
-    if let Err(trouble) = resume.iter().try_for_each(|statement| session.change(statement).map(drop)) {
+    if let Err(cause) = resume.iter().try_for_each(|statement| session.change(statement).map(drop)) {
         // If the account could not stop writes, it cannot run these either.
-        return if present.resume() == resume { Ok(()) } else { Err(source::error(trouble)) };
+        return if present.resume() == resume { Ok(()) } else { Err(source::error(cause)) };
     }
     // Sessions that started during the pause would stay read-only.
     if !present.has_super_read_only()

@@ -39,7 +39,7 @@ impl Job {
         self.status.is_dump || self.options.once
     }
 
-    /// The job after an order; `None` if the order is already being carried out.
+    /// The job after an order; `None` if the order is already in progress.
     pub fn after_order(&self, order: Order) -> Result<Option<Self>, Note> {
         use Order::{Cutover, ManualCutover, Verify};
         use Phase::{Aborted, Aborting, Copying, CuttingOver, Done, Following, Publishing, Verifying};

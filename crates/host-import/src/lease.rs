@@ -127,14 +127,14 @@ impl Heartbeat {
     }
 
     /// Also cancels the work if an order or another holder has raised the token.
-    fn renew(&mut self, kept: &mut Option<Session>) -> Result<(), Error> {
-        let mut session = kept.take().map_or_else(|| self.target.writer(), Ok)?;
+    fn renew(&mut self, persistent: &mut Option<Session>) -> Result<(), Error> {
+        let mut session = persistent.take().map_or_else(|| self.target.writer(), Ok)?;
         if record::read::<IgnoredAny>(&mut session, JOB)?.is_none_or(|job| job.token != self.token) {
             self.control.cancel();
         }
         self.holder.progress = self.control.progress();
         record::write(&mut session, self.token, LEASE, &self.holder)?;
-        *kept = Some(session);
+        *persistent = Some(session);
         Ok(())
     }
 }

@@ -66,7 +66,7 @@ fn select<T: DeserializeOwned>(session: &mut Session, name: &str, lock: &str) ->
     let (text, token, version, age_seconds): (String, _, _, _) = match session.first(&query) {
         Ok(Some(row)) => row,
         Ok(None) | Err(SessionError::Missing(_)) => return Ok(None),
-        Err(trouble) => return Err(trouble.into()),
+        Err(error) => return Err(error.into()),
     };
     let value = serde_json::from_str(&text)
         .map_err(|error| Error::Noted(Note::new("import-job-record-damaged").with("error", error)))?;

@@ -12,7 +12,7 @@ use crate::record::Holder;
 use crate::target::Target;
 use crate::{catalog, load, record, rehearsal, source, unit};
 
-/// `is_abandoned` tells whether the CLI has gone meanwhile.
+/// `is_abandoned` reports whether the CLI has disconnected.
 pub fn answer(request: ImportRequest, is_abandoned: &dyn Fn() -> bool) -> Result<ImportReply, Error> {
     let target = Target::local()?;
     let ImportRequest::Check { origin, options } = &request else { return answer_for(&target, request, is_abandoned) };

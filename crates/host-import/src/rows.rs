@@ -1,4 +1,4 @@
-//! Copies rows from the source into the staged tables, and words a failure for the import's operator.
+//! Copies rows from the source into the staged tables, and describes a failure for the import's operator.
 
 use host_database::copy::{self, CopyError, Fault, Monitor, Pair, Policy, Report};
 use host_database::mariadb::{Session, code};
@@ -22,7 +22,7 @@ pub(crate) fn synchronize(
 
 pub(crate) fn error(error: CopyError) -> Error {
     match error {
-        CopyError::Source(trouble) => source::error(trouble),
+        CopyError::Source(cause) => source::error(cause),
         CopyError::Table(table, fault) => Error::Noted(describe(fault).with("table", table)),
         CopyError::Other(error) => error,
     }

@@ -47,41 +47,41 @@ pub(crate) fn open_short(server: &ExternalServer) -> Result<Session, Error> {
 
 fn open_within(server: &ExternalServer, io: Duration) -> Result<Session, Error> {
     let limits = Limits { connect: Duration::from_secs(5), io, packet: PACKET };
-    let (connection, _) = connect_within(server, limits).map_err(|trouble| login_error(server, &trouble))?;
+    let (connection, _) = connect_within(server, limits).map_err(|cause| login_error(server, &cause))?;
     let mut session = Session::from(connection);
     session.change(SETTINGS).map_err(error)?;
     for setting in OPTIONAL_SETTINGS {
         match session.change(setting) {
             Ok(_) | Err(SessionError::Refused(_)) => {}
-            Err(trouble) => return Err(error(trouble)),
+            Err(cause) => return Err(error(cause)),
         }
     }
     Ok(session)
 }
 
-fn login_error(server: &ExternalServer, trouble: &ExternalError) -> Error {
-    let note = match trouble {
+fn login_error(server: &ExternalServer, error: &ExternalError) -> Error {
+    let note = match error {
         ExternalError::Unreachable(why) => Note::new(UNREACHABLE).with("error", why),
         ExternalError::Denied(why) | ExternalError::NotFromHere(why) | ExternalError::Refused(why) => {
             Note::new("import-job-source-login").with("user", &server.user).with("error", why)
         }
         ExternalError::TlsHandshake(why) => Note::new("import-job-source-tls").with("error", why),
         ExternalError::Certificate { .. } => {
-            let note = trouble.note(&server.place(), &server.user);
+            let note = error.note(&server.place(), &server.user);
             note.with("ca-file", "--ca-file").with("verify-ca", "--tls verify-ca")
         }
         ExternalError::TlsNotOffered if server.verify.is_some() => Note::new("import-source-unverifiable"),
         ExternalError::TlsNotOffered => Note::new("import-job-source-no-tls"),
-        ExternalError::AuthPlugin(_) => trouble.note(&server.place(), &server.user),
+        ExternalError::AuthPlugin(_) => error.note(&server.place(), &server.user),
     };
     Error::Noted(note)
 }
 
 /// Attributes a failed statement to the source. `?` alone would blame the local server.
-pub(crate) fn error(trouble: impl Into<SessionError>) -> Error {
-    Error::Noted(match trouble.into() {
+pub(crate) fn error(cause: impl Into<SessionError>) -> Error {
+    Error::Noted(match cause.into() {
         SessionError::Silent(why) => Note::new(UNREACHABLE).with("error", why),
-        trouble => Note::new("import-job-source-error").with("error", trouble),
+        cause => Note::new("import-job-source-error").with("error", cause),
     })
 }
 

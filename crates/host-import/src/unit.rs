@@ -1,4 +1,4 @@
-//! The worker's systemd unit, and the file that tells it which import to carry out.
+//! The worker's systemd unit, and the file that assigns an import to it.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};

@@ -97,7 +97,7 @@ pub(crate) struct Run<'w> {
     pub cursor: Option<Cursor>,
     pub stale: BTreeSet<TableId>,
     pub follower: Option<Follower>,
-    /// Asks the source for the end of its log.
+    /// Queries the source for the end of its log.
     pub monitor: Option<Session>,
     /// Tables that the log has changed since their last comparison.
     pub unverified: BTreeSet<TableId>,

@@ -41,11 +41,11 @@ impl Definition {
         let id = &pair.id;
         let (source, kind, source_bytes) = describe(worker.source, &id.schema, &id.table).map_err(CopyError::source)?;
         let (target, _, target_bytes) = describe(&mut worker.target, &pair.staging_schema, &id.table)
-            .map_err(|trouble| CopyError::target(id, trouble))?;
+            .map_err(|error| CopyError::target(id, error))?;
         let mut definition = Self::new(source, target, kind, source_bytes.max(target_bytes), worker.is_mysql)
             .map_err(|fault| CopyError::Table(id.clone(), fault))?;
         let zoned = ZonedTable::read(&mut worker.target, &pair.staging_schema, &id.table);
-        if let Some(zoned) = zoned.map_err(|trouble| CopyError::target(id, trouble))? {
+        if let Some(zoned) = zoned.map_err(|error| CopyError::target(id, error))? {
             definition.adapt_to_zone(zoned);
         }
         if worker.shared.policy == Policy::Tolerant {

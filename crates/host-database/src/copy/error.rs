@@ -1,4 +1,4 @@
-//! Why a copy failed. An import and a restore word each cause for their operator.
+//! Why a copy failed. An import and a restore each have their own message for every cause.
 
 use host_system::Error;
 use wire::database::import::TableId;
@@ -38,15 +38,15 @@ pub enum Fault {
 
 impl CopyError {
     /// Names the table if the target rejected a statement.
-    pub(super) fn target(table: &TableId, trouble: SessionError) -> Self {
-        match trouble {
+    pub(super) fn target(table: &TableId, error: SessionError) -> Self {
+        match error {
             SessionError::Refused(why) => Self::Table(table.clone(), Fault::Rejected(why)),
-            trouble => Self::Other(trouble.into()),
+            error => Self::Other(error.into()),
         }
     }
 
-    pub(super) fn source(trouble: impl Into<SessionError>) -> Self {
-        Self::Source(trouble.into())
+    pub(super) fn source(error: impl Into<SessionError>) -> Self {
+        Self::Source(error.into())
     }
 }
 

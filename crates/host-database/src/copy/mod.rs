@@ -2,7 +2,7 @@
 //! restored backup.
 //!
 //! The same key range may select different rows on the two servers, because a key's collation may have been converted. The
-//! chunks still partition the table on each server, and their checksums add up. A table is therefore judged by its total, and
+//! chunks still partition the table on each server, and their checksums add up. A table is therefore compared by its total, and
 //! the chunks only locate a difference: replacing all chunks that differ repairs the table under any pair of collations.
 
 mod chunks;

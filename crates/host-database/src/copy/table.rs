@@ -47,7 +47,7 @@ impl<'p> TableSync<'p> {
     pub fn prepare(worker: &mut Worker<'_>, pair: &'p Pair) -> Result<Self, CopyError> {
         let tables = Definition::read(worker, pair)?;
         let row = worker.target.first::<u8>(&format!("SELECT 1 FROM {} LIMIT 1", tables.target.all_rows()));
-        let was_empty = row.map_err(|trouble| CopyError::target(&pair.id, trouble))?.is_none();
+        let was_empty = row.map_err(|error| CopyError::target(&pair.id, error))?.is_none();
         Ok(Self { pair, tables, was_empty, cursor: Mutex::default(), state: Mutex::default() })
     }
 
@@ -198,7 +198,7 @@ impl<'p> TableSync<'p> {
     }
 
     fn target_sum(&self, worker: &mut Worker<'_>, range: &Range) -> Result<Sum, CopyError> {
-        range.sum(&mut worker.target, &self.tables.target).map_err(|trouble| self.error(trouble))
+        range.sum(&mut worker.target, &self.tables.target).map_err(|error| self.error(error))
     }
 
     fn advance(&self, worker: &Worker<'_>, rows: u64) {
@@ -212,7 +212,7 @@ impl<'p> TableSync<'p> {
         CopyError::Table(self.pair.id.clone(), fault)
     }
 
-    fn error(&self, trouble: SessionError) -> CopyError {
-        CopyError::target(&self.pair.id, trouble)
+    fn error(&self, cause: SessionError) -> CopyError {
+        CopyError::target(&self.pair.id, cause)
     }
 }

@@ -18,7 +18,7 @@ const MAX_LAG_MS: u64 = 5_000;
 const MAX_WAIT: Duration = Duration::from_secs(60);
 const IGNORED_FOR: Duration = Duration::from_secs(60);
 
-/// The agent of each replica, and when to ask it next. There are none in other database modes.
+/// The agent of each replica, and when to query it next. There are none in other database modes.
 pub(super) struct Throttle(Mutex<Vec<(SocketAddr, Instant)>>);
 
 impl Throttle {
@@ -30,7 +30,7 @@ impl Throttle {
         Self(Mutex::new(agents.map(|agent| (agent, first)).collect()))
     }
 
-    /// Holds up all threads while a replica lags.
+    /// Blocks all threads while a replica lags.
     pub fn wait(&self, is_cancelled: impl Fn() -> bool) {
         for (agent, due) in lock(&self.0).iter_mut().filter(|(_, due)| *due <= Instant::now()) {
             let started = Instant::now();

@@ -61,11 +61,11 @@ impl<'a> Shared<'a> {
         loop {
             self.checkpoint()?;
             match transaction(target) {
-                Err(trouble) if attempt < ATTEMPTS && trouble.is_lock_conflict() => {
+                Err(error) if attempt < ATTEMPTS && error.is_lock_conflict() => {
                     sleep(BACKOFF_STEP * attempt);
                     attempt += 1;
                 }
-                result => return result.map_err(|trouble| CopyError::target(table, trouble)),
+                result => return result.map_err(|error| CopyError::target(table, error)),
             }
         }
     }

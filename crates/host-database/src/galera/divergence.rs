@@ -29,7 +29,7 @@ pub(super) fn is_majority(count: usize, members: usize) -> bool {
     2 * count > members
 }
 
-/// Judges the first checksum, which is this member's. `writer` is the index of the writer's, if it takes part.
+/// Evaluates the first checksum, which is this member's. `writer` is the index of the writer's, if it takes part.
 pub(super) fn vote<T: PartialEq>(checksums: &[T], members: usize, writer: Option<usize>) -> Outcome {
     let wins = |checksum: &T| is_majority(checksums.iter().filter(|other| *other == checksum).count(), members);
     match checksums.iter().position(wins) {

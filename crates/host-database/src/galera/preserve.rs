@@ -63,7 +63,7 @@ pub fn restart_refusal() -> Option<Note> {
     (was_writer && !has_room(data)).then(|| Note::new(ONLY_COPY).with("path", DATA))
 }
 
-/// Explains a full disk while an SST is incomplete and the kept data takes up its room. Needs no privileges.
+/// Explains a full disk while an SST is incomplete and the preserved data occupies the space that it needs. Needs no privileges.
 pub(super) fn transfer_obstacle() -> Option<Note> {
     let data = Path::new(DATA);
     let kept = data.join(GALERA_PRESERVED).join(PENDING);
@@ -89,7 +89,7 @@ pub(super) fn before_start() -> Result<(), Error> {
     finalize_links(data).map_err(Error::file("cannot preserve the data in", data))?;
     // A member without a saved position is new, evicted, or being resynced by an operator.
     let has_position = read_saved_state().uuid.is_some();
-    // Without room, a failed SST is better than the loss of those writes.
+    // Without enough space, a failed SST is better than the loss of those writes.
     let is_needed = has_position && may_have_only_copy();
     if is_needed || ((data.join(EVICTED).exists() || may_differ()) && has_room(data)) {
         // The unit takes the directory as proof of a complete copy.
@@ -104,7 +104,7 @@ pub(super) fn before_start() -> Result<(), Error> {
     }
 }
 
-/// Settles the links, and records an SST, once the server is in the primary component.
+/// Finalizes the links, and records an SST, once the server is in the primary component.
 pub fn after_start(session: &mut Session) -> Result<(), Error> {
     let data = Path::new(DATA);
     let started: Option<FileId> = json_file::read(STARTED_FILE);

@@ -64,24 +64,24 @@ impl Status {
 }
 
 /// The probe result for an unresponsive server. Prefers the recovery daemon's note, which is more informative.
-pub fn silent(trouble: &SessionError, is_starting: bool) -> ProbeResult {
+pub fn silent(error: &SessionError, is_starting: bool) -> ProbeResult {
     ProbeResult::bad(
-        recovery::blocked_note().unwrap_or_else(|| if is_starting { starting_note() } else { trouble.note() }),
+        recovery::blocked_note().unwrap_or_else(|| if is_starting { starting_note() } else { error.note() }),
     )
 }
 
 pub fn member(members: usize) -> ProbeResult {
     let mut session = match Session::open(LIMIT) {
         Ok(session) => session,
-        Err(trouble) => {
+        Err(error) => {
             let is_starting = || unit::state(UNIT).is_ok_and(|state| state == "activating");
             let explained = || recovery::blocked_note().or_else(start_failure_note).map(ProbeResult::bad);
             let transfer = preserve::transfer_obstacle().map(ProbeResult::bad).or_else(transfer::receiving_sst);
-            return transfer.or_else(explained).unwrap_or_else(|| silent(&trouble, is_starting()));
+            return transfer.or_else(explained).unwrap_or_else(|| silent(&error, is_starting()));
         }
     };
     match Status::read(&mut session) {
-        Err(trouble) => silent(&trouble, false),
+        Err(error) => silent(&error, false),
         Ok(status) => {
             let mut seen = transfer::add_progress(status.judge(members), &status);
             if status.full {

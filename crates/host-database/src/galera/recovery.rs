@@ -155,7 +155,7 @@ pub fn join() -> Result<(), Error> {
     command::succeed("systemctl", &["start", "--no-block", UNIT], command::SHORT).map(drop)
 }
 
-/// Runs in the member's unit before each start, whoever requested it.
+/// Runs in the member's unit before each start, whether manual or automatic.
 pub fn starting() -> Result<(), Error> {
     chroot::leave();
     PositionLock::of_host().wait_with_flag(Path::new(components::GALERA_FLAG));

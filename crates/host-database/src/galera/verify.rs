@@ -1,4 +1,4 @@
-//! Compares this member's tables with the other members'. Nothing is written to any server, and each member judges only
+//! Compares this member's tables with the other members'. Nothing is written to any server, and each member evaluates only
 //! itself. Root only.
 //!
 //! Each chunk is first compared without locks, until a majority and the writer have this member's checksum. A mismatch may

@@ -21,5 +21,5 @@ pub fn reset(session: &mut Session) -> Result<(), SessionError> {
     let result = session.with_settings(&[("time_zone", "DEFAULT")], |session| {
         statements.iter().try_for_each(|statement| session.change(statement).map(drop))
     });
-    result.or_else(|trouble| if trouble.code() == Some(EVENTS_DISABLED) { Ok(()) } else { Err(trouble) })
+    result.or_else(|error| if error.code() == Some(EVENTS_DISABLED) { Ok(()) } else { Err(error) })
 }

@@ -46,6 +46,6 @@ mod tests {
             ["", "", "database-connections-nearly", "database-connections-nearly"]
         );
         assert_eq!([500, 517].map(judged), ["database-connections-used-up"; 2]);
-        assert!(evaluate(500, 500).ok, "those who have one go on");
+        assert!(evaluate(500, 500).ok, "connected clients are not affected");
     }
 }

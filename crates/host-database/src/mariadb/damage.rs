@@ -9,7 +9,7 @@ use super::{Session, SessionError, checksum, code, literal, quote, sequences};
 /// Checks all application tables of a server that has no copies.
 pub fn inspect(is_cancelled: &dyn Fn() -> bool) -> Verification {
     let mut result = Verification::default();
-    result.error = inspect_tables(is_cancelled, &mut result).err().map(|trouble| trouble.note());
+    result.error = inspect_tables(is_cancelled, &mut result).err().map(|error| error.note());
     result
 }
 
@@ -23,7 +23,7 @@ fn inspect_tables(is_cancelled: &dyn Fn() -> bool, result: &mut Verification) ->
             Err(SessionError::Refused(_) | SessionError::Missing(_)) => {
                 result.skipped.push(format!("{schema}.{table}"))
             }
-            Err(trouble) => return Err(trouble),
+            Err(error) => return Err(error),
         }
     }
     Ok(())
@@ -54,7 +54,7 @@ pub fn check_generated(
         Err(SessionError::Refused(why)) if why.code == code::STATEMENT_TIMEOUT => {
             result.warnings.push(Note::new("db-verify-zone-too-large").with("table", &name));
         }
-        Err(trouble) => return Err(trouble),
+        Err(error) => return Err(error),
     }
     Ok(())
 }

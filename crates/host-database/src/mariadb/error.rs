@@ -143,8 +143,8 @@ pub(super) fn is_timeout(error: &mysql::Error) -> bool {
 }
 
 impl From<SessionError> for host_system::Error {
-    fn from(trouble: SessionError) -> Self {
-        Self::Noted(trouble.note())
+    fn from(error: SessionError) -> Self {
+        Self::Noted(error.note())
     }
 }
 

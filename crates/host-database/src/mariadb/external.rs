@@ -48,7 +48,7 @@ type Handshake = (SocketAddr, String, Option<Verification>);
 struct FailedHandshake {
     first: Instant,
     retry_at: Instant,
-    trouble: ExternalError,
+    error: ExternalError,
 }
 
 /// Grows with the duration of the failure, so a quick repair is still noticed quickly.
@@ -92,16 +92,16 @@ fn with_handshake_backoff<T>(
 ) -> Result<T, ExternalError> {
     let failures = || FAILED_HANDSHAKES.lock().unwrap_or_else(PoisonError::into_inner);
     if let Some(failure) = failures().get(handshake).filter(|failure| now < failure.retry_at) {
-        return Err(failure.trouble.clone());
+        return Err(failure.error.clone());
     }
     let result = attempt();
     let first = failures().remove(handshake).map_or(now, |failure| failure.first);
     if let Err(
-        trouble @ (ExternalError::TlsNotOffered | ExternalError::TlsHandshake(_) | ExternalError::Certificate { .. }),
+        error @ (ExternalError::TlsNotOffered | ExternalError::TlsHandshake(_) | ExternalError::Certificate { .. }),
     ) = &result
     {
         let retry_at = now + handshake_pause(now.saturating_duration_since(first));
-        failures().insert(handshake.clone(), FailedHandshake { first, retry_at, trouble: trouble.clone() });
+        failures().insert(handshake.clone(), FailedHandshake { first, retry_at, error: error.clone() });
     }
     result
 }
@@ -273,8 +273,8 @@ pub fn statement(Statement { server, text, values }: &Statement) -> Result<Optio
     }
 }
 
-fn external_error(server: &ExternalServer, trouble: &ExternalError) -> Error {
-    Error::Noted(trouble.note(&server.place(), &server.user))
+fn external_error(server: &ExternalServer, error: &ExternalError) -> Error {
+    Error::Noted(error.note(&server.place(), &server.user))
 }
 
 #[cfg(test)]

@@ -30,7 +30,7 @@ pub fn writable(server: &ExternalServer, password_file: &Path) -> ProbeResult {
     }
     let (mut connection, encrypted) = match external::connect(&server, LIMIT) {
         Ok(session) => session,
-        Err(trouble) => return ProbeResult::bad(trouble.note(&server.place(), &server.user)),
+        Err(error) => return ProbeResult::bad(error.note(&server.place(), &server.user)),
     };
     match first::<(String, String)>(&mut connection, "SELECT @@version, @@GLOBAL.read_only") {
         Ok(Some((version, read_only))) if takes_writes(&read_only) => {

@@ -40,7 +40,7 @@ impl Key {
     }
 
     /// The keys of these tables of a schema.
-    pub fn of(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, SessionError> {
+    pub fn of_tables(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, SessionError> {
         let (schema, tables) = (literal(schema), list(tables));
         // Without a condition on `r` too, the server opens every table of every schema.
         let condition = format!("k.table_schema = {schema} AND r.constraint_schema = {schema}");
@@ -48,14 +48,14 @@ impl Key {
     }
 
     /// The keys that refer to these tables of a schema.
-    pub fn into(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, SessionError> {
+    pub fn referencing(session: &mut Session, schema: &str, tables: &[String]) -> Result<Vec<Self>, SessionError> {
         let (schema, tables) = (literal(schema), list(tables));
         Self::read(session, &format!("k.referenced_table_schema = {schema} AND k.referenced_table_name IN ({tables})"))
     }
 
     /// Creates the key, or recreates it if its definition differs. Existing rows are not checked.
     pub fn ensure(&self, session: &mut Session) -> Result<(), SessionError> {
-        let present = Self::of(session, &self.schema, std::slice::from_ref(&self.table))?;
+        let present = Self::of_tables(session, &self.schema, std::slice::from_ref(&self.table))?;
         let present = present.into_iter().find(|k| k.name == self.name);
         if present.as_ref() == Some(self) {
             return Ok(());

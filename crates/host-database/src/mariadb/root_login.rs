@@ -45,7 +45,7 @@ pub fn restore(session: &mut Session, component: &'static str) -> Result<(), Ses
         Ok(None) | Err(SessionError::Refused(_) | SessionError::Missing(_) | SessionError::NotPrepared) => {
             return Ok(());
         }
-        Err(trouble) => return Err(trouble),
+        Err(error) => return Err(error),
     };
     let (plugin, hash) = (literal(&plugin), literal(&hash));
     session.change(&format!("ALTER USER root@localhost IDENTIFIED VIA unix_socket OR {plugin} USING {hash}"))?;

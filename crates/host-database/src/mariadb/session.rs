@@ -243,7 +243,7 @@ pub(crate) fn found<R>(answer: mysql::Result<Option<Result<R, FromRowError>>>) -
 pub fn writable() -> ProbeResult {
     match Session::open(LIMIT) {
         Ok(mut session) => evaluate_writable(session.writable()),
-        Err(trouble) => start_failure_note().map_or_else(|| evaluate_writable(Err(trouble)), ProbeResult::bad),
+        Err(error) => start_failure_note().map_or_else(|| evaluate_writable(Err(error)), ProbeResult::bad),
     }
 }
 
@@ -251,7 +251,7 @@ fn evaluate_writable(answer: Result<bool, SessionError>) -> ProbeResult {
     match answer {
         Ok(true) => ProbeResult::good(),
         Ok(false) => ProbeResult::bad(Note::new("database-read-only")),
-        Err(trouble) => ProbeResult::bad(trouble.note()),
+        Err(error) => ProbeResult::bad(error.note()),
     }
 }
 

@@ -34,7 +34,7 @@ fn unmet_requirement(content: &str, data: &Path) -> Option<Note> {
             let missing = value.split(':').find(|path| path.starts_with('/') && !Path::new(path).is_dir())?;
             Some(Note::new("settings-no-directory").with("setting", name).with("path", missing))
         }
-        // The new log is written beside the old one.
+        // The new log is written while the old one still exists.
         "innodb_log_file_size" => {
             let (wanted, free) = (parse_size(value)?, host_system::disk::under(data)?.free);
             let same = fs::metadata(data.join("ib_logfile0")).is_ok_and(|log| log.len() == wanted);
@@ -63,7 +63,7 @@ fn parse_size(size: &str) -> Option<u64> {
 /// Makes the installed server validate the settings, without starting it.
 ///
 /// # Errors
-/// With the server's own words when it would not take one as it stands.
+/// With the server's message if it would reject or adjust a setting.
 pub fn understood(content: &str) -> Result<(), Error> {
     check_with(content, try_settings)
 }

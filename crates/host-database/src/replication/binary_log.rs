@@ -14,7 +14,7 @@ pub(super) fn has_failed(session: &mut Session) -> Result<bool, SessionError> {
         // The repair restarts the server, so it needs a second proof.
         Ok(_) => Ok(session.named("SHOW MASTER STATUS")?.is_empty()),
         Err(SessionError::Refused(_)) => Ok(false),
-        Err(trouble) => Err(trouble),
+        Err(error) => Err(error),
     }
 }
 

@@ -101,7 +101,7 @@ pub fn lead(session: &mut Session, epoch: u64, known: &mut EventSyncState) -> Re
                 known.failed.insert(event.name.clone());
                 tracing::warn!(event = ?event.name, status, %why, "cannot restore the state of a scheduled event");
             }
-            Err(trouble) => return Err(trouble),
+            Err(error) => return Err(error),
         }
     }
     work.keep.into_iter().try_for_each(|event| store_state(session, event))?;

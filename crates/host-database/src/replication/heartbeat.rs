@@ -26,8 +26,8 @@ pub enum Beat {
 }
 
 /// Writes a heartbeat, and returns when it was acknowledged.
-pub fn beat(site: &Site, kept: &mut Option<Session>) -> Beat {
-    let outcome = Session::kept(kept, QUERY_TIMEOUT).and_then(|session| {
+pub fn beat(site: &Site, persistent: &mut Option<Session>) -> Beat {
+    let outcome = Session::kept(persistent, QUERY_TIMEOUT).and_then(|session| {
         let written = match write(session, &site.me) {
             Err(SessionError::Missing(_)) => create_tables(session, site).and_then(|()| write(session, &site.me)),
             written => written,
@@ -44,7 +44,7 @@ pub fn beat(site: &Site, kept: &mut Option<Session>) -> Beat {
     let outcome = outcome.unwrap_or_else(classify);
     if outcome != Beat::Committed {
         // Rolls the transaction back.
-        *kept = None;
+        *persistent = None;
     }
     outcome
 }
@@ -73,8 +73,8 @@ fn create_tables(session: &mut Session, site: &Site) -> Result<(), SessionError>
         .map(drop)
 }
 
-fn classify(trouble: SessionError) -> Beat {
-    match trouble {
+fn classify(error: SessionError) -> Beat {
+    match error {
         SessionError::Silent(_) => Beat::Failed,
         SessionError::Refused(error) if error.code == code::LOCK_WAIT_TIMEOUT => Beat::Locked,
         SessionError::Refused(error) if STORAGE_ERRORS.contains(&error.code) => Beat::Failed,

@@ -66,12 +66,12 @@ impl Inspector {
         }
         // A session that was killed together with the clients' says nothing about the server.
         let again = self.session.is_some();
-        match self.query().or_else(|trouble| if again { self.query() } else { Err(trouble) }) {
+        match self.query().or_else(|error| if again { self.query() } else { Err(error) }) {
             Ok((read, up)) => {
                 (found.lag, found.halted) = (read.lag(&up), read.halted(&self.site, &up));
                 found.local.server = Server::Up(Box::new(up));
             }
-            Err(trouble) => (found.local.server, found.refuses_sessions) = (Server::Silent, !trouble.is_timeout()),
+            Err(error) => (found.local.server, found.refuses_sessions) = (Server::Silent, !error.is_timeout()),
         }
         found
     }

@@ -350,8 +350,8 @@ fn confirm(received: &Position) -> Result<(), Error> {
     }
     for query in waiting {
         // It may be done already.
-        if let Err(trouble) = session.change(&format!("KILL QUERY ID {query}")) {
-            tracing::info!(query, %trouble, "cannot kill a waiting commit; it may have finished");
+        if let Err(error) = session.change(&format!("KILL QUERY ID {query}")) {
+            tracing::info!(query, trouble = %error, "cannot kill a waiting commit; it may have finished");
         }
     }
     Ok(())
@@ -409,7 +409,7 @@ fn open_memory_tables() -> Result<(), Error> {
         // If the table cannot be read, no client can open it either.
         match session.change(&format!("DO (SELECT COUNT(*) FROM {}.{})", quote(&schema), quote(&table))) {
             Ok(_) | Err(SessionError::Refused(_)) => {}
-            Err(trouble) => return Err(sql_error(trouble)),
+            Err(error) => return Err(sql_error(error)),
         }
     }
     Ok(())
@@ -446,7 +446,7 @@ fn kill_sessions(session: &mut Session, condition: &str) -> Result<(), Error> {
         match session.change(&format!("KILL HARD CONNECTION {id}")) {
             // It has ended by itself.
             Ok(_) | Err(SessionError::Refused(_)) => {}
-            Err(trouble) => return Err(sql_error(trouble)),
+            Err(error) => return Err(sql_error(error)),
         }
     }
     Ok(())
@@ -461,8 +461,8 @@ fn sql(session: &mut Session, statement: &str) -> Result<(), Error> {
 }
 
 #[expect(clippy::needless_pass_by_value, reason = "it is given to map_err")]
-fn sql_error(trouble: SessionError) -> Error {
-    Error::Sql(trouble.to_string())
+fn sql_error(error: SessionError) -> Error {
+    Error::Sql(error.to_string())
 }
 
 #[cfg(test)]

@@ -40,7 +40,7 @@ pub(super) fn remove(session: &mut Session, table: &Move) -> Result<(), SessionE
         match session.change(&format!("DROP TRIGGER IF EXISTS {}", name(table, event))) {
             // The swap was interrupted before its schema was created.
             Ok(_) | Err(SessionError::Missing(_)) => {}
-            Err(trouble) => return Err(trouble),
+            Err(error) => return Err(error),
         }
     }
     Ok(())

@@ -228,7 +228,7 @@ fn keys_of(session: &mut Session, tables: impl Iterator<Item = Name>) -> Result<
     tables.for_each(|name| by_schema.entry(name.schema).or_default().push(name.table));
     let mut keys = Vec::new();
     for (schema, tables) in by_schema {
-        keys.extend(Key::of(session, &schema, &tables)?);
+        keys.extend(Key::of_tables(session, &schema, &tables)?);
     }
     Ok(keys)
 }

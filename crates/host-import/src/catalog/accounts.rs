@@ -74,13 +74,13 @@ pub(super) fn read(
 
 /// A server with `skip_name_resolve` lists the accounts with host names, but ignores them and knows no grants for them.
 fn grants(session: &mut Session, statements: &[String]) -> Result<Vec<Vec<Row>>, SessionError> {
-    let is_ignored = |trouble: &SessionError| trouble.code() == Some(code::NO_SUCH_GRANT);
+    let is_ignored = |error: &SessionError| error.code() == Some(code::NO_SUCH_GRANT);
     match batch(session, statements) {
-        Err(trouble) if is_ignored(&trouble) => {}
+        Err(error) if is_ignored(&error) => {}
         result => return result,
     }
     let one = |statement: &String| match session.named(statement) {
-        Err(trouble) if is_ignored(&trouble) => Ok(Vec::new()),
+        Err(error) if is_ignored(&error) => Ok(Vec::new()),
         result => result,
     };
     statements.iter().map(one).collect()

@@ -19,9 +19,9 @@ pub(super) fn run(session: &mut Session, schema: &str, zoned: Option<&ZonedTable
     let failure = |note: Note, error: &str| {
         Error::Noted(note.with("table", &head.table).with("line", line).with("error", printable(error)))
     };
-    let rejected = |trouble: SessionError| match trouble {
+    let rejected = |error: SessionError| match error {
         SessionError::Refused(error) => failure(Note::new("import-dump-rows-rejected"), &error.to_string()),
-        trouble => trouble.into(),
+        error => error.into(),
     };
     let columns: Vec<_> = head.columns.iter().map(|column| quote(column)).collect();
     // Without a zone of its own, the dump is read in the server's.

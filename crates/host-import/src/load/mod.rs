@@ -189,7 +189,7 @@ fn require_single_statements(session: &mut Session, staging: &Staging, plan: &Pl
                 }
                 // The rehearsal reports other faults of the definition.
                 Ok(_) | Err(SessionError::Refused(_) | SessionError::Missing(_) | SessionError::Denied(_)) => {}
-                Err(trouble) => return Err(trouble.into()),
+                Err(error) => return Err(error.into()),
             }
         }
     }

@@ -28,7 +28,7 @@ impl Record {
     fn finish_earlier_release(&self, session: &mut Session, staging: &Staging, plan: &Plan) -> Result<(), Error> {
         let mut moves = Vec::new();
         for schema in &self.schemas {
-            let mut live = Contents::tables_of(session, &schema.name)?;
+            let mut live = Contents::read_tables(session, &schema.name)?;
             for table in schema.objects.iter().filter_map(|object| object.table.as_ref()) {
                 let hidden = format!("quorate_old_{}", digest(table));
                 if live.tables.remove(&hidden) {
@@ -39,8 +39,8 @@ impl Record {
         for schema in &plan.schemas {
             crate::staging::set_defaults(session, &schema.name, schema)?;
             let staged_schema = staging.name_of(&schema.name);
-            let staged = Contents::tables_of(session, &staged_schema)?;
-            let live = Contents::tables_of(session, &schema.name)?;
+            let staged = Contents::read_tables(session, &staged_schema)?;
+            let live = Contents::read_tables(session, &schema.name)?;
             for table in schema.tables.iter().map(|table| &table.name) {
                 let to = qualified(&schema.name, table);
                 if staged.has_table(table) {

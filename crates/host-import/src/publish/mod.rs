@@ -59,7 +59,7 @@ fn begin(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -
     let (mut record, mut occupied) = (Record::default(), Vec::new());
     let present = schemas_with_prefix(session, "")?;
     for schema in &plan.schemas {
-        let contents = Contents::of(session, &schema.name)?;
+        let contents = Contents::read(session, &schema.name)?;
         record.created.extend((!present.contains(&contents.fold(&schema.name))).then(|| schema.name.clone()));
         if contents.is_empty() {
             continue;
@@ -88,7 +88,7 @@ fn begin(session: &mut Session, staging: &Staging, plan: &Plan, replace: bool) -
     swap.prepare(session)?;
     let marker = (state.name(), State::published(staging.id()).name());
     match swap.commit(session, marker, &record.incoming_keys, LOCK_WAIT_SECONDS) {
-        Err(trouble) if trouble.is_lock_conflict() => {
+        Err(error) if error.is_lock_conflict() => {
             Err(Error::Noted(Note::new("import-publish-locked").with("seconds", LOCK_WAIT_SECONDS)))
         }
         committed => Ok(committed?),
@@ -118,7 +118,7 @@ fn complete(session: &mut Session, staging: &Staging, plan: &Plan) -> Result<Vec
     }
     for schema in &plan.schemas {
         staging::set_defaults(session, &schema.name, schema)?;
-        let mut live = Contents::of(session, &schema.name)?;
+        let mut live = Contents::read(session, &schema.name)?;
         // Created by an earlier writer, which may have died before it recorded whether they are enabled.
         for event in std::mem::take(&mut live.replicated_events) {
             if schema.objects.iter().any(|object| object.kind == ObjectKind::Event && object.name == event.name) {

@@ -48,7 +48,7 @@ impl Record {
         if let Some(record) = Self::read(session, &state)? {
             record.swap.iter().try_for_each(|swap| swap.cancel(session))?;
             for schema in &record.created {
-                if Contents::of(session, schema)?.is_empty() {
+                if Contents::read(session, schema)?.is_empty() {
                     session.change(&format!("DROP DATABASE IF EXISTS {}", quote(schema)))?;
                 }
             }

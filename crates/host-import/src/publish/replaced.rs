@@ -39,7 +39,7 @@ impl ReplacedSchema {
 /// Undoes [`ReplacedSchema::save`] for a publication that has not begun.
 pub(super) fn discard(session: &mut Session, id: &str) -> Result<(), Error> {
     for schema in schemas_with_prefix(session, &archive_prefix(id))? {
-        if Contents::tables_of(session, &schema)?.tables.iter().all(|table| table == DEFINITIONS) {
+        if Contents::read_tables(session, &schema)?.tables.iter().all(|table| table == DEFINITIONS) {
             session.change(&format!("DROP DATABASE {}", quote(&schema)))?;
         }
     }
@@ -74,10 +74,10 @@ fn save_definitions(session: &mut Session, schema: &ReplacedSchema) -> Result<()
     for (position, object) in schema.objects.iter().enumerate() {
         match definition(session, &schema.name, object) {
             Ok(values) => rows.push(format!("({position}, {values})")),
-            Err(trouble) => {
+            Err(error) => {
                 let note = Note::new("import-publish-unreadable").with("kind", &object.kind);
                 let note = note.with("name", format!("{}.{}", schema.name, object.name));
-                return Err(Error::Noted(note.with("error", rejection(trouble)?)));
+                return Err(Error::Noted(note.with("error", rejection(error)?)));
             }
         }
     }

@@ -34,7 +34,7 @@ pub(super) enum Task<'p> {
 /// Returns a note for each task that the server rejects.
 pub(super) fn run(session: &mut Session, tasks: Vec<Task<'_>>) -> Result<Vec<Note>, Error> {
     let rejected = run_until_stable(session, tasks, |session, task| task.attempt(session))?;
-    rejected.into_iter().map(|(task, trouble)| Ok(task.note(&rejection(trouble)?))).collect()
+    rejected.into_iter().map(|(task, error)| Ok(task.note(&rejection(error)?))).collect()
 }
 
 impl Task<'_> {

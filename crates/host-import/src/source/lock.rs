@@ -44,8 +44,8 @@ pub(super) fn globally<T>(
     match await_short_statements(monitor) {
         Ok(true) => hold(holder, monitor, "FLUSH NO_WRITE_TO_BINLOG TABLES WITH READ LOCK", work),
         Ok(false) => Ok(Attempt::Blocked),
-        Err(trouble @ SessionError::Silent(_)) => Err(error(trouble)),
-        Err(trouble) => Ok(Attempt::Refused(trouble)),
+        Err(cause @ SessionError::Silent(_)) => Err(error(cause)),
+        Err(cause) => Ok(Attempt::Refused(cause)),
     }
 }
 
@@ -93,7 +93,7 @@ fn hold<T>(
         Some(Err(SessionError::Refused(why))) if CONTENTION.contains(&why.code) => {
             return Ok(Attempt::Blocked);
         }
-        Some(Err(trouble)) => return Ok(Attempt::Refused(trouble)),
+        Some(Err(error)) => return Ok(Attempt::Refused(error)),
     }
     let result = work(&mut holder);
     // The same session proves that the lock has lasted.

@@ -27,7 +27,7 @@ const ROUND_PAUSE: Duration = Duration::from_secs(2);
 /// Sessions that all see the same state of the transactional tables.
 pub(crate) struct Snapshot {
     pub sessions: Vec<Session>,
-    /// Only if it was asked for.
+    /// Only if it was requested.
     pub cursor: Option<Cursor>,
     pub taken: Instant,
 }
@@ -139,7 +139,7 @@ fn begin_on_mysql(
         failure = match attempt {
             Attempt::Done(position) => return Ok(position),
             Attempt::Blocked => Note::new(BUSY),
-            Attempt::Refused(trouble) => Note::new("import-job-cannot-lock").with("error", trouble),
+            Attempt::Refused(error) => Note::new("import-job-cannot-lock").with("error", error),
         };
         sleep(ROUND_PAUSE);
     }

@@ -52,7 +52,7 @@ pub(crate) struct Contents {
 
 impl Contents {
     /// Without routines, triggers and events.
-    pub fn tables_of(session: &mut Session, schema: &str) -> Result<Self, SessionError> {
+    pub fn read_tables(session: &mut Session, schema: &str) -> Result<Self, SessionError> {
         let ignores_case = session.first("SELECT @@GLOBAL.lower_case_table_names <> 0")? == Some(true);
         let mut contents = Self { tables: BTreeSet::new(), objects: vec![], replicated_events: vec![], ignores_case };
         let tables: Vec<(String, String)> = session.rows(&format!(
@@ -69,8 +69,8 @@ impl Contents {
         Ok(contents)
     }
 
-    pub fn of(session: &mut Session, schema: &str) -> Result<Self, SessionError> {
-        let mut contents = Self::tables_of(session, schema)?;
+    pub fn read(session: &mut Session, schema: &str) -> Result<Self, SessionError> {
+        let mut contents = Self::read_tables(session, schema)?;
         let schema = literal(&contents.fold(schema));
         let routines = format!("SELECT type, name, NULL FROM mysql.proc WHERE db = {schema}");
         let triggers = format!(

@@ -11,11 +11,11 @@ use wire::database::import::{Object, ObjectKind};
 const TRANSIENT: [u16; 11] = [1021, 1037, 1041, 1053, 1114, 1180, 1205, 1213, 1290, 1317, 1927];
 
 /// The server's reason for rejecting a statement, or the error if another attempt might succeed.
-pub(crate) fn rejection(trouble: SessionError) -> Result<String, Error> {
-    match trouble {
+pub(crate) fn rejection(error: SessionError) -> Result<String, Error> {
+    match error {
         SessionError::Denied(reason) | SessionError::Missing(reason) => Ok(reason),
         SessionError::Refused(reason) if !TRANSIENT.contains(&reason.code) => Ok(reason.to_string()),
-        trouble => Err(trouble.into()),
+        error => Err(error.into()),
     }
 }
 
@@ -58,9 +58,9 @@ pub(crate) fn run_until_stable<T>(
     loop {
         let (count, mut rejected) = (tasks.len(), Vec::new());
         for task in tasks {
-            if let Err(trouble) = attempt(session, &task) {
-                rejection(trouble.clone())?;
-                rejected.push((task, trouble));
+            if let Err(error) = attempt(session, &task) {
+                rejection(error.clone())?;
+                rejected.push((task, error));
             }
         }
         if rejected.len() == count {
@@ -88,7 +88,7 @@ mod tests {
 
     #[test]
     fn only_a_fault_of_the_statement_is_a_rejection() {
-        for (trouble, is_rejection) in [
+        for (error, is_rejection) in [
             (SessionError::refused(1064, "syntax"), true),
             (SessionError::Missing("no table".into()), true),
             (SessionError::Denied("the definer may not".into()), true),
@@ -97,7 +97,7 @@ mod tests {
             (SessionError::Silent("reset".into()), false),
             (SessionError::NotPrepared, false),
         ] {
-            assert_eq!(rejection(trouble.clone()).is_ok(), is_rejection, "{trouble}");
+            assert_eq!(rejection(error.clone()).is_ok(), is_rejection, "{error}");
         }
     }
 }

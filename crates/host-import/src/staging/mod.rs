@@ -85,7 +85,7 @@ impl Staging {
         let fingerprints = State::staged(&self.id).read(session)?;
         let mut missing = BTreeSet::new();
         for schema in &plan.schemas {
-            let staged = Contents::tables_of(session, &self.name_of(&schema.name))?;
+            let staged = Contents::read_tables(session, &self.name_of(&schema.name))?;
             for table in &schema.tables {
                 let id = TableId { schema: schema.name.clone(), table: table.name.clone() };
                 let is_current = fingerprints.get(&fingerprint_key(&id)) == Some(&digest(&table.create));
@@ -101,7 +101,7 @@ impl Staging {
     pub(crate) fn raise_counters(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
         for schema in &plan.schemas {
             let name = self.name_of(&schema.name);
-            let staged = Contents::tables_of(session, &name)?;
+            let staged = Contents::read_tables(session, &name)?;
             let counters: Vec<(String, u64)> = session.rows(&format!(
                 "SELECT table_name, auto_increment FROM information_schema.tables \
                  WHERE table_schema = {} AND auto_increment IS NOT NULL",
@@ -129,7 +129,7 @@ impl Staging {
                 set_defaults(session, &name, schema)?;
                 continue;
             }
-            let staged = Contents::of(session, &name)?;
+            let staged = Contents::read(session, &name)?;
             // What an interrupted rehearsal has left.
             staged.objects.iter().try_for_each(|object| object.drop_from(session, &name))?;
             let is_current = |table: &&PlannedTable| {
@@ -164,8 +164,8 @@ enum TableError {
 }
 
 impl From<SessionError> for TableError {
-    fn from(trouble: SessionError) -> Self {
-        Self::Server(trouble)
+    fn from(error: SessionError) -> Self {
+        Self::Server(error)
     }
 }
 
@@ -174,7 +174,7 @@ impl TableError {
         let rejected =
             |error| Error::Noted(Note::new("import-publish-table-rejected").with("table", id).with("error", error));
         match self {
-            Self::Server(trouble) => rejection(trouble).map_or_else(|error| error, rejected),
+            Self::Server(error) => rejection(error).map_or_else(|error| error, rejected),
             Self::Ambiguous(note) => Error::Noted(note),
         }
     }

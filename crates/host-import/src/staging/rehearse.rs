@@ -58,19 +58,19 @@ impl Staging {
         for (id, table) in plan.tables() {
             let cause = match self.create_table(session, &id, table) {
                 Ok(()) => continue,
-                Err(TableError::Server(trouble)) => {
-                    Cause::Invalid { code: trouble.code(), error: readable(&rejection(trouble)?) }
+                Err(TableError::Server(error)) => {
+                    Cause::Invalid { code: error.code(), error: readable(&rejection(error)?) }
                 }
                 Err(TableError::Ambiguous(note)) => Cause::Explained(note),
             };
             rejections.push(Rejection { kind: "TABLE", name: id.to_string(), cause });
         }
-        for ((schema, object), trouble) in self.try_objects(session, plan)? {
-            let error = readable(&rejection(trouble.clone())?);
-            let cause = match trouble {
-                _ if is_dangling_view(object, &trouble) => Cause::Dangling(error),
+        for ((schema, object), failure) in self.try_objects(session, plan)? {
+            let error = readable(&rejection(failure.clone())?);
+            let cause = match failure {
+                _ if is_dangling_view(object, &failure) => Cause::Dangling(error),
                 SessionError::Missing(_) => Cause::Missing(error),
-                _ => Cause::Invalid { code: trouble.code(), error },
+                _ => Cause::Invalid { code: failure.code(), error },
             };
             let name = format!("{}.{}", schema.name, object.name);
             rejections.push(Rejection { kind: rewrite::keyword(object.kind), name, cause });
@@ -86,12 +86,12 @@ impl Staging {
         let has_zones = plan.schemas.iter().flat_map(|schema| &schema.objects).any(|object| object.time_zone.is_some());
         let reset = if has_zones { applier_zone::reset(session) } else { Ok(()) };
         let cleared = self.clear_rehearsal(session, plan).and(reset.map_err(Error::from));
-        let fatal = rejected?.into_iter().find(|((_, object), trouble)| !is_dangling_view(object, trouble));
-        let Some(((schema, object), trouble)) = fatal else { return cleared };
+        let fatal = rejected?.into_iter().find(|((_, object), error)| !is_dangling_view(object, error));
+        let Some(((schema, object), error)) = fatal else { return cleared };
         let note = Note::new("import-publish-object-rejected")
             .with("kind", rewrite::keyword(object.kind))
             .with("name", format!("{}.{}", schema.name, object.name));
-        Err(Error::Noted(note.with("error", rejection(trouble)?.replace(&self.name_of(&schema.name), &schema.name))))
+        Err(Error::Noted(note.with("error", rejection(error)?.replace(&self.name_of(&schema.name), &schema.name))))
     }
 
     /// Returns the rejected ones.
@@ -129,7 +129,7 @@ impl Staging {
     fn clear_rehearsal(&self, session: &mut Session, plan: &Plan) -> Result<(), Error> {
         for schema in plan.schemas.iter().filter(|schema| !schema.objects.is_empty()) {
             let name = self.name_of(&schema.name);
-            let staged = Contents::of(session, &name)?;
+            let staged = Contents::read(session, &name)?;
             let copies: BTreeSet<_> = schema.tables.iter().map(|table| hidden_name(&table.name)).collect();
             // Their triggers go with them.
             drop_tables(session, &name, staged.tables.intersection(&copies))?;
@@ -147,7 +147,7 @@ fn names_in(schema: &PlannedSchema) -> BTreeSet<&str> {
 }
 
 /// Whether a view refers to something that is gone or not imported. Publication reports those, and continues.
-fn is_dangling_view(object: &Object, trouble: &SessionError) -> bool {
+fn is_dangling_view(object: &Object, error: &SessionError) -> bool {
     // A server prints a stored function's name in backticks. A bare one is a built-in function that MariaDB lacks.
     let names_stored_function = |reason: &str| {
         lexer::code(&object.create).windows(2).any(|pair| {
@@ -156,7 +156,7 @@ fn is_dangling_view(object: &Object, trouble: &SessionError) -> bool {
         })
     };
     object.kind == ObjectKind::View
-        && match trouble {
+        && match error {
             SessionError::Missing(_) | SessionError::Denied(_) => true,
             SessionError::Refused(reason) if reason.code == code::UNKNOWN_ROUTINE => {
                 names_stored_function(&reason.message)
@@ -173,7 +173,7 @@ mod tests {
     #[test]
     fn a_broken_view_is_tolerated_and_an_incompatible_one_is_not() {
         let refused = |code, message: &str| SessionError::refused(code, message);
-        for (kind, trouble, is_tolerated) in [
+        for (kind, error, is_tolerated) in [
             (ObjectKind::View, SessionError::Missing("Table 'other.t' doesn't exist".into()), true),
             (ObjectKind::View, refused(1054, "Unknown column 'a'"), true),
             (ObjectKind::View, refused(1305, "FUNCTION shop.gone does not exist"), true),
@@ -184,7 +184,7 @@ mod tests {
             let create = "CREATE VIEW `v` AS select `gone`(1), regexp_like(`a`,'b') AS `regexp_like`".to_owned();
             let object =
                 Object { kind, name: "v".into(), create, sql_mode: None, time_zone: None, collation_connection: None };
-            assert_eq!(is_dangling_view(&object, &trouble), is_tolerated, "{trouble}");
+            assert_eq!(is_dangling_view(&object, &error), is_tolerated, "{error}");
         }
     }
 }

@@ -36,7 +36,7 @@ impl State {
         match session.change(&format!("SELECT 1 FROM {} LIMIT 0", self.name())) {
             Ok(_) => Ok(true),
             Err(SessionError::Missing(_)) => Ok(false),
-            Err(trouble) => Err(trouble),
+            Err(error) => Err(error),
         }
     }
 
@@ -45,7 +45,7 @@ impl State {
             return Ok(());
         }
         session.change(&format!("CREATE DATABASE IF NOT EXISTS {}", quote(OWN_SCHEMA)))?;
-        let own = Contents::tables_of(session, OWN_SCHEMA)?;
+        let own = Contents::read_tables(session, OWN_SCHEMA)?;
         let earlier = own.tables.iter().filter(|table| table.starts_with(PREFIX) && table.ends_with(PUBLISHED));
         drop_tables(session, OWN_SCHEMA, earlier)?;
         let columns = "name VARCHAR(64) NOT NULL PRIMARY KEY, value LONGTEXT NOT NULL";

@@ -44,7 +44,9 @@ impl<'a> Download<'a> {
         let mut stream = match self.stream.take() {
             Some(stream) => stream,
             None => match self.request() {
-                Err(error) if self.size.is_none() && ErrorResponse::of(&error).is_some_and(|r| r.status == 416) => {
+                Err(error)
+                    if self.size.is_none() && ErrorResponse::from_io(&error).is_some_and(|r| r.status == 416) =>
+                {
                     return Ok(Vec::new());
                 }
                 Ok(response) if response.status() == 206 => return self.read_partial(response),

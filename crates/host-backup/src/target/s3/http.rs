@@ -47,7 +47,7 @@ impl Store {
                     return result;
                 }
             };
-            let requested = ErrorResponse::of(&error).and_then(|refused| refused.retry_after);
+            let requested = ErrorResponse::from_io(&error).and_then(|refused| refused.retry_after);
             let allowed = if requested.is_some() && !limit().is_zero() { self.retries.outage } else { *limit() };
             let Some(pause) = backoff.next_pause(allowed, requested) else {
                 *limit() = Duration::ZERO;
@@ -74,7 +74,7 @@ impl Store {
 }
 
 fn may_recover(error: &io::Error) -> bool {
-    match ErrorResponse::of(error) {
+    match ErrorResponse::from_io(error) {
         // Amazon reports a failed completion with 200, a stalled upload with 400 and a conflicting one with 409.
         Some(ErrorResponse { status, code, .. }) => {
             is_transient(*status) || *status == 200 || ["RequestTimeout", "OperationAborted"].contains(&code.as_str())
@@ -102,8 +102,8 @@ impl ErrorResponse {
         Self { status, code: part("Code"), message: part("Message"), retry_after: None }
     }
 
-    /// The refusal behind an error, if it is one.
-    pub fn of(error: &io::Error) -> Option<&Self> {
+    /// The error response that caused an I/O error, if any.
+    pub fn from_io(error: &io::Error) -> Option<&Self> {
         error.get_ref()?.downcast_ref()
     }
 }

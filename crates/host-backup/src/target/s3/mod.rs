@@ -80,7 +80,7 @@ impl Store {
             let url = action.sign(SIGNED_FOR);
             // The actual request reports any other error.
             let refused = self.attempt(|| self.agent.get(url.as_str()).call()).err();
-            let code = refused.as_ref().and_then(ErrorResponse::of).map(|r| r.code.as_str());
+            let code = refused.as_ref().and_then(ErrorResponse::from_io).map(|r| r.code.as_str());
             if code.is_some_and(|c| VIRTUAL_HOST_REQUIRED.contains(&c)) {
                 UrlStyle::VirtualHost
             } else {
@@ -130,7 +130,7 @@ impl Store {
         let url = self.bucket().delete_object(Some(&self.credentials), &key).sign(SIGNED_FOR);
         match self.send(|| self.agent.delete(url.as_str()).call()) {
             // Amazon succeeds if the object does not exist; Google returns 404.
-            Err(e) if ErrorResponse::of(&e).is_some_and(|r| r.status == 404 && r.code != "NoSuchBucket") => Ok(()),
+            Err(e) if ErrorResponse::from_io(&e).is_some_and(|r| r.status == 404 && r.code != "NoSuchBucket") => Ok(()),
             outcome => outcome.map(|_| ()),
         }
     }

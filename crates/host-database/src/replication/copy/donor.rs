@@ -130,21 +130,21 @@ fn stream_backup(to: &mut impl Write, other_end: &TcpStream) -> io::Result<Resul
 fn supervise_backup(running: &Mutex<Option<u32>>, other_end: &TcpStream) {
     loop {
         // The receiver sends nothing during the backup, so a readable socket means that it has disconnected.
-        let quiet = other_end.peek(&mut [0]).is_err_and(|error| {
+        let is_connected = other_end.peek(&mut [0]).is_err_and(|error| {
             // `Interrupted` occurs when the agent resumes after it was suspended.
             matches!(error.kind(), io::ErrorKind::WouldBlock | io::ErrorKind::TimedOut | io::ErrorKind::Interrupted)
         });
         // The child is reaped only after its PID is removed from `running`, so the PID cannot have been reused.
         let running = running.lock().unwrap_or_else(PoisonError::into_inner);
         let Some(pid) = *running else { return };
-        if !quiet {
+        if !is_connected {
             tracing::warn!("the host that requested the data copy disconnected");
             let _ = i32::try_from(pid).map(|pid| kill(Pid::from_raw(pid), Signal::SIGKILL));
             return;
         }
         drop(running);
-        if let Err(trouble) = release_blocking_commits() {
-            tracing::warn!(%trouble, "cannot check whether pending commits are blocking the data copy");
+        if let Err(error) = release_blocking_commits() {
+            tracing::warn!(trouble = %error, "cannot check whether pending commits are blocking the data copy");
         }
     }
 }
@@ -165,7 +165,7 @@ fn release_blocking_commits() -> Result<(), SessionError> {
         );
         match session.change(&format!("KILL HARD CONNECTION {id}")) {
             Ok(_) | Err(SessionError::Refused(_)) => {}
-            Err(trouble) => return Err(trouble),
+            Err(error) => return Err(error),
         }
     }
     Ok(())

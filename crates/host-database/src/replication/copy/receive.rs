@@ -29,7 +29,7 @@ const RESERVED_BYTES: u64 = 64 << 20;
 /// The file in which mariabackup records the clone's binary log position. Newer versions use the first name.
 const BINLOG_INFO_FILES: [&str; 2] = ["mariadb_backup_binlog_info", "xtrabackup_binlog_info"];
 
-/// Receives a copy beside the data. Returns the directory in which it is ready, and the connection to the donor.
+/// Receives a clone without replacing the data. Returns the directory in which it is ready, and the connection to the donor.
 pub fn receive(donor: &Donor, trust: &Trust, data: &Path) -> Result<(PathBuf, TcpStream), Error> {
     let new = data.join(NEW);
     clear(&new)?;
@@ -91,7 +91,7 @@ fn unpack(from: &mut impl Read, new: &Path) -> io::Result<End> {
         .stdout(Stdio::null())
         .stderr(Stdio::piped())
         .spawn()?;
-    let words = stderr_tail(child.stderr.take());
+    let stderr = stderr_tail(child.stderr.take());
     let mut stdin = child.stdin.take();
     let mut buffer = Vec::new();
     let received = loop {
@@ -107,11 +107,11 @@ fn unpack(from: &mut impl Read, new: &Path) -> io::Result<End> {
     };
     drop(stdin);
     let status = child.wait()?;
-    let words = words();
-    let end =
-        received.map_err(|e| if words.is_empty() { e } else { io::Error::other(format!("{e}; mbstream: {words}")) })?;
+    let stderr = stderr();
+    let end = received
+        .map_err(|e| if stderr.is_empty() { e } else { io::Error::other(format!("{e}; mbstream: {stderr}")) })?;
     if !status.success() {
-        return Err(io::Error::other(format!("mbstream: {words}")));
+        return Err(io::Error::other(format!("mbstream: {stderr}")));
     }
     Ok(end)
 }

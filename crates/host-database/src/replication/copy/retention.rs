@@ -24,7 +24,7 @@ pub(super) fn archive(data: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Deletes generations, oldest first, until a quarter of the disk stays free beside a clone of `needed` bytes.
+/// Deletes generations, oldest first, until a quarter of the disk stays free after a clone of `needed` bytes.
 /// Deletes nothing if the clone would not fit even then.
 pub(super) fn free_space(data: &Path, needed: u64, disk: impl Fn() -> Option<Disk>) -> io::Result<()> {
     let is_short = |disk: Disk| disk.free < needed + disk.size / 4 || disk.inodes.is_some_and(|inodes| inodes.scarce());
