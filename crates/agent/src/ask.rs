@@ -8,9 +8,10 @@ use std::io::{self, Write};
 use std::net::{Ipv4Addr, SocketAddr};
 use std::path::Path;
 use std::process::ExitCode;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use components::agent_config::Config;
+use retry::Retry;
 use wire::{AGENT_PORT, CONFIG_DIR, Note};
 
 use crate::board::Verdict;
@@ -34,20 +35,12 @@ pub fn ask(verdict: &str) -> ExitCode {
 
 fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
     let path = format!("/verdict/{verdict}");
-    let begun = Instant::now();
-    let mut answer = client::get(agent, &path);
+    let restart = Retry::new(RESTART_WAIT_LIMIT, RESTART_WAIT_LIMIT / 6);
+    let recovery = Retry::new(RECOVERY_WAIT_LIMIT, POLL_INTERVAL);
     // A restarting agent returns quickly. Unlike the probes, it knows whether other hosts can reach this one.
-    while answer.as_ref().is_err_and(|e| e.kind() == io::ErrorKind::ConnectionRefused)
-        && begun.elapsed() < RESTART_WAIT_LIMIT
-    {
-        std::thread::sleep(RESTART_WAIT_LIMIT / 6);
-        answer = client::get(agent, &path);
-    }
+    let mut answer = restart.while_err(|| client::get(agent, &path), |e| e.kind() == io::ErrorKind::ConnectionRefused);
     // If the check was already failing, wait for a pass, so that the address is taken as soon as the service is ready.
-    while answer.as_ref().is_ok_and(|(status, body)| *status == 503 && is_still_failing(body))
-        && begun.elapsed() < RECOVERY_WAIT_LIMIT
-    {
-        std::thread::sleep(POLL_INTERVAL);
+    while answer.as_ref().is_ok_and(|(status, body)| *status == 503 && is_still_failing(body)) && recovery.pause() {
         answer = client::get(agent, &path);
     }
     match answer {
@@ -86,6 +79,7 @@ fn probe(config: &Path, name: &str) -> Verdict {
 mod tests {
     use std::io::Read;
     use std::net::TcpListener;
+    use std::time::Instant;
 
     use super::*;
 

@@ -4,6 +4,8 @@ use std::io::{Read, Write};
 use std::net::TcpStream as Client;
 use std::time::Instant;
 
+use retry::Retry;
+
 use super::*;
 use crate::board::{Answer, Board};
 use crate::router;
@@ -19,10 +21,7 @@ fn server(board: &Arc<Board>, max_connections: usize) -> (tokio::runtime::Runtim
         Arc::new(Semaphore::new(max_connections)),
         None,
     ));
-    let deadline = Instant::now() + Duration::from_secs(5);
-    while Client::connect(free).is_err() && Instant::now() < deadline {
-        std::thread::sleep(Duration::from_millis(5));
-    }
+    Retry::new(Duration::from_secs(5), Duration::from_millis(5)).until_true(|| Client::connect(free).is_ok());
     (runtime, free)
 }
 

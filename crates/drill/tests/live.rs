@@ -7,12 +7,13 @@ use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use components::Capability;
 use drill::checker::{Gap, check, tally};
 use drill::history::{History, Kind};
 use drill::workload::{Error, Ingress, Pace, Targets, Workload, WorkloadData};
+use retry::Retry;
 
 const PAGE: &str = "HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\ndemo node7";
 
@@ -60,11 +61,7 @@ fn gap(history: &History) -> Gap {
 }
 
 fn until(what: &str, so: impl Fn() -> bool) {
-    let limit = Instant::now() + Duration::from_secs(10);
-    while !so() {
-        assert!(Instant::now() < limit, "{what}");
-        std::thread::sleep(Duration::from_millis(5));
-    }
+    assert!(Retry::new(Duration::from_secs(10), Duration::from_millis(5)).until_true(so), "{what}");
 }
 
 #[test]

@@ -43,13 +43,14 @@ mod tokens;
 pub mod upstream;
 mod volumes;
 
+use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
-use std::{fs, thread};
+use std::time::Duration;
 
 use host_system::Error;
 use host_system::json_file::{configured, read};
 use host_system::store::replace;
+use retry::Retry;
 use serde::Serialize;
 use wire::Note;
 use wire::kubernetes::{Node, SETTINGS, Work};
@@ -148,17 +149,7 @@ fn link(path: &Path, to: &Path) -> Result<(), Error> {
 }
 
 /// Retries until success. After `limit`, fails with the last error.
-fn retry_until<T>(limit: Duration, mut attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Error> {
-    let begun = Instant::now();
-    loop {
-        match attempt() {
-            Ok(done) => return Ok(done),
-            Err(why) if begun.elapsed() >= limit => {
-                return Err(Error::Noted(
-                    Note::new("kubernetes-waited").with("seconds", limit.as_secs()).with_note("why", &why),
-                ));
-            }
-            Err(_) => thread::sleep(PAUSE),
-        }
-    }
+fn retry_until<T>(limit: Duration, attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Error> {
+    let timed_out = |why| Note::new("kubernetes-waited").with("seconds", limit.as_secs()).with_note("why", &why);
+    Retry::new(limit, PAUSE).until_ok(attempt).map_err(timed_out).map_err(Error::Noted)
 }

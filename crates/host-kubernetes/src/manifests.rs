@@ -1,12 +1,13 @@
 //! Applies the operator's manifests with kubectl, server-side. Their text is never written to this host's disk.
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use host_system::{Error, command};
 use net::kubernetes::Api;
+use retry::Retry;
 use secret::Secret;
 use serde_json::json;
 use wire::Note;
@@ -70,18 +71,17 @@ fn attempt(batch: &ManifestBatch, dry_run: bool) -> Result<Option<Note>, Error> 
 
 /// A batch that fails does not hold up later ones, on which it may depend.
 fn apply_all(batches: &[ManifestBatch]) -> Result<(), Error> {
-    let (mut pending, mut deadline) = (Vec::from_iter(batches), None);
+    let (mut pending, mut retry) = (Vec::from_iter(batches), None);
     loop {
         let mut failed = Vec::new();
         for batch in pending {
             failed.extend(attempt(batch, false)?.map(|note| (batch, note)));
         }
         let Some((_, note)) = failed.first() else { return Ok(()) };
-        if Instant::now() >= *deadline.get_or_insert_with(|| Instant::now() + LIMIT) {
+        if !retry.get_or_insert_with(|| Retry::new(LIMIT, RETRY)).pause() {
             return Err(Error::Noted(note.clone()));
         }
         pending = failed.into_iter().map(|(batch, _)| batch).collect();
-        std::thread::sleep(RETRY);
     }
 }
 

@@ -1,12 +1,12 @@
 //! Probes the scheduler: creates a pod, and deletes it as soon as it is assigned to a node.
 
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use components::kubernetes::BALANCER;
 use net::kubernetes::Api;
 use net::probes::{LIMIT, ProbeResult};
 use net::sanitize_line;
+use retry::Retry;
 use serde_json::{Value, json};
 use wire::Note;
 
@@ -57,11 +57,11 @@ fn pod(image: &str, now_s: i64) -> Value {
 }
 
 fn schedule(api: &Api, image: &str) -> Result<Option<Note>, Note> {
-    let (begun, now_s) = (Instant::now(), host_system::clock::now_ms() / 1000);
+    let retry = Retry::new(LIMIT * 3 / 4, Duration::from_millis(20));
+    let now_s = host_system::clock::now_ms() / 1000;
     let mut pod = api.ask("POST", PODS, Some(("json", &pod(image, now_s))), &[])?.unwrap_or_default();
     let path = format!("{PODS}/{}", pod["metadata"]["name"].as_str().unwrap_or("-"));
-    while pod["spec"]["nodeName"].is_null() && begun.elapsed() < LIMIT * 3 / 4 {
-        thread::sleep(Duration::from_millis(20));
+    while pod["spec"]["nodeName"].is_null() && retry.pause() {
         pod = api.get(&path).ok().flatten().unwrap_or(pod);
     }
     api.ask("DELETE", &path, None, &[404])?;

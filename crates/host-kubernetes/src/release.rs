@@ -4,10 +4,11 @@ use std::fs::{self, File};
 use std::io::{self, Read, Write};
 use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use host_system::{Error, command};
 use net::{hash, web};
+use retry::Retry;
 use wire::Note;
 use wire::kubernetes::{
     CURRENT, PAUSE, PROGRAMS, Proxy, RELEASES, Release, images, list_images_arguments, minor, program,
@@ -90,16 +91,10 @@ pub(super) fn fetch_error(from: &str) -> impl FnOnce(io::Error) -> Error + use<>
     move |error| Error::Noted(note.with("error", error))
 }
 
-pub(super) fn with_retries<T, E>(mut attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
-    let begun = Instant::now();
-    for _ in 1..ATTEMPTS {
-        match attempt() {
-            // Stop retrying before the step's own timeout, whose error would give no cause.
-            Err(_) if begun.elapsed() < PULL / 4 => std::thread::sleep(Duration::from_secs(2)),
-            ended => return ended,
-        }
-    }
-    attempt()
+pub(super) fn with_retries<T, E>(attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
+    let mut retries = 1..ATTEMPTS;
+    // Stop retrying before the step's own timeout, whose error would give no cause.
+    Retry::new(PULL / 4, Duration::from_secs(2)).while_err(attempt, |_| retries.next().is_some())
 }
 
 /// Downloads a binary, and verifies it against its `.sha256` file.

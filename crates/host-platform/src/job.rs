@@ -9,6 +9,7 @@ use base64::engine::general_purpose::STANDARD;
 use helm::archive::ChartFiles;
 use platforms::release::difference::Side;
 use platforms::release::{Definition, Kubernetes};
+use retry::Retry;
 use serde_json::{Value, json};
 use wire::platform::{HttpRequest, Job, Release, Source};
 use wire::{Difference, Note};
@@ -29,18 +30,8 @@ const UNRENEWED: Duration = Duration::from_secs(30);
 const API_PATIENCE: Duration = Duration::from_secs(60);
 const REQUEST: Duration = Duration::from_secs(15);
 
-/// Returns the last error when the time is over.
-fn retry<T>(deadline: Instant, mut attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Note> {
-    loop {
-        match attempt() {
-            Err(_) if Instant::now() < deadline => thread::sleep(PAUSE),
-            ended => return ended,
-        }
-    }
-}
-
 fn patiently<T>(attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Note> {
-    retry(Instant::now() + API_PATIENCE, attempt)
+    Retry::new(API_PATIENCE, PAUSE).until_ok(attempt)
 }
 
 fn refused(why: Note) -> Note {
@@ -129,9 +120,8 @@ impl<'a> Run<'a> {
         announce(&Note::new("platform-stage-chart"));
         let (chart, local) = (&self.release.chart, self.job.chart.as_ref().and_then(|text| STANDARD.decode(text).ok()));
         // The bootstrap pair's address may be moving.
-        let verified = retry(Instant::now() + 5 * PAUSE, || {
-            helm::fetch::fetch(chart, local.as_deref(), &host_kubernetes::download)
-        })?;
+        let verified = Retry::new(5 * PAUSE, PAUSE)
+            .until_ok(|| helm::fetch::fetch(chart, local.as_deref(), &host_kubernetes::download))?;
         // A published checksum changes with its archive, so the first release of a version pins its files.
         let is_pinned = chart.sha256.is_some() || matches!(chart.source, Source::Local { .. });
         let same_source =
@@ -203,7 +193,7 @@ impl<'a> Run<'a> {
             let _ = definition.log_out(&http, url, &session);
             Ok(())
         };
-        let ready = retry(deadline, || attempt().inspect_err(announce));
+        let ready = Retry::with_deadline(deadline, PAUSE).until_ok(|| attempt().inspect_err(announce));
         ready.map_err(|why| Note::new("platform-timeout").with("seconds", self.job.timeout_s).with_note("why", &why))
     }
 }

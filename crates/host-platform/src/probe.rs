@@ -5,11 +5,12 @@
 
 use std::fs;
 use std::path::Path;
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use host_system::{Error, json_file};
 use net::probes::{LIMIT, ProbeResult};
 use platforms::release::{Definition, Http, LOGIN_RESULT, MONITOR, Session};
+use retry::Retry;
 use secret::Secret;
 use wire::Note;
 use wire::platform::{Account, Check, HttpRequest, login};
@@ -37,16 +38,13 @@ pub fn probe(check: &Check) -> ProbeResult {
     let Check::Login { url, .. } = check else {
         return crate::unit::stage().map_or_else(ProbeResult::good, ProbeResult::bad);
     };
-    let (before, deadline) = (published(url), Instant::now() + LIMIT);
+    let (before, retry) = (published(url), Retry::new(LIMIT, POLL));
     // If this fails, the result stays pending until the next regular attempt.
     let _ = fs::write(REQUEST, "");
-    if let Some(before) = before.filter(|history| history.needs_confirmation(now_ms())) {
-        while published(url).as_ref() == Some(&before) {
-            if Instant::now() >= deadline {
-                return ProbeResult { ok: before.works(), ..ProbeResult::bad(Note::new(login::PENDING)) };
-            }
-            std::thread::sleep(POLL);
-        }
+    if let Some(before) = before.filter(|history| history.needs_confirmation(now_ms()))
+        && !retry.until_true(|| published(url).as_ref() != Some(&before))
+    {
+        return ProbeResult { ok: before.works(), ..ProbeResult::bad(Note::new(login::PENDING)) };
     }
     latest_login(check)
 }

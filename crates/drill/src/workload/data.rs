@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use components::Capability;
 use mysql::prelude::Queryable;
 use mysql::{Conn, Error as Sql};
+use retry::Retry;
 
 use super::coordination::gateway::{CallError, Gateway};
 use super::{Coordination, Database, Error, Targets, database, pods};
@@ -109,15 +110,8 @@ impl WorkloadData {
     /// Cleans up, and returns the leftovers. Retries for up to `late`, because a write in flight may arrive after the
     /// cleanup.
     pub fn clean_up_and_verify(&self, late: Duration) -> Vec<String> {
-        let begun = Instant::now();
-        loop {
-            let removed = self.clean_up().and_then(|()| self.residue());
-            let left = removed.unwrap_or_else(|error| vec![error.to_string()]);
-            if left.is_empty() || begun.elapsed() >= late {
-                return left;
-            }
-            std::thread::sleep(Duration::from_millis(200));
-        }
+        let attempt = || self.clean_up().and_then(|()| self.residue()).unwrap_or_else(|error| vec![error.to_string()]);
+        Retry::new(late, PAUSE).until(attempt, Vec::is_empty)
     }
 
     /// Deletes the table, and the keys of all drills. Idempotent, and safe if nothing was created.

@@ -3,9 +3,10 @@
 //! The pods serve CoreDNS's health page, because every node has that image and no other one contains a server.
 
 use std::net::SocketAddr;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use net::kubernetes::Api;
+use retry::Retry;
 use serde_json::{Value, json};
 use wire::Note;
 
@@ -84,14 +85,9 @@ pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<Ingress>, Error> {
         })
         .collect();
     // One page would satisfy the client, but the predictions assume a pod on every worker.
-    let deadline = Instant::now() + START_LIMIT;
-    for page in &pages {
-        while !is_served(page) {
-            if Instant::now() >= deadline {
-                return Err(Error::NodePort { host: page.host.clone(), address: page.address });
-            }
-            std::thread::sleep(Duration::from_millis(250));
-        }
+    let retry = Retry::new(START_LIMIT, Duration::from_millis(250));
+    if let Some(page) = pages.iter().find(|page| !retry.until_true(|| is_served(page))) {
+        return Err(Error::NodePort { host: page.host.clone(), address: page.address });
     }
     Ok(pages)
 }

@@ -5,10 +5,11 @@ use std::io;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use host_system::command::Running;
 use nix::mount::{MntFlags, umount2};
+use retry::Retry;
 use rustix::fs::{XattrFlags, lsetxattr};
 use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, JOIN, alone};
 
@@ -56,11 +57,7 @@ impl TemporaryMount {
     }
 
     pub fn wait_for(&self, subvolumes: &[String]) -> Result<(), String> {
-        let deadline = Instant::now() + LIMIT;
-        while self.reaches(subvolumes).is_err() && Instant::now() < deadline {
-            std::thread::sleep(Duration::from_millis(200));
-        }
-        self.reaches(subvolumes)
+        Retry::new(LIMIT, Duration::from_millis(200)).until_ok(|| self.reaches(subvolumes))
     }
 
     /// Makes the connected bricks, however few, record that all entries of a directory must be healed on `subvolume`.

@@ -8,9 +8,10 @@
 use std::fs::{self, File, TryLockError};
 use std::os::unix::fs::FileExt;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use net::sanitize_line;
+use retry::Retry;
 use wire::storage::nfs::Locks;
 
 const PAUSE: Duration = Duration::from_millis(50);
@@ -51,7 +52,7 @@ pub(super) fn check(own: &File, partner: Option<&Path>, patience: Duration) -> L
 }
 
 fn contended(own: &File, partner: &Path, patience: Duration) -> Locks {
-    let (begun, run) = (Instant::now(), host_system::clock::now_ms());
+    let (retry, run) = (Retry::new(patience, PAUSE), host_system::clock::now_ms());
     let mut found = None;
     // The partner's state when this host acquired its lock.
     let mut had: Option<LockState> = None;
@@ -71,10 +72,9 @@ fn contended(own: &File, partner: &Path, patience: Duration) -> Locks {
             }
         }
         LockState { run, count, done: found.is_some() }.write(own);
-        if (found.is_some() && theirs.is_none_or(|theirs| theirs.done)) || begun.elapsed() > patience {
+        if (found.is_some() && theirs.is_none_or(|theirs| theirs.done)) || !retry.pause() {
             break;
         }
-        std::thread::sleep(PAUSE);
     }
     found.unwrap_or(Locks::Granted)
 }

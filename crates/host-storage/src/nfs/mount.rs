@@ -4,11 +4,12 @@
 
 use std::fs;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use host_system::json_file::{configured, publish};
 use host_system::shared_mount::{ATTEMPT, Attempt, ROUND, attempt};
 use host_system::{Error, shared_mount};
+use retry::Retry;
 use wire::storage::nfs::{CONFIGURATION, Export};
 
 use crate::mount_point::{self, PAUSE};
@@ -40,9 +41,6 @@ pub fn maintain(path: &Path) -> Result<(), Error> {
 
 /// Waits for the first mount attempt, so that dependent units start after it. A failing server does not block the boot.
 pub fn await_first_attempt() {
-    let begun = Instant::now();
-    while shared_mount::mounted().is_none() && attempt().is_none_or(|it| it.failure.is_none()) && begun.elapsed() < BOOT
-    {
-        std::thread::sleep(PAUSE);
-    }
+    let has_ended = || shared_mount::mounted().is_some() || attempt().is_some_and(|it| it.failure.is_some());
+    Retry::new(BOOT, PAUSE).until_true(has_ended);
 }
