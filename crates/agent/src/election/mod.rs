@@ -451,5 +451,4 @@ fn has_left_group(row: &Row, view: &Group, me: &str, order: &[String]) -> bool {
 }
 
 #[cfg(test)]
-#[path = "election_tests.rs"]
 mod tests;

@@ -1,0 +1,293 @@
+//! A simulated Galera cluster with partitions, freezes and restarts.
+
+use super::*;
+
+/// What happens to a simulated host.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Event {
+    /// Cut off from the others.
+    Cut(usize),
+    /// The partition ends.
+    Heal(usize),
+    /// The agent hangs, and its last verdict becomes stale.
+    Freeze(usize),
+    Thaw(usize),
+    /// The agent restarts, remembering nothing.
+    Restart(usize),
+    /// Its member applies and acknowledges nothing for seconds, as with a slow disk.
+    HoldUp(usize),
+    /// The host must yield the writer role, until `Stay`.
+    Leave(usize),
+    Stay(usize),
+    /// A member falls behind, and the group waits for it.
+    Pause,
+    /// DDL on a large table stalls all members, and this one for the given additional time.
+    Alter(usize, u64),
+    /// Its member sends a large write set, which only that member's other writes wait for.
+    Send(usize),
+}
+
+/// A simulated host: its member's view of the group and its agent.
+pub(super) struct Host {
+    election: Election,
+    pub reachable: bool,
+    frozen: bool,
+    leaves: bool,
+    /// When Galera's timers let its member notice a partition, or the end of one.
+    settles: u64,
+    primary: bool,
+    /// How much of the log its member has applied.
+    applied: usize,
+    /// Until when its last verdict passes.
+    yes_until: u64,
+    pub won: Vec<u64>,
+    in_flight: Option<(Action, u64)>,
+    /// The outcome of its write in flight, once Galera has ordered it.
+    ordered: Option<Outcome>,
+    pub held_up: u64,
+    pub sends_until: u64,
+    /// The log length that its catch-up check waits for.
+    keeps_up: Option<usize>,
+    grant: Option<Grant>,
+    granted: Option<Grant>,
+}
+
+pub(super) const STEP: u64 = 50;
+const ROUND: u64 = 200;
+pub(super) const SETTLE: u64 = 1500;
+/// The group's log is applied elsewhere this much later.
+const LAG: u64 = 100;
+const STALE: u64 = 2000;
+/// The duration of DDL on a large table.
+pub(super) const ALTER_DURATION: u64 = 15_000;
+/// How much longer one member may need for that DDL.
+pub(super) const ALTER_DELAYS: [u64; 4] = [0, 1000, 5000, 12_000];
+
+pub(super) struct Simulation {
+    pub hosts: Vec<Host>,
+    pub log: Vec<(Row, u64)>,
+    pub now: u64,
+    /// The end of the flow control pause, during which members can read but not write.
+    pub paused: u64,
+}
+
+impl Simulation {
+    pub fn new() -> Self {
+        let host = |name: &String| Host {
+            election: Election::new(name.clone(), hosts()),
+            reachable: true,
+            frozen: false,
+            leaves: false,
+            settles: 0,
+            primary: true,
+            applied: 1,
+            yes_until: 0,
+            won: vec![],
+            in_flight: None,
+            ordered: None,
+            held_up: 0,
+            sends_until: 0,
+            keeps_up: None,
+            grant: None,
+            granted: None,
+        };
+        Self { hosts: hosts().iter().map(host).collect(), log: vec![(Row::default(), 0)], now: 0, paused: 0 }
+    }
+
+    /// A simulation that has run for `quiet` steps without events.
+    pub fn after(quiet: u64) -> Self {
+        let mut simulation = Self::new();
+        (0..quiet).for_each(|_| simulation.step());
+        simulation
+    }
+
+    pub fn inject(&mut self, event: Event) {
+        let now = self.now;
+        match event {
+            Event::Cut(h) if self.hosts.iter().filter(|h| h.reachable).count() == 3 => {
+                self.hosts[h].reachable = false;
+                self.hosts.iter_mut().for_each(|h| h.settles = now + SETTLE);
+            }
+            Event::Heal(h) if !self.hosts[h].reachable => {
+                self.hosts[h].reachable = true;
+                self.hosts.iter_mut().for_each(|h| h.settles = now + SETTLE);
+            }
+            Event::Freeze(h) => self.hosts[h].frozen = true,
+            Event::Thaw(h) => self.hosts[h].frozen = false,
+            Event::Leave(h) => self.hosts[h].leaves = true,
+            Event::Stay(h) => self.hosts[h].leaves = false,
+            Event::Restart(h) => {
+                let name = hosts()[h].clone();
+                // Its write may still be done by the server.
+                self.hosts[h].election = Election::new(name, hosts());
+                self.hosts[h].yes_until = 0;
+                (self.hosts[h].grant, self.hosts[h].granted, self.hosts[h].keeps_up) = (None, None, None);
+            }
+            Event::HoldUp(h) => self.hosts[h].held_up = self.hosts[h].held_up.max(now + 6000),
+            Event::Send(h) => self.hosts[h].sends_until = now + ALTER_DURATION,
+            Event::Pause => self.paused = now + ALTER_DURATION,
+            Event::Alter(last, longer) => {
+                self.hosts
+                    .iter_mut()
+                    .filter(|h| h.primary)
+                    .for_each(|h| h.held_up = h.held_up.max(now + ALTER_DURATION));
+                self.hosts[last].held_up += longer;
+            }
+            _ => {}
+        }
+    }
+
+    /// The view that host `h`'s member has: the old one until the group's timers have run out.
+    fn view(&self, h: usize) -> Vec<String> {
+        let together =
+            |o: &usize| self.hosts[*o].reachable == self.hosts[h].reachable && (self.hosts[h].reachable || *o == h);
+        let settled = self.now >= self.hosts[h].settles;
+        (0..3).filter(|o| !settled || together(o)).map(|o| hosts()[o].clone()).collect()
+    }
+
+    pub fn step(&mut self) {
+        self.now += STEP;
+        for h in 0..3 {
+            let settled = self.now >= self.hosts[h].settles;
+            if settled {
+                self.hosts[h].primary = self.hosts[h].reachable;
+            }
+            if self.hosts[h].reachable && settled && self.now >= self.hosts[h].held_up {
+                let visible = self.log.iter().take_while(|(_, at)| at + LAG <= self.now).count();
+                self.hosts[h].applied = self.hosts[h].applied.max(visible);
+            }
+            self.execute_write(h, settled);
+            if self.hosts[h].frozen || !(self.now + h as u64 * STEP).is_multiple_of(ROUND) {
+                continue;
+            }
+            self.keep_up(h);
+            // A host yields only if another one can take the role.
+            let can_take_over = |o: &Host| o.primary && o.reachable && !o.frozen && !o.leaves;
+            let leaves = self.hosts[h].leaves && self.hosts.iter().any(can_take_over);
+            let member = MemberState {
+                leaves,
+                now: ms(self.now),
+                fitness: if self.hosts[h].primary { Fitness::Synced } else { Fitness::Unfit },
+                view: Group { hosts: self.view(h), strangers: 0 },
+                row: Some(self.log[self.hosts[h].applied - 1].0.clone()),
+                paused: self.now < self.paused,
+                backlog: self.hosts[h].applied < self.log.len(),
+                sending: self.now < self.hosts[h].sends_until,
+                granted: self.hosts[h].granted.clone(),
+            };
+            let decision = self.hosts[h].election.look(&member);
+            self.hosts[h].grant.clone_from(&decision.grant);
+            if decision.keep_up {
+                self.hosts[h].keeps_up = Some(self.log.len());
+            }
+            if let Some(epoch) = decision.ask {
+                self.ask(h, epoch);
+            }
+            if let Reason::Other(writer) = &decision.reason {
+                self.ask_writer(h, hosts().iter().position(|name| name == writer).unwrap());
+            }
+            let until = decision.until.map_or(0, |until| u64::try_from(until.as_millis()).unwrap());
+            self.hosts[h].yes_until = until.min(self.now + STALE);
+            if let Some(action) = decision.action {
+                self.hosts[h].in_flight = Some((action, self.now));
+                self.hosts[h].ordered = None;
+            }
+        }
+    }
+
+    /// Completes the member's catch-up check, if it has caught up or lost quorum.
+    fn keep_up(&mut self, h: usize) {
+        let host = &mut self.hosts[h];
+        let done = host.applied >= host.keeps_up.unwrap_or(usize::MAX) && self.now >= host.held_up;
+        if done || host.keeps_up.is_some() && !host.primary {
+            host.keeps_up = None;
+            host.election.kept_up(done);
+        }
+    }
+
+    /// Requests grants from the other members of the view. A partitioned or frozen host does not reply.
+    fn ask(&mut self, h: usize, epoch: u64) {
+        let others = self.view(h).into_iter().filter_map(|name| hosts().iter().position(|n| *n == name));
+        let answer = |o: usize| {
+            let other = &self.hosts[o];
+            let grant = other.grant.clone().filter(|_| !other.frozen && other.reachable && self.hosts[h].reachable)?;
+            Some(grant).filter(|g| g.host == hosts()[h] && g.epoch == epoch)
+        };
+        let all: Option<Vec<_>> = others.filter(|o| *o != h).map(answer).collect();
+        let shortest = all.and_then(|all| all.into_iter().min_by_key(|g| g.until));
+        if let Some(grant) = shortest {
+            self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(NOTICE), ..grant });
+        }
+    }
+
+    fn ask_writer(&mut self, h: usize, writer: usize) {
+        let answers = self.hosts[h].reachable && self.hosts[writer].reachable && !self.hosts[writer].frozen;
+        if let Some(grant) = self.hosts[writer].grant.clone().filter(|it| answers && it.host == hosts()[writer]) {
+            self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(NOTICE), ..grant });
+        }
+    }
+
+    /// Galera certifies writes in a total order. Writes wait during a view change.
+    fn execute_write(&mut self, h: usize, settled: bool) {
+        let Some((action, sent)) = self.hosts[h].in_flight else { return };
+        let outcome = if let Some(outcome) = self.hosts[h].ordered {
+            outcome
+        } else if !settled || self.now < self.paused.max(self.hosts[h].sends_until) {
+            if self.now < sent + STALE {
+                return;
+            }
+            Outcome::Unknown
+        } else if !self.hosts[h].primary || self.hosts[h].applied < self.log.len() {
+            // No quorum, or another write came first.
+            Outcome::Refused
+        } else {
+            let Some((row, _)) = self.log.last().cloned() else { return };
+            let me = hosts()[h].clone();
+            let next = match action {
+                Action::Claim { seen, beat } if row.epoch == seen && row.beat == beat => {
+                    self.hosts[h].won.push(seen + 1);
+                    Some(Row { host: me, epoch: seen + 1, beat: row.beat + 1 })
+                }
+                Action::Beat { epoch } if row.epoch == epoch && row.host == me => {
+                    Some(Row { beat: row.beat + 1, ..row })
+                }
+                Action::Resign { epoch } if row.epoch == epoch && row.host == me => {
+                    Some(Row { host: String::new(), beat: row.beat + 1, ..row })
+                }
+                _ => None,
+            };
+            match next {
+                Some(next) => {
+                    self.log.push((next, self.now));
+                    Outcome::Done
+                }
+                None => Outcome::Refused,
+            }
+        };
+        let outcome = if self.now >= self.hosts[h].held_up {
+            if outcome == Outcome::Done {
+                self.hosts[h].applied = self.log.len();
+            }
+            outcome
+        } else {
+            // The write is ordered, and is acknowledged when the member resumes.
+            self.hosts[h].ordered = Some(outcome);
+            if self.now < sent + STALE {
+                return;
+            }
+            Outcome::Unknown
+        };
+        self.hosts[h].in_flight = None;
+        self.hosts[h].election.done(outcome);
+    }
+
+    /// The hosts whose health check passes now. A frozen agent does not reply.
+    pub fn yes(&self) -> Vec<usize> {
+        (0..3).filter(|h| !self.hosts[*h].frozen && self.now < self.hosts[*h].yes_until).collect()
+    }
+
+    /// Whether the host's member acknowledges writes: it has quorum, and no view change is in progress.
+    pub fn acknowledges(&self, h: usize) -> bool {
+        self.hosts[h].primary && self.now >= self.hosts[h].settles.max(self.hosts[h].held_up).max(self.paused)
+    }
+}
