@@ -14,9 +14,9 @@ use crate::choice::{Candidacy, ChoiceState, isolation_note};
 use crate::clock;
 use crate::election::Grant;
 use crate::grants::GrantReply;
-use crate::history::WriteReports;
-use crate::links::Links;
-use crate::network::Network;
+use crate::history::write_reports::WriteReports;
+use crate::links::state::Links;
+use crate::network::state::Network;
 
 /// The name of the database's verdict.
 pub const DATABASE: &str = "database";

@@ -21,6 +21,7 @@ use crate::election::{
     Action, BEAT, Decision, Election, Fitness, Group, LATE, LEASE, MemberState, Outcome, Reason, Row,
 };
 use crate::grants::GrantClient;
+use crate::lazy_session::LazySession;
 use crate::{Error, checks, clock, reach, replication, split_brain, worker};
 
 const PROBE_INTERVAL: Duration = Duration::from_millis(150);
@@ -139,7 +140,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             let has_beaten = canary.observe(now, member.row.as_ref());
             // A lock on the heartbeat's own table does not stop clients.
             if (has_beaten || (client_committed && now >= canary.at + LATE)) && decision.yes() {
-                board.heartbeat_committed();
+                board.writes.heartbeat_committed();
             }
             if let Some(row) = member.row.as_ref().filter(|_| now >= canary.at + LATE) {
                 grants.ask_writer(row, now);
@@ -154,7 +155,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
                 Err(trouble) => host_database::galera::silent(trouble, is_starting),
             };
             if let Some(cause) = reading.as_ref().ok().and_then(|(status, _)| delay_cause(status, canary.age(now))) {
-                board.writes_blocked_by(cause);
+                board.writes.blocked_by(cause);
             }
             let mut answer = answer(&decision, &seen, &reading);
             answer.gauges = gauges(&config.host, &reading, changes.count);
@@ -380,7 +381,7 @@ fn execute_writes(me: &str, request_rx: &mpsc::Receiver<Action>, result_tx: &mps
             tracing::info!(epoch = seen + 1, "this host is now the writer");
         }
         if let (Action::Claim { .. } | Action::Beat { .. }, Outcome::Done) = (action, outcome) {
-            board.heartbeat_committed();
+            board.writes.heartbeat_committed();
             last_commit = Some(Instant::now());
         }
         if result_tx.send(outcome).is_err() {
@@ -402,29 +403,6 @@ fn start_catch_up_checker() -> Result<(mpsc::Sender<()>, mpsc::Receiver<bool>), 
         }
     })?;
     Ok((request_tx, result_rx))
-}
-
-/// A connection to the local server that is opened on demand, and dropped when the server is unresponsive.
-pub(crate) struct LazySession {
-    timeout: Duration,
-    session: Option<Session>,
-}
-
-impl LazySession {
-    pub(crate) fn new(timeout: Duration) -> Self {
-        Self { timeout, session: None }
-    }
-
-    pub(crate) fn with<T>(
-        &mut self,
-        work: impl FnOnce(&mut Session) -> Result<T, SessionError>,
-    ) -> Result<T, SessionError> {
-        let done = work(Session::kept(&mut self.session, self.timeout)?);
-        if matches!(done, Err(SessionError::Silent(_))) {
-            self.session = None;
-        }
-        done
-    }
 }
 
 #[cfg(test)]

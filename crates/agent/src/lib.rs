@@ -15,6 +15,7 @@ mod database;
 pub mod election;
 mod grants;
 mod history;
+mod lazy_session;
 mod links;
 mod maintenance;
 mod maxscale;

@@ -15,8 +15,8 @@ use host_system::{disk, network_quality, pause, systemd};
 use wire::network::Impairment;
 use wire::{AGENT_PORT, Note};
 
-use crate::database::LazySession;
 use crate::election::BEAT;
+use crate::lazy_session::LazySession;
 use crate::{Error, client, clock, worker};
 
 /// Serves this member's [`MemberReport`].

@@ -13,6 +13,7 @@ mod server;
 mod shared;
 mod store;
 mod sync;
+pub(crate) mod write_reports;
 mod writes;
 
 use std::net::TcpStream;
@@ -33,7 +34,6 @@ use self::alerts::Alerts;
 use self::recorder::Recorder;
 use self::shared::{Shared, millis, uptime_ms};
 use self::store::{Store, StoreHandle};
-pub use self::writes::WriteReports;
 use crate::Config;
 use crate::board::Board;
 use crate::server::Handoff;

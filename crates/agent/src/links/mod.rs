@@ -4,15 +4,15 @@
 //! another, and [`judge`] decides whose link is at fault. A host does not hold a virtual IP while a link that it needs is down.
 
 mod judge;
+pub(crate) mod state;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, PoisonError, RwLock};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use components::agent_config::Config;
 use host_system::{clock, link};
-use wire::Note;
 use wire::link::{LinkState, MonitoredLink};
 
 use self::judge::Tracker;
@@ -22,55 +22,6 @@ use crate::{Error, worker};
 const ROUND: Duration = Duration::from_millis(500);
 /// For all probes of a round, which run in parallel.
 const PROBE_LIMIT: Duration = Duration::from_millis(400);
-/// An older report is no evidence for other hosts.
-const STALE: Duration = Duration::from_secs(4);
-
-/// The results of the last round, for the agent's other threads.
-#[derive(Default)]
-pub(crate) struct Links {
-    latest: RwLock<Round>,
-    successors: RwLock<Vec<String>>,
-}
-
-#[derive(Default)]
-struct Round {
-    /// Each link, with the virtual IPs that need it.
-    states: Vec<(LinkState, BTreeSet<IpAddr>)>,
-    at: Duration,
-}
-
-impl Links {
-    pub(crate) fn report(&self) -> Option<Vec<LinkState>> {
-        let round = self.latest.read().unwrap_or_else(PoisonError::into_inner);
-        let is_recent = !round.states.is_empty() && clock::now().saturating_sub(round.at) <= STALE;
-        is_recent.then(|| round.states.iter().map(|(state, _)| state.clone()).collect())
-    }
-
-    /// Why this host must not hold a virtual IP, if a link is the reason.
-    pub(crate) fn failure_for(&self, vip: IpAddr) -> Option<Note> {
-        self.needed_by(vip).into_iter().find_map(|state| Some(state.failure?.note(state.address)))
-    }
-
-    /// Whether this host reaches no peer on the service network of an address. Its failed probes then prove nothing about
-    /// the holder.
-    pub(crate) fn is_cut_off_from(&self, vip: IpAddr) -> bool {
-        self.needed_by(vip).iter().any(|state| state.network.is_some() && state.reaches.is_empty())
-    }
-
-    /// The hosts that could take over from a primary whose link is down; empty while it is up.
-    pub(crate) fn successors(&self) -> Vec<String> {
-        self.successors.read().unwrap_or_else(PoisonError::into_inner).clone()
-    }
-
-    pub(crate) fn set_successors(&self, hosts: Vec<String>) {
-        *self.successors.write().unwrap_or_else(PoisonError::into_inner) = hosts;
-    }
-
-    fn needed_by(&self, vip: IpAddr) -> Vec<LinkState> {
-        let round = self.latest.read().unwrap_or_else(PoisonError::into_inner);
-        round.states.iter().filter(|(_, vips)| vips.contains(&vip)).map(|(state, _)| state.clone()).collect()
-    }
-}
 
 /// Starts monitoring, if this host has service networks.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
@@ -82,8 +33,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         let mut trackers = vec![Tracker::default(); config.links.len()];
         loop {
             let begun = Instant::now();
-            let states = round(&config, &mut trackers);
-            *board.links.latest.write().unwrap_or_else(PoisonError::into_inner) = Round { states, at: clock::now() };
+            board.links.publish(round(&config, &mut trackers));
             std::thread::sleep(ROUND.saturating_sub(begun.elapsed()));
         }
     })

@@ -6,92 +6,28 @@
 
 mod judge;
 mod path;
+pub(crate) mod state;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use components::agent_config::Config;
-use host_etcd::EndpointPreference;
 use host_storage::glusterfs::healing::STALLING;
 use host_system::{clock, network_quality};
 use wire::ProbeReport;
 use wire::network::{BRICK, NetworkReport, PROBE};
 
 use self::judge::Marks;
-use self::path::{Path, ROUND};
+use self::path::ROUND;
+use self::state::{FITNESS_AGE, Network};
 use crate::board::{Answer, Board};
 use crate::{Error, worker};
 
 const EXCHANGE_INTERVAL: Duration = Duration::from_secs(1);
 /// A peer's older measurements are no evidence.
 const MEASUREMENT_AGE: Duration = Duration::from_secs(3);
-/// How long a peer counts as able to take over. Most requests of an impaired host may fail.
-const FITNESS_AGE: Duration = Duration::from_secs(12);
-/// Longer than two holders of a virtual IP need to notice each other after a partition.
-const RECONNECT_DELAY: Duration = Duration::from_secs(2);
-
-/// The measurements, for the agent's other threads.
-#[derive(Default)]
-pub(crate) struct Network {
-    state: Mutex<State>,
-    etcd: EndpointPreference,
-}
-
-#[derive(Default)]
-struct State {
-    paths: BTreeMap<String, Path>,
-    /// Each peer's last report, and when it arrived.
-    received: BTreeMap<String, (NetworkReport, Duration)>,
-    own: NetworkReport,
-    majority_since: Option<Duration>,
-}
-
-impl State {
-    fn path(&mut self, peer: &str) -> &mut Path {
-        self.paths.entry(peer.to_owned()).or_default()
-    }
-
-    fn reports(&self, max_age: Duration) -> impl Iterator<Item = &NetworkReport> {
-        self.received.values().filter(move |(_, at)| clock::now() <= *at + max_age).map(|(report, _)| report)
-    }
-
-    /// The healthy peers that could take over a role.
-    fn fit_peers(&self, role: &str) -> Vec<String> {
-        let is_fit = |peer: &&NetworkReport| peer.fit.contains(role) && !self.own.impaired.contains_key(&peer.host);
-        self.reports(FITNESS_AGE).filter(is_fit).map(|peer| peer.host.clone()).collect()
-    }
-}
-
-impl Network {
-    fn lock(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
-    pub(crate) fn report(&self) -> NetworkReport {
-        self.lock().own.clone()
-    }
-
-    pub(crate) fn is_impaired(&self) -> bool {
-        self.lock().own.own_impairment().is_some()
-    }
-
-    /// If this host is impaired, the healthy hosts that could take over a role.
-    pub(crate) fn successors(&self, role: &str) -> Vec<String> {
-        if self.is_impaired() { self.lock().fit_peers(role) } else { vec![] }
-    }
-
-    /// Whether this host reaches a majority of the measured hosts, and has not just returned from a partition.
-    pub(crate) fn is_with_majority(&self) -> bool {
-        self.lock().majority_since.is_some_and(|since| clock::now() >= since + RECONNECT_DELAY)
-    }
-
-    /// The endpoint order for this agent's etcd clients, in which impaired peers come last.
-    pub(crate) fn etcd_endpoints(&self) -> EndpointPreference {
-        self.etcd.clone()
-    }
-}
 
 /// Starts measuring, if this host takes part.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {

@@ -93,7 +93,7 @@ pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Resul
                 if disk::room(&site.data_dir).is_some_and(|disk| disk.full()) { Beat::Failed } else { outcome };
             let mut state = lock(&canary);
             if outcome == Beat::Committed {
-                board.heartbeat_committed();
+                board.writes.heartbeat_committed();
                 state.active = state.active.and(Some(clock::now()));
             }
             (state.began, state.last) = (None, state.active.and(Some(outcome)));

@@ -199,10 +199,10 @@ impl Driver {
             }
             Input::ServerFacts { event, lag, halted, blocked, client_committed } => {
                 if client_committed {
-                    self.board.heartbeat_committed();
+                    self.board.writes.heartbeat_committed();
                 }
                 if let Some(why) = &blocked {
-                    self.board.writes_blocked_by(why.clone());
+                    self.board.writes.blocked_by(why.clone());
                 }
                 self.observations.blocked = blocked;
                 let asked = if let Event::ServerFacts { asked, .. } = &event { Some(*asked) } else { None };
@@ -405,7 +405,7 @@ impl Driver {
             self.published = now;
             self.board.publish("database", show::answer(&self.node, &self.me, &self.observations, now));
             if self.observations.blocked.is_none() && show::awaits_replica(&self.node, now) {
-                self.board.writes_blocked_by(Note::new(wire::code::REPLICATION_AWAITING_REPLICA));
+                self.board.writes.blocked_by(Note::new(wire::code::REPLICATION_AWAITING_REPLICA));
             }
             self.board.follow(show::following(&self.node, &self.observations));
             self.set_canary(primary);

@@ -1,0 +1,27 @@
+//! A connection to the local database server that is opened on demand, and dropped when the server is unresponsive.
+
+use std::time::Duration;
+
+use host_database::mariadb::{Session, SessionError};
+
+pub(crate) struct LazySession {
+    timeout: Duration,
+    session: Option<Session>,
+}
+
+impl LazySession {
+    pub(crate) fn new(timeout: Duration) -> Self {
+        Self { timeout, session: None }
+    }
+
+    pub(crate) fn with<T>(
+        &mut self,
+        work: impl FnOnce(&mut Session) -> Result<T, SessionError>,
+    ) -> Result<T, SessionError> {
+        let done = work(Session::kept(&mut self.session, self.timeout)?);
+        if matches!(done, Err(SessionError::Silent(_))) {
+            self.session = None;
+        }
+        done
+    }
+}

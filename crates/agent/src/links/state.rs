@@ -1,0 +1,64 @@
+//! The state of the network links on the board.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+use std::sync::{PoisonError, RwLock};
+use std::time::Duration;
+
+use host_system::clock;
+use wire::Note;
+use wire::link::LinkState;
+
+/// An older report is no evidence for other hosts.
+const STALE: Duration = Duration::from_secs(4);
+
+/// The results of the last round, for the agent's other threads.
+#[derive(Default)]
+pub(crate) struct Links {
+    latest: RwLock<Round>,
+    successors: RwLock<Vec<String>>,
+}
+
+#[derive(Default)]
+struct Round {
+    /// Each link, with the virtual IPs that need it.
+    states: Vec<(LinkState, BTreeSet<IpAddr>)>,
+    at: Duration,
+}
+
+impl Links {
+    pub(super) fn publish(&self, states: Vec<(LinkState, BTreeSet<IpAddr>)>) {
+        *self.latest.write().unwrap_or_else(PoisonError::into_inner) = Round { states, at: clock::now() };
+    }
+
+    pub(crate) fn report(&self) -> Option<Vec<LinkState>> {
+        let round = self.latest.read().unwrap_or_else(PoisonError::into_inner);
+        let is_recent = !round.states.is_empty() && clock::now().saturating_sub(round.at) <= STALE;
+        is_recent.then(|| round.states.iter().map(|(state, _)| state.clone()).collect())
+    }
+
+    /// Why this host must not hold a virtual IP, if a link is the reason.
+    pub(crate) fn failure_for(&self, vip: IpAddr) -> Option<Note> {
+        self.needed_by(vip).into_iter().find_map(|state| Some(state.failure?.note(state.address)))
+    }
+
+    /// Whether this host reaches no peer on the service network of an address. Its failed probes then prove nothing about
+    /// the holder.
+    pub(crate) fn is_cut_off_from(&self, vip: IpAddr) -> bool {
+        self.needed_by(vip).iter().any(|state| state.network.is_some() && state.reaches.is_empty())
+    }
+
+    /// The hosts that could take over from a primary whose link is down; empty while it is up.
+    pub(crate) fn successors(&self) -> Vec<String> {
+        self.successors.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    pub(crate) fn set_successors(&self, hosts: Vec<String>) {
+        *self.successors.write().unwrap_or_else(PoisonError::into_inner) = hosts;
+    }
+
+    fn needed_by(&self, vip: IpAddr) -> Vec<LinkState> {
+        let round = self.latest.read().unwrap_or_else(PoisonError::into_inner);
+        round.states.iter().filter(|(_, vips)| vips.contains(&vip)).map(|(state, _)| state.clone()).collect()
+    }
+}
