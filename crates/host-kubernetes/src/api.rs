@@ -99,3 +99,40 @@ pub(super) fn is_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
     let said = ready.and_then(|it| it["message"].as_str()).unwrap_or("-");
     Err(Note::new("kubernetes-not-ready").with("node", name).with("said", sanitize_line(said)))
 }
+
+pub(super) fn controller(pod: &Value) -> Option<&Value> {
+    items(&pod["metadata"]["ownerReferences"]).find(|owner| owner["controller"] == true)
+}
+
+pub(super) fn has_ended(pod: &Value) -> bool {
+    ["Succeeded", "Failed"].iter().any(|phase| pod["status"]["phase"] == *phase)
+}
+
+/// Whether a controller would recreate the pod on another node. A bare pod would be lost, so it is not evicted.
+pub(super) fn is_evictable(pod: &Value) -> bool {
+    let kind = controller(pod).and_then(|owner| owner["kind"].as_str());
+    !has_ended(pod) && kind.is_some_and(|kind| !["DaemonSet", "Node"].contains(&kind))
+}
+
+pub(super) fn pods(api: &Api, node: &str) -> Result<Vec<Value>, Note> {
+    api.list(&format!("/api/v1/pods?fieldSelector=spec.nodeName%3D{node}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn only_pods_that_a_controller_recreates_are_evicted() {
+        let pod = |kind: &str, phase: &str| json!({ "metadata": { "ownerReferences": [{ "kind": kind, "controller": true }] }, "status": { "phase": phase } });
+        assert!(is_evictable(&pod("ReplicaSet", "Running")) && is_evictable(&pod("StatefulSet", "Pending")));
+        let bare = json!({ "metadata": {}, "status": { "phase": "Running" } });
+        assert!(
+            ![pod("DaemonSet", "Running"), pod("Node", "Running"), pod("Job", "Succeeded"), bare]
+                .iter()
+                .any(is_evictable)
+        );
+    }
+}

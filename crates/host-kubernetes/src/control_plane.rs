@@ -17,13 +17,12 @@ use wire::kubernetes::{AUDIT_LOGS, CURRENT, KUBELET, Master};
 use wire::{Note, code};
 
 use super::api::{kubelet_version, node_path};
-use super::static_pod::{self, REVISION};
+use super::static_pod::{self, PODS, REVISION};
 use super::{
     MANIFESTS, api, authorities, credentials, directory, encryption, read, release, retry_until, rollout, state_file,
     write, write_if_changed,
 };
 
-pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 /// Symlinks that make kubectl work for root. Existing files are not replaced.
 pub(super) const KUBECTL: &str = "/usr/local/bin/kubectl";
 pub(super) const ROOT_KUBECONFIG: &str = "/root/.kube/config";

@@ -1,12 +1,16 @@
 //! Runs containerd's client in the namespace of Kubernetes.
 
+use std::time::Duration;
+
 use host_system::{Error, command};
 use secret::Secret;
 use wire::kubernetes::Proxy;
 
-use super::release::{PULL, proxy};
+use super::download::{PULL, proxy};
 
 const NAMESPACE: [&str; 2] = ["--namespace", "k8s.io"];
+/// Kubernetes' default termination grace period.
+pub(crate) const POD_GRACE: Duration = Duration::from_secs(30);
 
 fn arguments<'a>(words: &[&'a str]) -> Vec<&'a str> {
     NAMESPACE.into_iter().chain(words.iter().copied()).collect()

@@ -8,25 +8,11 @@ use serde_json::{Value, json};
 use wire::Note;
 use wire::registry::abbreviated_list;
 
-use super::api::{is_ready, items, name, node_path};
+use super::api::{is_evictable, is_ready, items, name, node_path, pods};
 use super::{api, retry_until, settings};
 
 /// How long to wait for any API server to respond.
 pub(super) const API_WAIT: Duration = Duration::from_secs(60);
-
-pub(super) fn controller(pod: &Value) -> Option<&Value> {
-    items(&pod["metadata"]["ownerReferences"]).find(|owner| owner["controller"] == true)
-}
-
-pub(super) fn has_ended(pod: &Value) -> bool {
-    ["Succeeded", "Failed"].iter().any(|phase| pod["status"]["phase"] == *phase)
-}
-
-/// Whether a controller would recreate the pod on another node. A bare pod would be lost, so it is not evicted.
-pub(super) fn is_evictable(pod: &Value) -> bool {
-    let kind = controller(pod).and_then(|owner| owner["kind"].as_str());
-    !has_ended(pod) && kind.is_some_and(|kind| !["DaemonSet", "Node"].contains(&kind))
-}
 
 /// Returns whether the pod leaves. Its disruption budget can refuse the eviction.
 pub fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
@@ -39,10 +25,6 @@ pub fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
     });
     let path = format!("/api/v1/namespaces/{namespace}/pods/{name}/eviction");
     Ok(api.ask("POST", &path, Some(("json", &eviction)), &[404, 409, 429])?.is_some())
-}
-
-pub(super) fn pods(api: &Api, node: &str) -> Result<Vec<Value>, Note> {
-    api.list(&format!("/api/v1/pods?fieldSelector=spec.nodeName%3D{node}"))
 }
 
 /// Cordons or uncordons the node.
@@ -94,21 +76,4 @@ pub(super) fn remove_node(node: &str) -> Result<(), Error> {
         evict(&api, node, limit).inspect_err(|_| drop(cordon(&api, node, seen["spec"]["unschedulable"] == true)))?;
     }
     retry_until(API_WAIT, || api.ask("DELETE", &node_path(node), None, &[404])).map(drop)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_pods_that_a_controller_recreates_are_evicted() {
-        let pod = |kind: &str, phase: &str| json!({ "metadata": { "ownerReferences": [{ "kind": kind, "controller": true }] }, "status": { "phase": phase } });
-        assert!(is_evictable(&pod("ReplicaSet", "Running")) && is_evictable(&pod("StatefulSet", "Pending")));
-        let bare = json!({ "metadata": {}, "status": { "phase": "Running" } });
-        assert!(
-            ![pod("DaemonSet", "Running"), pod("Node", "Running"), pod("Job", "Succeeded"), bare]
-                .iter()
-                .any(is_evictable)
-        );
-    }
 }

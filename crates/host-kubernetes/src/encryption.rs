@@ -1,4 +1,4 @@
-//! Encryption of Secrets on a control plane node: the API server's key configuration, and the rewrite of all Secrets.
+//! Encryption of Secrets on a control plane node: the API server's key configuration.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -16,18 +16,11 @@ use wire::Note;
 use wire::encryption::{KEYRING, Keyring, WriteKey};
 use wire::kubernetes::{ENCRYPTION_CONFIG, PKI};
 
-use super::control_plane::ControlPlaneRecord;
-use super::{addons, api, retry_until, write_if_changed};
+use super::{ADDONS_RECORD, api, retry_until, write_if_changed};
 
 /// The ConfigMap that names the key of all Secrets. A restore resets it together with the Secrets.
-const RECORD: &str = "quorate-encryption";
-/// Secrets can have 1 MiB each, and a page must fit the client's response limit.
-const PAGE: usize = 40;
-const WRITERS: usize = 4;
-const RETRY: Duration = Duration::from_secs(30);
-
-/// Removes old revisions from etcd's database files. The argument says whether the etcd is shared.
-pub type PurgeHistory = fn(bool) -> Result<(), Error>;
+pub(super) const RECORD: &str = "quorate-encryption";
+pub(super) const RETRY: Duration = Duration::from_secs(30);
 
 fn etcd_directories() -> impl Iterator<Item = &'static Path> {
     [KUBE_ETCD_DATA].into_iter().chain(ETCD_DATA).map(Path::new)
@@ -110,41 +103,12 @@ pub(super) fn recorded_key(api: &Api) -> Result<Option<String>, Note> {
 pub(super) fn record_new_cluster(address: SocketAddr, key: &str) {
     let record = || {
         let api = api::admin(address, Duration::from_secs(5))?;
-        if addons::were_applied(&api)? { Ok(()) } else { api.write(RECORD, key) }
+        if api.written(ADDONS_RECORD)?.is_some() { Ok(()) } else { api.write(RECORD, key) }
     };
     // Without the record, the next pass rewrites the Secrets.
     if let Err(error) = retry_until(RETRY, record) {
         tracing::warn!("cannot record the encryption key: {error}");
     }
-}
-
-fn secret_paths(api: &Api) -> Result<Vec<Value>, Note> {
-    api.list_in_pages("/api/v1/secrets", PAGE, |secret| {
-        let [namespace, name] = api::name(&secret);
-        json!(format!("/api/v1/namespaces/{namespace}/secrets/{name}"))
-    })
-}
-
-/// The API server stores an unchanged object again only if it was not encrypted with the write key.
-fn rewrite(api: &Api, path: &str) -> Result<(), Error> {
-    let patch = || api.ask("PATCH", path, Some(("merge-patch+json", &json!({}))), &[404]).map(drop);
-    retry_until(RETRY, patch)
-        .map_err(|why| Error::Noted(Note::new("kubernetes-secret-not-rewritten").with_note("why", &why.note())))
-}
-
-/// Every API server must already write with `key`.
-pub(super) fn encrypt_secrets(key: &str, purge_history: PurgeHistory) -> Result<(), Error> {
-    let written = ControlPlaneRecord::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-missing")))?;
-    let api = &api::admin_client().map_err(Error::Noted)?;
-    let paths = retry_until(RETRY, || secret_paths(api))?;
-    std::thread::scope(|scope| {
-        let rewrite_all = |part: &[Value]| part.iter().filter_map(Value::as_str).try_for_each(|it| rewrite(api, it));
-        let parts = paths.chunks(paths.len().div_ceil(WRITERS).max(1));
-        let writers: Vec<_> = parts.map(|part| scope.spawn(move || rewrite_all(part))).collect();
-        writers.into_iter().try_for_each(|it| it.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
-    })?;
-    purge_history(written.master.shares_etcd())?;
-    retry_until(RETRY, || api.write(RECORD, key))
 }
 
 #[cfg(test)]

@@ -15,7 +15,7 @@ use wire::kubernetes::{ETCD_CA, ETCD_SECRET};
 use super::api::{file, items};
 use super::authorities::{current, issuer, trusted};
 use super::credentials::issue_error;
-use super::restart::{Outdated, is_recreated};
+use super::outdated_pods::{Outdated, is_recreated};
 use super::{api, retry_until};
 
 const MANAGER: &str = "app.kubernetes.io/managed-by";

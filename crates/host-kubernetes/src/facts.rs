@@ -5,12 +5,17 @@ use std::time::Duration;
 
 use host_system::store::Store;
 use host_system::upstream::in_use;
-use wire::kubernetes::{KUBELET, NodeFacts};
+use net::kubernetes::Api;
+use wire::Note;
+use wire::kubernetes::{ApiFacts, KUBELET, NodeFacts};
 use wire::upstream::Project;
 
+use super::api::kubelet_version;
 use super::control_plane::{self, ControlPlaneRecord};
 use super::node::{CordonReason, is_enrolled};
-use super::{addons, api, authorities, release, tokens};
+use super::roles::roles;
+use super::static_pod::PODS;
+use super::{ADDONS_RECORD, api, authorities, etcd_secret, release, tokens, volumes};
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 
@@ -21,7 +26,7 @@ fn foreign() -> Option<String> {
     let marks =
         [wire::kubernetes::KUBELET_CONFIG, "/etc/kubernetes/pki/ca.crt", "/etc/rancher/k3s", "/etc/rancher/rke2"];
     let mark = marks.into_iter().find(|path| Path::new(path).exists() && !ours(path)).map(str::to_owned);
-    let manifest = control_plane::manifest(control_plane::PODS[0]);
+    let manifest = control_plane::manifest(PODS[0]);
     mark.or_else(|| {
         (manifest.exists() && release::current().is_none() && ControlPlaneRecord::load().is_none())
             .then(|| manifest.display().to_string())
@@ -31,7 +36,7 @@ fn foreign() -> Option<String> {
 pub fn facts() -> NodeFacts {
     let written = ControlPlaneRecord::load();
     let ask = |written: &ControlPlaneRecord| {
-        api::admin(written.master.address, REQUEST_TIMEOUT).and_then(|api| addons::api_facts(&api)).ok()
+        api::admin(written.master.address, REQUEST_TIMEOUT).and_then(|api| api_facts(&api)).ok()
     };
     NodeFacts {
         foreign: foreign(),
@@ -50,4 +55,34 @@ pub fn facts() -> NodeFacts {
         cluster: written.as_ref().and_then(ask),
         master: written.map(|written| written.master),
     }
+}
+
+fn api_facts(api: &Api) -> Result<ApiFacts, Note> {
+    let addons = api.written(ADDONS_RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
+    let (secret, told) = (etcd_secret::read(api)?, tokens::TokenRollout::read(api)?);
+    let (storage_classes, own_classes) = volumes::classes(api)?;
+    let mut facts = ApiFacts {
+        addons,
+        etcd_secret: secret.as_ref().is_some_and(etcd_secret::works),
+        lacks_network_probe: !super::probe_pods::is_installed(api)?,
+        storage_classes,
+        manifests: super::manifests::applied(api)?,
+        own_classes,
+        volumes: volumes::by_mount(api)?,
+        unfenced_claims: volumes::unfenced_claims(api)?,
+        former_authorities: authorities::former_are_published(api)?,
+        encrypted_with: super::encryption::recorded_key(api)?,
+        untold_pods: tokens::is_due(told.as_ref()),
+        outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(told.and_then(|it| it.outdated)).is_some(),
+        ..ApiFacts::default()
+    };
+    for node in api.list("/api/v1/nodes")? {
+        let name = node["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+        facts.roles.extend(roles(&node).map(|roles| (name.clone(), roles)));
+        facts.labels.insert(name.clone(), super::labels::observe(&node));
+        if let Some(version) = kubelet_version(&node) {
+            facts.kubelets.entry(version.to_owned()).or_default().insert(name);
+        }
+    }
+    Ok(facts)
 }

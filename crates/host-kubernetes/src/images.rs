@@ -9,7 +9,7 @@ use wire::Note;
 use wire::kubernetes::{REGISTRY_ACCOUNTS, nested};
 
 use super::ctr;
-use super::release::with_retries;
+use super::download::with_retries;
 
 /// Pulls those that are missing.
 pub fn pull_all(images: &[String]) -> Result<(), Error> {

@@ -8,12 +8,15 @@ mod control_plane;
 mod credentials;
 mod ctr;
 mod daemon;
+mod dns;
+mod download;
 mod drain;
 mod encryption;
 mod etcd_secret;
 mod eviction;
 mod facts;
 mod fencing;
+mod healthz;
 mod heartbeat;
 mod host_network;
 mod images;
@@ -24,6 +27,7 @@ mod locality;
 mod manifests;
 mod network_plugin;
 mod node;
+mod outdated_pods;
 mod placement;
 mod pod;
 mod pod_network;
@@ -34,10 +38,13 @@ mod release;
 mod relocation;
 mod reset;
 mod restart;
+mod roles;
 mod rollout;
+mod secret_rewrite;
 mod serving;
 mod stale;
 mod static_pod;
+mod stop;
 mod suspension;
 mod tokens;
 pub mod upstream;
@@ -58,8 +65,8 @@ use wire::kubernetes::{Node, SETTINGS, Work};
 pub use api::admin_client;
 pub use control_plane::validate_configuration;
 pub use daemon::run_daemon;
+pub use download::open as download;
 pub use drain::evict_pod;
-pub use encryption::PurgeHistory;
 pub use facts::facts;
 pub use fencing::node::fence;
 pub use images::pull_all as pull_images;
@@ -69,12 +76,15 @@ pub use locality::localize;
 pub use node::{drain_for_maintenance, end_maintenance};
 pub use placement::read as read_placement;
 pub use probe::probe;
-pub use release::{kubectl, open as download};
+pub use release::kubectl;
 pub use reset::reset;
+pub use secret_rewrite::PurgeHistory;
 
 /// State that persists between runs.
 const STATE_FILES: &str = "/var/lib/quorate/kubernetes";
 const MANIFESTS: &str = "/etc/kubernetes/manifests";
+/// The ConfigMap that records the settings of the applied add-ons.
+const ADDONS_RECORD: &str = "quorate-addons";
 /// The routing protocol number that identifies our routes.
 const PROTOCOL: &str = "113";
 const TABLE: &str = "quorate_pods";
@@ -88,7 +98,7 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::Labels { node, wanted } => labels::apply(node, wanted),
         Work::Manifests { forget, update, .. } => manifests::apply(update.as_ref(), forget),
         Work::Master { master, write_key, .. } => control_plane::apply(master, write_key),
-        Work::EncryptSecrets { key } => encryption::encrypt_secrets(key, purge_history),
+        Work::EncryptSecrets { key } => secret_rewrite::encrypt_secrets(key, purge_history),
         Work::Join { master } => control_plane::join(master),
         Work::Joined => control_plane::joined(),
         Work::AwaitControlPlane => control_plane::await_after_runtime_change(),
@@ -102,7 +112,7 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::TellPods => tokens::propagate(),
         Work::RestartPods => restart::outdated(),
         Work::Unenrol { .. } => node::unenrol(),
-        Work::Halt { .. } => reset::halt(),
+        Work::Halt { .. } => stop::halt(),
         Work::Suspend { suspension, .. } => suspension::suspend(suspension),
         Work::Resume { .. } => suspension::resume(),
         Work::Readdress { master, .. } => relocation::readdress(master.as_ref()),

@@ -7,7 +7,7 @@ use net::kubernetes::Api;
 use serde_json::json;
 use wire::Note;
 
-pub(super) const DNS: &str = "/api/v1/namespaces/kube-system/services/kube-dns";
+use super::dns::{COREDNS, DNS};
 
 /// kube-proxy still uses the other nodes' pods if its own node has no ready one.
 fn prefer_same_node(api: &Api, service: &str) -> Result<(), Note> {
@@ -28,9 +28,9 @@ pub fn localize(api: &Api, namespace: &str) -> Result<(), Note> {
     }
     prefer_same_node(api, DNS)?;
     // Any other number than kubeadm's is the operator's choice.
-    let has_default = api.get(super::addons::COREDNS)?.is_some_and(|coredns| coredns["spec"]["replicas"] == 2);
+    let has_default = api.get(COREDNS)?.is_some_and(|coredns| coredns["spec"]["replicas"] == 2);
     if has_default && api.list("/api/v1/nodes")?.len() > 2 {
-        api.merge(super::addons::COREDNS, &json!({ "spec": { "replicas": 3 } }))?;
+        api.merge(COREDNS, &json!({ "spec": { "replicas": 3 } }))?;
     }
     Ok(())
 }

@@ -9,7 +9,7 @@ use serde_json::Value;
 use wire::Note;
 
 use super::api::{self, is_ready, items, name, node_path, readiness};
-use super::{drain, settings};
+use super::settings;
 
 /// Container states that are part of a normal start.
 const NORMAL_REASONS: [&str; 3] = ["ContainerCreating", "PodInitializing", "Completed"];
@@ -33,7 +33,7 @@ fn diagnose(api: &Api, node_name: &str, node: &Value) -> Option<Note> {
     if !awaits_plugin(node) {
         return None;
     }
-    let pods = drain::pods(api, node_name).ok()?;
+    let pods = api::pods(api, node_name).ok()?;
     pods.iter().find_map(start_failure).map(|note| note.with("node", node_name))
 }
 
@@ -44,8 +44,8 @@ fn awaits_plugin(node: &Value) -> bool {
 
 fn start_failure(pod: &Value) -> Option<Note> {
     // Static pods belong to the control plane, which has its own probes.
-    let is_static = drain::controller(pod).is_some_and(|owner| owner["kind"] == "Node");
-    if pod["spec"]["hostNetwork"] != true || is_static || drain::has_ended(pod) {
+    let is_static = api::controller(pod).is_some_and(|owner| owner["kind"] == "Node");
+    if pod["spec"]["hostNetwork"] != true || is_static || api::has_ended(pod) {
         return None;
     }
     let containers = items(&pod["status"]["initContainerStatuses"]).chain(items(&pod["status"]["containerStatuses"]));

@@ -20,7 +20,7 @@ use super::api::{is_ready, kubelet_version, node_path};
 use super::control_plane::{self, ControlPlaneRecord};
 use super::drain::{API_WAIT, cordon, evict};
 use super::{
-    addons, api, authorities, link, read, release, reset, retry_until, serving, settings, state_file, write,
+    api, authorities, healthz, link, read, release, retry_until, serving, settings, state_file, stop, write,
     write_if_changed,
 };
 
@@ -112,7 +112,7 @@ pub(super) fn enrol(issued: Option<(&IssuedCertificate, &IssuedCertificate)>, ro
     if host_system::systemd::unit(KUBELET).active == "active" {
         systemctl("restart", KUBELET)?;
     }
-    if rolling { retry_until(START, || super::probe::kubelet(components::kubernetes::KUBELET_HEALTH)) } else { Ok(()) }
+    if rolling { retry_until(START, || healthz::kubelet(components::kubernetes::KUBELET_HEALTH)) } else { Ok(()) }
 }
 
 pub(super) fn unenrol() -> Result<(), Error> {
@@ -127,7 +127,8 @@ pub(super) fn unenrol() -> Result<(), Error> {
 /// The Node object to register. A kubelet adds its labels to an existing node, but no taints. Until its first report it
 /// admits pods by this capacity, and it never retries a static pod that it has rejected.
 fn object(name: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Value {
-    let taints: Vec<_> = addons::taint(roles).into_iter().chain(taints.iter().map(|taint| json!(taint))).collect();
+    let taints: Vec<_> =
+        super::roles::taint(roles).into_iter().chain(taints.iter().map(|taint| json!(taint))).collect();
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
     let room = json!({ "cpu": processors.to_string(), "memory": format!("{}Mi", host_system::kernel::memory_mib()), "pods": PODS });
     json!({
@@ -179,7 +180,7 @@ fn restart_on_master(node: &Node, written: &ControlPlaneRecord) -> Result<(), Er
     let ready = |address: &SocketAddr| api::anonymous(*address, Duration::from_secs(5)).ready();
     retry_until(START, || node.other_masters.iter().map(ready).reduce(Result::or).unwrap_or(Ok(())))?;
     crate::heartbeat::stop_kubelet()?;
-    let ended = reset::stop_api_server();
+    let ended = stop::stop_api_server();
     systemctl("start", KUBELET).and(ended)?;
     retry_until(START, || ready(&written.master.address))
 }

@@ -6,12 +6,13 @@ use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use net::kubernetes::Api;
-use net::probes::{LIMIT, ProbeResult, http};
-use net::{sanitize_line, web};
+use net::probes::{LIMIT, ProbeResult};
+use net::sanitize_line;
 use wire::Note;
 use wire::kubernetes::{Check, KUBELET, KUBELET_VERSION};
 
 use super::api::{kubelet_version, node_path};
+use super::healthz::{healthy, kubelet};
 use super::node::{CordonReason, maintenance_is_over};
 use super::{api, network_plugin, settings};
 
@@ -31,7 +32,7 @@ pub fn probe(check: &Check) -> ProbeResult {
         Check::KubeletStable { address } => kubelet_stable(*address),
         Check::Quota { address } => return super::quota::probe(*address),
         Check::Schedules { image } => return super::pod::probe(image),
-        Check::Resolves => return super::addons::probe(),
+        Check::Resolves => return super::dns::probe(),
         Check::PodNetwork { dns, api } => {
             return super::pod_network::probe(*dns, *api).unwrap_or_else(ProbeResult::bad);
         }
@@ -71,24 +72,6 @@ fn writes(address: SocketAddr) -> Result<(), Note> {
     // A node keeps its name, but not necessarily its address.
     let node = settings().map_err(|error| error.note())?.name;
     api.write(&format!("quorate-probe-{node}"), &host_system::clock::now_ms().to_string())
-}
-
-pub(super) fn healthy(program: &str, port: u16) -> Result<(), Note> {
-    let said = match web::page(&format!("https://127.0.0.1:{port}/healthz")) {
-        Ok((200, _)) => return Ok(()),
-        Ok((_, page)) => page,
-        Err(error) => error.to_string(),
-    };
-    Err(Note::new("kubernetes-unhealthy").with("program", program).with("said", said))
-}
-
-pub(super) fn kubelet(address: SocketAddr) -> Result<(), Note> {
-    let said = match http::get(&format!("http://{address}/healthz")) {
-        Ok((200, _)) => return Ok(()),
-        Ok((_, page)) => sanitize_line(&page),
-        Err(error) => error.to_string(),
-    };
-    Err(Note::new("kubernetes-kubelet-silent").with("said", said))
 }
 
 fn kubelet_stable(address: SocketAddr) -> Result<(), Note> {

@@ -7,9 +7,8 @@ use components::kubernetes::HEALTH_PORTS;
 use host_system::Error;
 use wire::Note;
 
-use super::control_plane::PODS;
-use super::static_pod::StaticPod;
-use super::{api, probe, retry_until};
+use super::static_pod::{PODS, StaticPod};
+use super::{api, healthz, retry_until};
 
 const START: Duration = Duration::from_secs(300);
 /// The kubelet restarts a container at once, and then after 10 s, so the third exit comes after about 15 s.
@@ -37,5 +36,5 @@ pub(super) fn await_pods(revision: &str, address: SocketAddr, trial: bool) -> Re
 
 fn check_health(address: SocketAddr, all_components: bool) -> Result<(), Note> {
     api::admin(address, Duration::from_secs(5))?.ready()?;
-    HEALTH_PORTS.iter().filter(|_| all_components).try_for_each(|(program, port)| probe::healthy(program, *port))
+    HEALTH_PORTS.iter().filter(|_| all_components).try_for_each(|(program, port)| healthz::healthy(program, *port))
 }

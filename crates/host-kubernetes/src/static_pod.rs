@@ -8,6 +8,7 @@ use wire::Note;
 
 use super::ctr;
 
+pub(super) const PODS: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 /// A pod with another value in this label is another pod, so it restarts for new certificates and files.
 pub(super) const REVISION: &str = "quorate.dev/revision";
 const UID: &str = "io.kubernetes.pod.uid";

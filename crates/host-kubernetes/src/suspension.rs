@@ -6,7 +6,7 @@ use std::path::Path;
 use host_system::{Error, store, systemd};
 use wire::kubernetes::{SUSPENSION, Suspension};
 
-use super::{heartbeat, release, reset, settings, write_if_changed};
+use super::{heartbeat, release, settings, stop, write_if_changed};
 
 pub(super) fn suspend(suspension: &Suspension) -> Result<(), Error> {
     write_if_changed(Path::new(SUSPENSION), suspension.drop_in().as_bytes(), 0o644)?;
@@ -15,9 +15,9 @@ pub(super) fn suspend(suspension: &Suspension) -> Result<(), Error> {
         return Ok(());
     }
     heartbeat::stop_kubelet()?;
-    reset::terminate_containers();
-    reset::halt()?;
-    reset::stop_pods()
+    stop::terminate_containers();
+    stop::halt()?;
+    stop::stop_pods()
 }
 
 pub(super) fn resume() -> Result<(), Error> {

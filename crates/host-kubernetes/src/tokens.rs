@@ -17,7 +17,7 @@ use wire::registry::abbreviated_list;
 
 use super::api::{file, items, name};
 use super::authorities::{read, trusted};
-use super::restart::{Outdated, is_recreated, pods};
+use super::outdated_pods::{Outdated, is_recreated, pods};
 use super::{api, retry_until};
 
 /// The ConfigMap with a [`TokenRollout`].

@@ -13,7 +13,8 @@ use wire::kubernetes::RELEASES;
 use wire::upstream::{Asset, Install, KIND, Project};
 use wire::{Change, Difference, Note};
 
-use super::release::{ARCHITECTURE, open_through, save_verified, with_retries};
+use super::download::{open_through, save_verified, with_retries};
+use super::release::ARCHITECTURE;
 
 /// What a running containerd needs to start containers.
 const RUNTIME: [Project; 2] = [Project::Containerd, Project::Runc];

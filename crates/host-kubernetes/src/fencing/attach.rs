@@ -12,7 +12,7 @@ use wire::kubernetes::{KUBELET, Node};
 
 use super::lock::{self, Lock};
 use super::{claims, gate, is_terminating, pods_on};
-use crate::drain::has_ended;
+use crate::api::has_ended;
 use crate::{api, stale};
 
 /// Lets a mount call that had already passed the gate appear in the mount table.

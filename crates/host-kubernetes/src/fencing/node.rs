@@ -10,9 +10,8 @@ use wire::Note;
 use super::lock::{self, Lock};
 use super::waiting::{blocking_lock, pending_pods};
 use super::{claims, is_terminating, pods_on};
-use crate::api::{self, is_ready, items, name, node_path};
+use crate::api::{self, controller, has_ended, is_evictable, is_ready, items, name, node_path};
 use crate::control_plane::ControlPlaneRecord;
-use crate::drain::{controller, has_ended, is_evictable};
 use crate::retry_until;
 
 /// From 1.26 on, it also makes Kubernetes detach the volumes of CSI drivers.

@@ -4,7 +4,7 @@ use host_system::Error;
 use wire::Note;
 
 use super::gate;
-use crate::reset::POD_GRACE;
+use crate::ctr::POD_GRACE;
 use crate::{ctr, retry_until, stale};
 
 /// Closes all gates and stops the containers that use them. The kubelet must be stopped, so that no gate opens again.

@@ -14,8 +14,7 @@ use wire::registry::abbreviated_list;
 
 use super::lock::{self, Lock};
 use super::{claims, is_terminating, pods_on};
-use crate::api::{self, is_ready, name};
-use crate::drain::controller;
+use crate::api::{self, controller, is_ready, name};
 use crate::eviction::{self, Untainted};
 
 /// Longer than a normal move of a volume between healthy nodes.

@@ -1,0 +1,96 @@
+//! Downloads files through the configured proxy, with retries and checksum verification.
+
+use std::fs::{self, File};
+use std::io::{self, Read, Write};
+use std::os::unix::fs::OpenOptionsExt;
+use std::path::Path;
+use std::time::Duration;
+
+use host_system::Error;
+use net::{hash, web};
+use retry::Retry;
+use wire::Note;
+use wire::kubernetes::Proxy;
+
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
+pub(super) const PULL: Duration = Duration::from_secs(900);
+/// The bootstrap pair may be failing over.
+const ATTEMPTS: usize = 5;
+
+pub(super) fn proxy() -> Option<Proxy> {
+    super::settings().ok()?.proxy
+}
+
+/// Opens a local file or a URL.
+pub fn open(from: &str) -> io::Result<Box<dyn Read>> {
+    open_through(from, proxy().as_ref())
+}
+
+pub(super) fn open_through(from: &str, proxy: Option<&Proxy>) -> io::Result<Box<dyn Read>> {
+    if from.starts_with('/') {
+        return Ok(Box::new(File::open(from)?));
+    }
+    let ours = fs::read(wire::registry::AUTHORITY).unwrap_or_default();
+    let proxies = proxy.map(|proxy| web::ProxyRules::fixed(&proxy.url, &proxy.except)).unwrap_or_default();
+    let downloader = web::Downloader::new(RESPONSE_TIMEOUT, web::TrustStore::new(&ours), proxies);
+    let answer = downloader.request(&ureq::http::Method::GET, from.parse().map_err(io::Error::other)?, &[], None)?;
+    if answer.status() != 200 {
+        return Err(io::Error::other(format!("HTTP {}", answer.status())));
+    }
+    Ok(Box::new(web::IdleTimeoutReader::new(answer.into_body().into_reader(), RESPONSE_TIMEOUT)))
+}
+
+pub(super) fn fetch_error(from: &str) -> impl FnOnce(io::Error) -> Error + use<> {
+    let note = Note::new("kubernetes-unfetched").with("from", from);
+    move |error| Error::Noted(note.with("error", error))
+}
+
+pub(super) fn with_retries<T, E>(attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
+    let mut retries = 1..ATTEMPTS;
+    // Stop retrying before the step's own timeout, whose error would give no cause.
+    Retry::new(PULL / 4, Duration::from_secs(2)).while_err(attempt, |_| retries.next().is_some())
+}
+
+/// Downloads a binary, and verifies it against its `.sha256` file.
+pub(super) fn download(from: &str, to: &Path) -> io::Result<()> {
+    let mut sum = String::new();
+    let sum_file = format!("{from}.sha256");
+    open(&sum_file)
+        .map_err(|error| io::Error::other(format!("its .sha256: {error}")))?
+        .take(1024)
+        .read_to_string(&mut sum)?;
+    save_verified(&mut open(from)?, sum.split_whitespace().next().unwrap_or_default(), to)
+}
+
+/// Saves an executable file under its name only if it has this SHA-256.
+pub(super) fn save_verified(from: &mut dyn Read, sum: &str, to: &Path) -> io::Result<()> {
+    let fresh = to.with_extension("part");
+    let mut file = File::options().write(true).create(true).truncate(true).mode(0o755).open(&fresh)?;
+    let (digest, _) = hash::digest_with(from, &mut |piece| file.write_all(piece))?;
+    if !sum.eq_ignore_ascii_case(digest.hex()) {
+        return Err(io::Error::other(format!(
+            "checksum mismatch: SHA-256 {} differs from the published checksum",
+            digest.hex()
+        )));
+    }
+    atomic_file::commit(&file, &fresh, to)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_binary_is_installed_only_with_a_matching_checksum() {
+        let directory = tempfile::tempdir().unwrap();
+        let (from, to) = (directory.path().join("published"), directory.path().join("kubelet"));
+        let fetch = || download(from.to_str().unwrap(), &to).map_err(|error| error.to_string());
+        fs::write(&from, "program").unwrap();
+        assert!(fetch().unwrap_err().contains(".sha256"));
+        fs::write(from.with_extension("sha256"), hash::of(b"another").hex()).unwrap();
+        assert!(fetch().unwrap_err().contains(hash::of(b"program").hex()) && !to.exists());
+        fs::write(from.with_extension("sha256"), format!("{}  kubelet\r\n", hash::of(b"program").hex().to_uppercase()))
+            .unwrap();
+        assert_eq!((fetch(), fs::read_to_string(&to).unwrap().as_str()), (Ok(()), "program"));
+    }
+}

@@ -1,0 +1,38 @@
+//! The labels and the taint that mark a node's roles.
+
+use net::kubernetes::Api;
+use serde_json::{Value, json};
+use wire::Note;
+use wire::kubernetes::Roles;
+
+use super::api::node_path;
+
+pub(super) const MASTER: &str = "node-role.kubernetes.io/control-plane";
+const WORKER: &str = "node-role.kubernetes.io/worker";
+
+pub(super) fn taints(node: &Value) -> impl Iterator<Item = &Value> {
+    node["spec"]["taints"].as_array().into_iter().flatten()
+}
+
+/// The taint that keeps pods off a node without the worker role.
+pub(super) fn taint(roles: Roles) -> Option<Value> {
+    (!roles.worker).then(|| json!({ "key": MASTER, "effect": "NoSchedule" }))
+}
+
+/// `None` if the node's taint does not match its labels.
+pub(super) fn roles(node: &Value) -> Option<Roles> {
+    let [master, worker] = [MASTER, WORKER].map(|label| node["metadata"]["labels"][label].is_string());
+    (taints(node).any(|taint| taint["key"] == MASTER) != worker).then_some(Roles { master, worker })
+}
+
+pub(super) fn set_roles(api: &Api, name: &str, wanted: Roles) -> Result<(), Note> {
+    let node = api.get(&node_path(name))?.ok_or_else(|| Note::new("kubernetes-unregistered").with("node", name))?;
+    if roles(&node) == Some(wanted) {
+        return Ok(());
+    }
+    let taints: Vec<_> = taints(&node).filter(|taint| taint["key"] != MASTER).cloned().chain(taint(wanted)).collect();
+    let labels = json!({ MASTER: wanted.master.then_some(""), WORKER: wanted.worker.then_some("") });
+    // The patch replaces the list of taints, so it must fail if a controller has changed the node.
+    let metadata = json!({ "labels": labels, "resourceVersion": node["metadata"]["resourceVersion"] });
+    api.merge(&node_path(name), &json!({ "metadata": metadata, "spec": { "taints": taints } }))
+}
