@@ -7,20 +7,18 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread;
 use std::time::Duration;
 
-use failover::bricks::{Admission, Brick, Contact, Peer, SetView};
+use failover::bricks::{Admission, Contact, Peer, SetView};
 use host_system::json_file::{publish, read};
-use host_system::probes::unit;
 use host_system::{Error, clock, mounts, processes};
 use wire::Note;
 use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, Watch};
 
-use super::ledger::LedgerFile;
+pub use super::local_state::is_pending;
+use super::local_state::{PENDING, has_process, load};
 use super::peers::{self, Report};
-use super::{brick, changelog, healing, isolation, refill, withdrawal};
+use super::{brick, changelog, isolation, refill, withdrawal};
 use crate::read_config;
 
-/// Exists while a start is being checked or was refused. Contains the time at which the grace period began.
-const PENDING: &str = "/run/quorate-brick/start-pending";
 /// A snapshot is recognized once it is about two intervals old.
 const INTERVAL: Duration = Duration::from_millis(300);
 /// How long a quorum waits for the remaining hosts after a full outage.
@@ -29,27 +27,6 @@ const GRACE: Duration = Duration::from_secs(30);
 const ATTEMPT: Duration = Duration::from_secs(3);
 /// Failed queries in a row after which a peer counts as lost. Not a duration, because a resumed host's clock can jump.
 const LOST_AFTER: u32 = 20;
-
-pub fn is_pending() -> bool {
-    Path::new(PENDING).exists()
-}
-
-pub(super) fn has_process() -> bool {
-    !is_pending() && processes::runs(BRICK_UNIT)
-}
-
-/// Reads the ledger after the peers' reports, so that they cannot refer to a later count than it has.
-pub(super) fn load(watch: &Watch, peers: BTreeMap<usize, Peer>) -> Result<(LedgerFile, SetView), Error> {
-    brick::starting(&watch.directory)?;
-    let place = watch.place().ok_or_else(|| Error::Noted(Note::new("brick-not-configured")))?;
-    let serving = has_process() && unit::active(BRICK_UNIT).ok;
-    // The operator may be deleting a stopped brick.
-    let mut file = LedgerFile::open(&watch.directory.join(DATA), serving || is_pending())?;
-    let ledger = file.load(brick::generation(&watch.directory))?;
-    let own =
-        Brick { place, arbiter: watch.arbiters.contains(&place), serving, blames: healing::blamed(watch), ledger };
-    Ok((file, SetView { own, peers }))
-}
 
 fn obstacle(watch: &Watch, view: &SetView) -> Option<Note> {
     if let Some(recovery) = view.recovery() {

@@ -7,32 +7,26 @@ use std::path::Path;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use host_system::json_file::{publish, read};
+use host_system::json_file::publish;
 use host_system::probes::unit;
 use host_system::processes::binary_was_replaced;
 use host_system::shared_mount::ROUND;
 use host_system::{Error, clock, command};
 use net::probes::ProbeResult;
-use serde::{Deserialize, Serialize};
 use wire::storage::{
     BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, DIVERGENT, HEAL_UNIT, ROLLED_BACK, SAVED, UNCHECKED, VOLUME,
-    Watch,
 };
 use wire::{BEHIND, COPY, Note};
 
-use super::{admission, brick, changelog, handles, isolation, peers, program, refill, removals, scrub, withdrawal};
+use super::pending_heals::{HealingFacts, SEEN, observe, recent_facts};
+use super::scrub::summary::Summary;
+use super::{admission, brick, handles, isolation, peers, program, refill, removals, scrub, withdrawal};
 use crate::read_config;
 
 /// The note of a brick that serves, but is suspended repeatedly.
 pub const STALLING: &str = "brick-stalling";
-const SEEN: &str = "/run/quorate-brick/seen.json";
-/// The maximum number of files that are counted each second. The attributes of `SAMPLE` of them are read.
-const MAX_COUNTED: usize = 20_000;
-const SAMPLE: usize = 200;
 /// Clients retry a brick every three seconds, and their watchers report a second later.
 const CONNECTING: Duration = Duration::from_secs(5);
-/// The watcher's report is stale after this time.
-const FRESH: Duration = Duration::from_secs(5);
 /// How long healing must stall before the split-brain check runs, because the check locks each file.
 const SPLIT_EVERY: Duration = Duration::from_secs(10);
 const SPLIT_LIMIT: Duration = Duration::from_secs(120);
@@ -44,34 +38,6 @@ const GLFSHEAL_PATHS: [&str; 3] = [
 ];
 const REPAIR_EVERY: Duration = Duration::from_secs(3);
 const MAX_NAMED: usize = 5;
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-struct HealingFacts {
-    at: Duration,
-    unhealed: usize,
-    behind: BTreeSet<String>,
-    split: usize,
-}
-
-fn observe(watch: &Watch) -> HealingFacts {
-    let data = watch.directory.join(DATA);
-    let files = changelog::waiting(&data).take(MAX_COUNTED).count();
-    let mut behind = BTreeSet::new();
-    for file in changelog::pending_files(&data).take(SAMPLE.min(files)) {
-        let blamed = (0..watch.bricks.len()).filter(|place| changelog::blames(&file, *place));
-        behind.extend(blamed.map(|place| watch.bricks[place].clone()));
-    }
-    HealingFacts { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files }, behind, split: 0 }
-}
-
-/// The places of the bricks that lack changes which this brick has.
-pub(super) fn blamed(watch: &Watch) -> BTreeSet<usize> {
-    recent_facts().unwrap_or_else(|| observe(watch)).behind.iter().filter_map(|host| watch.place_of(host)).collect()
-}
-
-fn recent_facts() -> Option<HealingFacts> {
-    read::<HealingFacts>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH)
-}
 
 /// The files in what `glfsheal … split-brain-info` prints, brick by brick.
 fn split_files(printed: &str) -> BTreeSet<String> {
@@ -167,7 +133,7 @@ pub fn probe() -> ProbeResult {
         Ok(config) => config,
         Err(error) => return ProbeResult::bad(error.note()),
     };
-    let (watched, report, scrub) = (recent_facts(), peers::local().unwrap_or_default(), scrub::summary());
+    let (watched, report, scrub) = (recent_facts(), peers::local().unwrap_or_default(), Summary::load());
     let split = watched.as_ref().map_or(0, |seen| seen.split);
     // The quorum guard needs the current state, not that of a second ago.
     let seen = can_read_attributes().then(|| observe(&config)).or(watched).unwrap_or_default();
@@ -212,46 +178,7 @@ pub fn probe() -> ProbeResult {
 
 #[cfg(test)]
 mod tests {
-    use rustix::fs::{XattrFlags, setxattr};
-
     use super::*;
-
-    #[test]
-    fn pending_heals_are_read_from_files_and_directories() {
-        if !without_lab::is_privileged() {
-            return;
-        }
-        let directory = tempfile::tempdir().unwrap();
-        let (data, bricks) = (directory.path().join(DATA), ["a", "b", "c"].map(str::to_owned).to_vec());
-        let watch = Watch {
-            host: "a".to_owned(),
-            bricks,
-            sets: vec![],
-            directory: directory.path().to_owned(),
-            every_ms: 1000,
-            addresses: vec![],
-            arbiters: vec![],
-        };
-        let index = data.join(changelog::INDEX);
-        for made in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
-            fs::create_dir_all(made).unwrap();
-        }
-        fs::write(data.join("file"), "").unwrap();
-        fs::hard_link(data.join("file"), data.join(".glusterfs/ab/cd/abcd1")).unwrap();
-        std::os::unix::fs::symlink("../../../folder", data.join(".glusterfs/ab/cd/abcd2")).unwrap();
-        for name in ["xattrop-0", "abcd1", "abcd2"] {
-            fs::write(index.join(name), "").unwrap();
-        }
-        let note = |name: &str, place: usize, changes: u8| {
-            let counters = [0, 0, 0, changes, 0, 0, 0, 0, 0, 0, 0, 0];
-            setxattr(data.join(name), changelog::blame_attribute(place), &counters, XattrFlags::empty()).unwrap();
-            let seen = observe(&watch);
-            (seen.unhealed, seen.behind.into_iter().collect::<String>())
-        };
-        assert_eq!(note("file", 1, 0), (0, String::new()), "healed, but still in the index");
-        assert_eq!(note("file", 1, 3), (2, "b".to_owned()));
-        assert_eq!(note("folder", 2, 1), (2, "bc".to_owned()));
-    }
 
     #[test]
     fn a_host_without_a_brick_configuration_reports_that() {

@@ -20,7 +20,7 @@ use rustix::fs::{XattrFlags, lsetxattr};
 use wire::Note;
 use wire::storage::{BRICK_DIR, BRICK_UNIT, DATA, PORT, Watch};
 
-use super::{admission, changelog, peers};
+use super::{changelog, local_state, peers};
 use crate::read_config;
 
 /// Contains the arbiter's incarnation at the time of the partition. It survives a reboot of the isolated host.
@@ -42,7 +42,7 @@ pub(super) fn watch() {
             let is_blamed = files.len() > MAX_FILES || files.iter().any(|file| changelog::blames(file, other));
             let links = peers::local().and_then(|report| report.brick).map(|own| own.ledger.links).unwrap_or_default();
             let count = links.get(&other).map(|link| link.count);
-            if detector.must_stop(count, is_blamed, clock::now, || is_isolated(&watch)) && admission::has_process() {
+            if detector.must_stop(count, is_blamed, clock::now, || is_isolated(&watch)) && local_state::has_process() {
                 stop(&watch, arbiter).unwrap_or_else(|error| tracing::warn!(%error, "cannot stop the isolated brick"));
             }
         }
@@ -101,7 +101,7 @@ fn is_isolated(watch: &Watch) -> bool {
 }
 
 fn stop(watch: &Watch, arbiter: usize) -> Result<(), Error> {
-    let view = admission::load(watch, BTreeMap::new())?.1;
+    let view = local_state::load(watch, BTreeMap::new())?.1;
     let Some(link) = view.own.ledger.links.get(&arbiter) else { return Ok(()) };
     publish(MARKER, &link.peer)?;
     processes::kill(BRICK_UNIT);

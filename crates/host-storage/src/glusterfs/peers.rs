@@ -15,7 +15,8 @@ use serde::{Deserialize, Serialize};
 use wire::storage::{BRICK_DIR, DATA, MOUNT_DIR, PLACE, Watch, subvolume};
 use wire::{AGENT_PORT, Note};
 
-use super::{connected, scrub};
+use super::connected;
+use super::scrub::summary::Summary;
 use crate::read_config;
 
 pub const ROUTE: &str = "/brick";
@@ -38,7 +39,7 @@ pub struct Report {
     /// Only an arbiter lists them, for a data brick that returns from a partition.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub(super) changed_directories: Vec<String>,
-    pub(super) scrub: scrub::Summary,
+    pub(super) scrub: Summary,
 }
 
 impl Report {
@@ -50,7 +51,7 @@ impl Report {
 /// This host's report, or `None` if its state is unknown. Needs no privileges.
 pub fn local() -> Option<Report> {
     let published = read::<Report>(Path::new(PUBLISHED)).filter(|it| clock::now().saturating_sub(it.at) < MAX_AGE);
-    published.map(|report| Report { scrub: scrub::summary(), ..report }).or_else(|| {
+    published.map(|report| Report { scrub: Summary::load(), ..report }).or_else(|| {
         // A new brick's watcher starts after the other bricks, which must not wait for it.
         let has_ledger = |watch: Watch| {
             let exists = watch.directory.join(PLACE).try_exists().unwrap_or(true);

@@ -13,7 +13,7 @@ use rustix::fs::{CWD, RenameFlags, renameat_with};
 use wire::Note;
 use wire::storage::{BRICK_DIR, DATA, Watch, subvolume};
 
-use super::{admission, brick, peers};
+use super::{brick, local_state, peers};
 use crate::read_config;
 
 /// Name prefixes in the brick's directory: data that only the operator deletes, and data that the other bricks supersede.
@@ -75,7 +75,7 @@ fn delete_redundant(directory: &Path, in_sync: bool) {
 }
 
 fn recover(watch: &Watch, decided: &mut Option<(Recovery, Duration)>) -> Result<(), Error> {
-    let (file, view) = admission::load(watch, peers::query_all(watch))?;
+    let (file, view) = local_state::load(watch, peers::query_all(watch))?;
     let Some(recovery) = view.recovery() else { return Ok(()) };
     let since = decided.take().filter(|(before, _)| *before == recovery).map_or_else(clock::now, |(_, since)| since);
     *decided = Some((recovery.clone(), since));
@@ -92,7 +92,7 @@ fn recover(watch: &Watch, decided: &mut Option<(Recovery, Duration)>) -> Result<
             let counter = (format!("refills-{own}"), ledger.incarnation.refills);
             brick::mark_empty(Path::new(MOUNT_POINT), &own, &sources, counter).map_err(Error::Damaged)?;
             // The operator may have accepted this brick, or changed its disk, meanwhile.
-            let (_lock, now) = admission::load(watch, view.peers)?;
+            let (_lock, now) = local_state::load(watch, view.peers)?;
             if now.own.ledger == view.own.ledger { replace(&watch.directory, &ledger, redundant) } else { Ok(()) }
         }
         _ => Ok(()),
@@ -120,7 +120,7 @@ fn replace(directory: &Path, ledger: &Ledger, redundant: bool) -> Result<(), Err
 /// Declares this brick authoritative. The other bricks set their files aside and are refilled from it.
 pub fn accept() -> Result<(), Error> {
     let watch = brick::configuration()?;
-    let (file, view) = admission::load(&watch, peers::query_all(&watch))?;
+    let (file, view) = local_state::load(&watch, peers::query_all(&watch))?;
     if view.own.arbiter || !brick::has_files(&watch.directory.join(DATA)) {
         return Err(Error::Noted(Note::new("brick-has-no-data")));
     }
@@ -133,7 +133,7 @@ pub fn accept() -> Result<(), Error> {
 /// Requests a refill of this brick, if the other bricks can provide one now.
 pub fn request() -> Result<(), Error> {
     let watch = brick::configuration()?;
-    let (file, mut view) = admission::load(&watch, peers::query_all(&watch))?;
+    let (file, mut view) = local_state::load(&watch, peers::query_all(&watch))?;
     let is_heal_source = view.own.ledger.excluded.is_none() && !view.own.blames.is_empty();
     view.own.ledger.excluded = Some(Exclusion::Discarded);
     match view.recovery() {

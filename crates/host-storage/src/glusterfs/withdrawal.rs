@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::storage::{BRICK_DIR, BRICK_UNIT, Watch};
 
-use super::{admission, healing};
+use super::{local_state, pending_heals};
 use crate::read_config;
 
 const MARKER: &str = "/run/quorate-brick/withdrawn.json";
@@ -62,10 +62,11 @@ fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
         return Ok(());
     }
     let stalled = (stalling_for >= Some(ANNOUNCEMENT)).then(|| Note::new("brick-withdrawn-stalling"));
-    let withdrawn = impaired.or(stalled).filter(|_| is_dispensable(&watch, &report.bricks, &healing::blamed(&watch)));
+    let withdrawn =
+        impaired.or(stalled).filter(|_| is_dispensable(&watch, &report.bricks, &pending_heals::blamed(&watch)));
     let marker = Marker { until: clock::now() + MARKER_LIFETIME, withdrawn, stalling: stalling_for.is_some() };
     publish(MARKER, &marker)?;
-    if let Some(reason) = marker.withdrawn.filter(|_| admission::has_process()) {
+    if let Some(reason) = marker.withdrawn.filter(|_| local_state::has_process()) {
         tracing::warn!(%reason, "stopping the brick");
         history::notice_repair(Some("glusterfs"), reason);
         processes::kill(BRICK_UNIT);

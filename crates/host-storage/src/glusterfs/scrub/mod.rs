@@ -5,6 +5,7 @@
 
 mod compare;
 mod repair;
+pub(super) mod summary;
 mod verdict;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -21,12 +22,12 @@ use host_system::clock::now_ms;
 use host_system::json_file::{publish, read};
 use host_system::{Error, store};
 use net::hash;
-use serde::{Deserialize, Serialize};
 use wire::Note;
 use wire::registry::Digest;
 use wire::storage::{BRICK_DIR, DATA, Watch};
 
 use self::compare::{Comparison, MountedSet, walk};
+use self::summary::{SUMMARY, Summary};
 use self::verdict::{Replicas, Verdict, judge, places};
 use super::{brick, peers, refill};
 use crate::read_config;
@@ -34,7 +35,6 @@ use crate::read_config;
 const SUSPECTS: &str = "/var/lib/quorate/brick-suspects";
 const CHANGES_SCANNED: &str = "/var/lib/quorate/brick-changes-scanned";
 const ALL_SCANNED: &str = "/var/lib/quorate/brick-all-scanned";
-const SUMMARY: &str = "/run/quorate-brick/scrub.json";
 const ROUND: Duration = Duration::from_secs(2);
 const CHANGES_EVERY: Duration = Duration::from_secs(30);
 const ALL_EVERY_S: i64 = 7 * 86_400;
@@ -45,18 +45,6 @@ const BURST: Duration = Duration::from_secs(3);
 /// Suspects per round, which bounds the size of a report.
 const BATCH: usize = 300;
 const NAMED: usize = 5;
-
-/// Paths are hashed, because agents serve this without authentication.
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(super) struct Summary {
-    pub divergent: BTreeSet<String>,
-    /// The versions of files that this brick has saved, and that may be overwritten.
-    conceded: BTreeSet<String>,
-}
-
-pub(super) fn summary() -> Summary {
-    read(Path::new(SUMMARY)).unwrap_or_default()
-}
 
 fn key(path: &Path) -> String {
     hash::of(path.as_os_str().as_bytes()).hex()[..32].to_owned()
@@ -172,7 +160,8 @@ fn resolve_suspects(watch: &Watch) -> io::Result<()> {
     }
     let (set, mut previous) = (MountedSet::mount(watch, "suspects")?, BTreeMap::new());
     while !batch().is_empty() && when_in_sync().as_ref() == Some(watch) {
-        let (begun, peers, before, mut now) = (Instant::now(), peer_summaries(watch), summary(), Summary::default());
+        let (begun, peers, before, mut now) =
+            (Instant::now(), peer_summaries(watch), Summary::load(), Summary::default());
         for path in batch() {
             let (comparison, key) = (set.compare(&path)?, key(&path));
             let is_stable = previous.remove(&path).as_ref() == Some(&comparison);

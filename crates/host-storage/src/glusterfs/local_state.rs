@@ -1,0 +1,42 @@
+//! The state of this host's brick: whether it runs or waits for admission, and its ledger.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use failover::bricks::{Brick, Peer, SetView};
+use host_system::probes::unit;
+use host_system::{Error, processes};
+use wire::Note;
+use wire::storage::{BRICK_UNIT, DATA, Watch};
+
+use super::ledger::LedgerFile;
+use super::{brick, pending_heals};
+
+/// Exists while a start is being checked or was refused. Contains the time at which the grace period began.
+pub(super) const PENDING: &str = "/run/quorate-brick/start-pending";
+
+pub fn is_pending() -> bool {
+    Path::new(PENDING).exists()
+}
+
+pub(super) fn has_process() -> bool {
+    !is_pending() && processes::runs(BRICK_UNIT)
+}
+
+/// Reads the ledger after the peers' reports, so that they cannot refer to a later count than it has.
+pub(super) fn load(watch: &Watch, peers: BTreeMap<usize, Peer>) -> Result<(LedgerFile, SetView), Error> {
+    brick::starting(&watch.directory)?;
+    let place = watch.place().ok_or_else(|| Error::Noted(Note::new("brick-not-configured")))?;
+    let serving = has_process() && unit::active(BRICK_UNIT).ok;
+    // The operator may be deleting a stopped brick.
+    let mut file = LedgerFile::open(&watch.directory.join(DATA), serving || is_pending())?;
+    let ledger = file.load(brick::generation(&watch.directory))?;
+    let own = Brick {
+        place,
+        arbiter: watch.arbiters.contains(&place),
+        serving,
+        blames: pending_heals::blamed(watch),
+        ledger,
+    };
+    Ok((file, SetView { own, peers }))
+}

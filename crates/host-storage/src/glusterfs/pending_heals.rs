@@ -1,0 +1,93 @@
+//! Counts this brick's unhealed files, and finds the bricks that lack their changes.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::Duration;
+
+use host_system::clock;
+use host_system::json_file::read;
+use serde::{Deserialize, Serialize};
+use wire::storage::{DATA, Watch};
+
+use super::changelog;
+
+pub(super) const SEEN: &str = "/run/quorate-brick/seen.json";
+/// The maximum number of files that are counted each second. The attributes of `SAMPLE` of them are read.
+const MAX_COUNTED: usize = 20_000;
+const SAMPLE: usize = 200;
+/// The watcher's report is stale after this time.
+const FRESH: Duration = Duration::from_secs(5);
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct HealingFacts {
+    pub at: Duration,
+    pub unhealed: usize,
+    pub behind: BTreeSet<String>,
+    pub split: usize,
+}
+
+pub(super) fn observe(watch: &Watch) -> HealingFacts {
+    let data = watch.directory.join(DATA);
+    let files = changelog::waiting(&data).take(MAX_COUNTED).count();
+    let mut behind = BTreeSet::new();
+    for file in changelog::pending_files(&data).take(SAMPLE.min(files)) {
+        let blamed = (0..watch.bricks.len()).filter(|place| changelog::blames(&file, *place));
+        behind.extend(blamed.map(|place| watch.bricks[place].clone()));
+    }
+    HealingFacts { at: clock::now(), unhealed: if behind.is_empty() { 0 } else { files }, behind, split: 0 }
+}
+
+/// The places of the bricks that lack changes which this brick has.
+pub(super) fn blamed(watch: &Watch) -> BTreeSet<usize> {
+    recent_facts().unwrap_or_else(|| observe(watch)).behind.iter().filter_map(|host| watch.place_of(host)).collect()
+}
+
+pub(super) fn recent_facts() -> Option<HealingFacts> {
+    read::<HealingFacts>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use rustix::fs::{XattrFlags, setxattr};
+
+    use super::*;
+
+    #[test]
+    fn pending_heals_are_read_from_files_and_directories() {
+        if !without_lab::is_privileged() {
+            return;
+        }
+        let directory = tempfile::tempdir().unwrap();
+        let (data, bricks) = (directory.path().join(DATA), ["a", "b", "c"].map(str::to_owned).to_vec());
+        let watch = Watch {
+            host: "a".to_owned(),
+            bricks,
+            sets: vec![],
+            directory: directory.path().to_owned(),
+            every_ms: 1000,
+            addresses: vec![],
+            arbiters: vec![],
+        };
+        let index = data.join(changelog::INDEX);
+        for made in [&index, &data.join(".glusterfs/ab/cd"), &data.join("folder")] {
+            fs::create_dir_all(made).unwrap();
+        }
+        fs::write(data.join("file"), "").unwrap();
+        fs::hard_link(data.join("file"), data.join(".glusterfs/ab/cd/abcd1")).unwrap();
+        std::os::unix::fs::symlink("../../../folder", data.join(".glusterfs/ab/cd/abcd2")).unwrap();
+        for name in ["xattrop-0", "abcd1", "abcd2"] {
+            fs::write(index.join(name), "").unwrap();
+        }
+        let note = |name: &str, place: usize, changes: u8| {
+            let counters = [0, 0, 0, changes, 0, 0, 0, 0, 0, 0, 0, 0];
+            setxattr(data.join(name), changelog::blame_attribute(place), &counters, XattrFlags::empty()).unwrap();
+            let seen = observe(&watch);
+            (seen.unhealed, seen.behind.into_iter().collect::<String>())
+        };
+        assert_eq!(note("file", 1, 0), (0, String::new()), "healed, but still in the index");
+        assert_eq!(note("file", 1, 3), (2, "b".to_owned()));
+        assert_eq!(note("folder", 2, 1), (2, "bc".to_owned()));
+    }
+}
