@@ -13,8 +13,8 @@ use wire::kubernetes::ADMIN_CONFIG;
 use wire::platform::{Job, Release};
 use wire::upstream::Project;
 
+use crate::job_files::{load_job, path, read, write};
 use crate::kubernetes::Client;
-use crate::unit::{load_job, path, read, write};
 
 const CHART: &str = "chart";
 const VALUES: &str = "values.json";

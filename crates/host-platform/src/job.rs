@@ -16,10 +16,10 @@ use wire::{Difference, Note};
 
 use crate::helm_cli::{Helm, unmanaged_crds};
 use crate::helm_storage::Revision;
+use crate::job_files::announce;
 use crate::kubernetes::Client;
 use crate::record::Record;
 use crate::state::{LOCK, State};
-use crate::unit::announce;
 use crate::workloads;
 
 const PAUSE: Duration = Duration::from_secs(2);

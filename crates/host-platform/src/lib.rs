@@ -5,6 +5,7 @@
 mod helm_cli;
 mod helm_storage;
 mod job;
+mod job_files;
 mod kubernetes;
 mod login_history;
 mod probe;

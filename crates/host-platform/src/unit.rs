@@ -1,54 +1,14 @@
-//! The transient unit of a job, and the files through which the helper follows it.
+//! Runs a job in a transient unit, and waits for its outcome.
 
-use std::fs::{self, DirBuilder};
-use std::os::unix::fs::DirBuilderExt;
-use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use host_system::{Error, command, json_file, store, systemd};
-use serde::Serialize;
-use serde::de::DeserializeOwned;
+use host_system::{command, systemd};
 use wire::Note;
-use wire::platform::{Job, Update};
+use wire::platform::Update;
 
-const UNIT: &str = "quorate-release.service";
-/// In memory and only for root, because its files contain passwords.
-const DIRECTORY: &str = "/run/quorate-release";
-const JOB: &str = "job.json";
-const STAGE: &str = "stage.json";
-/// Whether anything was changed, or the failure.
-const OUTCOME: &str = "outcome.json";
+use crate::job_files::{JOB, OUTCOME, STAGE, UNIT, clear, load_job, read, write};
+
 const POLL: Duration = Duration::from_millis(500);
-
-pub(crate) fn path(name: &str) -> PathBuf {
-    Path::new(DIRECTORY).join(name)
-}
-
-pub(crate) fn write(name: &str, value: &impl Serialize) -> Result<(), Note> {
-    let path = path(name);
-    let directory = path.parent().unwrap_or(&path);
-    let created = DirBuilder::new().recursive(true).mode(0o700).create(directory);
-    let bytes = serde_json::to_vec(value).unwrap_or_default();
-    let written =
-        created.map_err(Error::file("cannot create", directory)).and_then(|()| store::replace(&path, &bytes, 0o600));
-    written.map_err(|error| error.note())
-}
-
-pub(crate) fn read<T: DeserializeOwned>(name: &str) -> Result<T, Note> {
-    json_file::read(path(name)).ok_or_else(|| Note::new("release-interrupted").with("unit", UNIT))
-}
-
-pub(crate) fn load_job() -> Result<Job, Note> {
-    read(JOB)
-}
-
-/// Publishes what the job waits for.
-pub(crate) fn announce(stage: &Note) {
-    if read::<Note>(STAGE).ok().as_ref() != Some(stage) {
-        tracing::info!("{stage}");
-        let _ = write(STAGE, stage);
-    }
-}
 
 fn is_running() -> bool {
     ["active", "activating", "deactivating"].contains(&systemd::unit(UNIT).active.as_str())
@@ -63,10 +23,6 @@ fn await_end() {
     while is_running() {
         std::thread::sleep(POLL);
     }
-}
-
-fn clear() {
-    let _ = fs::remove_dir_all(DIRECTORY);
 }
 
 /// Runs the job, after one that an earlier run has left running. Returns whether it changed anything.

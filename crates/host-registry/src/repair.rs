@@ -48,7 +48,7 @@ pub(super) fn fetch(depot: &Depot, settings: &Settings, blobs: &BTreeMap<Digest,
 pub(super) fn uploads(depot: &Depot, settings: &Settings, on_copy: impl FnOnce()) -> Result<(), Error> {
     let Some(peer) = &settings.peer else { return Ok(()) };
     let list = connect(&settings.service, peer.address, LIMIT).upload_list().map_err(Error::Noted)?;
-    let Some(theirs) = list.and_then(|list| super::uploads::read(&list)) else { return Ok(()) };
+    let Some(theirs) = list.and_then(|list| super::uploads::list::read(&list)) else { return Ok(()) };
     let blobs = depot.uploads().unwrap_or_default().news(&theirs).catalogue().sizes;
     if !depot.lacking(&blobs).is_empty() {
         on_copy();

@@ -21,6 +21,9 @@ pub use service::{Gap, Lag, Service, Tally, tally};
 pub use spread::{Spread, percentile};
 pub use writes::{Lost, Repeated, Stranger, UnknownWrites};
 
+/// It stores only the latest value, so only [`register`] checks its operations.
+const REGISTER_CAPABILITY: Capability = Capability::Platform;
+
 /// The result of a check. [`Findings::faults`] summarizes the anomalies.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]

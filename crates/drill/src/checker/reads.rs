@@ -7,7 +7,7 @@ use components::Capability;
 use serde::{Deserialize, Serialize};
 
 use super::writes::WriteIndex;
-use super::{Findings, Repeated, highest, register};
+use super::{Findings, REGISTER_CAPABILITY, Repeated, highest};
 use crate::history::{Act, History, Operation, Outcome, Value};
 
 /// An anomalous read.
@@ -33,7 +33,7 @@ pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, findings: &mut F
     let mut reads: Vec<&Operation> = history.operations.iter().filter(|o| o.good()).collect();
     reads.sort_by_key(|o| o.sent);
     for read in reads {
-        let Some(client) = history.client(read).filter(|it| it.capability != register::CAPABILITY) else { continue };
+        let Some(client) = history.client(read).filter(|it| it.capability != REGISTER_CAPABILITY) else { continue };
         match &read.act {
             Act::Highest { about, saw } => {
                 for writer in about {

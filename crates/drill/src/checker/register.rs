@@ -1,17 +1,13 @@
 //! The platform stores only the latest value, so its writes are compared with the reads that follow them.
 
-use components::Capability;
-
 use super::writes::WriteIndex;
-use super::{Findings, Lost, ReadAnomaly, Unread, highest};
+use super::{Findings, Lost, REGISTER_CAPABILITY, ReadAnomaly, Unread, highest};
 use crate::history::{Act, History, Outcome, Value};
-
-pub(super) const CAPABILITY: Capability = Capability::Platform;
 
 /// A write is lost if the last read before the next acknowledged write misses it. Earlier reads that miss it are stale.
 /// One thread writes and reads, so the operations do not overlap.
 pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, has_ended: bool, findings: &mut Findings) {
-    let mut operations: Vec<_> = history.of(CAPABILITY).map(|(_, it)| it).filter(|it| it.good()).collect();
+    let mut operations: Vec<_> = history.of(REGISTER_CAPABILITY).map(|(_, it)| it).filter(|it| it.good()).collect();
     operations.sort_by_key(|it| it.sent);
     let groups: Vec<_> = operations.chunk_by(|_, next| next.written().is_none()).collect();
     for (index, group) in groups.iter().enumerate() {
@@ -21,7 +17,7 @@ pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, has_ended: bool,
             let Act::Highest { saw, .. } = &read.act else { continue };
             let saw = highest(saw, value.writer);
             let misread = |value| ReadAnomaly {
-                capability: CAPABILITY,
+                capability: REGISTER_CAPABILITY,
                 reader: read.client,
                 sent: read.sent,
                 by: None,
@@ -42,11 +38,11 @@ pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, has_ended: bool,
         match last_missed {
             Some(true) if is_complete => {
                 let (acknowledged, missing_in) = (write.ended, vec![None]);
-                findings.lost.push(Lost { capability: CAPABILITY, value, acknowledged, by: None, missing_in });
+                findings.lost.push(Lost { capability: REGISTER_CAPABILITY, value, acknowledged, by: None, missing_in });
             }
             None if is_complete => {
                 let reason = format!("value {} was not read back", value.sequence);
-                findings.unread.push(Unread { capability: CAPABILITY, host: None, reason });
+                findings.unread.push(Unread { capability: REGISTER_CAPABILITY, host: None, reason });
             }
             _ => findings.stale.append(&mut misses),
         }

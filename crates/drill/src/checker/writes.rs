@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use components::Capability;
 use serde::{Deserialize, Serialize};
 
-use super::{Findings, Unread, register};
+use super::{Findings, REGISTER_CAPABILITY, Unread};
 use crate::history::{DataCopy, FinalState, History, Operation, Outcome, Value};
 
 /// An acknowledged write that is missing from the final state.
@@ -83,7 +83,7 @@ impl<'h> WriteIndex<'h> {
                 });
             }
         }
-        for capability in capabilities.into_iter().filter(|it| *it != register::CAPABILITY) {
+        for capability in capabilities.into_iter().filter(|it| *it != REGISTER_CAPABILITY) {
             let copies: Vec<_> = last.copies.iter().filter(|c| c.capability == capability).collect();
             if !copies.iter().any(|c| c.host.is_none()) {
                 let reason = "it was not read back in the end".to_owned();

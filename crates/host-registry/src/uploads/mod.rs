@@ -2,7 +2,7 @@
 //! nginx routes them to the daemon, which acknowledges an image when both hosts have all of it.
 
 mod account;
-mod list;
+pub(super) mod list;
 mod protocol;
 mod refusal;
 mod sessions;
@@ -20,7 +20,6 @@ use ureq::http::{Request, Response};
 use wire::registry::{DIRECTORY, Digest, Settings, UPLOAD_PASSWORD, Uploads};
 
 use self::account::Account;
-pub(super) use self::list::read;
 use self::protocol::Registry;
 use self::refusal::Refusal;
 use super::{Depot, connect, repair, settings, status};
