@@ -10,7 +10,7 @@ use wire::maintenance::Maintenance;
 use wire::reach::ReachReport;
 use wire::{Note, ProbeReport};
 
-use crate::choice::{Candidacy, ChoiceState, isolation_note};
+use crate::candidacy::{Candidacy, ElectionGroupState, isolation_note};
 use crate::clock;
 use crate::election::Grant;
 use crate::grants::GrantReply;
@@ -61,7 +61,7 @@ pub struct Verdict {
 }
 
 impl Verdict {
-    pub(crate) fn no(name: &str, note: Note) -> Self {
+    pub(crate) fn failed(name: &str, note: Note) -> Self {
         Self { verdict: name.to_owned(), ok: false, note: Some(note), age_ms: 0, still: false }
     }
 }
@@ -97,10 +97,10 @@ pub struct Board {
     verdict_names: Vec<String>,
     entries: RwLock<BTreeMap<&'static str, Entry>>,
     following: RwLock<Option<Following>>,
-    granted: RwLock<Option<Grant>>,
+    grant: RwLock<Option<Grant>>,
     reach_report: RwLock<Option<(ReachReport, Duration)>>,
-    judged: RwLock<BTreeMap<String, ChoiceState>>,
-    maintained: RwLock<Maintenance>,
+    elections: RwLock<BTreeMap<String, ElectionGroupState>>,
+    maintenance: RwLock<Maintenance>,
     /// The verdicts whose last response passed.
     last_passed: RwLock<BTreeSet<String>>,
     galera: RwLock<GaleraState>,
@@ -120,10 +120,10 @@ impl Board {
             verdict_names: vec![],
             entries: RwLock::default(),
             following: RwLock::default(),
-            granted: RwLock::default(),
+            grant: RwLock::default(),
             reach_report: RwLock::default(),
-            judged: RwLock::default(),
-            maintained: RwLock::default(),
+            elections: RwLock::default(),
+            maintenance: RwLock::default(),
             last_passed: RwLock::default(),
             galera: RwLock::default(),
             links: Links::default(),
@@ -134,7 +134,7 @@ impl Board {
 
     /// Sets the cluster's name.
     #[must_use]
-    pub fn of_cluster(self, cluster: &str) -> Self {
+    pub fn with_cluster(self, cluster: &str) -> Self {
         Self { cluster: cluster.to_owned(), ..self }
     }
 
@@ -146,12 +146,12 @@ impl Board {
 
     /// Sets the names of the verdicts that probe threads will publish.
     #[must_use]
-    pub fn asked(self, names: impl Iterator<Item = String>) -> Self {
+    pub fn with_verdicts(self, names: impl Iterator<Item = String>) -> Self {
         Self { verdict_names: names.collect(), ..self }
     }
 
     /// Whether this verdict is configured, even if it has no result yet.
-    pub fn will_answer(&self, verdict: &str) -> bool {
+    pub fn is_configured(&self, verdict: &str) -> bool {
         verdict == DATABASE || self.verdict_names.iter().any(|name| name == verdict)
     }
 
@@ -200,14 +200,14 @@ impl Board {
         clock::now() < self.started + FIRST_VERDICT_TIMEOUT && self.verdict(name).is_none_or(unconfirmed)
     }
 
-    /// The response to a health check of a verdict or a choice; `None` if the name is unknown.
+    /// The response to a health check of a verdict or an election; `None` if the name is unknown.
     pub fn answer(&self, name: &str) -> Option<Verdict> {
-        if let Some(choice) = name.strip_prefix(wire::reach::INCUMBENT) {
-            let ok = self.is_incumbent(choice);
+        if let Some(election) = name.strip_prefix(wire::reach::INCUMBENT) {
+            let ok = self.is_incumbent(election);
             return Some(Verdict { verdict: name.to_owned(), ok, note: None, age_ms: 0, still: false });
         }
-        let starting = || self.will_answer(name).then(|| Verdict::no(name, Note::new("agent-starting")));
-        let mut verdict = self.chosen(name).or_else(|| self.verdict(name)).or_else(starting)?;
+        let starting = || self.is_configured(name).then(|| Verdict::failed(name, Note::new("agent-starting")));
+        let mut verdict = self.election_verdict(name).or_else(|| self.verdict(name)).or_else(starting)?;
         let mut last_passed = self.last_passed.write().unwrap_or_else(PoisonError::into_inner);
         let before = if verdict.ok { !last_passed.insert(name.to_owned()) } else { last_passed.remove(name) };
         verdict.still = !verdict.ok && !before;
@@ -215,7 +215,7 @@ impl Board {
     }
 
     /// Publishes this host's replication lag; `None` if it does not follow the primary.
-    pub fn follow(&self, following: Option<Following>) {
+    pub fn set_following(&self, following: Option<Following>) {
         *self.following.write().unwrap_or_else(PoisonError::into_inner) = following;
     }
 
@@ -228,23 +228,23 @@ impl Board {
     }
 
     /// Publishes this host's grant to the writer.
-    pub fn grant(&self, grant: Option<Grant>) {
-        *self.granted.write().unwrap_or_else(PoisonError::into_inner) = grant;
+    pub fn set_grant(&self, grant: Option<Grant>) {
+        *self.grant.write().unwrap_or_else(PoisonError::into_inner) = grant;
     }
 
     /// The remaining time of this host's grant.
-    pub fn granted(&self) -> Option<GrantReply> {
-        let granted = self.granted.read().unwrap_or_else(PoisonError::into_inner);
-        granted.as_ref().map(|grant| GrantReply::of(grant, clock::now()))
+    pub fn grant_reply(&self) -> Option<GrantReply> {
+        let grant = self.grant.read().unwrap_or_else(PoisonError::into_inner);
+        grant.as_ref().map(|grant| GrantReply::new(grant, clock::now()))
     }
 
     /// Publishes this host's reachability report.
-    pub fn tell(&self, report: ReachReport) {
+    pub fn set_reach_report(&self, report: ReachReport) {
         *self.reach_report.write().unwrap_or_else(PoisonError::into_inner) = Some((report, clock::now()));
     }
 
     /// This host's reachability report for the other agents; `None` if it is stale.
-    pub fn told(&self) -> Option<ReachReport> {
+    pub fn reach_report(&self) -> Option<ReachReport> {
         let report = self.reach_report.read().unwrap_or_else(PoisonError::into_inner);
         report
             .as_ref()
@@ -253,15 +253,15 @@ impl Board {
     }
 
     /// Adopts a list of the hosts in maintenance if it is newer. It is stored and passed on, so its source must be trusted.
-    pub fn maintain(&self, list: Maintenance) {
-        let mut known = self.maintained.write().unwrap_or_else(PoisonError::into_inner);
+    pub fn adopt_maintenance(&self, list: Maintenance) {
+        let mut known = self.maintenance.write().unwrap_or_else(PoisonError::into_inner);
         if list.changed_ms > known.changed_ms {
             *known = list;
         }
     }
 
-    pub fn maintained(&self) -> Maintenance {
-        self.maintained.read().unwrap_or_else(PoisonError::into_inner).clone()
+    pub fn maintenance(&self) -> Maintenance {
+        self.maintenance.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     pub fn set_galera(&self, state: GaleraState) {
@@ -278,56 +278,56 @@ impl Board {
     }
 
     /// Whether this host should keep a virtual IP that another host claims too. Not if it is the one that was cut off.
-    fn is_incumbent(&self, choice: &str) -> bool {
-        let judged = self.judged.read().unwrap_or_else(PoisonError::into_inner);
-        judged.get(choice).is_some_and(|judged| judged.incumbent) && self.network.is_with_majority()
+    fn is_incumbent(&self, election: &str) -> bool {
+        let elections = self.elections.read().unwrap_or_else(PoisonError::into_inner);
+        elections.get(election).is_some_and(|state| state.incumbent) && self.network.is_with_majority()
     }
 
-    /// Publishes the state of each choice for which this host is a candidate.
-    pub fn judge(&self, judged: BTreeMap<String, ChoiceState>) {
-        *self.judged.write().unwrap_or_else(PoisonError::into_inner) = judged;
+    /// Publishes the state of each election for which this host is a candidate.
+    pub fn set_elections(&self, elections: BTreeMap<String, ElectionGroupState>) {
+        *self.elections.write().unwrap_or_else(PoisonError::into_inner) = elections;
     }
 
-    /// If this host yields a choice, a note that says why and to which host.
-    pub fn yields(&self, choice: &str) -> Option<Note> {
-        let judged = self.judged.read().unwrap_or_else(PoisonError::into_inner);
-        let judged = judged.get(choice)?;
-        match &judged.candidacy {
+    /// If this host yields an election, a note that says why and to which host.
+    pub fn yield_note(&self, election: &str) -> Option<Note> {
+        let elections = self.elections.read().unwrap_or_else(PoisonError::into_inner);
+        let state = elections.get(election)?;
+        match &state.candidacy {
             Candidacy::Yields(host) => {
-                Some(wire::reach::yields(choice, host, judged.maintenance, judged.handicap.as_ref()))
+                Some(wire::reach::yields(election, host, state.maintenance, state.handicap.as_ref()))
             }
-            Candidacy::Isolated => Some(isolation_note(choice)),
+            Candidacy::Isolated => Some(isolation_note(election)),
             Candidacy::Unknown | Candidacy::Eligible => {
-                judged.successor.as_ref().map(|host| Note::new("galera-writer-hands-over").with("host", host))
+                state.successor.as_ref().map(|host| Note::new("galera-writer-hands-over").with("host", host))
             }
         }
     }
 
     /// Whether this host may be chosen: its service is healthy and, as far as is known, reachable from other hosts.
-    /// `None` if this host has no such choice.
-    pub fn chosen(&self, choice: &str) -> Option<Verdict> {
-        let judged = self.judged.read().unwrap_or_else(PoisonError::into_inner).get(choice)?.clone();
-        let named = |verdict: Verdict| Verdict { verdict: choice.to_owned(), ..verdict };
-        let no = |note| Verdict::no(choice, note);
-        if let Some(generation) = judged.outdated {
-            return Some(no(wire::reach::outdated(choice, generation)));
+    /// `None` if this host has no such election.
+    pub fn election_verdict(&self, election: &str) -> Option<Verdict> {
+        let state = self.elections.read().unwrap_or_else(PoisonError::into_inner).get(election)?.clone();
+        let named = |verdict: Verdict| Verdict { verdict: election.to_owned(), ..verdict };
+        let failed = |note| Verdict::failed(election, note);
+        if let Some(generation) = state.outdated {
+            return Some(failed(wire::reach::outdated(election, generation)));
         }
-        if let Some(failure) = judged.address.and_then(|address| self.links.failure_for(address)) {
-            return Some(no(failure));
+        if let Some(failure) = state.address.and_then(|address| self.links.failure_for(address)) {
+            return Some(failed(failure));
         }
-        let Some(verdict) = self.verdict(&judged.verdict).map(named) else {
-            let later = self.will_answer(&judged.verdict);
-            let never = || Note::new("agent-not-here").with("verdict", &judged.verdict);
-            return Some(no(if later { Note::new("agent-starting") } else { never() }));
+        let Some(verdict) = self.verdict(&state.verdict).map(named) else {
+            let later = self.is_configured(&state.verdict);
+            let never = || Note::new("agent-not-here").with("verdict", &state.verdict);
+            return Some(failed(if later { Note::new("agent-starting") } else { never() }));
         };
-        Some(match judged.candidacy {
+        Some(match state.candidacy {
             _ if !verdict.ok => verdict,
             Candidacy::Yields(host) => {
-                no(wire::reach::yields(choice, &host, judged.maintenance, judged.handicap.as_ref()))
+                failed(wire::reach::yields(election, &host, state.maintenance, state.handicap.as_ref()))
             }
-            Candidacy::Isolated => no(isolation_note(choice)),
-            Candidacy::Unknown if !judged.address.is_some_and(host_system::probes::holds) => {
-                no(Note::new("agent-starting"))
+            Candidacy::Isolated => failed(isolation_note(election)),
+            Candidacy::Unknown if !state.address.is_some_and(host_system::probes::holds) => {
+                failed(Note::new("agent-starting"))
             }
             Candidacy::Unknown | Candidacy::Eligible => verdict,
         })
@@ -386,7 +386,7 @@ mod tests {
 
     #[test]
     fn still_marks_every_failure_except_the_first_after_a_pass() {
-        let board = Board::new("node1").asked(["gateway".to_owned()].into_iter());
+        let board = Board::new("node1").with_verdicts(["gateway".to_owned()].into_iter());
         let still = || board.answer("gateway").unwrap().still;
         assert!(still(), "before the first look");
         board.publish("gateway", Answer { ok: true, ..Answer::default() });
@@ -399,10 +399,10 @@ mod tests {
 
     #[test]
     fn a_host_is_eligible_while_it_is_healthy_and_reachable() {
-        let board = Board::new("node1").asked(["gateway".to_owned()].into_iter());
-        assert_eq!(board.chosen("vip-platform"), None);
+        let board = Board::new("node1").with_verdicts(["gateway".to_owned()].into_iter());
+        assert_eq!(board.election_verdict("vip-platform"), None);
         let chosen = |candidacy, address: &str| {
-            let judged = ChoiceState {
+            let state = ElectionGroupState {
                 verdict: "gateway".into(),
                 address: address.parse().ok(),
                 candidacy,
@@ -412,8 +412,8 @@ mod tests {
                 incumbent: false,
                 successor: None,
             };
-            board.judge([("vip-platform".to_owned(), judged)].into());
-            let verdict = board.chosen("vip-platform").unwrap();
+            board.set_elections([("vip-platform".to_owned(), state)].into());
+            let verdict = board.election_verdict("vip-platform").unwrap();
             (verdict.ok, verdict.note.map(|n| n.code).unwrap_or_default())
         };
         let starting = || (false, "agent-starting".to_owned());
@@ -421,13 +421,13 @@ mod tests {
         board.publish("gateway", Answer { ok: true, ..Answer::default() });
         assert_eq!(chosen(Candidacy::Eligible, ""), (true, String::new()));
         assert_eq!(chosen(Candidacy::Yields("node2".into()), ""), (false, "reach-yields".to_owned()));
-        assert_eq!(board.yields("vip-platform").unwrap().args["host"], "node2");
+        assert_eq!(board.yield_note("vip-platform").unwrap().args["host"], "node2");
         assert_eq!(chosen(Candidacy::Isolated, "192.0.2.1"), (false, "reach-isolated".to_owned()));
         // While the candidacy is unknown, the holder keeps the address.
         assert_eq!(chosen(Candidacy::Unknown, "192.0.2.1"), starting());
         assert_eq!(chosen(Candidacy::Unknown, "127.0.0.1"), (true, String::new()));
         let (verdict, address) = ("gateway".to_owned(), "127.0.0.1".parse().ok());
-        let judged = ChoiceState {
+        let state = ElectionGroupState {
             verdict,
             address,
             candidacy: Candidacy::Eligible,
@@ -437,8 +437,8 @@ mod tests {
             incumbent: false,
             successor: None,
         };
-        board.judge([("vip-platform".to_owned(), judged)].into());
-        let verdict = board.chosen("vip-platform").unwrap();
+        board.set_elections([("vip-platform".to_owned(), state)].into());
+        let verdict = board.election_verdict("vip-platform").unwrap();
         assert!(!verdict.ok && verdict.note.unwrap().code == "reach-outdated", "even if it holds the address");
         board.publish("gateway", Answer { note: Some(Note::new("http-silent")), ..Answer::default() });
         assert_eq!(chosen(Candidacy::Eligible, ""), (false, "http-silent".to_owned()));

@@ -33,7 +33,7 @@ pub fn start(name: &'static str, probes: &[Probe], intervals: ProbeIntervals, bo
     worker::start(name, move || {
         loop {
             let begun = Instant::now();
-            let answer = judge(name, rounds.run());
+            let answer = evaluate(name, rounds.run());
             let next = begun + if answer.ok { intervals.passing } else { intervals.failing };
             board.publish(name, answer);
             std::thread::sleep(next.saturating_duration_since(Instant::now()));
@@ -42,7 +42,7 @@ pub fn start(name: &'static str, probes: &[Probe], intervals: ProbeIntervals, bo
 }
 
 /// Passes only if all probes pass. The first failed probe supplies the note.
-pub fn judge(name: &str, reports: Vec<ProbeReport>) -> Answer {
+pub fn evaluate(name: &str, reports: Vec<ProbeReport>) -> Answer {
     let (ok, note) = match reports.iter().find(|r| !r.ok) {
         _ if reports.is_empty() => (false, Some(Note::new("agent-not-here").with("verdict", name))),
         Some(failed) => (false, failed.note.clone()),
@@ -68,14 +68,14 @@ mod tests {
 
     #[test]
     fn all_probes_must_pass() {
-        let judge = |reports: &[ProbeReport]| {
-            let answer = judge("gateway", reports.to_vec());
+        let evaluate = |reports: &[ProbeReport]| {
+            let answer = evaluate("gateway", reports.to_vec());
             (answer.ok, answer.note.map(|n| n.code).unwrap_or_default())
         };
-        assert_eq!(judge(&[report(true, None)]), (true, String::new()));
-        assert_eq!(judge(&[report(true, None), report(false, Some("http-silent"))]), (false, "http-silent".into()));
-        assert_eq!(judge(&[report(true, Some("odd"))]), (true, "odd".into()));
+        assert_eq!(evaluate(&[report(true, None)]), (true, String::new()));
+        assert_eq!(evaluate(&[report(true, None), report(false, Some("http-silent"))]), (false, "http-silent".into()));
+        assert_eq!(evaluate(&[report(true, Some("odd"))]), (true, "odd".into()));
         // A verdict on something that this host does not have.
-        assert_eq!(judge(&[]), (false, "agent-not-here".into()));
+        assert_eq!(evaluate(&[]), (false, "agent-not-here".into()));
     }
 }

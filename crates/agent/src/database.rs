@@ -18,7 +18,8 @@ use wire::{Note, Probe, ProbeKind};
 
 use crate::board::{Answer, Board, DATABASE, GaleraState, UNCONFIRMED};
 use crate::election::{
-    Action, BEAT, Decision, Election, Fitness, Group, LATE, LEASE, MemberState, Outcome, Reason, Row,
+    Action, Decision, Election, Fitness, HEARTBEAT_INTERVAL, LATE_HEARTBEAT_AGE, LEASE, MemberState, Outcome, Reason,
+    Row, View,
 };
 use crate::grants::GrantClient;
 use crate::lazy_session::LazySession;
@@ -68,8 +69,8 @@ fn start_standalone(
         let mut connection = LazySession::new(PROBE_TIMEOUT);
         loop {
             let since = Instant::now();
-            let seen = connection.with(&check).unwrap_or_else(|trouble| ProbeResult::bad(trouble.note()));
-            board.publish(DATABASE, checks::judge(DATABASE, vec![seen.into_report(&probe, since.elapsed())]));
+            let seen = connection.with(&check).unwrap_or_else(|error| ProbeResult::bad(error.note()));
+            board.publish(DATABASE, checks::evaluate(DATABASE, vec![seen.into_report(&probe, since.elapsed())]));
             std::thread::sleep(PROBE_INTERVAL.saturating_sub(since.elapsed()));
         }
     })
@@ -82,7 +83,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
     let me = config.host.clone();
     let heartbeats = Arc::clone(board);
     worker::start("writer", move || execute_writes(&me, &request_rx, &result_tx, &heartbeats))?;
-    let (keep_up, kept_up) = start_catch_up_checker()?;
+    let (check_catch_up, catch_up_results) = start_catch_up_checker()?;
     let mut grants = GrantClient::start(config)?;
     let (config, board) = (Arc::clone(config), Arc::clone(board));
     worker::start(DATABASE, move || {
@@ -111,39 +112,39 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             if member.fitness != Fitness::Unfit && doubtful {
                 member.fitness = Fitness::Doubtful;
             }
-            member.granted = grants.granted();
-            if let Ok(done) = kept_up.try_recv() {
-                election.kept_up(done);
+            member.granted = grants.latest();
+            if let Ok(done) = catch_up_results.try_recv() {
+                election.record_catch_up(done);
             }
             // The host yields if load balancers on other hosts cannot reach it, or if it is in maintenance.
             let is_paused = host_system::pause::current().is_some();
-            let yields = board.yields(reach::WRITER).filter(|_| !is_paused);
-            member.leaves = yields.is_some();
-            let decision = election.look(&member);
+            let yields = board.yield_note(reach::WRITER).filter(|_| !is_paused);
+            member.must_yield = yields.is_some();
+            let decision = election.step(&member);
             match decision.action {
-                Some(Action::Claim { .. }) if is_paused => election.done(Outcome::Refused),
+                Some(Action::Claim { .. }) if is_paused => election.record_outcome(Outcome::Refused),
                 Some(action) => drop(request_tx.send(action)),
                 None => {}
             }
-            if decision.keep_up {
-                let _ = keep_up.send(());
+            if decision.check_catch_up {
+                let _ = check_catch_up.send(());
             }
-            if let Some(epoch) = decision.ask {
+            if let Some(epoch) = decision.request_grants {
                 // The member that Galera is about to remove grants nothing. Clients must stay connected all the same.
                 let may_be_changing = !member.backlog && canary.age(now) < VIEW_CHANGE_MS;
                 let minority = reading.as_ref().map_or(0, |(status, _)| status.size.saturating_sub(1) / 2);
                 grants.request_grants(epoch, &member.view, if may_be_changing { minority } else { 0 }, now);
             }
-            board.grant(decision.grant.clone());
+            board.set_grant(decision.grant.clone());
             changes.observe(member.row.as_ref());
             // A slow heartbeat can commit after its session has timed out.
             let has_beaten = canary.observe(now, member.row.as_ref());
             // A lock on the heartbeat's own table does not stop clients.
-            if (has_beaten || (client_committed && now >= canary.at + LATE)) && decision.yes() {
+            if (has_beaten || (client_committed && now >= canary.at + LATE_HEARTBEAT_AGE)) && decision.is_writer() {
                 board.writes.heartbeat_committed();
             }
-            if let Some(row) = member.row.as_ref().filter(|_| now >= canary.at + LATE) {
-                grants.ask_writer(row, now);
+            if let Some(row) = member.row.as_ref().filter(|_| now >= canary.at + LATE_HEARTBEAT_AGE) {
+                grants.query_writer(row, now);
             }
             let invocation = host_system::systemd::invocation(UNIT);
             if !matches!(&reading, Err(SessionError::Silent(error)) if error.starts_with(NO_SOCKET)) {
@@ -152,7 +153,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             let is_starting = invocation.is_some() && invocation != last_listening;
             let seen = match &reading {
                 Ok((status, _)) => status.judge(members),
-                Err(trouble) => host_database::galera::silent(trouble, is_starting),
+                Err(error) => host_database::galera::silent(error, is_starting),
             };
             if let Some(cause) = reading.as_ref().ok().and_then(|(status, _)| delay_cause(status, canary.age(now))) {
                 board.writes.blocked_by(cause);
@@ -174,7 +175,7 @@ fn start_galera(probe: Probe, members: usize, config: &Arc<Config>, board: &Arc<
             board.set_galera(GaleraState { doubtful, read_only });
             // A completed write starts the next round at once, because the verdict may depend on it.
             if let Ok(outcome) = result_rx.recv_timeout(PROBE_INTERVAL.saturating_sub(since.elapsed())) {
-                election.done(outcome);
+                election.record_outcome(outcome);
             }
         }
     })
@@ -197,13 +198,13 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
         return MemberState {
             now,
             fitness: Fitness::Unfit,
-            view: Group::default(),
+            view: View::default(),
             row: None,
             paused: false,
             backlog: false,
             sending: false,
             granted: None,
-            leaves: false,
+            must_yield: false,
         };
     };
     let fitness = match status.membership {
@@ -226,13 +227,13 @@ fn member(now: Duration, reading: &Reading, writers: &[Candidate]) -> MemberStat
         backlog,
         sending: false,
         granted: None,
-        leaves: false,
+        must_yield: false,
     }
 }
 
 /// The view's members by name. Galera lists where each is reached; an arbitrator without data has an empty entry.
-fn view(incoming: &str, writers: &[Candidate]) -> Group {
-    let mut view = Group::default();
+fn view(incoming: &str, writers: &[Candidate]) -> View {
+    let mut view = View::default();
     for entry in incoming.split(',').map(str::trim).filter(|e| !e.is_empty()) {
         let address: Option<IpAddr> = entry
             .parse::<SocketAddr>()
@@ -241,7 +242,7 @@ fn view(incoming: &str, writers: &[Candidate]) -> Group {
             .ok();
         match writers.iter().find(|w| Some(w.address) == address) {
             Some(host) => view.hosts.push(host.name.clone()),
-            None => view.strangers += 1,
+            None => view.unknown_members += 1,
         }
     }
     view
@@ -250,16 +251,16 @@ fn view(incoming: &str, writers: &[Candidate]) -> Group {
 fn answer(decision: &Decision, seen: &ProbeResult, reading: &Reading) -> Answer {
     let note = match &decision.reason {
         // A writer in a degraded cluster passes with a warning. For an unfit member, the probe's note has the cause.
-        Reason::Writer | Reason::Unfit | Reason::Leaves => seen.note.clone(),
+        Reason::Writer | Reason::Unfit | Reason::Yielding => seen.note.clone(),
         Reason::NoRow => Some(match reading {
-            Ok((_, Err(trouble))) => trouble.note(),
+            Ok((_, Err(error))) => error.note(),
             _ => Note::new("database-no-table"),
         }),
         Reason::Unconfirmed => Some(Note::new(UNCONFIRMED)),
         Reason::Other(host) => Some(Note::new("agent-other-writes").with("host", host)),
         Reason::Vacant => Some(Note::new(wire::code::AGENT_NO_WRITER)),
     };
-    Answer { ok: decision.yes(), note, until: decision.until, ..Answer::default() }
+    Answer { ok: decision.is_writer(), note, until: decision.until, ..Answer::default() }
 }
 
 fn gauges(me: &str, reading: &Reading, changes: u64) -> BTreeMap<&'static str, u64> {
@@ -310,7 +311,7 @@ impl Activity {
     fn is_sending(&mut self, status: &Status, now: Duration) -> bool {
         if self.last.replace((status.clone(), now)).is_some_and(|(before, _)| status.has_sent_fragments_since(&before))
         {
-            self.sending_until = now + BEAT;
+            self.sending_until = now + HEARTBEAT_INTERVAL;
         }
         now < self.sending_until
     }
@@ -362,7 +363,7 @@ fn execute_writes(me: &str, request_rx: &mpsc::Receiver<Action>, result_tx: &mps
         let written = connection.with(|session| {
             // A former writer that is bootstrapped by hand still finds its own name in the row.
             let is_new = last_commit.is_none_or(|at| at.elapsed() > LEASE);
-            if is_new && split_brain::rival(session).is_some() {
+            if is_new && split_brain::find_rival(session).is_some() {
                 return Ok(false);
             }
             writer::prepare(session)?;
@@ -421,7 +422,7 @@ mod tests {
     fn galeras_addresses_are_mapped_to_hosts() {
         let view = |incoming: &str| {
             let view = view(incoming, &writers());
-            (view.hosts.join(""), view.strangers)
+            (view.hosts.join(""), view.unknown_members)
         };
         assert_eq!(view("10.0.0.2:3306,10.0.0.1:3306"), ("ba".into(), 0));
         assert_eq!(view("10.0.0.1:3306,[fd00::3]:3306"), ("ac".into(), 0));
@@ -438,7 +439,7 @@ mod tests {
         let reading: Reading = Err(SessionError::Silent("refused".into()));
         let member = member(Duration::ZERO, &reading, &writers());
         assert_eq!(member.fitness, Fitness::Unfit);
-        let decision = Election::new("a", vec!["a".into()]).look(&member);
+        let decision = Election::new("a", vec!["a".into()]).step(&member);
         let seen = ProbeResult::bad(SessionError::Silent("refused".into()).note());
         let answer = answer(&decision, &seen, &reading);
         assert!(!answer.ok);

@@ -10,7 +10,7 @@ use components::agent_config::{Config, Writer};
 use host_system::clock;
 use serde::{Deserialize, Serialize};
 
-use crate::election::{Grant, Group, LEASE, NOTICE, Row};
+use crate::election::{BALANCER_DELAY, Grant, LEASE, Row, View};
 use crate::{Error, client, worker};
 
 pub const ROUTE: &str = "/grant";
@@ -30,8 +30,8 @@ pub struct GrantReply {
 
 impl GrantReply {
     /// The remaining time of a grant, minus the time that load balancers need to notice its end.
-    pub fn of(grant: &Grant, now: Duration) -> Self {
-        let left = grant.until.saturating_sub(now + NOTICE);
+    pub fn new(grant: &Grant, now: Duration) -> Self {
+        let left = grant.until.saturating_sub(now + BALANCER_DELAY);
         Self { host: grant.host.clone(), epoch: grant.epoch, for_ms: u64::try_from(left.as_millis()).unwrap_or(0) }
     }
 }
@@ -55,16 +55,16 @@ impl GrantClient {
     }
 
     /// Requests grants from the members of the view, unless it has an unknown member. `excused` of them need not grant.
-    pub fn request_grants(&mut self, epoch: u64, view: &Group, excused: usize, now: Duration) {
-        if view.strangers == 0 {
+    pub fn request_grants(&mut self, epoch: u64, view: &View, excused: usize, now: Duration) {
+        if view.unknown_members == 0 {
             let agents: Vec<_> = view.hosts.iter().filter_map(|h| self.agents.get(h)).copied().collect();
             let needed = agents.len().saturating_sub(excused);
             self.send(GrantRequest { writer: self.me.clone(), epoch, needed, agents }, now);
         }
     }
 
-    /// Asks the writer whether it is busy, unless it is this host.
-    pub fn ask_writer(&mut self, row: &Row, now: Duration) {
+    /// Queries whether the writer is busy, unless it is this host.
+    pub fn query_writer(&mut self, row: &Row, now: Duration) {
         if let Some(&agent) = self.agents.get(&row.host) {
             self.send(GrantRequest { writer: row.host.clone(), epoch: row.epoch, needed: 1, agents: vec![agent] }, now);
         }
@@ -78,7 +78,7 @@ impl GrantClient {
     }
 
     /// The last grant received. A later refusal does not revoke it.
-    pub fn granted(&mut self) -> Option<Grant> {
+    pub fn latest(&mut self) -> Option<Grant> {
         self.granted = self.result_rx.try_iter().flatten().last().or(self.granted.take());
         self.granted.clone()
     }
@@ -175,7 +175,7 @@ mod tests {
     #[test]
     fn a_reply_subtracts_the_time_that_load_balancers_need() {
         let grant = Grant { host: "a".into(), epoch: 1, until: Duration::from_secs(14) };
-        assert_eq!(GrantReply::of(&grant, Duration::from_secs(11)), reply("a", 1, 1500));
-        assert_eq!(GrantReply::of(&grant, Duration::from_secs(13)), reply("a", 1, 0));
+        assert_eq!(GrantReply::new(&grant, Duration::from_secs(11)), reply("a", 1, 1500));
+        assert_eq!(GrantReply::new(&grant, Duration::from_secs(13)), reply("a", 1, 0));
     }
 }

@@ -5,10 +5,9 @@
 //! only reads the board, and a stale result fails the check. [`election`] elects the Galera writer, without I/O.
 //! [`ask`] is the client for keepalived's scripts. `history` records events, and failover does not depend on it.
 
-mod ask;
 mod board;
+mod candidacy;
 mod checks;
-mod choice;
 mod client;
 mod config;
 mod database;
@@ -31,17 +30,18 @@ mod server;
 mod servers;
 mod split_brain;
 pub mod uploads;
+mod verdict_query;
 mod witness;
 mod worker;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-pub use ask::ask;
 pub use board::{Answer, Board, Verdict};
 pub use components::agent_config::Config;
 use host_system::clock;
 pub use routes::router;
+pub use verdict_query::ask;
 
 /// The name of the agent's configuration file.
 pub const CONFIG: &str = "agent.json";
@@ -61,8 +61,8 @@ pub enum Error {
 pub fn run(config_path: &Path) -> Result<(), Error> {
     let config = Arc::new(config::load::<Config>(config_path)?);
     let inherited = port::inherited(config.listen);
-    let board = Board::new(&config.host).of_cluster(&config.cluster).with_metrics(&config.metrics);
-    let board = Arc::new(board.asked(config.verdicts.keys().cloned()));
+    let board = Board::new(&config.host).with_cluster(&config.cluster).with_metrics(&config.metrics);
+    let board = Arc::new(board.with_verdicts(config.verdicts.keys().cloned()));
     if let Some(reserve) = config.reserve.clone() {
         host_database::mariadb::set_reserved_login(reserve);
     }

@@ -20,8 +20,8 @@ pub fn start(board: &Arc<Board>) -> Result<(), Error> {
         loop {
             let stored = maintained();
             let stored_ms = stored.changed_ms;
-            board.maintain(stored);
-            let newest = board.maintained();
+            board.adopt_maintenance(stored);
+            let newest = board.maintenance();
             if newest.changed_ms == stored_ms {
                 has_warned = false;
             } else if let Err(error) = save_learned(&newest)

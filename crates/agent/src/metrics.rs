@@ -24,33 +24,38 @@ pub fn render(board: &Board) -> String {
         all.iter().filter(|(_, verdict, _)| verdict.age_ms <= STALE_MS).map(|(_, _, answer)| answer).collect();
     let reports: Vec<&ProbeReport> = fresh.iter().flat_map(|answer| &answer.reports).collect();
     let mut text = String::new();
-    head(&mut text, "quorate_agent_info", "Host name and version of the agent.", "gauge");
+    write_header(&mut text, "quorate_agent_info", "Host name and version of the agent.", "gauge");
     let labels = [("host", board.host()), ("version", env!("CARGO_PKG_VERSION"))];
-    sample(&mut text, "quorate_agent_info", &labels, 1);
-    head(&mut text, "quorate_verdict", "Whether this host passes the health check, by verdict.", "gauge");
+    write_sample(&mut text, "quorate_agent_info", &labels, 1);
+    write_header(&mut text, "quorate_verdict", "Whether this host passes the health check, by verdict.", "gauge");
     for (name, verdict, _) in &all {
-        sample(&mut text, "quorate_verdict", &[("name", name)], u64::from(verdict.ok));
+        write_sample(&mut text, "quorate_verdict", &[("name", name)], u64::from(verdict.ok));
     }
-    head(&mut text, "quorate_verdict_age_milliseconds", "Age of the latest health check, by verdict.", "gauge");
+    write_header(&mut text, "quorate_verdict_age_milliseconds", "Age of the latest health check, by verdict.", "gauge");
     for (name, verdict, _) in &all {
-        sample(&mut text, "quorate_verdict_age_milliseconds", &[("name", name)], verdict.age_ms);
+        write_sample(&mut text, "quorate_verdict_age_milliseconds", &[("name", name)], verdict.age_ms);
     }
     let awaited = all.iter().flat_map(|(_, _, answer)| &answer.reports).filter(|r| r.readings.contains_key(AWAITED));
     for (index, report) in awaited.enumerate() {
         if index == 0 {
-            head(
+            write_header(
                 &mut text,
                 "quorate_probe_awaited",
                 "An externally installed service has never passed its probe on this host.",
                 "gauge",
             );
         }
-        sample(&mut text, "quorate_probe_awaited", &[("component", &report.component), ("name", &report.name)], 1);
+        write_sample(
+            &mut text,
+            "quorate_probe_awaited",
+            &[("component", &report.component), ("name", &report.name)],
+            1,
+        );
     }
     for (metric, help) in
         [("quorate_probe_ok", "Whether the probe succeeded."), ("quorate_probe_milliseconds", "How long a probe took.")]
     {
-        head(&mut text, metric, help, "gauge");
+        write_header(&mut text, metric, help, "gauge");
         for (_, verdict, answer) in &all {
             // A probe that could not resolve its name has not tested the endpoint.
             let tried =
@@ -59,30 +64,35 @@ pub fn render(board: &Board) -> String {
                 // A stale result must not look healthy.
                 let works = report.ok && verdict.age_ms <= STALE_MS;
                 let value = if metric == "quorate_probe_ok" { u64::from(works) } else { report.took_ms };
-                sample(&mut text, metric, &[("component", &report.component), ("name", &report.name)], value);
+                write_sample(&mut text, metric, &[("component", &report.component), ("name", &report.name)], value);
             }
         }
         // A successful scrape proves that the agent responds.
         if metric == "quorate_probe_ok" {
-            sample(&mut text, metric, &[("component", "agent"), ("name", "answers")], 1);
+            write_sample(&mut text, metric, &[("component", "agent"), ("name", "answers")], 1);
         }
     }
     let waiting = |m: &Maintained| m.quiet && host_system::clock::now_ms() - m.since_ms < MAINTENANCE_LIMIT_MS;
-    for (index, host) in board.maintained().hosts.into_iter().filter(waiting).map(|m| m.host).enumerate() {
+    for (index, host) in board.maintenance().hosts.into_iter().filter(waiting).map(|m| m.host).enumerate() {
         if index == 0 {
-            head(&mut text, "quorate_maintenance", "Hosts in maintenance, each reported for at most one day.", "gauge");
+            write_header(
+                &mut text,
+                "quorate_maintenance",
+                "Hosts in maintenance, each reported for at most one day.",
+                "gauge",
+            );
         }
-        sample(&mut text, "quorate_maintenance", &[("host", &host)], 1);
+        write_sample(&mut text, "quorate_maintenance", &[("host", &host)], 1);
     }
     for &Gauge { name: metric, help, kind } in components::all().iter().flat_map(|c| c.descriptor().gauges) {
         let Some(value) = fresh.iter().find_map(|answer| answer.gauges.get(metric)) else { continue };
-        head(&mut text, metric, help, kind);
-        sample(&mut text, metric, &[], *value);
+        write_header(&mut text, metric, help, kind);
+        write_sample(&mut text, metric, &[], *value);
     }
-    conditions(&mut text, &reports);
-    groups(&mut text, &reports);
-    virtual_ips(&mut text, &reports);
-    readings(&mut text, &reports, board.metrics());
+    write_conditions(&mut text, &reports);
+    write_galera_group(&mut text, &reports);
+    write_virtual_ips(&mut text, &reports);
+    write_readings(&mut text, &reports, board.metrics());
     add_cluster_label(&text, board.cluster())
 }
 
@@ -114,7 +124,7 @@ const COMMON_METRICS: [(&str, &str, &str); 7] = [
 ];
 
 /// Exports the probes' readings: the common metrics, and those that components declare.
-fn readings(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
+fn write_readings(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
     let common = COMMON_METRICS.iter().map(|(metric, help, reading)| (None, *metric, *help, *reading));
     let own = own.iter().map(|m| (Some(&m.component), m.name.as_str(), m.help.as_str(), m.reading.as_str()));
     for (component, metric, help, reading) in common.chain(own) {
@@ -129,58 +139,63 @@ fn readings(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
         }
         for (index, (component, value)) in lowest.into_iter().enumerate() {
             if index == 0 {
-                head(text, metric, help, "gauge");
+                write_header(text, metric, help, "gauge");
             }
-            sample(text, metric, &[("component", &component)], value);
+            write_sample(text, metric, &[("component", &component)], value);
         }
     }
 }
 
 /// Conditions that `status` reports although the probes pass.
-fn conditions(text: &mut String, reports: &[&ProbeReport]) {
+fn write_conditions(text: &mut String, reports: &[&ProbeReport]) {
     let passed = reports.iter().filter(|r| r.ok && r.component != "endpoint");
     let metric = "quorate_probe_warning";
-    head(text, metric, "A probe passes, but reports a problem that degrades the cluster.", "gauge");
+    write_header(text, metric, "A probe passes, but reports a problem that degrades the cluster.", "gauge");
     for (report, note) in passed.clone().filter_map(|r| Some((r, r.note.as_ref()?))) {
-        sample(text, metric, &[("component", &report.component), ("name", &report.name), ("code", &note.code)], 1);
+        write_sample(
+            text,
+            metric,
+            &[("component", &report.component), ("name", &report.name), ("code", &note.code)],
+            1,
+        );
     }
     let metric = "quorate_service_active";
-    head(text, metric, "Whether this host sees a running instance of a single-instance service.", "gauge");
+    write_header(text, metric, "Whether this host sees a running instance of a single-instance service.", "gauge");
     for report in passed.filter(|r| components::is_part(&r.component, components::SERVICE)) {
         if let Some(holder) = report.readings.get(wire::LEADS).or_else(|| report.readings.get(wire::singleton::STANDBY))
         {
-            sample(text, metric, &[("component", &report.component)], u64::from(!holder.is_empty()));
+            write_sample(text, metric, &[("component", &report.component)], u64::from(!holder.is_empty()));
         }
     }
 }
 
 /// Exports the Galera cluster's UUID as a label, so that a query can detect two UUIDs in one cluster.
-fn groups(text: &mut String, reports: &[&ProbeReport]) {
+fn write_galera_group(text: &mut String, reports: &[&ProbeReport]) {
     let uuid = |report: &ProbeReport| report.readings.get("uuid").cloned();
     if let Some(uuid) = reports.iter().copied().find_map(uuid) {
         let metric = "quorate_galera_group";
-        head(text, metric, "The Galera group that this member belongs to.", "gauge");
-        sample(text, metric, &[("uuid", &uuid)], 1);
+        write_header(text, metric, "The Galera group that this member belongs to.", "gauge");
+        write_sample(text, metric, &[("uuid", &uuid)], 1);
     }
 }
 
 /// Labelled by address, not by endpoint: while an endpoint moves, hosts disagree about which address it has.
-fn virtual_ips(text: &mut String, reports: &[&ProbeReport]) {
+fn write_virtual_ips(text: &mut String, reports: &[&ProbeReport]) {
     let reports = reports.iter().filter(|r| r.name.starts_with("holds-"));
     let held: BTreeMap<_, _> =
         reports.filter_map(|r| Some((r.readings.get("address")?, r.readings.get("holds")? == "yes"))).collect();
     let metric = "quorate_vip_held";
-    head(text, metric, "Whether this host holds the virtual IP.", "gauge");
+    write_header(text, metric, "Whether this host holds the virtual IP.", "gauge");
     for (address, held) in held {
-        sample(text, metric, &[("address", address)], u64::from(held));
+        write_sample(text, metric, &[("address", address)], u64::from(held));
     }
 }
 
-fn head(text: &mut String, metric: &str, help: &str, kind: &str) {
+fn write_header(text: &mut String, metric: &str, help: &str, kind: &str) {
     let _ = writeln!(text, "# HELP {metric} {help}\n# TYPE {metric} {kind}");
 }
 
-fn sample(text: &mut String, metric: &str, labels: &[(&str, &str)], value: u64) {
+fn write_sample(text: &mut String, metric: &str, labels: &[(&str, &str)], value: u64) {
     let labels: Vec<_> = labels.iter().map(|(name, value)| format!("{name}=\"{}\"", escape(value))).collect();
     let labels = if labels.is_empty() { String::new() } else { format!("{{{}}}", labels.join(",")) };
     let _ = writeln!(text, "{metric}{labels} {value}");
@@ -298,7 +313,7 @@ mod tests {
 
     #[test]
     fn every_sample_names_its_cluster() {
-        let board = Board::new("node1").of_cluster("demo");
+        let board = Board::new("node1").with_cluster("demo");
         let gauges = [("quorate_galera_cluster_size", 3)].into();
         board.publish("database", Answer { ok: true, gauges, ..Answer::default() });
         let text = render(&board);

@@ -1,4 +1,4 @@
-//! Observes the local Galera member, and carries out the decisions of [`failover::galera::quarantine`]. It runs in the
+//! Observes the local Galera member, and executes the decisions of [`failover::galera::quarantine`]. It runs in the
 //! recovery daemon, because the agent's database account cannot change settings.
 
 use std::net::{IpAddr, SocketAddr};
@@ -15,7 +15,7 @@ use host_system::{disk, network_quality, pause, systemd};
 use wire::network::Impairment;
 use wire::{AGENT_PORT, Note};
 
-use crate::election::BEAT;
+use crate::election::HEARTBEAT_INTERVAL;
 use crate::lazy_session::LazySession;
 use crate::{Error, client, clock, worker};
 
@@ -121,8 +121,9 @@ impl Monitor {
             idle >= MAX_LOCK_WAIT && may_block && self.connection.with(galera::is_applier_locked) == Ok(true);
         // The binary log retries a write only once a minute, so the applier stays blocked after space is freed.
         let has_backlog = status.as_ref().and_then(|status| status.number("wsrep_local_recv_queue")) > Some(0);
-        self.waits_for_space =
-            may_block && idle >= BEAT && ((self.waits_for_space && has_backlog) || disk::full(Path::new(DATA)));
+        self.waits_for_space = may_block
+            && idle >= HEARTBEAT_INTERVAL
+            && ((self.waits_for_space && has_backlog) || disk::full(Path::new(DATA)));
         let blocked = if self.waits_for_space {
             Some(Note::new("galera-waits-for-space").with("path", DATA))
         } else {
@@ -137,7 +138,7 @@ impl Monitor {
             delay,
             fault: link.or(blocked),
             // One short outage of the writer's link costs less than a failover.
-            disconnected: idle >= BEAT && self.is_standby() && galera::is_disconnected(),
+            disconnected: idle >= HEARTBEAT_INTERVAL && self.is_standby() && galera::is_disconnected(),
             paused: pause::current().is_some_and(|pause| pause.writer == self.host),
         }
     }

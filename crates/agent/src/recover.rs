@@ -90,11 +90,11 @@ pub fn run(config_path: &Path) -> Result<(), Error> {
 
 /// The tasks that must not wait for etcd.
 fn upkeep(host: &str) {
-    let (mut kept, mut last_row, mut was_blocked) = (None, None, false);
+    let (mut cached_session, mut last_row, mut was_blocked) = (None, None, false);
     let (mut last_epoch, mut was_missing, mut split) = (None, false, SplitDetector::default());
     loop {
         std::thread::sleep(ROUND_INTERVAL / 2);
-        let Ok(session) = Session::kept(&mut kept, REQUEST_TIMEOUT) else { continue };
+        let Ok(session) = Session::kept(&mut cached_session, REQUEST_TIMEOUT) else { continue };
         let (row, is_paused) = (galera::writer::read(session), pause::current().is_some());
         // A dump that is being loaded drops the table only for a moment.
         let is_missing = galera::writer::is_missing(&row);
@@ -123,7 +123,7 @@ fn upkeep(host: &str) {
         ];
         // Reconnecting after other errors could fail at the connection limit.
         if session.connection().ping().is_err() {
-            kept = None;
+            cached_session = None;
         } else if let Some(error) = results.into_iter().find_map(Result::err) {
             tracing::warn!(%error, "cannot check or repair this member");
         }
@@ -137,17 +137,17 @@ fn repair_log_files(session: &mut Session) -> Result<(), host_system::Error> {
 
 /// Notices a failed binary log or a disabled provider. On its own thread, because no commit is replicated meanwhile.
 fn watch_for_bypass() {
-    let (mut kept, mut guard) = (None, galera::failed_log::LogGuard::default());
+    let (mut cached_session, mut guard) = (None, galera::failed_log::LogGuard::default());
     loop {
         std::thread::sleep(BYPASS_CHECK_INTERVAL);
         if let Err(error) = guard.write_marker() {
             tracing::warn!(%error, "cannot record that this member may have unreplicated writes");
         }
-        let Ok(session) = Session::kept(&mut kept, REQUEST_TIMEOUT) else { continue };
+        let Ok(session) = Session::kept(&mut cached_session, REQUEST_TIMEOUT) else { continue };
         let checked = guard.check(session).map_err(Into::into).and(galera::note_switched_off(session));
         let Err(error) = checked else { continue };
         if session.connection().ping().is_err() {
-            kept = None;
+            cached_session = None;
         } else {
             tracing::warn!(%error, "cannot check that this member replicates its writes, or fence it");
             std::thread::sleep(ROUND_INTERVAL);
@@ -203,12 +203,12 @@ impl Recovery {
         let own = self.report(doing);
         let note = match forced.and_then(|()| self.step(&own)) {
             Ok(note) => note,
-            Err(RoundError::Etcd(trouble)) => {
+            Err(RoundError::Etcd(error)) => {
                 // Reconnect: the connection may be broken, or the certificates may have been renewed.
                 self.client = None;
                 self.published = None;
-                let trouble = Note::new("galera-recovery-no-etcd").with("error", trouble);
-                (own.state != State::Primary && own.lasting).then_some(trouble)
+                let error = Note::new("galera-recovery-no-etcd").with("error", error);
+                (own.state != State::Primary && own.lasting).then_some(error)
             }
             Err(RoundError::Host(error)) => Some(Note::new("galera-recovery-failed").with("error", error)),
         };

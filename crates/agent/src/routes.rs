@@ -27,7 +27,7 @@ pub fn router(board: Arc<Board>) -> Router {
         .route("/replica", get(replica))
         .route("/server/{name}", get(crate::servers::state))
         .route("/server/{name}/last-resort", get(crate::servers::last_resort))
-        .route("/server/{name}/beside", get(crate::servers::beside))
+        .route("/server/{name}/beside", get(crate::servers::next_version))
         .route("/reach", get(reach))
         .route(wire::network::ROUTE, get(network))
         .route(wire::link::ROUTE, get(links))
@@ -97,7 +97,7 @@ async fn replica(State(board): State<Arc<Board>>, Query(query): Query<ReplicaQue
 
 /// This host's reachability report; 503 if it has none, or only a stale one.
 async fn reach(State(board): State<Arc<Board>>) -> Response {
-    match board.told() {
+    match board.reach_report() {
         Some(report) => Json(report).into_response(),
         None => StatusCode::SERVICE_UNAVAILABLE.into_response(),
     }
@@ -140,7 +140,7 @@ async fn bootstrap(Query(query): Query<ReportQuery>) -> Response {
 
 /// For how long this host will not replace the writer; 503 if it gives no grant.
 async fn grant(State(board): State<Arc<Board>>, Query(query): Query<ReportQuery>) -> Response {
-    report(crate::grants::ROUTE, query, move || board.granted()).await
+    report(crate::grants::ROUTE, query, move || board.grant_reply()).await
 }
 
 /// The condition of this host's Galera member; 503 while it is unknown.

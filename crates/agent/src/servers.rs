@@ -25,7 +25,7 @@ pub async fn state(State(board): State<Arc<Board>>, Path(name): Path<String>) ->
         // exited is drained before the gateway's third check fails.
         report if is_expected(report) && host_service::has_ended(&name) => "drain",
         // It remains a last resort, so it serves if no other instance does.
-        report if serves(report) && board.maintained().has(board.host()) => "up drain",
+        report if serves(report) && board.maintenance().has(board.host()) => "up drain",
         report if serves(report) => "up ready",
         _ => "down",
     })
@@ -38,7 +38,7 @@ pub async fn last_resort(State(board): State<Arc<Board>>, Path(name): Path<Strin
 }
 
 /// The state of the new version on its spare port. With `maint`, a gateway does not even probe that port.
-pub async fn beside(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
+pub async fn next_version(State(board): State<Arc<Board>>, Path(name): Path<String>) -> Response {
     answer(&board, &name, |report| match report.readings.get(BESIDE).map(String::as_str) {
         Some("ready") => "ready",
         Some(_) => "drain",

@@ -1,4 +1,4 @@
-//! Keeps a Galera member that was bootstrapped beside the running cluster from becoming a second writer, and resyncs it.
+//! Keeps a Galera member that was bootstrapped outside the running cluster from becoming a second writer, and resyncs it.
 
 use failover::galera::{Split, SplitDetector, SplitResponse, rival_size};
 use host_database::agent::galera_members;
@@ -10,8 +10,8 @@ use wire::Note;
 
 use crate::quarantine;
 
-/// Only a component without a majority asks the peers, because an unreachable one delays the answer.
-pub fn rival(session: &mut Session) -> Option<Split> {
+/// Only a component without a majority queries the peers, because an unreachable one delays the answer.
+pub fn find_rival(session: &mut Session) -> Option<Split> {
     let view = Status::read(session).ok()?.view();
     if view.is_empty() || 2 * view.len() > galera_members().len() {
         return None;
@@ -22,7 +22,7 @@ pub fn rival(session: &mut Session) -> Option<Split> {
 
 /// Runs in the recovery daemon.
 pub fn check(detector: &mut SplitDetector, session: &mut Session) -> Result<(), Error> {
-    let response = detector.observe(rival(session), pause::current().is_some());
+    let response = detector.observe(find_rival(session), pause::current().is_some());
     safeguards::publish_split(response >= SplitResponse::Report)?;
     if response >= SplitResponse::MarkForked {
         preserve::mark_forked()?;

@@ -5,9 +5,9 @@
 //! * **The epoch.** A claim is a compare-and-swap on the row. Galera certifies it on all members, so at most one of
 //!   several claims succeeds. A member without quorum cannot claim.
 //! * **The lease.** The writer commits a heartbeat every second. Its lease expires [`LEASE`] after it *sent* the last
-//!   acknowledged heartbeat. Other members replace it no earlier than [`SILENCE`] after they *observed* that heartbeat,
-//!   which is later. A heartbeat that commits before a claim changes the row, so the claim fails. Hosts compare only
-//!   durations, never timestamps.
+//!   acknowledged heartbeat. Other members replace it no earlier than [`HEARTBEAT_TIMEOUT`] after they *observed* that
+//!   heartbeat, which is later. A heartbeat that commits before a claim changes the row, so the claim fails. Hosts
+//!   compare only durations, never timestamps.
 //!
 //! A late heartbeat does not always mean that the writer has failed. During DDL on a large table, a member applies and
 //! acknowledges nothing. No member sees heartbeats then, and none could write instead. These rules prevent a failover:
@@ -34,17 +34,16 @@ pub const LEASE: Duration = Duration::from_millis(2500);
 /// How long a writer that is still in the view may send no heartbeat before it is replaced. Its last heartbeat may be a
 /// second old when its agent hangs, and HAProxy then needs up to 2.7 s to stop routing to it. With a shorter timeout,
 /// two hosts would receive writes.
-pub const SILENCE: Duration = Duration::from_secs(4);
+pub const HEARTBEAT_TIMEOUT: Duration = Duration::from_secs(4);
 /// How long balancers need, at most, to notice that a host is not the writer any more.
-pub const NOTICE: Duration = SILENCE.saturating_sub(LEASE);
+pub const BALANCER_DELAY: Duration = HEARTBEAT_TIMEOUT.saturating_sub(LEASE);
 /// The heartbeat age at which the writer requests grants, and the other members verify that they are caught up.
-pub const LATE: Duration = Duration::from_millis(1200);
+pub const LATE_HEARTBEAT_AGE: Duration = Duration::from_millis(1200);
 /// A member whose catch-up check takes this long is stalled.
 const STALL_THRESHOLD: Duration = Duration::from_millis(300);
 /// How long a successful catch-up check remains valid.
 const CATCH_UP_VALIDITY: Duration = Duration::from_millis(2500);
-/// The heartbeat interval.
-pub const BEAT: Duration = Duration::from_secs(1);
+pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(1);
 /// The delay between successive candidates' claims: slightly more than a claim needs to become visible.
 const CLAIM_STAGGER: Duration = Duration::from_millis(400);
 /// The additional claim delay of a state transfer donor.
@@ -81,10 +80,10 @@ pub enum Fitness {
 
 /// The members of the current Galera view.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Group {
+pub struct View {
     pub hosts: Vec<String>,
     /// The number of members that match no configured host. Any of them might be the writer.
-    pub strangers: usize,
+    pub unknown_members: usize,
 }
 
 /// The member's state in one probe round.
@@ -93,7 +92,7 @@ pub struct MemberState {
     /// The time on a monotonic clock that never stops.
     pub now: Duration,
     pub fitness: Fitness,
-    pub view: Group,
+    pub view: View,
     /// `None` when the row could not be read.
     pub row: Option<Row>,
     /// Flow control has paused all writes, because a member is too far behind.
@@ -105,7 +104,7 @@ pub struct MemberState {
     /// The last grant received: the writer's from all others, or another member's from the writer.
     pub granted: Option<Grant>,
     /// This host must yield the writer role to another host that can take it.
-    pub leaves: bool,
+    pub must_yield: bool,
 }
 
 /// A promise not to replace the writer of an epoch before `until`, which is a time on the local clock.
@@ -151,7 +150,7 @@ pub enum Reason {
     /// Another host is the writer.
     Other(String),
     /// This host yields the writer role to another host.
-    Leaves,
+    Yielding,
     /// There is no writer; a claim is due or in progress.
     Vacant,
 }
@@ -166,18 +165,18 @@ pub struct Decision {
     /// This host's grant to the current writer.
     pub grant: Option<Grant>,
     /// If set, request a grant for this epoch from all other members of the view.
-    pub ask: Option<u64>,
-    /// Whether to start a catch-up check. Pass its result to [`Election::kept_up`].
-    pub keep_up: bool,
+    pub request_grants: Option<u64>,
+    /// Whether to start a catch-up check. Pass its result to [`Election::record_catch_up`].
+    pub check_catch_up: bool,
 }
 
 impl Decision {
-    fn no(reason: Reason) -> Self {
-        Self { reason, until: None, action: None, grant: None, ask: None, keep_up: false }
+    fn not_writer(reason: Reason) -> Self {
+        Self { reason, until: None, action: None, grant: None, request_grants: None, check_catch_up: false }
     }
 
     /// Whether this host is the writer.
-    pub fn yes(&self) -> bool {
+    pub fn is_writer(&self) -> bool {
         self.reason == Reason::Writer
     }
 }
@@ -189,19 +188,19 @@ pub struct Election {
     /// All database hosts; earlier ones claim sooner.
     order: Vec<String>,
     lease: Option<WriterLease>,
-    watched: Option<ObservedRow>,
+    observed: Option<ObservedRow>,
     last_round: Option<Duration>,
     /// The write in progress, and when it was sent.
     pending: Option<(Action, Duration)>,
     last_write: Option<Duration>,
     /// When the last successful catch-up check started.
-    kept_up: Option<Duration>,
+    caught_up_at: Option<Duration>,
     /// When a catch-up check became necessary; `None` once one has succeeded.
     unverified_since: Option<Duration>,
     /// When the catch-up check in progress started.
     catch_up_started: Option<Duration>,
     /// Since when this host has failed its health check in order to yield the writer role.
-    leaving: Option<Duration>,
+    yielding_since: Option<Duration>,
     /// When the current flow control pause was first and last observed.
     pause: Option<(Duration, Duration)>,
 }
@@ -234,60 +233,64 @@ impl Election {
             me: me.into(),
             order,
             lease: None,
-            watched: None,
+            observed: None,
             last_round: None,
             pending: None,
             last_write: None,
-            kept_up: None,
+            caught_up_at: None,
             unverified_since: None,
             catch_up_started: None,
-            leaving: None,
+            yielding_since: None,
             pause: None,
         }
     }
 
-    /// Decides on one probe round. A returned action is in progress until [`Self::done`] is called.
-    pub fn look(&mut self, member: &MemberState) -> Decision {
+    /// Decides on one probe round. A returned action is in progress until [`Self::record_outcome`] is called.
+    pub fn step(&mut self, member: &MemberState) -> Decision {
         let had_gap = self.last_round.is_none_or(|last| member.now.saturating_sub(last) > MAX_ROUND_GAP);
         if member.fitness == Fitness::Unfit {
             // This member's row may be outdated, so it drops its lease and restarts the heartbeat timeout.
             self.forget();
-            return Decision::no(Reason::Unfit);
+            return Decision::not_writer(Reason::Unfit);
         }
         let Some(row) = &member.row else {
             self.forget();
-            return Decision::no(Reason::NoRow);
+            return Decision::not_writer(Reason::NoRow);
         };
         self.last_round = Some(member.now);
-        self.watch(row, member.now, had_gap);
+        self.observe_row(row, member.now, had_gap);
         let ours = row.host == self.me;
-        if member.leaves {
-            return self.leave(row, ours, member.now);
+        if member.must_yield {
+            return self.yield_role(row, ours, member.now);
         }
-        self.leaving = None;
+        self.yielding_since = None;
         if ours && member.paused && !member.backlog {
             self.extend_during_pause(row.epoch, member.now);
         }
         let until = if ours { self.confirmed_until(row, member) } else { None };
         let (reason, desired) =
             if ours { self.decide_as_writer(row, until, member.now) } else { self.decide_as_standby(row, member) };
-        let action = self.begin(desired, member.now);
-        if let (Some(Action::Claim { .. }), Some(watched)) = (action, &mut self.watched) {
-            watched.unclaimed = false;
+        let action = self.begin_write(desired, member.now);
+        if let (Some(Action::Claim { .. }), Some(observed)) = (action, &mut self.observed) {
+            observed.unclaimed = false;
         }
-        let keep_up = self.unverified_since.is_some() && self.catch_up_started.is_none();
-        if keep_up {
+        let check_catch_up = self.unverified_since.is_some() && self.catch_up_started.is_none();
+        if check_catch_up {
             self.catch_up_started = Some(member.now);
         }
-        let late = |lease: &WriterLease| ours && member.now.saturating_sub(lease.sent) >= LATE;
-        let ask = self.lease.filter(late).map(|lease| lease.epoch);
-        let own = || Grant { host: self.me.clone(), epoch: row.epoch, until: member.now + NOTICE + BEAT };
+        let late = |lease: &WriterLease| ours && member.now.saturating_sub(lease.sent) >= LATE_HEARTBEAT_AGE;
+        let request_grants = self.lease.filter(late).map(|lease| lease.epoch);
+        let own = || Grant {
+            host: self.me.clone(),
+            epoch: row.epoch,
+            until: member.now + BALANCER_DELAY + HEARTBEAT_INTERVAL,
+        };
         let grant = (until.is_some() && member.sending).then(own).or_else(|| self.grant(&reason, member.now));
-        Decision { grant, reason, until, action, ask, keep_up }
+        Decision { grant, reason, until, action, request_grants, check_catch_up }
     }
 
     /// Returns the desired write if it may start now, and marks it as in progress.
-    fn begin(&mut self, desired: Option<Action>, now: Duration) -> Option<Action> {
+    fn begin_write(&mut self, desired: Option<Action>, now: Duration) -> Option<Action> {
         let spaced = self.last_write.is_none_or(|last| now.saturating_sub(last) >= MIN_WRITE_INTERVAL);
         let action = desired.filter(|_| spaced && self.pending.is_none())?;
         self.pending = Some((action, now));
@@ -296,33 +299,33 @@ impl Election {
     }
 
     /// Fails the health check first, and resigns once the load balancers have stopped routing to this host.
-    fn leave(&mut self, row: &Row, ours: bool, now: Duration) -> Decision {
+    fn yield_role(&mut self, row: &Row, ours: bool, now: Duration) -> Decision {
         self.lease = None;
-        let since = *self.leaving.get_or_insert(now);
-        let due = ours && now.saturating_sub(since) >= NOTICE;
-        let action = self.begin(due.then_some(Action::Resign { epoch: row.epoch }), now);
-        Decision { action, ..Decision::no(Reason::Leaves) }
+        let since = *self.yielding_since.get_or_insert(now);
+        let due = ours && now.saturating_sub(since) >= BALANCER_DELAY;
+        let action = self.begin_write(due.then_some(Action::Resign { epoch: row.epoch }), now);
+        Decision { action, ..Decision::not_writer(Reason::Yielding) }
     }
 
     /// The grant that the current writer can rely on, even if its heartbeats fail.
     fn grant(&self, reason: &Reason, now: Duration) -> Option<Grant> {
-        let watched = self.watched.as_ref().filter(|w| w.unclaimed && matches!(reason, Reason::Other(_)))?;
-        let until = watched.since.min(now) + SILENCE;
-        Some(Grant { host: watched.row.host.clone(), epoch: watched.row.epoch, until })
+        let observed = self.observed.as_ref().filter(|w| w.unclaimed && matches!(reason, Reason::Other(_)))?;
+        let until = observed.since.min(now) + HEARTBEAT_TIMEOUT;
+        Some(Grant { host: observed.row.host.clone(), epoch: observed.row.epoch, until })
     }
 
     /// Records the result of a catch-up check: whether this member has applied all writes from before the check
     /// started.
-    pub fn kept_up(&mut self, done: bool) {
+    pub fn record_catch_up(&mut self, done: bool) {
         let catch_up_started = self.catch_up_started.take();
         if done && catch_up_started.is_some() {
-            self.kept_up = catch_up_started;
+            self.caught_up_at = catch_up_started;
             self.unverified_since = None;
         }
     }
 
     /// Records the outcome of the write in progress.
-    pub fn done(&mut self, outcome: Outcome) {
+    pub fn record_outcome(&mut self, outcome: Outcome) {
         let Some((action, sent)) = self.pending.take() else { return };
         match (action, outcome) {
             (Action::Claim { seen, .. }, Outcome::Done) => self.extend_lease(seen + 1, sent),
@@ -355,23 +358,23 @@ impl Election {
         self.pause = None;
         self.lease = None;
         self.last_round = None;
-        self.kept_up = None;
+        self.caught_up_at = None;
         self.unverified_since = None;
     }
 
-    fn watch(&mut self, row: &Row, now: Duration, had_gap: bool) {
-        match &mut self.watched {
-            Some(watched) if watched.row == *row => {
+    fn observe_row(&mut self, row: &Row, now: Duration, had_gap: bool) {
+        match &mut self.observed {
+            Some(observed) if observed.row == *row => {
                 if had_gap {
-                    watched.since = watched.since.max(now);
-                    watched.vacant = None;
+                    observed.since = observed.since.max(now);
+                    observed.vacant = None;
                 }
             }
             _ => {
-                let unclaimed = self.watched.is_some();
+                let unclaimed = self.observed.is_some();
                 let same = |w: &&ObservedRow| w.was_stalled && (&w.row.host, w.row.epoch) == (&row.host, row.epoch);
-                let since = self.watched.as_ref().filter(same).map_or(now, |w| w.since.max(now));
-                self.watched =
+                let since = self.observed.as_ref().filter(same).map_or(now, |w| w.since.max(now));
+                self.observed =
                     Some(ObservedRow { row: row.clone(), since, was_stalled: false, vacant: None, unclaimed });
             }
         }
@@ -391,7 +394,7 @@ impl Election {
 
     /// The row names this host.
     fn decide_as_writer(&self, row: &Row, until: Option<Duration>, now: Duration) -> (Reason, Option<Action>) {
-        let due = until.is_none() || self.last_write.is_none_or(|last| now.saturating_sub(last) >= BEAT);
+        let due = until.is_none() || self.last_write.is_none_or(|last| now.saturating_sub(last) >= HEARTBEAT_INTERVAL);
         let reason = if until.is_some() { Reason::Writer } else { Reason::Unconfirmed };
         (reason, due.then_some(Action::Beat { epoch: row.epoch }))
     }
@@ -399,28 +402,28 @@ impl Election {
     /// The row names another host, or none.
     fn decide_as_standby(&mut self, row: &Row, member: &MemberState) -> (Reason, Option<Action>) {
         self.lease = None;
-        let Some(watched) = &mut self.watched else { return (Reason::Vacant, None) };
-        if !has_left_group(row, &member.view, &self.me, &self.order) {
+        let Some(observed) = &mut self.observed else { return (Reason::Vacant, None) };
+        if !has_left_view(row, &member.view, &self.me, &self.order) {
             let is_busy = |it: &Grant| it.host == row.host && it.epoch == row.epoch && member.now < it.until;
             if member.paused || member.granted.as_ref().is_some_and(is_busy) {
-                watched.since = watched.since.max(member.now);
+                observed.since = observed.since.max(member.now);
             }
             let unverified_for = self.unverified_since.map(|since| member.now.saturating_sub(since));
             if let Some(stall) = unverified_for.filter(|stall| *stall >= STALL_THRESHOLD) {
-                watched.since = watched.since.max(member.now + LATE + stall);
-                watched.was_stalled = true;
+                observed.since = observed.since.max(member.now + LATE_HEARTBEAT_AGE + stall);
+                observed.was_stalled = true;
             }
-            let silent = member.now.saturating_sub(watched.since);
-            let kept_up = self.kept_up.map(|at| member.now.saturating_sub(at));
-            if silent >= LATE && kept_up.is_none_or(|ago| ago >= CATCH_UP_VALIDITY / 2) {
+            let silent = member.now.saturating_sub(observed.since);
+            let caught_up_age = self.caught_up_at.map(|at| member.now.saturating_sub(at));
+            if silent >= LATE_HEARTBEAT_AGE && caught_up_age.is_none_or(|ago| ago >= CATCH_UP_VALIDITY / 2) {
                 self.unverified_since.get_or_insert(member.now);
             }
-            if silent < SILENCE || kept_up.is_none_or(|ago| ago >= CATCH_UP_VALIDITY) {
-                watched.vacant = None;
+            if silent < HEARTBEAT_TIMEOUT || caught_up_age.is_none_or(|ago| ago >= CATCH_UP_VALIDITY) {
+                observed.vacant = None;
                 return (Reason::Other(row.host.clone()), None);
             }
         }
-        let vacant = *watched.vacant.get_or_insert(member.now);
+        let vacant = *observed.vacant.get_or_insert(member.now);
         // The candidates that claim before this host: earlier in the order, in the view, and not the writer to be
         // replaced.
         let before = self
@@ -442,11 +445,11 @@ impl Election {
 
 /// Whether the row's host is certainly not in the group. The view is trusted only if it contains this host and no
 /// unknown members.
-fn has_left_group(row: &Row, view: &Group, me: &str, order: &[String]) -> bool {
+fn has_left_view(row: &Row, view: &View, me: &str, order: &[String]) -> bool {
     if row.host.is_empty() || !order.contains(&row.host) {
         return true;
     }
-    let sound = view.strangers == 0 && view.hosts.iter().any(|h| h == me);
+    let sound = view.unknown_members == 0 && view.hosts.iter().any(|h| h == me);
     sound && !view.hosts.contains(&row.host)
 }
 

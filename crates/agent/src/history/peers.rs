@@ -16,7 +16,7 @@ use super::shared::{Connection, Shared, uptime_ms};
 use crate::board::Board;
 
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(1);
-const HANDSHAKE_LIMIT: Duration = Duration::from_secs(3);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// The clock in a slower reply is too imprecise to count.
 const MAX_ROUND_TRIP_MS: i64 = 200;
 /// Endpoints are probed only for this long after a change, or while they fail: each connection fills a server's log.
@@ -31,7 +31,7 @@ pub async fn poll_agent(shared: Shared, board: Arc<Board>, name: String, address
     loop {
         let (next, begun_ms) = (Instant::now() + interval, uptime_ms());
         let connection = poller.attempt(&mut stream).await;
-        poller.note(connection, begun_ms);
+        poller.record_connection(connection, begun_ms);
         sleep_until(next).await;
     }
 }
@@ -44,12 +44,12 @@ struct Poller {
 }
 
 impl Poller {
-    async fn attempt(&mut self, kept: &mut Option<TlsStream<TcpStream>>) -> Connection {
+    async fn attempt(&mut self, open_stream: &mut Option<TlsStream<TcpStream>>) -> Connection {
         let begun_ms = uptime_ms();
-        if let Some(mut stream) = kept.take() {
+        if let Some(mut stream) = open_stream.take() {
             match timeout(REQUEST_TIMEOUT, self.exchange(&mut stream)).await {
                 Ok(Ok(connection)) => {
-                    *kept = Some(stream);
+                    *open_stream = Some(stream);
                     return connection;
                 }
                 Ok(Err(_)) => {}
@@ -63,15 +63,15 @@ impl Poller {
         };
         if self.shared.lock().peers.get(&self.name).is_some_and(|peer| peer.connection == Some(Connection::Unreachable))
         {
-            self.note(Connection::Hung, begun_ms);
+            self.record_connection(Connection::Hung, begun_ms);
         }
         let establish = async {
             let mut stream = handshake(stream, self.address).await?;
             let connection = self.exchange(&mut stream).await?;
-            *kept = Some(stream);
+            *open_stream = Some(stream);
             Ok::<_, io::Error>(connection)
         };
-        match timeout(HANDSHAKE_LIMIT, establish).await {
+        match timeout(HANDSHAKE_TIMEOUT, establish).await {
             Ok(Ok(connection)) => connection,
             Ok(Err(error)) if error.kind() == ErrorKind::InvalidData => Connection::Incompatible,
             Ok(Err(_)) => Connection::NoAgent,
@@ -84,10 +84,10 @@ impl Poller {
         let request = {
             let state = self.shared.lock();
             let known = state.peers.get(&self.name).and_then(|peer| Some(peer.snapshot.as_ref()?.0));
-            Request::Status { time_ms: state.time_at(sent_ms), known, maintenance: self.board.maintained() }
+            Request::Status { time_ms: state.time_at(sent_ms), known, maintenance: self.board.maintenance() }
         };
         let status: Status = call(stream, &request).await?;
-        self.board.maintain(status.maintenance);
+        self.board.adopt_maintenance(status.maintenance);
         let (mut state, received_ms) = (self.shared.lock(), uptime_ms());
         let (middle_ms, precise) = (sent_ms.midpoint(received_ms), received_ms - sent_ms <= MAX_ROUND_TRIP_MS);
         let peer = state.peers.entry(self.name.clone()).or_default();
@@ -112,7 +112,7 @@ impl Poller {
         Ok(if status.fingerprint.is_some() { Connection::Established } else { Connection::NoAgent })
     }
 
-    fn note(&self, connection: Connection, begun_ms: i64) {
+    fn record_connection(&self, connection: Connection, begun_ms: i64) {
         let mut state = self.shared.lock();
         let peer = state.peers.entry(self.name.clone()).or_default();
         peer.silent_since_ms =
@@ -158,7 +158,7 @@ mod tests {
         {
             let boards = before.map(|changed_ms| {
                 let board = Arc::new(Board::new("a"));
-                board.maintain(Maintenance { changed_ms, hosts: vec![] });
+                board.adopt_maintenance(Maintenance { changed_ms, hosts: vec![] });
                 board
             });
             let (mut near, far) = tokio::io::duplex(4096);
@@ -167,7 +167,7 @@ mod tests {
             let (board, address) = (Arc::clone(&boards[0]), SocketAddr::from(([127, 0, 0, 1], 0)));
             let poller = Poller { shared: Shared::new(None), board, name: "b".to_owned(), address };
             assert_eq!(poller.exchange(&mut near).await.is_ok(), client == Client::Agent);
-            assert_eq!(boards.map(|board| board.maintained().changed_ms), after);
+            assert_eq!(boards.map(|board| board.maintenance().changed_ms), after);
         }
     }
 

@@ -125,7 +125,7 @@ impl<'a> Recorder<'a> {
         let age = self.modified.and_then(|modified| modified.elapsed().ok()).unwrap_or_default();
         let now_ms = state.clock.at(uptime_ms);
         let configured_ms = now_ms - i64::try_from(age.as_millis()).unwrap_or_default();
-        let maintenance = self.board.maintained().hosts.into_iter().filter(|it| it.quiet).map(|it| it.host).collect();
+        let maintenance = self.board.maintenance().hosts.into_iter().filter(|it| it.quiet).map(|it| it.host).collect();
         let round = Round { now_ms, contacts: &contacts, assessment, maintenance, changing, configured_ms };
         observer.inherit(config.previous.iter().flat_map(|previous| &previous.hosts).map(|host| host.name.to_string()));
         observer.observe(&round).into_iter().map(|(at_ms, view)| (at_ms, Event::View(Box::new(view)))).collect()

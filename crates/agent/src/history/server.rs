@@ -25,9 +25,9 @@ use crate::metrics;
 const MAX_CONNECTIONS: usize = 48;
 /// Counted separately, so that consoles cannot displace recorders. Each needs up to three.
 const MAX_CONSOLES: usize = 48;
-const HANDSHAKE_LIMIT: Duration = Duration::from_secs(3);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Longer than the polling interval of the largest cluster.
-const IDLE_LIMIT: Duration = Duration::from_secs(30);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Client {
@@ -54,7 +54,7 @@ impl Server {
         let Ok(permit) = Arc::clone(&self.connections).try_acquire_owned() else { return };
         let server = self.clone();
         tokio::spawn(async move {
-            let (stream, client, _permit) = timeout(HANDSHAKE_LIMIT, server.handshake(stream, permit)).await??;
+            let (stream, client, _permit) = timeout(HANDSHAKE_TIMEOUT, server.handshake(stream, permit)).await??;
             server.serve(stream, client).await
         });
     }
@@ -80,7 +80,7 @@ impl Server {
     /// Until the connection fails or is idle.
     pub async fn serve(&self, mut stream: impl AsyncRead + AsyncWrite + Unpin, client: Client) -> io::Result<()> {
         loop {
-            timeout(IDLE_LIMIT, self.answer(&mut stream, client)).await??;
+            timeout(IDLE_TIMEOUT, self.answer(&mut stream, client)).await??;
         }
     }
 
@@ -89,7 +89,7 @@ impl Server {
             // This request can set the cluster time and the hosts in maintenance.
             Request::Status { .. } if client == Client::Console => Err(io::ErrorKind::PermissionDenied.into()),
             Request::Status { time_ms, known, maintenance } => {
-                self.board.maintain(maintenance);
+                self.board.adopt_maintenance(maintenance);
                 send(stream, &self.status(time_ms, known)).await
             }
             Request::Overview => send(stream, &self.overview()).await,
@@ -103,7 +103,7 @@ impl Server {
     }
 
     fn overview(&self) -> Overview {
-        let maintenance = self.board.maintained();
+        let maintenance = self.board.maintenance();
         let state = self.shared.lock();
         Overview {
             time_ms: state.clock.at(uptime_ms()),
@@ -129,7 +129,7 @@ impl Server {
             log: self.store.digest(),
             fingerprint: state.own.as_ref().map(|(fingerprint, _)| *fingerprint),
             writer: self.board.verdict(DATABASE).is_some_and(|verdict| verdict.ok),
-            maintenance: self.board.maintained(),
+            maintenance: self.board.maintenance(),
             snapshot: changed.map(|(_, snapshot)| (**snapshot).clone()),
         }
     }

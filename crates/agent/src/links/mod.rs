@@ -1,10 +1,10 @@
 //! Monitors the network links of a host that has service networks.
 //!
 //! Twice a second the agent probes a few peers on each link. If none answers on one link, it fetches their reports over
-//! another, and [`judge`] decides whose link is at fault. A host does not hold a virtual IP while a link that it needs is down.
+//! another, and [`tracker`] decides whose link is at fault. A host does not hold a virtual IP while a link that it needs is down.
 
-mod judge;
 pub(crate) mod state;
+mod tracker;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr};
@@ -15,13 +15,13 @@ use components::agent_config::Config;
 use host_system::{clock, link};
 use wire::link::{LinkState, MonitoredLink};
 
-use self::judge::Tracker;
+use self::tracker::Tracker;
 use crate::board::Board;
 use crate::{Error, worker};
 
-const ROUND: Duration = Duration::from_millis(500);
+const ROUND_INTERVAL: Duration = Duration::from_millis(500);
 /// For all probes of a round, which run in parallel.
-const PROBE_LIMIT: Duration = Duration::from_millis(400);
+const PROBE_TIMEOUT: Duration = Duration::from_millis(400);
 
 /// Starts monitoring, if this host has service networks.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
@@ -34,7 +34,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
         loop {
             let begun = Instant::now();
             board.links.publish(round(&config, &mut trackers));
-            std::thread::sleep(ROUND.saturating_sub(begun.elapsed()));
+            std::thread::sleep(ROUND_INTERVAL.saturating_sub(begun.elapsed()));
         }
     })
 }
@@ -42,7 +42,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
 fn round(config: &Config, trackers: &mut [Tracker]) -> Vec<(LinkState, BTreeSet<IpAddr>)> {
     let agent = |address: &IpAddr| SocketAddr::new(*address, config.listen.port());
     let peers = || config.links.iter().flat_map(|link| &link.peers);
-    let open = net::probe_ports(&peers().map(|(_, address)| agent(address)).collect(), PROBE_LIMIT);
+    let open = net::probe_ports(&peers().map(|(_, address)| agent(address)).collect(), PROBE_TIMEOUT);
     let answers = |(_, address): &(&String, &IpAddr)| open.get(&agent(address)) == Some(&true);
     let observe = |monitored: &MonitoredLink| LinkState {
         reaches: monitored.peers.iter().filter(answers).map(|(host, _)| host.clone()).collect(),
@@ -54,7 +54,7 @@ fn round(config: &Config, trackers: &mut [Tracker]) -> Vec<(LinkState, BTreeSet<
         let reachable: BTreeMap<_, _> = peers().filter(answers).collect();
         reported.extend(reachable.into_values().filter_map(|address| link::reported_by(agent(address))).flatten());
     }
-    let judged = |((monitored, tracker), observed): ((&MonitoredLink, &mut Tracker), LinkState)| {
+    let evaluate = |((monitored, tracker), observed): ((&MonitoredLink, &mut Tracker), LinkState)| {
         let before = tracker.failure();
         let state = tracker.update(&config.host, observed, &reported, clock::now());
         if state.failure != before {
@@ -62,5 +62,5 @@ fn round(config: &Config, trackers: &mut [Tracker]) -> Vec<(LinkState, BTreeSet<
         }
         (state, monitored.virtual_ips.clone())
     };
-    config.links.iter().zip(trackers).zip(observed).map(judged).collect()
+    config.links.iter().zip(trackers).zip(observed).map(evaluate).collect()
 }

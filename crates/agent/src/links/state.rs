@@ -10,7 +10,7 @@ use wire::Note;
 use wire::link::LinkState;
 
 /// An older report is no evidence for other hosts.
-const STALE: Duration = Duration::from_secs(4);
+const MAX_REPORT_AGE: Duration = Duration::from_secs(4);
 
 /// The results of the last round, for the agent's other threads.
 #[derive(Default)]
@@ -33,7 +33,7 @@ impl Links {
 
     pub(crate) fn report(&self) -> Option<Vec<LinkState>> {
         let round = self.latest.read().unwrap_or_else(PoisonError::into_inner);
-        let is_recent = !round.states.is_empty() && clock::now().saturating_sub(round.at) <= STALE;
+        let is_recent = !round.states.is_empty() && clock::now().saturating_sub(round.at) <= MAX_REPORT_AGE;
         is_recent.then(|| round.states.iter().map(|(state, _)| state.clone()).collect())
     }
 

@@ -2,9 +2,9 @@
 //!
 //! The probes go to the peers' agent port, and their kernels answer them. They therefore need no additional firewall rule,
 //! work with agents of any release, and do not depend on how busy a process is. [`path`] classifies the results, and
-//! [`judge`] combines them with the peers' reports.
+//! [`attribution`] combines them with the peers' reports.
 
-mod judge;
+mod attribution;
 mod path;
 pub(crate) mod state;
 
@@ -19,15 +19,15 @@ use host_system::{clock, network_quality};
 use wire::ProbeReport;
 use wire::network::{BRICK, NetworkReport, PROBE};
 
-use self::judge::Marks;
+use self::attribution::Marks;
 use self::path::ROUND;
-use self::state::{FITNESS_AGE, Network};
+use self::state::{MAX_FITNESS_AGE, Network};
 use crate::board::{Answer, Board};
 use crate::{Error, worker};
 
 const EXCHANGE_INTERVAL: Duration = Duration::from_secs(1);
 /// A peer's older measurements are no evidence.
-const MEASUREMENT_AGE: Duration = Duration::from_secs(3);
+const MAX_MEASUREMENT_AGE: Duration = Duration::from_secs(3);
 
 /// Starts measuring, if this host takes part.
 pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
@@ -43,7 +43,7 @@ pub fn start(config: &Arc<Config>, board: &Arc<Board>) -> Result<(), Error> {
     worker::start("network", move || {
         repeat(ROUND, || {
             measure(&config, &board.network);
-            conclude(&config, &board, &mut marks);
+            update_report(&config, &board, &mut marks);
             publish(&config, &board);
         });
     })
@@ -78,20 +78,21 @@ fn measure(config: &Config, network: &Network) {
     }
 }
 
-fn conclude(config: &Config, board: &Board, marks: &mut Marks) {
-    let mut fit: BTreeSet<String> = board.told().map(|report| report.fit).unwrap_or_default();
+fn update_report(config: &Config, board: &Board, marks: &mut Marks) {
+    let mut fit: BTreeSet<String> = board.reach_report().map(|report| report.fit).unwrap_or_default();
     let serves = |report: &ProbeReport| report.ok && report.note.as_ref().is_none_or(|note| note.code != STALLING);
-    let brick_serves = board.reports("others", FITNESS_AGE).iter().any(|report| report.name == BRICK && serves(report));
+    let brick_serves =
+        board.reports("others", MAX_FITNESS_AGE).iter().any(|report| report.name == BRICK && serves(report));
     fit.extend(brick_serves.then(|| BRICK.to_owned()));
     let (mut state, now) = (board.network.lock(), clock::now());
     let paths = state.paths.iter().map(|(peer, path)| (peer.clone(), path.state())).collect();
     let mut own = NetworkReport { host: config.host.clone(), paths, fit, ..NetworkReport::default() };
-    own.impaired = marks.update(&own, &state.reports(MEASUREMENT_AGE).collect::<Vec<_>>(), now);
+    own.impaired = marks.update(&own, &state.reports(MAX_MEASUREMENT_AGE).collect::<Vec<_>>(), now);
     if !own.impaired.keys().eq(state.own.impaired.keys()) {
         tracing::warn!(impaired = ?own.impaired, "the set of hosts with an impaired network changed");
     }
     let is_unreported = |host: &&String| {
-        let has_report = state.reports(FITNESS_AGE).any(|report| report.host == **host);
+        let has_report = state.reports(MAX_FITNESS_AGE).any(|report| report.host == **host);
         // The mark outlasts a host that is powered off.
         !has_report && state.paths.get(*host).is_some_and(|path| path.state().impairment().is_some())
     };

@@ -9,21 +9,21 @@ use net::Handshake;
 use wire::network::{Impairment, PathState};
 
 pub(super) const ROUND: Duration = Duration::from_millis(250);
-const SECOND: usize = 4;
+const ROUNDS_PER_SECOND: usize = 4;
 /// Probes per round, normally and after a recent loss.
 const PROBES: usize = 2;
 const BURST: usize = 4;
-const LOSS_WINDOW: usize = 10 * SECOND;
+const LOSS_WINDOW: usize = 10 * ROUNDS_PER_SECOND;
 /// Rounds with a loss in that window; this corresponds to about 5 % of the probes.
 const LOSSY_ROUNDS: usize = 8;
 /// Consecutive unanswered rounds that are an outage rather than packet loss.
-const OUTAGE: usize = 2;
+const OUTAGE_ROUNDS: usize = 2;
 /// A longer outage is a failure that the failover mechanisms handle.
-const LONGEST_FLAP: usize = 8 * SECOND;
+const MAX_FLAP_ROUNDS: usize = 8 * ROUNDS_PER_SECOND;
 const FLAPS: usize = 3;
-const FLAP_WINDOW: usize = 60 * SECOND;
+const FLAP_WINDOW: usize = 60 * ROUNDS_PER_SECOND;
 /// A path without an outage for this long has stopped flapping.
-const STABLE: usize = 20 * SECOND;
+const STABLE_ROUNDS: usize = 20 * ROUNDS_PER_SECOND;
 /// Consecutive full-size segments that must be dropped.
 const DROPPED_SEGMENTS: usize = 3;
 
@@ -71,16 +71,16 @@ impl Path {
     }
 
     pub(super) fn is_unreachable(&self) -> bool {
-        self.rounds.iter().take(OUTAGE).all(|round| round.is_unanswered())
+        self.rounds.iter().take(OUTAGE_ROUNDS).all(|round| round.is_unanswered())
     }
 
     pub(super) fn state(&self) -> PathState {
         let rounds: Vec<Round> = self.rounds.iter().copied().collect();
         let (mut age, mut flap_ages, mut samples) = (0, Vec::new(), Vec::<Round>::new());
         for run in rounds.chunk_by(|a, b| a.is_unanswered() && b.is_unanswered()) {
-            if run.len() < OUTAGE {
+            if run.len() < OUTAGE_ROUNDS {
                 samples.extend(run.iter().filter(|_| age < LOSS_WINDOW));
-            } else if run.len() <= LONGEST_FLAP && age > 0 && age + run.len() < rounds.len() {
+            } else if run.len() <= MAX_FLAP_ROUNDS && age > 0 && age + run.len() < rounds.len() {
                 flap_ages.push(age);
             }
             age += run.len();
@@ -93,14 +93,14 @@ impl Path {
             PathState::Impaired(Impairment::Loss(u8::try_from(100 * lost / sent).unwrap_or(100)))
         } else if self.dropped_segments >= DROPPED_SEGMENTS {
             PathState::Impaired(Impairment::Mtu)
-        } else if flap_ages.len() >= FLAPS && flap_ages.iter().any(|age| *age < STABLE) {
+        } else if flap_ages.len() >= FLAPS && flap_ages.iter().any(|age| *age < STABLE_ROUNDS) {
             PathState::Impaired(Impairment::Flapping)
         } else if self.is_unreachable() {
             PathState::Unreachable
         } else if samples.len() < LOSSY_ROUNDS
             || lossy > 1
             || self.dropped_segments > 0
-            || (flap_ages.len() > 1 && flap_ages.iter().any(|age| *age < STABLE))
+            || (flap_ages.len() > 1 && flap_ages.iter().any(|age| *age < STABLE_ROUNDS))
         {
             PathState::Uncertain
         } else {

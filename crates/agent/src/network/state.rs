@@ -11,7 +11,7 @@ use wire::network::NetworkReport;
 use super::path::Path;
 
 /// How long a peer counts as able to take over. Most requests of an impaired host may fail.
-pub(super) const FITNESS_AGE: Duration = Duration::from_secs(12);
+pub(super) const MAX_FITNESS_AGE: Duration = Duration::from_secs(12);
 /// Longer than two holders of a virtual IP need to notice each other after a partition.
 const RECONNECT_DELAY: Duration = Duration::from_secs(2);
 
@@ -43,7 +43,7 @@ impl State {
     /// The healthy peers that could take over a role.
     pub(super) fn fit_peers(&self, role: &str) -> Vec<String> {
         let is_fit = |peer: &&NetworkReport| peer.fit.contains(role) && !self.own.impaired.contains_key(&peer.host);
-        self.reports(FITNESS_AGE).filter(is_fit).map(|peer| peer.host.clone()).collect()
+        self.reports(MAX_FITNESS_AGE).filter(is_fit).map(|peer| peer.host.clone()).collect()
     }
 }
 

@@ -3,9 +3,9 @@
 use std::time::Duration;
 
 /// Long enough for the writer to resign. Afterwards, the election still prefers the other members.
-const DURATION: Duration = Duration::from_secs(4);
+const HANDOVER_DURATION: Duration = Duration::from_secs(4);
 /// If a successor looks fit but cannot write, the role returns, and each new attempt interrupts clients.
-const RETRY: Duration = Duration::from_secs(600);
+const RETRY_INTERVAL: Duration = Duration::from_secs(600);
 
 #[derive(Debug, Default)]
 pub(super) struct Handover {
@@ -16,14 +16,14 @@ pub(super) struct Handover {
 impl Handover {
     /// `successor` is an intact member that could take over, if this host is a diverged writer.
     pub(super) fn update(&mut self, successor: Option<String>, now: Duration) {
-        if self.last.as_ref().is_none_or(|(started, _)| now.saturating_sub(*started) >= RETRY) {
+        if self.last.as_ref().is_none_or(|(started, _)| now.saturating_sub(*started) >= RETRY_INTERVAL) {
             self.last = successor.map(|host| (now, host));
         }
     }
 
     /// The successor, while a handover is in progress.
     pub(super) fn successor(&self, now: Duration) -> Option<String> {
-        self.last.clone().filter(|(started, _)| now.saturating_sub(*started) < DURATION).map(|(_, host)| host)
+        self.last.clone().filter(|(started, _)| now.saturating_sub(*started) < HANDOVER_DURATION).map(|(_, host)| host)
     }
 }
 

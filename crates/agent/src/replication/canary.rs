@@ -43,7 +43,7 @@ impl Canary {
     }
 
     /// Whether the server completes writes; `None` while that is unknown.
-    pub fn judge(&self, now: Duration) -> Option<bool> {
+    pub fn can_commit(&self, now: Duration) -> Option<bool> {
         self.active?;
         match self.last {
             _ if self.write_duration(now) > WRITE_TIME_LIMIT => Some(false),
@@ -70,16 +70,16 @@ impl Canary {
 /// Starts the thread that writes heartbeats while the canary is active.
 pub fn start(site: Site, canary: Arc<Mutex<Canary>>, board: Arc<Board>) -> Result<(), Error> {
     worker::start("canary", move || {
-        let (mut session, mut provided) = (None, None::<Instant>);
+        let (mut session, mut provisioned) = (None, None::<Instant>);
         loop {
             std::thread::sleep(MIN_PAUSE);
             let since = Instant::now();
             if lock(&canary).active.is_none() {
-                (session, provided) = (None, None);
+                (session, provisioned) = (None, None);
                 continue;
             }
-            if provided.is_none_or(|at| at.elapsed() > PROVISION_INTERVAL) {
-                provided = Some(since);
+            if provisioned.is_none_or(|at| at.elapsed() > PROVISION_INTERVAL) {
+                provisioned = Some(since);
                 if let Err(trouble) = provide(&site) {
                     tracing::warn!(%trouble, "cannot create the agent's database tables and accounts");
                 }
@@ -115,19 +115,19 @@ mod tests {
     fn a_hung_write_counts_as_failed() {
         let mut canary = Canary::default();
         let at = Duration::from_millis;
-        assert_eq!(canary.judge(at(0)), None);
+        assert_eq!(canary.can_commit(at(0)), None);
         canary.set(true, at(0));
-        assert_eq!(canary.judge(at(0)), None);
+        assert_eq!(canary.can_commit(at(0)), None);
         canary.began = Some(at(1000));
-        assert_eq!((canary.judge(at(2500)), canary.judge(at(2501))), (None, Some(false)));
+        assert_eq!((canary.can_commit(at(2500)), canary.can_commit(at(2501))), (None, Some(false)));
         canary.last = Some(Beat::Committed);
-        assert_eq!((canary.judge(at(2500)), canary.judge(at(2501))), (Some(true), Some(false)));
+        assert_eq!((canary.can_commit(at(2500)), canary.can_commit(at(2501))), (Some(true), Some(false)));
         canary.began = None;
-        assert_eq!(canary.judge(at(9999)), Some(true));
+        assert_eq!(canary.can_commit(at(9999)), Some(true));
         // Results from an earlier term as primary are discarded.
         canary.set(false, at(9999));
         canary.set(true, at(9999));
-        assert_eq!(canary.judge(at(9999)), None);
+        assert_eq!(canary.can_commit(at(9999)), None);
     }
 
     #[test]

@@ -38,7 +38,7 @@ pub fn start(access: Access, site: &Site, settled: SettledSince, board: Arc<Boar
             let since = *settled.lock().unwrap_or_else(PoisonError::into_inner);
             let Some(since) = since else { continue };
             let mut avoided = board.impaired_hosts();
-            avoided.extend(board.maintained().hosts.into_iter().map(|maintained| maintained.host));
+            avoided.extend(board.maintenance().hosts.into_iter().map(|maintained| maintained.host));
             match member.transfer_if_needed(clock::now().saturating_sub(since), &avoided) {
                 Ok(false) => {}
                 Ok(true) => std::thread::sleep(TRANSFER_COOLDOWN),

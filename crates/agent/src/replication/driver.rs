@@ -18,11 +18,11 @@ use super::events::{self, WriterEpoch};
 use super::lanes::{ReportUpdate, StoreWork, manual_start_lane, renewal_lane, report_lane, store_lane, task_lane};
 use super::lease::{self, HeldLease};
 use super::notices::{self, Notices};
-use super::show::{self, Observations};
+use super::status::{self, Observations};
 use super::store::Store;
 use super::verifier::Verifier;
 use super::watch::{self, Pace};
-use super::{Inbox, Input, Replication, door, failsafe, socket, start_copy_server};
+use super::{Inbox, Input, Replication, client_port, failsafe, socket, start_copy_server};
 use crate::board::Board;
 use crate::{Error, reach, worker};
 
@@ -37,7 +37,7 @@ const PUBLISH_INTERVAL: Duration = Duration::from_millis(200);
 const SWITCHOVER_RETRY_INTERVAL: Duration = Duration::from_secs(10);
 
 /// The dependencies of a [`Driver`].
-pub struct Parts<'p> {
+pub struct Dependencies<'p> {
     pub config: &'p Replication,
     pub site: Site,
     pub gate: Gate,
@@ -55,7 +55,7 @@ pub struct Driver {
     board: Arc<Board>,
     inbox: Inbox,
     canary: Arc<Mutex<Canary>>,
-    door: Sender<door::Command>,
+    client_port: Sender<client_port::Command>,
     store: Sender<StoreWork>,
     renewals: Sender<HeldLease>,
     reports: Sender<ReportUpdate>,
@@ -80,13 +80,13 @@ pub struct Driver {
 
 impl Driver {
     /// Starts all lanes.
-    pub fn start(parts: Parts<'_>, node: Node, held: Option<HeldLease>) -> Result<Self, Error> {
-        let Parts { config, site, gate, inbox, board } = parts;
+    pub fn start(dependencies: Dependencies<'_>, node: Node, held: Option<HeldLease>) -> Result<Self, Error> {
+        let Dependencies { config, site, gate, inbox, board } = dependencies;
         let canary = Arc::new(Mutex::new(Canary::default()));
         let (etcd_pace, etcd_wakeups) = Pace::new(node.etcd_read_interval());
         let (probe_pace, probe_wakeups) = Pace::new(node.probe_interval());
-        let (door, commands) = channel();
-        let lane = door::ClientPort {
+        let (client_port, commands) = channel();
+        let lane = client_port::ClientPort {
             gate,
             vips: super::vips(config),
             service_addresses: config.service_addresses.clone(),
@@ -96,15 +96,15 @@ impl Driver {
         worker::start("door", move || lane.run(&commands))?;
         // The etcd clients share their endpoint order, so a claim does not wait for a member that a read has already
         // found unreachable.
-        let answering = board.network.etcd_endpoints();
-        let store = store_lane(config, &answering, &inbox, &etcd_pace)?;
-        let renewals = renewal_lane(config, &answering, &inbox)?;
-        let reports = report_lane(config, &answering, &inbox)?;
+        let endpoint_order = board.network.etcd_endpoints();
+        let store = store_lane(config, &endpoint_order, &inbox, &etcd_pace)?;
+        let renewals = renewal_lane(config, &endpoint_order, &inbox)?;
+        let reports = report_lane(config, &endpoint_order, &inbox)?;
         let peers = failsafe::start(site.clone(), inbox.clone())?;
         let tasks = super::tasks(config, site.clone(), gate);
         let inspector = Inspector::new(site.clone(), tasks.settings);
         let tasks = task_lane(tasks, &inbox, &probe_pace)?;
-        watch::store(Store::new(config.etcd.clone(), &answering), inbox.clone(), etcd_pace.clone(), etcd_wakeups)?;
+        watch::store(Store::new(config.etcd.clone(), &endpoint_order), inbox.clone(), etcd_pace.clone(), etcd_wakeups)?;
         watch::server(site.clone(), inspector, Arc::clone(&canary), inbox.clone(), probe_pace.clone(), probe_wakeups)?;
         watch::process(&site, probe_pace.clone())?;
         if config.vip.is_none() {
@@ -130,7 +130,7 @@ impl Driver {
             board: Arc::clone(board),
             inbox,
             canary,
-            door,
+            client_port,
             store,
             renewals,
             reports,
@@ -210,8 +210,8 @@ impl Driver {
                 if let Some(Server::Up(up)) = self.node.local().map(|local| &local.server) {
                     self.observations.record_applied(&up.written, halted);
                 }
-                if let (Some(asked), Some(replication_state)) = (asked, show::replication_state(&self.node, lag)) {
-                    self.observations.record_positions(asked, show::positions(&self.node));
+                if let (Some(asked), Some(replication_state)) = (asked, status::replication_state(&self.node, lag)) {
+                    self.observations.record_positions(asked, status::positions(&self.node));
                     self.observations.record_probe(asked, replication_state, lag);
                 }
             }
@@ -235,15 +235,15 @@ impl Driver {
         tracing::debug!(?action, "executing an action");
         // Send errors are ignored, because a lane that panics aborts the process.
         match action {
-            Action::Open { until } => drop(self.door.send(door::Command::Open(until))),
-            Action::Read { until } => drop(self.door.send(door::Command::Read(until))),
+            Action::Open { until } => drop(self.client_port.send(client_port::Command::Open(until))),
+            Action::Read { until } => drop(self.client_port.send(client_port::Command::Read(until))),
             Action::Shut => {
                 self.set_canary(false);
                 self.set_writer_epoch(None);
-                drop(self.door.send(door::Command::Shut));
+                drop(self.client_port.send(client_port::Command::Close));
             }
-            Action::Withdraw => drop(self.door.send(door::Command::Withdraw)),
-            Action::Admit(hosts) => drop(self.door.send(door::Command::Admit(hosts))),
+            Action::Withdraw => drop(self.client_port.send(client_port::Command::Withdraw)),
+            Action::Admit(hosts) => drop(self.client_port.send(client_port::Command::Admit(hosts))),
             Action::Kill => self.kill(),
             Action::Serve(task) => {
                 tracing::info!(?task, "running a task on the database server");
@@ -308,7 +308,7 @@ impl Driver {
         let leads = !matches!(self.node.state(), NodeState::Starting | NodeState::Following { .. });
         let order = match request {
             AgentRequest::Status {} => {
-                let status = show::status(&self.node, &self.me, &self.observations, clock::now());
+                let status = status::status(&self.node, &self.me, &self.observations, clock::now());
                 return AgentReply::Status(Box::new(self.verifier.add_to(status)));
             }
             AgentRequest::Verify {} => {
@@ -358,7 +358,7 @@ impl Driver {
         // Without inodes it commits until the next log rotation. Without blocks it cannot complete a switchover.
         let lacks_inodes =
             |server: &Server| matches!(server, Server::Up(up) if up.out_of_space && up.canary == Some(true));
-        if self.board.yields(reach::WRITER).is_some() {
+        if self.board.yield_note(reach::WRITER).is_some() {
             Some("other hosts cannot reach this primary")
         } else {
             let full = self.node.local().is_some_and(|local| lacks_inodes(&local.server));
@@ -403,11 +403,11 @@ impl Driver {
         self.node_state = node_state;
         if changed || now.saturating_sub(self.published) >= PUBLISH_INTERVAL {
             self.published = now;
-            self.board.publish("database", show::answer(&self.node, &self.me, &self.observations, now));
-            if self.observations.blocked.is_none() && show::awaits_replica(&self.node, now) {
+            self.board.publish("database", status::answer(&self.node, &self.me, &self.observations, now));
+            if self.observations.blocked.is_none() && status::awaits_replica(&self.node, now) {
                 self.board.writes.blocked_by(Note::new(wire::code::REPLICATION_AWAITING_REPLICA));
             }
-            self.board.follow(show::following(&self.node, &self.observations));
+            self.board.set_following(status::following(&self.node, &self.observations));
             self.set_canary(primary);
             self.set_writer_epoch(
                 self.node.view().and_then(EtcdFacts::known).filter(|_| primary).map(|record| record.epoch),
@@ -418,7 +418,7 @@ impl Driver {
                 let _ = self.manual_start.try_send(if self.is_last_primary() { Role::Primary } else { Role::Replica });
             }
         }
-        let in_maintenance: BTreeSet<String> = self.board.maintained().hosts.into_iter().map(|m| m.host).collect();
+        let in_maintenance: BTreeSet<String> = self.board.maintenance().hosts.into_iter().map(|m| m.host).collect();
         if in_maintenance != self.in_maintenance {
             self.in_maintenance.clone_from(&in_maintenance);
             self.step(Event::Resting(in_maintenance));

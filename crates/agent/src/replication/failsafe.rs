@@ -39,7 +39,7 @@ pub(super) fn promise(node: &mut Node) -> Option<Duration> {
     json_file::publish(PROMISE_FILE, &node.promised_until()).ok().and(Some(valid_for))
 }
 
-/// Each message asks all other members in parallel.
+/// Each message queries all other members in parallel.
 pub(super) fn start(site: Site, inbox: Inbox) -> Result<Sender<()>, Error> {
     let _ = DRIVER.set(inbox.clone());
     let (sender, requests) = channel();

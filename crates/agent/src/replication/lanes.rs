@@ -1,4 +1,4 @@
-//! The threads that carry out the protocol's actions on etcd and on the server, each one action at a time.
+//! The threads that execute the protocol's actions on etcd and on the server, each one action at a time.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -40,12 +40,13 @@ pub struct ReportUpdate {
 
 pub fn store_lane(
     config: &Replication,
-    answering: &EndpointPreference,
+    endpoint_order: &EndpointPreference,
     inbox: &Inbox,
     etcd_pace: &Pace,
 ) -> Result<Sender<StoreWork>, Error> {
     let (sender, work) = channel();
-    let (mut store, inbox, etcd_pace) = (Store::new(config.etcd.clone(), answering), inbox.clone(), etcd_pace.clone());
+    let (mut store, inbox, etcd_pace) =
+        (Store::new(config.etcd.clone(), endpoint_order), inbox.clone(), etcd_pace.clone());
     let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
     worker::start("store", move || {
         while let Ok(work) = work.recv() {
@@ -78,11 +79,11 @@ pub fn store_lane(
 
 pub fn renewal_lane(
     config: &Replication,
-    answering: &EndpointPreference,
+    endpoint_order: &EndpointPreference,
     inbox: &Inbox,
 ) -> Result<Sender<HeldLease>, Error> {
     let (sender, leases) = channel::<HeldLease>();
-    let (mut store, inbox) = (Store::new(config.etcd.clone(), answering), inbox.clone());
+    let (mut store, inbox) = (Store::new(config.etcd.clone(), endpoint_order), inbox.clone());
     // One renewal must leave enough time for another before the fence deadline.
     let limit = config.settings.timing.fence / 2;
     let (me, ttl) = (config.settings.me.clone(), config.settings.timing.ttl);
@@ -112,12 +113,12 @@ pub fn renewal_lane(
 
 pub fn report_lane(
     config: &Replication,
-    answering: &EndpointPreference,
+    endpoint_order: &EndpointPreference,
     inbox: &Inbox,
 ) -> Result<Sender<ReportUpdate>, Error> {
     let (sender, reports) = channel::<ReportUpdate>();
     let (mut store, inbox, me) =
-        (Store::new(config.etcd.clone(), answering), inbox.clone(), config.settings.me.clone());
+        (Store::new(config.etcd.clone(), endpoint_order), inbox.clone(), config.settings.me.clone());
     worker::start("reports", move || {
         while let Ok(ReportUpdate { report, seen, record }) = reports.recv() {
             let stored = store.put_report(&me, &report, seen, record);

@@ -3,12 +3,12 @@
 //! One thread runs the protocol. It receives events through its [`Inbox`], and sends actions to lanes: worker threads
 //! that each execute one action at a time, for etcd, the lease, reports, the client port and the server. A kill waits
 //! for no lane. `watch` polls etcd and the server, `canary` writes heartbeats, `events` manages scheduled events,
-//! `coordination` keeps the etcd leader off the primary's host, `socket` accepts local requests, and `show` derives the
+//! `coordination` keeps the etcd leader off the primary's host, `socket` accepts local requests, and `status` derives the
 //! verdict, metrics and status.
 
 mod canary;
+mod client_port;
 mod coordination;
-mod door;
 mod driver;
 pub(crate) mod events;
 pub(crate) mod failsafe;
@@ -16,8 +16,8 @@ mod lanes;
 mod lease;
 mod notices;
 mod progress;
-mod show;
 mod socket;
+mod status;
 mod store;
 pub(crate) mod verifier;
 mod watch;
@@ -72,7 +72,7 @@ enum Input {
         /// A client has committed while the heartbeat waits for a lock.
         client_committed: bool,
     },
-    /// A primary asks for a failsafe confirmation.
+    /// A primary requests a failsafe confirmation.
     Confirm(SyncSender<Option<Duration>>),
     Request {
         request: AgentRequest,
@@ -118,8 +118,8 @@ fn run(config: &Replication, board: &Arc<Board>) {
     let saved = lease::load();
     let node =
         Node::new(config.settings.clone(), saved.map(|held| held.lease)).with_promise(failsafe::stored_promise());
-    let parts = driver::Parts { config, site, gate, inbox, board };
-    match driver::Driver::start(parts, node, saved) {
+    let dependencies = driver::Dependencies { config, site, gate, inbox, board };
+    match driver::Driver::start(dependencies, node, saved) {
         Ok(mut driver) => driver.run(&inputs),
         // The agent cannot work without its threads. systemd restarts it.
         Err(error) => {

@@ -8,9 +8,9 @@ const MIB: u64 = 1 << 20;
 /// Less than a MiB in this time is no progress, because the agent's own queries write temporary tables.
 const WINDOW: Duration = Duration::from_secs(2);
 const FLUSH_PER_MIB: Duration = Duration::from_millis(100);
-const LONGEST_FLUSH: Duration = Duration::from_secs(120);
+const MAX_FLUSH: Duration = Duration::from_secs(120);
 /// Queries that write temporary files to another disk must not hide a hung data disk for ever.
-const LONGEST_STALL: Duration = Duration::from_secs(600);
+const MAX_STALL: Duration = Duration::from_secs(600);
 
 #[derive(Default)]
 pub struct Progress {
@@ -32,8 +32,8 @@ impl Progress {
             self.window = Some((now, written));
         }
         let earned = FLUSH_PER_MIB.saturating_mul(u32::try_from(mib).unwrap_or(u32::MAX));
-        self.until = (self.until.max(now) + earned).min(now + LONGEST_FLUSH);
-        now < self.until && now < healthy + LONGEST_STALL
+        self.until = (self.until.max(now) + earned).min(now + MAX_FLUSH);
+        now < self.until && now < healthy + MAX_STALL
     }
 }
 

@@ -29,7 +29,7 @@ struct LeaderValue {
 /// A connection to etcd for one kind of work. Certificates are read when they are first needed.
 pub struct Store {
     access: Access,
-    answering: EndpointPreference,
+    endpoint_order: EndpointPreference,
     client: Option<Client>,
     /// The ID of the etcd cluster that last replied. A restored etcd has a different one.
     cluster: String,
@@ -47,10 +47,10 @@ pub struct Claim {
 
 impl Store {
     /// Does not connect yet.
-    pub fn new(access: Access, answering: &EndpointPreference) -> Self {
+    pub fn new(access: Access, endpoint_order: &EndpointPreference) -> Self {
         Self {
             access,
-            answering: answering.clone(),
+            endpoint_order: endpoint_order.clone(),
             client: None,
             cluster: String::new(),
             report_latency: Duration::ZERO,
@@ -60,7 +60,7 @@ impl Store {
     fn client(&mut self) -> Result<&Client, EtcdError> {
         match &mut self.client {
             Some(client) => Ok(client),
-            none => Ok(none.insert(Client::beside(&self.access, &self.answering)?)),
+            none => Ok(none.insert(Client::beside(&self.access, &self.endpoint_order)?)),
         }
     }
 

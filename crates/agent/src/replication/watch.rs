@@ -198,7 +198,7 @@ pub fn server(
                 let has_advanced = std::mem::replace(&mut logged, up.written.sequence()) != logged;
                 client_committed = has_advanced && up.waiting == 0 && canary.waits_for_lock(now);
                 client_commit = if client_committed { now } else { client_commit };
-                (up.canary, answered, can_finish) = (canary.judge(now), now, !up.out_of_space);
+                (up.canary, answered, can_finish) = (canary.can_commit(now), now, !up.out_of_space);
             }
             let progresses = progress.observe(now, canary.committed().unwrap_or(answered), bytes_written(&site.unit));
             let commits = commits_while_silent(&local.server, asked, canary.committed());

@@ -2,8 +2,8 @@
 
 use super::*;
 
-fn view(hosts: &str) -> Group {
-    Group { hosts: hosts.chars().map(String::from).collect(), strangers: 0 }
+fn view(hosts: &str) -> View {
+    View { hosts: hosts.chars().map(String::from).collect(), unknown_members: 0 }
 }
 
 fn member(now: u64, view_of: &str, host: &str, epoch: u64, beat: u64) -> MemberState {
@@ -16,7 +16,7 @@ fn member(now: u64, view_of: &str, host: &str, epoch: u64, beat: u64) -> MemberS
         backlog: false,
         sending: false,
         granted: None,
-        leaves: false,
+        must_yield: false,
     }
 }
 
@@ -27,84 +27,84 @@ fn election(me: &str) -> Election {
 /// An election in which `me` has won `epoch` at this time.
 fn winner(me: &str, epoch: u64, at: u64) -> Election {
     let mut election = election(me);
-    let decision = election.look(&member(at, me, "", epoch - 1, 0));
+    let decision = election.step(&member(at, me, "", epoch - 1, 0));
     assert_eq!(decision.action, Some(Action::Claim { seen: epoch - 1, beat: 0 }));
-    election.done(Outcome::Done);
+    election.record_outcome(Outcome::Done);
     election
 }
 
 #[test]
 fn the_first_present_host_claims_a_vacant_row_at_once_and_the_others_wait() {
-    assert_eq!(election("a").look(&member(0, "abc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
-    assert_eq!(election("b").look(&member(0, "bc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
+    assert_eq!(election("a").step(&member(0, "abc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
+    assert_eq!(election("b").step(&member(0, "bc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
     let mut second = election("b");
-    assert_eq!(second.look(&member(0, "abc", "", 0, 0)).action, None);
-    assert_eq!(second.look(&member(200, "abc", "", 0, 0)).action, None);
-    assert_eq!(second.look(&member(400, "abc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
+    assert_eq!(second.step(&member(0, "abc", "", 0, 0)).action, None);
+    assert_eq!(second.step(&member(200, "abc", "", 0, 0)).action, None);
+    assert_eq!(second.step(&member(400, "abc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
     let mut third = election("c");
-    assert_eq!(third.look(&member(0, "abc", "", 0, 0)).action, None);
-    assert_eq!(third.look(&member(600, "abc", "", 0, 0)).action, None);
-    assert_eq!(third.look(&member(800, "abc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
+    assert_eq!(third.step(&member(0, "abc", "", 0, 0)).action, None);
+    assert_eq!(third.step(&member(600, "abc", "", 0, 0)).action, None);
+    assert_eq!(third.step(&member(800, "abc", "", 0, 0)).action, Some(Action::Claim { seen: 0, beat: 0 }));
 }
 
 #[test]
 fn a_claim_counts_only_after_it_is_acknowledged_and_read_back() {
     let mut a = election("a");
-    assert!(!a.look(&member(0, "abc", "", 4, 9)).yes());
+    assert!(!a.step(&member(0, "abc", "", 4, 9)).is_writer());
     // The row already names this host, but the acknowledgement has not arrived.
-    assert_eq!(a.look(&member(10, "abc", "a", 5, 10)).reason, Reason::Unconfirmed);
-    a.done(Outcome::Done);
-    assert!(a.look(&member(20, "abc", "a", 5, 10)).yes());
+    assert_eq!(a.step(&member(10, "abc", "a", 5, 10)).reason, Reason::Unconfirmed);
+    a.record_outcome(Outcome::Done);
+    assert!(a.step(&member(20, "abc", "a", 5, 10)).is_writer());
     // The claim was acknowledged, but another host has claimed since.
-    assert_eq!(a.look(&member(30, "abc", "b", 6, 11)).reason, Reason::Other("b".into()));
-    assert_eq!(a.look(&member(40, "abc", "a", 7, 12)).reason, Reason::Unconfirmed);
+    assert_eq!(a.step(&member(30, "abc", "b", 6, 11)).reason, Reason::Other("b".into()));
+    assert_eq!(a.step(&member(40, "abc", "a", 7, 12)).reason, Reason::Unconfirmed);
 }
 
 #[test]
 fn a_lost_claim_is_not_a_win() {
     for outcome in [Outcome::Refused, Outcome::Unknown] {
         let mut a = election("a");
-        assert!(a.look(&member(0, "abc", "", 0, 0)).action.is_some());
-        a.done(outcome);
-        assert!(!a.look(&member(200, "abc", "b", 1, 1)).yes());
+        assert!(a.step(&member(0, "abc", "", 0, 0)).action.is_some());
+        a.record_outcome(outcome);
+        assert!(!a.step(&member(200, "abc", "b", 1, 1)).is_writer());
         // A claim whose reply was lost may have committed. A heartbeat in its epoch then confirms it.
-        let decision = a.look(&member(400, "abc", "a", 1, 1));
-        assert_eq!((decision.yes(), decision.action), (false, Some(Action::Beat { epoch: 1 })));
-        a.done(Outcome::Done);
-        assert!(a.look(&member(420, "abc", "a", 1, 2)).yes());
+        let decision = a.step(&member(400, "abc", "a", 1, 1));
+        assert_eq!((decision.is_writer(), decision.action), (false, Some(Action::Beat { epoch: 1 })));
+        a.record_outcome(Outcome::Done);
+        assert!(a.step(&member(420, "abc", "a", 1, 2)).is_writer());
     }
 }
 
 #[test]
 fn the_writer_sends_a_heartbeat_every_second_with_at_most_one_in_flight() {
     let mut a = winner("a", 1, 0);
-    assert_eq!(a.look(&member(200, "abc", "a", 1, 1)).action, None);
-    assert_eq!(a.look(&member(1000, "abc", "a", 1, 1)).action, Some(Action::Beat { epoch: 1 }));
-    assert_eq!(a.look(&member(2100, "abc", "a", 1, 1)).action, None);
-    a.done(Outcome::Done);
-    assert_eq!(a.look(&member(2200, "abc", "a", 1, 2)).action, Some(Action::Beat { epoch: 1 }));
+    assert_eq!(a.step(&member(200, "abc", "a", 1, 1)).action, None);
+    assert_eq!(a.step(&member(1000, "abc", "a", 1, 1)).action, Some(Action::Beat { epoch: 1 }));
+    assert_eq!(a.step(&member(2100, "abc", "a", 1, 1)).action, None);
+    a.record_outcome(Outcome::Done);
+    assert_eq!(a.step(&member(2200, "abc", "a", 1, 2)).action, Some(Action::Beat { epoch: 1 }));
 }
 
 #[test]
 fn the_lease_counts_from_when_the_acknowledged_beat_was_sent() {
     let mut a = winner("a", 1, 0);
-    assert_eq!(a.look(&member(900, "abc", "a", 1, 1)).until, Some(ms(2500)));
-    assert!(a.look(&member(1800, "abc", "a", 1, 1)).action.is_some()); // sent at 1800, answered late
-    assert!(a.look(&member(2400, "abc", "a", 1, 1)).yes());
-    assert!(!a.look(&member(2500, "abc", "a", 1, 1)).yes());
-    a.done(Outcome::Done);
-    assert!(a.look(&member(3300, "abc", "a", 1, 2)).yes());
-    assert!(!a.look(&member(4300, "abc", "a", 1, 2)).yes());
+    assert_eq!(a.step(&member(900, "abc", "a", 1, 1)).until, Some(ms(2500)));
+    assert!(a.step(&member(1800, "abc", "a", 1, 1)).action.is_some()); // sent at 1800, answered late
+    assert!(a.step(&member(2400, "abc", "a", 1, 1)).is_writer());
+    assert!(!a.step(&member(2500, "abc", "a", 1, 1)).is_writer());
+    a.record_outcome(Outcome::Done);
+    assert!(a.step(&member(3300, "abc", "a", 1, 2)).is_writer());
+    assert!(!a.step(&member(4300, "abc", "a", 1, 2)).is_writer());
 }
 
 #[test]
 fn an_unfit_writer_loses_its_lease_until_the_next_heartbeat() {
     let mut a = winner("a", 1, 0);
-    assert!(a.look(&member(200, "abc", "a", 1, 1)).yes());
+    assert!(a.step(&member(200, "abc", "a", 1, 1)).is_writer());
     let mut cut = member(400, "a", "a", 1, 1);
     cut.fitness = Fitness::Unfit;
-    assert_eq!(a.look(&cut), Decision::no(Reason::Unfit));
-    let back = a.look(&member(600, "abc", "a", 1, 1));
+    assert_eq!(a.step(&cut), Decision::not_writer(Reason::Unfit));
+    let back = a.step(&member(600, "abc", "a", 1, 1));
     assert_eq!((back.reason.clone(), back.action), (Reason::Unconfirmed, Some(Action::Beat { epoch: 1 })));
 }
 
@@ -113,7 +113,7 @@ fn an_unreadable_row_fails_the_check() {
     let mut a = winner("a", 1, 0);
     let mut blind = member(200, "abc", "a", 1, 1);
     blind.row = None;
-    assert_eq!(a.look(&blind).reason, Reason::NoRow);
+    assert_eq!(a.step(&blind).reason, Reason::NoRow);
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn a_host_that_returns_does_not_take_over() {
     let mut a = election("a");
     for now in (0..20_000).step_by(200) {
         // b is the writer, and sends a heartbeat every second.
-        let decision = a.look(&member(now, "abc", "b", 7, now / 1000));
+        let decision = a.step(&member(now, "abc", "b", 7, now / 1000));
         assert_eq!((decision.reason, decision.action), (Reason::Other("b".into()), None));
     }
 }
@@ -129,19 +129,19 @@ fn a_host_that_returns_does_not_take_over() {
 #[test]
 fn a_writer_that_left_the_view_is_replaced_at_once() {
     let mut b = election("b");
-    assert_eq!(b.look(&member(0, "abc", "a", 1, 5)).action, None);
-    assert_eq!(b.look(&member(200, "bc", "a", 1, 5)).action, Some(Action::Claim { seen: 1, beat: 5 }));
+    assert_eq!(b.step(&member(0, "abc", "a", 1, 5)).action, None);
+    assert_eq!(b.step(&member(200, "bc", "a", 1, 5)).action, Some(Action::Claim { seen: 1, beat: 5 }));
     // A writer that is no longer configured counts as gone.
-    assert_eq!(election("a").look(&member(0, "abc", "old", 3, 5)).action, Some(Action::Claim { seen: 3, beat: 5 }));
+    assert_eq!(election("a").step(&member(0, "abc", "old", 3, 5)).action, Some(Action::Claim { seen: 3, beat: 5 }));
 }
 
 #[test]
 fn an_untrusted_view_does_not_depose_the_writer() {
     let mut b = election("b");
     let mut odd = member(0, "bc", "a", 1, 5);
-    odd.view.strangers = 1;
-    assert_eq!(b.look(&odd).reason, Reason::Other("a".into()));
-    assert_eq!(b.look(&member(200, "", "a", 1, 5)).reason, Reason::Other("a".into()));
+    odd.view.unknown_members = 1;
+    assert_eq!(b.step(&odd).reason, Reason::Other("a".into()));
+    assert_eq!(b.step(&member(200, "", "a", 1, 5)).reason, Reason::Other("a".into()));
 }
 
 #[test]
@@ -151,15 +151,15 @@ fn a_silent_writer_in_the_view_is_replaced_after_its_lease() {
     assert_eq!(claims_at(&mut b, 0, 0), Some(4000));
 }
 
-/// When this host replaces a writer that sends no heartbeats, if its own member applies nothing until `held_up`.
-fn claims_at(b: &mut Election, from: u64, held_up: u64) -> Option<u64> {
-    let mut asked = false;
+/// When this host replaces a writer that sends no heartbeats, if its own member applies nothing until `stalled_until`.
+fn claims_at(b: &mut Election, from: u64, stalled_until: u64) -> Option<u64> {
+    let mut is_checking = false;
     (from..from + 60_000).step_by(200).find(|now| {
-        let decision = b.look(&member(*now, "abc", "a", 1, 5));
-        asked |= decision.keep_up;
-        if asked && *now >= held_up {
-            b.kept_up(true);
-            asked = false;
+        let decision = b.step(&member(*now, "abc", "a", 1, 5));
+        is_checking |= decision.check_catch_up;
+        if is_checking && *now >= stalled_until {
+            b.record_catch_up(true);
+            is_checking = false;
         }
         decision.action.is_some()
     })
@@ -177,49 +177,49 @@ fn a_writer_is_granted_time_while_no_claim_can_replace_it() {
     let mut b = election("b");
     let until = |d: &Decision| d.grant.as_ref().map(|g| u64::try_from(g.until.as_millis()).unwrap());
     // It may have claimed before it was restarted.
-    assert_eq!(until(&b.look(&member(0, "abc", "a", 1, 5))), None);
-    assert_eq!(until(&b.look(&member(200, "abc", "a", 1, 6))), Some(4200));
-    assert_eq!(until(&b.look(&member(1000, "abc", "a", 1, 6))), Some(4200));
+    assert_eq!(until(&b.step(&member(0, "abc", "a", 1, 5))), None);
+    assert_eq!(until(&b.step(&member(200, "abc", "a", 1, 6))), Some(4200));
+    assert_eq!(until(&b.step(&member(1000, "abc", "a", 1, 6))), Some(4200));
     // A writer that has left the view is replaced at once, and that claim may still commit later.
-    let claim = b.look(&member(1200, "bc", "a", 1, 6));
+    let claim = b.step(&member(1200, "bc", "a", 1, 6));
     assert_eq!((claim.action, until(&claim)), (Some(Action::Claim { seen: 1, beat: 6 }), None));
-    assert_eq!(until(&b.look(&member(1400, "abc", "a", 1, 6))), None);
-    assert_eq!(until(&b.look(&member(1600, "abc", "a", 1, 7))), Some(5600));
+    assert_eq!(until(&b.step(&member(1400, "abc", "a", 1, 6))), None);
+    assert_eq!(until(&b.step(&member(1600, "abc", "a", 1, 7))), Some(5600));
 }
 
 #[test]
 fn a_member_grants_again_after_its_server_has_stalled() {
     let mut b = election("b");
-    b.look(&member(0, "abc", "a", 1, 5));
-    b.look(&member(200, "abc", "a", 1, 6));
-    assert_eq!(b.look(&MemberState { fitness: Fitness::Unfit, ..member(400, "abc", "a", 1, 6) }).grant, None);
-    assert_eq!(b.look(&member(600, "abc", "a", 1, 6)).grant.unwrap().until, ms(4600));
+    b.step(&member(0, "abc", "a", 1, 5));
+    b.step(&member(200, "abc", "a", 1, 6));
+    assert_eq!(b.step(&MemberState { fitness: Fitness::Unfit, ..member(400, "abc", "a", 1, 6) }).grant, None);
+    assert_eq!(b.step(&member(600, "abc", "a", 1, 6)).grant.unwrap().until, ms(4600));
 }
 
 #[test]
 fn a_grant_extends_the_lease_without_a_heartbeat() {
     let mut a = winner("a", 1, 0);
-    let look = |a: &mut Election, now, epoch, until| {
+    let step = |a: &mut Election, now, epoch, until| {
         let granted = Some(Grant { host: "a".into(), epoch, until: ms(until) });
-        a.look(&MemberState { granted, ..member(now, "abc", "a", 1, 1) })
+        a.step(&MemberState { granted, ..member(now, "abc", "a", 1, 1) })
     };
-    assert_eq!(a.look(&member(1000, "abc", "a", 1, 1)).ask, None);
-    assert_eq!(a.look(&member(1200, "abc", "a", 1, 1)).ask, Some(1));
-    assert_eq!(look(&mut a, 2400, 1, 4000).until, Some(ms(4000)));
-    assert!(look(&mut a, 3999, 1, 4000).yes());
-    assert!(!look(&mut a, 4000, 1, 4000).yes());
+    assert_eq!(a.step(&member(1000, "abc", "a", 1, 1)).request_grants, None);
+    assert_eq!(a.step(&member(1200, "abc", "a", 1, 1)).request_grants, Some(1));
+    assert_eq!(step(&mut a, 2400, 1, 4000).until, Some(ms(4000)));
+    assert!(step(&mut a, 3999, 1, 4000).is_writer());
+    assert!(!step(&mut a, 4000, 1, 4000).is_writer());
     // Too late: the members that grant now may not know of a newer writer yet.
-    assert!(!look(&mut a, 4200, 1, 9000).yes());
-    a.done(Outcome::Done);
+    assert!(!step(&mut a, 4200, 1, 9000).is_writer());
+    a.record_outcome(Outcome::Done);
     let mut a = winner("a", 1, 0);
-    assert_eq!(look(&mut a, 200, 2, 9000).until, Some(ms(2500)), "granted for another epoch");
+    assert_eq!(step(&mut a, 200, 2, 9000).until, Some(ms(2500)), "granted for another epoch");
 }
 
 #[test]
 fn flow_control_keeps_the_writer_without_beats_or_grants() {
     let serves = |mut election: Election, backlog| -> Vec<u64> {
         let paused = |now| MemberState { paused: true, backlog, ..member(now, "abc", "a", 1, 1) };
-        (0..70_000).step_by(200).filter(|now| election.look(&paused(*now)).yes()).collect()
+        (0..70_000).step_by(200).filter(|now| election.step(&paused(*now)).is_writer()).collect()
     };
     let between = |from: u64, to| (from..to).step_by(200).collect::<Vec<_>>();
     assert_eq!(serves(winner("a", 1, 0), false), between(0, 70_000));
@@ -231,10 +231,10 @@ fn flow_control_keeps_the_writer_without_beats_or_grants() {
 #[test]
 fn a_gap_between_rounds_restarts_the_heartbeat_timeout() {
     let mut b = election("b");
-    assert!(b.look(&member(0, "abc", "a", 1, 5)).action.is_none());
+    assert!(b.step(&member(0, "abc", "a", 1, 5)).action.is_none());
     // Frozen for ten seconds: the old row is still what this member shows.
-    assert_eq!(b.look(&member(10_000, "abc", "a", 1, 5)).reason, Reason::Other("a".into()));
-    assert_eq!(b.look(&member(10_900, "abc", "a", 1, 5)).reason, Reason::Other("a".into()));
+    assert_eq!(b.step(&member(10_000, "abc", "a", 1, 5)).reason, Reason::Other("a".into()));
+    assert_eq!(b.step(&member(10_900, "abc", "a", 1, 5)).reason, Reason::Other("a".into()));
 }
 
 #[test]
@@ -242,12 +242,12 @@ fn a_donor_stays_the_writer_and_claims_last() {
     let mut a = winner("a", 1, 0);
     let mut busy = member(200, "abc", "a", 1, 1);
     busy.fitness = Fitness::Donor;
-    assert!(a.look(&busy).yes());
+    assert!(a.step(&busy).is_writer());
     let mut a = election("a");
     let at = |now| MemberState { fitness: Fitness::Donor, ..member(now, "abc", "", 0, 0) };
-    assert_eq!(a.look(&at(0)).action, None);
-    assert_eq!(a.look(&at(900)).action, None);
-    assert_eq!(a.look(&at(1000)).action, Some(Action::Claim { seen: 0, beat: 0 }));
+    assert_eq!(a.step(&at(0)).action, None);
+    assert_eq!(a.step(&at(900)).action, None);
+    assert_eq!(a.step(&at(1000)).action, Some(Action::Claim { seen: 0, beat: 0 }));
 }
 
 #[test]
@@ -255,7 +255,7 @@ fn a_member_whose_rows_may_differ_claims_after_all_others() {
     let claims = |host, fitness| {
         let mut election = election(host);
         let at = |now| MemberState { fitness, ..member(now, "abc", "", 0, 0) };
-        (0..10_000).step_by(100).find(|now| election.look(&at(*now)).action.is_some()).unwrap()
+        (0..10_000).step_by(100).find(|now| election.step(&at(*now)).action.is_some()).unwrap()
     };
     assert!(claims("a", Fitness::Doubtful) > claims("c", Fitness::Donor) + 1000);
 }

@@ -10,7 +10,7 @@ fn event() -> impl Strategy<Value = Event> {
         1 => Event::Heal(h),
         2 => Event::Freeze(h),
         3 => Event::Thaw(h),
-        4 => Event::HoldUp(h),
+        4 => Event::Stall(h),
         5 => Event::Alter(h, ALTER_DELAYS[usize::from(longer)]),
         6 => Event::Leave(h),
         7 => Event::Stay(h),
@@ -29,7 +29,7 @@ proptest! {
     fn there_is_one_writer(events in prop::collection::vec((event(), 0..80u64), 0..25)) {
         let mut simulation = Simulation::new();
         let check = |s: &Simulation| -> Result<(), TestCaseError> {
-            let writable: Vec<_> = s.yes().into_iter().filter(|h| s.acknowledges(*h)).collect();
+            let writable: Vec<_> = s.writers().into_iter().filter(|h| s.acknowledges(*h)).collect();
             prop_assert!(writable.len() <= 1, "at {} ms all of {writable:?} can be written: {:?}", s.now, s.log);
             Ok(())
         };
@@ -51,96 +51,96 @@ proptest! {
             simulation.inject(Event::Thaw(h));
             simulation.inject(Event::Stay(h));
         }
-        let held_up = simulation.hosts.iter().map(|h| h.held_up.max(h.sends_until).max(simulation.paused)).max().unwrap();
-        let held_up = held_up.saturating_sub(simulation.now);
-        for _ in 0..((held_up + 9000) / STEP) {
+        let stalled_until = simulation.hosts.iter().map(|h| h.stalled_until.max(h.sends_until).max(simulation.paused)).max().unwrap();
+        let stalled_until = stalled_until.saturating_sub(simulation.now);
+        for _ in 0..((stalled_until + 9000) / STEP) {
             simulation.step();
             check(&simulation)?;
         }
-        let settled = simulation.yes();
+        let settled = simulation.writers();
         prop_assert_eq!(settled.len(), 1, "nobody writes after nine quiet seconds: {:?}", simulation.log.last());
         for _ in 0..(5000 / STEP) {
             simulation.step();
-            prop_assert_eq!(simulation.yes(), settled.clone(), "a quiet cluster changed its writer");
+            prop_assert_eq!(simulation.writers(), settled.clone(), "a quiet cluster changed its writer");
         }
     }
 
     /// No member can write during DDL on a large table, so there is no failover and clients stay connected.
     #[test]
-    fn long_ddl_keeps_the_writer(last in 0..3usize, longer in 0..4usize, quiet in 60..160u64) {
-        let mut simulation = Simulation::after(quiet);
-        let writer = simulation.yes();
+    fn long_ddl_keeps_the_writer(last in 0..3usize, longer in 0..4usize, idle_steps in 60..160u64) {
+        let mut simulation = Simulation::after(idle_steps);
+        let writer = simulation.writers();
         prop_assert_eq!(writer.len(), 1);
         simulation.inject(Event::Alter(last, ALTER_DELAYS[longer]));
         for _ in 0..(45_000 / STEP) {
             simulation.step();
-            prop_assert_eq!(simulation.yes(), writer.clone(), "at {} ms", simulation.now);
+            prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
         }
     }
 
     /// During flow control, no other member could write either.
     #[test]
-    fn a_group_that_is_paused_keeps_its_writer(quiet in 60..160u64) {
-        let mut simulation = Simulation::after(quiet);
-        let writer = simulation.yes();
+    fn a_group_that_is_paused_keeps_its_writer(idle_steps in 60..160u64) {
+        let mut simulation = Simulation::after(idle_steps);
+        let writer = simulation.writers();
         simulation.inject(Event::Pause);
         for _ in 0..(25_000 / STEP) {
             simulation.step();
-            prop_assert_eq!(simulation.yes(), writer.clone(), "at {} ms", simulation.now);
+            prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
         }
     }
 
     #[test]
-    fn a_writer_keeps_its_role_during_a_large_commit_unless_it_then_hangs(quiet in 60..160u64) {
-        let mut simulation = Simulation::after(quiet);
-        let writer = simulation.yes();
+    fn a_writer_keeps_its_role_during_a_large_commit_unless_it_then_hangs(idle_steps in 60..160u64) {
+        let mut simulation = Simulation::after(idle_steps);
+        let writer = simulation.writers();
         simulation.inject(Event::Send(writer[0]));
         for _ in 0..(ALTER_DURATION / STEP - 1) {
             simulation.step();
-            prop_assert_eq!(simulation.yes(), writer.clone(), "at {} ms", simulation.now);
+            prop_assert_eq!(simulation.writers(), writer.clone(), "at {} ms", simulation.now);
         }
         simulation.inject(Event::Freeze(writer[0]));
         (0..7000 / STEP).for_each(|_| simulation.step());
-        prop_assert!(simulation.yes().len() == 1 && simulation.yes() != writer);
+        prop_assert!(simulation.writers().len() == 1 && simulation.writers() != writer);
     }
 
     /// A yielding writer first fails its check. Another host takes over once no clients are routed to the old one.
     #[test]
-    fn a_switchover_takes_about_two_seconds(quiet in 60..160u64) {
-        let mut simulation = Simulation::after(quiet);
-        let writer = simulation.yes();
+    fn a_switchover_takes_about_two_seconds(idle_steps in 60..160u64) {
+        let mut simulation = Simulation::after(idle_steps);
+        let writer = simulation.writers();
         simulation.inject(Event::Leave(writer[0]));
         let mut gap = 0;
         for _ in 0..(6000 / STEP) {
             simulation.step();
-            gap += if simulation.yes().is_empty() { STEP } else { 0 };
+            gap += if simulation.writers().is_empty() { STEP } else { 0 };
         }
-        prop_assert!(simulation.yes().len() == 1 && simulation.yes() != writer);
+        prop_assert!(simulation.writers().len() == 1 && simulation.writers() != writer);
         prop_assert!((1500..=2500).contains(&gap), "no writer for {gap} ms");
         simulation.inject(Event::Stay(writer[0]));
-        let next = simulation.yes();
+        let next = simulation.writers();
         for _ in 0..(6000 / STEP) {
             simulation.step();
-            prop_assert_eq!(simulation.yes(), next.clone(), "it takes nothing back");
+            prop_assert_eq!(simulation.writers(), next.clone(), "it takes nothing back");
         }
     }
 
     /// A partitioned writer stops within the lease plus one poll. The others elect a new one soon after the view
     /// change.
     #[test]
-    fn a_partition_causes_one_short_interruption(victim in 0..3usize, quiet in 60..160u64) {
-        let mut simulation = Simulation::after(quiet);
-        let writer = simulation.yes();
+    fn a_partition_causes_one_short_interruption(victim in 0..3usize, idle_steps in 60..160u64) {
+        let mut simulation = Simulation::after(idle_steps);
+        let writer = simulation.writers();
         prop_assert_eq!(writer.len(), 1);
         simulation.inject(Event::Cut(victim));
         let mut gap = 0;
         for _ in 0..(6000 / STEP) {
             simulation.step();
-            if !simulation.yes().iter().any(|h| simulation.hosts[*h].reachable) {
+            if !simulation.writers().iter().any(|h| simulation.hosts[*h].reachable) {
                 gap += STEP;
             }
         }
-        let after = simulation.yes();
+        let after = simulation.writers();
         prop_assert_eq!(after.len(), 1);
         prop_assert!(simulation.hosts[after[0]].reachable);
         if writer[0] != victim {

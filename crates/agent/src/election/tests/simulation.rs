@@ -15,7 +15,7 @@ pub(super) enum Event {
     /// The agent restarts, remembering nothing.
     Restart(usize),
     /// Its member applies and acknowledges nothing for seconds, as with a slow disk.
-    HoldUp(usize),
+    Stall(usize),
     /// The host must yield the writer role, until `Stay`.
     Leave(usize),
     Stay(usize),
@@ -32,22 +32,22 @@ pub(super) struct Host {
     election: Election,
     pub reachable: bool,
     frozen: bool,
-    leaves: bool,
+    must_yield: bool,
     /// When Galera's timers let its member notice a partition, or the end of one.
     settles: u64,
     primary: bool,
     /// How much of the log its member has applied.
     applied: usize,
     /// Until when its last verdict passes.
-    yes_until: u64,
+    passes_until: u64,
     pub won: Vec<u64>,
     in_flight: Option<(Action, u64)>,
     /// The outcome of its write in flight, once Galera has ordered it.
     ordered: Option<Outcome>,
-    pub held_up: u64,
+    pub stalled_until: u64,
     pub sends_until: u64,
     /// The log length that its catch-up check waits for.
-    keeps_up: Option<usize>,
+    catch_up_target: Option<usize>,
     grant: Option<Grant>,
     granted: Option<Grant>,
 }
@@ -77,27 +77,27 @@ impl Simulation {
             election: Election::new(name.clone(), hosts()),
             reachable: true,
             frozen: false,
-            leaves: false,
+            must_yield: false,
             settles: 0,
             primary: true,
             applied: 1,
-            yes_until: 0,
+            passes_until: 0,
             won: vec![],
             in_flight: None,
             ordered: None,
-            held_up: 0,
+            stalled_until: 0,
             sends_until: 0,
-            keeps_up: None,
+            catch_up_target: None,
             grant: None,
             granted: None,
         };
         Self { hosts: hosts().iter().map(host).collect(), log: vec![(Row::default(), 0)], now: 0, paused: 0 }
     }
 
-    /// A simulation that has run for `quiet` steps without events.
-    pub fn after(quiet: u64) -> Self {
+    /// A simulation that has run for `idle_steps` steps without events.
+    pub fn after(idle_steps: u64) -> Self {
         let mut simulation = Self::new();
-        (0..quiet).for_each(|_| simulation.step());
+        (0..idle_steps).for_each(|_| simulation.step());
         simulation
     }
 
@@ -114,24 +114,24 @@ impl Simulation {
             }
             Event::Freeze(h) => self.hosts[h].frozen = true,
             Event::Thaw(h) => self.hosts[h].frozen = false,
-            Event::Leave(h) => self.hosts[h].leaves = true,
-            Event::Stay(h) => self.hosts[h].leaves = false,
+            Event::Leave(h) => self.hosts[h].must_yield = true,
+            Event::Stay(h) => self.hosts[h].must_yield = false,
             Event::Restart(h) => {
                 let name = hosts()[h].clone();
                 // Its write may still be done by the server.
                 self.hosts[h].election = Election::new(name, hosts());
-                self.hosts[h].yes_until = 0;
-                (self.hosts[h].grant, self.hosts[h].granted, self.hosts[h].keeps_up) = (None, None, None);
+                self.hosts[h].passes_until = 0;
+                (self.hosts[h].grant, self.hosts[h].granted, self.hosts[h].catch_up_target) = (None, None, None);
             }
-            Event::HoldUp(h) => self.hosts[h].held_up = self.hosts[h].held_up.max(now + 6000),
+            Event::Stall(h) => self.hosts[h].stalled_until = self.hosts[h].stalled_until.max(now + 6000),
             Event::Send(h) => self.hosts[h].sends_until = now + ALTER_DURATION,
             Event::Pause => self.paused = now + ALTER_DURATION,
             Event::Alter(last, longer) => {
                 self.hosts
                     .iter_mut()
                     .filter(|h| h.primary)
-                    .for_each(|h| h.held_up = h.held_up.max(now + ALTER_DURATION));
-                self.hosts[last].held_up += longer;
+                    .for_each(|h| h.stalled_until = h.stalled_until.max(now + ALTER_DURATION));
+                self.hosts[last].stalled_until += longer;
             }
             _ => {}
         }
@@ -152,7 +152,7 @@ impl Simulation {
             if settled {
                 self.hosts[h].primary = self.hosts[h].reachable;
             }
-            if self.hosts[h].reachable && settled && self.now >= self.hosts[h].held_up {
+            if self.hosts[h].reachable && settled && self.now >= self.hosts[h].stalled_until {
                 let visible = self.log.iter().take_while(|(_, at)| at + LAG <= self.now).count();
                 self.hosts[h].applied = self.hosts[h].applied.max(visible);
             }
@@ -160,34 +160,34 @@ impl Simulation {
             if self.hosts[h].frozen || !(self.now + h as u64 * STEP).is_multiple_of(ROUND) {
                 continue;
             }
-            self.keep_up(h);
+            self.complete_catch_up_check(h);
             // A host yields only if another one can take the role.
-            let can_take_over = |o: &Host| o.primary && o.reachable && !o.frozen && !o.leaves;
-            let leaves = self.hosts[h].leaves && self.hosts.iter().any(can_take_over);
+            let can_take_over = |o: &Host| o.primary && o.reachable && !o.frozen && !o.must_yield;
+            let must_yield = self.hosts[h].must_yield && self.hosts.iter().any(can_take_over);
             let member = MemberState {
-                leaves,
+                must_yield,
                 now: ms(self.now),
                 fitness: if self.hosts[h].primary { Fitness::Synced } else { Fitness::Unfit },
-                view: Group { hosts: self.view(h), strangers: 0 },
+                view: View { hosts: self.view(h), unknown_members: 0 },
                 row: Some(self.log[self.hosts[h].applied - 1].0.clone()),
                 paused: self.now < self.paused,
                 backlog: self.hosts[h].applied < self.log.len(),
                 sending: self.now < self.hosts[h].sends_until,
                 granted: self.hosts[h].granted.clone(),
             };
-            let decision = self.hosts[h].election.look(&member);
+            let decision = self.hosts[h].election.step(&member);
             self.hosts[h].grant.clone_from(&decision.grant);
-            if decision.keep_up {
-                self.hosts[h].keeps_up = Some(self.log.len());
+            if decision.check_catch_up {
+                self.hosts[h].catch_up_target = Some(self.log.len());
             }
-            if let Some(epoch) = decision.ask {
-                self.ask(h, epoch);
+            if let Some(epoch) = decision.request_grants {
+                self.request_grants(h, epoch);
             }
             if let Reason::Other(writer) = &decision.reason {
-                self.ask_writer(h, hosts().iter().position(|name| name == writer).unwrap());
+                self.query_writer(h, hosts().iter().position(|name| name == writer).unwrap());
             }
             let until = decision.until.map_or(0, |until| u64::try_from(until.as_millis()).unwrap());
-            self.hosts[h].yes_until = until.min(self.now + STALE);
+            self.hosts[h].passes_until = until.min(self.now + STALE);
             if let Some(action) = decision.action {
                 self.hosts[h].in_flight = Some((action, self.now));
                 self.hosts[h].ordered = None;
@@ -196,17 +196,17 @@ impl Simulation {
     }
 
     /// Completes the member's catch-up check, if it has caught up or lost quorum.
-    fn keep_up(&mut self, h: usize) {
+    fn complete_catch_up_check(&mut self, h: usize) {
         let host = &mut self.hosts[h];
-        let done = host.applied >= host.keeps_up.unwrap_or(usize::MAX) && self.now >= host.held_up;
-        if done || host.keeps_up.is_some() && !host.primary {
-            host.keeps_up = None;
-            host.election.kept_up(done);
+        let done = host.applied >= host.catch_up_target.unwrap_or(usize::MAX) && self.now >= host.stalled_until;
+        if done || host.catch_up_target.is_some() && !host.primary {
+            host.catch_up_target = None;
+            host.election.record_catch_up(done);
         }
     }
 
     /// Requests grants from the other members of the view. A partitioned or frozen host does not reply.
-    fn ask(&mut self, h: usize, epoch: u64) {
+    fn request_grants(&mut self, h: usize, epoch: u64) {
         let others = self.view(h).into_iter().filter_map(|name| hosts().iter().position(|n| *n == name));
         let answer = |o: usize| {
             let other = &self.hosts[o];
@@ -216,14 +216,14 @@ impl Simulation {
         let all: Option<Vec<_>> = others.filter(|o| *o != h).map(answer).collect();
         let shortest = all.and_then(|all| all.into_iter().min_by_key(|g| g.until));
         if let Some(grant) = shortest {
-            self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(NOTICE), ..grant });
+            self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(BALANCER_DELAY), ..grant });
         }
     }
 
-    fn ask_writer(&mut self, h: usize, writer: usize) {
+    fn query_writer(&mut self, h: usize, writer: usize) {
         let answers = self.hosts[h].reachable && self.hosts[writer].reachable && !self.hosts[writer].frozen;
         if let Some(grant) = self.hosts[writer].grant.clone().filter(|it| answers && it.host == hosts()[writer]) {
-            self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(NOTICE), ..grant });
+            self.hosts[h].granted = Some(Grant { until: grant.until.saturating_sub(BALANCER_DELAY), ..grant });
         }
     }
 
@@ -264,7 +264,7 @@ impl Simulation {
                 None => Outcome::Refused,
             }
         };
-        let outcome = if self.now >= self.hosts[h].held_up {
+        let outcome = if self.now >= self.hosts[h].stalled_until {
             if outcome == Outcome::Done {
                 self.hosts[h].applied = self.log.len();
             }
@@ -278,16 +278,16 @@ impl Simulation {
             Outcome::Unknown
         };
         self.hosts[h].in_flight = None;
-        self.hosts[h].election.done(outcome);
+        self.hosts[h].election.record_outcome(outcome);
     }
 
     /// The hosts whose health check passes now. A frozen agent does not reply.
-    pub fn yes(&self) -> Vec<usize> {
-        (0..3).filter(|h| !self.hosts[*h].frozen && self.now < self.hosts[*h].yes_until).collect()
+    pub fn writers(&self) -> Vec<usize> {
+        (0..3).filter(|h| !self.hosts[*h].frozen && self.now < self.hosts[*h].passes_until).collect()
     }
 
     /// Whether the host's member acknowledges writes: it has quorum, and no view change is in progress.
     pub fn acknowledges(&self, h: usize) -> bool {
-        self.hosts[h].primary && self.now >= self.hosts[h].settles.max(self.hosts[h].held_up).max(self.paused)
+        self.hosts[h].primary && self.now >= self.hosts[h].settles.max(self.hosts[h].stalled_until).max(self.paused)
     }
 }

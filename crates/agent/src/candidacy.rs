@@ -1,10 +1,10 @@
-//! This host's position on a choice: whether it may hold a virtual IP or the writer role.
+//! This host's candidacy in an election: whether it may hold a virtual IP or the writer role.
 
 use std::net::IpAddr;
 
 use wire::Note;
 
-/// Whether this host is a candidate for a choice.
+/// Whether this host is a candidate in an election.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Candidacy {
     /// No peer has reported since the agent started. The holder keeps the address. Other hosts wait briefly, because a
@@ -20,13 +20,13 @@ pub enum Candidacy {
 }
 
 /// Explains [`Candidacy::Isolated`].
-pub fn isolation_note(choice: &str) -> Note {
-    Note::new("reach-isolated").with("choice", choice)
+pub fn isolation_note(election: &str) -> Note {
+    Note::new("reach-isolated").with("choice", election)
 }
 
-/// The state of a choice, from which the board derives its verdict.
+/// The state of an election, from which the board derives its verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ChoiceState {
+pub struct ElectionGroupState {
     pub verdict: String,
     pub address: Option<IpAddr>,
     pub candidacy: Candidacy,

@@ -4,23 +4,23 @@ use std::net::SocketAddr;
 use proptest::prelude::*;
 
 use super::*;
-use crate::reach::bar::{find_successor, is_vip_blocked};
+use crate::reach::blocked_vip::{find_successor, is_vip_blocked};
 
 /// Judges with no host in maintenance.
-fn judge(choice: &Choice, me: &str, reports: &[ReachReport]) -> Evidence {
-    super::judge(choice, me, reports, &BTreeSet::new())
+fn evaluate(election: &Choice, me: &str, reports: &[ReachReport]) -> Evidence {
+    super::evaluate(election, me, reports, &BTreeSet::new())
 }
 
 const HOSTS: [&str; 3] = ["a", "b", "c"];
 const PORTS: [u16; 2] = [80, 443];
 
-fn door(host: &str, port: u16) -> SocketAddr {
+fn endpoint(host: &str, port: u16) -> SocketAddr {
     let number = HOSTS.iter().position(|h| *h == host).unwrap();
     format!("10.0.0.{}:{port}", number + 1).parse().unwrap()
 }
 
-fn choice(hosts: &[&str]) -> Choice {
-    let candidate = |h: &&str| Candidate { host: (*h).to_owned(), doors: PORTS.map(|p| door(h, p)).into() };
+fn election(hosts: &[&str]) -> Choice {
+    let candidate = |h: &&str| Candidate { host: (*h).to_owned(), doors: PORTS.map(|p| endpoint(h, p)).into() };
     let candidates = hosts.iter().map(candidate).collect();
     Choice { name: "vip-platform".into(), verdict: "gateway".into(), address: None, by_ports: false, candidates }
 }
@@ -29,7 +29,7 @@ fn choice(hosts: &[&str]) -> Choice {
 fn reports(hosts: &[&str], shut: &dyn Fn(&str, &str, u16) -> bool) -> Vec<ReachReport> {
     let report_of = |host: &&str| {
         let all = HOSTS.iter().flat_map(|of| PORTS.map(|port| (*of, port)));
-        let tried: BTreeMap<_, _> = all.map(|(of, port)| (door(of, port), !shut(host, of, port))).collect();
+        let tried: BTreeMap<_, _> = all.map(|(of, port)| (endpoint(of, port), !shut(host, of, port))).collect();
         ReachReport {
             host: (*host).to_owned(),
             tried,
@@ -51,8 +51,8 @@ fn yield_to(by: &str) -> Evidence {
 
 #[test]
 fn an_unreachable_host_yields_to_a_reachable_one() {
-    let all = choice(&HOSTS);
-    let with = |reports: &[ReachReport]| HOSTS.map(|me| judge(&all, me, reports));
+    let all = election(&HOSTS);
+    let with = |reports: &[ReachReport]| HOSTS.map(|me| evaluate(&all, me, reports));
     let reached = || Evidence::Reached;
     assert_eq!(with(&reports(&HOSTS, &filtered(&[]))), [reached(), reached(), reached()]);
     assert_eq!(with(&reports(&HOSTS, &filtered(&["a"]))), [yield_to("b"), reached(), reached()]);
@@ -66,38 +66,38 @@ fn an_unreachable_host_yields_to_a_reachable_one() {
 
 #[test]
 fn a_host_yields_only_to_a_strict_superset_of_its_reachable_ports() {
-    let judge = |shut: &dyn Fn(&str, &str, u16) -> bool| judge(&choice(&HOSTS), "a", &reports(&HOSTS, shut));
-    assert_eq!(judge(&|by, of, port| by != of && of == "a" && port == 443), yield_to("b"));
+    let evaluate = |shut: &dyn Fn(&str, &str, u16) -> bool| evaluate(&election(&HOSTS), "a", &reports(&HOSTS, shut));
+    assert_eq!(evaluate(&|by, of, port| by != of && of == "a" && port == 443), yield_to("b"));
     let each_another = |by: &str, of: &str, port| by != of && port == if of == "a" { 443 } else { 80 };
-    assert_eq!(judge(&each_another), Evidence::Reached);
+    assert_eq!(evaluate(&each_another), Evidence::Reached);
 }
 
 #[test]
-fn two_hosts_judge_each_other() {
-    let pair = choice(&["a", "b"]);
-    let judge = |me, reports: &[ReachReport]| judge(&pair, me, reports);
+fn two_hosts_evaluate_each_other() {
+    let pair = election(&["a", "b"]);
+    let evaluate = |me, reports: &[ReachReport]| evaluate(&pair, me, reports);
     let seen = reports(&["a", "b"], &filtered(&["a"]));
-    assert_eq!((judge("a", &seen), judge("b", &seen)), (yield_to("b"), Evidence::Reached));
+    assert_eq!((evaluate("a", &seen), evaluate("b", &seen)), (yield_to("b"), Evidence::Reached));
     // Neither host reaches the other, so the peer may be the one that is cut off.
     let cut = reports(&["a", "b"], &filtered(&["a", "b"]));
-    assert_eq!(judge("a", &cut), Evidence::Reached);
+    assert_eq!(evaluate("a", &cut), Evidence::Reached);
 }
 
 #[test]
 fn a_host_without_peer_probes_does_not_yield() {
-    let all = choice(&HOSTS);
-    assert_eq!(judge(&all, "a", &reports(&["a"], &filtered(&["a"]))), Evidence::Nothing);
+    let all = election(&HOSTS);
+    assert_eq!(evaluate(&all, "a", &reports(&["a"], &filtered(&["a"]))), Evidence::Nothing);
     // Agents of an earlier release reply, but have probed nothing.
     let mut seen = reports(&HOSTS, &filtered(&["a"]));
     seen.iter_mut().filter(|t| t.host != "a").for_each(|t| t.tried.clear());
-    assert_eq!(judge(&all, "a", &seen), Evidence::Nothing);
+    assert_eq!(evaluate(&all, "a", &seen), Evidence::Nothing);
 }
 
 #[test]
 fn a_host_in_maintenance_yields_if_another_can_serve() {
     let in_maintenance = |hosts: &[&str]| hosts.iter().map(|h| (*h).to_owned()).collect::<BTreeSet<_>>();
     let with = |reports: &[ReachReport], of: &[&str]| {
-        HOSTS.map(|me| super::judge(&choice(&HOSTS), me, reports, &in_maintenance(of)))
+        HOSTS.map(|me| super::evaluate(&election(&HOSTS), me, reports, &in_maintenance(of)))
     };
     let reached = || Evidence::Reached;
     let all = reports(&HOSTS, &filtered(&[]));
@@ -111,36 +111,36 @@ fn a_host_in_maintenance_yields_if_another_can_serve() {
 #[test]
 fn a_port_that_peers_do_not_probe_yet_is_ignored() {
     let mut seen = reports(&HOSTS, &filtered(&[]));
-    seen.iter_mut().filter(|t| t.host != "a").for_each(|t| t.tried.retain(|door, _| door.port() == 80));
-    assert_eq!(judge(&choice(&HOSTS), "a", &seen), Evidence::Reached);
+    seen.iter_mut().filter(|t| t.host != "a").for_each(|t| t.tried.retain(|endpoint, _| endpoint.port() == 80));
+    assert_eq!(evaluate(&election(&HOSTS), "a", &seen), Evidence::Reached);
 }
 
 #[test]
 fn one_witness_that_gets_through_is_enough() {
     let only_c = |by: &str, of: &str, _| of == "a" && by == "b";
-    assert_eq!(judge(&choice(&HOSTS), "a", &reports(&HOSTS, &only_c)), Evidence::Reached);
+    assert_eq!(evaluate(&election(&HOSTS), "a", &reports(&HOSTS, &only_c)), Evidence::Reached);
 }
 
 #[test]
 fn no_host_yields_to_an_unfit_host() {
     let mut seen = reports(&HOSTS, &filtered(&["a"]));
     seen.iter_mut().filter(|t| t.host == "b").for_each(|t| t.fit.clear());
-    assert_eq!(judge(&choice(&HOSTS), "a", &seen), yield_to("c"));
+    assert_eq!(evaluate(&election(&HOSTS), "a", &seen), yield_to("c"));
     seen.iter_mut().for_each(|t| t.fit.clear());
-    assert_eq!(judge(&choice(&HOSTS), "a", &seen), Evidence::Reached);
+    assert_eq!(evaluate(&election(&HOSTS), "a", &seen), Evidence::Reached);
 }
 
 #[test]
 fn ports_without_a_listener_are_no_evidence() {
     // The database of this host is down; the balancer, at the virtual address, is not.
     let down = |_: &str, of: &str, _| of == "a";
-    assert_eq!(judge(&choice(&HOSTS), "a", &reports(&HOSTS, &down)), Evidence::Nothing);
+    assert_eq!(evaluate(&election(&HOSTS), "a", &reports(&HOSTS, &down)), Evidence::Nothing);
 }
 
 #[test]
 fn a_port_is_unreachable_only_if_all_peer_probes_fail() {
     let seen = |shut: &dyn Fn(&str, &str, u16) -> bool, hosts: &[&str]| {
-        is_port_reachable(door("a", 80), "a", &reports(hosts, shut))
+        is_port_reachable(endpoint("a", 80), "a", &reports(hosts, shut))
     };
     assert_eq!(seen(&filtered(&["b"]), &HOSTS), Some(true));
     assert_eq!(seen(&filtered(&["a"]), &HOSTS), Some(false));
@@ -149,7 +149,7 @@ fn a_port_is_unreachable_only_if_all_peer_probes_fail() {
 }
 
 fn candidacies(evidence: &[(u64, Evidence)]) -> Vec<Candidacy> {
-    let mut tracker = CandidacyTracker::new(&choice(&HOSTS));
+    let mut tracker = CandidacyTracker::new(&election(&HOSTS));
     let step = |(at, evidence): &(u64, Evidence)| {
         tracker.observe(evidence.clone(), Duration::from_secs(*at));
         tracker.candidacy.clone()
@@ -180,7 +180,7 @@ fn a_candidacy_changes_once_the_evidence_has_lasted() {
     // The filter is gone, or the host that it yielded to.
     let back = [(0, out()), (3, out()), (4, Reached), (6, Nothing), (7, Reached)];
     assert_eq!(candidacies(&back), [Unknown, yields(), yields(), yields(), Eligible]);
-    assert_eq!(CandidacyTracker::new(&choice(&["a"])).candidacy, Eligible, "nobody else could have it");
+    assert_eq!(CandidacyTracker::new(&election(&["a"])).candidacy, Eligible, "nobody else could have it");
 }
 
 #[test]
@@ -188,7 +188,7 @@ fn a_host_that_starts_without_reports_waits_while_another_serves_the_address() {
     use Candidacy::{Eligible, Isolated, Unknown};
     use Evidence::{Nothing, Reached, ServedElsewhere};
     let place: SocketAddr = "10.0.0.100:80".parse().unwrap();
-    let choice = Choice { address: Some(place.ip()), ..choice(&HOSTS) };
+    let election = Choice { address: Some(place.ip()), ..election(&HOSTS) };
     for (reporting, is_open, holds, expected) in [
         (&HOSTS[..1], true, false, ServedElsewhere),
         (&HOSTS[..1], false, false, Nothing),
@@ -197,8 +197,8 @@ fn a_host_that_starts_without_reports_waits_while_another_serves_the_address() {
     ] {
         let mut reports = reports(reporting, &|_, _, _| false);
         reports[0].tried.insert(place, is_open);
-        reports[0].leads.extend(holds.then(|| choice.name.clone()));
-        assert_eq!(judge(&choice, "a", &reports), expected, "{reporting:?} {is_open} {holds}");
+        reports[0].leads.extend(holds.then(|| election.name.clone()));
+        assert_eq!(evaluate(&election, "a", &reports), expected, "{reporting:?} {is_open} {holds}");
     }
     let fails_over = [(0, Nothing), (1, ServedElsewhere), (9, Nothing), (11, ServedElsewhere), (12, Nothing)];
     assert_eq!(candidacies(&fails_over), [Unknown, Isolated, Isolated, Isolated, Isolated]);
@@ -212,7 +212,7 @@ fn a_host_that_starts_without_reports_waits_while_another_serves_the_address() {
 
 #[test]
 fn leaving_maintenance_discards_earlier_evidence() {
-    let mut tracker = CandidacyTracker::new(&choice(&HOSTS));
+    let mut tracker = CandidacyTracker::new(&election(&HOSTS));
     let mut take = |at, returns| {
         if returns {
             tracker.stop_yielding();
@@ -247,7 +247,7 @@ proptest! {
             }
         }
         let stays = |host: &&str| {
-            fit[place(host)] && !matches!(super::judge(&choice(&HOSTS), host, &seen, &avoided), Evidence::YieldTo(_))
+            fit[place(host)] && !matches!(super::evaluate(&election(&HOSTS), host, &seen, &avoided), Evidence::YieldTo(_))
         };
         prop_assert!(!fit.contains(&true) || HOSTS.iter().any(stays));
     }
@@ -256,7 +256,7 @@ proptest! {
 #[test]
 fn an_outdated_host_releases_an_address_that_has_moved() {
     let address = |text: &str| text.parse().unwrap();
-    let choice = |a: &str| Choice { address: Some(address(a)), ..choice(&HOSTS) };
+    let election = |a: &str| Choice { address: Some(address(a)), ..election(&HOSTS) };
     let report = |host: &str, generation, vip: &str, of: &[&str]| ReachReport {
         host: host.into(),
         generation,
@@ -265,20 +265,20 @@ fn an_outdated_host_releases_an_address_that_has_moved() {
     };
     let (old, new) = ("10.0.0.100", "10.0.0.110");
     let others = [report("b", 3, new, &HOSTS), report("c", 2, old, &HOSTS)];
-    assert_eq!(outdated(&choice(old), "a", 2, &others), Some(3));
-    assert_eq!(outdated(&choice(old), "a", 0, &others), Some(3), "its generation was never noted");
-    assert_eq!(outdated(&choice(new), "a", 2, &others), None, "still its own: it serves better than none");
-    assert_eq!(outdated(&choice(new), "a", 2, &[report("b", 3, new, &["b", "c"])]), Some(3), "no candidate any more");
-    assert_eq!(outdated(&choice(old), "a", 3, &others), None, "as new as the others");
-    assert_eq!(outdated(&choice(old), "a", 2, &[]), None, "nobody tells");
-    assert_eq!(outdated(&Choice { address: None, ..choice(old) }, "a", 2, &others), None, "no address");
+    assert_eq!(outdated(&election(old), "a", 2, &others), Some(3));
+    assert_eq!(outdated(&election(old), "a", 0, &others), Some(3), "its generation was never noted");
+    assert_eq!(outdated(&election(new), "a", 2, &others), None, "still its own: it serves better than none");
+    assert_eq!(outdated(&election(new), "a", 2, &[report("b", 3, new, &["b", "c"])]), Some(3), "no candidate any more");
+    assert_eq!(outdated(&election(old), "a", 3, &others), None, "as new as the others");
+    assert_eq!(outdated(&election(old), "a", 2, &[]), None, "nobody tells");
+    assert_eq!(outdated(&Choice { address: None, ..election(old) }, "a", 2, &others), None, "no address");
 }
 
 #[test]
 fn the_platform_address_moves_only_to_a_host_with_a_listener() {
-    let theirs = Choice { by_ports: true, ..choice(&HOSTS) };
+    let theirs = Choice { by_ports: true, ..election(&HOSTS) };
     let with =
-        |listens: &[&str]| HOSTS.map(|me| judge(&theirs, me, &reports(&HOSTS, &|_, of, _| !listens.contains(&of))));
+        |listens: &[&str]| HOSTS.map(|me| evaluate(&theirs, me, &reports(&HOSTS, &|_, of, _| !listens.contains(&of))));
     assert_eq!(with(&[]), [Evidence::Reached, Evidence::Reached, Evidence::Reached]);
     assert_eq!(with(&["c"]), [yield_to("c"), yield_to("c"), Evidence::Reached]);
 }
@@ -286,18 +286,18 @@ fn the_platform_address_moves_only_to_a_host_with_a_listener() {
 #[test]
 fn a_holder_with_a_blocked_virtual_ip_backs_off_exponentially() {
     let place: SocketAddr = "10.0.0.100:80".parse().unwrap();
-    let choice = Choice { address: Some(place.ip()), ..choice(&HOSTS) };
+    let election = Choice { address: Some(place.ip()), ..election(&HOSTS) };
     let shut = |doors: &'static [&str], reach: [bool; 3]| {
         let mut seen = reports(&HOSTS, &filtered(doors));
         for (report, open) in seen.iter_mut().zip(reach) {
             report.tried.insert(place, open);
         }
-        is_vip_blocked(&choice, choice.address.unwrap(), "a", &seen)
+        is_vip_blocked(&election, election.address.unwrap(), "a", &seen)
     };
     assert!(shut(&[], [true, false, false]) && !shut(&[], [true, false, true]));
     assert!(!shut(&["a"], [true, false, false]), "packet filters that admit clients alone");
-    assert_eq!(find_successor(&choice, "a", &reports(&["a", "c"], &filtered(&[]))), Some(yield_to("c")));
-    assert_eq!(find_successor(&choice, "a", &reports(&["a"], &filtered(&[]))), None);
+    assert_eq!(find_successor(&election, "a", &reports(&["a", "c"], &filtered(&[]))), Some(yield_to("c")));
+    assert_eq!(find_successor(&election, "a", &reports(&["a"], &filtered(&[]))), None);
 
     let mut backoff = VipBackoff::default();
     let is_shut = |second| (0..9).contains(&second) || (20..35).contains(&second) || (200..215).contains(&second);
@@ -307,9 +307,9 @@ fn a_holder_with_a_blocked_virtual_ip_backs_off_exponentially() {
 
 #[test]
 fn only_a_sole_holder_becomes_the_incumbent() {
-    let choice =
+    let election =
         Choice { name: "vip".into(), verdict: String::new(), address: None, by_ports: false, candidates: vec![] };
-    let mut tracker = CandidacyTracker::new(&choice);
+    let mut tracker = CandidacyTracker::new(&election);
     for (reporting, holders, expected, case) in [
         ("a", "a", false, "it claims the address while it is isolated"),
         ("abc", "ab", false, "it joins another holder"),
@@ -319,19 +319,19 @@ fn only_a_sole_holder_becomes_the_incumbent() {
     ] {
         let report = |host: char| ReachReport {
             host: host.to_string(),
-            leads: holders.contains(host).then(|| choice.name.clone()).into_iter().collect(),
+            leads: holders.contains(host).then(|| election.name.clone()).into_iter().collect(),
             ..ReachReport::default()
         };
-        tracker.track_incumbency(&choice.name, "a", &reporting.chars().map(report).collect::<Vec<_>>());
+        tracker.track_incumbency(&election.name, "a", &reporting.chars().map(report).collect::<Vec<_>>());
         assert_eq!(tracker.incumbent, expected, "{case}");
     }
 }
 
 #[test]
 fn a_stalling_host_yields_only_while_it_has_a_successor() {
-    let choice =
+    let election =
         Choice { name: "vip".into(), verdict: String::new(), address: None, by_ports: false, candidates: vec![] };
-    let mut tracker = CandidacyTracker::new(&choice);
+    let mut tracker = CandidacyTracker::new(&election);
     assert!(tracker.avoid_stalls(Some("b".into())) && tracker.candidacy == Candidacy::Yields("b".into()));
     assert!(!tracker.avoid_stalls(None) && tracker.candidacy == Candidacy::Eligible);
     tracker.yield_to("c".into());

@@ -151,12 +151,12 @@ impl Observations {
 
     /// The lag behind the primary, if known. The server's own figure is zero once it has applied all that it received,
     /// even if it can receive nothing more, as with a full disk.
-    fn behind(&self) -> Option<Duration> {
+    fn effective_lag(&self) -> Option<Duration> {
         let awaited = self.awaited.as_ref().map_or(Duration::ZERO, |(_, since)| self.seen.saturating_sub(*since));
         self.lag.map(|lag| lag.max(awaited))
     }
 
-    fn cut_off(&self) -> bool {
+    fn is_cut_off(&self) -> bool {
         self.unconnected.is_some_and(|since| self.seen.saturating_sub(since) > CUT_OFF_THRESHOLD)
     }
 
@@ -167,11 +167,11 @@ impl Observations {
     /// Why a server whose threads run does not follow.
     fn replication_error(&self, node: &Node) -> Option<Note> {
         let halted = self.halted.as_ref().map(|(_, why)| why.clone());
-        let unreached = source(node).filter(|_| self.cut_off());
+        let unreached = source(node).filter(|_| self.is_cut_off());
         halted.or_else(|| unreached.map(|source| Note::new("replication-not-receiving").with("leader", &source.host)))
     }
 
-    fn steady(&self) -> bool {
+    fn is_steady(&self) -> bool {
         self.streak.as_ref().is_some_and(|streak| self.seen.saturating_sub(streak.since) >= MIN_STEADY_DURATION)
     }
 }
@@ -184,7 +184,7 @@ pub fn answer(node: &Node, me: &str, observations: &Observations, now: Duration)
         NodeState::Primary { until, asynchronous } => {
             (now < *until, Some(*until), asynchronous.then(|| Note::new(wire::code::REPLICATION_ASYNCHRONOUS)))
         }
-        _ => (false, None, Some(why_not(node, leader, me))),
+        _ => (false, None, Some(not_primary_reason(node, leader, me))),
     };
     let follows = follows(node) && observations.replication_error(node).is_none();
     let blocked = awaits_replica(node, now).then(|| (history::COMMITS_BLOCKED.to_owned(), "yes".to_owned()));
@@ -204,7 +204,7 @@ pub fn awaits_replica(node: &Node, now: Duration) -> bool {
     node.in_vain(now) >= BLOCKED_THRESHOLD
 }
 
-fn why_not(node: &Node, leader: Option<&str>, me: &str) -> Note {
+fn not_primary_reason(node: &Node, leader: Option<&str>, me: &str) -> Note {
     match (node.local().map(|s| &s.server), leader) {
         (_, Some(host)) if host != me => Note::new("agent-other-writes").with("host", host),
         (Some(Server::Silent), _) => Note::new("database-silent").with("error", "no answer in time"),
@@ -253,7 +253,7 @@ pub fn positions(node: &Node) -> Option<(&Position, Position)> {
 /// unresponsive server keeps its last lag.
 pub fn following(node: &Node, observations: &Observations) -> Option<Following> {
     let (streak, owner) = (observations.streak.as_ref()?, owner(node.view()?)?);
-    let lag = observations.behind().filter(|_| observations.steady() && streak.source == owner)?;
+    let lag = observations.effective_lag().filter(|_| observations.is_steady() && streak.source == owner)?;
     Some(Following { lag, at: observations.seen })
 }
 
@@ -277,13 +277,13 @@ fn gauges(node: &Node, me: &str, observations: &Observations) -> BTreeMap<&'stat
             gauges.insert("quorate_replication_synchronous", record.sync.len() as u64);
         }
     }
-    if let Some(lag) = observations.behind() {
+    if let Some(lag) = observations.effective_lag() {
         gauges.insert("quorate_replication_lag_milliseconds", u64::try_from(lag.as_millis()).unwrap_or(u64::MAX));
     }
     gauges
 }
 
-/// The status, as the helper and `quorate db` ask for it.
+/// The status for the helper and `quorate db`.
 pub fn status(node: &Node, me: &str, observations: &Observations, now: Duration) -> wire_db::Status {
     let (state, why, asynchronous) = match node.state() {
         NodeState::Starting => (wire_db::MemberState::Starting, None, false),
@@ -314,14 +314,14 @@ pub fn status(node: &Node, me: &str, observations: &Observations, now: Duration)
             sync: r.sync.iter().map(|m| m.host.clone()).collect(),
         }),
         server: server(node, observations),
-        trouble: trouble(node, me, observations),
+        trouble: service_error(node, me, observations),
         writes_stalled: node.in_vain(now) >= STALLED_THRESHOLD,
         ..wire_db::Status::default()
     }
 }
 
 /// Why the server is not in service, such as a failed start or clone.
-fn trouble(node: &Node, me: &str, observations: &Observations) -> Option<Note> {
+fn service_error(node: &Node, me: &str, observations: &Observations) -> Option<Note> {
     if let Some(ahead) = node.rolled_back_behind().filter(|_| matches!(node.state(), NodeState::Following { .. }))
         && node.view().is_some_and(|view| view.leader.is_none())
     {
@@ -373,11 +373,11 @@ fn server(node: &Node, observations: &Observations) -> wire_db::Server {
         instance: up.instance.clone(),
         writable: up.writable,
         source: source.map(|s| s.host.clone()),
-        io: source.is_some_and(|s| s.io) && !observations.cut_off() && !observations.may_be_refused(),
+        io: source.is_some_and(|s| s.io) && !observations.is_cut_off() && !observations.may_be_refused(),
         sql: source.is_some_and(|s| s.sql) && observations.halted.is_none(),
         position: up.written.to_string(),
         received: source.map(|s| s.received.to_string()).unwrap_or_default(),
-        lag_ms: observations.behind().and_then(|lag| u64::try_from(lag.as_millis()).ok()),
+        lag_ms: observations.effective_lag().and_then(|lag| u64::try_from(lag.as_millis()).ok()),
         out_of_space: up.out_of_space,
     }
 }
@@ -388,7 +388,7 @@ mod tests {
 
     fn steady_at(observations: &mut Observations, ms: u64, replication_state: ReplicationState<'_>) -> bool {
         observations.record_probe(Duration::from_millis(ms), replication_state, None);
-        observations.steady()
+        observations.is_steady()
     }
 
     #[test]
@@ -438,7 +438,7 @@ mod tests {
         let mut observations = Observations::default();
         let mut probe = |seconds, replication_state| {
             observations.record_probe(Duration::from_secs(seconds), replication_state, None);
-            observations.cut_off()
+            observations.is_cut_off()
         };
         let (connected, trying) = (ReplicationState::From("a"), ReplicationState::Paused("a"));
         assert_eq!(
@@ -469,7 +469,7 @@ mod tests {
             let now = Duration::from_millis(ms);
             observations.record_positions(now, Some((&position(reported), position(received))));
             observations.record_probe(now, ReplicationState::From("a"), Some(Duration::ZERO));
-            observations.behind().unwrap().as_millis()
+            observations.effective_lag().unwrap().as_millis()
         };
         assert_eq!(probe(0, "0-1-10", "0-1-10"), 0);
         assert_eq!(probe(200, "0-1-12", "0-1-11"), 0);

@@ -11,9 +11,9 @@ use wire::network::{Impairment, NetworkReport, PathState};
 
 /// How long a mark outlasts its evidence. It doubles with each relapse.
 const FIRST_HOLD: Duration = Duration::from_secs(10);
-const LONGEST_HOLD: Duration = Duration::from_secs(320);
+const MAX_HOLD: Duration = Duration::from_secs(320);
 /// The same kind of fault within this time is a relapse.
-const RELAPSE: Duration = Duration::from_secs(600);
+const RELAPSE_WINDOW: Duration = Duration::from_secs(600);
 
 #[derive(Clone, Copy, Debug)]
 struct Mark {
@@ -55,10 +55,10 @@ impl Marks {
                 Some(mark) if mark.is_active(now) => mark.hold,
                 _ if !has_witnesses => continue,
                 Some(mark)
-                    if now < mark.confirmed + RELAPSE
+                    if now < mark.confirmed + RELAPSE_WINDOW
                         && discriminant(&mark.impairment) == discriminant(&impairment) =>
                 {
-                    (2 * mark.hold).min(LONGEST_HOLD)
+                    (2 * mark.hold).min(MAX_HOLD)
                 }
                 _ => FIRST_HOLD,
             };

@@ -32,7 +32,7 @@ pub enum Command {
     Open(Duration),
     /// Like `Open`, but without the virtual IP.
     Read(Duration),
-    Shut,
+    Close,
     Withdraw,
     Admit(BTreeSet<String>),
 }
@@ -76,7 +76,7 @@ impl ClientPort {
                 Err(RecvTimeoutError::Disconnected) => return,
             }
             if state.close_failed {
-                self.shut(&mut state);
+                self.close(&mut state);
             }
             if let Some(hosts) = state.pending_admission.take() {
                 self.admit(hosts, &mut state);
@@ -91,7 +91,7 @@ impl ClientPort {
             Command::Read(until) => {
                 self.open_gate(|gate| gate.lend(until), state);
             }
-            Command::Shut => self.shut(state),
+            Command::Close => self.close(state),
             Command::Withdraw => {
                 state.held = None;
                 for error in self.vips.iter().filter_map(|vip| withdraw(vip, &self.gate).err()) {
@@ -156,7 +156,7 @@ impl ClientPort {
         Ok(())
     }
 
-    fn shut(&self, state: &mut State) {
+    fn close(&self, state: &mut State) {
         state.close_failed = false;
         if let Err(error) = self.gate.shut() {
             tracing::error!(%error, "cannot block client access to the database; access will expire with the lease");

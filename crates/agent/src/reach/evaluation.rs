@@ -1,4 +1,4 @@
-//! Decides whether this host yields a choice to a candidate that other hosts reach better. No I/O.
+//! Decides whether this host yields an election to a candidate that other hosts reach better. No I/O.
 //!
 //! Only relative reachability counts. Nothing moves if no candidate is reachable, as when firewalls admit only clients,
 //! or if this host receives no reports: the address would be lost for no gain. A host yields only to a strict superset
@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use wire::reach::{Candidate, Choice, ReachReport};
 
-use crate::choice::Candidacy;
+use crate::candidacy::Candidacy;
 
 /// How long evidence must last before an established candidacy changes.
 const CONFIRMATION_DELAY: Duration = Duration::from_secs(3);
@@ -21,7 +21,7 @@ const CONFIRMATION_DELAY: Duration = Duration::from_secs(3);
 pub enum Evidence {
     /// No other agent reports, or no port listens on this host.
     Nothing,
-    /// No other agent reports, but another host accepts connections at the choice's address.
+    /// No other agent reports, but another host accepts connections at the election's address.
     ServedElsewhere,
     /// No other candidate is more reachable.
     Reached,
@@ -31,56 +31,59 @@ pub enum Evidence {
 
 /// Combines the reports of all agents, including this one. `avoided` are the hosts to use last, such as those in
 /// maintenance.
-pub fn judge(choice: &Choice, me: &str, reports: &[ReachReport], avoided: &BTreeSet<String>) -> Evidence {
-    let Some(mine) = choice.candidates.iter().find(|c| c.host == me) else { return Evidence::Nothing };
-    let reaches =
-        |by: &ReachReport, of: &Candidate, door: usize| of.doors.get(door).and_then(|d| by.tried.get(d)) == Some(&true);
+pub fn evaluate(election: &Choice, me: &str, reports: &[ReachReport], avoided: &BTreeSet<String>) -> Evidence {
+    let Some(mine) = election.candidates.iter().find(|c| c.host == me) else { return Evidence::Nothing };
+    let reaches = |by: &ReachReport, of: &Candidate, endpoint: usize| {
+        of.doors.get(endpoint).and_then(|d| by.tried.get(d)) == Some(&true)
+    };
     let own = reports.iter().find(|t| t.host == me);
-    if reports.len() == 1 && own.is_some_and(|own| is_served_elsewhere(choice, own)) {
+    if reports.len() == 1 && own.is_some_and(|own| is_served_elsewhere(election, own)) {
         return Evidence::ServedElsewhere;
     }
     // Skip ports on which nothing listens locally, because peers cannot distinguish that from a firewall.
-    let listens = |door: &usize| choice.by_ports || own.is_some_and(|own| reaches(own, mine, *door));
+    let listens = |endpoint: &usize| election.by_ports || own.is_some_and(|own| reaches(own, mine, *endpoint));
     // While a change is rolled out, the others may not know of a port yet.
-    let tried = |door: &usize| {
-        mine.doors.get(*door).is_some_and(|d| reports.iter().any(|t| t.host != me && t.tried.contains_key(d)))
+    let tried = |endpoint: &usize| {
+        mine.doors.get(*endpoint).is_some_and(|d| reports.iter().any(|t| t.host != me && t.tried.contains_key(d)))
     };
     let open: Vec<usize> = (0..mine.doors.len()).filter(listens).filter(tried).collect();
     if open.is_empty() {
         return Evidence::Nothing;
     }
     let reached = |candidate: &Candidate| -> BTreeSet<usize> {
-        let by_others = |door: &usize| reports.iter().any(|t| t.host != candidate.host && reaches(t, candidate, *door));
+        let by_others =
+            |endpoint: &usize| reports.iter().any(|t| t.host != candidate.host && reaches(t, candidate, *endpoint));
         open.iter().copied().filter(by_others).collect()
     };
     let here = reached(mine);
     let better = |candidate: &&Candidate| {
-        let fit = reports.iter().any(|t| t.host == candidate.host && t.fit.contains(&choice.name));
+        let fit = reports.iter().any(|t| t.host == candidate.host && t.fit.contains(&election.name));
         let there = reached(candidate);
         let preferred = avoided.contains(me) && !avoided.contains(&candidate.host);
         candidate.host != me && fit && there.is_superset(&here) && (there.len() > here.len() || preferred)
     };
-    choice.candidates.iter().find(better).map_or(Evidence::Reached, |c| Evidence::YieldTo(c.host.clone()))
+    election.candidates.iter().find(better).map_or(Evidence::Reached, |c| Evidence::YieldTo(c.host.clone()))
 }
 
-fn is_served_elsewhere(choice: &Choice, own: &ReachReport) -> bool {
-    !own.leads.contains(&choice.name) && own.tried.iter().any(|(door, open)| *open && Some(door.ip()) == choice.address)
+fn is_served_elsewhere(election: &Choice, own: &ReachReport) -> bool {
+    !own.leads.contains(&election.name)
+        && own.tried.iter().any(|(endpoint, open)| *open && Some(endpoint.ip()) == election.address)
 }
 
-/// The generation of a newer cluster file, reported by another agent, that no longer assigns the choice's address to
+/// The generation of a newer cluster file, reported by another agent, that no longer assigns the election's address to
 /// this host. A host that was offline while the address moved returns with it, and clients would find two clusters. An
 /// outdated host may still hold an address that remains assigned to it, because that is better than no holder.
-pub fn outdated(choice: &Choice, me: &str, generation: u64, reports: &[ReachReport]) -> Option<u64> {
-    let address = choice.address?;
+pub fn outdated(election: &Choice, me: &str, generation: u64, reports: &[ReachReport]) -> Option<u64> {
+    let address = election.address?;
     let newest = reports.iter().filter(|t| t.generation > generation).max_by_key(|t| t.generation)?;
     let mine = newest.addresses.get(&address).is_some_and(|hosts| hosts.contains(me));
     (!mine).then_some(newest.generation)
 }
 
 /// Whether any other host reaches a port of this host; `None` if none has probed it, or nothing listens.
-pub fn is_port_reachable(door: SocketAddr, me: &str, reports: &[ReachReport]) -> Option<bool> {
+pub fn is_port_reachable(endpoint: SocketAddr, me: &str, reports: &[ReachReport]) -> Option<bool> {
     let tried =
-        |others: bool| reports.iter().filter(move |t| (t.host != me) == others).filter_map(|t| t.tried.get(&door));
+        |others: bool| reports.iter().filter(move |t| (t.host != me) == others).filter_map(|t| t.tried.get(&endpoint));
     let listens = tried(false).any(|open| *open);
     let others: Vec<_> = tried(true).collect();
     (listens && !others.is_empty()).then(|| others.into_iter().any(|open| *open))
@@ -127,8 +130,8 @@ pub struct CandidacyTracker {
 
 impl CandidacyTracker {
     /// The initial state. A sole candidate is eligible at once.
-    pub fn new(choice: &Choice) -> Self {
-        let alone = choice.candidates.len() < 2;
+    pub fn new(election: &Choice) -> Self {
+        let alone = election.candidates.len() < 2;
         Self {
             candidacy: if alone { Candidacy::Eligible } else { Candidacy::Unknown },
             pending_change: None,
@@ -164,9 +167,9 @@ impl CandidacyTracker {
     }
 
     /// A host that joins another holder does not become the incumbent, and neither does one that receives no reports.
-    pub fn track_incumbency(&mut self, choice: &str, me: &str, reports: &[ReachReport]) {
+    pub fn track_incumbency(&mut self, election: &str, me: &str, reports: &[ReachReport]) {
         let holders: Vec<_> =
-            reports.iter().filter(|it| it.leads.contains(choice)).map(|it| it.host.as_str()).collect();
+            reports.iter().filter(|it| it.leads.contains(election)).map(|it| it.host.as_str()).collect();
         self.incumbent = holders.contains(&me) && (self.incumbent || (holders.len() == 1 && reports.len() > 1));
     }
 
@@ -207,5 +210,5 @@ impl CandidacyTracker {
 }
 
 #[cfg(test)]
-#[path = "judge_tests.rs"]
+#[path = "evaluation_tests.rs"]
 mod tests;

@@ -27,10 +27,10 @@ const RESTART_WAIT_LIMIT: Duration = Duration::from_millis(600);
 /// Prints the verdict as JSON, and exits with success if it passes.
 pub fn ask(verdict: &str) -> ExitCode {
     let agent = SocketAddr::from((Ipv4Addr::LOCALHOST, AGENT_PORT));
-    let (yes, words) = decide(agent, &Path::new(CONFIG_DIR).join(crate::CONFIG), verdict);
+    let (passes, body) = decide(agent, &Path::new(CONFIG_DIR).join(crate::CONFIG), verdict);
     // keepalived closes the other end of the pipe; that is no reason to fail.
-    let _ = writeln!(io::stdout(), "{words}");
-    if yes { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    let _ = writeln!(io::stdout(), "{body}");
+    if passes { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
@@ -49,8 +49,8 @@ fn decide(agent: SocketAddr, config: &Path, verdict: &str) -> (bool, String) {
         // Any other status is not an agent's verdict.
         Ok(_) | Err(_) => {
             let verdict = probe(config, verdict);
-            let words = serde_json::to_string(&verdict).unwrap_or_default();
-            (verdict.ok, words)
+            let body = serde_json::to_string(&verdict).unwrap_or_default();
+            (verdict.ok, body)
         }
     }
 }
@@ -61,17 +61,17 @@ fn is_still_failing(body: &str) -> bool {
 
 /// Computes the verdict without an agent. That is impossible for the database, because the agents elect the writer.
 fn probe(config: &Path, name: &str) -> Verdict {
-    let no = |note| Verdict::no(name, note);
+    let failed = |note| Verdict::failed(name, note);
     let config = match crate::config::load::<Config>(config) {
         Ok(config) => config,
-        Err(error) => return no(Note::new("agent-configuration").with("error", error)),
+        Err(error) => return failed(Note::new("agent-configuration").with("error", error)),
     };
     // For a virtual IP, local health can be probed without the agent. Reachability cannot, so it is assumed.
-    let choice = config.reach.as_ref().and_then(|r| r.choices.iter().find(|c| c.name == name));
-    let Some(probes) = config.verdicts.get(choice.map_or(name, |c| &c.verdict)) else {
-        return no(Note::new("agent-silent-here"));
+    let election = config.reach.as_ref().and_then(|r| r.choices.iter().find(|c| c.name == name));
+    let Some(probes) = config.verdicts.get(election.map_or(name, |c| &c.verdict)) else {
+        return failed(Note::new("agent-silent-here"));
     };
-    let answer = checks::judge(name, host::probes::run_all(probes));
+    let answer = checks::evaluate(name, host::probes::run_all(probes));
     Verdict { verdict: name.to_owned(), ok: answer.ok, note: answer.note, age_ms: 0, still: false }
 }
 
@@ -152,9 +152,9 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap();
         let still = r#"{"verdict":"gateway","ok":false,"still":true}"#;
-        let no = format!("HTTP/1.1 503 Service Unavailable\r\ncontent-length: {}\r\n\r\n{still}", still.len());
+        let failed = format!("HTTP/1.1 503 Service Unavailable\r\ncontent-length: {}\r\n\r\n{still}", still.len());
         std::thread::spawn(move || {
-            for answer in [no.as_str(), &no, HEALTHY] {
+            for answer in [failed.as_str(), &failed, HEALTHY] {
                 let (mut stream, _) = listener.accept().unwrap();
                 let _ = stream.read(&mut [0; 1024]);
                 stream.write_all(answer.as_bytes()).unwrap();
@@ -183,19 +183,19 @@ mod tests {
     #[test]
     fn without_an_agent_a_virtual_ip_depends_on_local_probes() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let choice = r#""reach":{"choices":[{"name":"vip-platform","verdict":"gateway","candidates":[]}]},"host""#;
-        for (answer, yes) in [(HEALTHY, true), (UNHEALTHY, false)] {
+        let election = r#""reach":{"choices":[{"name":"vip-platform","verdict":"gateway","candidates":[]}]},"host""#;
+        for (answer, passes) in [(HEALTHY, true), (UNHEALTHY, false)] {
             let config = config(agent(answer));
-            let text = std::fs::read_to_string(&config.0).unwrap().replacen(r#""host""#, choice, 1);
+            let text = std::fs::read_to_string(&config.0).unwrap().replacen(r#""host""#, election, 1);
             std::fs::write(&config.0, text).unwrap();
-            assert_eq!(decide(closed, &config.0, "vip-platform").0, yes);
+            assert_eq!(decide(closed, &config.0, "vip-platform").0, passes);
         }
     }
 
     #[test]
     fn a_database_without_an_agent_may_not_be_written() {
         let closed = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
-        let (yes, words) = decide(closed, &config(closed).0, "database");
-        assert!(!yes && words.contains("agent-silent-here"), "{words}");
+        let (passes, body) = decide(closed, &config(closed).0, "database");
+        assert!(!passes && body.contains("agent-silent-here"), "{body}");
     }
 }

@@ -1,0 +1,29 @@
+//! Detects a holder that is reachable at its own address, but not at its virtual IP. No I/O.
+
+use std::net::{IpAddr, SocketAddr};
+
+use wire::reach::{Candidate, Choice, ReachReport};
+
+use super::evaluation::{Evidence, is_port_reachable};
+
+/// Whether peers reach a port at this host's own address, but none reaches that port at the virtual IP that it holds.
+pub fn is_vip_blocked(election: &Choice, address: IpAddr, me: &str, reports: &[ReachReport]) -> bool {
+    let is_blocked = |endpoint: &SocketAddr| {
+        let vip_port = SocketAddr::new(address, endpoint.port());
+        let tried = |others: bool| {
+            reports.iter().filter(move |t| (t.host != me) == others).map(move |t| t.tried.get(&vip_port))
+        };
+        // An externally installed server may listen only on the host's address, and would do the same on the next host.
+        let listens = !election.by_ports || tried(false).any(|open| open == Some(&true));
+        Some(listens && is_port_reachable(*endpoint, me, reports)? && tried(true).all(|open| open == Some(&false)))
+    };
+    let doors = election.candidates.iter().filter(|c| c.host == me).flat_map(|c| &c.doors);
+    doors.filter_map(is_blocked).any(|is_blocked| is_blocked)
+}
+
+/// The candidate that takes the address while this host backs off.
+pub fn find_successor(election: &Choice, me: &str, reports: &[ReachReport]) -> Option<Evidence> {
+    let able =
+        |c: &&Candidate| c.host != me && reports.iter().any(|t| t.host == c.host && t.fit.contains(&election.name));
+    election.candidates.iter().find(able).map(|c| Evidence::YieldTo(c.host.clone()))
+}
