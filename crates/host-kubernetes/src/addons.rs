@@ -17,9 +17,9 @@ use super::network_plugin::require_ready;
 use super::roles::set_roles;
 use super::{ADDONS_RECORD, api, credentials, download, release, retry_until, state_file, write_if_changed};
 
-const LIMIT: Duration = Duration::from_secs(240);
+const TIMEOUT: Duration = Duration::from_secs(240);
 /// Calico's manifest, including its CRDs, has 3 MiB.
-const LONGEST_MANIFEST: u64 = 64 << 20;
+const MAX_MANIFEST_BYTES: u64 = 64 << 20;
 
 fn bind_admins(api: &Api) -> Result<(), Note> {
     let group = "rbac.authorization.k8s.io";
@@ -34,7 +34,7 @@ fn bind_admins(api: &Api) -> Result<(), Note> {
 /// Runs a command against the API endpoint, with retries because the endpoint may be failing over.
 fn run(program: &str, words: &[&str]) -> Result<(), Error> {
     let words = [words, &["--kubeconfig", credentials::ADMIN]].concat();
-    retry_until(LIMIT / 4, || command::succeed(program, &words, LIMIT).map(drop).map_err(|error| error.note()))
+    retry_until(TIMEOUT / 4, || command::succeed(program, &words, TIMEOUT).map(drop).map_err(|error| error.note()))
 }
 
 /// kubeadm fails on a CoreDNS that it does not know: one that the operator has upgraded, or from a snapshot of a later
@@ -44,10 +44,10 @@ fn is_newer_coredns(failure: &Note) -> bool {
     text.contains("start version '") || text.contains("cannot migrate up to '")
 }
 
-fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
+fn install_network_plugin(version: &str, from: &str) -> Result<(), Error> {
     let (mut text, file) = (Vec::new(), state_file("network.yaml"));
     download::open(from)
-        .and_then(|it| it.take(LONGEST_MANIFEST).read_to_end(&mut text))
+        .and_then(|it| it.take(MAX_MANIFEST_BYTES).read_to_end(&mut text))
         .map_err(download::fetch_error(from))?;
     write_if_changed(&file, &text, 0o600)?;
     let kubectl = release::version_dir(version).join("kubectl");
@@ -59,11 +59,12 @@ fn network_plugin(version: &str, from: &str) -> Result<(), Error> {
 
 pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: bool) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
-    let marked = || retry_until(LIMIT, || nodes.iter().try_for_each(|(name, roles)| set_roles(&api, name, *roles)));
-    let made = serde_json::to_string(addons).unwrap_or_default();
-    let before = retry_until(LIMIT, || api.written(ADDONS_RECORD))?;
-    if before.as_ref() == Some(&made) {
-        return marked().map(|()| spread_dns(&api, ready));
+    let apply_roles =
+        || retry_until(TIMEOUT, || nodes.iter().try_for_each(|(name, roles)| set_roles(&api, name, *roles)));
+    let record = serde_json::to_string(addons).unwrap_or_default();
+    let before = retry_until(TIMEOUT, || api.written(ADDONS_RECORD))?;
+    if before.as_ref() == Some(&record) {
+        return apply_roles().map(|()| spread_dns(&api, ready));
     }
     // An older kubeadm would downgrade the add-ons.
     let has_all = |master: &Master| addons.kubeadm.lines().all(|line| master.kubeadm.lines().any(|it| it == line));
@@ -77,22 +78,22 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
             &[&["init", "phase"], words, &["--config", &file.to_string_lossy()]].concat(),
         )
     };
-    retry_until(LIMIT, || bind_admins(&api))?;
+    retry_until(TIMEOUT, || bind_admins(&api))?;
     phase(&["addon", "kube-proxy"])?;
-    retry_until(LIMIT, || restart_proxies(&api, before.as_deref(), addons))?;
-    marked()?;
+    retry_until(TIMEOUT, || restart_proxies(&api, before.as_deref(), addons))?;
+    apply_roles()?;
     let pods = || {
         if let Some(from) = &addons.manifest {
-            network_plugin(&master.version, from)?;
+            install_network_plugin(&master.version, from)?;
         }
         if ready {
-            retry_until(LIMIT, || {
+            retry_until(TIMEOUT, || {
                 nodes.keys().try_for_each(|name| require_ready(&api, name, api.get(&node_path(name))?.as_ref()))
             })?;
         }
         // kubeadm replaces the Service.
         let distribution =
-            retry_until(LIMIT, || api.get(DNS))?.unwrap_or_default()["spec"]["trafficDistribution"].clone();
+            retry_until(TIMEOUT, || api.get(DNS))?.unwrap_or_default()["spec"]["trafficDistribution"].clone();
         match phase(&["addon", "coredns"]) {
             Err(error) if is_newer_coredns(&error.note()) => {
                 tracing::warn!("keeping a CoreDNS that is newer than kubeadm's")
@@ -100,9 +101,9 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
             result => result?,
         }
         if !distribution.is_null() {
-            retry_until(LIMIT, || api.merge(DNS, &json!({ "spec": { "trafficDistribution": distribution } })))?;
+            retry_until(TIMEOUT, || api.merge(DNS, &json!({ "spec": { "trafficDistribution": distribution } })))?;
         }
-        if ready { retry_until(LIMIT, || check_dns(&api)) } else { Ok(()) }
+        if ready { retry_until(TIMEOUT, || check_dns(&api)) } else { Ok(()) }
     };
     std::thread::scope(|scope| {
         // No pod needs these phases. The token phase also allows kubelets to renew their certificates.
@@ -111,7 +112,7 @@ pub(super) fn apply(addons: &Addons, nodes: &BTreeMap<String, Roles>, ready: boo
         });
         pods().and(rest.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
     })?;
-    retry_until(LIMIT, || api.write(ADDONS_RECORD, &made))
+    retry_until(TIMEOUT, || api.write(ADDONS_RECORD, &record))
 }
 
 /// kube-proxy reads the endpoint from its ConfigMap only when it starts. `before` is the record of the previous add-ons.

@@ -96,8 +96,8 @@ pub(super) fn is_ready(name: &str, node: Option<&Value>) -> Result<(), Note> {
     if ready.is_some_and(|it| it["status"] == "True") {
         return Ok(());
     }
-    let said = ready.and_then(|it| it["message"].as_str()).unwrap_or("-");
-    Err(Note::new("kubernetes-not-ready").with("node", name).with("said", sanitize_line(said)))
+    let message = ready.and_then(|it| it["message"].as_str()).unwrap_or("-");
+    Err(Note::new("kubernetes-not-ready").with("node", name).with("said", sanitize_line(message)))
 }
 
 pub(super) fn controller(pod: &Value) -> Option<&Value> {

@@ -20,7 +20,7 @@ use super::retry_until;
 /// The ConfigMap from which extension servers and the scheduler read the client CAs. `KEYS` maps its keys to CAs.
 const PUBLISHED: &str = "extension-apiserver-authentication";
 const KEYS: [(&str, &str); 2] = [("client-ca-file", CLIENT_CA), ("requestheader-client-ca-file", FRONT_PROXY_CA)];
-const LIMIT: Duration = Duration::from_secs(120);
+const API_TIMEOUT: Duration = Duration::from_secs(120);
 
 pub(crate) fn read(name: &str) -> Option<String> {
     pki_file(name, |name| fs::read_to_string(format!("{PKI}/{name}")).ok())
@@ -42,27 +42,28 @@ pub(super) fn current(leaf: &str, stem: &str) -> Option<OffsetDateTime> {
     valid_until(leaf, &trusted(stem))
 }
 
-fn each(text: &str) -> BTreeSet<String> {
+fn certificates(text: &str) -> BTreeSet<String> {
     pki::each(text).map(|one| one.split_whitespace().collect::<String>()).filter(|one| !one.is_empty()).collect()
 }
 
 /// A fingerprint of the trusted CAs and the service account keys.
 pub(super) fn stamp() -> String {
-    let all: String = AUTHORITIES.into_iter().flat_map(|stem| each(&trusted(stem))).chain(read(SIGNING[1])).collect();
+    let all: String =
+        AUTHORITIES.into_iter().flat_map(|stem| certificates(&trusted(stem))).chain(read(SIGNING[1])).collect();
     hash::of(all.as_bytes()).hex().to_owned()
 }
 
 /// Whether the ConfigMap still lists a retired CA. API servers add CAs to it, but remove only expired ones.
-pub(super) fn former_are_published(api: &Api) -> Result<bool, Note> {
+pub(super) fn are_retired_published(api: &Api) -> Result<bool, Note> {
     let map = api.get(&format!("{MAPS}/{PUBLISHED}"))?.unwrap_or_default();
     let more = |(key, stem): (&str, &str)| {
-        !each(map["data"][key].as_str().unwrap_or_default()).is_subset(&each(&trusted(stem)))
+        !certificates(map["data"][key].as_str().unwrap_or_default()).is_subset(&certificates(&trusted(stem)))
     };
     Ok(KEYS.into_iter().any(more))
 }
 
 /// Must run after all API servers have restarted, or one of them would publish the retired CAs again.
-pub(super) fn unpublish_former(api: &Api) -> Result<(), Error> {
+pub(super) fn unpublish_retired(api: &Api) -> Result<(), Error> {
     let data: serde_json::Map<_, _> = KEYS.into_iter().map(|(key, stem)| (key.into(), trusted(stem).into())).collect();
-    retry_until(LIMIT, || api.merge(&format!("{MAPS}/{PUBLISHED}"), &json!({ "data": data })))
+    retry_until(API_TIMEOUT, || api.merge(&format!("{MAPS}/{PUBLISHED}"), &json!({ "data": data })))
 }

@@ -27,7 +27,7 @@ use super::{
 pub(super) const KUBECTL: &str = "/usr/local/bin/kubectl";
 pub(super) const ROOT_KUBECONFIG: &str = "/root/.kube/config";
 /// `apply` renews certificates with a third of their year left, as it does the cluster's own.
-const DUE: time::Duration = time::Duration::days(120);
+const RENEW_BEFORE: time::Duration = time::Duration::days(120);
 /// System CA directories. kubeadm mounts those that exist into the pods.
 const CA_DIRECTORIES: [&str; 5] = [
     "/etc/pki",
@@ -36,11 +36,11 @@ const CA_DIRECTORIES: [&str; 5] = [
     "/usr/share/ca-certificates",
     "/usr/local/share/ca-certificates",
 ];
-const START: Duration = Duration::from_secs(300);
+const JOIN_TIMEOUT: Duration = Duration::from_secs(300);
 /// If its pods change just after it starts, a kubelet waits two minutes for the previous pods' volumes.
-const SETTLED: Duration = Duration::from_secs(6);
+const KUBELET_SETTLE_TIME: Duration = Duration::from_secs(6);
 /// The kubelet reconnects to containerd within 3 s, and lists the pods every second.
-const RESYNC: Duration = Duration::from_secs(6);
+const KUBELET_RESYNC_TIME: Duration = Duration::from_secs(6);
 
 /// The control plane configuration that was last written on this node.
 #[derive(Serialize, Deserialize)]
@@ -69,7 +69,7 @@ pub(super) struct ControlPlaneRecord {
     fallback: Option<Box<ControlPlaneRecord>>,
 }
 
-fn record() -> PathBuf {
+fn record_path() -> PathBuf {
     state_file("master.json")
 }
 
@@ -77,17 +77,17 @@ pub(super) fn manifest(pod: &str) -> PathBuf {
     format!("{MANIFESTS}/{pod}.yaml").into()
 }
 
-fn labelled(manifest: &str, revision: &str) -> String {
+fn with_revision_label(manifest: &str, revision: &str) -> String {
     manifest.replacen("\n  labels:\n", &format!("\n  labels:\n    {REVISION}: {revision}\n"), 1)
 }
 
-fn is_due(master: &Master, now: OffsetDateTime) -> bool {
-    credentials::remaining_validity(master, now) < DUE || !credentials::are_current(master)
+fn is_renewal_due(master: &Master, now: OffsetDateTime) -> bool {
+    credentials::remaining_validity(master, now) < RENEW_BEFORE || !credentials::are_current(master)
 }
 
 impl ControlPlaneRecord {
     pub fn load() -> Option<Self> {
-        read(record())
+        read(record_path())
     }
 
     fn revision(&self) -> String {
@@ -112,14 +112,14 @@ impl ControlPlaneRecord {
     pub fn is_converged(&self) -> bool {
         let revision = self.revision();
         let there = |(pod, text): (&String, &String)| {
-            fs::read_to_string(manifest(pod)).is_ok_and(|has| has == labelled(text, &revision))
+            fs::read_to_string(manifest(pod)).is_ok_and(|has| has == with_revision_label(text, &revision))
         };
         self.runs()
             && self.has_current_trust()
             && self.manifests.iter().all(there)
             && self.master.files.iter().all(|(path, text)| fs::read_to_string(path).is_ok_and(|has| has == *text))
             && (!self.encrypts() || encryption::is_configured(self.write_key.as_deref()))
-            && !is_due(&self.master, OffsetDateTime::now_utc())
+            && !is_renewal_due(&self.master, OffsetDateTime::now_utc())
     }
 
     /// Manifests from before encryption was introduced ignore the keys.
@@ -143,8 +143,8 @@ impl ControlPlaneRecord {
     }
 
     /// Records that the pods must be started again.
-    pub fn stopped(self) -> Result<(), Error> {
-        write(&record(), &Self { has_run: self.has_run || self.running.is_some(), running: None, ..self })
+    pub fn mark_stopped(self) -> Result<(), Error> {
+        write(&record_path(), &Self { has_run: self.has_run || self.running.is_some(), running: None, ..self })
     }
 
     /// Installs the manifests for the kubelet, and returns their revision.
@@ -156,9 +156,9 @@ impl ControlPlaneRecord {
         }
         let revision = self.revision();
         self.has_run |= self.running.take().is_some();
-        write(&record(), &*self)?;
+        write(&record_path(), &*self)?;
         if manifest(PODS[0]).exists() {
-            std::thread::sleep(SETTLED.saturating_sub(host_system::systemd::starting_for(KUBELET)));
+            std::thread::sleep(KUBELET_SETTLE_TIME.saturating_sub(host_system::systemd::starting_for(KUBELET)));
         }
         if self.master.kubeadm.contains(AUDIT_LOGS) {
             let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(AUDIT_LOGS);
@@ -168,7 +168,7 @@ impl ControlPlaneRecord {
             write_if_changed(Path::new(path), text.as_bytes(), 0o600)?;
         }
         for (pod, text) in &self.manifests {
-            write_if_changed(&manifest(pod), labelled(text, &revision).as_bytes(), 0o600)?;
+            write_if_changed(&manifest(pod), with_revision_label(text, &revision).as_bytes(), 0o600)?;
         }
         Ok(revision)
     }
@@ -181,7 +181,7 @@ impl ControlPlaneRecord {
         match (started, self.fallback.take()) {
             (Ok(revision), replaced) => {
                 replaced.iter().for_each(|replaced| replaced.remove_files_unused_by(&self.master));
-                write(&record(), &Self { running: Some(revision), has_run: true, ..self })
+                write(&record_path(), &Self { running: Some(revision), has_run: true, ..self })
             }
             (Err(why), None) => Err(why),
             (Err(why), Some(fallback)) => Err(Error::Noted(self.roll_back(*fallback).with_note("why", &why.note()))),
@@ -225,7 +225,7 @@ pub fn validate_configuration(master: &Master) -> Result<(), Error> {
 }
 
 /// Renders the manifests under a separate root, or kubeadm would write into the directory that the kubelet watches.
-fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
+fn render_manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
     let root = state_file("kubeadm");
     let inside = |path: &Path| root.join(path.strip_prefix("/").unwrap_or(path));
     let _ = fs::remove_dir_all(&root);
@@ -247,8 +247,8 @@ fn manifests(master: &Master) -> Result<BTreeMap<String, String>, Error> {
 fn prepare(master: &Master, write_key: &WriteKey) -> Result<ControlPlaneRecord, Error> {
     static_pod::check_mounts(&master.mounts).map_err(Error::Noted)?;
     let (write_key, before) = (encryption::resolve(write_key)?, ControlPlaneRecord::load());
-    let (manifests, now) = (manifests(master)?, OffsetDateTime::now_utc());
-    if before.as_ref().is_none_or(|before| before.master != *master) || is_due(master, now) {
+    let (manifests, now) = (render_manifests(master)?, OffsetDateTime::now_utc());
+    if before.as_ref().is_none_or(|before| before.master != *master) || is_renewal_due(master, now) {
         credentials::renew(master, now)?;
     }
     for (path, to) in
@@ -276,16 +276,16 @@ pub(super) fn replace_stopped(master: &Master) -> Result<(), Error> {
     let _lock = lock_control_plane()?;
     let Some(before) = ControlPlaneRecord::load() else { return Ok(()) };
     let write_key = before.write_key.map_or(WriteKey::Plaintext, WriteKey::Named);
-    write(&record(), &ControlPlaneRecord { has_run: true, fallback: None, ..prepare(master, &write_key)? })
+    write(&record_path(), &ControlPlaneRecord { has_run: true, fallback: None, ..prepare(master, &write_key)? })
 }
 
 pub(super) fn apply(master: &Master, write_key: &WriteKey) -> Result<(), Error> {
     let _lock = lock_control_plane()?;
-    let written = prepare(master, write_key)?;
+    let record = prepare(master, write_key)?;
     let bootstraps =
         ControlPlaneRecord::load().is_none() && api::anonymous(BALANCER, Duration::from_secs(2)).ready().is_err();
-    let first_key = written.write_key.clone().filter(|_| *write_key == WriteKey::Current);
-    written.start()?;
+    let first_key = record.write_key.clone().filter(|_| *write_key == WriteKey::Current);
+    record.start()?;
     if let Some(key) = first_key {
         encryption::record_new_cluster(master.address, &key);
     }
@@ -296,7 +296,7 @@ pub(super) fn apply(master: &Master, write_key: &WriteKey) -> Result<(), Error> 
 pub(super) fn join(master: &Master) -> Result<(), Error> {
     let (_lock, name) = (lock_control_plane()?, super::settings()?.name);
     prepare(master, &WriteKey::Current)?.install_manifests()?;
-    retry_until(START, || {
+    retry_until(JOIN_TIMEOUT, || {
         let node = api::admin(BALANCER, Duration::from_secs(5))?.get(&node_path(&name))?;
         let awaited = || Note::new("kubernetes-unreported").with("node", &name);
         node.as_ref().and_then(kubelet_version).map(drop).ok_or_else(awaited)
@@ -309,11 +309,11 @@ pub(super) fn await_after_runtime_change() -> Result<(), Error> {
     let Some(ControlPlaneRecord { running: Some(revision), master, .. }) = ControlPlaneRecord::load() else {
         return Ok(());
     };
-    std::thread::sleep(RESYNC);
+    std::thread::sleep(KUBELET_RESYNC_TIME);
     rollout::await_pods(&revision, master.address, false)
 }
 
-pub(super) fn joined() -> Result<(), Error> {
+pub(super) fn finish_join() -> Result<(), Error> {
     let _lock = lock_control_plane()?;
     ControlPlaneRecord::load().ok_or_else(|| Error::Noted(Note::new("kubernetes-master-missing")))?.start()
 }

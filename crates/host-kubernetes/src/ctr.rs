@@ -6,7 +6,7 @@ use host_system::{Error, command};
 use secret::Secret;
 use wire::kubernetes::Proxy;
 
-use super::download::{PULL, proxy};
+use super::download::{PULL_TIMEOUT, proxy};
 
 const NAMESPACE: [&str; 2] = ["--namespace", "k8s.io"];
 /// Kubernetes' default termination grace period.
@@ -40,8 +40,8 @@ pub(super) fn images(words: &[&str], password: Option<&Secret>) -> Result<String
     let start = [program.as_str(), "--debug"].into_iter().chain(arguments(&["images"]));
     let words: Vec<_> = environment.iter().map(String::as_str).chain(start).chain(words.iter().copied()).collect();
     let output = match password {
-        Some(password) => command::succeed_with_password("env", &words, password, PULL),
-        None => command::succeed("env", &words, PULL),
+        Some(password) => command::succeed_with_password("env", &words, password, PULL_TIMEOUT),
+        None => command::succeed("env", &words, PULL_TIMEOUT),
     };
     Ok(output?.stdout)
 }

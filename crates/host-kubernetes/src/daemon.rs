@@ -20,25 +20,28 @@ use super::lease::Lease;
 use super::node::uncordon_after_maintenance;
 use super::{PROTOCOL, TABLE, api, credentials, settings, stale, volumes};
 
-const ROUND: Duration = Duration::from_secs(5);
+const ROUND_INTERVAL: Duration = Duration::from_secs(5);
 /// A month later than `apply` would renew.
-const DUE: time::Duration = time::Duration::days(90);
+const RENEW_BEFORE: time::Duration = time::Duration::days(90);
 /// With less validity left, a renewal does not wait for other nodes.
-const URGENT: time::Duration = time::Duration::days(1);
+const URGENT_RENEW_BEFORE: time::Duration = time::Duration::days(1);
 /// Control plane nodes restart one at a time.
-const RENEWAL: Lease = Lease { name: "quorate-renewal", lasts_ms: 600_000 };
+const RENEWAL_LEASE: Lease = Lease { name: "quorate-renewal", lasts_ms: 600_000 };
 
 /// Returns when the binary is replaced, so that systemd starts the new one. `run_delegated_probes` gets its own thread.
 pub fn run_daemon(run_delegated_probes: fn()) {
     // A separate thread, so that routes are maintained while the node waits for its control plane pods.
     thread::spawn(|| {
-        repeat(|node| network(node).and(uncordon_after_maintenance(&node.name, None).map_err(Error::Noted)), || true)
+        repeat(
+            |node| maintain_network(node).and(uncordon_after_maintenance(&node.name, None).map_err(Error::Noted)),
+            || true,
+        )
     });
     let mut loaded = None;
     thread::spawn(move || repeat(|_| super::host_network::maintain(&mut loaded), || true));
     // These can block on the shared storage for a long time.
     let (mut served, mut mounted) = (None, None);
-    thread::spawn(move || repeat(|node| volumes::serve(node, &mut served), || true));
+    thread::spawn(move || repeat(|node| volumes::provision_pending(node, &mut served), || true));
     thread::spawn(move || repeat(|_| stale::restart_containers(&mut mounted), || true));
     let mut attacher = Attacher::default();
     thread::spawn(move || repeat(|node| attacher.reconcile(node), || true));
@@ -52,11 +55,13 @@ pub fn run_daemon(run_delegated_probes: fn()) {
     thread::spawn(|| repeat(|node| super::serving::approve_requests(node).map_err(Error::Noted), || true));
     thread::spawn(|| repeat(|_| super::kubeconfigs::enforce_revocations(), || true));
     let file = |path: &str| std::fs::metadata(path).ok().map(|file| (file.dev(), file.ino()));
-    repeat(certificates, || file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own));
+    repeat(maintain_certificates, || {
+        file(wire::PROGRAM).zip(file("/proc/self/exe")).is_none_or(|(there, own)| there == own)
+    });
 }
 
 fn repeat(work: impl FnMut(&Node) -> Result<(), Error>, keep_running: impl Fn() -> bool) {
-    repeat_every(ROUND, work, keep_running);
+    repeat_every(ROUND_INTERVAL, work, keep_running);
 }
 
 /// A repeated error is logged once.
@@ -95,7 +100,7 @@ fn run_with_input(words: [&str; 3], input: String) -> Result<(), Error> {
 }
 
 /// Restores the routes, which disappear with their interface, and the NAT rule, which a firewall reload removes.
-fn network(node: &Node) -> Result<(), Error> {
+fn maintain_network(node: &Node) -> Result<(), Error> {
     // Without a release, Kubernetes is being uninstalled.
     let Some(pods) = node.pods.as_ref().filter(|_| super::release::current().is_some()) else { return Ok(()) };
     if !command::run("nft", &["list", "table", "ip", TABLE], command::SHORT)?.success {
@@ -112,18 +117,17 @@ fn network(node: &Node) -> Result<(), Error> {
     }
 }
 
-fn take_turn(node: &Node) -> Result<(), Note> {
-    let other = RENEWAL.take(&api::admin_client()?, &node.name)?;
+fn acquire_renewal_lease(node: &Node) -> Result<(), Note> {
+    let other = RENEWAL_LEASE.take(&api::admin_client()?, &node.name)?;
     other.map_or(Ok(()), |master| Err(Note::new("kubernetes-turn").with("master", master)))
 }
 
-fn certificates(node: &Node) -> Result<(), Error> {
-    let left =
-        |written: &ControlPlaneRecord| credentials::remaining_validity(&written.master, OffsetDateTime::now_utc());
+fn maintain_certificates(node: &Node) -> Result<(), Error> {
+    let left = |record: &ControlPlaneRecord| credentials::remaining_validity(&record.master, OffsetDateTime::now_utc());
     // A run that rotates the root CA restarts the etcd members, and then the control planes under its own guard.
     let idle = || host_system::lock::look(&Store::new(wire::STATE_DIR)).is_ok_and(|(_, holder)| holder.is_none());
-    let due = |written: &ControlPlaneRecord| {
-        left(written) < DUE || !written.runs() || (!written.has_current_trust() && idle())
+    let due = |record: &ControlPlaneRecord| {
+        left(record) < RENEW_BEFORE || !record.runs() || (!record.has_current_trust() && idle())
     };
     if !ControlPlaneRecord::load().as_ref().is_some_and(due) {
         return Ok(());
@@ -132,24 +136,24 @@ fn certificates(node: &Node) -> Result<(), Error> {
     let _lock = lock_control_plane()?;
     // A restore stops the kubelet. Waiting for its pods would hold the lock that the restore needs to load imported keys.
     let kubelet_runs = |_: &ControlPlaneRecord| host_system::systemd::unit(KUBELET).active == "active";
-    let Some(written) = ControlPlaneRecord::load().filter(due).filter(kubelet_runs) else { return Ok(()) };
+    let Some(record) = ControlPlaneRecord::load().filter(due).filter(kubelet_runs) else { return Ok(()) };
     // A run was interrupted after it had replaced the pods. They may be crashing, so this must not depend on the API.
-    if written.is_on_trial() {
+    if record.is_on_trial() {
         tracing::info!("completing an interrupted change of the control plane");
-        return written.start();
+        return record.start();
     }
-    let others = || node.other_masters.iter().try_for_each(|other| api::anonymous(*other, ROUND).ready());
-    let turn = match others().and_then(|()| take_turn(node)) {
-        Err(why) if left(&written) >= URGENT => return Err(Error::Noted(why)),
+    let others = || node.other_masters.iter().try_for_each(|other| api::anonymous(*other, ROUND_INTERVAL).ready());
+    let turn = match others().and_then(|()| acquire_renewal_lease(node)) {
+        Err(why) if left(&record) >= URGENT_RENEW_BEFORE => return Err(Error::Noted(why)),
         turn => turn.ok(),
     };
-    if left(&written) < DUE {
-        credentials::renew(&written.master, OffsetDateTime::now_utc())?;
+    if left(&record) < RENEW_BEFORE {
+        credentials::renew(&record.master, OffsetDateTime::now_utc())?;
     }
     tracing::info!("restarting the control plane to load its new certificates");
-    written.start()?;
+    record.start()?;
     if turn.is_some() {
-        api::admin_client().and_then(|api| RENEWAL.end(&api)).map_err(Error::Noted)?;
+        api::admin_client().and_then(|api| RENEWAL_LEASE.end(&api)).map_err(Error::Noted)?;
     }
     Ok(())
 }
@@ -159,7 +163,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_routes_that_differ_are_touched() {
+    fn only_routes_that_differ_are_changed() {
         let routes = [12, 13, 14].map(|n| (format!("10.244.{n}.0/24"), [10, 0, 0, n].into())).into();
         let node = Node {
             name: "a".to_owned(),

@@ -13,7 +13,7 @@ use wire::Note;
 use wire::kubernetes::Proxy;
 
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
-pub(super) const PULL: Duration = Duration::from_secs(900);
+pub(super) const PULL_TIMEOUT: Duration = Duration::from_secs(900);
 /// The bootstrap pair may be failing over.
 const ATTEMPTS: usize = 5;
 
@@ -48,7 +48,7 @@ pub(super) fn fetch_error(from: &str) -> impl FnOnce(io::Error) -> Error + use<>
 pub(super) fn with_retries<T, E>(attempt: impl FnMut() -> Result<T, E>) -> Result<T, E> {
     let mut retries = 1..ATTEMPTS;
     // Stop retrying before the step's own timeout, whose error would give no cause.
-    Retry::new(PULL / 4, Duration::from_secs(2)).while_err(attempt, |_| retries.next().is_some())
+    Retry::new(PULL_TIMEOUT / 4, Duration::from_secs(2)).while_err(attempt, |_| retries.next().is_some())
 }
 
 /// Downloads a binary, and verifies it against its `.sha256` file.

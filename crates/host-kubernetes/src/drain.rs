@@ -12,7 +12,7 @@ use super::api::{is_evictable, is_ready, items, name, node_path, pods};
 use super::{api, retry_until, settings};
 
 /// How long to wait for any API server to respond.
-pub(super) const API_WAIT: Duration = Duration::from_secs(60);
+pub(super) const API_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Returns whether the pod leaves. Its disruption budget can refuse the eviction.
 pub fn evict_pod(api: &Api, pod: &Value) -> Result<bool, Note> {
@@ -34,7 +34,7 @@ pub(super) fn cordon(api: &Api, node: &str, closed: bool) -> Result<(), Note> {
 
 pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error> {
     // Only the current pods: some tolerate the cordon, so their replacements return to this node.
-    let present = retry_until(API_WAIT, || cordon(api, node, true).and_then(|()| pods(api, node)))?;
+    let present = retry_until(API_TIMEOUT, || cordon(api, node, true).and_then(|()| pods(api, node)))?;
     // Wait for deletion, not just termination: only then does a StatefulSet recreate the pod.
     let leaves =
         |pod: &Value| present.iter().any(|it| is_evictable(it) && it["metadata"]["uid"] == pod["metadata"]["uid"]);
@@ -56,7 +56,7 @@ pub(super) fn evict(api: &Api, node: &str, limit: Duration) -> Result<(), Error>
 /// Drains and deletes a node, from a control plane node. A lost node is not drained: its pods would never terminate.
 pub(super) fn remove_node(node: &str) -> Result<(), Error> {
     let (api, limit) = (api::admin_client().map_err(Error::Noted)?, Duration::from_secs(settings()?.drain_s));
-    let Some(seen) = retry_until(API_WAIT, || api.get(&node_path(node)))? else { return Ok(()) };
+    let Some(seen) = retry_until(API_TIMEOUT, || api.get(&node_path(node)))? else { return Ok(()) };
     let answers = |address: &str| {
         let address =
             address.parse::<std::net::IpAddr>().map(|address| (address, components::kubernetes::KUBELET_PORT).into());
@@ -66,8 +66,11 @@ pub(super) fn remove_node(node: &str) -> Result<(), Error> {
     let mut addresses = items(&seen["status"]["addresses"]).filter_map(|it| it["address"].as_str());
     if is_ready(node, Some(&seen)).is_ok() && addresses.any(answers) {
         let alone = |pod: &&Value| pod["metadata"]["ownerReferences"].is_null() && pod["status"]["phase"] == "Running";
-        let lost: Vec<_> =
-            retry_until(API_WAIT, || pods(&api, node))?.iter().filter(alone).map(|pod| name(pod).join("/")).collect();
+        let lost: Vec<_> = retry_until(API_TIMEOUT, || pods(&api, node))?
+            .iter()
+            .filter(alone)
+            .map(|pod| name(pod).join("/"))
+            .collect();
         if !lost.is_empty() {
             return Err(Error::Noted(
                 Note::new("kubernetes-bare-pods").with("node", node).with("pods", abbreviated_list(&lost)),
@@ -75,5 +78,5 @@ pub(super) fn remove_node(node: &str) -> Result<(), Error> {
         }
         evict(&api, node, limit).inspect_err(|_| drop(cordon(&api, node, seen["spec"]["unschedulable"] == true)))?;
     }
-    retry_until(API_WAIT, || api.ask("DELETE", &node_path(node), None, &[404])).map(drop)
+    retry_until(API_TIMEOUT, || api.ask("DELETE", &node_path(node), None, &[404])).map(drop)
 }

@@ -20,7 +20,7 @@ use super::{ADDONS_RECORD, api, retry_until, write_if_changed};
 
 /// The ConfigMap that names the key of all Secrets. A restore resets it together with the Secrets.
 pub(super) const RECORD: &str = "quorate-encryption";
-pub(super) const RETRY: Duration = Duration::from_secs(30);
+pub(super) const API_TIMEOUT: Duration = Duration::from_secs(30);
 
 fn etcd_directories() -> impl Iterator<Item = &'static Path> {
     [KUBE_ETCD_DATA].into_iter().chain(ETCD_DATA).map(Path::new)
@@ -106,7 +106,7 @@ pub(super) fn record_new_cluster(address: SocketAddr, key: &str) {
         if api.written(ADDONS_RECORD)?.is_some() { Ok(()) } else { api.write(RECORD, key) }
     };
     // Without the record, the next pass rewrites the Secrets.
-    if let Err(error) = retry_until(RETRY, record) {
+    if let Err(error) = retry_until(API_TIMEOUT, record) {
         tracing::warn!("cannot record the encryption key: {error}");
     }
 }

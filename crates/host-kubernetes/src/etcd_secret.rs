@@ -18,10 +18,10 @@ use super::credentials::issue_error;
 use super::outdated_pods::{Outdated, is_recreated};
 use super::{api, retry_until};
 
-const MANAGER: &str = "app.kubernetes.io/managed-by";
+const MANAGED_BY: &str = "app.kubernetes.io/managed-by";
 /// The annotation that lists the pods which read the previous content.
 const OUTDATED: &str = "quorate.dev/outdated-pods";
-const LIMIT: Duration = Duration::from_secs(120);
+const API_TIMEOUT: Duration = Duration::from_secs(120);
 
 fn namespace() -> String {
     format!("/api/v1/namespaces/{}", ETCD_SECRET[0])
@@ -36,44 +36,44 @@ pub(super) fn read(api: &Api) -> Result<Option<Value>, Note> {
 }
 
 /// The pods that mount the Secret, and that a controller would recreate.
-fn users(api: &Api) -> Result<Option<Outdated>, Note> {
+fn dependent_pods(api: &Api) -> Result<Option<Outdated>, Note> {
     let mounts = |volume: &Value| volume["secret"]["secretName"] == ETCD_SECRET[1];
     let uses = |pod: &Value| items(&pod["spec"]["volumes"]).any(mounts) && is_recreated(pod);
     Ok(Outdated::among(&api.list(&format!("{}/pods", namespace()))?, uses))
 }
 
 /// Whether the Secret needs no new certificate. One that Quorate does not manage is never replaced.
-pub(super) fn works(secret: &Value) -> bool {
+pub(super) fn is_current(secret: &Value) -> bool {
     let certificate = file(secret, "cert-file");
     let fits = pki::fits(&certificate, &secret::Secret::new(file(secret, "key-file")));
     let works = file(secret, "ca-file") == trusted(ETCD_CA) && current(&certificate, ETCD_CA).is_some() && fits;
-    works || secret["metadata"]["labels"][MANAGER] != "quorate"
+    works || secret["metadata"]["labels"][MANAGED_BY] != "quorate"
 }
 
 pub(super) fn outdated(secret: &Value) -> Option<Outdated> {
     serde_json::from_str(secret["metadata"]["annotations"][OUTDATED].as_str()?).ok()?
 }
 
-pub(super) fn restarted(api: &Api) -> Result<(), Note> {
+pub(super) fn clear_outdated(api: &Api) -> Result<(), Note> {
     api.merge(&path(), &json!({ "metadata": { "annotations": { OUTDATED: null } } }))
 }
 
-pub(super) fn make() -> Result<(), Error> {
+pub(super) fn issue_secret() -> Result<(), Error> {
     let ([space, name], api) = (ETCD_SECRET, api::admin_client().map_err(Error::Noted)?);
     // The platform's pods read it once and would miss a renewal, so it is valid for as long as its CA.
     let holder = Holder { days: AUTHORITY_DAYS, ..Holder::client(name, None) };
     let issued = issue(&issuer(ETCD_CA), holder, None, OffsetDateTime::now_utc()).map_err(issue_error)?;
     let [ca, certificate, key] =
         [&trusted(ETCD_CA), &issued.chain, issued.key.expose()].map(|pem: &str| STANDARD.encode(pem));
-    retry_until(LIMIT, || {
-        if read(&api)?.as_ref().is_some_and(works) {
+    retry_until(API_TIMEOUT, || {
+        if read(&api)?.as_ref().is_some_and(is_current) {
             return Ok(());
         }
         api.apply(&namespace(), &json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": space } }))?;
-        let annotations = json!({ OUTDATED: json!(users(&api)?).to_string() });
+        let annotations = json!({ OUTDATED: json!(dependent_pods(&api)?).to_string() });
         let secret = json!({
             "apiVersion": "v1", "kind": "Secret",
-            "metadata": { "name": name, "labels": { MANAGER: "quorate" }, "annotations": annotations },
+            "metadata": { "name": name, "labels": { MANAGED_BY: "quorate" }, "annotations": annotations },
             "data": { "ca-file": ca, "cert-file": certificate, "key-file": key },
         });
         api.apply(&path(), &secret)

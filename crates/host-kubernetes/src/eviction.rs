@@ -10,9 +10,9 @@ use crate::api::{is_ready, items, name, readiness};
 
 const LEADER_LEASE: &str = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/kube-controller-manager";
 /// The taint is due as soon as a node is not ready. A higher `failoverSeconds` only adds time before and after that.
-const PATIENCE: Duration = Duration::seconds(80);
+const TAINT_TIMEOUT: Duration = Duration::seconds(80);
 /// At Kubernetes' default eviction rate.
-const PER_NODE: Duration = Duration::seconds(10);
+const EXTRA_TIME_PER_NODE: Duration = Duration::seconds(10);
 /// Kubernetes' default `unhealthy-zone-threshold`.
 const UNHEALTHY_ZONE_PERCENT: usize = 55;
 
@@ -57,8 +57,8 @@ fn last_transition(node: &Value) -> Option<OffsetDateTime> {
 fn overdue(nodes: &[Value], lease: &Value) -> Option<Untainted> {
     let (acquired, renewed) = (timestamp(&lease["spec"]["acquireTime"])?, timestamp(&lease["spec"]["renewTime"])?);
     let start = nodes.iter().filter(|node| !is_lost(node)).filter_map(last_transition).fold(acquired, Ord::max);
-    let patience = nodes.iter().filter(|node| is_lost(node)).fold(PATIENCE, |sum, _| sum + PER_NODE);
-    let is_overdue = |node: &Value| last_transition(node).is_some_and(|lost| renewed - lost.max(start) > patience);
+    let timeout = nodes.iter().filter(|node| is_lost(node)).fold(TAINT_TIMEOUT, |sum, _| sum + EXTRA_TIME_PER_NODE);
+    let is_overdue = |node: &Value| last_transition(node).is_some_and(|lost| renewed - lost.max(start) > timeout);
     let mut untainted = Untainted::default();
     for node in nodes.iter().filter(|node| lacks_taint(node) && is_overdue(node)) {
         let names = if is_withheld(node, nodes) { &mut untainted.withheld } else { &mut untainted.stalled };

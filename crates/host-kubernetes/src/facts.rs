@@ -20,7 +20,7 @@ use super::{ADDONS_RECORD, api, authorities, etcd_secret, release, tokens, volum
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// A file left by kubeadm, k3s or RKE2 on a host where Quorate has not set up a node.
-fn foreign() -> Option<String> {
+fn foreign_installation() -> Option<String> {
     let store = Store::new(wire::STATE_DIR);
     let ours = |path: &str| store.owns(&format!("file:{path}")).unwrap_or(false);
     let marks =
@@ -34,12 +34,12 @@ fn foreign() -> Option<String> {
 }
 
 pub fn facts() -> NodeFacts {
-    let written = ControlPlaneRecord::load();
-    let ask = |written: &ControlPlaneRecord| {
-        api::admin(written.master.address, REQUEST_TIMEOUT).and_then(|api| api_facts(&api)).ok()
+    let record = ControlPlaneRecord::load();
+    let query_api = |record: &ControlPlaneRecord| {
+        api::admin(record.master.address, REQUEST_TIMEOUT).and_then(|api| api_facts(&api)).ok()
     };
     NodeFacts {
-        foreign: foreign(),
+        foreign: foreign_installation(),
         name: release::current().and(super::settings().ok()).map(|node| node.name),
         releases: release::complete(),
         upstream: [Project::Etcd, Project::Containerd].into_iter().filter_map(|it| Some((it, in_use(it)?))).collect(),
@@ -48,32 +48,32 @@ pub fn facts() -> NodeFacts {
         switching: CordonReason::Upgrade.is_active(),
         enrolled: is_enrolled(),
         self_signed: super::serving::is_self_signed(),
-        whole: written.as_ref().is_some_and(ControlPlaneRecord::is_converged),
-        encryption: written.as_ref().map(ControlPlaneRecord::encryption).unwrap_or_default(),
+        whole: record.as_ref().is_some_and(ControlPlaneRecord::is_converged),
+        encryption: record.as_ref().map(ControlPlaneRecord::encryption).unwrap_or_default(),
         authorities: authorities::stamp(),
         replaced: tokens::was_replaced(),
-        cluster: written.as_ref().and_then(ask),
-        master: written.map(|written| written.master),
+        cluster: record.as_ref().and_then(query_api),
+        master: record.map(|record| record.master),
     }
 }
 
 fn api_facts(api: &Api) -> Result<ApiFacts, Note> {
     let addons = api.written(ADDONS_RECORD)?.and_then(|text| serde_json::from_str(&text).ok());
-    let (secret, told) = (etcd_secret::read(api)?, tokens::TokenRollout::read(api)?);
+    let (secret, rollout) = (etcd_secret::read(api)?, tokens::TokenRollout::read(api)?);
     let (storage_classes, own_classes) = volumes::classes(api)?;
     let mut facts = ApiFacts {
         addons,
-        etcd_secret: secret.as_ref().is_some_and(etcd_secret::works),
+        etcd_secret: secret.as_ref().is_some_and(etcd_secret::is_current),
         lacks_network_probe: !super::probe_pods::is_installed(api)?,
         storage_classes,
         manifests: super::manifests::applied(api)?,
         own_classes,
         volumes: volumes::by_mount(api)?,
         unfenced_claims: volumes::unfenced_claims(api)?,
-        former_authorities: authorities::former_are_published(api)?,
+        former_authorities: authorities::are_retired_published(api)?,
         encrypted_with: super::encryption::recorded_key(api)?,
-        untold_pods: tokens::is_due(told.as_ref()),
-        outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(told.and_then(|it| it.outdated)).is_some(),
+        untold_pods: tokens::is_due(rollout.as_ref()),
+        outdated_pods: secret.as_ref().and_then(etcd_secret::outdated).or(rollout.and_then(|it| it.outdated)).is_some(),
         ..ApiFacts::default()
     };
     for node in api.list("/api/v1/nodes")? {

@@ -15,12 +15,12 @@ use super::{api, read, write};
 /// Contains the deadline, by the monotonic clock.
 const MARKER: &str = "/run/quorate-kubelet-stopped.json";
 /// After an interrupted run, the node must eventually count as failed.
-const LIMIT: Duration = Duration::from_secs(1800);
+const MAX_STOP_DURATION: Duration = Duration::from_secs(1800);
 
 /// For a step that starts the kubelet again, or is followed by one that does.
 pub(super) fn stop_kubelet() -> Result<(), Error> {
     systemctl("stop", KUBELET)?;
-    write(Path::new(MARKER), &(host_system::clock::now() + LIMIT))
+    write(Path::new(MARKER), &(host_system::clock::now() + MAX_STOP_DURATION))
 }
 
 /// One round of the node daemon.

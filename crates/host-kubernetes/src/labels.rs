@@ -13,7 +13,7 @@ use super::{api, retry_until};
 
 const RECORD: &str = "quorate.dev/labels-and-taints";
 /// The first node of a new cluster may still be registering.
-const LIMIT: Duration = Duration::from_secs(240);
+const REGISTRATION_TIMEOUT: Duration = Duration::from_secs(240);
 
 /// Kubernetes identifies a taint by its key and effect.
 fn is_same_taint(present: &Value, taint: &Taint) -> bool {
@@ -51,7 +51,7 @@ fn patch(node: &Value, wanted: &NodeLabels) -> Value {
 
 pub(super) fn apply(name: &str, wanted: &NodeLabels) -> Result<(), Error> {
     let (api, path) = (api::admin_client().map_err(Error::Noted)?, node_path(name));
-    retry_until(LIMIT, || {
+    retry_until(REGISTRATION_TIMEOUT, || {
         let node = api.get(&path)?.ok_or_else(|| Note::new("kubernetes-unregistered").with("node", name))?;
         api.merge(&path, &patch(&node, wanted))
     })

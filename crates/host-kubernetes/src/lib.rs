@@ -88,7 +88,7 @@ const ADDONS_RECORD: &str = "quorate-addons";
 /// The routing protocol number that identifies our routes.
 const PROTOCOL: &str = "113";
 const TABLE: &str = "quorate_pods";
-const PAUSE: Duration = Duration::from_millis(250);
+const RETRY_INTERVAL: Duration = Duration::from_millis(250);
 
 pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
     match work {
@@ -100,17 +100,17 @@ pub fn perform(work: &Work, purge_history: PurgeHistory) -> Result<(), Error> {
         Work::Master { master, write_key, .. } => control_plane::apply(master, write_key),
         Work::EncryptSecrets { key } => secret_rewrite::encrypt_secrets(key, purge_history),
         Work::Join { master } => control_plane::join(master),
-        Work::Joined => control_plane::joined(),
+        Work::Joined => control_plane::finish_join(),
         Work::AwaitControlPlane => control_plane::await_after_runtime_change(),
         Work::Kubelet { version, drain } => node::switch(version, *drain),
         Work::Addons { addons, nodes, ready } => addons::apply(addons, nodes, *ready),
         Work::NetworkProbe { image } => probe_pods::install(image),
-        Work::EtcdSecret => etcd_secret::make(),
+        Work::EtcdSecret => etcd_secret::issue_secret(),
         Work::StorageClass { name } => volumes::create_class(name),
         Work::NoStorageClass { name } => volumes::remove_class(name),
-        Work::ForgetAuthorities => authorities::unpublish_former(&api::admin_client().map_err(Error::Noted)?),
+        Work::ForgetAuthorities => authorities::unpublish_retired(&api::admin_client().map_err(Error::Noted)?),
         Work::TellPods => tokens::propagate(),
-        Work::RestartPods => restart::outdated(),
+        Work::RestartPods => restart::restart_outdated(),
         Work::Unenrol { .. } => node::unenrol(),
         Work::Halt { .. } => stop::halt(),
         Work::Suspend { suspension, .. } => suspension::suspend(suspension),
@@ -161,5 +161,5 @@ fn link(path: &Path, to: &Path) -> Result<(), Error> {
 /// Retries until success. After `limit`, fails with the last error.
 fn retry_until<T>(limit: Duration, attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Error> {
     let timed_out = |why| Note::new("kubernetes-waited").with("seconds", limit.as_secs()).with_note("why", &why);
-    Retry::new(limit, PAUSE).until_ok(attempt).map_err(timed_out).map_err(Error::Noted)
+    Retry::new(limit, RETRY_INTERVAL).until_ok(attempt).map_err(timed_out).map_err(Error::Noted)
 }

@@ -18,10 +18,10 @@ use super::{api, credentials, release, retry_until};
 /// The applied digests. It is a Secret, because a digest would let its reader test guesses of a password in a manifest.
 const RECORD: &str = "/api/v1/namespaces/kube-system/secrets/quorate-manifests";
 /// For CRDs to be established, and for the webhooks of a manifest to start.
-const LIMIT: Duration = Duration::from_secs(120);
-const RETRY: Duration = Duration::from_secs(2);
+const APPLY_TIMEOUT: Duration = Duration::from_secs(120);
+const RETRY_INTERVAL: Duration = Duration::from_secs(2);
 /// Errors that do not depend on other objects, so that waiting cannot help.
-const PERMANENT: [&str; 7] = [
+const PERMANENT_ERRORS: [&str; 7] = [
     "is invalid",
     "failed to create typed patch",
     "(BadRequest)",
@@ -40,12 +40,12 @@ fn record(api: &Api, digests: &BTreeMap<String, String>) -> Result<(), Error> {
     let data = json!({ "digests": STANDARD.encode(json!(digests).to_string()) });
     let secret =
         json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "quorate-manifests" }, "data": data });
-    retry_until(LIMIT, || api.apply(RECORD, &secret))
+    retry_until(APPLY_TIMEOUT, || api.apply(RECORD, &secret))
 }
 
 /// The error for a failed batch, and whether it is permanent.
 fn rejection(batch: &ManifestBatch, stderr: &str) -> (Note, bool) {
-    let permanent = PERMANENT.iter().find_map(|text| stderr.find(text));
+    let permanent = PERMANENT_ERRORS.iter().find_map(|text| stderr.find(text));
     let note = if batch.confidential {
         Note::new("kubernetes-secret-rejected")
     } else {
@@ -62,7 +62,7 @@ fn attempt(batch: &ManifestBatch, dry_run: bool) -> Result<Option<Note>, Error> 
     let dry_run = if dry_run { "--dry-run=server" } else { "--dry-run=none" };
     let words = [&kubectl, "apply", "--server-side", "--force-conflicts", "--field-manager=quorate", dry_run];
     let words = words.into_iter().chain(["--kubeconfig", credentials::ADMIN, "--filename", "-"]).map(str::to_owned);
-    let output = command::of_list(&words.collect::<Vec<_>>(), Some(&Secret::new(batch.text.clone())), LIMIT)?;
+    let output = command::of_list(&words.collect::<Vec<_>>(), Some(&Secret::new(batch.text.clone())), APPLY_TIMEOUT)?;
     match (!output.success).then(|| rejection(batch, &output.stderr)) {
         Some((note, true)) => Err(Error::Noted(note)),
         other => Ok(other.map(|(note, _)| note)),
@@ -78,7 +78,7 @@ fn apply_all(batches: &[ManifestBatch]) -> Result<(), Error> {
             failed.extend(attempt(batch, false)?.map(|note| (batch, note)));
         }
         let Some((_, note)) = failed.first() else { return Ok(()) };
-        if !retry.get_or_insert_with(|| Retry::new(LIMIT, RETRY)).pause() {
+        if !retry.get_or_insert_with(|| Retry::new(APPLY_TIMEOUT, RETRY_INTERVAL)).pause() {
             return Err(Error::Noted(note.clone()));
         }
         pending = failed.into_iter().map(|(batch, _)| batch).collect();
@@ -89,7 +89,7 @@ pub(super) fn apply(update: Option<&Secret>, forget: &[String]) -> Result<(), Er
     let update: Option<ManifestUpdate> = update.and_then(|text| serde_json::from_str(text.expose()).ok());
     let update = update.ok_or_else(|| Error::Damaged("the step is missing the manifests to apply".to_owned()))?;
     let api = api::admin_client().map_err(Error::Noted)?;
-    let mut digests = retry_until(LIMIT, || applied(&api))?;
+    let mut digests = retry_until(APPLY_TIMEOUT, || applied(&api))?;
     // Objects in a new namespace or of a new CRD cannot be checked yet.
     update.batches.iter().try_for_each(|batch| attempt(batch, true).map(drop))?;
     // If this attempt fails halfway, the previous version must be applied again too.

@@ -18,19 +18,19 @@ use wire::resource::IssuedCertificate;
 
 use super::api::{is_ready, kubelet_version, node_path};
 use super::control_plane::{self, ControlPlaneRecord};
-use super::drain::{API_WAIT, cordon, evict};
+use super::drain::{API_TIMEOUT, cordon, evict};
 use super::{
     api, authorities, healthz, link, read, release, retry_until, serving, settings, state_file, stop, write,
     write_if_changed,
 };
 
 /// The kubelet renews its certificate much earlier, unless it was stopped or the renewal failed.
-const DUE: time::Duration = time::Duration::days(14);
-const START: Duration = Duration::from_secs(180);
+const RENEW_BEFORE: time::Duration = time::Duration::days(14);
+const START_TIMEOUT: Duration = Duration::from_secs(180);
 /// A virtual IP appears seconds after its first API server. An external load balancer can take a minute.
-const REGISTER: Duration = Duration::from_secs(60);
+const REGISTER_TIMEOUT: Duration = Duration::from_secs(60);
 /// The kubelet's default.
-const PODS: &str = "110";
+const MAX_PODS: &str = "110";
 const UNCORDON_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Why the node is cordoned. It is recorded first, so that an interrupted run can be resumed.
@@ -70,7 +70,7 @@ impl CordonReason {
         let before = match read(self.file()).or_else(|| read(self.other().file())) {
             Some(before) => before,
             None => {
-                let seen = retry_until(API_WAIT, || api.get(&node_path(node)))?;
+                let seen = retry_until(API_TIMEOUT, || api.get(&node_path(node)))?;
                 let cordoned = seen.as_ref().is_some_and(|it| it["spec"]["unschedulable"] == true);
                 PriorState { cordoned, ready: is_ready(node, seen.as_ref()).is_ok() }
             }
@@ -96,7 +96,7 @@ impl CordonReason {
 pub(super) fn is_enrolled() -> bool {
     [(KUBELET_IDENTITY, CLIENT_CA), (serving::CURRENT, CA)].into_iter().all(|(file, stem)| {
         let until = authorities::current(&fs::read_to_string(file).unwrap_or_default(), stem);
-        until.is_some_and(|until| until - OffsetDateTime::now_utc() >= DUE)
+        until.is_some_and(|until| until - OffsetDateTime::now_utc() >= RENEW_BEFORE)
     })
 }
 
@@ -112,7 +112,11 @@ pub(super) fn enrol(issued: Option<(&IssuedCertificate, &IssuedCertificate)>, ro
     if host_system::systemd::unit(KUBELET).active == "active" {
         systemctl("restart", KUBELET)?;
     }
-    if rolling { retry_until(START, || healthz::kubelet(components::kubernetes::KUBELET_HEALTH)) } else { Ok(()) }
+    if rolling {
+        retry_until(START_TIMEOUT, || healthz::check_kubelet(components::kubernetes::KUBELET_HEALTH))
+    } else {
+        Ok(())
+    }
 }
 
 pub(super) fn unenrol() -> Result<(), Error> {
@@ -130,7 +134,7 @@ fn object(name: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Value {
     let taints: Vec<_> =
         super::roles::taint(roles).into_iter().chain(taints.iter().map(|taint| json!(taint))).collect();
     let processors = std::thread::available_parallelism().map_or(1, usize::from);
-    let room = json!({ "cpu": processors.to_string(), "memory": format!("{}Mi", host_system::kernel::memory_mib()), "pods": PODS });
+    let room = json!({ "cpu": processors.to_string(), "memory": format!("{}Mi", host_system::kernel::memory_mib()), "pods": MAX_PODS });
     json!({
         "apiVersion": "v1", "kind": "Node", "metadata": { "name": name },
         "spec": { "taints": taints }, "status": { "capacity": room, "allocatable": room },
@@ -140,7 +144,7 @@ fn object(name: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Value {
 pub(super) fn register(name: &str, endpoint: &str, roles: Roles, taints: &BTreeSet<Taint>) -> Result<(), Error> {
     let node = object(name, roles, taints);
     let api = api::node_at(endpoint).map_err(Error::Noted)?;
-    let registered = retry_until(REGISTER, || api.ask("POST", "/api/v1/nodes", Some(("json", &node)), &[409]));
+    let registered = retry_until(REGISTER_TIMEOUT, || api.ask("POST", "/api/v1/nodes", Some(("json", &node)), &[409]));
     let note = |why: Error| Note::new("kubernetes-not-joined").with("endpoint", endpoint).with_note("why", &why.note());
     registered.map(drop).map_err(|why| Error::Noted(note(why)))
 }
@@ -152,12 +156,12 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
         CordonReason::Upgrade.drain(&api, &node)?;
     }
     let former = release::current().unwrap_or_default();
-    release::make_current(version)?;
+    release::activate(version)?;
     match ControlPlaneRecord::load() {
-        Some(written) => restart_on_master(&node, &written)?,
+        Some(record) => restart_on_control_plane(&node, &record)?,
         None => systemctl("restart", KUBELET)?,
     }
-    retry_until(START, || {
+    retry_until(START_TIMEOUT, || {
         let seen = api.get(&node_path(&node.name))?;
         let reported = seen.as_ref().and_then(kubelet_version).unwrap_or("-");
         // Custom builds append a suffix to the version.
@@ -175,14 +179,14 @@ pub(super) fn switch(version: &str, drain: bool) -> Result<(), Error> {
 
 /// A kubelet of another version may consider the containers changed, and kill them seconds after it starts. So the API
 /// server is stopped gracefully first, and the step waits until the new kubelet has restarted it.
-fn restart_on_master(node: &Node, written: &ControlPlaneRecord) -> Result<(), Error> {
+fn restart_on_control_plane(node: &Node, record: &ControlPlaneRecord) -> Result<(), Error> {
     let _lock = control_plane::lock_control_plane()?;
     let ready = |address: &SocketAddr| api::anonymous(*address, Duration::from_secs(5)).ready();
-    retry_until(START, || node.other_masters.iter().map(ready).reduce(Result::or).unwrap_or(Ok(())))?;
+    retry_until(START_TIMEOUT, || node.other_masters.iter().map(ready).reduce(Result::or).unwrap_or(Ok(())))?;
     crate::heartbeat::stop_kubelet()?;
     let ended = stop::stop_api_server();
     systemctl("start", KUBELET).and(ended)?;
-    retry_until(START, || ready(&written.master.address))
+    retry_until(START_TIMEOUT, || ready(&record.master.address))
 }
 
 /// The node daemon uncordons the node when the host leaves maintenance.
@@ -204,8 +208,8 @@ pub fn end_maintenance(node: &str) -> Result<(), Note> {
     uncordon_after_maintenance(node, Some(UNCORDON_TIMEOUT))
 }
 
-pub(super) fn uncordon_after_maintenance(node: &str, patience: Option<Duration>) -> Result<(), Note> {
-    if maintenance_is_over(node) { CordonReason::Maintenance.end(&api::node(patience)?, node) } else { Ok(()) }
+pub(super) fn uncordon_after_maintenance(node: &str, timeout: Option<Duration>) -> Result<(), Note> {
+    if maintenance_is_over(node) { CordonReason::Maintenance.end(&api::node(timeout)?, node) } else { Ok(()) }
 }
 
 /// Whether the host has left maintenance, but the node is not uncordoned yet.

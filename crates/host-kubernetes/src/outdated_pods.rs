@@ -10,7 +10,7 @@ use wire::Note;
 use super::api::{controller, has_ended, name, readiness};
 
 /// One in this many pods of a large controller is evicted at a time.
-const SHARE: usize = 10;
+const EVICT_ONE_IN: usize = 10;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Outdated {
@@ -71,7 +71,7 @@ fn by_controller(pods: &[Value]) -> BTreeMap<&str, Vec<&Value>> {
 
 impl Controller {
     /// The current desired number of pods: it may have been scaled down or deleted. `None` for an unknown kind.
-    pub fn wants(&self, api: &Api) -> Result<Option<usize>, Note> {
+    pub fn desired_replicas(&self, api: &Api) -> Result<Option<usize>, Note> {
         let count = match self.kind.as_str() {
             "DaemonSet" => "/status/desiredNumberScheduled",
             "ReplicaSet" | "StatefulSet" => "/spec/replicas",
@@ -92,7 +92,7 @@ pub(super) struct Round<'p> {
     /// Controllers with fewer ready pods than before.
     pub awaited: Vec<String>,
     /// Pods that only the operator may delete.
-    pub kept: Vec<&'p Value>,
+    pub unevictable: Vec<&'p Value>,
 }
 
 impl Outdated {
@@ -112,7 +112,7 @@ impl Outdated {
         (!outdated.pods.is_empty()).then_some(outdated)
     }
 
-    pub fn and(mut self, other: Self) -> Self {
+    pub fn merge(mut self, other: Self) -> Self {
         self.pods.extend(other.pods);
         self.controllers.extend(other.controllers);
         self
@@ -121,21 +121,23 @@ impl Outdated {
     pub fn round<'p>(
         &self,
         pods: &'p [Value],
-        wants: impl Fn(&Controller) -> Result<Option<usize>, Note>,
+        desired_replicas: impl Fn(&Controller) -> Result<Option<usize>, Note>,
     ) -> Result<Round<'p>, Note> {
         let mut all = by_controller(pods);
         let is_outdated = |pod: &&Value| self.pods.contains(uid(&pod["metadata"]));
-        let kept = all.remove("").into_iter().flatten().filter(is_live).filter(is_outdated).collect();
-        let mut round = Round { kept, ..Round::default() };
+        let unevictable = all.remove("").into_iter().flatten().filter(is_live).filter(is_outdated).collect();
+        let mut round = Round { unevictable, ..Round::default() };
         for (id, controller) in &self.controllers {
             let has = all.remove(id.as_str()).unwrap_or_default();
             let (ready, unready): (Vec<_>, Vec<_>) = has.iter().copied().filter(is_live).partition(is_ready);
             // Unready pods serve no traffic, and may need the restart to become ready.
             round.evict.extend(unready.into_iter().filter(is_outdated));
-            if ready.len() < controller.ready && ready.len() < wants(controller)?.unwrap_or(has.len()) {
+            if ready.len() < controller.ready && ready.len() < desired_replicas(controller)?.unwrap_or(has.len()) {
                 round.awaited.push(format!("{} {}/{}", controller.kind, controller.namespace, controller.name));
             } else {
-                round.evict.extend(ready.into_iter().filter(is_outdated).take((controller.ready / SHARE).max(1)));
+                round
+                    .evict
+                    .extend(ready.into_iter().filter(is_outdated).take((controller.ready / EVICT_ONE_IN).max(1)));
             }
         }
         Ok(round)
@@ -164,7 +166,7 @@ mod tests {
     fn the_next_pod_is_evicted_once_the_ready_count_has_recovered() {
         let outdated =
             Outdated::among(&pods("a-1 a-2 b-1 b-2! bare-1 job-1 other-1"), |pod| name(pod)[1] != "other-1").unwrap();
-        for (now, wanted, evicted, awaited, kept) in [
+        for (now, wanted, evicted, awaited, unevictable) in [
             ("a-1 a-2 b-1 b-2! bare-1 job-1 other-1", Some(2), "a-1 b-2 b-1", 0, 2),
             ("a-2 b-3 b-4!", Some(2), "", 1, 0),
             ("a-2 a-3! b-3", None, "", 1, 0),
@@ -177,7 +179,10 @@ mod tests {
             let now = pods(now);
             let round = outdated.round(&now, |_| Ok(wanted)).unwrap();
             let names: Vec<_> = round.evict.iter().map(|pod| name(pod)[1]).collect();
-            assert_eq!((names.join(" ").as_str(), round.awaited.len(), round.kept.len()), (evicted, awaited, kept));
+            assert_eq!(
+                (names.join(" ").as_str(), round.awaited.len(), round.unevictable.len()),
+                (evicted, awaited, unevictable)
+            );
         }
     }
 }

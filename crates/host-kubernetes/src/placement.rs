@@ -13,8 +13,8 @@ use wire::placement::{Access, DEADLINE_S, Inventory, PAGE_LIMIT_S, Reading, Sour
 
 use super::api;
 
-const PAGE: usize = 500;
-const PAGE_LIMIT: Duration = Duration::from_secs(PAGE_LIMIT_S);
+const PAGE_SIZE: usize = 500;
+const PAGE_TIMEOUT: Duration = Duration::from_secs(PAGE_LIMIT_S);
 const BUDGETS: &str = "/apis/policy/v1/poddisruptionbudgets";
 /// Before Kubernetes 1.21.
 const BETA_BUDGETS: &str = "/apis/policy/v1beta1/poddisruptionbudgets";
@@ -25,7 +25,7 @@ pub fn read(source: &Source) -> Reading {
     let deadline = Instant::now() + Duration::from_secs(DEADLINE_S);
     match &source.access {
         Access::Own => {
-            let api = api::admin(BALANCER, PAGE_LIMIT)?;
+            let api = api::admin(BALANCER, PAGE_TIMEOUT)?;
             collect(source, deadline, &|path| Ok(api.ask("GET", path, None, &[])?.unwrap_or_default())).map(Some)
         }
         Access::Kubectl { programs, kubeconfigs } => {
@@ -38,9 +38,10 @@ pub fn read(source: &Source) -> Reading {
 }
 
 fn kubectl(program: &str, kubeconfig: &str, path: &str) -> Result<Value, Note> {
-    let failed =
-        |said: &str| Note::new("platform-program-fails").with("program", "kubectl").with("said", sanitize_line(said));
-    let output = command::run(program, &["--kubeconfig", kubeconfig, "get", "--raw", path], PAGE_LIMIT)
+    let failed = |stderr: &str| {
+        Note::new("platform-program-fails").with("program", "kubectl").with("said", sanitize_line(stderr))
+    };
+    let output = command::run(program, &["--kubeconfig", kubeconfig, "get", "--raw", path], PAGE_TIMEOUT)
         .map_err(|error| failed(&error.to_string()))?;
     if !output.success {
         return Err(failed(&output.stderr));
@@ -70,7 +71,7 @@ fn list(get: Get<'_>, path: &str, deadline: Instant, mut add: impl FnMut(&Value)
         if Instant::now() >= deadline {
             return Err(Note::new("placement-timeout").with("seconds", DEADLINE_S));
         }
-        let page = get(&format!("{path}?limit={PAGE}&continue={token}"))?;
+        let page = get(&format!("{path}?limit={PAGE_SIZE}&continue={token}"))?;
         if !page["metadata"].is_object() {
             return Err(Note::new("placement-no-list").with("path", path));
         }
@@ -105,8 +106,8 @@ mod tests {
         match resource {
             "/api/v1/nodes" | BETA_BUDGETS => Ok(json!({ "metadata": {}, "items": [] })),
             "/api/v1/pods" => {
-                let next = (first + PAGE < PODS).then(|| (first + PAGE).to_string());
-                let items: Vec<_> = (first..first + PAGE).map(pod).collect();
+                let next = (first + PAGE_SIZE < PODS).then(|| (first + PAGE_SIZE).to_string());
+                let items: Vec<_> = (first..first + PAGE_SIZE).map(pod).collect();
                 Ok(json!({ "metadata": { "continue": next }, "items": items }))
             }
             _ => Err(Note::new("refused")),

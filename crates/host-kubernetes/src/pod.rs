@@ -66,8 +66,9 @@ fn schedule(api: &Api, image: &str) -> Result<Option<Note>, Note> {
     }
     api.ask("DELETE", &path, None, &[404])?;
     let _ = api.send("DELETE", &format!("{PODS}?labelSelector={LABEL}%3C{}", now_s - LIFE_S), None);
-    let said = pod["status"]["conditions"][0]["message"].as_str().map_or_else(|| "Pending".to_owned(), sanitize_line);
-    Ok(pod["spec"]["nodeName"].is_null().then(|| Note::new("kubernetes-unscheduled").with("said", said)))
+    let message =
+        pod["status"]["conditions"][0]["message"].as_str().map_or_else(|| "Pending".to_owned(), sanitize_line);
+    Ok(pod["spec"]["nodeName"].is_null().then(|| Note::new("kubernetes-unscheduled").with("said", message)))
 }
 
 #[cfg(test)]

@@ -12,23 +12,23 @@ use wire::Note;
 use wire::kubernetes::{Check, KUBELET, KUBELET_VERSION};
 
 use super::api::{kubelet_version, node_path};
-use super::healthz::{healthy, kubelet};
+use super::healthz::{check_component, check_kubelet};
 use super::node::{CordonReason, maintenance_is_over};
 use super::{api, network_plugin, settings};
 
 /// An etcd election stalls all API servers at once, so moving the virtual IP during one gains nothing.
-const ELECTION: Duration = Duration::from_secs(3);
-const QUICK: Duration = Duration::from_millis(700);
+const ELECTION_GRACE_PERIOD: Duration = Duration::from_secs(3);
+const READINESS_TIMEOUT: Duration = Duration::from_millis(700);
 
 /// The agent's connection, and the time of its last successful readiness check.
-static LAST: Mutex<Option<(Api, Instant)>> = Mutex::new(None);
+static LAST_READY: Mutex<Option<(Api, Instant)>> = Mutex::new(None);
 
 pub fn probe(check: &Check) -> ProbeResult {
     let seen = match check {
         Check::Serves { address } => serves(*address),
         Check::Writes { address } => writes(*address),
-        Check::Healthy { program, port } => healthy(program, *port),
-        Check::Kubelet { address } => kubelet(*address),
+        Check::Healthy { program, port } => check_component(program, *port),
+        Check::Kubelet { address } => check_kubelet(*address),
         Check::KubeletStable { address } => kubelet_stable(*address),
         Check::Quota { address } => return super::quota::probe(*address),
         Check::Schedules { image } => return super::pod::probe(image),
@@ -52,8 +52,8 @@ fn only_etcd(page: &str) -> bool {
 }
 
 fn serves(address: SocketAddr) -> Result<(), Note> {
-    let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
-    let api = last.as_ref().map_or_else(|| api::anonymous(address, QUICK), |(api, _)| api.clone());
+    let mut last = LAST_READY.lock().unwrap_or_else(PoisonError::into_inner);
+    let api = last.as_ref().map_or_else(|| api::anonymous(address, READINESS_TIMEOUT), |(api, _)| api.clone());
     let (why, waits) = match api.send("GET", "/readyz", None) {
         Ok((200, _)) => {
             *last = Some((api, Instant::now()));
@@ -62,7 +62,7 @@ fn serves(address: SocketAddr) -> Result<(), Note> {
         Ok(answer) => (api.refused("/readyz", &answer), only_etcd(&answer.1)),
         Err(error) => (api.silent(&error), matches!(error, ureq::Error::Timeout(_))),
     };
-    *last = last.take().filter(|(_, when)| waits && when.elapsed() < ELECTION);
+    *last = last.take().filter(|(_, when)| waits && when.elapsed() < ELECTION_GRACE_PERIOD);
     if last.is_some() { Ok(()) } else { Err(why) }
 }
 
@@ -75,15 +75,15 @@ fn writes(address: SocketAddr) -> Result<(), Note> {
 }
 
 fn kubelet_stable(address: SocketAddr) -> Result<(), Note> {
-    const STABLE: Duration = Duration::from_secs(5);
+    const MIN_HEALTHY_TIME: Duration = Duration::from_secs(5);
     /// An invocation of the unit, and when it was first seen healthy.
     static HEALTHY: Mutex<Option<(Option<PathBuf>, Instant)>> = Mutex::new(None);
-    kubelet(address)?;
+    check_kubelet(address)?;
     let (invocation, mut healthy) =
         (host_system::systemd::invocation(KUBELET), HEALTHY.lock().unwrap_or_else(PoisonError::into_inner));
     healthy.take_if(|(seen, _)| *seen != invocation);
     let (_, since) = healthy.get_or_insert_with(|| (invocation, Instant::now()));
-    if since.elapsed() >= STABLE { Ok(()) } else { Err(Note::new("kubelet-starting")) }
+    if since.elapsed() >= MIN_HEALTHY_TIME { Ok(()) } else { Err(Note::new("kubelet-starting")) }
 }
 
 fn ready() -> Result<ProbeResult, Note> {

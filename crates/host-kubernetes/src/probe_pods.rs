@@ -19,7 +19,7 @@ pub(super) const DNS_SERVICE: &str = "kube-dns";
 pub(super) const PORT: u16 = 9;
 
 const RBAC: &str = "rbac.authorization.k8s.io";
-const LIMIT: Duration = Duration::from_secs(60);
+const API_TIMEOUT: Duration = Duration::from_secs(60);
 
 fn path(version: &str, resource: &str) -> String {
     let root = if version == "v1" { "api" } else { "apis" };
@@ -82,7 +82,7 @@ fn objects(image: &str) -> Vec<(String, Value)> {
 /// The pods are not awaited: they may need a network plugin that is not installed yet.
 pub(super) fn install(image: &str) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
-    objects(image).iter().try_for_each(|(path, object)| retry_until(LIMIT, || api.apply(path, object)))
+    objects(image).iter().try_for_each(|(path, object)| retry_until(API_TIMEOUT, || api.apply(path, object)))
 }
 
 pub(super) fn is_installed(api: &Api) -> Result<bool, Note> {

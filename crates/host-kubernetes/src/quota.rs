@@ -18,15 +18,15 @@ static LAST: Mutex<Option<(Instant, ProbeResult)>> = Mutex::new(None);
 pub(super) fn probe(address: SocketAddr) -> ProbeResult {
     let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
     if last.as_ref().is_none_or(|(when, _)| when.elapsed() >= CACHE_TTL) {
-        let asked =
+        let response =
             http::client(http::direct_config(LIMIT / 2).build()).get(format!("http://{address}/metrics")).call();
-        let page = asked.and_then(|mut answer| answer.body_mut().read_to_string()).unwrap_or_default();
-        *last = Some((Instant::now(), judge(&page).unwrap_or_else(ProbeResult::good)));
+        let page = response.and_then(|mut answer| answer.body_mut().read_to_string()).unwrap_or_default();
+        *last = Some((Instant::now(), evaluate(&page).unwrap_or_else(ProbeResult::good)));
     }
     last.as_ref().map_or_else(ProbeResult::good, |(_, seen)| seen.clone())
 }
 
-fn judge(page: &str) -> Option<ProbeResult> {
+fn evaluate(page: &str) -> Option<ProbeResult> {
     // Large numbers come with an exponent.
     let metric = |name: &str| {
         let value: f64 = page.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '))?.parse().ok()?;
@@ -50,7 +50,8 @@ mod tests {
                 "# HELP etcd_server_quota_backend_bytes Current\netcd_mvcc_db_total_size_in_bytes {size}\n\
                  etcd_mvcc_db_total_size_in_use_in_bytes 1\netcd_server_quota_backend_bytes 4.294967296e+09\n"
             );
-            judge(&page).map(|seen| (seen.ok, seen.readings[ETCD_SIZE].clone(), seen.note.map(|note| note.to_string())))
+            evaluate(&page)
+                .map(|seen| (seen.ok, seen.readings[ETCD_SIZE].clone(), seen.note.map(|note| note.to_string())))
         };
         assert_eq!(told("20480"), Some((true, "20480".to_owned(), None)));
         let note = Some("kubernetes-quota quota=4096 size=3337".to_owned());

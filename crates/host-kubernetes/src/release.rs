@@ -30,7 +30,7 @@ pub(super) fn current() -> Option<String> {
     Some(fs::read_link(version_dir(CURRENT)).ok()?.to_str()?.to_owned())
 }
 
-pub(super) fn make_current(version: &str) -> Result<(), Error> {
+pub(super) fn activate(version: &str) -> Result<(), Error> {
     link(&version_dir(CURRENT), Path::new(version))
 }
 
@@ -82,5 +82,5 @@ pub(super) fn fetch(release: &Release, from: &str) -> Result<(), Error> {
     }
     write_if_changed(&here.join("kubelet.env"), flags(release).as_bytes(), 0o644)?;
     write(&here.join(COMPLETE), release)?;
-    if current().is_none() { make_current(version) } else { Ok(()) }
+    if current().is_none() { activate(version) } else { Ok(()) }
 }

@@ -12,19 +12,19 @@ use wire::registry::abbreviated_list;
 use wire::{Note, code};
 
 use super::api::name;
-use super::drain::{API_WAIT, evict_pod};
+use super::drain::{API_TIMEOUT, evict_pod};
 use super::outdated_pods::{Outdated, pods, runs_to_completion};
 use super::tokens::TokenRollout;
 use super::{api, etcd_secret, retry_until, state_file};
 
 /// How long to wait until the next pod can be evicted.
-const PROGRESS: Duration = Duration::from_secs(300);
+const PROGRESS_TIMEOUT: Duration = Duration::from_secs(300);
 /// How long one step evicts, which leaves time for the last pod before the step's timeout. The next pass continues.
-const STEP: Duration = Duration::from_secs(600);
+const MAX_STEP_DURATION: Duration = Duration::from_secs(600);
 /// Between two lists of all pods.
-const PAUSE: Duration = Duration::from_secs(2);
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
-fn named(pods: &[&Value]) -> String {
+fn pod_names(pods: &[&Value]) -> String {
     abbreviated_list(&pods.iter().map(|pod| name(pod).join("/")).collect::<Vec<_>>())
 }
 
@@ -36,9 +36,9 @@ enum Progress {
 }
 
 fn advance(api: &Api, outdated: &Outdated) -> Result<Progress, Note> {
-    std::thread::sleep(PAUSE);
+    std::thread::sleep(POLL_INTERVAL);
     let pods = pods(api)?;
-    let round = outdated.round(&pods, |controller| controller.wants(api))?;
+    let round = outdated.round(&pods, |controller| controller.desired_replicas(api))?;
     // A refused eviction, as for a pod with two budgets, does not block the others.
     let gone: Vec<_> = round.evict.iter().map(|pod| evict_pod(api, pod)).collect();
     if gone.contains(&Ok(true)) {
@@ -49,40 +49,40 @@ fn advance(api: &Api, outdated: &Outdated) -> Result<Progress, Note> {
     }
     if !round.evict.is_empty() {
         gone.into_iter().try_for_each(|gone| gone.map(drop))?;
-        return Err(Note::new("kubernetes-restart-budget").with("pods", named(&round.evict)));
+        return Err(Note::new("kubernetes-restart-budget").with("pods", pod_names(&round.evict)));
     }
-    let kept = || Note::new("kubernetes-restart-kept").with("pods", named(&round.kept));
-    match &round.kept[..] {
+    let unevictable = || Note::new("kubernetes-restart-kept").with("pods", pod_names(&round.unevictable));
+    match &round.unevictable[..] {
         [] => Ok(Progress::Done),
-        all if all.iter().all(|pod| runs_to_completion(pod)) => Err(kept()),
-        _ => Ok(Progress::Stuck(kept())),
+        all if all.iter().all(|pod| runs_to_completion(pod)) => Err(unevictable()),
+        _ => Ok(Progress::Stuck(unevictable())),
     }
 }
 
-pub(super) fn outdated() -> Result<(), Error> {
+pub(super) fn restart_outdated() -> Result<(), Error> {
     // The step of a killed run may still be running.
     let path = state_file("restart.lock");
     let _lock =
         File::create(&path).and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot lock", path))?;
     let (api, begun) = (api::admin_client().map_err(Error::Noted)?, Instant::now());
-    let (secret, mut told) = retry_until(API_WAIT, || Ok((etcd_secret::read(&api)?, TokenRollout::read(&api)?)))?;
+    let (secret, mut rollout) = retry_until(API_TIMEOUT, || Ok((etcd_secret::read(&api)?, TokenRollout::read(&api)?)))?;
     let (of_secret, of_api) =
-        (secret.as_ref().and_then(etcd_secret::outdated), told.as_mut().and_then(|told| told.outdated.take()));
+        (secret.as_ref().and_then(etcd_secret::outdated), rollout.as_mut().and_then(|rollout| rollout.outdated.take()));
     // Together, so that a pod on both lists restarts once.
-    let Some(all) = of_secret.iter().chain(&of_api).cloned().reduce(Outdated::and) else { return Ok(()) };
+    let Some(all) = of_secret.iter().chain(&of_api).cloned().reduce(Outdated::merge) else { return Ok(()) };
     loop {
-        match retry_until(PROGRESS, || advance(&api, &all))? {
-            Progress::Evicted if begun.elapsed() < STEP => {}
+        match retry_until(PROGRESS_TIMEOUT, || advance(&api, &all))? {
+            Progress::Evicted if begun.elapsed() < MAX_STEP_DURATION => {}
             Progress::Evicted => {
-                let late = Note::new(code::STEP_TIMEOUT).with("seconds", STEP.as_secs());
+                let late = Note::new(code::STEP_TIMEOUT).with("seconds", MAX_STEP_DURATION.as_secs());
                 return Err(Error::Noted(late.with("doing", Work::RestartPods.key())));
             }
             Progress::Done => break,
             Progress::Stuck(why) => return Err(Error::Noted(why)),
         }
     }
-    retry_until(API_WAIT, || {
-        of_secret.iter().try_for_each(|_| etcd_secret::restarted(&api))?;
-        told.iter().try_for_each(|told| told.write(&api))
+    retry_until(API_TIMEOUT, || {
+        of_secret.iter().try_for_each(|_| etcd_secret::clear_outdated(&api))?;
+        rollout.iter().try_for_each(|rollout| rollout.write(&api))
     })
 }

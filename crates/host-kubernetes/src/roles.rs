@@ -7,7 +7,7 @@ use wire::kubernetes::Roles;
 
 use super::api::node_path;
 
-pub(super) const MASTER: &str = "node-role.kubernetes.io/control-plane";
+pub(super) const CONTROL_PLANE: &str = "node-role.kubernetes.io/control-plane";
 const WORKER: &str = "node-role.kubernetes.io/worker";
 
 pub(super) fn taints(node: &Value) -> impl Iterator<Item = &Value> {
@@ -16,13 +16,13 @@ pub(super) fn taints(node: &Value) -> impl Iterator<Item = &Value> {
 
 /// The taint that keeps pods off a node without the worker role.
 pub(super) fn taint(roles: Roles) -> Option<Value> {
-    (!roles.worker).then(|| json!({ "key": MASTER, "effect": "NoSchedule" }))
+    (!roles.worker).then(|| json!({ "key": CONTROL_PLANE, "effect": "NoSchedule" }))
 }
 
 /// `None` if the node's taint does not match its labels.
 pub(super) fn roles(node: &Value) -> Option<Roles> {
-    let [master, worker] = [MASTER, WORKER].map(|label| node["metadata"]["labels"][label].is_string());
-    (taints(node).any(|taint| taint["key"] == MASTER) != worker).then_some(Roles { master, worker })
+    let [master, worker] = [CONTROL_PLANE, WORKER].map(|label| node["metadata"]["labels"][label].is_string());
+    (taints(node).any(|taint| taint["key"] == CONTROL_PLANE) != worker).then_some(Roles { master, worker })
 }
 
 pub(super) fn set_roles(api: &Api, name: &str, wanted: Roles) -> Result<(), Note> {
@@ -30,8 +30,9 @@ pub(super) fn set_roles(api: &Api, name: &str, wanted: Roles) -> Result<(), Note
     if roles(&node) == Some(wanted) {
         return Ok(());
     }
-    let taints: Vec<_> = taints(&node).filter(|taint| taint["key"] != MASTER).cloned().chain(taint(wanted)).collect();
-    let labels = json!({ MASTER: wanted.master.then_some(""), WORKER: wanted.worker.then_some("") });
+    let taints: Vec<_> =
+        taints(&node).filter(|taint| taint["key"] != CONTROL_PLANE).cloned().chain(taint(wanted)).collect();
+    let labels = json!({ CONTROL_PLANE: wanted.master.then_some(""), WORKER: wanted.worker.then_some("") });
     // The patch replaces the list of taints, so it must fail if a controller has changed the node.
     let metadata = json!({ "labels": labels, "resourceVersion": node["metadata"]["resourceVersion"] });
     api.merge(&node_path(name), &json!({ "metadata": metadata, "spec": { "taints": taints } }))

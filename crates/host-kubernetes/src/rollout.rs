@@ -10,7 +10,7 @@ use wire::Note;
 use super::static_pod::{PODS, StaticPod};
 use super::{api, healthz, retry_until};
 
-const START: Duration = Duration::from_secs(300);
+const START_TIMEOUT: Duration = Duration::from_secs(300);
 /// The kubelet restarts a container at once, and then after 10 s, so the third exit comes after about 15 s.
 const TRIAL_RESTARTS: u32 = 2;
 /// Without a configuration to return to, waiting longer costs nothing, and etcd may still be starting.
@@ -19,7 +19,7 @@ const OTHER_RESTARTS: u32 = 4;
 /// `trial`: the configuration is new and can be rolled back, so all three components must prove that they accept it.
 pub(super) fn await_pods(revision: &str, address: SocketAddr, trial: bool) -> Result<(), Error> {
     let mut found: Vec<(StaticPod, u32)> = Vec::new();
-    let crash = retry_until(START, || {
+    let crash = retry_until(START_TIMEOUT, || {
         let sandboxes = PODS.into_iter().skip(found.len()).try_for_each(|name| {
             let pod = StaticPod::find(name, revision)?;
             let limit = if trial { TRIAL_RESTARTS } else { pod.restarts().unwrap_or(0) + OTHER_RESTARTS };
@@ -36,5 +36,8 @@ pub(super) fn await_pods(revision: &str, address: SocketAddr, trial: bool) -> Re
 
 fn check_health(address: SocketAddr, all_components: bool) -> Result<(), Note> {
     api::admin(address, Duration::from_secs(5))?.ready()?;
-    HEALTH_PORTS.iter().filter(|_| all_components).try_for_each(|(program, port)| healthz::healthy(program, *port))
+    HEALTH_PORTS
+        .iter()
+        .filter(|_| all_components)
+        .try_for_each(|(program, port)| healthz::check_component(program, *port))
 }

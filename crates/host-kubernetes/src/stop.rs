@@ -10,7 +10,7 @@ use super::static_pod::PODS;
 use super::{control_plane, ctr, release, retry_until};
 
 /// Releases before 1.27 would wait a minute for their watches.
-const GRACE: Duration = Duration::from_secs(12);
+const API_SERVER_GRACE: Duration = Duration::from_secs(12);
 
 /// The kubelet must be stopped. The API server gets time to report itself not ready, so that its clients leave first.
 pub(super) fn stop_api_server() -> Result<(), Error> {
@@ -21,7 +21,7 @@ pub(super) fn stop_api_server() -> Result<(), Error> {
         for id in servers.split_whitespace() {
             ctr::best_effort(&["tasks", "kill", "--signal", signal, id]);
         }
-        retry_until(GRACE, || {
+        retry_until(API_SERVER_GRACE, || {
             let runs =
                 ctr::best_effort(&["tasks", "list", "--quiet"]).split_whitespace().any(|id| servers.contains(id));
             if runs { Err(Note::new("kubernetes-pods-stay")) } else { Ok(()) }
@@ -36,7 +36,7 @@ pub(super) fn halt() -> Result<(), Error> {
         return Ok(());
     }
     let _lock = control_plane::lock_control_plane()?;
-    control_plane::ControlPlaneRecord::load().map(control_plane::ControlPlaneRecord::stopped).transpose()?;
+    control_plane::ControlPlaneRecord::load().map(control_plane::ControlPlaneRecord::mark_stopped).transpose()?;
     crate::heartbeat::stop_kubelet()?;
     // The next run writes them again. An API server that started without the snapshot's encryption key would never become
     // ready, and a kubelet that has not reached the API cannot replace a pod.
@@ -67,7 +67,7 @@ fn containers() -> String {
     ctr::best_effort(&["containers", "list", "--quiet", r#"labels."io.cri-containerd.kind"==container"#])
 }
 
-/// Asks all containers to exit, once the kubelet has stopped. Some may still run afterwards.
+/// Sends SIGTERM to all containers, once the kubelet has stopped. Some may still run afterwards.
 pub(super) fn terminate_containers() {
     let containers = containers();
     let running = || -> Vec<String> {

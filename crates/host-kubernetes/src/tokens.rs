@@ -26,7 +26,7 @@ const SECRETS: &str = "/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fserv
 const PUBLISHED: &str = "/api/v1/configmaps?fieldSelector=metadata.name%3Dkube-root-ca.crt";
 /// `kubeadm join` uses it to discover the API servers.
 const CLUSTER_INFO: &str = "/api/v1/namespaces/kube-public/configmaps/cluster-info";
-const LIMIT: Duration = Duration::from_secs(300);
+const PROPAGATION_TIMEOUT: Duration = Duration::from_secs(300);
 
 /// The progress of the propagation. It is stored in Kubernetes, so a snapshot restore reverts it with the tokens.
 #[derive(Serialize, Deserialize)]
@@ -49,8 +49,8 @@ fn stamp() -> String {
     hash::of((trusted(CA) + &read(SIGNING[1]).unwrap_or_default()).as_bytes()).hex().to_owned()
 }
 
-pub(super) fn is_due(told: Option<&TokenRollout>) -> bool {
-    told.map_or_else(was_replaced, |told| told.stamp != stamp())
+pub(super) fn is_due(rollout: Option<&TokenRollout>) -> bool {
+    rollout.map_or_else(was_replaced, |rollout| rollout.stamp != stamp())
 }
 
 /// Whether a rotation of the API servers' CA has ever begun.
@@ -111,7 +111,7 @@ fn publish_for_kubeadm(api: &Api) -> Result<(), Note> {
 struct RoleHolders(BTreeSet<String>);
 
 impl RoleHolders {
-    fn by(bindings: &[Value]) -> Self {
+    fn from_bindings(bindings: &[Value]) -> Self {
         let is_given = |binding: &&Value| binding["metadata"]["labels"]["kubernetes.io/bootstrapping"].is_null();
         let user = |binding: &Value, subject: &Value| {
             let (namespace, name) =
@@ -149,14 +149,14 @@ pub(super) fn propagate() -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
     // The operator must delete pods that no controller recreates. They are reported once, before they lose API access.
     let announces = read(FORMER_CAS).is_some_and(|former| former.contains(pki::first(&trusted(CA)).trim()));
-    retry_until(LIMIT, || {
+    retry_until(PROPAGATION_TIMEOUT, || {
         if !is_due(TokenRollout::read(&api)?.as_ref()) {
             return Ok(());
         }
         let secrets = refresh_token_secrets(&api)?;
         publish_for_kubeadm(&api)?;
         let bindings = |kind: &str| api.list(&format!("/apis/rbac.authorization.k8s.io/v1/{kind}bindings"));
-        let entitled = RoleHolders::by(&[bindings("clusterrole")?, bindings("role")?].concat());
+        let entitled = RoleHolders::from_bindings(&[bindings("clusterrole")?, bindings("role")?].concat());
         let reads = |pod: &Value| (announces || is_recreated(pod)) && entitled.uses_api(pod, &secrets);
         TokenRollout { stamp: stamp(), outdated: Outdated::among(&pods(&api)?, reads) }.write(&api)
     })
@@ -171,7 +171,7 @@ mod tests {
         let binding = |subject: Value| json!({ "metadata": { "namespace": "a" }, "subjects": [subject] });
         let mut default = binding(json!({ "kind": "Group", "name": "system:serviceaccounts" }));
         default["metadata"]["labels"] = json!({ "kubernetes.io/bootstrapping": "rbac-defaults" });
-        let entitled = RoleHolders::by(&[
+        let entitled = RoleHolders::from_bindings(&[
             default,
             binding(json!({ "kind": "Group", "name": "system:authenticated" })),
             binding(json!({ "kind": "ServiceAccount", "name": "operator" })),

@@ -29,24 +29,24 @@ const CLASSES: &str = "/apis/storage.k8s.io/v1/storageclasses";
 const CLAIMS: &str = "/api/v1/persistentvolumeclaims";
 const ALL_VOLUMES: &str = "/api/v1/persistentvolumes";
 const PROVISIONED_BY: &str = "pv.kubernetes.io/provisioned-by";
-const DEFAULT: [&str; 2] =
+const DEFAULT_CLASS_ANNOTATIONS: [&str; 2] =
     ["storageclass.kubernetes.io/is-default-class", "storageclass.beta.kubernetes.io/is-default-class"];
 /// The label and value of the classes that Quorate created. Users may create others with the same provisioner.
-const OURS: [&str; 2] = ["app.kubernetes.io/managed-by", "quorate"];
+const MANAGED_BY: [&str; 2] = ["app.kubernetes.io/managed-by", "quorate"];
 /// Kubernetes sets these annotations when no volume matches a claim. The first exists since 1.23.
 const PROVISIONER_ANNOTATIONS: [&str; 2] =
     ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
 /// GlusterFS can corrupt a directory that two hosts create at once. The lease outlasts a storage failover.
-const TURN: Lease = Lease { name: "quorate-volumes", lasts_ms: 20_000 };
-const LIMIT: Duration = Duration::from_secs(60);
+const PROVISIONING_LEASE: Lease = Lease { name: "quorate-volumes", lasts_ms: 20_000 };
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// All storage classes with their provisioners, and the names of those that Quorate created.
 pub(super) fn classes(api: &Api) -> Result<(BTreeMap<String, String>, BTreeSet<String>), Note> {
     let all = api.list(CLASSES)?;
     let named = |class: &Value| Some((name(class)[1].to_owned(), class["provisioner"].as_str()?.to_owned()));
-    let own = all
-        .iter()
-        .filter(|class| class["metadata"]["labels"][OURS[0]] == OURS[1] && class["provisioner"] == PROVISIONER);
+    let own = all.iter().filter(|class| {
+        class["metadata"]["labels"][MANAGED_BY[0]] == MANAGED_BY[1] && class["provisioner"] == PROVISIONER
+    });
     Ok((all.iter().filter_map(named).collect(), own.map(|class| name(class)[1].to_owned()).collect()))
 }
 
@@ -86,11 +86,11 @@ pub(super) fn unfenced_claims(api: &Api) -> Result<Vec<String>, Note> {
 /// The class becomes the default unless there already is one.
 pub(super) fn create_class(name: &str) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
-    retry_until(LIMIT, || {
-        let is_default = |class: &Value| DEFAULT.iter().any(|key| class["metadata"]["annotations"][key] == "true");
+    retry_until(TIMEOUT, || {
+        let is_default =
+            |class: &Value| DEFAULT_CLASS_ANNOTATIONS.iter().any(|key| class["metadata"]["annotations"][key] == "true");
         let first = !api.list(CLASSES)?.iter().any(is_default);
-        let metadata =
-            json!({ "name": name, "labels": { OURS[0]: OURS[1] }, "annotations": { DEFAULT[0]: first.to_string() } });
+        let metadata = json!({ "name": name, "labels": { MANAGED_BY[0]: MANAGED_BY[1] }, "annotations": { DEFAULT_CLASS_ANNOTATIONS[0]: first.to_string() } });
         let class = json!({ "metadata": metadata, "provisioner": PROVISIONER, "reclaimPolicy": "Retain" });
         api.ask("POST", CLASSES, Some(("json", &class)), &[409]).map(drop)
     })
@@ -98,7 +98,7 @@ pub(super) fn create_class(name: &str) -> Result<(), Error> {
 
 pub(super) fn remove_class(name: &str) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
-    retry_until(LIMIT, || api.ask("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
+    retry_until(TIMEOUT, || api.ask("DELETE", &format!("{CLASSES}/{name}"), None, &[404]).map(drop))
 }
 
 fn is_pending(claim: &Value) -> bool {
@@ -163,7 +163,7 @@ fn record_event(api: &Api, claim: &Value, what: &str, message: &str) -> Result<(
         .map(drop)
 }
 
-fn make_directory(path: &Path, mode: u32) -> Result<(), Error> {
+fn create_directory(path: &Path, mode: u32) -> Result<(), Error> {
     let made = match fs::create_dir(path) {
         Err(error)
             if error.kind() == io::ErrorKind::AlreadyExists && path.symlink_metadata().is_ok_and(|it| it.is_dir()) =>
@@ -181,13 +181,13 @@ fn provision(api: &Api, claim: &Value, storage: &Path) -> Result<(), Error> {
     let all = storage.join(VOLUMES);
     let path = all.join(directory(claim));
     // Any user in a pod may write. The parent directory keeps the host's users out.
-    make_directory(&all, 0o700).and_then(|()| make_directory(&path, 0o777))?;
+    create_directory(&all, 0o700).and_then(|()| create_directory(&path, 0o777))?;
     let volume = volume(claim, storage);
     api.ask("POST", ALL_VOLUMES, Some(("json", &volume)), &[409]).map(drop).map_err(Error::Noted)
 }
 
 /// Whether no claim has changed since this version of their list.
-fn unchanged(api: &Api, since: &str) -> bool {
+fn is_unchanged(api: &Api, since: &str) -> bool {
     let events = api.send("GET", &format!("{CLAIMS}?watch=1&timeoutSeconds=1&resourceVersion={since}"), None);
     events.is_ok_and(|(status, events)| status == 200 && events.is_empty())
 }
@@ -196,11 +196,11 @@ fn unchanged(api: &Api, since: &str) -> bool {
 pub(super) type IdleVersion = Option<(String, Instant)>;
 
 /// One round of the node daemon on a control plane node.
-pub(super) fn serve(node: &Node, served: &mut IdleVersion) -> Result<(), Error> {
+pub(super) fn provision_pending(node: &Node, served: &mut IdleVersion) -> Result<(), Error> {
     let Some(storage) = node.storage.as_ref().filter(|_| ControlPlaneRecord::load().is_some()) else { return Ok(()) };
     let api = api::admin_client().map_err(Error::Noted)?;
     // A snapshot restore reverts resource versions, so all claims are listed periodically.
-    *served = served.take().filter(|(version, when)| when.elapsed() < LIMIT && unchanged(&api, version));
+    *served = served.take().filter(|(version, when)| when.elapsed() < TIMEOUT && is_unchanged(&api, version));
     if served.is_some() {
         return Ok(());
     }
@@ -221,7 +221,7 @@ pub(super) fn serve(node: &Node, served: &mut IdleVersion) -> Result<(), Error> 
             record_event(&api, &claim, &format!("storage-{}", node.name), &message).map_err(Error::Noted)?;
             continue;
         }
-        if TURN.take(&api, &node.name).map_err(Error::Noted)?.is_some() {
+        if PROVISIONING_LEASE.take(&api, &node.name).map_err(Error::Noted)?.is_some() {
             break;
         }
         let provided = provision(&api, &claim, Path::new(storage));
@@ -238,7 +238,7 @@ fn find_problem(api: &Api, class: &str) -> Result<Option<Note>, Note> {
     }
     let made = |claim: &Value| OffsetDateTime::parse(claim["metadata"]["creationTimestamp"].as_str()?, &Rfc3339).ok();
     let late = |claim: &Value| {
-        unsupported(claim).is_none() && made(claim).is_some_and(|at| at + LIMIT < OffsetDateTime::now_utc())
+        unsupported(claim).is_none() && made(claim).is_some_and(|at| at + TIMEOUT < OffsetDateTime::now_utc())
     };
     let claims: Vec<_> = pending_claims(api)?.into_iter().filter(late).map(|claim| name(&claim).join("/")).collect();
     Ok((!claims.is_empty()).then(|| Note::new("kubernetes-unbound").with("claims", abbreviated_list(&claims))))
@@ -303,9 +303,9 @@ mod tests {
     fn the_longest_names_fit_and_no_link_is_followed() {
         let storage = tempfile::tempdir().unwrap();
         let (path, link) = (storage.path().join(directory(&claim(&json!({})))), storage.path().join("link"));
-        make_directory(&path, 0o777).and_then(|()| make_directory(&path, 0o777)).unwrap();
+        create_directory(&path, 0o777).and_then(|()| create_directory(&path, 0o777)).unwrap();
         std::os::unix::fs::symlink(&path, &link).unwrap();
-        assert!(make_directory(&link, 0o700).is_err());
+        assert!(create_directory(&link, 0o700).is_err());
         assert_eq!(path.metadata().unwrap().permissions().mode() & 0o777, 0o777);
     }
 }

@@ -22,7 +22,7 @@ const PLUGINS: &str = "plugins";
 /// The stateful hooks that the post-renderer has taken from Helm.
 const DIVERTED: &str = "diverted.json";
 /// For rendering, and for Helm to record a timeout of its own.
-const MARGIN: Duration = Duration::from_secs(120);
+const TIMEOUT_MARGIN: Duration = Duration::from_secs(120);
 
 pub(crate) struct Helm<'a> {
     program: String,
@@ -67,7 +67,7 @@ impl<'a> Helm<'a> {
     pub fn render(&self, release: &Release) -> Result<Vec<Object>, Note> {
         let server = self.client.api.get("/version")?.unwrap_or_default();
         let flags = ["--include-crds", "--kube-version", server["gitVersion"].as_str().unwrap_or_default()];
-        let objects = objects::patched(&self.run("template", &flags, MARGIN)?, &release.patches)?;
+        let objects = objects::patched(&self.run("template", &flags, TIMEOUT_MARGIN)?, &release.patches)?;
         objects::require_matches(&objects, &release.patches)?;
         Ok(objects)
     }
@@ -84,7 +84,7 @@ impl<'a> Helm<'a> {
             "--post-renderer=quorate",
             &timeout_flag,
         ];
-        self.run("upgrade", &flags, timeout + MARGIN)?;
+        self.run("upgrade", &flags, timeout + TIMEOUT_MARGIN)?;
         read(DIVERTED)
     }
 }

@@ -16,45 +16,45 @@ use wire::{Difference, Note};
 
 use crate::helm_cli::{Helm, unmanaged_crds};
 use crate::helm_storage::Revision;
-use crate::job_files::announce;
+use crate::job_files::publish_stage;
 use crate::kubernetes::Client;
 use crate::record::Record;
 use crate::state::{LOCK, State};
 use crate::workloads;
 
-const PAUSE: Duration = Duration::from_secs(2);
-const RENEWAL: Duration = Duration::from_secs(3);
+const RETRY_INTERVAL: Duration = Duration::from_secs(2);
+const RENEWAL_INTERVAL: Duration = Duration::from_secs(3);
 /// With a request's timeout of 10 s, a job stops before another host can take its lock.
-const UNRENEWED: Duration = Duration::from_secs(30);
+const RENEWAL_TIMEOUT: Duration = Duration::from_secs(30);
 /// For an API server to return, or for a request that depends on it.
-const API_PATIENCE: Duration = Duration::from_secs(60);
-const REQUEST: Duration = Duration::from_secs(15);
+const API_TIMEOUT: Duration = Duration::from_secs(60);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(15);
 
-fn patiently<T>(attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Note> {
-    Retry::new(API_PATIENCE, PAUSE).until_ok(attempt)
+fn retry_api<T>(attempt: impl FnMut() -> Result<T, Note>) -> Result<T, Note> {
+    Retry::new(API_TIMEOUT, RETRY_INTERVAL).until_ok(attempt)
 }
 
-fn refused(why: Note) -> Note {
+fn refusal(why: Note) -> Note {
     Note::new("release-refused").with_note("why", &why)
 }
 
 /// Returns whether it changed anything.
 pub(crate) fn run(job: &Job) -> Result<bool, Note> {
     let (definition, mut client) =
-        (crate::definition(&job.release.platform).map_err(refused)?, Client::new().map_err(refused)?);
-    let (api, host) = (client.api.clone(), host_kubernetes::node_name().map_err(refused)?);
-    while let Some(holder) = patiently(|| LOCK.take(&api, &host)).map_err(refused)? {
-        announce(&Note::new("platform-stage-lock").with("host", holder));
-        thread::sleep(PAUSE);
+        (crate::definition(&job.release.platform).map_err(refusal)?, Client::new().map_err(refusal)?);
+    let (api, host) = (client.api.clone(), host_kubernetes::node_name().map_err(refusal)?);
+    while let Some(holder) = retry_api(|| LOCK.take(&api, &host)).map_err(refusal)? {
+        publish_stage(&Note::new("platform-stage-lock").with("host", holder));
+        thread::sleep(RETRY_INTERVAL);
     }
     let (working, ended) = mpsc::channel::<()>();
     let renewer = thread::spawn(move || {
         let mut renewed = Instant::now();
-        while ended.recv_timeout(RENEWAL) == Err(RecvTimeoutError::Timeout) {
-            let asked = Instant::now();
+        while ended.recv_timeout(RENEWAL_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+            let sent = Instant::now();
             if LOCK.take(&api, &host) == Ok(None) {
-                renewed = asked;
-            } else if renewed.elapsed() > UNRENEWED {
+                renewed = sent;
+            } else if renewed.elapsed() > RENEWAL_TIMEOUT {
                 tracing::error!("cannot renew the release lock; stopping so that another host can take over");
                 // systemd then stops Helm too.
                 std::process::exit(1);
@@ -69,7 +69,7 @@ pub(crate) fn run(job: &Job) -> Result<bool, Note> {
 }
 
 fn run_locked(definition: &dyn Definition, job: &Job, client: &mut Client) -> Result<bool, Note> {
-    let state = patiently(|| State::read(definition, client)).map_err(refused)?;
+    let state = retry_api(|| State::read(definition, client)).map_err(refusal)?;
     if state.difference(definition, job, client) == Difference::None {
         return Ok(false);
     }
@@ -78,7 +78,7 @@ fn run_locked(definition: &dyn Definition, job: &Job, client: &mut Client) -> Re
     side.secrets().iter().for_each(|(path, value)| client.secrets.add(path, value));
     client.secrets.add("password", &json!([job.administrator.password.expose(), job.monitor.password.expose()]));
     let run = Run { definition, job, client, state, release };
-    let checked = run.check().map_err(refused)?;
+    let checked = run.check().map_err(refusal)?;
     run.change(checked).map(|()| true).map_err(|why| Note::new("release-failed").with_note("why", &why))
 }
 
@@ -91,7 +91,7 @@ struct Run<'a> {
     release: Release,
 }
 
-struct Checked<'a> {
+struct CheckedRelease<'a> {
     helm: Helm<'a>,
     crds: Vec<Value>,
     chart_digest: String,
@@ -104,23 +104,23 @@ fn reference(object: &Value) -> Value {
 
 impl<'a> Run<'a> {
     /// Changes nothing in Kubernetes.
-    fn check(&self) -> Result<Checked<'a>, Note> {
+    fn check(&self) -> Result<CheckedRelease<'a>, Note> {
         self.state.admit(self.definition, self.job)?;
         let chart = self.fetch_chart()?;
         let helm = Helm::new(self.job, &self.release, &chart, self.definition.profile(), self.client)?;
         let objects = helm.render(&self.release)?;
         for image in self.definition.images(&self.release, &objects) {
-            announce(&Note::new("platform-stage-image").with("image", &image));
+            publish_stage(&Note::new("platform-stage-image").with("image", &image));
             host_kubernetes::pull_images(&[image]).map_err(|error| error.note())?;
         }
-        Ok(Checked { helm, crds: unmanaged_crds(&objects), chart_digest: chart.digest() })
+        Ok(CheckedRelease { helm, crds: unmanaged_crds(&objects), chart_digest: chart.digest() })
     }
 
     fn fetch_chart(&self) -> Result<ChartFiles, Note> {
-        announce(&Note::new("platform-stage-chart"));
+        publish_stage(&Note::new("platform-stage-chart"));
         let (chart, local) = (&self.release.chart, self.job.chart.as_ref().and_then(|text| STANDARD.decode(text).ok()));
         // The bootstrap pair's address may be moving.
-        let verified = Retry::new(5 * PAUSE, PAUSE)
+        let verified = Retry::new(5 * RETRY_INTERVAL, RETRY_INTERVAL)
             .until_ok(|| helm::fetch::fetch(chart, local.as_deref(), &host_kubernetes::download))?;
         // A published checksum changes with its archive, so the first release of a version pins its files.
         let is_pinned = chart.sha256.is_some() || matches!(chart.source, Source::Local { .. });
@@ -134,10 +134,10 @@ impl<'a> Run<'a> {
         Ok(verified.files)
     }
 
-    fn change(&self, Checked { helm, crds, chart_digest }: Checked<'_>) -> Result<(), Note> {
+    fn change(&self, CheckedRelease { helm, crds, chart_digest }: CheckedRelease<'_>) -> Result<(), Note> {
         let (api, profile) = (&self.client.api, self.definition.profile());
         let deadline = Instant::now() + Duration::from_secs(self.job.timeout_s);
-        announce(&Note::new("platform-stage-helm"));
+        publish_stage(&Note::new("platform-stage-helm"));
         let mut record = Record {
             release: self.release.clone(),
             public: self.job.public.clone(),
@@ -148,9 +148,9 @@ impl<'a> Run<'a> {
             helm_started: true,
             applied: vec![],
         };
-        patiently(|| record.store(api))?;
+        retry_api(|| record.store(api))?;
         let upgraded = self.prepare(&crds).and_then(|()| helm.upgrade(Duration::from_secs(self.job.timeout_s)));
-        let revision = patiently(|| Revision::latest(api, profile))?;
+        let revision = retry_api(|| Revision::latest(api, profile))?;
         let number = revision.as_ref().map(|revision| revision.number);
         record.helm_started = revision.as_ref().is_some_and(Revision::is_pending);
         if let Some(installed) =
@@ -160,29 +160,29 @@ impl<'a> Run<'a> {
             record.release.version.clone_from(installed);
             record.chart = self.state.record.as_ref().map(|it| it.chart.clone()).unwrap_or_default();
         }
-        patiently(|| record.store(api))?;
+        retry_api(|| record.store(api))?;
         let stateful = upgraded?;
-        patiently(|| self.client.apply(profile.namespace, &stateful))?;
+        retry_api(|| self.client.apply(profile.namespace, &stateful))?;
         self.await_login(deadline)?;
         record.applied = self.release.objects.iter().chain(&stateful).map(reference).collect();
         record.completed = number;
-        patiently(|| record.store(api))
+        retry_api(|| record.store(api))
     }
 
     /// Creates everything that Helm needs.
     fn prepare(&self, crds: &[Value]) -> Result<(), Note> {
         let (client, profile) = (self.client, self.definition.profile());
         let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": profile.namespace } });
-        patiently(|| client.create("/api/v1/namespaces", &namespace))?;
-        patiently(|| client.apply(profile.namespace, crds).and_then(|()| client.await_crds(crds)))?;
-        patiently(|| client.apply(profile.namespace, &self.release.objects))?;
-        patiently(|| self.definition.prepare(&self.release, client))?;
+        retry_api(|| client.create("/api/v1/namespaces", &namespace))?;
+        retry_api(|| client.apply(profile.namespace, crds).and_then(|()| client.await_crds(crds)))?;
+        retry_api(|| client.apply(profile.namespace, &self.release.objects))?;
+        retry_api(|| self.definition.prepare(&self.release, client))?;
         self.state.revision.iter().filter(|it| it.is_pending()).try_for_each(|it| it.mark_failed(&client.api, profile))
     }
 
     fn await_login(&self, deadline: Instant) -> Result<(), Note> {
         let (definition, client, url) = (self.definition, self.client, &self.release.url);
-        let http = |request: &HttpRequest| net::web::exchange(request, REQUEST);
+        let http = |request: &HttpRequest| net::web::exchange(request, REQUEST_TIMEOUT);
         let attempt = || {
             let pods = || workloads::rolled_out(&client.api, definition.profile().namespace);
             host_kubernetes::localize(&client.api, definition.profile().namespace)?;
@@ -193,7 +193,7 @@ impl<'a> Run<'a> {
             let _ = definition.log_out(&http, url, &session);
             Ok(())
         };
-        let ready = Retry::with_deadline(deadline, PAUSE).until_ok(|| attempt().inspect_err(announce));
+        let ready = Retry::with_deadline(deadline, RETRY_INTERVAL).until_ok(|| attempt().inspect_err(publish_stage));
         ready.map_err(|why| Note::new("platform-timeout").with("seconds", self.job.timeout_s).with_note("why", &why))
     }
 }

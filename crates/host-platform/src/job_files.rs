@@ -41,7 +41,7 @@ pub(crate) fn load_job() -> Result<Job, Note> {
 }
 
 /// Publishes what the job waits for.
-pub(crate) fn announce(stage: &Note) {
+pub(crate) fn publish_stage(stage: &Note) {
     if read::<Note>(STAGE).ok().as_ref() != Some(stage) {
         tracing::info!("{stage}");
         let _ = write(STAGE, stage);

@@ -14,7 +14,7 @@ use time::OffsetDateTime;
 use wire::Note;
 use wire::kubernetes::ADMIN_CONFIG;
 
-const LIMIT: Duration = Duration::from_secs(120);
+const KUBECTL_TIMEOUT: Duration = Duration::from_secs(120);
 
 pub(crate) struct Client {
     pub api: Api,
@@ -36,7 +36,7 @@ impl Client {
         let program = host_kubernetes::kubectl();
         let start = [program.as_str(), "--kubeconfig", ADMIN_CONFIG, "--namespace", namespace];
         let words: Vec<_> = start.iter().chain(arguments).map(|word| (*word).to_owned()).collect();
-        let output = command::of_list(&words, Some(input), LIMIT).map_err(|error| error.note())?;
+        let output = command::of_list(&words, Some(input), KUBECTL_TIMEOUT).map_err(|error| error.note())?;
         let failed = || {
             Note::new("platform-kubectl").with("command", arguments[0]).with("said", self.secrets.quote(&output.stderr))
         };

@@ -21,9 +21,9 @@ use crate::record::Record;
 use crate::workloads;
 
 /// Exists while a command wants a fresh result.
-const REQUEST: &str = "/run/quorate-platform-login.requested";
-const REQUEST_LIMIT: Duration = Duration::from_secs(10);
-const POLL: Duration = Duration::from_millis(20);
+const REQUEST_FILE: &str = "/run/quorate-platform-login.requested";
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 fn now_ms() -> u64 {
     let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
@@ -38,9 +38,9 @@ pub fn probe(check: &Check) -> ProbeResult {
     let Check::Login { url, .. } = check else {
         return crate::unit::stage().map_or_else(ProbeResult::good, ProbeResult::bad);
     };
-    let (before, retry) = (published(url), Retry::new(LIMIT, POLL));
+    let (before, retry) = (published(url), Retry::new(LIMIT, POLL_INTERVAL));
     // If this fails, the result stays pending until the next regular attempt.
-    let _ = fs::write(REQUEST, "");
+    let _ = fs::write(REQUEST_FILE, "");
     if let Some(before) = before.filter(|history| history.needs_confirmation(now_ms()))
         && !retry.until_true(|| published(url).as_ref() != Some(&before))
     {
@@ -62,11 +62,11 @@ pub fn latest_login(check: &Check) -> ProbeResult {
 pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
     let Check::Login { platform, url, password_file } = check else { return Ok(()) };
     let previous = published(url);
-    if previous.as_ref().is_some_and(|history| !history.is_due(now_ms(), Path::new(REQUEST).exists())) {
+    if previous.as_ref().is_some_and(|history| !history.is_due(now_ms(), Path::new(REQUEST_FILE).exists())) {
         return Ok(());
     }
     let definition = crate::definition(platform)?;
-    let http = |request: &HttpRequest| net::web::exchange(request, REQUEST_LIMIT);
+    let http = |request: &HttpRequest| net::web::exchange(request, REQUEST_TIMEOUT);
     // Until a release exists, the password is not sent to whatever listens at the URL.
     let record = || Client::new().and_then(|client| Record::load(&client.api, platform)).map(|it| it.is_some());
     let is_installed = if previous.as_ref().is_some_and(LoginHistory::works) { Ok(true) } else { record() };
@@ -76,7 +76,7 @@ pub fn log_in_if_due(check: &Check) -> Result<(), Note> {
         Some(Ok(_)) => unready_replica(definition).map_or(Attempt::Succeeded, Attempt::LacksReplica),
         Some(Err(why)) => Attempt::Failed { why: why.clone(), has_api: is_installed.is_ok() },
     };
-    let _ = fs::remove_file(REQUEST);
+    let _ = fs::remove_file(REQUEST_FILE);
     let stored = json_file::publish(LOGIN_RESULT, &LoginHistory::after(previous.as_ref(), url, attempt, now_ms()));
     if let Some(Ok(session)) = session {
         let _ = definition.log_out(&http, url, &session);

@@ -45,7 +45,7 @@ impl State {
     }
 
     /// Whether Helm's latest revision is not Quorate's.
-    fn is_by_hand(&self) -> bool {
+    fn is_manual_revision(&self) -> bool {
         self.record.as_ref().is_none_or(|record| record.completed.is_some() && !self.is_complete())
     }
 
@@ -85,7 +85,7 @@ impl State {
                 (record.release.clone(), &record.public, state)
             }
         };
-        if self.is_by_hand() {
+        if self.is_manual_revision() {
             before.values = revision.release["config"].clone();
         }
         before.version = self.version.clone().unwrap_or(before.version);
@@ -113,10 +113,11 @@ impl State {
             return Err(note.with("minutes", ABANDONED_AFTER.whole_minutes()));
         }
         let profile = definition.profile();
-        let is_guarded = |pointer: &&str| self.is_by_hand() || !job.confirmed.iter().any(|it| it == pointer);
+        let is_guarded = |pointer: &&str| self.is_manual_revision() || !job.confirmed.iter().any(|it| it == pointer);
         let guarded: Vec<_> = profile.data_values.iter().copied().filter(is_guarded).collect();
         let Some(pointer) = moved_data(&revision.release, &self.desired(job).values, &guarded) else { return Ok(()) };
-        let note = if self.is_by_hand() { Note::new("platform-adoption") } else { Note::new("platform-data-differs") };
+        let note =
+            if self.is_manual_revision() { Note::new("platform-adoption") } else { Note::new("platform-data-differs") };
         let note = note.with("key", pointer[1..].replace('/', "."));
         Err(note.with("namespace", profile.namespace).with("release", profile.release))
     }

@@ -8,7 +8,7 @@ use wire::platform::Update;
 
 use crate::job_files::{JOB, OUTCOME, STAGE, UNIT, clear, load_job, read, write};
 
-const POLL: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 fn is_running() -> bool {
     ["active", "activating", "deactivating"].contains(&systemd::unit(UNIT).active.as_str())
@@ -21,7 +21,7 @@ pub(crate) fn stage() -> Option<Note> {
 
 fn await_end() {
     while is_running() {
-        std::thread::sleep(POLL);
+        std::thread::sleep(POLL_INTERVAL);
     }
 }
 

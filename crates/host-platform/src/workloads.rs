@@ -6,7 +6,7 @@ use serde_json::Value;
 use wire::Note;
 
 /// Why a pod does not start.
-fn obstacle(pod: &Value) -> Option<String> {
+fn start_failure(pod: &Value) -> Option<String> {
     let list = |key: &str| pod["status"][key].as_array().into_iter().flatten();
     let waiting = list("initContainerStatuses").chain(list("containerStatuses")).map(|it| &it["state"]["waiting"]);
     let unschedulable = list("conditions").filter(|it| it["reason"] == "Unschedulable");
@@ -36,7 +36,7 @@ pub(crate) fn rolled_out(api: &Api, namespace: &str) -> Result<(), Note> {
             let explain = |pod: &Value| {
                 let name = pod["metadata"]["name"].as_str().filter(|name| name.starts_with(&prefix))?;
                 let note = Note::new("platform-workload-pod").with_note("why", &why).with("pod", name);
-                Some(note.with("reason", obstacle(pod)?))
+                Some(note.with("reason", start_failure(pod)?))
             };
             let explained = api.list(&format!("/api/v1/namespaces/{namespace}/pods"))?.iter().find_map(explain);
             return Err(explained.unwrap_or(why));

@@ -16,7 +16,7 @@ use crate::api::has_ended;
 use crate::{api, stale};
 
 /// Lets a mount call that had already passed the gate appear in the mount table.
-const SETTLE: Duration = Duration::from_secs(1);
+const MOUNT_SETTLE_TIME: Duration = Duration::from_secs(1);
 
 #[derive(Clone)]
 struct Volume {
@@ -152,7 +152,7 @@ fn release(api: &Api, locks: &[&Lock]) -> Result<(), Error> {
         return Ok(());
     }
     locks.iter().try_for_each(|lock| gate::close(&lock.id))?;
-    std::thread::sleep(SETTLE);
+    std::thread::sleep(MOUNT_SETTLE_TIME);
     let mounts = gate::all_mounts()?;
     for lock in locks.iter().filter(|lock| !mounts.iter().any(|mount| gate::is_mount_of(&lock.id, mount))) {
         lock.release(api).map_err(Error::Noted)?;

@@ -69,7 +69,7 @@ pub(super) fn is_mount_of(id: &str, mount: &Mount) -> bool {
     mount.root.to_string_lossy().contains(&suffix) || mount.source.contains(&suffix)
 }
 
-/// The mounts of all processes. The kernel is asked, because a pod that was force-deleted can still be running.
+/// The mounts of all processes. The kernel is queried, because a pod that was force-deleted can still be running.
 pub(super) fn all_mounts() -> Result<Vec<Mount>, Error> {
     let names =
         fs::read_dir("/proc").map_err(Error::file("cannot read", "/proc"))?.flatten().map(|entry| entry.file_name());

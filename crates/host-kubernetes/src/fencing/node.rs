@@ -19,25 +19,25 @@ const OUT_OF_SERVICE: &str = "node.kubernetes.io/out-of-service";
 /// Distinguishes our taint from one that an administrator has set.
 const FENCED: &str = "quorate.dev/fenced";
 /// Covers Kubernetes' default grace period, during which a lost node still counts as ready.
-const LIMIT: Duration = Duration::from_secs(90);
+const FENCE_TIMEOUT: Duration = Duration::from_secs(90);
 /// Several rounds of the node daemon.
-const RELEASE_LIMIT: Duration = Duration::from_secs(30);
+const RELEASE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Runs on a control plane node, and can be repeated. `removed`: the node has just left the cluster.
 pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
     let api = api::admin_client().map_err(Error::Noted)?;
-    let registered = retry_until(LIMIT, || {
+    let registered = retry_until(FENCE_TIMEOUT, || {
         let Some(object) = api.get(&node_path(node))? else { return Ok(false) };
         if is_ready(node, Some(&object)).is_ok() {
             return Err(Note::new("kubernetes-fence-ready").with("node", node));
         }
         api.merge(&node_path(node), &patch(&object, true)).map(|()| true)
     })?;
-    let locks = retry_until(LIMIT, || lock::held_by(&api, node))?;
+    let locks = retry_until(FENCE_TIMEOUT, || lock::held_by(&api, node))?;
     if !registered && !removed && locks.is_empty() {
         return Err(Error::Noted(Note::new("kubernetes-fence-unknown").with("node", node)));
     }
-    retry_until(LIMIT, || {
+    retry_until(FENCE_TIMEOUT, || {
         // The kubelet retries a failed mount only every two minutes. A new pod starts at once.
         let is_replaceable = |pod: &Value| controller(pod).is_some_and(|owner| owner["kind"] == "ReplicaSet");
         let mut pods = pending_pods(&api)?;
@@ -50,7 +50,7 @@ pub fn fence(node: &str, removed: bool) -> Result<(), Error> {
 
 /// A drained node may be powered off at once, so its daemon must first release the volumes of the evicted pods.
 pub(crate) fn await_release(api: &Api, node: &str) -> Result<(), Error> {
-    retry_until(RELEASE_LIMIT, || {
+    retry_until(RELEASE_TIMEOUT, || {
         let locks = lock::held_by(api, node)?;
         let pods = if locks.is_empty() { vec![] } else { api.list(&pods_on(node))? };
         let needed: Vec<_> = pods.iter().filter(|pod| !has_ended(pod)).flat_map(claims).collect();

@@ -18,7 +18,7 @@ use crate::api::{self, controller, is_ready, name};
 use crate::eviction::{self, Untainted};
 
 /// Longer than a normal move of a volume between healthy nodes.
-const PATIENCE: Duration = Duration::seconds(60);
+const MAX_NORMAL_WAIT: Duration = Duration::seconds(60);
 
 /// Not ok if no API server responds. Has a note if pods are waiting, or are not being evicted from a lost node.
 pub(crate) fn probe() -> ProbeResult {
@@ -68,7 +68,7 @@ fn explain(pods: &[Value], locks: &[Lock], ready: &BTreeSet<&str>, now: OffsetDa
             pod["metadata"]["creationTimestamp"].as_str().and_then(|at| OffsetDateTime::parse(at, &Rfc3339).ok());
         let is_stateful = controller(pod).is_some_and(|owner| owner["kind"] == "StatefulSet");
         if let Some(lock) = blocking_lock(pod, locks) {
-            if !ready.contains(lock.node.as_str()) || created.is_some_and(|at| at + PATIENCE < now) {
+            if !ready.contains(lock.node.as_str()) || created.is_some_and(|at| at + MAX_NORMAL_WAIT < now) {
                 waiting.push((lock.node.as_str(), format!("{pod_name} (PVC {})", lock.claim)));
             }
         } else if is_stateful && is_terminating(pod) {
