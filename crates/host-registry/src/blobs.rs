@@ -24,7 +24,7 @@ pub struct Depot {
 }
 
 /// Creates directories that nginx and the registry can enter, whatever the caller's umask.
-pub(super) fn make(directory: &Path) -> io::Result<()> {
+pub(super) fn create_directory(directory: &Path) -> io::Result<()> {
     let missing: Vec<_> = directory.ancestors().take_while(|path| !path.is_dir()).collect();
     fs::create_dir_all(directory)?;
     missing.into_iter().try_for_each(|path| fs::set_permissions(path, Permissions::from_mode(0o755)))
@@ -47,7 +47,7 @@ pub(super) fn entries(directory: &Path) -> impl Iterator<Item = PathBuf> + use<>
     fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
-pub(super) fn named(path: &Path) -> Option<Digest> {
+pub(super) fn digest_in_name(path: &Path) -> Option<Digest> {
     Digest::from_hex(path.file_name()?.to_str()?)
 }
 
@@ -75,8 +75,8 @@ impl Depot {
     }
 
     /// All stored blobs.
-    pub(super) fn held(&self) -> impl Iterator<Item = Digest> + use<> {
-        entries(&self.blobs().join("sha256")).flat_map(|some| entries(&some)).filter_map(|path| named(&path))
+    pub(super) fn stored_blobs(&self) -> impl Iterator<Item = Digest> + use<> {
+        entries(&self.blobs().join("sha256")).flat_map(|some| entries(&some)).filter_map(|path| digest_in_name(&path))
     }
 
     fn has(&self, digest: &Digest, size: u64) -> bool {
@@ -84,7 +84,7 @@ impl Depot {
     }
 
     /// The missing ones of these blobs, each with the number of bytes received so far.
-    pub(super) fn lacking(&self, blobs: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
+    pub(super) fn missing_blobs(&self, blobs: &BTreeMap<Digest, u64>) -> BTreeMap<Digest, u64> {
         let begun = |digest: &Digest| fs::metadata(self.incoming().join(digest.hex())).map_or(0, |file| file.len());
         let lacking = blobs.iter().filter(|(digest, size)| !self.has(digest, **size));
         lacking.map(|(digest, size)| (digest.clone(), begun(digest).min(*size))).collect()
@@ -95,36 +95,38 @@ impl Depot {
     }
 
     /// The disk space needed to receive these blobs.
-    fn needed(&self, blobs: &BTreeMap<Digest, u64>) -> u64 {
-        let to_come =
-            self.lacking(blobs).into_iter().map(|(digest, here)| (blobs[&digest] - here).saturating_add(BLOB_OVERHEAD));
+    fn space_needed(&self, blobs: &BTreeMap<Digest, u64>) -> u64 {
+        let to_come = self
+            .missing_blobs(blobs)
+            .into_iter()
+            .map(|(digest, received)| (blobs[&digest] - received).saturating_add(BLOB_OVERHEAD));
         to_come.fold(RESERVED_SPACE, u64::saturating_add)
     }
 
-    pub(super) fn no_room(&self, needed: u64) -> Error {
+    pub(super) fn no_space_error(&self, needed: u64) -> Error {
         let note = Note::new(code::BOOTSTRAP_NO_ROOM).with("directory", self.root.display());
         Error::Noted(note.with("free", self.free() >> 20).with("needed", needed >> 20))
     }
 
-    /// Like [`Self::lacking`], but fails if the missing blobs do not fit on the disk.
-    pub(super) fn fitting(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
-        let (lacking, needed) = (self.lacking(blobs), self.needed(blobs));
-        if lacking.is_empty() || self.free() >= needed { Ok(lacking) } else { Err(self.no_room(needed)) }
+    /// Like [`Self::missing_blobs`], but fails if the missing blobs do not fit on the disk.
+    pub(super) fn require_space(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
+        let (lacking, needed) = (self.missing_blobs(blobs), self.space_needed(blobs));
+        if lacking.is_empty() || self.free() >= needed { Ok(lacking) } else { Err(self.no_space_error(needed)) }
     }
 
-    /// Like [`Self::fitting`], but frees space if necessary. It deletes the leftovers of unfinished pushes, and then
-    /// the previous generation if that is enough, because the next flip would drop it anyway.
-    pub(super) fn make_room(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
-        if let Ok(lacking) = self.fitting(blobs) {
+    /// Like [`Self::require_space`], but frees space if necessary. It deletes the leftovers of unfinished pushes, and then
+    /// the previous generation if that is enough, because the next activation would drop it anyway.
+    pub(super) fn free_space(&self, blobs: &BTreeMap<Digest, u64>) -> Result<BTreeMap<Digest, u64>, Error> {
+        if let Ok(lacking) = self.require_space(blobs) {
             return Ok(lacking);
         }
         let _lock = self.lock()?;
-        self.collect(blobs.keys().cloned().collect());
-        let (before, needed, free) = (self.only_in_previous(blobs), self.needed(blobs), self.free());
+        self.collect_garbage(blobs.keys().cloned().collect());
+        let (before, needed, free) = (self.only_in_previous(blobs), self.space_needed(blobs), self.free());
         if free < needed && before.values().fold(free, |sum, size| sum.saturating_add(*size)) >= needed {
             before.keys().for_each(|digest| drop(self.remove(digest)));
         }
-        self.fitting(blobs)
+        self.require_space(blobs)
     }
 
     /// The stored blobs that only the previous generation needs, excluding `wanted`.
@@ -149,7 +151,7 @@ impl Depot {
     ) -> Result<(u64, bool), Error> {
         let path = self.incoming().join(digest.hex());
         let failed = || Error::file("cannot write", &path);
-        make(&self.incoming()).map_err(failed())?;
+        create_directory(&self.incoming()).map_err(failed())?;
         let mut file = File::options().create(true).read(true).append(true).open(&path).map_err(failed())?;
         // The daemon may be fetching the same blob.
         file.lock().map_err(failed())?;
@@ -157,12 +159,12 @@ impl Depot {
             let _ = fs::remove_file(&path);
             return Ok((size, true));
         }
-        let mut here = file.metadata().map_err(failed())?.len();
-        if here == at {
-            here += append(&mut from.take(size.saturating_sub(at)), &mut file).map_err(failed())?;
+        let mut received = file.metadata().map_err(failed())?.len();
+        if received == at {
+            received += append(&mut from.take(size.saturating_sub(at)), &mut file).map_err(failed())?;
         }
-        if here < size {
-            return Ok((here, false));
+        if received < size {
+            return Ok((received, false));
         }
         self.place(&mut file, &path, digest).map(|size| (size, true))
     }
@@ -177,7 +179,7 @@ impl Depot {
         }
         file.set_permissions(Permissions::from_mode(0o644))
             .and_then(|()| file.sync_all())
-            .and_then(|()| place.parent().map_or(Ok(()), make))
+            .and_then(|()| place.parent().map_or(Ok(()), create_directory))
             .and_then(|()| fs::rename(path, &place))
             .map_err(failed())?;
         // Free its page cache, so that the next blob does not evict that of other processes.
@@ -195,18 +197,20 @@ impl Depot {
     /// The blobs of the two retained generations and of the uploads. `None` if a list is damaged.
     pub(super) fn in_use(&self) -> Option<BTreeSet<Digest>> {
         let mut blobs = self.upload_blobs()?;
-        let Some(current) = self.current() else { return (!self.is_flipped()).then_some(blobs) };
+        let Some(current) = self.current() else { return (!self.has_active_generation()).then_some(blobs) };
         blobs.extend(self.needs(&current.content).ok()?.into_keys());
         blobs.extend(current.previous.and_then(|content| self.needs(&content).ok()).unwrap_or_default().into_keys());
         Some(blobs)
     }
 
-    /// Deletes all complete and partial blobs except `kept` and those in use.
-    pub(super) fn collect(&self, mut kept: BTreeSet<Digest>) {
+    /// Deletes all complete and partial blobs except `retained` and those in use.
+    pub(super) fn collect_garbage(&self, mut retained: BTreeSet<Digest>) {
         let Some(in_use) = self.in_use() else { return };
-        kept.extend(in_use);
-        self.held().filter(|digest| !kept.contains(digest)).for_each(|digest| drop(self.remove(&digest)));
-        for path in entries(&self.incoming()).filter(|path| named(path).is_some_and(|digest| !kept.contains(&digest))) {
+        retained.extend(in_use);
+        self.stored_blobs().filter(|digest| !retained.contains(digest)).for_each(|digest| drop(self.remove(&digest)));
+        for path in entries(&self.incoming())
+            .filter(|path| digest_in_name(path).is_some_and(|digest| !retained.contains(&digest)))
+        {
             let _ = fs::remove_file(path);
         }
     }

@@ -29,7 +29,7 @@ use super::{
     witness,
 };
 
-const ROUND: Duration = Duration::from_millis(400);
+const ROUND_INTERVAL: Duration = Duration::from_millis(400);
 /// How long the peer may fail before the name fails over.
 const FAILOVER_DELAY: Duration = Duration::from_millis(1500);
 /// How long the peer may ignore TCP handshakes, which its kernel answers even under load and during a service restart.
@@ -40,16 +40,16 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_millis(200);
 /// How long a successful fetch from the peer is cached while its status is unchanged. The peer also probes itself.
 const PEER_CACHE_TTL: Duration = Duration::from_secs(3);
 /// How long a host waits after boot for another host to report the newest generation.
-const AFTER_BOOT: Duration = Duration::from_secs(30);
+const BOOT_GRACE_PERIOD: Duration = Duration::from_secs(30);
 /// How long a damaged host keeps the name while it fetches from the peer.
-const REPAIRS_WITHIN: Duration = Duration::from_secs(15);
+const REPAIR_GRACE_PERIOD: Duration = Duration::from_secs(15);
 /// The minimum interval between scans for changed or missing blobs.
-const PAUSE: Duration = Duration::from_secs(2);
+const SCAN_INTERVAL: Duration = Duration::from_secs(2);
 /// The interval of full scrubs.
-const SCRUB_S: i64 = 86_400;
+const SCRUB_INTERVAL_S: i64 = 86_400;
 /// The longest time for which a push postpones a scrub.
 const MAX_SCRUB_DELAY_S: i64 = 600;
-/// Files in the depot: the start time of the last full scrub, and the choice of the active host.
+/// Files in the depot: the start time of the last full scrub, and the selected active host.
 const SCRUBBED: &str = "scrubbed";
 const CHOICE: &str = "choice.json";
 /// In the depot: the revision that this host was found to lack.
@@ -64,15 +64,15 @@ struct SharedState {
     /// The other host's generation, while it is the newer one.
     wanted: Option<Generation>,
     /// The digest of its uploads.
-    their_uploads: Option<Digest>,
+    peer_uploads: Option<Digest>,
     /// Its [`Revision::uploads`].
-    their_count: u64,
+    peer_count: u64,
     /// Whether those have been compared with this host's since the daemon started.
     uploads_compared: bool,
     /// Whether uploads that this host has lost are being copied.
     copying_uploads: bool,
     /// Since when the peer has answered no TCP handshake.
-    silent: Option<Instant>,
+    peer_silent_since: Option<Instant>,
 }
 
 /// Timestamps that persist between rounds.
@@ -90,24 +90,24 @@ struct Daemon {
     state: Mutex<SharedState>,
 }
 
-/// Runs until the binary is replaced. `take_uploads` gets its own thread.
+/// Runs until the binary is replaced. `serve_uploads` gets its own thread.
 ///
 /// # Errors
 /// When the settings are missing, or the status cannot be published.
-pub fn run_daemon(take_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
+pub fn run_daemon(serve_uploads: fn() -> std::io::Result<()>) -> Result<(), Error> {
     settings()?;
     let state = SharedState { status: status().unwrap_or_default(), ..SharedState::default() };
     let daemon: &Daemon = Box::leak(Box::new(Daemon { depot: Depot::at(DIRECTORY), state: Mutex::new(state) }));
-    let helpers = [Daemon::scrub, Daemon::repair, Daemon::probe_peer, Daemon::point]
+    let helpers = [Daemon::scrub, Daemon::repair, Daemon::probe_peer, Daemon::maintain_dns_record]
         .map(|work| thread::spawn(move || work(daemon)));
     let uploads =
-        thread::spawn(move || take_uploads().unwrap_or_else(|error| tracing::error!(%error, "cannot serve uploads")));
+        thread::spawn(move || serve_uploads().unwrap_or_else(|error| tracing::error!(%error, "cannot serve uploads")));
     let program = || fs::metadata(PROGRAM).ok().map(|file| file.ino());
     let (started_as, mut since) =
         (program(), Timers { begun: Instant::now(), peer_served: None, fetched: None, worse: None });
     while program() == started_as && !helpers.iter().chain([&uploads]).any(thread::JoinHandle::is_finished) {
         daemon.round(&settings()?, &mut since)?;
-        sleep(ROUND);
+        sleep(ROUND_INTERVAL);
     }
     Ok(())
 }
@@ -137,51 +137,51 @@ impl Daemon {
         let in_doubt = settings.peer.is_some() && (since.peer_served.is_none() || !self.state().status.peer_serves);
         let (peer, answers) = thread::scope(|scope| {
             let witnesses = settings.witnesses.iter().filter(|_| in_doubt);
-            let asked: Vec<_> = witnesses.map(|address| scope.spawn(|| witness::fetch(*address))).collect();
+            let requests: Vec<_> = witnesses.map(|address| scope.spawn(|| witness::fetch(*address))).collect();
             let peer = settings.peer.as_ref().and_then(|peer| query_peer(settings, peer.address, &mut since.fetched));
-            (peer, asked.into_iter().filter_map(|asked| asked.join().ok()).collect::<Vec<_>>())
+            (peer, requests.into_iter().filter_map(|requests| requests.join().ok()).collect::<Vec<_>>())
         });
         let reports: Vec<_> = answers.iter().flatten().copied().collect();
-        let told = reports.iter().map(|report| report.generation).max();
+        let witnessed = reports.iter().map(|report| report.generation).max();
         let peer_serves = peer.as_ref().is_some_and(|(_, serves)| *serves);
         if peer_serves {
             since.peer_served = Some(Instant::now());
         }
         let peer = peer.map(|(seen, _)| seen);
-        let (newest, wanted) = self.compare(peer.as_ref(), told);
+        let (newest, wanted) = self.compare(peer.as_ref(), witnessed);
         let behind = wanted.is_some() || self.depot.current().map_or(0, |current| current.number) < newest;
         let flag = runtime(SERVES);
-        let alone = settings.peer.is_some() && peer.is_none() && told.is_none();
+        let alone = settings.peer.is_some() && peer.is_none() && witnessed.is_none();
         let unconfirmed = alone && newest > 0 && !flag.exists();
-        let unsure = unconfirmed && since.begun.elapsed() < AFTER_BOOT;
-        // A host that has missed a CA rotation may have missed pushes and uploads too, and no witness can tell it so.
+        let unsure = unconfirmed && since.begun.elapsed() < BOOT_GRACE_PERIOD;
+        // A host that has missed a CA rotation may have missed pushes and uploads too, and no witness can report that.
         let untrusted = unconfirmed && answers.contains(&Err(witness::NoReport::Untrusted));
         // A host that was restored from a snapshot can have the newest generation, but outdated tags.
         let theirs = peer.as_ref().map(|seen| &seen.status);
         let (own, replicated) = self.revisions(theirs, &reports);
-        let their_count = theirs.map_or(0, |theirs| theirs.revision.uploads);
+        let peer_count = theirs.map_or(0, |theirs| theirs.revision.uploads);
         let withheld = read(runtime(WITHHELD)).or_else(|| revision::staleness(own, theirs, replicated));
         let withheld = withheld.or_else(|| untrusted.then(|| Note::new("bootstrap-witnesses-untrusted")));
         let withheld = withheld.or_else(|| unsure.then(|| Note::new("bootstrap-unsure")));
         // The lists also reveal what no revision has recorded, such as uploads of an earlier release.
-        let their_uploads = peer.as_ref().and_then(|seen| seen.status.uploads.clone());
+        let peer_uploads = peer.as_ref().and_then(|seen| seen.status.uploads.clone());
         let uploads = self.depot.uploads_digest();
         let unverified = !flag.exists() && !self.state().uploads_compared;
         let outdated =
-            their_uploads.is_some() && their_uploads != uploads && (unverified || self.state().copying_uploads);
-        let defers = outdated && (peer_serves || since.begun.elapsed() < AFTER_BOOT);
+            peer_uploads.is_some() && peer_uploads != uploads && (unverified || self.state().copying_uploads);
+        let defers = outdated && (peer_serves || since.begun.elapsed() < BOOT_GRACE_PERIOD);
         let withheld = withheld.or_else(|| defers.then(|| Note::new(UPLOADS_BEHIND)));
         let peer_whole = peer_serves && peer.as_ref().is_some_and(|seen| seen.status.damaged_count == 0);
         let worse = peer_whole && self.state().status.damaged_count > 0;
         since.worse = worse.then(|| since.worse.unwrap_or_else(Instant::now));
-        let yields = since.worse.is_some_and(|since| since.elapsed() > REPAIRS_WITHIN);
+        let yields = since.worse.is_some_and(|since| since.elapsed() > REPAIR_GRACE_PERIOD);
         match (behind || withheld.is_some(), flag.exists()) {
             (true, true) => fs::remove_file(&flag).map_err(Error::file("cannot remove", &flag))?,
             (false, false) => publish(&flag, &true)?,
             _ => {}
         }
         let overdue = in_doubt && since.peer_served.unwrap_or(since.begun).elapsed() > FAILOVER_DELAY;
-        let gone = self.state().silent.is_some_and(|since| since.elapsed() > UNRESPONSIVE_AFTER);
+        let gone = self.state().peer_silent_since.is_some_and(|since| since.elapsed() > UNRESPONSIVE_AFTER);
         let peer_lost = !peer_serves && (overdue || (gone && since.peer_served.is_some()));
         let choice = self.choose(settings, peer.and_then(|seen| seen.status.choice), peer_serves, peer_lost);
         let host = settings.me.host.clone();
@@ -205,11 +205,11 @@ impl Daemon {
                     ..status
                 },
                 wanted,
-                their_uploads,
-                their_count,
+                peer_uploads,
+                peer_count,
                 uploads_compared: state.uploads_compared,
                 copying_uploads: state.copying_uploads,
-                silent: state.silent,
+                peer_silent_since: state.peer_silent_since,
             };
             state.status.clone()
         };
@@ -221,14 +221,14 @@ impl Daemon {
     }
 
     /// The newest known generation number, and the peer's generation if it must still be fetched.
-    fn compare(&self, peer: Option<&PeerFacts>, told: Option<u64>) -> (u64, Option<Generation>) {
+    fn compare(&self, peer: Option<&PeerFacts>, witnessed: Option<u64>) -> (u64, Option<Generation>) {
         let own = self.depot.current();
         let newer = |theirs: &Generation| own.as_ref().is_none_or(|own| theirs.rank() > own.rank());
-        // The second host of a push has the generation staged, and must keep serving between the two flips.
+        // The second host of a push has the generation staged, and must keep serving between the two activations.
         let followed =
             |theirs: &Generation| self.depot.is_staged(theirs) && repair::follow(&self.depot, theirs).is_ok();
         let wanted = peer.and_then(|seen| seen.generation.clone()).filter(|theirs| newer(theirs) && !followed(theirs));
-        let heard = peer.map(|seen| seen.number().max(seen.status.newest)).max(told).unwrap_or(0);
+        let heard = peer.map(|seen| seen.number().max(seen.status.newest)).max(witnessed).unwrap_or(0);
         // Also use the value in memory, because a full disk may have prevented recording it.
         let (known, heard) = (newest(), heard.max(self.state().status.newest));
         if heard > known {
@@ -255,12 +255,12 @@ impl Daemon {
     fn choose(&self, settings: &Settings, theirs: Option<Choice>, peer_serves: bool, peer_lost: bool) -> Choice {
         let (path, me) = (self.depot.root.join(CHOICE), settings.me.host.as_str());
         let peer = settings.peer.as_ref().map(|peer| peer.host.as_str());
-        let kept = read::<Choice>(&path);
-        let all = [kept.clone(), self.state().status.choice.clone(), theirs].into_iter().flatten();
+        let stored = read::<Choice>(&path);
+        let all = [stored.clone(), self.state().status.choice.clone(), theirs].into_iter().flatten();
         let known = all.filter(|choice| choice.host == me || Some(choice.host.as_str()) == peer).max();
         let known = known.unwrap_or_else(|| Choice { since_ms: 0, host: settings.primary.clone() });
         let choice = match settings.front {
-            Front::Vip(address) if holds(address) => name::moved(known, me, now_ms()),
+            Front::Vip(address) if holds(address) => name::move_to(known, me, now_ms()),
             Front::Vip(_) | Front::Outside => known,
             Front::Dns { .. } => {
                 let fetched = connect(&settings.service, settings.me.address, LIMIT).fetch();
@@ -277,7 +277,7 @@ impl Daemon {
                 name::choose(known, round)
             }
         };
-        if kept.as_ref() != Some(&choice) {
+        if stored.as_ref() != Some(&choice) {
             let _ = publish(&path, &choice);
         }
         choice
@@ -285,30 +285,30 @@ impl Daemon {
 
     fn scrub(&self) {
         let path = self.depot.root.join(SCRUBBED);
-        let mut whole_s: i64 = read(&path).unwrap_or(0);
-        let mut looked_s = whole_s;
+        let mut full_scrub_s: i64 = read(&path).unwrap_or(0);
+        let mut last_scan_s = full_scrub_s;
         // The list of uploads is written before their links, so a crash can leave links missing.
         if self.depot.uploads_digest().is_some() {
             let _ = self.depot.relink();
         }
         loop {
             let now_s = now_ms() / 1000;
-            let due = !(0..SCRUB_S).contains(&(now_s - whole_s));
+            let due = !(0..SCRUB_INTERVAL_S).contains(&(now_s - full_scrub_s));
             // New blobs were hashed on arrival, and the push needs the disk and the CPU.
-            if self.depot.received_within(PAUSE) && (0..MAX_SCRUB_DELAY_S).contains(&(now_s - looked_s)) {
-                sleep(PAUSE);
+            if self.depot.received_within(SCAN_INTERVAL) && (0..MAX_SCRUB_DELAY_S).contains(&(now_s - last_scan_s)) {
+                sleep(SCAN_INTERVAL);
                 continue;
             }
             let begun = Instant::now();
             // Use a quarter of the time, so that clients do not notice. File timestamps can lag the clock by a tick.
-            let passed = scrub::pass(&self.depot, (!due).then_some(looked_s - 1), |took| sleep(3 * took));
-            looked_s = now_s;
+            let passed = scrub::pass(&self.depot, (!due).then_some(last_scan_s - 1), |took| sleep(3 * took));
+            last_scan_s = now_s;
             self.depot.remove_expired(SystemTime::now());
             if passed.map_err(withhold).is_ok() && due {
-                whole_s = now_s;
-                let _ = publish(&path, &whole_s);
+                full_scrub_s = now_s;
+                let _ = publish(&path, &full_scrub_s);
             }
-            sleep((20 * begun.elapsed()).clamp(PAUSE, 10 * PAUSE));
+            sleep((20 * begun.elapsed()).clamp(SCAN_INTERVAL, 10 * SCAN_INTERVAL));
         }
     }
 
@@ -316,7 +316,7 @@ impl Daemon {
     fn count_damage(&self) -> bool {
         let mut damaged = self.depot.damaged();
         // The peer must not be stopped until this host has copied its uploads.
-        let none_yet = self.state().their_uploads.is_some() && self.depot.uploads_size() == 0;
+        let none_yet = self.state().peer_uploads.is_some() && self.depot.uploads_size() == 0;
         damaged.extend(none_yet.then(|| UPLOADS.to_owned()));
         let count = damaged.len();
         damaged.truncate(MAX_NAMED);
@@ -327,15 +327,15 @@ impl Daemon {
 
     /// Merges the peer's uploads if they have changed, or if the local list is lost.
     fn follow_uploads(&self, settings: &Settings, damaged: bool, seen: &mut Option<Digest>) -> Result<(), Error> {
-        let their_count = self.state().their_count;
-        let (theirs, own) = (self.state().their_uploads.clone(), self.depot.uploads_digest());
+        let peer_count = self.state().peer_count;
+        let (theirs, own) = (self.state().peer_uploads.clone(), self.depot.uploads_digest());
         let is_lost = || own.is_none() || (damaged && self.depot.uploads().is_none());
-        let lags = their_count > self.depot.revision().uploads;
+        let lags = peer_count > self.depot.revision().uploads;
         if lags || (theirs.is_some() && ((theirs != *seen && theirs != own) || is_lost())) {
-            let merged = repair::uploads(&self.depot, settings, || self.state().copying_uploads = true);
+            let merged = repair::merge_peer_uploads(&self.depot, settings, || self.state().copying_uploads = true);
             self.state().copying_uploads &= merged.is_err();
             merged?;
-            self.depot.adopt_uploads_count(their_count)?;
+            self.depot.adopt_uploads_count(peer_count)?;
             self.state().uploads_compared = true;
             *seen = theirs;
         }
@@ -355,13 +355,13 @@ impl Daemon {
                 (None, _) => Ok(()),
             };
             let repaired = repaired.and(self.follow_uploads(&settings, damaged, &mut seen));
-            let well = repaired.is_ok();
+            let succeeded = repaired.is_ok();
             self.state().status.unmended = repaired.err().map(|error| error.note());
-            if let Some(before) = wanted.and_then(|wanted| wanted.previous).filter(|_| well) {
+            if let Some(before) = wanted.and_then(|wanted| wanted.previous).filter(|_| succeeded) {
                 // Fetch the rollback generation, if there is space and the peer still has it.
                 let _ = repair::complete(&self.depot, &settings, &before);
             }
-            sleep(if well { ROUND } else { PAUSE }.max(20 * looking));
+            sleep(if succeeded { ROUND_INTERVAL } else { SCAN_INTERVAL }.max(20 * looking));
         }
     }
 
@@ -374,25 +374,25 @@ impl Daemon {
             });
             let unanswered = failure.is_some_and(|error| error.kind() != ErrorKind::ConnectionRefused);
             let mut state = self.state();
-            state.silent = unanswered.then(|| state.silent.unwrap_or(begun));
+            state.peer_silent_since = unanswered.then(|| state.peer_silent_since.unwrap_or(begun));
             drop(state);
             sleep(HANDSHAKE_TIMEOUT.saturating_sub(begun.elapsed()));
         }
     }
 
-    fn point(&self) {
+    fn maintain_dns_record(&self) {
         let mut last: Option<(IpAddr, Instant)> = None;
         while let Ok(Settings { service, me, peer, front, .. }) = settings() {
             let chosen = self.state().status.choice.clone();
             let to = chosen.and_then(|choice| [Some(me), peer].into_iter().flatten().find(|m| m.host == choice.host));
-            let due = |to: &IpAddr| last.is_none_or(|(was, when)| was != *to || when.elapsed() > PAUSE);
+            let due = |to: &IpAddr| last.is_none_or(|(was, when)| was != *to || when.elapsed() > SCAN_INTERVAL);
             match (front, to.map(|member| member.address).filter(due)) {
                 (Front::Dns { server, ttl_s, key }, Some(to)) => {
                     if last.is_none_or(|(was, _)| was != to) {
                         name::save_for_bind(to);
                     }
                     // Retry once, because the peer's daemon may have made the same update concurrently.
-                    let point = || name::point(&service.name, to, server, (ttl_s, &key));
+                    let point = || name::update_record(&service.name, to, server, (ttl_s, &key));
                     let note =
                         Note::new(wire::code::BOOTSTRAP_UNPOINTED).with("name", &service.name).with("server", server);
                     let unpointed = point().or_else(|_| point()).err().map(|error| note.with("error", error));
@@ -402,7 +402,7 @@ impl Daemon {
                 (Front::Dns { .. }, None) => {}
                 _ => self.state().status.unpointed = None,
             }
-            sleep(ROUND / 4);
+            sleep(ROUND_INTERVAL / 4);
         }
     }
 }

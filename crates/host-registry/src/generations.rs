@@ -29,7 +29,7 @@ impl Depot {
     }
 
     /// Whether a generation is active, even if it cannot be read.
-    pub(super) fn is_flipped(&self) -> bool {
+    pub(super) fn has_active_generation(&self) -> bool {
         self.root.join(CURRENT).is_symlink()
     }
 
@@ -66,7 +66,7 @@ impl Depot {
     /// The images and files of `content` that have missing blobs.
     fn missing(&self, content: &Content) -> Vec<String> {
         let Ok(catalogue) = self.catalogue(&content.catalogue) else { return vec![CATALOGUE.to_owned()] };
-        catalogue.needing(&self.lacking(&catalogue.sizes).into_keys().collect())
+        catalogue.needing(&self.missing_blobs(&catalogue.sizes).into_keys().collect())
     }
 
     /// The served images and files that have missing blobs, including uploads.
@@ -87,16 +87,21 @@ impl Depot {
     fn link(&self, generation: &Generation, directory: &Path) -> Result<(), Error> {
         let catalogue = self.catalogue(&generation.content.catalogue)?;
         let before = generation.previous.as_ref().and_then(|content| self.catalogue(&content.catalogue).ok());
-        tree::make(self, directory, &catalogue, before.as_ref()).map_err(Error::file("cannot write", directory))
+        tree::create(self, directory, &catalogue, before.as_ref()).map_err(Error::file("cannot write", directory))
     }
 
     /// Applies changed uploads to a generation, which may already be served.
-    pub(super) fn link_uploads(&self, generation: &Generation, uploads: &Uploads, news: &Uploads) -> Result<(), Error> {
-        if news.0.is_empty() {
+    pub(super) fn link_uploads(
+        &self,
+        generation: &Generation,
+        uploads: &Uploads,
+        changes: &Uploads,
+    ) -> Result<(), Error> {
+        if changes.0.is_empty() {
             return Ok(());
         }
         let (catalogue, directory) = (self.catalogue(&generation.content.catalogue)?, self.directory(generation));
-        tree::uploads(&directory, &catalogue, uploads, news).map_err(Error::file("cannot write", &directory))
+        tree::link_uploads(&directory, &catalogue, uploads, changes).map_err(Error::file("cannot write", &directory))
     }
 
     fn link_all_uploads(&self, generation: &Generation) -> Result<(), Error> {
@@ -133,7 +138,7 @@ impl Depot {
     }
 
     /// Activates a staged generation, if it `follows` the current one.
-    pub(super) fn flip(&self, generation: &Generation, follows: impl Fn(&Generation) -> bool) -> Result<(), Error> {
+    pub(super) fn activate(&self, generation: &Generation, follows: impl Fn(&Generation) -> bool) -> Result<(), Error> {
         let lock = self.lock()?;
         if let Some(current) = self.current().filter(|current| current != generation && !follows(current)) {
             return Err(Error::Noted(Note::new("bootstrap-overtaken").with("number", current.number)));
@@ -154,7 +159,7 @@ impl Depot {
         for other in entries(&self.generations()).filter(|other| *other != place && other.join(GENERATION).exists()) {
             let _ = fs::remove_dir_all(other);
         }
-        self.collect(BTreeSet::new());
+        self.collect_garbage(BTreeSet::new());
         Ok(())
     }
 }

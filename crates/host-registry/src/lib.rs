@@ -75,15 +75,15 @@ fn switchover() -> Option<String> {
 
 /// The blob directory, if it has blobs. They are kept when the cluster is destroyed.
 pub fn data() -> Option<&'static str> {
-    Depot::at(DIRECTORY).held().next().map(|_| DIRECTORY)
+    Depot::at(DIRECTORY).stored_blobs().next().map(|_| DIRECTORY)
 }
 
-pub fn answer(ask: BootstrapRequest) -> Result<BootstrapReply, Error> {
+pub fn answer(request: BootstrapRequest) -> Result<BootstrapReply, Error> {
     let depot = Depot::at(DIRECTORY);
-    if !matches!(ask, BootstrapRequest::Look | BootstrapRequest::Pushed(_)) {
+    if !matches!(request, BootstrapRequest::Look | BootstrapRequest::Pushed(_)) {
         settings()?;
     }
-    match ask {
+    match request {
         BootstrapRequest::Look => {
             let uploads = depot.uploads().unwrap_or_default().catalogue();
             let manifests = uploads.images.keys().filter(|name| name.contains('@')).count();
@@ -95,7 +95,7 @@ pub fn answer(ask: BootstrapRequest) -> Result<BootstrapReply, Error> {
         }
         BootstrapRequest::Catalogue(digest) => return depot.catalogue(&digest).map(BootstrapReply::Catalogue),
         BootstrapRequest::Uploads => return depot.require_uploads().map(BootstrapReply::Uploads),
-        BootstrapRequest::Lacks(blobs) => return depot.make_room(&blobs).map(BootstrapReply::Lacking),
+        BootstrapRequest::Lacks(blobs) => return depot.free_space(&blobs).map(BootstrapReply::Lacking),
         BootstrapRequest::Put { digest, size, at, data } => {
             let (bytes, whole) = depot.receive(&digest, size, at, &mut data.as_slice())?;
             return Ok(BootstrapReply::Has { bytes, whole });
@@ -106,7 +106,9 @@ pub fn answer(ask: BootstrapRequest) -> Result<BootstrapReply, Error> {
         }
         BootstrapRequest::Borrow(blobs) => repair::fetch_with_space(&depot, &settings()?, &blobs)?,
         BootstrapRequest::Stage(generation) => depot.stage(&generation)?,
-        BootstrapRequest::Flip(generation) => depot.flip(&generation, |current| generation.number > current.number)?,
+        BootstrapRequest::Flip(generation) => {
+            depot.activate(&generation, |current| generation.number > current.number)?
+        }
         BootstrapRequest::Pushed(number) => publish(Path::new(STATE_DIR).join(NEWEST), &number.max(newest()))?,
         BootstrapRequest::Order(host) => publish(runtime(SWITCHOVER), &host)?,
     }

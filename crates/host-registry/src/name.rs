@@ -15,7 +15,7 @@ use wire::registry::{Choice, RECORD};
 
 use super::runtime;
 
-const LIMIT: Duration = Duration::from_secs(5);
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The daemon's observations in one round.
 #[derive(Clone, Copy, Debug)]
@@ -30,53 +30,55 @@ pub(super) struct Round<'a> {
     pub now_ms: i64,
 }
 
-/// The choice after a round. It stays with a host that serves: only the operator fails back.
+/// The selected host after a round. It stays with a host that serves: only the operator fails back.
 pub(super) fn choose(known: Choice, round: Round<'_>) -> Choice {
     let to_me = round.serves && (round.peer_lost || round.switchover == Some(round.me));
     let to_peer = round.peer_serves && (!round.serves || round.switchover == round.peer);
     match (to_me, round.peer.filter(|_| to_peer)) {
-        (true, _) => moved(known, round.me, round.now_ms),
-        (false, Some(peer)) => moved(known, peer, round.now_ms),
+        (true, _) => move_to(known, round.me, round.now_ms),
+        (false, Some(peer)) => move_to(known, peer, round.now_ms),
         (false, None) => known,
     }
 }
 
-/// The new choice is newer than `known`, even with clock skew.
-pub(super) fn moved(known: Choice, host: &str, now_ms: i64) -> Choice {
+/// The new selection is newer than `known`, even with clock skew.
+pub(super) fn move_to(known: Choice, host: &str, now_ms: i64) -> Choice {
     if known.host == host { known } else { Choice { since_ms: now_ms.max(known.since_ms + 1), host: host.to_owned() } }
 }
 
-fn kind(address: IpAddr) -> &'static str {
+fn record_type(address: IpAddr) -> &'static str {
     if address.is_ipv4() { "A" } else { "AAAA" }
 }
 
 /// Saves the record, so that a BIND starting on this host does not return the primary's address after a failover.
 pub(super) fn save_for_bind(to: IpAddr) {
-    let _ = replace(&runtime(RECORD), format!("@ {} {to}\n", kind(to)).as_bytes(), 0o644);
+    let _ = replace(&runtime(RECORD), format!("@ {} {to}\n", record_type(to)).as_bytes(), 0o644);
 }
 
 /// Updates the record if it is wrong. The update fails if the record has changed since it was read.
-pub(super) fn point(name: &str, to: IpAddr, server: IpAddr, (ttl_s, key): (u32, &str)) -> Result<(), String> {
-    let said = |output: command::Output| match output.success {
+pub(super) fn update_record(name: &str, to: IpAddr, server: IpAddr, (ttl_s, key): (u32, &str)) -> Result<(), String> {
+    let stdout_of = |output: command::Output| match output.success {
         true => Ok(output.stdout),
         false => Err(net::sanitize_line(&(output.stderr + &output.stdout))),
     };
     let question =
-        ["+short", "+norecurse", "+tries=1", "+time=1", &format!("@{server}"), &format!("{name}."), kind(to)];
-    let found = said(command::run("dig", &question, LIMIT).map_err(|error| error.to_string())?)?;
+        ["+short", "+norecurse", "+tries=1", "+time=1", &format!("@{server}"), &format!("{name}."), record_type(to)];
+    let found = stdout_of(command::run("dig", &question, COMMAND_TIMEOUT).map_err(|error| error.to_string())?)?;
     let found: BTreeSet<IpAddr> = found.lines().filter_map(|line| line.parse().ok()).collect();
     if found == BTreeSet::from([to]) {
         return Ok(());
     }
     let (program, script) =
-        (["nsupdate", "-t", "3", "-k", key].map(str::to_owned), update(name, &found, to, server, ttl_s));
-    said(command::of_list(&program, Some(&Secret::new(script)), LIMIT).map_err(|error| error.to_string())?)?;
+        (["nsupdate", "-t", "3", "-k", key].map(str::to_owned), nsupdate_script(name, &found, to, server, ttl_s));
+    stdout_of(
+        command::of_list(&program, Some(&Secret::new(script)), COMMAND_TIMEOUT).map_err(|error| error.to_string())?,
+    )?;
     tracing::info!(name, %to, "updated the DNS record");
     Ok(())
 }
 
-fn update(name: &str, found: &BTreeSet<IpAddr>, to: IpAddr, server: IpAddr, ttl_s: u32) -> String {
-    let (mut script, kind) = (format!("server {server}\n"), kind(to));
+fn nsupdate_script(name: &str, found: &BTreeSet<IpAddr>, to: IpAddr, server: IpAddr, ttl_s: u32) -> String {
+    let (mut script, kind) = (format!("server {server}\n"), record_type(to));
     if found.is_empty() {
         let _ = writeln!(script, "prereq nxrrset {name}. {kind}");
     }
@@ -126,8 +128,9 @@ mod tests {
     fn a_dns_update_is_conditional_on_the_record_that_was_read() {
         let [old, new, server] = [1, 2, 53].map(|last| IpAddr::from([10, 0, 0, last]));
         assert!(
-            update("b.example", &[old].into(), new, server, 5).contains("\nprereq yxrrset b.example. A 10.0.0.1\n")
+            nsupdate_script("b.example", &[old].into(), new, server, 5)
+                .contains("\nprereq yxrrset b.example. A 10.0.0.1\n")
         );
-        assert!(update("b.example", &[].into(), new, server, 5).contains("\nprereq nxrrset b.example. A\n"));
+        assert!(nsupdate_script("b.example", &[].into(), new, server, 5).contains("\nprereq nxrrset b.example. A\n"));
     }
 }

@@ -18,7 +18,7 @@ use super::revision::{UPLOADS_BEHIND, UPLOADS_MISSING};
 use super::{connect, newest, status, switchover};
 
 /// The timeout of a reverse lookup. Without a record, an unreachable resolver delays the probe this long.
-const REVERSE: Duration = Duration::from_millis(500);
+const REVERSE_LOOKUP_TIMEOUT: Duration = Duration::from_millis(500);
 const CATCHING_UP: [&str; 3] = [code::BOOTSTRAP_BEHIND, UPLOADS_BEHIND, UPLOADS_MISSING];
 
 pub fn probe(check: &Check) -> ProbeResult {
@@ -30,11 +30,14 @@ pub fn probe(check: &Check) -> ProbeResult {
             }
             seen => seen,
         },
-        Check::ByName { service, by_dns, resolvers } => by_name(service, *by_dns, resolvers),
-        Check::Whole => status().map_or_else(|| ProbeResult::bad(Note::new(code::BOOTSTRAP_NO_KEEPER)), |s| whole(&s)),
+        Check::ByName { service, by_dns, resolvers } => probe_by_name(service, *by_dns, resolvers),
+        Check::Whole => {
+            status().map_or_else(|| ProbeResult::bad(Note::new(code::BOOTSTRAP_NO_KEEPER)), |s| probe_integrity(&s))
+        }
         Check::Stands => {
-            let told = |here: &DaemonStatus| here.peer_serves && switchover().is_some_and(|host| host != here.host);
-            let yields = status().is_some_and(|here| here.yields || told(&here));
+            let must_switch_over =
+                |status: &DaemonStatus| status.peer_serves && switchover().is_some_and(|host| host != status.host);
+            let yields = status().is_some_and(|status| status.yields || must_switch_over(&status));
             if yields { ProbeResult::bad(Note::new("bootstrap-yields")) } else { ProbeResult::good() }
         }
         Check::Pushed => ProbeResult::good().reading(PUSHED, newest()),
@@ -48,7 +51,7 @@ fn serves(service: &Service, address: IpAddr) -> ProbeResult {
     }
 }
 
-fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult {
+fn probe_by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult {
     let listed = |addresses: &[IpAddr]| addresses.iter().map(IpAddr::to_string).collect::<Vec<_>>().join(", ");
     let Some(found) = web::resolve(&service.name, service.port).first().copied() else {
         let note =
@@ -58,13 +61,13 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
     let mut seen = serves(service, found.ip());
     let [resolv_conf, upstream] =
         [RESOLV_CONF, RESOLVED_UPSTREAM].map(|path| std::fs::read_to_string(path).unwrap_or_default());
-    let asked = effective(&resolv_conf, &upstream);
-    let missing: Vec<_> = resolvers.iter().filter(|resolver| !asked.contains(resolver)).copied().collect();
+    let in_use = effective(&resolv_conf, &upstream);
+    let missing: Vec<_> = resolvers.iter().filter(|resolver| !in_use.contains(resolver)).copied().collect();
     if by_dns && names::is_listed(&service.name) {
         seen.note = Some(Note::new("platform-name-pinned").with("name", &service.name));
     } else if seen.ok && !missing.is_empty() && missing.len() < resolvers.len() {
         seen.note = Some(Note::new("bootstrap-one-resolver").with("missing", listed(&missing)));
-    } else if let [only] = asked[..]
+    } else if let [only] = in_use[..]
         && seen.ok
         && by_dns
         // A local resolver forwards queries, and a single bootstrap host has no peer to list.
@@ -75,11 +78,12 @@ fn by_name(service: &Service, by_dns: bool, resolvers: &[IpAddr]) -> ProbeResult
     }
     let servers: Vec<_> =
         direct(&resolv_conf).into_iter().map(|resolver| SocketAddr::new(resolver, dns::PORT)).collect();
-    let nameless = seen.ok && by_dns && !servers.is_empty() && dns::name(&servers, found.ip(), REVERSE).is_none();
+    let nameless =
+        seen.ok && by_dns && !servers.is_empty() && dns::name(&servers, found.ip(), REVERSE_LOOKUP_TIMEOUT).is_none();
     if nameless { seen.reading(NO_REVERSE_DNS, found.ip()) } else { seen }
 }
 
-fn whole(status: &DaemonStatus) -> ProbeResult {
+fn probe_integrity(status: &DaemonStatus) -> ProbeResult {
     let damaged = Note::new("bootstrap-damaged")
         .with("count", status.damaged_count)
         .with("names", abbreviated_list(&status.damaged));

@@ -16,7 +16,7 @@ use super::blobs::Depot;
 /// # Errors
 /// When a damaged blob cannot be removed. A disk with errors is often remounted read-only.
 pub(super) fn pass(depot: &Depot, since_s: Option<i64>, mut rest: impl FnMut(Duration)) -> Result<(), Note> {
-    for digest in depot.held() {
+    for digest in depot.stored_blobs() {
         let path = depot.blob(&digest);
         let Ok(before) = path.metadata() else { continue };
         let Some(mut file) =

@@ -31,14 +31,14 @@ pub(super) fn next(depot: &Depot, path: &str, text: &str) -> Generation {
     Generation { number, pushed_ms: 0, content, previous: current.map(|current| current.content) }
 }
 
-pub(super) fn flip(depot: &Depot, generation: &Generation) -> Result<(), Error> {
-    depot.flip(generation, |current| generation.number > current.number)
+pub(super) fn activate(depot: &Depot, generation: &Generation) -> Result<(), Error> {
+    depot.activate(generation, |current| generation.number > current.number)
 }
 
 pub(super) fn push(depot: &Depot, text: &str) -> Generation {
     let generation = next(depot, "files/a", text);
     put(depot, text.as_bytes());
-    depot.stage(&generation).and_then(|()| flip(depot, &generation)).unwrap();
+    depot.stage(&generation).and_then(|()| activate(depot, &generation)).unwrap();
     generation
 }
 
@@ -53,15 +53,15 @@ fn a_partial_push_is_not_served_and_can_be_resumed() {
     push(&depot, "one");
     let (second, digest) = (next(&depot, "files/a", "second"), hash::of(b"second"));
     assert_eq!(depot.receive(&digest, 6, 0, &mut &b"sec"[..]).unwrap(), (3, false));
-    assert_eq!([code(depot.stage(&second)), code(flip(&depot, &second))], ["bootstrap-not-whole"; 2]);
-    assert_eq!(depot.make_room(&depot.needs(&second.content).unwrap()).unwrap(), [(digest.clone(), 3)].into());
+    assert_eq!([code(depot.stage(&second)), code(activate(&depot, &second))], ["bootstrap-not-whole"; 2]);
+    assert_eq!(depot.free_space(&depot.needs(&second.content).unwrap()).unwrap(), [(digest.clone(), 3)].into());
     assert_eq!(depot.receive(&digest, 6, 0, &mut &b"sec"[..]).unwrap(), (3, false), "a piece that came twice");
     assert_eq!(depot.receive(&digest, 6, 3, &mut &b"ond and more"[..]).unwrap(), (6, true));
-    assert_eq!(code(flip(&depot, &second)), "bootstrap-not-whole", "it is not staged");
+    assert_eq!(code(activate(&depot, &second)), "bootstrap-not-whole", "it is not staged");
     depot.stage(&second).unwrap();
     assert_eq!(served(&depot).unwrap(), "one");
     for _ in 0..2 {
-        flip(&depot, &second).unwrap();
+        activate(&depot, &second).unwrap();
         assert_eq!(served(&depot).unwrap(), "second");
     }
     assert_eq!(code(depot.receive(&hash::of(b"right"), 5, 0, &mut &b"wrong"[..])), "bootstrap-blob-differs");
@@ -76,7 +76,10 @@ fn of_two_pushes_at_once_one_is_refused() {
     put(&depot, b"late");
     depot.stage(&late).unwrap();
     push(&depot, "first");
-    assert_eq!((code(flip(&depot, &late)), served(&depot).unwrap()), ("bootstrap-overtaken".into(), "first".into()));
+    assert_eq!(
+        (code(activate(&depot, &late)), served(&depot).unwrap()),
+        ("bootstrap-overtaken".into(), "first".into())
+    );
 }
 
 #[test]
@@ -93,7 +96,7 @@ fn two_generations_and_foreign_files_are_kept() {
         [false, true, true]
     );
     assert!(theirs.iter().all(|path| path.exists()));
-    assert_eq!(code(depot.make_room(&[(hash::of(b"huge"), u64::MAX)].into())), "bootstrap-no-room");
+    assert_eq!(code(depot.free_space(&[(hash::of(b"huge"), u64::MAX)].into())), "bootstrap-no-room");
     assert_eq!(served(&depot).unwrap(), "three");
     let two = hash::of(b"two");
     assert!(depot.only_in_previous(&[].into()).contains_key(&two), "the rollback copy is kept");
@@ -114,7 +117,7 @@ fn a_flipped_bit_is_found_and_not_served() {
     scrub::pass(&depot, None, |_| ()).unwrap();
     assert_eq!(served(&depot).unwrap(), "one", "a link that was lost");
     fs::write(depot.blob(&generation.content.catalogue), "{}").unwrap();
-    depot.collect([].into());
+    depot.collect_garbage([].into());
     assert_eq!((served(&depot).unwrap(), depot.damaged()), ("one".to_owned(), vec!["catalogue".to_owned()]));
 }
 

@@ -15,7 +15,7 @@ const REVISIONS: &str = "_manifests/revisions/sha256";
 const TAGS: &str = "_manifests/tags";
 
 /// Creates the tree. Correct links are not touched.
-pub(super) fn make(
+pub(super) fn create(
     depot: &Depot,
     directory: &Path,
     catalogue: &Catalogue,
@@ -23,36 +23,41 @@ pub(super) fn make(
 ) -> io::Result<()> {
     let (www, registry) = (directory.join("www"), directory.join(REGISTRY));
     let repositories = registry.join("repositories");
-    blobs::make(&www)?;
-    blobs::make(&repositories)?;
-    point(&registry.join("blobs"), &depot.blobs())?;
+    blobs::create_directory(&www)?;
+    blobs::create_directory(&repositories)?;
+    ensure_symlink(&registry.join("blobs"), &depot.blobs())?;
     for (path, digest) in &catalogue.files {
-        point(&www.join(path), &depot.blob(digest))?;
+        ensure_symlink(&www.join(path), &depot.blob(digest))?;
     }
     let mut known = BTreeSet::new();
     for (name, image) in &catalogue.images {
         known.insert(Image::split(name).0);
-        by_name(&repositories, name, image)?;
+        link_by_name(&repositories, name, image)?;
     }
-    // A pull that resolved its tag just before the flip must still get the rest of that image.
+    // A pull that resolved its tag just before the activation must still get the rest of that image.
     let former = before.iter().flat_map(|before| &before.images).map(|(name, image)| (Image::split(name).0, image));
     former
         .filter(|(name, _)| known.contains(name))
-        .try_for_each(|(name, image)| by_digest(&repositories.join(name), image))
+        .try_for_each(|(name, image)| link_by_digest(&repositories.join(name), image))
 }
 
-/// Updates the names in `news` to their state in `uploads`. The bundle's names are not touched.
-pub(super) fn uploads(directory: &Path, bundle: &Catalogue, uploads: &Uploads, news: &Uploads) -> io::Result<()> {
+/// Updates the names in `changes` to their state in `uploads`. The bundle's names are not touched.
+pub(super) fn link_uploads(
+    directory: &Path,
+    bundle: &Catalogue,
+    uploads: &Uploads,
+    changes: &Uploads,
+) -> io::Result<()> {
     let repositories = directory.join(REGISTRY).join("repositories");
     let images = bundle.images.iter().chain(uploads.live().map(|(name, is)| (name, &is.image)));
     let manifests =
         images.flat_map(|(name, image)| image.manifests().map(|digest| (Image::split(name).0, digest.hex())));
     let needed: BTreeSet<_> = manifests.collect();
-    for (name, upload) in news.0.iter().filter(|(name, _)| !bundle.images.contains_key(*name)) {
+    for (name, upload) in changes.0.iter().filter(|(name, _)| !bundle.images.contains_key(*name)) {
         let (repository, hex) = (Image::split(name).0, name.rsplit(':').next().unwrap_or_default());
         let is_empty = needed.range((repository, "")..).next().is_none_or(|(next, _)| *next != repository);
         let gone = match (&upload.is, Image::split(name).1) {
-            (Some(is), _) => by_name(&repositories, name, &is.image).map(|()| vec![])?,
+            (Some(is), _) => link_by_name(&repositories, name, &is.image).map(|()| vec![])?,
             // Other repositories may be nested in it.
             (None, _) if is_empty => vec!["_manifests".into(), "_layers".into()],
             (None, Some(tag)) => vec![Path::new(TAGS).join(tag)],
@@ -66,25 +71,25 @@ pub(super) fn uploads(directory: &Path, bundle: &Catalogue, uploads: &Uploads, n
 }
 
 /// Links the tag last, so that a client which finds it finds the whole image.
-fn by_name(repositories: &Path, name: &str, image: &Image) -> io::Result<()> {
+fn link_by_name(repositories: &Path, name: &str, image: &Image) -> io::Result<()> {
     let (repository, tag) = Image::split(name);
     let repository = repositories.join(repository);
-    by_digest(&repository, image)?;
-    blobs::make(&repository.join(TAGS))?;
+    link_by_digest(&repository, image)?;
+    blobs::create_directory(&repository.join(TAGS))?;
     tag.map_or(Ok(()), |tag| link(&repository.join(TAGS).join(tag).join("current"), &image.manifest))
 }
 
-fn by_digest(repository: &Path, image: &Image) -> io::Result<()> {
+fn link_by_digest(repository: &Path, image: &Image) -> io::Result<()> {
     let manifests = image.platforms.iter().chain([&image.manifest]).map(|digest| (REVISIONS, digest));
     let layers = image.layers.iter().map(|digest| ("_layers/sha256", digest));
     layers.chain(manifests).try_for_each(|(kind, digest)| link(&repository.join(kind).join(digest.hex()), digest))
 }
 
-fn point(path: &Path, to: &Path) -> io::Result<()> {
+fn ensure_symlink(path: &Path, to: &Path) -> io::Result<()> {
     if fs::read_link(path).is_ok_and(|found| found == to) {
         return Ok(());
     }
-    path.parent().map_or(Ok(()), blobs::make)?;
+    path.parent().map_or(Ok(()), blobs::create_directory)?;
     let _ = fs::remove_file(path);
     symlink(to, path)
 }
@@ -94,7 +99,7 @@ fn link(directory: &Path, digest: &Digest) -> io::Result<()> {
     if fs::read_to_string(&path).is_ok_and(|text| text == digest.to_string()) {
         return Ok(());
     }
-    blobs::make(directory)?;
+    blobs::create_directory(directory)?;
     // The registry may be reading it.
     let new = atomic_file::Replacement::with_content(&path, digest.to_string().as_bytes(), 0o644)?;
     new.file().set_permissions(Permissions::from_mode(0o644))?;

@@ -13,7 +13,7 @@ use nix::mount::{MntFlags, umount2};
 use rustix::fs::{IFlags, ioctl_getflags, ioctl_setflags};
 use wire::{Difference, Note};
 
-pub(crate) const PAUSE: Duration = Duration::from_millis(20);
+pub(crate) const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// The path as it appears in the mount table.
 pub(crate) fn resolved(path: &Path) -> PathBuf {
@@ -41,7 +41,7 @@ pub fn obstacle(path: &Path) -> Option<Note> {
     fs::read_dir(path).ok()?.next().map(|_| Note::new("mount-hides").with("path", path.display()))
 }
 
-fn sealed(path: &Path) -> bool {
+fn is_sealed(path: &Path) -> bool {
     File::open(path)
         .is_ok_and(|directory| ioctl_getflags(directory).is_ok_and(|flags| flags.contains(IFlags::IMMUTABLE)))
 }
@@ -54,7 +54,7 @@ fn seal(path: &Path, sealed: bool) -> std::io::Result<()> {
 }
 
 pub fn observe(path: &Path) -> Difference {
-    if is_ours(path) || sealed(path) { Difference::None } else { Difference::Missing }
+    if is_ours(path) || is_sealed(path) { Difference::None } else { Difference::Missing }
 }
 
 pub fn apply(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
@@ -66,10 +66,10 @@ pub fn apply(store: &Store, cluster: &str, path: &Path) -> Result<(), Error> {
         Err(_) => Ok(Before::Nothing),
     };
     store.own(cluster, &format!("mountPoint:{}", path.display()), before)?;
-    make(path)
+    create(path)
 }
 
-pub(crate) fn make(path: &Path) -> Result<(), Error> {
+pub(crate) fn create(path: &Path) -> Result<(), Error> {
     if let Some(note) = obstacle(path) {
         return Err(Error::Noted(note));
     }
@@ -79,8 +79,8 @@ pub(crate) fn make(path: &Path) -> Result<(), Error> {
 }
 
 /// Reverts the mount point after its unit has stopped. Returns whether anything changed.
-pub fn revert(path: &Path, made: bool) -> bool {
-    !is_ours(path) && seal(path, false).is_ok() && (!made || fs::remove_dir(path).is_ok())
+pub fn revert(path: &Path, was_created: bool) -> bool {
+    !is_ours(path) && seal(path, false).is_ok() && (!was_created || fs::remove_dir(path).is_ok())
 }
 
 /// Unmounts lazily, so open files stay open. A killed client leaves a mount on which all I/O fails.

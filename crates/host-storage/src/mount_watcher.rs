@@ -18,7 +18,7 @@ use crate::glusterfs::{client, names};
 
 /// The prefix of the probe files, followed by the host's name. They are in the volume's root, because a directory that
 /// several hosts create at once can end up in split-brain.
-pub(crate) const OWN: &str = ".quorate-";
+pub(crate) const PROBE_FILE_PREFIX: &str = ".quorate-";
 /// The retry interval after a failure, so that waiting services start as soon as the storage is back.
 const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
@@ -28,7 +28,7 @@ fn write(mount: &Path, host: &str) -> io::Result<File> {
         .create(true)
         .truncate(false)
         .mode(0o600)
-        .open(mount.join(format!("{OWN}{host}")))?;
+        .open(mount.join(format!("{PROBE_FILE_PREFIX}{host}")))?;
     file.write_all_at(format!("{:20}\n", host_system::clock::now_ms()).as_bytes(), 0)?;
     file.sync_data().map(|()| file)
 }
@@ -37,18 +37,18 @@ fn failed(note: Note) -> MountStatus {
     MountStatus { at: clock::now(), failure: Some(note), ..MountStatus::default() }
 }
 
-fn fails(code: &str, error: &io::Error) -> MountStatus {
+fn io_failure(code: &str, error: &io::Error) -> MountStatus {
     failed(Note::new(code).with("error", net::sanitize_line(&error.to_string())))
 }
 
 /// `due`: whether it is time for a write.
-fn of_volume(watch: &Watch, due: bool) -> MountStatus {
+fn probe_volume(watch: &Watch, due: bool) -> MountStatus {
     let names = names::restore_entries();
     let Some(mount) = mounted() else { return failed(Note::new("mount-missing")) };
     if let Some(Err(error)) = due.then(|| write(&mount, &watch.host)) {
-        return names.map_or_else(|| fails("mount-fails", &error), failed);
+        return names.map_or_else(|| io_failure("mount-fails", &error), failed);
     }
-    let unreached = client::unreached(&mount, &watch.bricks);
+    let unreached = client::unreached_hosts(&mount, &watch.bricks);
     let lost_locks = client::lost_locks(&mount, &watch.bricks);
     MountStatus { at: clock::now(), failure: lost_set(watch, &unreached), unreached, lost_locks, names, disk: None }
 }
@@ -61,14 +61,14 @@ fn lost_set(watch: &Watch, unreached: &[String]) -> Option<Note> {
     })
 }
 
-fn of_export(watch: &Watch, due: bool) -> MountStatus {
+fn probe_export(watch: &Watch, due: bool) -> MountStatus {
     let Some(mount) = mounted() else {
         let failure = shared_mount::attempt().and_then(|attempt| attempt.failure);
         return failed(failure.unwrap_or_else(|| Note::new("mount-missing")));
     };
     match due.then(|| write(&mount, &watch.host).map(|file| file.try_lock())) {
-        Some(Err(error)) => fails("export-fails", &error),
-        Some(Ok(Err(TryLockError::Error(error)))) => fails("export-no-locks", &error),
+        Some(Err(error)) => io_failure("export-fails", &error),
+        Some(Ok(Err(TryLockError::Error(error)))) => io_failure("export-no-locks", &error),
         // A held lock is this host's own, from before a crash.
         _ => {
             // Some servers do not report their size.
@@ -78,20 +78,20 @@ fn of_export(watch: &Watch, due: bool) -> MountStatus {
     }
 }
 
-/// Runs until the program is replaced. Calls `lift_fence` while writes fail, because the bricks may be fencing this host.
+/// Runs until the binary is replaced. Calls `lift_fence` while writes fail, because the bricks may be fencing this host.
 pub fn watch(lift_fence: fn()) -> Result<(), Error> {
-    let (mut next, mut asked) = (Duration::ZERO, Duration::ZERO);
+    let (mut next, mut fence_lifted_at) = (Duration::ZERO, Duration::ZERO);
     while !binary_was_replaced() {
         let watch = read_config(MOUNT_DIR)?;
         let due = clock::now() >= next;
-        let seen = if watch.bricks.is_empty() { of_export(&watch, due) } else { of_volume(&watch, due) };
+        let seen = if watch.bricks.is_empty() { probe_export(&watch, due) } else { probe_volume(&watch, due) };
         publish(SEEN, &seen)?;
         if due && seen.failure.is_none() {
             next = seen.at + Duration::from_millis(watch.every_ms);
         }
-        if seen.failure.is_some() && seen.at >= asked + PATIENCE {
+        if seen.failure.is_some() && seen.at >= fence_lifted_at + PATIENCE {
             lift_fence();
-            asked = clock::now();
+            fence_lifted_at = clock::now();
         }
         std::thread::sleep(if seen.failure.is_some() { RETRY_INTERVAL } else { ROUND });
     }

@@ -34,17 +34,17 @@ impl Account {
             }
             _ => None,
         };
-        shown.is_some_and(|shown| self.is(&shown))
+        shown.is_some_and(|shown| self.has_token(&shown))
     }
 
     /// Checks an OAuth form, as Helm and containerd send it. A generated password needs no form escaping.
     pub(super) fn admits_form(&self, form: &str) -> bool {
         let password = field(form, "password").filter(|_| field(form, "username") == Some(UPLOADER));
-        password.is_some_and(|password| self.is(Self::new(password).token()))
+        password.is_some_and(|password| self.has_token(Self::new(password).token()))
     }
 
     /// Compares digests, so that the timing reveals nothing.
-    fn is(&self, token: &str) -> bool {
+    fn has_token(&self, token: &str) -> bool {
         hash::of(token.as_bytes()) == hash::of(self.token().as_bytes())
     }
 }

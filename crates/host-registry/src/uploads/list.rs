@@ -11,7 +11,7 @@ use host_system::store::replace;
 use net::hash;
 use wire::registry::{Digest, Image, Revision, UPLOADS, Uploads, is_repository, is_tag};
 
-use crate::blobs::{entries, make, named};
+use crate::blobs::{create_directory, digest_in_name, entries};
 use crate::generations::incomplete_error;
 use crate::{Depot, publish};
 
@@ -82,19 +82,19 @@ impl Depot {
 
     pub(crate) fn damaged_uploads(&self) -> Vec<String> {
         let Some(uploads) = self.uploads().map(|uploads| uploads.catalogue()) else { return vec![UPLOADS.to_owned()] };
-        uploads.needing(&self.lacking(&uploads.sizes).into_keys().collect())
+        uploads.needing(&self.missing_blobs(&uploads.sizes).into_keys().collect())
     }
 
     /// The blobs that uploads need or hold.
     pub(crate) fn upload_blobs(&self) -> Option<BTreeSet<Digest>> {
-        let held = entries(&self.holds()).filter_map(|path| named(&path));
+        let held = entries(&self.holds()).filter_map(|path| digest_in_name(&path));
         Some(self.uploads()?.catalogue().sizes.into_keys().chain(held).collect())
     }
 
     /// Keeps these blobs for [`HOLD_TIME`], even if no image references them.
     pub(crate) fn hold<'d>(&self, blobs: impl IntoIterator<Item = &'d Digest>) -> Result<(), Error> {
         let hold = |digest: &Digest| File::create(self.holds().join(digest.hex()))?.set_modified(SystemTime::now());
-        let held = make(&self.holds()).and_then(|()| blobs.into_iter().try_for_each(hold));
+        let held = create_directory(&self.holds()).and_then(|()| blobs.into_iter().try_for_each(hold));
         held.map_err(Error::file("cannot write", self.holds()))
     }
 
@@ -104,8 +104,9 @@ impl Depot {
             let age = path.metadata().and_then(|file| file.modified()).ok().and_then(|at| now.duration_since(at).ok());
             age.is_some_and(|age| age > HOLD_TIME)
         };
-        let old =
-            |directory: PathBuf| entries(&directory).filter(is_old).filter_map(|path| Some((named(&path)?, path)));
+        let old = |directory: PathBuf| {
+            entries(&directory).filter(is_old).filter_map(|path| Some((digest_in_name(&path)?, path)))
+        };
         old(self.sessions()).for_each(|(_, path)| drop(fs::remove_file(path)));
         if old(self.holds()).next().is_none() || self.in_use().is_none() {
             return;
@@ -117,11 +118,11 @@ impl Depot {
     }
 
     /// Starts serving these uploads. Fails if a blob is missing.
-    pub(super) fn take_uploads(&self, news: &Uploads) -> Result<(), Error> {
+    pub(super) fn accept_uploads(&self, changes: &Uploads) -> Result<(), Error> {
         let lock = self.lock()?;
-        let (own, wanted) = (self.require_uploads()?, news.catalogue());
-        match wanted.needing(&self.lacking(&wanted.sizes).into_keys().collect())[..] {
-            [] => self.merge(&lock, Some(own), news)?,
+        let (own, wanted) = (self.require_uploads()?, changes.catalogue());
+        match wanted.needing(&self.missing_blobs(&wanted.sizes).into_keys().collect())[..] {
+            [] => self.merge(&lock, Some(own), changes)?,
             ref missing => return Err(incomplete_error(missing)),
         }
         // Also if the daemon has merged them already: an earlier snapshot must have a lower count.
@@ -136,9 +137,10 @@ impl Depot {
 
     fn merge(&self, lock: &File, own: Option<Uploads>, other: &Uploads) -> Result<(), Error> {
         let (is_whole, mut uploads) = (own.is_some(), own.unwrap_or_default());
-        let (news, path) = (uploads.news(other), self.root.join(UPLOADS));
-        if !is_whole || !news.0.is_empty() {
-            let former = news.0.iter().filter_map(|(name, upload)| uploads.0.insert(name.clone(), upload.clone())?.is);
+        let (changes, path) = (uploads.news(other), self.root.join(UPLOADS));
+        if !is_whole || !changes.0.is_empty() {
+            let former =
+                changes.0.iter().filter_map(|(name, upload)| uploads.0.insert(name.clone(), upload.clone())?.is);
             let former: Vec<_> = former.flat_map(|is| is.sizes.into_keys()).collect();
             self.hold(&former)?;
             // Sync the blobs' directory entries before the list refers to them.

@@ -27,40 +27,40 @@ use super::{Depot, connect, repair, settings, status};
 /// For the other host to copy an image.
 const COPY_TIMEOUT: Duration = Duration::from_secs(3600);
 /// How long the peer may seem unavailable during the copy, which keeps it busy.
-const PATIENCE_S: u32 = 10;
+const MAX_UNAVAILABLE_S: u32 = 10;
 
 /// The other host.
 trait Peer {
     /// Fails while the peer is known to be unavailable.
     fn require_available(&self) -> Result<(), Refusal>;
     /// Replicates these uploads and their blobs to the peer.
-    fn offer(&self, news: &Uploads, account: &Account) -> Result<(), Refusal>;
+    fn offer(&self, changes: &Uploads, account: &Account) -> Result<(), Refusal>;
     /// Fetches the blobs that the depot lacks from the peer.
     fn fetch_blobs(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error>;
 }
 
 impl Peer for Settings {
     fn require_available(&self) -> Result<(), Refusal> {
-        let away = self.peer.as_ref().filter(|_| !status().is_some_and(|here| here.peer_serves));
-        away.map_or(Ok(()), |peer| Err(Refusal::without(&peer.host)))
+        let away = self.peer.as_ref().filter(|_| !status().is_some_and(|status| status.peer_serves));
+        away.map_or(Ok(()), |peer| Err(Refusal::peer_unavailable(&peer.host)))
     }
 
-    fn offer(&self, news: &Uploads, account: &Account) -> Result<(), Refusal> {
+    fn offer(&self, changes: &Uploads, account: &Account) -> Result<(), Refusal> {
         let Some(peer) = &self.peer else { return Ok(()) };
-        let (client, (told, answer)) = (connect(&self.service, peer.address, COPY_TIMEOUT), mpsc::channel());
-        let (news, token) = (news.clone(), account.token().to_owned());
+        let (client, (sender, answer)) = (connect(&self.service, peer.address, COPY_TIMEOUT), mpsc::channel());
+        let (changes, token) = (changes.clone(), account.token().to_owned());
         // A host that is frozen or cut off closes no connection.
-        std::thread::spawn(move || told.send(client.offer(&news, &token)));
+        std::thread::spawn(move || sender.send(client.offer(&changes, &token)));
         let mut away = 0;
-        while away < PATIENCE_S {
+        while away < MAX_UNAVAILABLE_S {
             match answer.recv_timeout(Duration::from_secs(1)) {
                 Ok(Ok((204, _))) => return Ok(()),
-                Ok(Ok((status, said))) => return Err(Refusal::of_peer(&peer.host, status, &said)),
+                Ok(Ok((status, body))) => return Err(Refusal::from_peer(&peer.host, status, &body)),
                 Ok(Err(_)) | Err(RecvTimeoutError::Disconnected) => break,
                 Err(RecvTimeoutError::Timeout) => away = if self.require_available().is_ok() { 0 } else { away + 1 },
             }
         }
-        Err(Refusal::without(&peer.host))
+        Err(Refusal::peer_unavailable(&peer.host))
     }
 
     fn fetch_blobs(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {

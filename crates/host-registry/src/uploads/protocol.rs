@@ -22,7 +22,7 @@ use crate::Depot;
 /// The limit of tags and digests. Each upload rewrites the whole list.
 pub(super) const MAX_NAMES: usize = 10_000;
 /// Where nginx sends clients for a token.
-const TOKEN: &str = "/quorate/token";
+const TOKEN_PATH: &str = "/quorate/token";
 const NO_IMAGE: &str =
     "the manifest is neither an image nor an index of 1 to 64 images; BuildKit's cache needs `image-manifest=true`";
 const MAX_FORM_BYTES: u64 = 16 << 10;
@@ -41,18 +41,18 @@ fn respond(status: u16, headers: &[(&str, String)]) -> Answer {
     response.body(vec![]).map_err(Refusal::denied)
 }
 
-fn created(repository: &str, kind: &str, digest: &Digest) -> Answer {
+fn created_response(repository: &str, kind: &str, digest: &Digest) -> Answer {
     let location = format!("/v2/{repository}/{kind}/{digest}");
     respond(201, &[("location", location), ("docker-content-digest", digest.to_string())])
 }
 
-fn progress(status: u16, repository: &str, session: &Session<'_>) -> Answer {
+fn progress_response(status: u16, repository: &str, session: &Session<'_>) -> Answer {
     let (id, last) = (session.id.hex(), session.size().saturating_sub(1));
     let location = format!("/v2/{repository}/blobs/uploads/{id}");
     respond(status, &[("location", location), ("range", format!("0-{last}")), ("docker-upload-uuid", id.to_owned())])
 }
 
-fn digest(text: &str) -> Result<Digest, Refusal> {
+fn parse_digest(text: &str) -> Result<Digest, Refusal> {
     let text = text.replace("%3A", ":").replace("%3a", ":");
     Digest::try_from(text).map_err(|why| Refusal::new(400, "DIGEST_INVALID", why))
 }
@@ -65,14 +65,14 @@ fn parameter<'h>(head: &'h Parts, name: &str) -> Option<&'h str> {
     field(head.uri.query()?, name)
 }
 
-fn read_limited(body: &mut dyn Read, longest: u64) -> Result<Vec<u8>, Refusal> {
+fn read_limited(body: &mut dyn Read, max_bytes: u64) -> Result<Vec<u8>, Refusal> {
     let mut bytes = Vec::new();
-    body.take(longest + 1).read_to_end(&mut bytes).map_err(|error| Refusal::new(400, "MANIFEST_INVALID", error))?;
-    if bytes.len() as u64 > longest {
+    body.take(max_bytes + 1).read_to_end(&mut bytes).map_err(|error| Refusal::new(400, "MANIFEST_INVALID", error))?;
+    if bytes.len() as u64 > max_bytes {
         return Err(Refusal::new(
             413,
             "SIZE_INVALID",
-            format!("the request body exceeds the limit of {} KiB", longest >> 10),
+            format!("the request body exceeds the limit of {} KiB", max_bytes >> 10),
         ));
     }
     Ok(bytes)
@@ -94,7 +94,9 @@ impl Registry<'_> {
     fn serve(&self, head: &Parts, body: &mut dyn Read) -> Answer {
         let (method, path) = (head.method.as_str(), head.uri.path());
         let admitted = match (method, path) {
-            ("POST", TOKEN) => self.account.admits_form(&String::from_utf8_lossy(&read_limited(body, MAX_FORM_BYTES)?)),
+            ("POST", TOKEN_PATH) => {
+                self.account.admits_form(&String::from_utf8_lossy(&read_limited(body, MAX_FORM_BYTES)?))
+            }
             _ => header(head, "authorization").is_some_and(|shown| self.account.admits(shown)),
         };
         if !admitted {
@@ -103,12 +105,12 @@ impl Registry<'_> {
         }
         let token = self.account.token();
         match (method, path, route(path)) {
-            (_, TOKEN, _) => Ok(json_answer(&json!({ "token": token, "access_token": token }))),
-            ("POST", OFFER, _) => self.offered(body),
+            (_, TOKEN_PATH, _) => Ok(json_answer(&json!({ "token": token, "access_token": token }))),
+            ("POST", OFFER, _) => self.accept_offer(body),
             (.., Some((repository, ..))) if !is_repository(repository) => {
                 Err(Refusal::new(400, "NAME_INVALID", "a name may contain only lower-case letters, digits and `._-/`"))
             }
-            ("HEAD", _, Some((_, "blobs", which))) => self.has(&digest(which)?),
+            ("HEAD", _, Some((_, "blobs", which))) => self.has(&parse_digest(which)?),
             ("POST", _, Some((repository, "blobs/uploads", ""))) => self.begin(repository, head, body),
             (_, _, Some((repository, "blobs/uploads", id))) => {
                 continue_upload(repository, self.depot.session(id)?, head, body)
@@ -141,13 +143,15 @@ impl Registry<'_> {
 
     fn begin(&self, repository: &str, head: &Parts, body: &mut dyn Read) -> Answer {
         self.require_writable()?;
-        if let Some(known) = parameter(head, "mount").and_then(|it| digest(it).ok()).filter(|it| self.has(it).is_ok()) {
-            return created(repository, "blobs", &known);
+        if let Some(known) =
+            parameter(head, "mount").and_then(|it| parse_digest(it).ok()).filter(|it| self.has(it).is_ok())
+        {
+            return created_response(repository, "blobs", &known);
         }
         let session = self.depot.begin(self.now_ms)?;
         match parameter(head, "digest") {
             Some(_) => continue_upload(repository, session, head, body),
-            None => progress(202, repository, &session),
+            None => progress_response(202, repository, &session),
         }
     }
 
@@ -155,7 +159,7 @@ impl Registry<'_> {
     fn name<'n>(repository: &str, which: &'n str) -> Result<(String, Option<&'n str>), Refusal> {
         match is_tag(which) {
             true => Ok((format!("{repository}:{which}"), Some(which))),
-            false => Ok((format!("{repository}@{}", digest(which)?), None)),
+            false => Ok((format!("{repository}@{}", parse_digest(which)?), None)),
         }
     }
 
@@ -165,7 +169,7 @@ impl Registry<'_> {
         Ok(self.depot.catalogue(&current.content.catalogue)?.images.remove(name).map(|image| image.manifest))
     }
 
-    fn listed(&self) -> Result<Uploads, Refusal> {
+    fn upload_list(&self) -> Result<Uploads, Refusal> {
         self.depot
             .uploads()
             .ok_or_else(|| Refusal::denied("the list of uploads is damaged: run `quorate bootstrap status`"))
@@ -174,7 +178,7 @@ impl Registry<'_> {
     fn put(&self, repository: &str, which: &str, bytes: &[u8]) -> Answer {
         self.require_writable()?;
         let ((name, tag), top) = (Self::name(repository, which)?, hash::of(bytes));
-        if tag.is_none() && digest(which)? != top {
+        if tag.is_none() && parse_digest(which)? != top {
             return Err(Refusal::new(
                 400,
                 "DIGEST_INVALID",
@@ -184,17 +188,17 @@ impl Registry<'_> {
         if self.bundled(&name)?.is_some_and(|signed| signed != top) {
             return Err(Refusal::denied(format!("{name} comes from the signed bundle: use another tag")));
         }
-        let (is, listed) = (self.complete_image(&top, bytes)?, self.listed()?);
-        let news = listed.with(repository, tag, &is, self.now_ms);
-        let names = listed.live().filter(|(name, _)| !news.0.contains_key(*name)).count() + news.0.len();
+        let (is, listed) = (self.complete_image(&top, bytes)?, self.upload_list()?);
+        let changes = listed.with(repository, tag, &is, self.now_ms);
+        let names = listed.live().filter(|(name, _)| !changes.0.contains_key(*name)).count() + changes.0.len();
         // The other host must be able to read the whole list, also after one more.
         if names > MAX_NAMES || self.depot.uploads_size() > LONGEST_LIST / 2 {
             return Err(Refusal::denied(format!("the list of uploads is full, with {} names: delete some", names - 1)));
         }
         self.depot.hold(is.sizes.keys())?;
         self.depot.receive(&top, bytes.len() as u64, 0, &mut &*bytes)?;
-        self.publish(&news)?;
-        created(repository, "manifests", &top)
+        self.publish(&changes)?;
+        created_response(repository, "manifests", &top)
     }
 
     /// The image of a manifest. Fails if a blob that it references is missing.
@@ -212,17 +216,17 @@ impl Registry<'_> {
         };
         let walked = oci::walk_for(&Descriptor::new("", (top.clone(), bytes.len() as u64)), None, &mut read);
         let (image, blobs) = walked.map_err(|note| {
-            let said = note.args.values().cloned().collect::<Vec<_>>().join(" ");
+            let details = note.args.values().cloned().collect::<Vec<_>>().join(" ");
             match note.code.as_str() {
-                ABSENT => Refusal::new(400, "MANIFEST_BLOB_UNKNOWN", said),
+                ABSENT => Refusal::new(400, "MANIFEST_BLOB_UNKNOWN", details),
                 code::BUNDLE_FOREIGN => {
-                    Refusal::new(400, "MANIFEST_INVALID", format!("the manifest references a foreign layer: {said}"))
+                    Refusal::new(400, "MANIFEST_INVALID", format!("the manifest references a foreign layer: {details}"))
                 }
-                _ => Refusal::new(400, "MANIFEST_INVALID", format!("{NO_IMAGE} ({said})")),
+                _ => Refusal::new(400, "MANIFEST_INVALID", format!("{NO_IMAGE} ({details})")),
             }
         })?;
         sizes.extend(blobs.into_iter().map(|blob| (blob.digest, blob.size)));
-        match self.depot.lacking(&sizes).into_keys().find(|digest| digest != top) {
+        match self.depot.missing_blobs(&sizes).into_keys().find(|digest| digest != top) {
             Some(digest) => Err(Refusal::new(
                 400,
                 "MANIFEST_BLOB_UNKNOWN",
@@ -235,32 +239,33 @@ impl Registry<'_> {
     fn delete(&self, repository: &str, which: &str) -> Answer {
         self.require_writable()?;
         let (name, _) = Self::name(repository, which)?;
-        let news = self.listed()?.without(&name, self.now_ms);
-        if news.0.is_empty() {
+        let changes = self.upload_list()?.without(&name, self.now_ms);
+        if changes.0.is_empty() {
             return Err(Refusal::new(
                 404,
                 "MANIFEST_UNKNOWN",
                 "no such upload; a manifest that belongs to an index or a bundle cannot be deleted separately",
             ));
         }
-        self.publish(&news).and_then(|()| respond(202, &[]))
+        self.publish(&changes).and_then(|()| respond(202, &[]))
     }
 
     /// The peer goes first: what it rejects is served nowhere, and what it accepts reaches this host anyway.
-    fn publish(&self, news: &Uploads) -> Result<(), Refusal> {
-        self.peer.offer(news, self.account)?;
-        Ok(self.depot.take_uploads(news)?)
+    fn publish(&self, changes: &Uploads) -> Result<(), Refusal> {
+        self.peer.offer(changes, self.account)?;
+        Ok(self.depot.accept_uploads(changes)?)
     }
 
-    fn offered(&self, body: &mut dyn Read) -> Answer {
-        let news = serde_json::from_slice(&read_limited(body, LONGEST_LIST)?).ok().filter(list::has_valid_names);
-        let news = news.ok_or_else(|| Refusal::new(400, "MANIFEST_INVALID", "invalid list of uploads"))?;
-        let blobs = news.catalogue().sizes;
+    fn accept_offer(&self, body: &mut dyn Read) -> Answer {
+        let changes = serde_json::from_slice(&read_limited(body, LONGEST_LIST)?).ok().filter(list::has_valid_names);
+        let changes = changes.ok_or_else(|| Refusal::new(400, "MANIFEST_INVALID", "invalid list of uploads"))?;
+        let blobs = changes.catalogue().sizes;
         self.depot.hold(blobs.keys())?;
-        self.depot
-            .has_room(self.depot.lacking(&blobs).keys().map(|digest| blobs[digest]).fold(0, u64::saturating_add))?;
+        self.depot.require_upload_space(
+            self.depot.missing_blobs(&blobs).keys().map(|digest| blobs[digest]).fold(0, u64::saturating_add),
+        )?;
         self.peer.fetch_blobs(self.depot, &blobs)?;
-        self.depot.take_uploads(&news)?;
+        self.depot.accept_uploads(&changes)?;
         respond(204, &[])
     }
 }
@@ -269,20 +274,20 @@ impl Registry<'_> {
 fn continue_upload(repository: &str, mut session: Session<'_>, head: &Parts, body: &mut dyn Read) -> Answer {
     let first = |range: &str| range.trim_start_matches("bytes ").split('-').next()?.parse::<u64>().ok();
     match head.method.as_str() {
-        "GET" | "HEAD" => progress(204, repository, &session),
+        "GET" | "HEAD" => progress_response(204, repository, &session),
         "DELETE" => {
             session.cancel();
             respond(204, &[])
         }
         _ if header(head, "content-range").is_some_and(|range| first(range) != Some(session.size())) => {
-            progress(416, repository, &session)
+            progress_response(416, repository, &session)
         }
-        "PATCH" => session.append(body).and_then(|()| progress(202, repository, &session)),
+        "PATCH" => session.append(body).and_then(|()| progress_response(202, repository, &session)),
         _ => {
-            let digest = digest(parameter(head, "digest").unwrap_or_default())?;
+            let digest = parse_digest(parameter(head, "digest").unwrap_or_default())?;
             session.append(body)?;
             session.finish(&digest)?;
-            created(repository, "blobs", &digest)
+            created_response(repository, "blobs", &digest)
         }
     }
 }

@@ -27,20 +27,20 @@ impl Refusal {
         Self::new(403, "DENIED", message)
     }
 
-    pub(super) fn without(peer: &str) -> Self {
+    pub(super) fn peer_unavailable(peer: &str) -> Self {
         Self::denied(format!(
             "{peer} is unavailable, and uploads need both bootstrap hosts. Pulls still work. See `quorate \
              bootstrap status`"
         ))
     }
 
-    pub(super) fn of_peer(peer: &str, status: u16, answer: &str) -> Self {
+    pub(super) fn from_peer(peer: &str, status: u16, answer: &str) -> Self {
         let said = serde_json::from_str::<Value>(answer).unwrap_or_default();
         match said["errors"][0]["message"].as_str() {
             Some(said) => {
                 Self::denied(format!("the other bootstrap host, {peer}, rejected the upload ({status}): {said}"))
             }
-            None => Self::without(peer),
+            None => Self::peer_unavailable(peer),
         }
     }
 }

@@ -11,7 +11,7 @@ use wire::registry::Digest;
 
 use super::refusal::Refusal;
 use crate::Depot;
-use crate::blobs::{RESERVED_SPACE, make};
+use crate::blobs::{RESERVED_SPACE, create_directory};
 
 /// Free space is checked after this many bytes.
 const CHUNK_BYTES: u64 = 4 << 20;
@@ -29,12 +29,12 @@ impl Depot {
     }
 
     /// Uploads leave a tenth of the disk free: the system or etcd may share it, and build pipelines run unattended.
-    pub(super) fn has_room(&self, bytes: u64) -> Result<(), Error> {
+    pub(super) fn require_upload_space(&self, bytes: u64) -> Result<(), Error> {
         let needed = host_system::disk::room(&self.root)
             .map_or(0, |disk| disk.size / 10)
             .max(RESERVED_SPACE)
             .saturating_add(bytes);
-        if bytes == 0 || self.free() >= needed { Ok(()) } else { Err(self.no_room(needed)) }
+        if bytes == 0 || self.free() >= needed { Ok(()) } else { Err(self.no_space_error(needed)) }
     }
 
     pub(super) fn begin(&self, now_ms: i64) -> Result<Session<'_>, Refusal> {
@@ -42,7 +42,9 @@ impl Depot {
         let number = BEGUN.fetch_add(1, Ordering::Relaxed);
         let id = hash::of(format!("{now_ms} {} {number}", std::process::id()).as_bytes());
         let path = self.sessions().join(id.hex());
-        make(&self.sessions()).and_then(|()| File::create_new(&path)).map_err(Error::file("cannot write", &path))?;
+        create_directory(&self.sessions())
+            .and_then(|()| File::create_new(&path))
+            .map_err(Error::file("cannot write", &path))?;
         self.session(id.hex())
     }
 
@@ -79,7 +81,7 @@ impl Session<'_> {
             let read = from.take(CHUNK_BYTES).read_to_end(&mut piece);
             let written = self
                 .depot
-                .has_room(piece.len() as u64)
+                .require_upload_space(piece.len() as u64)
                 .and_then(|()| self.file.write_all(&piece).map_err(Error::file("cannot write", self.path())));
             if let Err(error) = written {
                 self.cancel();

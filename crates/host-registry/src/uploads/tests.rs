@@ -11,7 +11,7 @@ use serde_json::json;
 use wire::registry::{Catalogue, Image, UPLOADS, Upload};
 
 use super::*;
-use crate::tests::{flip, next, push, put};
+use crate::tests::{activate, next, push, put};
 
 struct Pair {
     _directories: [tempfile::TempDir; 2],
@@ -25,10 +25,10 @@ impl Peer for Pair {
         Ok(())
     }
 
-    fn offer(&self, news: &Uploads, _account: &Account) -> Result<(), Refusal> {
+    fn offer(&self, changes: &Uploads, _account: &Account) -> Result<(), Refusal> {
         let taken =
-            !self.breaks.get() && self.at(1, "POST", OFFER, &[], &serde_json::to_vec(news).unwrap()).status() == 204;
-        if taken { Ok(()) } else { Err(Refusal::without("second")) }
+            !self.breaks.get() && self.at(1, "POST", OFFER, &[], &serde_json::to_vec(changes).unwrap()).status() == 204;
+        if taken { Ok(()) } else { Err(Refusal::peer_unavailable("second")) }
     }
 
     fn fetch_blobs(&self, to: &Depot, blobs: &BTreeMap<Digest, u64>) -> Result<(), Error> {
@@ -146,7 +146,7 @@ fn an_image_is_on_both_hosts_or_on_neither_and_outlives_generations() {
     pair.assert_tag("1", Some(b"one"));
     pair.a_day_later();
     for (depot, generation) in pair.depots.iter().zip(&staged) {
-        flip(depot, generation).unwrap();
+        activate(depot, generation).unwrap();
     }
     pair.assert_tag("1", Some(b"one"));
     for (depot, text) in pair.depots.iter().flat_map(|depot| [(depot, "second"), (depot, "third")]) {
@@ -162,7 +162,7 @@ fn only_deleted_and_unreferenced_uploads_are_collected() {
     assert_eq!([pair.upload("1", b"one"), pair.upload("1", b"two"), pair.upload("2", b"first")], [201; 3]);
     assert_eq!(pair.status("POST", &format!("/v2/a/blobs/uploads/?digest={}", hash::of(b"lone")), b"lone"), 201);
     let begun = header(&pair.at(0, "POST", "/v2/a/blobs/uploads/", &[], b""), "location");
-    pair.depots[0].collect([].into());
+    pair.depots[0].collect_garbage([].into());
     assert!(pair.have(b"lone")[0], "its manifest may still come");
     put(&pair.depots[0], b"of a push");
     for layer in [&b"two"[..], b"first"] {
@@ -189,7 +189,7 @@ fn a_tag_of_the_bundle_is_not_moved() {
         let mut generation = next(depot, "files/a", "first");
         put(depot, &bytes);
         (generation.content.catalogue, generation.content.catalogue_size) = (hash::of(&bytes), bytes.len() as u64);
-        depot.stage(&generation).and_then(|()| flip(depot, &generation)).unwrap();
+        depot.stage(&generation).and_then(|()| activate(depot, &generation)).unwrap();
     }
     assert_eq!([pair.upload("1", b"again"), pair.status("DELETE", "/v2/a/b/manifests/1", b"")], [403, 202]);
     pair.assert_tag("1", Some(b"signed"));
@@ -275,7 +275,7 @@ fn past_the_limit_tags_may_only_move() {
     let one = pair.depots[0].uploads().unwrap().0.remove("a/b:1").unwrap();
     let many = (2..protocol::MAX_NAMES).map(|n| (format!("a/b:{n}"), one.clone()));
     fs::remove_file(pair.depots[0].root.join("current")).unwrap();
-    pair.depots[0].take_uploads(&Uploads(many.collect())).unwrap();
+    pair.depots[0].accept_uploads(&Uploads(many.collect())).unwrap();
     let generation = crate::blobs::entries(&pair.depots[0].root.join("generations")).next().unwrap();
     std::os::unix::fs::symlink(generation, pair.depots[0].root.join("current")).unwrap();
     assert_eq!([pair.upload("new", b"one"), pair.upload("1", b"one")], [403, 201]);

@@ -44,7 +44,7 @@ fn supervise(configuration: &Path, pid_file: &str, ready: fn()) -> Result<(), Er
     let mut server = command.spawn().map_err(Error::file("cannot start", PROGRAM))?;
     let mut graph = false;
     for line in
-        server.stderr.take().into_iter().flat_map(|said| BufReader::new(said).split(b'\n')).map_while(Result::ok)
+        server.stderr.take().into_iter().flat_map(|stderr| BufReader::new(stderr).split(b'\n')).map_while(Result::ok)
     {
         let line = String::from_utf8_lossy(&line);
         // GlusterFS prints the whole volume file between two such lines.

@@ -12,7 +12,7 @@ const HANDSHAKE: u32 = 14_398_633;
 const GET_SPEC: u32 = 2;
 const GET_VOLUME_INFO: u32 = 6;
 /// The server needs one connection, but any local user can connect.
-const CONNECTIONS: usize = 8;
+const MAX_CONNECTIONS: usize = 8;
 
 fn result(text: &[u8], program: u32, procedure: u32) -> Vec<u8> {
     let (key, value) = (b"volume_id", format!("{VOLUME_ID}\0").into_bytes());
@@ -29,7 +29,7 @@ fn result(text: &[u8], program: u32, procedure: u32) -> Vec<u8> {
 pub(super) fn serve(listener: &TcpListener, text: &[u8]) {
     let open = &AtomicUsize::new(0);
     thread::scope(|scope| {
-        for mut stream in listener.incoming().flatten().filter(|_| open.load(Ordering::SeqCst) < CONNECTIONS) {
+        for mut stream in listener.incoming().flatten().filter(|_| open.load(Ordering::SeqCst) < MAX_CONNECTIONS) {
             open.fetch_add(1, Ordering::SeqCst);
             scope.spawn(move || {
                 while answer(&mut stream, |program, procedure| result(text, program, procedure)).is_ok() {}

@@ -22,18 +22,18 @@ use crate::read_config;
 /// A snapshot is recognized once it is about two intervals old.
 const INTERVAL: Duration = Duration::from_millis(300);
 /// How long a quorum waits for the remaining hosts after a full outage.
-const GRACE: Duration = Duration::from_secs(30);
+const GRACE_PERIOD: Duration = Duration::from_secs(30);
 /// The mount and the container runtimes wait for the first attempt at boot. systemd retries after that.
-const ATTEMPT: Duration = Duration::from_secs(3);
+const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(3);
 /// Failed queries in a row after which a peer counts as lost. Not a duration, because a resumed host's clock can jump.
-const LOST_AFTER: u32 = 20;
+const LOST_AFTER_FAILURES: u32 = 20;
 
 fn obstacle(watch: &Watch, view: &SetView) -> Option<Note> {
     if let Some(recovery) = view.recovery() {
         return Some(refill::describe(watch, &recovery));
     }
     (view.admission() != Admission::Start).then(|| match watch.hosts(&view.unreachable()).join(", ") {
-        hosts if hosts.is_empty() => refill::note("brick-no-source"),
+        hosts if hosts.is_empty() => refill::command_note("brick-no-source"),
         hosts => Note::new("brick-unconfirmed").with("hosts", hosts).with("port", wire::AGENT_PORT),
     })
 }
@@ -41,21 +41,22 @@ fn obstacle(watch: &Watch, view: &SetView) -> Option<Note> {
 /// Runs before each start of the brick.
 pub fn check_start(directory: &Path) -> Result<(), Error> {
     let clear = || drop(fs::remove_file(PENDING));
-    let watch = brick::starting(directory).and_then(|()| read_config(BRICK_DIR)).inspect_err(|_| clear())?;
+    let watch = brick::require_startable(directory).and_then(|()| read_config(BRICK_DIR)).inspect_err(|_| clear())?;
     let _ = Path::new(PENDING).parent().map(fs::create_dir_all);
     let mut grace_since = read::<Duration>(Path::new(PENDING));
     publish(PENDING, &grace_since)?;
-    let (deadline, mut admitted_at) = (clock::now() + ATTEMPT, None);
+    let (deadline, mut admitted_at) = (clock::now() + ATTEMPT_TIMEOUT, None);
     loop {
         let (file, mut view) = load(&watch, peers::query_all(&watch)).inspect_err(|_| clear())?;
         let (before, admission) = (view.own.ledger.clone(), view.admission());
         view.own.ledger.excluded = view.exclusion();
         grace_since = (admission == Admission::StartAfterGrace).then(|| grace_since.unwrap_or_else(clock::now));
-        let refusal = obstacle(&watch, &view).filter(|_| grace_since.is_none_or(|since| clock::now() < since + GRACE));
+        let refusal =
+            obstacle(&watch, &view).filter(|_| grace_since.is_none_or(|since| clock::now() < since + GRACE_PERIOD));
         let refusal = withdrawal::reason().or(refusal);
         // A partition can end for one peer first, but `isolation::rejoin` needs both.
         let lacks_witness = refusal.is_none() && isolation::has_stopped_brick() && !view.unreachable().is_empty();
-        if lacks_witness && clock::now() < *admitted_at.get_or_insert_with(clock::now) + ATTEMPT {
+        if lacks_witness && clock::now() < *admitted_at.get_or_insert_with(clock::now) + ATTEMPT_TIMEOUT {
             drop(file);
             thread::sleep(INTERVAL);
             continue;
@@ -92,11 +93,11 @@ pub(super) fn monitor(watch: &Watch) {
     let latest = Arc::new(Mutex::new(PeerStates { peers, lost: BTreeSet::new() }));
     for place in watch.peers() {
         let latest = Arc::clone(&latest);
-        thread::spawn(move || follow(place, &latest));
+        thread::spawn(move || poll_peer(place, &latest));
     }
 }
 
-fn follow(place: usize, latest: &Mutex<PeerStates>) {
+fn poll_peer(place: usize, latest: &Mutex<PeerStates>) {
     let (mut failures, mut logged) = (0_u32, None);
     loop {
         // During an upgrade the binary arrives before the addresses.
@@ -106,7 +107,7 @@ fn follow(place: usize, latest: &Mutex<PeerStates>) {
             let mut latest = latest.lock().unwrap_or_else(PoisonError::into_inner);
             latest.peers.insert(place, peer);
             latest.lost.remove(&place);
-            latest.lost.extend((failures >= LOST_AFTER).then_some(place));
+            latest.lost.extend((failures >= LOST_AFTER_FAILURES).then_some(place));
             let error = update(&watch, &latest, place).err().map(|e| e.to_string());
             if error.is_some() && error != logged {
                 tracing::warn!(error, "cannot update the brick's ledger");
@@ -119,7 +120,7 @@ fn follow(place: usize, latest: &Mutex<PeerStates>) {
 
 fn update(watch: &Watch, latest: &PeerStates, place: usize) -> Result<(), Error> {
     // A disk that is not mounted yet may have the newest data, so it is not reported as empty.
-    if brick::starting(&watch.directory).is_err() && mounts::unmounted(&watch.directory.join(DATA)).is_none() {
+    if brick::require_startable(&watch.directory).is_err() && mounts::unmounted(&watch.directory.join(DATA)).is_none() {
         return Report::default().publish();
     }
     let (file, mut view) = load(watch, latest.peers.clone())?;

@@ -11,7 +11,7 @@ use rustix::fs::{XattrFlags, getxattr, listxattr, setxattr};
 use wire::Note;
 use wire::storage::{BRICK_DIR, BrickFacts, DATA, NewBrick, PLACE, VOLUME_ID, Watch};
 
-use super::OWN;
+use super::INTERNAL_PREFIX;
 use super::ledger::{self, LedgerFile};
 use super::temporary_mount::TemporaryMount;
 
@@ -27,26 +27,26 @@ fn volume_id() -> [u8; 16] {
     u128::from_str_radix(&VOLUME_ID.replace('-', ""), 16).unwrap_or_default().to_be_bytes()
 }
 
-fn prepared(data: &Path) -> bool {
+fn is_prepared(data: &Path) -> bool {
     let mut id = [0; 16];
     getxattr(data, ID, &mut id).is_ok() && id == volume_id()
 }
 
 /// Whether the directory has user files. An unreadable one does not count as empty.
 pub(super) fn has_files(data: &Path) -> bool {
-    let own = |name: &str| name.starts_with(OWN) || name == "lost+found";
+    let own = |name: &str| name.starts_with(INTERNAL_PREFIX) || name == "lost+found";
     match fs::read_dir(data) {
         Ok(mut entries) => entries.any(|entry| !entry.is_ok_and(|entry| own(&entry.file_name().to_string_lossy()))),
         Err(error) => error.kind() != std::io::ErrorKind::NotFound,
     }
 }
 
-fn number(path: &Path) -> u64 {
+fn read_number(path: &Path) -> u64 {
     fs::read_to_string(path).ok().and_then(|text| text.trim().parse().ok()).unwrap_or(0)
 }
 
 pub(super) fn generation(directory: &Path) -> u64 {
-    number(&directory.join(GENERATION))
+    read_number(&directory.join(GENERATION))
 }
 
 pub(super) fn configuration() -> Result<Watch, Error> {
@@ -67,7 +67,7 @@ pub fn facts(directory: &Path) -> BrickFacts {
     let data = directory.join(DATA);
     BrickFacts {
         place: fs::read_to_string(directory.join(PLACE)).ok().map(|place| net::sanitize_line(&place)),
-        prepared: prepared(&data),
+        prepared: is_prepared(&data),
         filled: has_files(&data),
         generation: generation(directory),
         generations: generations(&data),
@@ -82,12 +82,12 @@ pub fn data() -> Option<std::path::PathBuf> {
 }
 
 /// Runs before each start of the brick's unit.
-pub(crate) fn starting(directory: &Path) -> Result<(), Error> {
-    if !prepared(&directory.join(DATA)) {
+pub(crate) fn require_startable(directory: &Path) -> Result<(), Error> {
+    if !is_prepared(&directory.join(DATA)) {
         return Err(Error::Noted(Note::new("brick-not-prepared").with("directory", directory.display())));
     }
     // A replaced disk has been reinstalled.
-    if generation(directory) < number(Path::new(LAST_CREATED)) {
+    if generation(directory) < read_number(Path::new(LAST_CREATED)) {
         return Err(Error::Noted(Note::new("brick-outdated").with("path", directory.join(DATA).display())));
     }
     Ok(())
@@ -109,7 +109,7 @@ pub fn prepare(brick: &NewBrick) -> Result<(), Error> {
     store::replace(&brick.directory.join(PLACE), format!("{}\n", brick.place).as_bytes(), 0o644)?;
     let generation = format!("{}\n", brick.generation);
     store::replace(&brick.directory.join(GENERATION), generation.as_bytes(), 0o644)?;
-    if brick.generation != number(Path::new(LAST_CREATED)) {
+    if brick.generation != read_number(Path::new(LAST_CREATED)) {
         store::replace(Path::new(LAST_CREATED), generation.as_bytes(), 0o644)?;
     }
     initialize(&data, &ledger::initial(brick.generation))
@@ -121,7 +121,7 @@ fn create_directory(path: &Path, mode: u32) -> Result<(), Error> {
 
 /// Turns an empty directory into one that GlusterFS serves.
 pub(super) fn initialize(data: &Path, ledger: &Ledger) -> Result<(), Error> {
-    create_directory(&data.join(OWN).join("indices"), 0o700)?;
+    create_directory(&data.join(INTERNAL_PREFIX).join("indices"), 0o700)?;
     LedgerFile::open(data, true)?.store(ledger)?;
     setxattr(data, ID, &volume_id(), XattrFlags::empty())
         .map_err(|e| Error::file("cannot set an attribute of", data)(e.into()))?;
@@ -167,13 +167,13 @@ mod tests {
             (facts.place, facts.prepared, facts.filled)
         };
         assert_eq!(seen(), (None, false, false));
-        assert!(starting(directory.path()).is_err());
+        assert!(require_startable(directory.path()).is_err());
         fs::create_dir_all(directory.path().join(DATA).join("theirs")).unwrap();
         assert_eq!(prepare(&brick).unwrap_err().note().code, "brick-of-another");
         assert_eq!(seen(), (None, false, true));
         fs::remove_dir(directory.path().join(DATA).join("theirs")).unwrap();
         prepare(&brick).unwrap();
         assert_eq!(seen(), (Some(place), true, false));
-        starting(directory.path()).unwrap();
+        require_startable(directory.path()).unwrap();
     }
 }

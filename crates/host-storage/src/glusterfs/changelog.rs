@@ -34,7 +34,7 @@ pub(super) fn changed_directories(data: &Path) -> Vec<String> {
 
 /// The paths at which the attributes of the waiting files are found. Each ends in the file's identifier.
 pub(super) fn pending_files(data: &Path) -> impl Iterator<Item = PathBuf> + use<> {
-    let own = data.join(super::OWN);
+    let own = data.join(super::INTERNAL_PREFIX);
     waiting(data).filter_map(move |id| {
         let file = own.join(id.get(..2)?).join(id.get(2..4)?).join(&id);
         // A directory is a symbolic link there, and a symbolic link is a hard link to itself.

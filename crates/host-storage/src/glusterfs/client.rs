@@ -9,13 +9,13 @@ use nix::mount::{MntFlags, umount2};
 use wire::storage::subvolume;
 
 use super::{client_state, connected, names};
-use crate::mount_point::{self, PAUSE};
+use crate::mount_point::{self, POLL_INTERVAL};
 
 /// Before each start of the client.
 pub fn starting(path: &Path) -> Result<(), Error> {
     mount_point::unmount();
     release_subpaths();
-    mount_point::make(path)?;
+    mount_point::create(path)?;
     if let Some(note) = shared_mount::held() {
         return Err(Error::Noted(note));
     }
@@ -36,12 +36,12 @@ fn release_subpaths() {
 /// Waits for the mount, so that dependent units start after it.
 pub fn started() {
     while shared_mount::mounted().is_none() {
-        std::thread::sleep(PAUSE);
+        std::thread::sleep(POLL_INTERVAL);
     }
 }
 
 /// The hosts whose bricks the client is not connected to. `bricks` is indexed by place.
-pub(crate) fn unreached(mount: &Path, bricks: &[String]) -> Vec<String> {
+pub(crate) fn unreached_hosts(mount: &Path, bricks: &[String]) -> Vec<String> {
     let lacks = |(place, _): &(usize, &String)| connected(mount, &subvolume(*place)) != Some(true);
     bricks.iter().enumerate().filter(lacks).map(|(_, host)| host.clone()).collect()
 }

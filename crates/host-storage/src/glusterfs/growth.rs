@@ -11,7 +11,7 @@ use rustix::fs::{XattrFlags, lsetxattr, syncfs};
 use rustix::io::Errno;
 use wire::storage::{DATA, Growth, HELD, MOUNT_UNIT, PLACE, STOPPED};
 
-use super::OWN;
+use super::INTERNAL_PREFIX;
 
 /// For the root: the whole hash range belongs to this set.
 const LAYOUT: (&str, &[u8]) = ("trusted.glusterfs.dht", &[0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255, 255, 255]);
@@ -31,7 +31,7 @@ fn mark(top: &Path) -> Result<(), Error> {
             }
             for entry in fs::read_dir(&directory)? {
                 let entry = entry?;
-                let own = directory == top && entry.file_name().to_string_lossy().starts_with(OWN);
+                let own = directory == top && entry.file_name().to_string_lossy().starts_with(INTERNAL_PREFIX);
                 if !own && entry.file_type().is_ok_and(|kind| kind.is_dir()) {
                     open.push(entry.path());
                 }

@@ -13,15 +13,15 @@ use wire::storage::BRICK_UNIT;
 /// Not on the brick's disk, and survives a reboot.
 const WAS_FULL: &str = "/var/lib/quorate/brick-was-full";
 /// In seconds. GlusterFS may still be creating younger files.
-const SETTLED: i64 = 5;
+const MIN_FILE_AGE_S: i64 = 5;
 
 /// Whether less than 1% is free. GlusterFS stops writing at that point, if it notices in time.
-fn full(data: &Path) -> bool {
+fn is_full(data: &Path) -> bool {
     host_system::disk::under(data).is_some_and(|disk| disk.free < disk.size / 100)
 }
 
 pub(super) fn note_if_full(data: &Path) {
-    if full(data) && !Path::new(WAS_FULL).exists() {
+    if is_full(data) && !Path::new(WAS_FULL).exists() {
         let _ = store::replace(Path::new(WAS_FULL), b"", 0o644);
     }
 }
@@ -31,8 +31,8 @@ pub(super) fn note_if_full(data: &Path) {
 pub(super) fn repair_if_due(data: &Path, repaired: &mut Option<PathBuf>) {
     let start = host_system::systemd::invocation(BRICK_UNIT);
     let started = start.is_some() && start != *repaired;
-    if (started || Path::new(WAS_FULL).exists()) && !full(data) {
-        match repair(data, host_system::clock::now_ms() / 1000 - SETTLED) {
+    if (started || Path::new(WAS_FULL).exists()) && !is_full(data) {
+        match repair(data, host_system::clock::now_ms() / 1000 - MIN_FILE_AGE_S) {
             Ok(true) => {
                 *repaired = start;
                 let _ = fs::remove_file(WAS_FULL);

@@ -18,7 +18,7 @@ use wire::storage::{
 };
 use wire::{BEHIND, COPY, Note};
 
-use super::pending_heals::{HealingFacts, SEEN, observe, recent_facts};
+use super::pending_heals::{FACTS_FILE, HealingFacts, observe, recent_facts};
 use super::scrub::summary::Summary;
 use super::{admission, brick, handles, isolation, peers, program, refill, removals, scrub, withdrawal};
 use crate::read_config;
@@ -26,17 +26,17 @@ use crate::read_config;
 /// The note of a brick that serves, but is suspended repeatedly.
 pub const STALLING: &str = "brick-stalling";
 /// Clients retry a brick every three seconds, and their watchers report a second later.
-const CONNECTING: Duration = Duration::from_secs(5);
+const CLIENT_RECONNECT_TIME: Duration = Duration::from_secs(5);
 /// How long healing must stall before the split-brain check runs, because the check locks each file.
-const SPLIT_EVERY: Duration = Duration::from_secs(10);
-const SPLIT_LIMIT: Duration = Duration::from_secs(120);
+const SPLIT_CHECK_INTERVAL: Duration = Duration::from_secs(10);
+const SPLIT_CHECK_TIMEOUT: Duration = Duration::from_secs(120);
 /// The paths of `glfsheal` in different distributions.
 const GLFSHEAL_PATHS: [&str; 3] = [
     "/usr/libexec/glusterfs/glfsheal",
     "/usr/lib/x86_64-linux-gnu/glusterfs/glfsheal",
     "/usr/lib/aarch64-linux-gnu/glusterfs/glfsheal",
 ];
-const REPAIR_EVERY: Duration = Duration::from_secs(3);
+const REPAIR_INTERVAL: Duration = Duration::from_secs(3);
 const MAX_NAMED: usize = 5;
 
 /// The files in what `glfsheal … split-brain-info` prints, brick by brick.
@@ -46,21 +46,21 @@ fn split_files(printed: &str) -> BTreeSet<String> {
 
 /// The file names, which only root may read.
 fn split_list() -> std::path::PathBuf {
-    Path::new(SEEN).with_file_name("split-brain")
+    Path::new(FACTS_FILE).with_file_name("split-brain")
 }
 
-fn find_split(seen: &Mutex<HealingFacts>) {
+fn watch_split_brain(seen: &Mutex<HealingFacts>) {
     let lock = || seen.lock().unwrap_or_else(PoisonError::into_inner);
     let mut before = 0;
     loop {
-        std::thread::sleep(SPLIT_EVERY);
+        std::thread::sleep(SPLIT_CHECK_INTERVAL);
         let waiting = lock().unhealed;
         if (1..=waiting).contains(&std::mem::replace(&mut before, waiting)) {
             let begun = clock::now();
             let volfile = format!("{BRICK_DIR}/{CLIENT}");
             let question = [VOLUME, "split-brain-info", "--nolog", "volfile-path", &volfile];
             let words = [&program::command_line(&GLFSHEAL_PATHS)[..], &question].concat();
-            let Ok(output) = command::run(words[0], &words[1..], SPLIT_LIMIT) else { continue };
+            let Ok(output) = command::run(words[0], &words[1..], SPLIT_CHECK_TIMEOUT) else { continue };
             let files = split_files(&output.stdout);
             let named = files.iter().take(MAX_NAMED).cloned().collect::<Vec<_>>().join(", ");
             let _ = host_system::store::replace(&split_list(), named.as_bytes(), 0o600);
@@ -85,7 +85,7 @@ fn restart_for_a_new_brick(known: &mut BTreeMap<String, u64>, now: BTreeMap<Stri
 pub fn watch() -> Result<(), Error> {
     let seen = Arc::new(Mutex::new(HealingFacts::default()));
     let shared = Arc::clone(&seen);
-    std::thread::spawn(move || find_split(&shared));
+    std::thread::spawn(move || watch_split_brain(&shared));
     let data = read_config(BRICK_DIR)?.directory.join(DATA);
     admission::monitor(&read_config(BRICK_DIR)?);
     std::thread::spawn(refill::watch);
@@ -98,7 +98,7 @@ pub fn watch() -> Result<(), Error> {
         let mut start = None;
         loop {
             handles::repair_if_due(&repaired, &mut start);
-            std::thread::sleep(REPAIR_EVERY);
+            std::thread::sleep(REPAIR_INTERVAL);
         }
     });
     let mut generations = brick::generations(&data);
@@ -109,7 +109,7 @@ pub fn watch() -> Result<(), Error> {
         {
             let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
             *seen = HealingFacts { split: seen.split.min(now.unhealed), ..now };
-            publish(SEEN, &*seen)?;
+            publish(FACTS_FILE, &*seen)?;
         }
         std::thread::sleep(ROUND);
     }
@@ -118,7 +118,7 @@ pub fn watch() -> Result<(), Error> {
 
 fn has_just_started() -> bool {
     let noted = fs::symlink_metadata(format!("/run/systemd/units/invocation:{BRICK_UNIT}")).and_then(|m| m.modified());
-    noted.is_ok_and(|since| since.elapsed().is_ok_and(|age| age < CONNECTING))
+    noted.is_ok_and(|since| since.elapsed().is_ok_and(|age| age < CLIENT_RECONNECT_TIME))
 }
 
 /// A brick's `trusted.*` attributes look absent without this capability. The agent of a replicated database is root, but
@@ -142,15 +142,15 @@ pub fn probe() -> ProbeResult {
     let mut helpers = [(HEAL_UNIT, "heal"), (BRICK_WATCH_UNIT, "watch")].into_iter();
     let remark = |note| ProbeResult { note: Some(note), ..ProbeResult::good() };
     let result = if !runs.ok {
-        let lost = can_read_attributes().then(|| brick::starting(directory).err()).flatten();
+        let lost = can_read_attributes().then(|| brick::require_startable(directory).err()).flatten();
         lost.map(|error| error.note()).or_else(withdrawal::reason).or(report.obstacle).map_or(runs, ProbeResult::bad)
     } else if has_just_started() {
         ProbeResult::bad(Note::new("brick-starting"))
     } else if withdrawal::is_stalling() {
         remark(Note::new(STALLING))
     } else if split > 0 && seen.unhealed > 0 {
-        let judge = program::command_line(&GLFSHEAL_PATHS).join(" ");
-        let keep = format!("{judge} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
+        let glfsheal = program::command_line(&GLFSHEAL_PATHS).join(" ");
+        let keep = format!("{glfsheal} {VOLUME} source-brick ADDRESS:brick FILE volfile-path {BRICK_DIR}/{CLIENT}");
         let note = Note::new("brick-split-brain").with("count", split).with("path", directory.join(DATA).display());
         remark(note.with("files", fs::read_to_string(split_list()).unwrap_or_default()).with("command", keep))
     } else if let Some((unit, task)) = helpers.find(|(unit, _)| !unit::active(unit).ok) {
@@ -163,7 +163,8 @@ pub fn probe() -> ProbeResult {
     let is_excluded = report.brick.is_some_and(|brick| brick.ledger.excluded.is_some());
     let behind: BTreeSet<_> = seen.behind.into_iter().filter(|_| !is_excluded).chain(rolled_back.clone()).collect();
     let behind = Vec::from_iter(behind).join(" ");
-    let saved: Vec<_> = refill::set_aside(directory, refill::KEPT).iter().map(|it| it.display().to_string()).collect();
+    let saved: Vec<_> =
+        refill::list_set_aside(directory, refill::PRESERVED_PREFIX).iter().map(|it| it.display().to_string()).collect();
     result
         .reading(COPY, "yes")
         .reading(BEHIND, behind)

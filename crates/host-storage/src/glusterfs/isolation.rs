@@ -28,7 +28,7 @@ const MARKER: &str = "/var/lib/quorate/brick-isolated.json";
 const INTERVAL: Duration = Duration::from_millis(200);
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 /// Longer than the pauses of a working exchange, and shorter than the clients' ping timeout.
-const SILENCE: Range<Duration> = Duration::from_secs(1)..Duration::from_millis(4500);
+const SUSPICIOUS_SILENCE: Range<Duration> = Duration::from_secs(1)..Duration::from_millis(4500);
 /// Only operations in flight are recorded, so a longer index has another cause.
 const MAX_FILES: usize = 200;
 
@@ -75,7 +75,7 @@ impl IsolationDetector {
             self.advanced_at = None;
             return std::mem::take(&mut self.is_armed) && is_isolated();
         }
-        let is_recent = || self.advanced_at.is_some_and(|at| SILENCE.contains(&now().saturating_sub(at)));
+        let is_recent = || self.advanced_at.is_some_and(|at| SUSPICIOUS_SILENCE.contains(&now().saturating_sub(at)));
         self.is_armed = self.is_armed || (is_recent() && is_isolated() && is_recent());
         false
     }
@@ -130,7 +130,7 @@ pub(super) fn rejoin(watch: &Watch, view: &SetView) -> Result<(), Error> {
     Ok(())
 }
 
-/// Data and metadata stay dirty, so that self-heal compares the copies even if nobody has changed them since.
+/// Data and metadata stay dirty, so that self-heal compares the copies even if no client has changed them since.
 ///
 /// A dirty directory would be merged, which undoes the majority's deletions. Its blame is therefore dropped if the
 /// majority has changed it, and otherwise does no harm.

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use failover::bricks::{Incarnation, Ledger};
 use host_system::Error;
 
-use super::OWN;
+use super::INTERNAL_PREFIX;
 
 /// The file is overwritten in place at this size, which needs no free space and no journal commit.
 const SIZE: usize = 4096;
@@ -25,7 +25,7 @@ pub(super) fn initial(generation: u64) -> Ledger {
 
 impl LedgerFile {
     pub fn open(data: &Path, create: bool) -> Result<Self, Error> {
-        let path = data.join(OWN).join("quorate-ledger");
+        let path = data.join(INTERNAL_PREFIX).join("quorate-ledger");
         let file = File::options().read(true).write(true).create(create).truncate(false).mode(0o600).open(&path);
         let file = file.and_then(|file| file.lock().map(|()| file)).map_err(Error::file("cannot open", &path))?;
         Ok(Self { file, path })

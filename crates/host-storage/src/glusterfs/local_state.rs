@@ -25,7 +25,7 @@ pub(super) fn has_process() -> bool {
 
 /// Reads the ledger after the peers' reports, so that they cannot refer to a later count than it has.
 pub(super) fn load(watch: &Watch, peers: BTreeMap<usize, Peer>) -> Result<(LedgerFile, SetView), Error> {
-    brick::starting(&watch.directory)?;
+    brick::require_startable(&watch.directory)?;
     let place = watch.place().ok_or_else(|| Error::Noted(Note::new("brick-not-configured")))?;
     let serving = has_process() && unit::active(BRICK_UNIT).ok;
     // The operator may be deleting a stopped brick.

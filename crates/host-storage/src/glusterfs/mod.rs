@@ -24,7 +24,7 @@ use std::fs;
 use std::path::Path;
 
 /// The prefix of GlusterFS's internal entries in a brick.
-const OWN: &str = ".glusterfs";
+const INTERNAL_PREFIX: &str = ".glusterfs";
 
 /// The client's state dump for one brick.
 fn client_state(mount: &Path, subvolume: &str) -> Option<String> {

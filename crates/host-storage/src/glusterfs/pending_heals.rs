@@ -11,12 +11,12 @@ use wire::storage::{DATA, Watch};
 
 use super::changelog;
 
-pub(super) const SEEN: &str = "/run/quorate-brick/seen.json";
-/// The maximum number of files that are counted each second. The attributes of `SAMPLE` of them are read.
+pub(super) const FACTS_FILE: &str = "/run/quorate-brick/seen.json";
+/// The maximum number of files that are counted each second. The attributes of `SAMPLE_SIZE` of them are read.
 const MAX_COUNTED: usize = 20_000;
-const SAMPLE: usize = 200;
+const SAMPLE_SIZE: usize = 200;
 /// The watcher's report is stale after this time.
-const FRESH: Duration = Duration::from_secs(5);
+const MAX_FACTS_AGE: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct HealingFacts {
@@ -30,7 +30,7 @@ pub(super) fn observe(watch: &Watch) -> HealingFacts {
     let data = watch.directory.join(DATA);
     let files = changelog::waiting(&data).take(MAX_COUNTED).count();
     let mut behind = BTreeSet::new();
-    for file in changelog::pending_files(&data).take(SAMPLE.min(files)) {
+    for file in changelog::pending_files(&data).take(SAMPLE_SIZE.min(files)) {
         let blamed = (0..watch.bricks.len()).filter(|place| changelog::blames(&file, *place));
         behind.extend(blamed.map(|place| watch.bricks[place].clone()));
     }
@@ -43,7 +43,7 @@ pub(super) fn blamed(watch: &Watch) -> BTreeSet<usize> {
 }
 
 pub(super) fn recent_facts() -> Option<HealingFacts> {
-    read::<HealingFacts>(Path::new(SEEN)).filter(|seen| clock::now().saturating_sub(seen.at) < FRESH)
+    read::<HealingFacts>(Path::new(FACTS_FILE)).filter(|seen| clock::now().saturating_sub(seen.at) < MAX_FACTS_AGE)
 }
 
 #[cfg(test)]

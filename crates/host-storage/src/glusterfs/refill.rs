@@ -17,15 +17,15 @@ use super::{brick, local_state, peers};
 use crate::read_config;
 
 /// Name prefixes in the brick's directory: data that only the operator deletes, and data that the other bricks supersede.
-pub(super) const KEPT: &str = "quorate-kept-";
-const REDUNDANT: &str = "quorate-stale-";
-const FAILURE: &str = "/run/quorate-brick/refill-failure";
+pub(super) const PRESERVED_PREFIX: &str = "quorate-kept-";
+const REDUNDANT_PREFIX: &str = "quorate-stale-";
+const FAILURE_FILE: &str = "/run/quorate-brick/refill-failure";
 const MOUNT_POINT: &str = "/run/quorate-brick/refill";
 /// A decision must stand this long: other stale bricks exclude themselves meanwhile, and clients reconnect to the sources.
-const STABLE: Duration = Duration::from_secs(5);
+const CONFIRMATION_DELAY: Duration = Duration::from_secs(5);
 
 /// A note that names a command to run on the host.
-pub(super) fn note(code: &str) -> Note {
+pub(super) fn command_note(code: &str) -> Note {
     Note::new(code).with("program", wire::PROGRAM)
 }
 
@@ -33,17 +33,17 @@ pub(super) fn describe(watch: &Watch, recovery: &Recovery) -> Note {
     let data = watch.directory.join(DATA);
     match recovery {
         Recovery::WaitFor(places) => Note::new("brick-refill-waits").with("hosts", watch.hosts(places).join(", ")),
-        Recovery::Refill { .. } | Recovery::Adopt => match read::<String>(Path::new(FAILURE)) {
+        Recovery::Refill { .. } | Recovery::Adopt => match read::<String>(Path::new(FAILURE_FILE)) {
             Some(error) => Note::new("brick-refill-failed").with("error", error).with("path", data.display()),
             None => Note::new("brick-stale"),
         },
         Recovery::Replaced => Note::new("brick-outdated").with("path", data.display()),
-        Recovery::NoSource => note("brick-no-source"),
-        Recovery::Conflict => note("brick-conflict"),
+        Recovery::NoSource => command_note("brick-no-source"),
+        Recovery::Conflict => command_note("brick-conflict"),
     }
 }
 
-pub(super) fn set_aside(directory: &Path, prefix: &str) -> Vec<PathBuf> {
+pub(super) fn list_set_aside(directory: &Path, prefix: &str) -> Vec<PathBuf> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     entries.filter(|entry| entry.file_name().to_string_lossy().starts_with(prefix)).map(|entry| entry.path()).collect()
 }
@@ -55,11 +55,11 @@ pub(super) fn watch() {
         let (Ok(watch), Some(report)) = (read_config(BRICK_DIR), peers::local()) else { continue };
         if report.brick.is_none_or(|brick| brick.ledger.excluded.is_none()) {
             decided = None;
-            let _ = fs::remove_file(FAILURE);
+            let _ = fs::remove_file(FAILURE_FILE);
             delete_redundant(&watch.directory, report.in_sync);
         } else if let Err(error) = recover(&watch, &mut decided) {
             tracing::warn!(%error, "cannot refill the brick");
-            let _ = publish(FAILURE, &error.to_string());
+            let _ = publish(FAILURE_FILE, &error.to_string());
             decided = None;
         }
     }
@@ -67,7 +67,7 @@ pub(super) fn watch() {
 
 fn delete_redundant(directory: &Path, in_sync: bool) {
     let needs_space = || disk::room(directory).is_some_and(|disk| disk.free < disk.size / 5);
-    for path in set_aside(directory, REDUNDANT).into_iter().filter(|_| in_sync || needs_space()) {
+    for path in list_set_aside(directory, REDUNDANT_PREFIX).into_iter().filter(|_| in_sync || needs_space()) {
         if let Err(error) = fs::remove_dir_all(&path) {
             tracing::warn!(%error, ?path, "cannot delete the stale copy");
         }
@@ -80,7 +80,7 @@ fn recover(watch: &Watch, decided: &mut Option<(Recovery, Duration)>) -> Result<
     let since = decided.take().filter(|(before, _)| *before == recovery).map_or_else(clock::now, |(_, since)| since);
     *decided = Some((recovery.clone(), since));
     match recovery {
-        _ if view.own.serving || clock::now() < since + STABLE => Ok(()),
+        _ if view.own.serving || clock::now() < since + CONFIRMATION_DELAY => Ok(()),
         Recovery::Adopt => {
             tracing::warn!("the whole replica set was rolled back; continuing from this brick");
             file.store(&view.adopted(now_ms().unsigned_abs()))
@@ -105,7 +105,7 @@ fn replace(directory: &Path, ledger: &Ledger, redundant: bool) -> Result<(), Err
     if data.is_symlink() {
         return Err(Error::Damaged(format!("{} is a symbolic link", data.display())));
     }
-    let prefix = if redundant || !brick::has_files(&data) { REDUNDANT } else { KEPT };
+    let prefix = if redundant || !brick::has_files(&data) { REDUNDANT_PREFIX } else { PRESERVED_PREFIX };
     let aside = directory.join(format!("{prefix}{}", now_ms()));
     fs::create_dir(&aside).map_err(Error::file("cannot create", &aside))?;
     let exchanged = brick::initialize(&aside, ledger).and_then(|()| {

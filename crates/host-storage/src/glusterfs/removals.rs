@@ -18,14 +18,14 @@ use rustix::fs::lgetxattr;
 use rustix::io::Errno;
 use wire::storage::{BRICK_DIR, DATA, subvolume};
 
-use super::OWN;
+use super::INTERNAL_PREFIX;
 use super::changelog::{INDEX, waiting};
 use super::temporary_mount::TemporaryMount;
 use crate::read_config;
 
-const POINTS: &str = "/run/quorate-brick/compared";
+const MOUNT_POINTS: &str = "/run/quorate-brick/compared";
 /// A change in progress differs briefly, so only a difference seen twice in a row is blamed.
-const EVERY: Duration = Duration::from_secs(2);
+const COMPARE_INTERVAL: Duration = Duration::from_secs(2);
 /// In seconds. The watcher may restart in the middle of healing.
 const STARTUP_LOOKBACK_S: i64 = 600;
 
@@ -43,7 +43,7 @@ struct Set {
 
 impl Set {
     /// The changes of a directory that `noted_by` records as pending for `place`: data, metadata and entries.
-    fn lacks(&self, noted_by: usize, directory: &Path, place: usize) -> io::Result<[u8; 12]> {
+    fn pending_changes(&self, noted_by: usize, directory: &Path, place: usize) -> io::Result<[u8; 12]> {
         let (mut changes, name) = ([0; 12], format!("trusted.afr.{}", subvolume(place)));
         match lgetxattr(self.roots[&noted_by].join(directory), name, &mut changes) {
             Ok(_) | Err(Errno::NODATA) => Ok(changes),
@@ -54,7 +54,7 @@ impl Set {
     fn blamed(&self, by: usize, directory: &Path) -> io::Result<BTreeSet<usize>> {
         let mut blamed = BTreeSet::new();
         for place in self.roots.keys().filter(|place| **place != by) {
-            blamed.extend((self.lacks(by, directory, *place)? != [0; 12]).then_some(*place));
+            blamed.extend((self.pending_changes(by, directory, *place)? != [0; 12]).then_some(*place));
         }
         Ok(blamed)
     }
@@ -77,7 +77,8 @@ impl Set {
         let mut names = BTreeSet::new();
         for entry in fs::read_dir(self.roots[&place].join(directory))? {
             let entry = entry?;
-            let is_own = directory == Path::new(".") && entry.file_name().to_string_lossy().starts_with(OWN);
+            let is_own =
+                directory == Path::new(".") && entry.file_name().to_string_lossy().starts_with(INTERNAL_PREFIX);
             names.extend((entry.file_type()?.is_dir() && !is_own).then(|| entry.file_name()));
         }
         Ok(names)
@@ -115,31 +116,31 @@ impl Set {
     }
 
     fn deviations_in(&self, directory: &Path, listed: &Listed, place: usize) -> io::Result<Vec<Deviation>> {
-        let (here, there, mut odd) = (&listed[&self.own], &listed[&place], Vec::new());
-        let noted = self.lacks(self.own, directory, place)?;
+        let (own_names, peer_names, mut deviations) = (&listed[&self.own], &listed[&place], Vec::new());
+        let noted = self.pending_changes(self.own, directory, place)?;
         // Self-heal already checks all entries of a directory with a pending data change.
-        for name in here.symmetric_difference(there).filter(|_| noted[..4] == [0; 4]) {
-            let as_here = listed.values().filter(|names| names.contains(name) == here.contains(name)).count();
+        for name in own_names.symmetric_difference(peer_names).filter(|_| noted[..4] == [0; 4]) {
+            let agreeing = listed.values().filter(|names| names.contains(name) == own_names.contains(name)).count();
             let path = directory.join(name);
             // A missing directory counts only if this brick has pending heals in it that self-heal cannot reach.
-            if (listed.len() == 2 || as_here * 2 > listed.len())
-                && (there.contains(name)
+            if (listed.len() == 2 || agreeing * 2 > listed.len())
+                && (peer_names.contains(name)
                     || (noted == [0; 12] && self.blamed_within(self.own, path.clone())?.contains(&place)))
             {
-                odd.push((place, path));
+                deviations.push((place, path));
             }
         }
-        Ok(if odd.is_empty() || self.may_be_blamed(place, directory, listed)? { odd } else { vec![] })
+        Ok(if deviations.is_empty() || self.may_be_blamed(place, directory, listed)? { deviations } else { vec![] })
     }
 
     fn deviations(&self, mut directories: BTreeSet<PathBuf>) -> BTreeSet<Deviation> {
-        let mut odd = BTreeSet::new();
+        let mut deviations = BTreeSet::new();
         while let Some(directory) = directories.pop_last() {
             let listed = self.roots.keys().map(|place| Ok((*place, self.subdirectories(*place, &directory)?)));
             match listed.collect::<io::Result<Listed>>() {
                 // An unreadable brick is not blamed.
                 Ok(listed) => {
-                    odd.extend(
+                    deviations.extend(
                         listed.keys().flat_map(|place| self.deviations_in(&directory, &listed, *place)).flatten(),
                     );
                 }
@@ -147,7 +148,7 @@ impl Set {
                 Err(_) => directories.extend(parent(&directory)),
             }
         }
-        odd
+        deviations
     }
 }
 
@@ -168,7 +169,7 @@ fn is_due(data: &Path, since: i64) -> bool {
 pub(super) fn watch(data: &Path) {
     let mut since = now() - STARTUP_LOOKBACK_S;
     loop {
-        std::thread::sleep(EVERY);
+        std::thread::sleep(COMPARE_INTERVAL);
         let begun = now();
         if !is_due(data, since) {
             since = begun;
@@ -184,7 +185,7 @@ fn compare_while_due(since: &mut i64) -> Result<(), String> {
     let places: Vec<_> = config.peers().into_iter().chain(config.place()).collect();
     let (own, data) = (config.place().ok_or("this host has no brick")?, config.directory.join(DATA));
 
-    let point = |name: &str| Path::new(POINTS).join(name);
+    let point = |name: &str| Path::new(MOUNT_POINTS).join(name);
     let mount = |place: &usize| Ok((*place, TemporaryMount::of_brick(*place, &point(&subvolume(*place)))?));
     let others = places.iter().filter(|place| **place != own).map(mount).collect::<Result<Vec<_>, String>>()?;
     others.iter().try_for_each(|(place, brick)| brick.wait_for(&[subvolume(*place)]))?;
@@ -196,29 +197,29 @@ fn compare_while_due(since: &mut i64) -> Result<(), String> {
         let (begun, started) = (now(), clock::now());
         let mut directories = set.candidates(from);
         directories.extend(before.iter().filter_map(|(_, path)| parent(path)));
-        let odd = set.deviations(directories);
+        let deviations = set.deviations(directories);
         others.iter().try_for_each(|(place, brick)| brick.reaches(&[subvolume(*place)]))?;
         // A tenth of the time at most.
-        let pause = EVERY.max(clock::now().saturating_sub(started) * 9);
-        let lasting = odd.intersection(&before).filter_map(|(place, path)| Some((*place, parent(path)?)));
+        let pause = COMPARE_INTERVAL.max(clock::now().saturating_sub(started) * 9);
+        let lasting = deviations.intersection(&before).filter_map(|(place, path)| Some((*place, parent(path)?)));
         blame(&lasting.collect(), &places, &point("set"))?;
-        (from, before) = (begun, odd.difference(&before).cloned().collect());
+        (from, before) = (begun, deviations.difference(&before).cloned().collect());
         if before.is_empty() {
             *since = from;
         }
-        std::thread::sleep(if before.is_empty() { pause } else { EVERY });
+        std::thread::sleep(if before.is_empty() { pause } else { COMPARE_INTERVAL });
     }
     Ok(())
 }
 
-/// `odd`: bricks, each with a directory that needs a full entry heal.
-fn blame(odd: &BTreeSet<(usize, PathBuf)>, places: &[usize], point: &Path) -> Result<(), String> {
-    if odd.is_empty() {
+/// `deviations`: bricks, each with a directory that needs a full entry heal.
+fn blame(deviations: &BTreeSet<(usize, PathBuf)>, places: &[usize], point: &Path) -> Result<(), String> {
+    if deviations.is_empty() {
         return Ok(());
     }
     let set = TemporaryMount::of_set(point)?;
     set.wait_for(&places.iter().copied().map(subvolume).collect::<Vec<_>>())?;
-    for (place, directory) in odd {
+    for (place, directory) in deviations {
         let brick = subvolume(*place);
         match set.blame(&brick, directory) {
             Ok(()) => tracing::info!(brick, ?directory, "subdirectories differ between the bricks; healing them"),

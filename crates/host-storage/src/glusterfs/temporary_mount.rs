@@ -16,11 +16,11 @@ use wire::storage::{BRICK_DIR, CLIENT_PROGRAM, JOIN, alone};
 use super::{connected, program};
 
 /// Only a client with this PID may blame a brick, as glusterd's does in `replace-brick`.
-const REPLACING: &str = "--client-pid=-12";
+const REPLACE_BRICK_PID: &str = "--client-pid=-12";
 /// Disables caching, so that every lookup reaches the brick.
 const UNCACHED_READ_ONLY: [&str; 4] =
     ["--read-only", "--entry-timeout=0", "--attribute-timeout=0", "--use-readdirp=no"];
-const LIMIT: Duration = Duration::from_secs(30);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Unmounted when it is dropped.
 pub(super) struct TemporaryMount {
@@ -31,7 +31,7 @@ pub(super) struct TemporaryMount {
 impl TemporaryMount {
     /// Mounts this host's replica set, without a quorum.
     pub fn of_set(point: &Path) -> Result<Self, String> {
-        Self::mount(JOIN, &[REPLACING], point)
+        Self::mount(JOIN, &[REPLACE_BRICK_PID], point)
     }
 
     /// Mounts a single brick of the set, read-only.
@@ -57,7 +57,7 @@ impl TemporaryMount {
     }
 
     pub fn wait_for(&self, subvolumes: &[String]) -> Result<(), String> {
-        Retry::new(LIMIT, Duration::from_millis(200)).until_ok(|| self.reaches(subvolumes))
+        Retry::new(CONNECT_TIMEOUT, Duration::from_millis(200)).until_ok(|| self.reaches(subvolumes))
     }
 
     /// Makes the connected bricks, however few, record that all entries of a directory must be healed on `subvolume`.

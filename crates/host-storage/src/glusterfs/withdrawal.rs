@@ -20,7 +20,7 @@ const INTERVAL: Duration = Duration::from_secs(1);
 /// The marker outlasts a slow response from the agents, but stopped agents or a stopped watcher do not keep the brick down.
 const MARKER_LIFETIME: Duration = Duration::from_secs(10);
 /// A stalling brick first reports that to its peers, so that two of them do not withdraw together.
-const ANNOUNCEMENT: Duration = Duration::from_secs(6);
+const ANNOUNCEMENT_PERIOD: Duration = Duration::from_secs(6);
 
 #[derive(Serialize, Deserialize)]
 struct Marker {
@@ -61,7 +61,7 @@ fn update(stalling_for: Option<Duration>) -> Result<(), Error> {
         let _ = fs::remove_file(MARKER);
         return Ok(());
     }
-    let stalled = (stalling_for >= Some(ANNOUNCEMENT)).then(|| Note::new("brick-withdrawn-stalling"));
+    let stalled = (stalling_for >= Some(ANNOUNCEMENT_PERIOD)).then(|| Note::new("brick-withdrawn-stalling"));
     let withdrawn =
         impaired.or(stalled).filter(|_| is_dispensable(&watch, &report.bricks, &pending_heals::blamed(&watch)));
     let marker = Marker { until: clock::now() + MARKER_LIFETIME, withdrawn, stalling: stalling_for.is_some() };

@@ -17,18 +17,18 @@ use wire::storage::nfs::{CONFIGURATION, Examination, Examined, Export, Found, Lo
 use wire::{Note, code};
 
 use super::{attach, locks};
-use crate::mount_watcher::OWN;
+use crate::mount_watcher::PROBE_FILE_PREFIX;
 
 /// Shorter than the timeout for all of a host's facts.
-const LIMIT: Duration = Duration::from_secs(25);
+const CHECK_TIMEOUT: Duration = Duration::from_secs(25);
 /// Exists on every host. The mount that covers it is private to the namespace.
-const PLACE: &str = "/tmp";
+const MOUNT_POINT: &str = "/tmp";
 /// Fails within seconds, and sees the partner's writes at once.
 const CHECK_OPTIONS: [&str; 5] = ["soft", "timeo=50", "retrans=1", "noac", "lookupcache=none"];
 /// Followed by the host's name.
-const FILE: &str = ".quorate.check-";
+const FILE_PREFIX: &str = ".quorate.check-";
 /// How long to wait for the partner, whose check starts at the same time.
-const PARTNER: Duration = Duration::from_secs(10);
+const PARTNER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Skips an export that is already configured: `status` reports a later failure, which must not block other work.
 pub fn unless_mounted(examination: &Examination) -> Option<Examined> {
@@ -36,20 +36,20 @@ pub fn unless_mounted(examination: &Examination) -> Option<Examined> {
         return None;
     }
     let program = format!("/proc/{}/exe", std::process::id());
-    let asked = serde_json::to_string(examination).unwrap_or_default();
+    let request = serde_json::to_string(examination).unwrap_or_default();
     let note = |code: &str| Note::new(code).with("export", examination.export.source());
     let begun = Instant::now();
-    Some(match command::run(&program, &["storage", "examine", &asked], LIMIT) {
+    Some(match command::run(&program, &["storage", "examine", &request], CHECK_TIMEOUT) {
         Ok(output) => serde_json::from_str(&output.stdout)
             .unwrap_or_else(|_| Err(note("export-not-mounted").with("error", sanitize_line(&output.stderr)))),
-        Err(_) if begun.elapsed() >= LIMIT => Err(note("export-late").with("seconds", LIMIT.as_secs())),
+        Err(_) if begun.elapsed() >= CHECK_TIMEOUT => Err(note("export-late").with("seconds", CHECK_TIMEOUT.as_secs())),
         Err(error) => Err(error.note()),
     })
 }
 
 /// The entry point of the check's process. Takes an [`Examination`] and returns [`Examined`], both as JSON.
-pub fn answer(asked: &str) -> Result<String, Error> {
-    let examination = serde_json::from_str(asked).map_err(|error| Error::Damaged(error.to_string()))?;
+pub fn answer(request: &str) -> Result<String, Error> {
+    let examination = serde_json::from_str(request).map_err(|error| Error::Damaged(error.to_string()))?;
     Ok(serde_json::to_string(&run_checks(&examination)).unwrap_or_default())
 }
 
@@ -58,12 +58,12 @@ fn run_checks(Examination { export, host, partner }: &Examination) -> Examined {
     unshare(CloneFlags::CLONE_NEWNS)
         .and_then(|()| mount(none, "/", none, MsFlags::MS_REC | MsFlags::MS_PRIVATE, none))
         .map_err(|error| Note::new("export-not-mounted").with("export", export.source()).with("error", error.desc()))?;
-    let place = Path::new(PLACE);
+    let place = Path::new(MOUNT_POINT);
     let locking = !export.needs_statd() || systemd::unit(STATD).active == "active";
     let options = [&CHECK_OPTIONS[..], if locking { &[] } else { &["nolock"] }].concat();
     let version = attach(export, place, &options).map_err(|refusal| with_other_version(export, refusal))?;
 
-    let own = place.join(format!("{FILE}{host}"));
+    let own = place.join(format!("{FILE_PREFIX}{host}"));
     let unwritable = |error: io::Error| {
         Note::new("export-unwritable").with("export", export.source()).with("error", sanitize_line(&error.to_string()))
     };
@@ -71,14 +71,18 @@ fn run_checks(Examination { export, host, partner }: &Examination) -> Examined {
     let _ = fs::remove_file(&own);
     let file = File::options().write(true).create_new(true).mode(0o600).open(&own).map_err(unwritable)?;
     // A partner that has already mounted the export does not run the check.
-    let partner = partner.as_ref().filter(|partner| !place.join(format!("{OWN}{partner}")).exists());
+    let partner = partner.as_ref().filter(|partner| !place.join(format!("{PROBE_FILE_PREFIX}{partner}")).exists());
     let found = file.write_all_at(b"\n", 0).and_then(|()| file.sync_data()).map(|()| Found {
         version,
         root_stays: is_root_unsquashed(&file),
         round_trip_us: round_trip_us(place),
         disk: disk::room(place).unwrap_or_default(),
         locks: match locking {
-            true => locks::check(&file, partner.map(|it| place.join(format!("{FILE}{it}"))).as_deref(), PARTNER),
+            true => locks::check(
+                &file,
+                partner.map(|it| place.join(format!("{FILE_PREFIX}{it}"))).as_deref(),
+                PARTNER_TIMEOUT,
+            ),
             false => Locks::Untried,
         },
     });
@@ -92,7 +96,7 @@ fn with_other_version(export: &Export, refusal: Note) -> Note {
     let (version, options): (_, &[&str]) = if export.needs_statd() { ("4", &[]) } else { ("3", &["nolock"]) };
     let other = Export { version: version.to_owned(), ..export.clone() };
     let worth_it = [code::EXPORT_VERSION, code::EXPORT_DENIED].contains(&refusal.code.as_str());
-    if worth_it && attach(&other, Path::new(PLACE), &[&CHECK_OPTIONS[..], options].concat()).is_ok() {
+    if worth_it && attach(&other, Path::new(MOUNT_POINT), &[&CHECK_OPTIONS[..], options].concat()).is_ok() {
         let note = Note::new("export-other-version").with("export", export.source());
         return note.with("version", &export.version).with("other", version);
     }

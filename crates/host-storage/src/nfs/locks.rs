@@ -14,7 +14,7 @@ use net::sanitize_line;
 use retry::Retry;
 use wire::storage::nfs::Locks;
 
-const PAUSE: Duration = Duration::from_millis(50);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The content of a host's file while it holds the lock.
 #[derive(Clone, Copy)]
@@ -44,35 +44,35 @@ impl LockState {
     }
 }
 
-pub(super) fn check(own: &File, partner: Option<&Path>, patience: Duration) -> Locks {
+pub(super) fn check(own: &File, partner: Option<&Path>, timeout: Duration) -> Locks {
     match own.try_lock() {
-        Ok(()) => partner.map_or(Locks::Granted, |partner| contended(own, partner, patience)),
+        Ok(()) => partner.map_or(Locks::Granted, |partner| check_with_partner(own, partner, timeout)),
         Err(error) => Locks::Refused(sanitize_line(&std::io::Error::from(error).to_string())),
     }
 }
 
-fn contended(own: &File, partner: &Path, patience: Duration) -> Locks {
-    let (retry, run) = (Retry::new(patience, PAUSE), host_system::clock::now_ms());
+fn check_with_partner(own: &File, partner: &Path, timeout: Duration) -> Locks {
+    let (retry, run) = (Retry::new(timeout, POLL_INTERVAL), host_system::clock::now_ms());
     let mut found = None;
     // The partner's state when this host acquired its lock.
     let mut had: Option<LockState> = None;
     for count in 0.. {
-        let theirs = LockState::read(partner);
+        let partner_state = LockState::read(partner);
         // Wait for the partner's first write: before that it may not hold its lock yet, and would fail to get it.
-        if let (None, Some(theirs)) = (&found, theirs) {
-            if let Some(had) = had.filter(|had| had.run == theirs.run) {
+        if let (None, Some(partner_state)) = (&found, partner_state) {
+            if let Some(had) = had.filter(|had| had.run == partner_state.run) {
                 // The next write may have been its last.
-                found = (theirs.count > had.count + 1).then_some(Locks::Doubled);
+                found = (partner_state.count > had.count + 1).then_some(Locks::Doubled);
             } else {
                 match File::options().write(true).open(partner).map(|file| file.try_lock()) {
                     Ok(Err(TryLockError::WouldBlock)) => found = Some(Locks::Exclusive),
-                    Ok(Ok(())) => had = LockState::read(partner).filter(|now| now.run == theirs.run),
+                    Ok(Ok(())) => had = LockState::read(partner).filter(|now| now.run == partner_state.run),
                     Ok(Err(TryLockError::Error(_))) | Err(_) => {}
                 }
             }
         }
         LockState { run, count, done: found.is_some() }.write(own);
-        if (found.is_some() && theirs.is_none_or(|theirs| theirs.done)) || !retry.pause() {
+        if (found.is_some() && partner_state.is_none_or(|partner_state| partner_state.done)) || !retry.pause() {
             break;
         }
     }
@@ -83,7 +83,7 @@ fn contended(own: &File, partner: &Path, patience: Duration) -> Locks {
 mod tests {
     use super::*;
 
-    const PATIENCE: Duration = Duration::from_secs(30);
+    const TIMEOUT: Duration = Duration::from_secs(30);
 
     /// The results of two hosts that each run `work` with their own file and the other's path.
     fn both(work: fn(&File, &Path) -> Locks) -> [Locks; 2] {
@@ -101,17 +101,17 @@ mod tests {
 
     #[test]
     fn exclusive_and_doubly_granted_locks_are_distinguished() {
-        assert_eq!(both(|own, other| check(own, Some(other), PATIENCE)), [Locks::Exclusive, Locks::Exclusive]);
+        assert_eq!(both(|own, other| check(own, Some(other), TIMEOUT)), [Locks::Exclusive, Locks::Exclusive]);
         // To the partner, a lock that the server does not enforce looks like one that was never taken.
-        assert_eq!(both(|own, other| contended(own, other, PATIENCE)), [Locks::Doubled, Locks::Doubled]);
+        assert_eq!(both(|own, other| check_with_partner(own, other, TIMEOUT)), [Locks::Doubled, Locks::Doubled]);
     }
 
     #[test]
     fn an_absent_partner_or_its_leftover_file_is_inconclusive() {
         let directory = tempfile::tempdir().unwrap();
         let (own, other) = (tempfile::tempfile().unwrap(), directory.path().join("other"));
-        assert_eq!(check(&own, Some(&other), 4 * PAUSE), Locks::Granted);
+        assert_eq!(check(&own, Some(&other), 4 * POLL_INTERVAL), Locks::Granted);
         LockState { run: 1, count: 7, done: false }.write(&File::create(&other).unwrap());
-        assert_eq!(check(&own, Some(&other), 4 * PAUSE), Locks::Granted);
+        assert_eq!(check(&own, Some(&other), 4 * POLL_INTERVAL), Locks::Granted);
     }
 }

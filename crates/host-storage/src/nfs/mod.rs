@@ -18,7 +18,7 @@ use wire::storage::nfs::Export;
 use wire::{Note, code};
 
 /// The kernel would try for minutes.
-const CONNECT: Duration = Duration::from_secs(3);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The server's reachable address, and this host's source address for it.
 fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
@@ -30,7 +30,7 @@ fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
     let connect = || {
         let mut last = std::io::Error::other("cannot resolve the host name");
         for address in net::web::look_up(&export.server, host_system::command::SHORT).unwrap_or_default() {
-            match TcpStream::connect_timeout(&SocketAddr::new(address, port), CONNECT) {
+            match TcpStream::connect_timeout(&SocketAddr::new(address, port), CONNECT_TIMEOUT) {
                 Ok(stream) => return Ok((address, stream.local_addr()?.ip())),
                 Err(error) => last = error,
             }
@@ -43,14 +43,14 @@ fn reach(export: &Export) -> Result<(IpAddr, IpAddr), Note> {
     })
 }
 
-/// Mounts the export with `further` appended to its options. Returns the negotiated version.
-fn attach(export: &Export, at: &Path, further: &[&str]) -> Result<String, Note> {
+/// Mounts the export with `extra` appended to its options. Returns the negotiated version.
+fn attach(export: &Export, at: &Path, extra: &[&str]) -> Result<String, Note> {
     let addresses = reach(export)?;
     let versions = if export.version == "4" { &["4.2", "4.1", "4.0"][..] } else { &[export.version.as_str()] };
     let (source, flags) = (export.source(), MsFlags::MS_NODEV | MsFlags::MS_NOSUID);
     let mut refused = Errno::EPROTONOSUPPORT;
     for version in versions {
-        let options = options(export, version, addresses, further);
+        let options = options(export, version, addresses, extra);
         match nix::mount::mount(Some(source.as_str()), at, Some("nfs"), flags, Some(options.as_str())) {
             Ok(()) => return Ok((*version).to_owned()),
             Err(error) => refused = error,
@@ -63,11 +63,11 @@ fn attach(export: &Export, at: &Path, further: &[&str]) -> Result<String, Note> 
     Err(refusal(export, refused))
 }
 
-fn options(export: &Export, version: &str, (server, own): (IpAddr, IpAddr), further: &[&str]) -> String {
+fn options(export: &Export, version: &str, (server, own): (IpAddr, IpAddr), extra: &[&str]) -> String {
     let tcp = if server.is_ipv6() { "tcp6" } else { "tcp" };
     let of_version = if version == "3" { format!("mountproto={tcp}") } else { format!("clientaddr={own}") };
     let basic = format!("vers={version},addr={server},proto={tcp},{of_version},hard");
-    let all = export.options.iter().map(String::as_str).chain(further.iter().copied());
+    let all = export.options.iter().map(String::as_str).chain(extra.iter().copied());
     all.fold(basic, |all, option| all + "," + option)
 }
 

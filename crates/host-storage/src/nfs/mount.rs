@@ -12,11 +12,11 @@ use host_system::{Error, shared_mount};
 use retry::Retry;
 use wire::storage::nfs::{CONFIGURATION, Export};
 
-use crate::mount_point::{self, PAUSE};
+use crate::mount_point::{self, POLL_INTERVAL};
 
 const DIRECTORY: &str = "/run/quorate-mount";
 /// How long dependent units wait for a server that accepts connections but does not respond.
-const BOOT: Duration = Duration::from_secs(10);
+const FIRST_ATTEMPT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Runs until it is stopped.
 pub fn maintain(path: &Path) -> Result<(), Error> {
@@ -25,7 +25,7 @@ pub fn maintain(path: &Path) -> Result<(), Error> {
     let mut last = Attempt { source: export.source(), point: None, failure: None };
     loop {
         if shared_mount::mounted().is_none() {
-            let made = mount_point::make(path).map_err(|error| error.note());
+            let made = mount_point::create(path).map_err(|error| error.note());
             last.point = made.is_ok().then(|| mount_point::resolved(path));
             publish(ATTEMPT, &last)?;
             let failure = made.and_then(|()| super::attach(&export, path, &[])).err();
@@ -42,5 +42,5 @@ pub fn maintain(path: &Path) -> Result<(), Error> {
 /// Waits for the first mount attempt, so that dependent units start after it. A failing server does not block the boot.
 pub fn await_first_attempt() {
     let has_ended = || shared_mount::mounted().is_some() || attempt().is_some_and(|it| it.failure.is_some());
-    Retry::new(BOOT, PAUSE).until_true(has_ended);
+    Retry::new(FIRST_ATTEMPT_TIMEOUT, POLL_INTERVAL).until_true(has_ended);
 }

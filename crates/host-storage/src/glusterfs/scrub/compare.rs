@@ -13,8 +13,8 @@ use rustix::io::Errno;
 use wire::registry::Digest;
 use wire::storage::{DATA, Watch, subvolume};
 
-use super::verdict::{Replica, Replicas, Verdict, judge, unreadable};
-use crate::glusterfs::OWN;
+use super::verdict::{Replica, Replicas, Verdict, classify, unreadable};
+use crate::glusterfs::INTERNAL_PREFIX;
 use crate::glusterfs::handles;
 use crate::glusterfs::temporary_mount::TemporaryMount;
 
@@ -36,7 +36,7 @@ pub(super) struct MountedSet {
 }
 
 fn is_internal(directory: &Path, name: &OsStr) -> bool {
-    directory.as_os_str().is_empty() && (name.to_string_lossy().starts_with(OWN) || name == "lost+found")
+    directory.as_os_str().is_empty() && (name.to_string_lossy().starts_with(INTERNAL_PREFIX) || name == "lost+found")
 }
 
 /// Visits every path of a brick, relative to its root.
@@ -69,7 +69,7 @@ pub(super) fn has_pending(watch: &Watch, file: &Path) -> io::Result<bool> {
 
 /// The file's hard link under its GlusterFS identifier, if that is intact.
 pub(super) fn own_handle(data: &Path, file: &Path) -> Option<PathBuf> {
-    let handle = data.join(OWN).join(handles::handle(file)?);
+    let handle = data.join(INTERNAL_PREFIX).join(handles::handle(file)?);
     (fs::symlink_metadata(&handle).ok()?.ino() == fs::symlink_metadata(file).ok()?.ino()).then_some(handle)
 }
 
@@ -124,7 +124,7 @@ impl MountedSet {
         let before = changed()?;
         let replicas = roots().map(|(place, root)| Ok((place, self.read(place, root, path)?)));
         let replicas = replicas.collect::<io::Result<Replicas>>()?;
-        if judge(&replicas[&self.own], &replicas, false) == Verdict::Equal {
+        if classify(&replicas[&self.own], &replicas, false) == Verdict::Equal {
             return Ok(Comparison::Equal);
         }
         for file in roots().flat_map(|(_, root)| path.ancestors().take(2).map(move |path| root.join(path))) {

@@ -28,23 +28,23 @@ use wire::storage::{BRICK_DIR, DATA, Watch};
 
 use self::compare::{Comparison, MountedSet, walk};
 use self::summary::{SUMMARY, Summary};
-use self::verdict::{Replicas, Verdict, judge, places};
+use self::verdict::{Replicas, Verdict, classify, places};
 use super::{brick, peers, refill};
 use crate::read_config;
 
 const SUSPECTS: &str = "/var/lib/quorate/brick-suspects";
 const CHANGES_SCANNED: &str = "/var/lib/quorate/brick-changes-scanned";
 const ALL_SCANNED: &str = "/var/lib/quorate/brick-all-scanned";
-const ROUND: Duration = Duration::from_secs(2);
-const CHANGES_EVERY: Duration = Duration::from_secs(30);
-const ALL_EVERY_S: i64 = 7 * 86_400;
+const ROUND_INTERVAL: Duration = Duration::from_secs(2);
+const CHANGE_SCAN_INTERVAL: Duration = Duration::from_secs(30);
+const FULL_SCAN_INTERVAL_S: i64 = 7 * 86_400;
 /// A file that changed more recently is left to the next scan.
-const SETTLED_S: i64 = 3;
+const MIN_FILE_AGE_S: i64 = 3;
 /// Work beyond this burst takes a tenth of the time.
 const BURST: Duration = Duration::from_secs(3);
 /// Suspects per round, which bounds the size of a report.
-const BATCH: usize = 300;
-const NAMED: usize = 5;
+const BATCH_SIZE: usize = 300;
+const MAX_NAMED: usize = 5;
 
 fn key(path: &Path) -> String {
     hash::of(path.as_os_str().as_bytes()).hex()[..32].to_owned()
@@ -64,8 +64,8 @@ fn add_suspect(path: &Path) -> io::Result<()> {
 }
 
 fn divergence_note(watch: &Watch, count: usize, paths: impl Iterator<Item = PathBuf>) -> Note {
-    let names: Vec<_> = paths.take(NAMED).map(|path| net::sanitize_line(&format!("/{}", path.display()))).collect();
-    let note = refill::note("brick-divergent").with("count", count).with("files", names.join(", "));
+    let names: Vec<_> = paths.take(MAX_NAMED).map(|path| net::sanitize_line(&format!("/{}", path.display()))).collect();
+    let note = refill::command_note("brick-divergent").with("count", count).with("files", names.join(", "));
     note.with("path", watch.directory.join(DATA).display())
 }
 
@@ -109,7 +109,7 @@ fn repeat(pause: Duration, mut work: impl FnMut(&Watch) -> io::Result<()> + Send
             sleep(pause);
             if let Some(Err(error)) = when_in_sync().map(|watch| work(&watch)) {
                 tracing::warn!(%error, "the comparison of the bricks was interrupted and will be repeated");
-                sleep(CHANGES_EVERY);
+                sleep(CHANGE_SCAN_INTERVAL);
             }
         }
     });
@@ -117,9 +117,10 @@ fn repeat(pause: Duration, mut work: impl FnMut(&Watch) -> io::Result<()> + Send
 
 /// Separate threads, because a full scan can take days.
 pub(super) fn start() {
-    repeat(2 * CHANGES_EVERY, |watch| {
+    repeat(2 * CHANGE_SCAN_INTERVAL, |watch| {
         let now = now_ms() / 1000;
-        let is_recent = read::<i64>(Path::new(ALL_SCANNED)).is_some_and(|at| (0..ALL_EVERY_S).contains(&(now - at)));
+        let is_recent =
+            read::<i64>(Path::new(ALL_SCANNED)).is_some_and(|at| (0..FULL_SCAN_INTERVAL_S).contains(&(now - at)));
         // The data bricks compare the arbiter's entries too.
         if is_recent || watch.place().is_some_and(|place| watch.arbiters.contains(&place)) {
             return Ok(());
@@ -128,18 +129,18 @@ pub(super) fn start() {
     });
     let mut since = read(Path::new(CHANGES_SCANNED)).unwrap_or(now_ms() / 1000);
     let (mut scanned, mut examined) = (Instant::now(), BTreeSet::new());
-    repeat(ROUND, move |watch| {
+    repeat(ROUND_INTERVAL, move |watch| {
         let reported: BTreeSet<_> = peer_summaries(watch).into_values().flat_map(|peer| peer.divergent).collect();
-        if scanned.elapsed() < CHANGES_EVERY && reported.is_subset(&examined) {
+        if scanned.elapsed() < CHANGE_SCAN_INTERVAL && reported.is_subset(&examined) {
             return Ok(());
         }
-        let until = now_ms() / 1000 - SETTLED_S;
+        let until = now_ms() / 1000 - MIN_FILE_AGE_S;
         let is_reported = |path: &Path| !reported.is_empty() && reported.contains(&key(path));
         scan(watch, "changes", |path, metadata| (since..until).contains(&metadata.ctime()) || is_reported(path))?;
         (since, scanned, examined) = (until, Instant::now(), reported);
         publish(CHANGES_SCANNED, &since).map_err(io::Error::other)
     });
-    repeat(ROUND, resolve_suspects);
+    repeat(ROUND_INTERVAL, resolve_suspects);
 }
 
 fn peer_summaries(watch: &Watch) -> BTreeMap<usize, Summary> {
@@ -151,7 +152,11 @@ fn resolve_suspects(watch: &Watch) -> io::Result<()> {
     let batch = || {
         let entries = fs::read_dir(SUSPECTS).into_iter().flatten().flatten();
         let keys: BTreeSet<_> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
-        keys.iter().filter(|key| !key.starts_with('.')).filter_map(|key| suspect(key)).take(BATCH).collect::<Vec<_>>()
+        keys.iter()
+            .filter(|key| !key.starts_with('.'))
+            .filter_map(|key| suspect(key))
+            .take(BATCH_SIZE)
+            .collect::<Vec<_>>()
     };
     repair::clean_index(watch)?;
     if batch().is_empty() {
@@ -182,7 +187,7 @@ fn resolve_suspects(watch: &Watch) -> io::Result<()> {
             previous.insert(path, comparison);
         }
         publish(SUMMARY, &now).map_err(io::Error::other)?;
-        sleep(ROUND + begun.elapsed().saturating_sub(BURST) * 9);
+        sleep(ROUND_INTERVAL + begun.elapsed().saturating_sub(BURST) * 9);
     }
     Ok(())
 }
@@ -195,7 +200,7 @@ fn resolve(
     peers: &BTreeMap<usize, Summary>,
 ) -> io::Result<Option<String>> {
     let own = &replicas[&set.own];
-    match (judge(own, replicas, repair::was_edited_directly(&set.data.join(path))), &own.digest) {
+    match (classify(own, replicas, repair::was_edited_directly(&set.data.join(path))), &own.digest) {
         (Verdict::Damaged, Some(digest)) => return set.save(path, digest).map(|()| Some(version(path, digest))),
         (Verdict::EntriesMissing(places), _) => set.heal_entries(path, &places)?,
         (Verdict::Foreign, _) => set.move_out(path).and_then(|()| path.parent().map_or(Ok(()), add_suspect))?,
@@ -257,7 +262,7 @@ pub fn keep_copy(typed: &Path) -> Result<(), Error> {
         let others = places(&replicas, |other| other.digest.is_some() && other != own);
         others.into_iter().try_for_each(|place| set.heal_content(path, place))
     } else {
-        return Err(Error::Noted(refill::note("brick-file-replaced").with("path", typed.display())));
+        return Err(Error::Noted(refill::command_note("brick-file-replaced").with("path", typed.display())));
     };
     healed.map_err(Error::file("cannot repair", typed))
 }

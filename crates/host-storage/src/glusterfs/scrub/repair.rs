@@ -11,9 +11,9 @@ use wire::registry::Digest;
 use wire::storage::{DATA, Watch, subvolume};
 
 use super::compare::{MountedSet, has_pending, own_handle};
-use crate::glusterfs::OWN;
+use crate::glusterfs::INTERNAL_PREFIX;
 use crate::glusterfs::changelog::{INDEX, waiting};
-use crate::glusterfs::refill::KEPT;
+use crate::glusterfs::refill::PRESERVED_PREFIX;
 use crate::glusterfs::temporary_mount::TemporaryMount;
 
 /// GlusterFS's own index entries are empty.
@@ -21,7 +21,7 @@ const INDEX_MARK: &str = "quorate";
 /// The delay between a client's timestamp and the write on the brick, including clock skew.
 const WRITE_DELAY: Duration = Duration::from_secs(1);
 /// An older modification does not explain a new difference.
-const RECENT: Duration = Duration::from_secs(3600);
+const MAX_EDIT_AGE: Duration = Duration::from_secs(3600);
 
 /// Whether the file was recently modified after the last change that GlusterFS recorded for it.
 pub(super) fn was_edited_directly(file: &Path) -> bool {
@@ -33,40 +33,40 @@ pub(super) fn was_edited_directly(file: &Path) -> bool {
         let time = |at| Duration::from_secs(field(at)?).checked_add(Duration::from_nanos(field(at + 8)?));
         let modified = fs::symlink_metadata(file).ok()?.modified().ok()?;
         let delay = modified.duration_since(UNIX_EPOCH).ok()?.checked_sub(time(9)?.max(time(25)?))?;
-        Some(delay > WRITE_DELAY && modified.elapsed().ok()? < RECENT)
+        Some(delay > WRITE_DELAY && modified.elapsed().ok()? < MAX_EDIT_AGE)
     };
     edited().unwrap_or(false)
 }
 
 impl MountedSet {
-    fn kept_path(&self, version: &str, path: &Path) -> io::Result<PathBuf> {
-        let kept = self.watch.directory.join(format!("{KEPT}files")).join(version).join(path);
-        kept.parent().map_or(Ok(()), |parent| DirBuilder::new().recursive(true).mode(0o700).create(parent))?;
-        Ok(kept)
+    fn backup_path(&self, version: &str, path: &Path) -> io::Result<PathBuf> {
+        let backup = self.watch.directory.join(format!("{PRESERVED_PREFIX}files")).join(version).join(path);
+        backup.parent().map_or(Ok(()), |parent| DirBuilder::new().recursive(true).mode(0o700).create(parent))?;
+        Ok(backup)
     }
 
     /// Saves the local content before it is overwritten: even a majority can be wrong.
     pub fn save(&self, path: &Path, digest: &Digest) -> io::Result<()> {
-        let (file, kept) = (self.data.join(path), self.kept_path(&digest.hex()[..12], path)?);
+        let (file, backup) = (self.data.join(path), self.backup_path(&digest.hex()[..12], path)?);
         let size = fs::metadata(&file)?.len();
-        if fs::metadata(&kept).is_ok_and(|kept| kept.len() == size) {
+        if fs::metadata(&backup).is_ok_and(|backup| backup.len() == size) {
             return Ok(());
         }
         if host_system::disk::room(&self.data).is_some_and(|disk| disk.free.saturating_sub(size) < disk.size / 50) {
             return Err(ErrorKind::StorageFull.into());
         }
-        fs::copy(&file, &kept).and_then(|_| File::open(&kept)?.sync_all())?;
-        tracing::warn!(?path, ?kept, "saved a damaged copy before its repair");
+        fs::copy(&file, &backup).and_then(|_| File::open(&backup)?.sync_all())?;
+        tracing::warn!(?path, kept = ?backup, "saved a damaged copy before its repair");
         Ok(())
     }
 
     /// Moves a file out of the brick. The directory then lacks an entry, which is healed.
     pub fn move_out(&self, path: &Path) -> io::Result<()> {
-        let (file, kept) = (self.data.join(path), self.kept_path(&host_system::clock::now_ms().to_string(), path)?);
+        let (file, backup) = (self.data.join(path), self.backup_path(&host_system::clock::now_ms().to_string(), path)?);
         let has_other_names = fs::symlink_metadata(&file)?.nlink() > 2;
         let handle = own_handle(&self.data, &file).filter(|_| !has_other_names);
-        fs::rename(&file, &kept)?;
-        tracing::warn!(?path, ?kept, "moved a foreign file out of the brick");
+        fs::rename(&file, &backup)?;
+        tracing::warn!(?path, kept = ?backup, "moved a foreign file out of the brick");
         handle.map_or(Ok(()), fs::remove_file)
     }
 
@@ -105,7 +105,8 @@ pub(super) fn clean_index(watch: &Watch) -> io::Result<()> {
         let (entry, Some(first), Some(second)) = (data.join(INDEX).join(&id), id.get(..2), id.get(2..4)) else {
             continue;
         };
-        let is_pending = || has_pending(watch, &data.join(OWN).join(first).join(second).join(&id)).unwrap_or(true);
+        let is_pending =
+            || has_pending(watch, &data.join(INTERNAL_PREFIX).join(first).join(second).join(&id)).unwrap_or(true);
         if fs::metadata(&entry).is_ok_and(|entry| entry.len() > 0) && !is_pending() {
             fs::remove_file(&entry)?;
             if is_pending() {

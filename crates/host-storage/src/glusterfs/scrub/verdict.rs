@@ -48,7 +48,7 @@ pub(super) fn places(replicas: &Replicas, matches: impl Fn(&Replica) -> bool) ->
 }
 
 /// `edited`: the local file was modified without GlusterFS, which breaks a tie.
-pub(super) fn judge(own: &Replica, replicas: &Replicas, edited: bool) -> Verdict {
+pub(super) fn classify(own: &Replica, replicas: &Replicas, edited: bool) -> Verdict {
     let all = || replicas.values();
     if all().any(|other| other.names != own.names) {
         let Some(names) = &own.names else { return Verdict::Undecided };
@@ -96,7 +96,7 @@ mod tests {
             ([dir("a"), dir("a"), dir("a b")], false, Verdict::Undecided),
         ] {
             let replicas: Replicas = replicas.into_iter().enumerate().collect();
-            assert_eq!(judge(&replicas[&0], &replicas, edited), expected, "{replicas:?}");
+            assert_eq!(classify(&replicas[&0], &replicas, edited), expected, "{replicas:?}");
         }
     }
 }
