@@ -83,7 +83,7 @@ pub enum Reads {
 
 /// How long a returning host may take to hear its peer. Advertisements are sent five times a second (keepalived.conf);
 /// the rest is headroom for a host that is busy recovering.
-const HEARD_MS: u64 = 3000;
+const PEER_DETECTION_MS: u64 = 3000;
 
 impl Prediction {
     /// Evaluates the cluster's `rules` for a trial. They are a parameter so that tests can check that wrong rules are
@@ -124,8 +124,11 @@ impl Prediction {
                 ),
             })
             .collect();
-        let holders =
-            if trial.may_duplicate_vip() { Holders::TwoUntilHeard { within_ms: HEARD_MS } } else { Holders::One };
+        let holders = if trial.may_duplicate_vip() {
+            Holders::TwoUntilHeard { within_ms: PEER_DETECTION_MS }
+        } else {
+            Holders::One
+        };
         let late = trial
             .resuming_with_stale_state()
             .any(|(host, unit)| components::may_serve_stale_reads(cluster, host, unit));
@@ -208,10 +211,11 @@ fn with_services(
 /// The storage's clients are the hosts, on both sides of a partition, and their agents report for them.
 fn as_reported_by_agents(cluster: &Cluster, mounted: &[&Host], trial: &Trial, by_rules: Expected) -> Expected {
     let lost = Lost::new(cluster, &trial.losses);
-    let tells = |host: &&Host| ["agent", components::MOUNT].iter().all(|component| lost.leaves(component, &host.name));
+    let can_report =
+        |host: &&Host| ["agent", components::MOUNT].iter().all(|component| lost.leaves(component, &host.name));
     match by_rules {
         Expected::Lost if trial.partition.is_some() => Expected::Open,
-        Expected::Serves if !mounted.iter().any(tells) => Expected::Open,
+        Expected::Serves if !mounted.iter().any(can_report) => Expected::Open,
         by_rules => by_rules,
     }
 }
@@ -259,7 +263,7 @@ fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Tria
     // A host in neither group reaches both. If either group could form a quorum with it, the previous leader's group
     // continues. If that is the near group, the clients lose the capability.
     if let Some(cut) = &trial.partition {
-        let near = beyond(cluster, &cut.far);
+        let near = hosts_except(cluster, &cut.far);
         let could_lead = rule.contenders().iter().any(|host| cut.near.contains(host));
         if near.len() > cut.near.len() && could_lead && holds(&Lost::beyond(cluster, &near)) {
             return Expected::Open;
@@ -280,6 +284,6 @@ fn expected(cluster: &Cluster, capability: Capability, rule: &Rule, trial: &Tria
 }
 
 /// All hosts but these.
-fn beyond(cluster: &Cluster, hosts: &[HostName]) -> BTreeSet<HostName> {
+fn hosts_except(cluster: &Cluster, hosts: &[HostName]) -> BTreeSet<HostName> {
     cluster.hosts.iter().map(|h| &h.name).filter(|h| !hosts.contains(h)).cloned().collect()
 }

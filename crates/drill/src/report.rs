@@ -35,8 +35,10 @@ pub struct Settings {
     /// Milliseconds for which a fault lasts.
     pub hold_ms: u64,
     /// The length of the evaluation window at the end of the fault, in milliseconds.
+    #[serde(rename = "judgedMs")]
     pub judged_ms: u64,
     /// The recovery timeout, in milliseconds.
+    #[serde(rename = "patienceMs")]
     pub patience_ms: u64,
     /// Milliseconds after which a host undoes its fault by itself.
     pub undo_after_ms: u64,

@@ -8,11 +8,11 @@ use wire::Fault;
 use crate::trial::{AllowedMethods, Trial, parse};
 
 /// One in this many trials injects two faults at once.
-const DOUBLE: u32 = 3;
+const DOUBLE_FAULT_ONE_IN: u32 = 3;
 
 /// Draws `count` trials. A double fault combines two single ones.
-pub fn soak(cluster: &Cluster, seed: u64, count: usize, means: AllowedMethods) -> Vec<Trial> {
-    let pool: Vec<Trial> = single_faults(cluster).iter().filter_map(|w| parse(w, cluster, means).ok()).collect();
+pub fn soak(cluster: &Cluster, seed: u64, count: usize, allowed: AllowedMethods) -> Vec<Trial> {
+    let pool: Vec<Trial> = single_faults(cluster).iter().filter_map(|w| parse(w, cluster, allowed).ok()).collect();
     if pool.is_empty() {
         return vec![];
     }
@@ -20,13 +20,13 @@ pub fn soak(cluster: &Cluster, seed: u64, count: usize, means: AllowedMethods) -
     let mut drawn = Vec::with_capacity(count);
     while drawn.len() < count {
         let first = &pool[rng.random_range(0..pool.len())];
-        if rng.random_range(0..DOUBLE) > 0 {
+        if rng.random_range(0..DOUBLE_FAULT_ONE_IN) > 0 {
             drawn.push(first.clone());
             continue;
         }
         // Some faults cannot be combined. The loop then draws again.
         let second = &pool[rng.random_range(0..pool.len())];
-        drawn.extend(parse(&format!("{} + {}", first.name, second.name), cluster, means));
+        drawn.extend(parse(&format!("{} + {}", first.name, second.name), cluster, allowed));
     }
     drawn
 }
@@ -75,8 +75,8 @@ mod tests {
     }
 
     fn names(seed: u64, count: usize) -> Vec<String> {
-        let means = AllowedMethods { lab: true, power: false };
-        soak(&cluster(), seed, count, means).into_iter().map(|t| t.name).collect()
+        let allowed = AllowedMethods { lab: true, power: false };
+        soak(&cluster(), seed, count, allowed).into_iter().map(|t| t.name).collect()
     }
 
     #[test]

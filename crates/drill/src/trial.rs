@@ -33,6 +33,7 @@ pub enum InjectionMethod {
 pub struct Trial {
     /// In `--fault` syntax.
     pub name: String,
+    #[serde(rename = "strikes")]
     pub strikes: Vec<Strike>,
     /// The basic events that occur. There is none for a fault that the host's service manager repairs immediately.
     pub losses: Vec<Loss>,
@@ -59,8 +60,8 @@ pub struct AllowedMethods {
 
 impl Trial {
     /// The simultaneous loss of these hosts, by the most severe method available.
-    pub fn of_hosts(cluster: &Cluster, hosts: &[HostName], means: AllowedMethods) -> Self {
-        let (verb, how): (_, fn() -> InjectionMethod) = match means {
+    pub fn of_hosts(cluster: &Cluster, hosts: &[HostName], allowed: AllowedMethods) -> Self {
+        let (verb, how): (_, fn() -> InjectionMethod) = match allowed {
             AllowedMethods { lab: true, .. } => ("kill", || InjectionMethod::Kill),
             AllowedMethods { power: true, .. } => ("reset", || InjectionMethod::Fault(Fault::Reset)),
             _ => ("cut", || cut(Direction::Both)),
@@ -216,9 +217,9 @@ const EXAMPLES: &str = "kill host node2, pause host node2, cut host node2 [in|ou
 /// Parses a fault in `--fault` syntax.
 ///
 /// # Errors
-/// If the syntax is invalid, a name is not in the cluster file, or `means` does not allow the fault.
-pub fn parse(text: &str, cluster: &Cluster, means: AllowedMethods) -> Result<Trial, ParseFaultError> {
-    let mut parts = text.split('+').map(|part| parse_one(part.trim(), cluster, means));
+/// If the syntax is invalid, a name is not in the cluster file, or `allowed` does not allow the fault.
+pub fn parse(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<Trial, ParseFaultError> {
+    let mut parts = text.split('+').map(|part| parse_one(part.trim(), cluster, allowed));
     let first = parts.next().ok_or_else(|| ParseFaultError::Grammar(text.to_owned()))??;
     let trial = parts.try_fold(first, |trial, part| {
         let part = part?;
@@ -240,7 +241,7 @@ pub fn parse(text: &str, cluster: &Cluster, means: AllowedMethods) -> Result<Tri
     Ok(trial)
 }
 
-fn parse_one(text: &str, cluster: &Cluster, means: AllowedMethods) -> Result<Trial, ParseFaultError> {
+fn parse_one(text: &str, cluster: &Cluster, allowed: AllowedMethods) -> Result<Trial, ParseFaultError> {
     let host = |name: &str| {
         cluster.host(&name.into()).ok_or_else(|| ParseFaultError::Host {
             name: name.to_owned(),
@@ -251,12 +252,12 @@ fn parse_one(text: &str, cluster: &Cluster, means: AllowedMethods) -> Result<Tri
     match words.as_slice() {
         [verb @ ("kill" | "pause"), "host", name] => {
             let how = if *verb == "kill" { InjectionMethod::Kill } else { InjectionMethod::Pause };
-            if !means.lab {
+            if !allowed.lab {
                 return Err(ParseFaultError::LabOnly((*verb).to_owned() + " host"));
             }
             Ok(whole_host(text, host(name)?, how))
         }
-        ["reset", "host", name] if means.power => {
+        ["reset", "host", name] if allowed.power => {
             Ok(whole_host(text, host(name)?, InjectionMethod::Fault(Fault::Reset)))
         }
         ["reset", "host", _] => Err(ParseFaultError::Power),
@@ -284,7 +285,7 @@ fn parse_one(text: &str, cluster: &Cluster, means: AllowedMethods) -> Result<Tri
             let (near, far) = (list(near)?, list(far)?);
             match near.iter().find(|n| far.iter().any(|f| f.name == n.name)) {
                 Some(both) => Err(ParseFaultError::Itself(both.name.to_string())),
-                None => Ok(between(text, &near, &far)),
+                None => Ok(partition_trial(text, &near, &far)),
             }
         }
         // Other verbs mean components.
@@ -307,7 +308,7 @@ fn whole_host(name: &str, host: &Host, how: InjectionMethod) -> Trial {
 }
 
 /// A partition. For all other machines, the near hosts are lost.
-fn between(name: &str, near: &[&Host], far: &[&Host]) -> Trial {
+fn partition_trial(name: &str, near: &[&Host], far: &[&Host]) -> Trial {
     let names = |of: &[&Host]| of.iter().map(|h| h.name.clone()).collect();
     Trial {
         name: name.to_owned(),
@@ -355,10 +356,10 @@ fn component_fault(verb: &str, component: &str, cluster: &Cluster, host: &Host) 
 }
 
 /// The trials of a drill: every single failure, whether it is tolerated or not, and from order 2 every pair of hosts.
-pub fn trials(cluster: &Cluster, order: usize, with_components: bool, means: AllowedMethods) -> Vec<Trial> {
+pub fn trials(cluster: &Cluster, order: usize, with_components: bool, allowed: AllowedMethods) -> Vec<Trial> {
     let hosts: Vec<&HostName> = cluster.hosts.iter().map(|h| &h.name).collect();
     let mut trials: Vec<Trial> =
-        hosts.iter().map(|h| Trial::of_hosts(cluster, std::slice::from_ref(*h), means)).collect();
+        hosts.iter().map(|h| Trial::of_hosts(cluster, std::slice::from_ref(*h), allowed)).collect();
     if with_components {
         for (part, hosts) in parts(cluster) {
             trials.extend(hosts.into_iter().filter_map(|h| Trial::of_component(cluster, &part, h)));
@@ -368,7 +369,7 @@ pub fn trials(cluster: &Cluster, order: usize, with_components: bool, means: All
         for (place, first) in hosts.iter().enumerate() {
             for second in &hosts[place + 1..] {
                 let pair = [(*first).clone(), (*second).clone()];
-                trials.push(Trial::of_hosts(cluster, &pair, means));
+                trials.push(Trial::of_hosts(cluster, &pair, allowed));
             }
         }
     }

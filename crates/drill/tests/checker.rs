@@ -26,7 +26,7 @@ fn a_consistent_history_has_no_anomalies() {
     for rest in [&[1, 2, 3, 4][..], &[1, 2, 4]] {
         let (findings, faults) = found(&four(), &there(&once(SESSION, rest)));
         assert_eq!((faults, findings.unread.len()), (vec![], 0));
-        let guess = &findings.guesses[0];
+        let guess = &findings.unknown_writes[0];
         assert_eq!((guess.written, guess.not_written), (rest.len() - 3, 4 - rest.len()));
     }
 }
@@ -62,13 +62,13 @@ fn stored_values_that_were_unsent_or_refused_are_reported() {
     assert_eq!(faults, []);
     for (sequence, refused) in [(5, true), (6, false)] {
         let (findings, faults) = found(&history, &there(&once(SESSION, &[1, 2, 4, sequence])));
-        assert_eq!(faults, [Contradiction::Stranger]);
-        assert_eq!((findings.strangers[0].value.sequence, findings.strangers[0].refused), (sequence, refused));
+        assert_eq!(faults, [Contradiction::Unexpected]);
+        assert_eq!((findings.unexpected[0].value.sequence, findings.unexpected[0].refused), (sequence, refused));
     }
     // A value of etcd's client must not appear in the database.
     history.operations.push(write(PUTTER, 1, 90, 91, unknown()));
     let (_, faults) = found(&history, &there(&[once(SESSION, &[1, 2, 4]), once(PUTTER, &[1])].concat()));
-    assert_eq!(faults, [Contradiction::Stranger]);
+    assert_eq!(faults, [Contradiction::Unexpected]);
 }
 
 #[test]

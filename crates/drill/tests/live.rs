@@ -50,7 +50,7 @@ fn targets(address: SocketAddr) -> Targets {
 }
 
 fn pace() -> Pace {
-    Pace { patience: Duration::from_millis(300), ..Pace::default() }
+    Pace { timeout: Duration::from_millis(300), ..Pace::default() }
 }
 
 /// The longest gap of the page probes. A busy machine may cause additional short ones.
@@ -60,8 +60,8 @@ fn gap(history: &History) -> Gap {
     *service.longest().unwrap()
 }
 
-fn until(what: &str, so: impl Fn() -> bool) {
-    assert!(Retry::new(Duration::from_secs(10), Duration::from_millis(5)).until_true(so), "{what}");
+fn wait_until(what: &str, condition: impl Fn() -> bool) {
+    assert!(Retry::new(Duration::from_secs(10), Duration::from_millis(5)).until_true(condition), "{what}");
 }
 
 #[test]
@@ -71,16 +71,16 @@ fn a_server_that_is_gone_for_a_while_shows_as_a_gap() {
     let address = socket.local_addr().unwrap();
     let server = serve(socket, Arc::clone(&stop), Arc::clone(&mute));
     let workload = Workload::start("d-1", &targets(address), &pace()).unwrap();
-    until("it serves", || workload.serves(Capability::Ingress, Duration::from_millis(100)));
+    wait_until("it serves", || workload.serves(Capability::Ingress, Duration::from_millis(100)));
 
     let gone = workload.mark("going");
     stop.store(true, Ordering::Relaxed);
     server.join().unwrap();
-    until("it does not serve", || !workload.serves(Capability::Ingress, Duration::from_millis(400)));
+    wait_until("it does not serve", || !workload.serves(Capability::Ingress, Duration::from_millis(400)));
     stop.store(false, Ordering::Relaxed);
     let server = serve(listen(&address.to_string()), Arc::clone(&stop), mute);
     let back = workload.mark("back");
-    until("it serves again", || workload.last_good(Capability::Ingress).is_some_and(|at| at > back));
+    wait_until("it serves again", || workload.last_good(Capability::Ingress).is_some_and(|at| at > back));
     let history = workload.stop();
     stop.store(true, Ordering::Relaxed);
     server.join().unwrap();
@@ -106,7 +106,7 @@ fn a_server_that_hangs_delays_no_other_probe() {
     std::thread::sleep(Duration::from_millis(600));
     mute.store(false, Ordering::Relaxed);
     let back = workload.mark("answers");
-    until("it serves", || workload.last_good(Capability::Ingress).is_some());
+    wait_until("it serves", || workload.last_good(Capability::Ingress).is_some());
     let history = workload.stop();
     stop.store(true, Ordering::Relaxed);
     server.join().unwrap();

@@ -127,7 +127,7 @@ fn plant(fault: Contradiction, history: &mut History, last: &mut FinalState, at:
             values.retain(|(v, _)| *v != lost);
             true
         }
-        Contradiction::Stranger => {
+        Contradiction::Unexpected => {
             let refused = all.filter(|i| matches!(operations[*i].outcome, Outcome::Refused(_)));
             let refused: Vec<_> = refused.filter(|i| operations[*i].written().is_some()).collect();
             let stranger = pick(refused).and_then(|i| operations[i].written()).unwrap_or(value(SESSION, 10_000));
@@ -200,7 +200,7 @@ fn plant_read(fault: Contradiction, operations: &mut [Operation], at: Index) -> 
 fn faults() -> impl Strategy<Value = Contradiction> {
     prop::sample::select(vec![
         Contradiction::Lost,
-        Contradiction::Stranger,
+        Contradiction::Unexpected,
         Contradiction::Repeated,
         Contradiction::WentBack,
         Contradiction::Stale,

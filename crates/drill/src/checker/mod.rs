@@ -19,7 +19,7 @@ pub use overlap::{HANDOVER, Overlap};
 pub use reads::ReadAnomaly;
 pub use service::{Gap, Lag, Service, Tally, tally};
 pub use spread::{Spread, percentile};
-pub use writes::{Lost, Repeated, Stranger, UnknownWrites};
+pub use writes::{Lost, Repeated, UnexpectedValue, UnknownWrites};
 
 /// It stores only the latest value, so only [`register`] checks its operations.
 const REGISTER_CAPABILITY: Capability = Capability::Platform;
@@ -31,11 +31,13 @@ pub struct Findings {
     /// Acknowledged writes that are missing from at least one copy at the end.
     pub lost: Vec<Lost>,
     /// Stored values that were never sent, or whose write was refused.
-    pub strangers: Vec<Stranger>,
+    #[serde(rename = "strangers")]
+    pub unexpected: Vec<UnexpectedValue>,
     /// Values that were sent once and stored more than once.
     pub repeated: Vec<Repeated>,
     /// The final state of writes with an unknown outcome.
-    pub guesses: Vec<UnknownWrites>,
+    #[serde(rename = "guesses")]
+    pub unknown_writes: Vec<UnknownWrites>,
     /// Non-monotonic reads: they returned less than the same reader had seen before.
     pub went_back: Vec<ReadAnomaly>,
     /// Reads that missed a write that was acknowledged before they were sent and was not lost.
@@ -66,7 +68,8 @@ pub struct Unread {
 #[serde(rename_all = "camelCase")]
 pub enum Contradiction {
     Lost,
-    Stranger,
+    #[serde(rename = "stranger")]
+    Unexpected,
     Repeated,
     WentBack,
     Stale,
@@ -82,9 +85,9 @@ pub fn check(history: &History, last: Option<&FinalState>) -> Findings {
     if let Some(last) = last {
         ledger.compare(last, &mut findings);
     }
-    reads::judge(history, &ledger, &mut findings);
-    register::judge(history, &ledger, last.is_some(), &mut findings);
-    findings.services = service::all(history);
+    reads::check(history, &ledger, &mut findings);
+    register::check(history, &ledger, last.is_some(), &mut findings);
+    findings.services = service::measure_all(history);
     findings.lags = service::lags(history);
     findings
 }
@@ -94,7 +97,7 @@ impl Findings {
     pub fn faults(&self) -> Vec<Contradiction> {
         [
             (Contradiction::Lost, self.lost.is_empty()),
-            (Contradiction::Stranger, self.strangers.is_empty()),
+            (Contradiction::Unexpected, self.unexpected.is_empty()),
             (Contradiction::Repeated, self.repeated.is_empty()),
             (Contradiction::WentBack, self.went_back.is_empty()),
             (Contradiction::Stale, self.stale.is_empty()),

@@ -25,10 +25,10 @@ pub struct ReadAnomaly {
     pub saw: u64,
 }
 
-pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, findings: &mut Findings) {
+pub(super) fn check(history: &History, ledger: &WriteIndex<'_>, findings: &mut Findings) {
     let lost: HashSet<Value> = findings.lost.iter().map(|l| l.value).collect();
     let repeated: HashSet<Value> = findings.repeated.iter().map(|r| r.value).collect();
-    let mut judge =
+    let mut checker =
         ReadChecker { ledger, lost, repeated, known: HashMap::new(), marks: HashMap::new(), seen: HashSet::new() };
     let mut reads: Vec<&Operation> = history.operations.iter().filter(|o| o.good()).collect();
     reads.sort_by_key(|o| o.sent);
@@ -37,10 +37,10 @@ pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, findings: &mut F
         match &read.act {
             Act::Highest { about, saw } => {
                 for writer in about {
-                    judge.highest(client.capability, read, *writer, highest(saw, *writer), findings);
+                    checker.highest(client.capability, read, *writer, highest(saw, *writer), findings);
                 }
             }
-            Act::Times { value, saw } => judge.times(client.capability, read, *value, *saw, findings),
+            Act::Times { value, saw } => checker.times(client.capability, read, *value, *saw, findings),
             Act::Write(_) | Act::Probe => {}
         }
     }
@@ -62,7 +62,7 @@ struct ReadChecker<'l, 'h> {
 impl ReadChecker<'_, '_> {
     fn highest(&mut self, capability: Capability, read: &Operation, writer: u16, saw: u64, findings: &mut Findings) {
         let misread =
-            |sequence| ReadAnomaly { value: Value { writer, sequence }, saw, ..ReadAnomaly::of(capability, read) };
+            |sequence| ReadAnomaly { value: Value { writer, sequence }, saw, ..ReadAnomaly::new(capability, read) };
         if saw > 0 && !self.could_exist(Value { writer, sequence: saw }, read) {
             findings.phantoms.push(misread(saw));
             return;
@@ -82,7 +82,7 @@ impl ReadChecker<'_, '_> {
     }
 
     fn times(&mut self, capability: Capability, read: &Operation, value: Value, saw: u64, findings: &mut Findings) {
-        let misread = || ReadAnomaly { value, saw: 0, ..ReadAnomaly::of(capability, read) };
+        let misread = || ReadAnomaly { value, saw: 0, ..ReadAnomaly::new(capability, read) };
         if saw == 0 {
             let write = self.ledger.get(value).filter(|w| w.good() && w.ended < read.sent);
             if self.seen.remove(&(read.client, value)) {
@@ -130,7 +130,7 @@ impl ReadChecker<'_, '_> {
 }
 
 impl ReadAnomaly {
-    fn of(capability: Capability, read: &Operation) -> Self {
+    fn new(capability: Capability, read: &Operation) -> Self {
         let value = Value { writer: 0, sequence: 0 };
         let by = read.by().map(str::to_owned);
         Self { capability, reader: read.client, sent: read.sent, by, value, saw: 0 }

@@ -6,7 +6,7 @@ use crate::history::{Act, History, Outcome, Value};
 
 /// A write is lost if the last read before the next acknowledged write misses it. Earlier reads that miss it are stale.
 /// One thread writes and reads, so the operations do not overlap.
-pub(super) fn judge(history: &History, ledger: &WriteIndex<'_>, has_ended: bool, findings: &mut Findings) {
+pub(super) fn check(history: &History, ledger: &WriteIndex<'_>, has_ended: bool, findings: &mut Findings) {
     let mut operations: Vec<_> = history.of(REGISTER_CAPABILITY).map(|(_, it)| it).filter(|it| it.good()).collect();
     operations.sort_by_key(|it| it.sent);
     let groups: Vec<_> = operations.chunk_by(|_, next| next.written().is_none()).collect();

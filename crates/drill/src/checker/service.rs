@@ -29,7 +29,8 @@ pub struct Service {
     /// The intended sampling interval. Shorter outages may be missed.
     pub interval: u64,
     /// The clients' timeout.
-    pub patience: u64,
+    #[serde(rename = "patience")]
+    pub timeout: u64,
     /// The 99th percentile latency of successful operations before the first failure.
     pub usual: u64,
     /// The highest latency of a successful operation.
@@ -111,15 +112,15 @@ pub fn tally(history: &History, capability: Capability, from: u64, until: u64) -
     Tally { good: good.len(), failed: silences }
 }
 
-pub(super) fn all(history: &History) -> Vec<Service> {
+pub(super) fn measure_all(history: &History) -> Vec<Service> {
     let mut kinds: Vec<_> =
         history.clients.iter().filter(|c| c.member.is_none()).map(|c| (c.capability, c.kind)).collect();
     kinds.sort_unstable();
     kinds.dedup();
-    kinds.into_iter().map(|(capability, kind)| one(history, capability, kind)).collect()
+    kinds.into_iter().map(|(capability, kind)| measure(history, capability, kind)).collect()
 }
 
-fn one(history: &History, capability: Capability, kind: Kind) -> Service {
+fn measure(history: &History, capability: Capability, kind: Kind) -> Service {
     let belongs = |c: &Client| c.capability == capability && c.kind == kind && c.member.is_none();
     let mut operations: Vec<&Operation> =
         history.of(capability).filter(|(c, o)| belongs(c) && o.outcome != Outcome::Unsent).map(|(_, o)| o).collect();
@@ -148,7 +149,7 @@ fn one(history: &History, capability: Capability, kind: Kind) -> Service {
         good: good.len(),
         failed: operations.len() - good.len(),
         interval: clients().map(|c| c.interval).min().unwrap_or(0) / clients().count().max(1) as u64,
-        patience: clients().map(|c| c.patience).max().unwrap_or(0),
+        timeout: clients().map(|c| c.patience).max().unwrap_or(0),
         usual,
         slowest: took.into_iter().max().unwrap_or(0),
         silence: ends.windows(2).map(|w| w[1] - w[0]).chain(open).max().unwrap_or(0),

@@ -24,7 +24,7 @@ pub struct Lost {
 
 /// A stored value that should not exist.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Stranger {
+pub struct UnexpectedValue {
     pub capability: Capability,
     pub value: Value,
     /// True if the write was refused, false if it was never sent.
@@ -97,7 +97,7 @@ impl<'h> WriteIndex<'h> {
     }
 
     fn compare_one(&self, capability: Capability, copies: &[CountedCopy<'_>], findings: &mut Findings) {
-        let mut guess = UnknownWrites { capability, written: 0, not_written: 0 };
+        let mut unknown = UnknownWrites { capability, written: 0, not_written: 0 };
         for (value, write) in &self.writes {
             if self.history.client(write).is_none_or(|c| c.capability != capability) {
                 continue;
@@ -111,23 +111,23 @@ impl<'h> WriteIndex<'h> {
                         findings.lost.push(Lost { capability, value, acknowledged, by, missing_in });
                     }
                 }
-                Outcome::Unknown(_) if lacking().count() < copies.len() => guess.written += 1,
-                Outcome::Unknown(_) => guess.not_written += 1,
+                Outcome::Unknown(_) if lacking().count() < copies.len() => unknown.written += 1,
+                Outcome::Unknown(_) => unknown.not_written += 1,
                 Outcome::Refused(_) | Outcome::Unsent => {}
             }
         }
-        findings.guesses.push(guess);
+        findings.unknown_writes.push(unknown);
 
-        let mut there: BTreeMap<Value, u64> = BTreeMap::new();
+        let mut stored: BTreeMap<Value, u64> = BTreeMap::new();
         for (value, times) in copies.iter().flat_map(|c| &c.values) {
-            let most = there.entry(*value).or_default();
+            let most = stored.entry(*value).or_default();
             *most = (*most).max(*times);
         }
-        for (value, times) in there {
+        for (value, times) in stored {
             let write = self.get(value).filter(|w| self.history.client(w).is_some_and(|c| c.capability == capability));
             let refused = write.is_some_and(|w| matches!(w.outcome, Outcome::Refused(_)));
             if write.is_none() || refused {
-                findings.strangers.push(Stranger { capability, value, refused });
+                findings.unexpected.push(UnexpectedValue { capability, value, refused });
             }
             if times > 1 {
                 findings.repeated.push(Repeated { capability, value, times });

@@ -24,10 +24,10 @@ const GOOD_PER_FAILURE: usize = 50;
 pub fn capabilities(
     history: &History,
     findings: &Findings,
-    asked: &[Capability],
+    exercised: &[Capability],
     span: &TrialTimes,
 ) -> Vec<CapabilityObservation> {
-    asked
+    exercised
         .iter()
         .map(|capability| {
             let tally = tally(history, *capability, span.judged, span.undone);
@@ -81,7 +81,7 @@ pub fn data(history: &History, findings: &Findings) -> DataObservation {
     let named = |capability: Capability, value: crate::history::Value| {
         format!("{} {}.{}", capability.id(), value.writer, value.sequence)
     };
-    let mut invented: Vec<String> = findings.strangers.iter().map(|s| named(s.capability, s.value)).collect();
+    let mut invented: Vec<String> = findings.unexpected.iter().map(|s| named(s.capability, s.value)).collect();
     invented.extend(findings.phantoms.iter().map(|m| named(m.capability, m.value)));
     let mut back_in_time: Vec<String> = findings.went_back.iter().map(|m| named(m.capability, m.value)).collect();
     back_in_time.extend(findings.stale.iter().map(|m| named(m.capability, m.value)));
@@ -92,8 +92,8 @@ pub fn data(history: &History, findings: &Findings) -> DataObservation {
         twice: findings.repeated.iter().map(|r| named(r.capability, r.value)).collect(),
         back_in_time,
         two_writers: findings.overlaps.iter().map(|o| format!("{} + {}", o.hosts.0, o.hosts.1)).collect(),
-        unknown_written: findings.guesses.iter().map(|g| g.written as u64).sum(),
-        unknown_not_written: findings.guesses.iter().map(|g| g.not_written as u64).sum(),
+        unknown_written: findings.unknown_writes.iter().map(|g| g.written as u64).sum(),
+        unknown_not_written: findings.unknown_writes.iter().map(|g| g.not_written as u64).sum(),
         unread: findings
             .unread
             .iter()
@@ -106,9 +106,9 @@ pub fn data(history: &History, findings: &Findings) -> DataObservation {
 }
 
 /// When each capability was available, according to its availability probes.
-pub fn timeline(history: &History, asked: &[Capability]) -> Timeline {
+pub fn timeline(history: &History, exercised: &[Capability]) -> Timeline {
     let ms = |us: u64| us as f64 / 1000.0;
-    let capabilities = asked
+    let capabilities = exercised
         .iter()
         .map(|capability| {
             // Unsent operations say nothing about the cluster.

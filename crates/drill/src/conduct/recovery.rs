@@ -9,14 +9,14 @@ use wire::{Note, code};
 /// A pause is this many times as long as the check before it.
 const PAUSE_FACTOR: u32 = 3;
 /// Limits the error of the reported recovery time.
-const LONGEST_PAUSE: Duration = Duration::from_secs(15);
+const MAX_PAUSE: Duration = Duration::from_secs(15);
 
 /// Until then, probes may time out because services are starting.
-const START: Duration = Duration::from_secs(15);
+const STARTUP_GRACE_PERIOD: Duration = Duration::from_secs(15);
 
 /// Whether the drill's clients may be keeping the cluster from recovering. `problems` are the result of a check.
 pub(super) fn is_overloaded(now: Duration, problems: &[(String, Note)]) -> bool {
-    now >= START && problems.iter().any(|(_, note)| note.code == code::PROBE_HANGS)
+    now >= STARTUP_GRACE_PERIOD && problems.iter().any(|(_, note)| note.code == code::PROBE_HANGS)
 }
 
 pub(super) struct RecoveryChecks {
@@ -39,7 +39,7 @@ impl RecoveryChecks {
     }
 
     pub fn record(&mut self, started: Duration, ended: Duration) {
-        self.next = ended + (ended.saturating_sub(started) * PAUSE_FACTOR).min(LONGEST_PAUSE);
+        self.next = ended + (ended.saturating_sub(started) * PAUSE_FACTOR).min(MAX_PAUSE);
     }
 }
 

@@ -15,12 +15,12 @@ use crate::workload::{Platform, Targets};
 
 /// A busy host or a lost packet must not cost a client.
 const ATTEMPTS: usize = 3;
-const LIMIT: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The addresses that accept no connection from this machine.
 pub(super) fn closed_ports(mut addresses: BTreeSet<SocketAddr>) -> BTreeSet<SocketAddr> {
     for _ in 0..ATTEMPTS {
-        let open = net::probe_ports(&addresses, LIMIT);
+        let open = net::probe_ports(&addresses, CONNECT_TIMEOUT);
         addresses.retain(|address| open.get(address) != Some(&true));
     }
     addresses

@@ -39,6 +39,7 @@ pub struct Client {
     /// Microseconds between operations, unless it is waiting for a response.
     pub interval: u64,
     /// The timeout of an operation, in microseconds.
+    #[serde(rename = "patience")]
     pub patience: u64,
 }
 

@@ -15,12 +15,12 @@ use super::{Coordination, Database, Error, Targets, database, pods};
 use crate::history::{DataCopy, FinalState, Value};
 
 /// The timeout of operations outside a fault. Dropping a table waits for all members.
-const PATIENCE: Duration = Duration::from_secs(10);
-const PAUSE: Duration = Duration::from_millis(200);
+const OPERATION_TIMEOUT: Duration = Duration::from_secs(10);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 /// The maximum number of leftover keys that are reported.
 const MAX_REPORTED_KEYS: usize = 100;
-const TABLES: &str = "quorate_drill_";
-const KEYS: &str = "quorate/drill/";
+const TABLE_PREFIX: &str = "quorate_drill_";
+const KEY_PREFIX: &str = "quorate/drill/";
 
 /// The table and the keys of one drill.
 #[derive(Clone, Debug)]
@@ -51,7 +51,7 @@ impl WorkloadData {
         {
             return Err(Error::NoTargets);
         }
-        let (table, prefix) = (format!("{TABLES}{drill}"), format!("{KEYS}{drill}/"));
+        let (table, prefix) = (format!("{TABLE_PREFIX}{drill}"), format!("{KEY_PREFIX}{drill}/"));
         Ok(Self { targets: targets.clone(), table, prefix })
     }
 
@@ -96,7 +96,7 @@ impl WorkloadData {
             let written = all.clone().unwrap_or_default();
             copies.push(DataCopy { capability: Capability::Database, host: None, values: all });
             for (host, address) in &target.members {
-                let values = caught_up(&written, || read(*address));
+                let values = read_until_caught_up(&written, || read(*address));
                 copies.push(DataCopy { capability: Capability::Database, host: Some(host.clone()), values });
             }
         }
@@ -111,7 +111,7 @@ impl WorkloadData {
     /// cleanup.
     pub fn clean_up_and_verify(&self, late: Duration) -> Vec<String> {
         let attempt = || self.clean_up().and_then(|()| self.residue()).unwrap_or_else(|error| vec![error.to_string()]);
-        Retry::new(late, PAUSE).until(attempt, Vec::is_empty)
+        Retry::new(late, RETRY_INTERVAL).until(attempt, Vec::is_empty)
     }
 
     /// Deletes the table, and the keys of all drills. Idempotent, and safe if nothing was created.
@@ -129,7 +129,7 @@ impl WorkloadData {
             .as_ref()
             // Includes the keys of earlier drills (the run lock allows only one drill at a time). A write to a
             // partitioned host arrives when the host returns, possibly after its drill has cleaned up.
-            .map_or(Ok(()), |target| on_any_member(target, "delete its keys", |g| g.delete(KEYS)));
+            .map_or(Ok(()), |target| on_any_member(target, "delete its keys", |g| g.delete(KEY_PREFIX)));
         rows.and(keys).and(self.targets.kubernetes.as_ref().map_or(Ok(()), pods::remove))
     }
 
@@ -146,7 +146,7 @@ impl WorkloadData {
             left.extend(tables.into_iter().map(|t| format!("table {}.{t}", target.schema)));
         }
         if let Some(target) = &self.targets.coordination {
-            let keys = on_any_member(target, "read keys", |g| g.first_keys(KEYS, MAX_REPORTED_KEYS))?;
+            let keys = on_any_member(target, "read keys", |g| g.first_keys(KEY_PREFIX, MAX_REPORTED_KEYS))?;
             left.extend(keys.into_iter().map(|k| format!("etcd key {k}")));
         }
         if let Some(target) = &self.targets.kubernetes {
@@ -163,30 +163,28 @@ fn on_server<T>(
     what: &str,
     work: impl FnOnce(&mut Conn) -> Result<T, Sql>,
 ) -> Result<T, Error> {
-    database::connect(target, address, PATIENCE).and_then(|mut c| work(&mut c)).map_err(|error| Error::Database {
-        address,
-        what: what.to_owned(),
-        reason: database::describe(&error),
-    })
+    database::connect(target, address, OPERATION_TIMEOUT)
+        .and_then(|mut c| work(&mut c))
+        .map_err(|error| Error::Database { address, what: what.to_owned(), reason: database::describe(&error) })
 }
 
 /// Rereads a copy until it contains all of `written` or stops making progress, because a replica may lag.
-fn caught_up<E>(
+fn read_until_caught_up<E>(
     written: &[(Value, u64)],
     read: impl Fn() -> Result<Vec<(Value, u64)>, E>,
 ) -> Result<Vec<(Value, u64)>, E> {
-    let (mut deadline, mut most) = (Instant::now() + PATIENCE, 0);
+    let (mut deadline, mut most) = (Instant::now() + OPERATION_TIMEOUT, 0);
     loop {
         let values = read();
         let there: HashSet<_> = values.iter().flatten().map(|(value, _)| *value).collect();
         // Extend the deadline while the copy is catching up.
         if there.len() > most {
-            (deadline, most) = (Instant::now() + PATIENCE, there.len());
+            (deadline, most) = (Instant::now() + OPERATION_TIMEOUT, there.len());
         }
         if written.iter().all(|(value, _)| there.contains(value)) || Instant::now() >= deadline {
             return values;
         }
-        std::thread::sleep(PAUSE);
+        std::thread::sleep(RETRY_INTERVAL);
     }
 }
 
@@ -204,7 +202,7 @@ fn on_any_member<T>(
     what: &str,
     work: impl Fn(&mut Gateway) -> Result<T, CallError>,
 ) -> Result<T, Error> {
-    let mut gateway = Gateway::new(target, &target.members, PATIENCE)?;
+    let mut gateway = Gateway::new(target, &target.members, OPERATION_TIMEOUT)?;
     let mut reasons = Vec::new();
     for _ in 0..gateway.members() {
         let member = gateway.member().unwrap_or_default();
@@ -231,10 +229,10 @@ mod tests {
             reads.set(reads.get() + 1);
             Ok::<_, ()>((1..=reads.get() + 1).map(value).collect())
         };
-        assert_eq!(caught_up(&written, behind).unwrap().len(), 3);
+        assert_eq!(read_until_caught_up(&written, behind).unwrap().len(), 3);
         assert_eq!(reads.get(), 2);
         // Extra values are left to the checker. With nothing to wait for, a failed read is not retried.
-        assert_eq!(caught_up(&[], || Ok::<_, ()>(vec![value(9)])).unwrap().len(), 1);
-        assert_eq!(caught_up(&[], || Err::<Vec<_>, _>("no")), Err("no"));
+        assert_eq!(read_until_caught_up(&[], || Ok::<_, ()>(vec![value(9)])).unwrap().len(), 1);
+        assert_eq!(read_until_caught_up(&[], || Err::<Vec<_>, _>("no")), Err("no"));
     }
 }

@@ -23,7 +23,7 @@ use crate::history::{Act, Client, Kind, Operation, Outcome, Value};
 /// have been replicated if the server was partitioned at that moment.
 const REFUSALS: [u16; 12] = [1040, 1044, 1045, 1046, 1047, 1049, 1142, 1146, 1203, 1290, 1698, 1836];
 
-pub(super) fn connect(target: &Database, address: SocketAddr, patience: Duration) -> Result<Conn, mysql::Error> {
+pub(super) fn connect(target: &Database, address: SocketAddr, timeout: Duration) -> Result<Conn, mysql::Error> {
     Conn::new(
         OptsBuilder::new()
             .ip_or_hostname(Some(address.ip().to_string()))
@@ -32,9 +32,9 @@ pub(super) fn connect(target: &Database, address: SocketAddr, patience: Duration
             .user(Some(&target.user))
             .pass(Some(target.password.expose()))
             .db_name(Some(&target.schema))
-            .tcp_connect_timeout(Some(patience))
-            .read_timeout(Some(patience))
-            .write_timeout(Some(patience))
+            .tcp_connect_timeout(Some(timeout))
+            .read_timeout(Some(timeout))
+            .write_timeout(Some(timeout))
             // Setting this saves the round trip that would query it.
             .max_allowed_packet(Some(1 << 24)),
     )
@@ -45,7 +45,7 @@ struct Shared {
     recorder: Arc<Recorder>,
     target: Database,
     table: String,
-    patience: Duration,
+    timeout: Duration,
     values: Vec<Values>,
 }
 
@@ -58,7 +58,7 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
             kind,
             member: None,
             interval: micros(interval),
-            patience: micros(pace.patience),
+            patience: micros(pace.timeout),
         })
     };
     let mut values: Vec<Values> = (1..=pace.sessions)
@@ -71,7 +71,7 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
         recorder: Arc::clone(recorder),
         target: target.clone(),
         table: table.to_owned(),
-        patience: pace.patience,
+        timeout: pace.timeout,
         values,
     });
 
@@ -89,7 +89,7 @@ pub(super) fn clients(recorder: &Arc<Recorder>, target: &Database, table: &str, 
 
 impl Shared {
     fn connect(&self) -> Result<Conn, mysql::Error> {
-        connect(&self.target, self.target.address, self.patience)
+        connect(&self.target, self.target.address, self.timeout)
     }
 
     /// Writes sequentially over one connection, and reconnects only after an error.
@@ -104,7 +104,7 @@ impl Shared {
     /// Writes each value over a new connection, without waiting for earlier writes.
     fn write_on_new_connections(&self, values: &Values, interval: Duration) {
         // Each write waits four times: for the connection, the greeting, the login and the result.
-        let most = max_in_flight(interval, self.patience, 4);
+        let most = max_in_flight(interval, self.timeout, 4);
         let in_flight = AtomicUsize::new(0);
         let mut beat = Ticker::new(interval);
         std::thread::scope(|scope| {

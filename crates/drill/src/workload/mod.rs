@@ -51,16 +51,16 @@ impl Workload {
     /// If there is no target, the name or a certificate is invalid, the table cannot be created, or a thread cannot be
     /// started. No client runs in that case, and [`WorkloadData::clean_up`] removes anything that was created.
     pub fn start(drill: &str, targets: &Targets, pace: &Pace) -> Result<Self, Error> {
-        let traces = WorkloadData::new(drill, targets)?;
-        traces.prepare()?;
+        let workload_data = WorkloadData::new(drill, targets)?;
+        workload_data.prepare()?;
         let recorder = Arc::new(Recorder::new(drill));
         let mut work: Vec<Work> = Vec::new();
         let mut pods_error = None;
         if let Some(target) = &targets.database {
-            work.extend(database::clients(&recorder, target, traces.table(), pace));
+            work.extend(database::clients(&recorder, target, workload_data.table(), pace));
         }
         if let Some(target) = &targets.coordination {
-            work.extend(coordination::clients(&recorder, target, traces.prefix(), pace)?);
+            work.extend(coordination::clients(&recorder, target, workload_data.prefix(), pace)?);
         }
         if let Some(target) = &targets.ingress {
             work.push(probes::clients(&recorder, ("platform", Capability::Ingress), target, pace)?);
@@ -72,18 +72,28 @@ impl Workload {
         }
         if !targets.storage.is_empty() {
             let pace = pace.for_costly_probe(10);
-            work.push(probes::any(&recorder, ("storage-write", Capability::Storage), &targets.storage, &pace)?);
+            work.push(probes::any_page_client(
+                &recorder,
+                ("storage-write", Capability::Storage),
+                &targets.storage,
+                &pace,
+            )?);
         }
         if let Some(target) = &targets.bootstrap {
             let pace = pace.for_costly_probe(10);
-            work.push(probes::fetches(&recorder, target, &pace)?);
+            work.push(probes::bootstrap_client(&recorder, target, &pace)?);
         }
         if let Some(target) = &targets.kubernetes {
             let pace = pace.for_costly_probe(10);
-            work.push(probes::writes(&recorder, target, &pace)?);
+            work.push(probes::kubernetes_client(&recorder, target, &pace)?);
             if !target.workers.is_empty() {
                 match pods::deploy(target) {
-                    Ok(pages) => work.push(probes::any(&recorder, ("pod-page", Capability::Workloads), &pages, &pace)?),
+                    Ok(pages) => work.push(probes::any_page_client(
+                        &recorder,
+                        ("pod-page", Capability::Workloads),
+                        &pages,
+                        &pace,
+                    )?),
                     Err(error) => pods_error = Some(error),
                 }
             }

@@ -21,9 +21,9 @@ pub struct Pace {
     /// A page and a bare connection through the platform's endpoint.
     pub probe: Duration,
     /// The timeout of each step of a database client (connection, response), and of each probe as a whole.
-    pub patience: Duration,
+    pub timeout: Duration,
     /// The timeout of etcd requests. It is shorter, because the client can try another member.
-    pub etcd_patience: Duration,
+    pub etcd_timeout: Duration,
 }
 
 impl Default for Pace {
@@ -38,8 +38,8 @@ impl Default for Pace {
             member: ms(100),
             etcd_read: ms(50),
             probe: ms(20),
-            patience: ms(1000),
-            etcd_patience: ms(500),
+            timeout: ms(1000),
+            etcd_timeout: ms(500),
         }
     }
 }
@@ -94,9 +94,9 @@ impl Ticker {
 
 /// The limit of concurrent operations of one kind: the number that become due while one operation reaches its timeout
 /// in each of its `waits`.
-pub(super) fn max_in_flight(interval: Duration, patience: Duration, waits: u32) -> usize {
+pub(super) fn max_in_flight(interval: Duration, timeout: Duration, waits: u32) -> usize {
     let each = interval.as_micros().max(1);
-    usize::try_from((patience * waits).as_micros().div_ceil(each)).unwrap_or(usize::MAX).clamp(8, 256)
+    usize::try_from((timeout * waits).as_micros().div_ceil(each)).unwrap_or(usize::MAX).clamp(8, 256)
 }
 
 #[cfg(test)]
@@ -108,7 +108,7 @@ mod tests {
         let ms = Duration::from_millis;
         assert_eq!(Pace::at_most_every(ms(20)), Pace::default());
         let slower = Pace::at_most_every(ms(80));
-        assert_eq!([slower.probe, slower.visit, slower.member, slower.patience], [80, 80, 100, 1000].map(ms));
+        assert_eq!([slower.probe, slower.visit, slower.member, slower.timeout], [80, 80, 100, 1000].map(ms));
     }
 
     #[test]

@@ -18,7 +18,7 @@ use crate::history::{Act, Client, Kind, Outcome, Value};
 const LOGIN_INTERVAL: Duration = Duration::from_millis(500);
 const WRITE_INTERVAL: Duration = Duration::from_secs(1);
 /// For each request.
-const PATIENCE: Duration = Duration::from_secs(5);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// How often a missing value is read again before it is overwritten. The checker then tells a stale read from a loss.
 const REREADS: usize = 10;
 /// Attempts to read the last value when the workload has stopped.
@@ -48,7 +48,7 @@ impl Platform {
     }
 
     fn send(&self, request: &HttpRequest) -> Result<HttpResponse, Note> {
-        net::web::exchange(&self.redirected(request), PATIENCE)
+        net::web::exchange(&self.redirected(request), REQUEST_TIMEOUT)
     }
 
     /// Logs in, works, and logs out.
@@ -67,8 +67,8 @@ impl Platform {
 }
 
 fn register(recorder: &Recorder, name: &str, kind: Kind, interval: Duration) -> u16 {
-    let (name, interval, patience) = (format!("platform-{name}"), micros(interval), micros(PATIENCE));
-    recorder.client(Client { name, capability: Capability::Platform, kind, member: None, interval, patience })
+    let (name, interval, timeout) = (format!("platform-{name}"), micros(interval), micros(REQUEST_TIMEOUT));
+    recorder.client(Client { name, capability: Capability::Platform, kind, member: None, interval, patience: timeout })
 }
 
 fn outcome<T>(result: &Result<T, Note>) -> Outcome {

@@ -20,15 +20,15 @@ const COLLECTIONS: [&str; 3] = [net::kubernetes::MAPS, SERVICES, DAEMON_SETS];
 const COREDNS: &str = "/apis/apps/v1/namespaces/kube-system/deployments/coredns";
 const PORT: u16 = 8080;
 const PAGE: &str = "/health";
-const PATIENCE: Duration = Duration::from_secs(10);
-const START_LIMIT: Duration = Duration::from_secs(90);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
+const START_TIMEOUT: Duration = Duration::from_secs(90);
 
 fn failed(what: &'static str) -> impl Fn(Note) -> Error {
     move |reason| Error::Pods { what, reason: reason.to_string() }
 }
 
 fn connect(target: &Kubernetes) -> Result<Api, Note> {
-    Api::new(target.address, target.ca.as_bytes(), target.identity.expose().as_bytes(), PATIENCE)
+    Api::new(target.address, target.ca.as_bytes(), target.identity.expose().as_bytes(), REQUEST_TIMEOUT)
 }
 
 /// In the order of [`COLLECTIONS`]. `coredns` is the container of the cluster's DNS.
@@ -85,7 +85,7 @@ pub(super) fn deploy(target: &Kubernetes) -> Result<Vec<Ingress>, Error> {
         })
         .collect();
     // One page would satisfy the client, but the predictions assume a pod on every worker.
-    let retry = Retry::new(START_LIMIT, Duration::from_millis(250));
+    let retry = Retry::new(START_TIMEOUT, Duration::from_millis(250));
     if let Some(page) = pages.iter().find(|page| !retry.until_true(|| is_served(page))) {
         return Err(Error::NodePort { host: page.host.clone(), address: page.address });
     }

@@ -10,7 +10,7 @@ use components::Capability;
 use net::http::{Get, Response};
 use tokio::net::TcpStream;
 use tokio::task::{JoinSet, spawn_blocking};
-use tokio::time::{Instant, sleep_until, timeout};
+use tokio::time::{Instant, sleep_until};
 
 use super::pace::max_in_flight;
 use super::recorder::{Recorder, micros};
@@ -30,98 +30,98 @@ pub(super) fn clients(
     let client = |what: &str, kind| register(recorder, format!("{name}-{what}"), capability, kind, pace);
     let page = client("page", Kind::Http);
     let connection = client("connection", Kind::Connect);
-    let (recorder, target, interval, patience) =
-        (Arc::clone(recorder), Arc::new(target.clone()), pace.probe, pace.patience);
+    let (recorder, target, interval, timeout) =
+        (Arc::clone(recorder), Arc::new(target.clone()), pace.probe, pace.timeout);
     Ok(Box::new(move || {
         let address = target.address;
-        let ask = {
+        let pages = {
             let recorder = Arc::clone(&recorder);
             async move {
-                probe_loop(&recorder, page, interval, patience, || {
+                probe_loop(&recorder, page, interval, timeout, || {
                     let target = Arc::clone(&target);
-                    async move { ask(&target, patience).await }
+                    async move { request_page(&target, timeout).await }
                 })
                 .await;
             }
         };
-        let connect = probe_loop(&recorder, connection, interval, patience, || connect(address));
-        runtime.block_on(async { tokio::join!(ask, connect) });
+        let connect = probe_loop(&recorder, connection, interval, timeout, || connect(address));
+        runtime.block_on(async { tokio::join!(pages, connect) });
     }))
 }
 
 /// One client that requests several pages at once, and succeeds if any of them does.
-pub(super) fn any(
+pub(super) fn any_page_client(
     recorder: &Arc<Recorder>,
     (name, capability): (&str, Capability),
     targets: &[Ingress],
     pace: &Pace,
 ) -> Result<Work, Error> {
     let runtime = runtime()?;
-    let (interval, patience) = (pace.probe, pace.patience);
+    let (interval, timeout) = (pace.probe, pace.timeout);
     let client = register(recorder, name.to_owned(), capability, Kind::Http, pace);
     let first = move |targets: Vec<Ingress>| async move {
-        let mut asked: JoinSet<_> =
-            targets.into_iter().map(|target| async move { ask(&target, patience).await }).collect();
+        let mut requests: JoinSet<_> =
+            targets.into_iter().map(|target| async move { request_page(&target, timeout).await }).collect();
         let mut answer = Err(String::new());
         while answer.is_err()
-            && let Some(Ok(next)) = asked.join_next().await
+            && let Some(Ok(next)) = requests.join_next().await
         {
             answer = next;
         }
         answer
     };
     let (recorder, targets) = (Arc::clone(recorder), targets.to_vec());
-    Ok(Box::new(move || runtime.block_on(probe_loop(&recorder, client, interval, patience, || first(targets.clone())))))
+    Ok(Box::new(move || runtime.block_on(probe_loop(&recorder, client, interval, timeout, || first(targets.clone())))))
 }
 
 /// One client that fetches a manifest, a chart, a file and a package from the bootstrap pair, over a new connection each time.
-pub(super) fn fetches(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace) -> Result<Work, Error> {
-    let (Bootstrap { service, found, ca }, patience) = (target.clone(), pace.patience);
+pub(super) fn bootstrap_client(recorder: &Arc<Recorder>, target: &Bootstrap, pace: &Pace) -> Result<Work, Error> {
+    let (Bootstrap { service, found, ca }, timeout) = (target.clone(), pace.timeout);
     let cache = Mutex::default();
     let fetch = move || {
         let address = match &found {
             Discovery::At(address) => *address,
-            Discovery::ByName(servers) => resolve(&cache, || net::dns::address(servers, &service.name, patience))
+            Discovery::ByName(servers) => resolve(&cache, || net::dns::address(servers, &service.name, timeout))
                 .ok_or_else(|| wire::Note::new("bootstrap-unresolved").with("name", &service.name))?,
         };
-        net::registry::Client::new(&service, address, ca.as_bytes(), patience).fetch()
+        net::registry::Client::new(&service, address, ca.as_bytes(), timeout).fetch()
     };
-    blocking(recorder, ("bootstrap-fetch", Capability::Artifacts), pace, move || Ok(Some(fetch()?.status.host)))
+    blocking_client(recorder, ("bootstrap-fetch", Capability::Artifacts), pace, move || Ok(Some(fetch()?.status.host)))
 }
 
 /// Caches the answer for its TTL, as a site's resolver does. That accounts for most of a failover's downtime.
 fn resolve(
     cache: &Mutex<Option<(IpAddr, std::time::Instant)>>,
-    ask: impl FnOnce() -> Option<(IpAddr, Duration)>,
+    lookup: impl FnOnce() -> Option<(IpAddr, Duration)>,
 ) -> Option<IpAddr> {
-    let kept = || cache.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some((address, _)) = kept().filter(|(_, until)| std::time::Instant::now() < *until) {
+    let cached = || cache.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some((address, _)) = cached().filter(|(_, until)| std::time::Instant::now() < *until) {
         return Some(address);
     }
-    let (address, ttl) = ask()?;
-    *kept() = Some((address, std::time::Instant::now() + ttl));
+    let (address, ttl) = lookup()?;
+    *cached() = Some((address, std::time::Instant::now() + ttl));
     Some(address)
 }
 
 /// One client that writes to Kubernetes, over a new connection each time.
-pub(super) fn writes(recorder: &Arc<Recorder>, target: &Kubernetes, pace: &Pace) -> Result<Work, Error> {
-    let (Kubernetes { address, ca, identity, .. }, patience, clock) =
-        (target.clone(), pace.patience, Arc::clone(recorder));
-    blocking(recorder, ("kubernetes-write", Capability::Control), pace, move || {
-        let api = net::kubernetes::Api::new(address, ca.as_bytes(), identity.expose().as_bytes(), patience)?;
+pub(super) fn kubernetes_client(recorder: &Arc<Recorder>, target: &Kubernetes, pace: &Pace) -> Result<Work, Error> {
+    let (Kubernetes { address, ca, identity, .. }, timeout, clock) =
+        (target.clone(), pace.timeout, Arc::clone(recorder));
+    blocking_client(recorder, ("kubernetes-write", Capability::Control), pace, move || {
+        let api = net::kubernetes::Api::new(address, ca.as_bytes(), identity.expose().as_bytes(), timeout)?;
         api.write("quorate-drill", &clock.now().to_string()).map(|()| None)
     })
 }
 
 /// A client whose calls block, each on a thread of its own.
-fn blocking(
+fn blocking_client(
     recorder: &Arc<Recorder>,
     (name, capability): (&str, Capability),
     pace: &Pace,
     call: impl Fn() -> Result<Option<String>, wire::Note> + Send + Sync + 'static,
 ) -> Result<Work, Error> {
     let runtime = runtime()?;
-    let (interval, patience) = (pace.probe, pace.patience);
+    let (interval, timeout) = (pace.probe, pace.timeout);
     let client = register(recorder, name.to_owned(), capability, Kind::Http, pace);
     let (recorder, call) = (Arc::clone(recorder), Arc::new(call));
     let probe = move || {
@@ -131,7 +131,7 @@ fn blocking(
             seen.map_err(|note| note.to_string())
         }
     };
-    Ok(Box::new(move || runtime.block_on(probe_loop(&recorder, client, interval, patience, probe))))
+    Ok(Box::new(move || runtime.block_on(probe_loop(&recorder, client, interval, timeout, probe))))
 }
 
 fn runtime() -> Result<tokio::runtime::Runtime, Error> {
@@ -139,8 +139,8 @@ fn runtime() -> Result<tokio::runtime::Runtime, Error> {
 }
 
 fn register(recorder: &Recorder, name: String, capability: Capability, kind: Kind, pace: &Pace) -> u16 {
-    let (interval, patience) = (micros(pace.probe), micros(pace.patience));
-    recorder.client(Client { name, capability, kind, member: None, interval, patience })
+    let (interval, timeout) = (micros(pace.probe), micros(pace.timeout));
+    recorder.client(Client { name, capability, kind, member: None, interval, patience: timeout })
 }
 
 /// Sends probes at a fixed rate until the workload stops, and then waits for those in flight.
@@ -148,12 +148,12 @@ async fn probe_loop<F>(
     recorder: &Arc<Recorder>,
     client: u16,
     interval: Duration,
-    patience: Duration,
+    timeout: Duration,
     probe: impl Fn() -> F,
 ) where
     F: Future<Output = Result<Option<String>, String>> + Send + 'static,
 {
-    let most = max_in_flight(interval, patience, 1) + 8;
+    let most = max_in_flight(interval, timeout, 1) + 8;
     let mut in_flight = JoinSet::new();
     let mut due = Instant::now();
     while !recorder.stopped() {
@@ -169,7 +169,7 @@ async fn probe_loop<F>(
         }
         let (recorder, probe) = (Arc::clone(recorder), probe());
         in_flight.spawn(async move {
-            let outcome = match timeout(patience, probe).await {
+            let outcome = match tokio::time::timeout(timeout, probe).await {
                 Ok(Ok(by)) => Outcome::Acknowledged { by },
                 Ok(Err(words)) => Outcome::Refused(words),
                 Err(_) => Outcome::Unknown("no answer in time".to_owned()),
@@ -185,9 +185,9 @@ async fn connect(address: SocketAddr) -> Result<Option<String>, String> {
 }
 
 /// Requests the page. Returns the host that served it, if the page names it.
-async fn ask(target: &Ingress, patience: Duration) -> Result<Option<String>, String> {
+async fn request_page(target: &Ingress, timeout: Duration) -> Result<Option<String>, String> {
     let Ingress { address, host, path, .. } = target.clone();
-    let send = move || Get { address, host: &host, path: &path, timeout: patience, max_body: MAX_BODY }.send();
+    let send = move || Get { address, host: &host, path: &path, timeout, max_body: MAX_BODY }.send();
     let Response { status, body, .. } = match spawn_blocking(send).await.map_err(|error| error.to_string())? {
         Ok(response) => response,
         // This is not a refusal: `probe_loop` reaches the same deadline, and records the outcome as unknown.

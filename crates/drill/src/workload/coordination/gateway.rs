@@ -16,7 +16,7 @@ use super::super::{Coordination, Error};
 use crate::history::Value;
 
 /// The number of keys per request.
-const PAGE: usize = 2000;
+const PAGE_SIZE: usize = 2000;
 /// A response with a full page of keys is far smaller.
 const MAX_BODY: u64 = 4 << 20;
 /// A connection failure counts as this many timeouts.
@@ -43,7 +43,7 @@ impl CallError {
 pub(in super::super) struct Gateway {
     agent: ureq::Agent,
     members: Vec<(String, SocketAddr)>,
-    turn: usize,
+    current: usize,
     /// Per member: the weighted number of failures since its last response.
     failures: Vec<u32>,
 }
@@ -63,16 +63,16 @@ struct Key {
 }
 
 impl Gateway {
-    pub fn new(target: &Coordination, members: &[(String, SocketAddr)], patience: Duration) -> Result<Self, Error> {
+    pub fn new(target: &Coordination, members: &[(String, SocketAddr)], timeout: Duration) -> Result<Self, Error> {
         let certificates = |pem: &str| mtls::certificates(pem.as_bytes()).map_err(Error::Certificate);
         let key = mtls::private_key(target.key.expose().as_bytes()).map_err(Error::Certificate)?;
-        let agent = mtls::connect(&certificates(&target.ca)?, &certificates(&target.certificate)?, key, patience);
-        Ok(Self { agent, members: members.to_vec(), turn: 0, failures: vec![0; members.len()] })
+        let agent = mtls::connect(&certificates(&target.ca)?, &certificates(&target.certificate)?, key, timeout);
+        Ok(Self { agent, members: members.to_vec(), current: 0, failures: vec![0; members.len()] })
     }
 
     /// The host of the member that receives the next request.
     pub fn member(&self) -> Option<String> {
-        self.members.get(self.turn).map(|(name, _)| name.clone())
+        self.members.get(self.current).map(|(name, _)| name.clone())
     }
 
     pub fn members(&self) -> usize {
@@ -88,7 +88,7 @@ impl Gateway {
     /// The highest value of a writer, by a linearizable read. `known` is an acknowledged value at which the read
     /// starts, unless it is missing.
     pub fn highest(&mut self, prefix: &str, of: u16, known: Option<Value>) -> Result<Option<Value>, CallError> {
-        let (all, end) = (writer(prefix, of), after(&writer(prefix, of)));
+        let (all, end) = (writer_prefix(prefix, of), range_end(&writer_prefix(prefix, of)));
         let last = |found: Vec<(Value, u64)>| found.last().map(|(value, _)| *value);
         if let Some(known) = known
             && let Some(highest) = last(self.values(prefix, key(prefix, known), &end)?)
@@ -100,7 +100,7 @@ impl Gateway {
 
     /// All values under the prefix, each with its number of puts.
     pub fn all(&mut self, prefix: &str) -> Result<Vec<(Value, u64)>, CallError> {
-        self.values(prefix, prefix.to_owned(), &after(prefix))
+        self.values(prefix, prefix.to_owned(), &range_end(prefix))
     }
 
     /// Reads values in etcd's natural key order. With an explicit sort order, etcd would read and sort the whole range
@@ -109,7 +109,7 @@ impl Gateway {
         let mut values = Vec::new();
         loop {
             let body = json!({
-                "key": STANDARD.encode(&from), "range_end": STANDARD.encode(end), "limit": PAGE, "keys_only": true,
+                "key": STANDARD.encode(&from), "range_end": STANDARD.encode(end), "limit": PAGE_SIZE, "keys_only": true,
             });
             let page = self.range(&body)?;
             for key in &page.kvs {
@@ -117,7 +117,7 @@ impl Gateway {
             }
             match page.kvs.last() {
                 // Continue after the last key.
-                Some(last) if page.kvs.len() == PAGE => from = decode(&last.key)? + "\0",
+                Some(last) if page.kvs.len() == PAGE_SIZE => from = decode(&last.key)? + "\0",
                 _ => return Ok(values),
             }
         }
@@ -126,7 +126,7 @@ impl Gateway {
     /// The first keys under the prefix.
     pub fn first_keys(&mut self, prefix: &str, most: usize) -> Result<Vec<String>, CallError> {
         let body = json!({
-            "key": STANDARD.encode(prefix), "range_end": STANDARD.encode(after(prefix)), "limit": most,
+            "key": STANDARD.encode(prefix), "range_end": STANDARD.encode(range_end(prefix)), "limit": most,
             "keys_only": true,
         });
         self.range(&body)?.kvs.iter().map(|k| decode(&k.key)).collect()
@@ -134,7 +134,7 @@ impl Gateway {
 
     /// Deletes all keys under the prefix.
     pub fn delete(&mut self, prefix: &str) -> Result<(), CallError> {
-        let body = json!({ "key": STANDARD.encode(prefix), "range_end": STANDARD.encode(after(prefix)) });
+        let body = json!({ "key": STANDARD.encode(prefix), "range_end": STANDARD.encode(range_end(prefix)) });
         self.request("deleterange", &body).map(drop)
     }
 
@@ -144,7 +144,7 @@ impl Gateway {
     }
 
     fn request(&mut self, call: &str, body: &Json) -> Result<Json, CallError> {
-        let Some((_, address)) = self.members.get(self.turn) else {
+        let Some((_, address)) = self.members.get(self.current) else {
             return Err(CallError::NotSent("no etcd member to query".to_owned()));
         };
         let answer = self.post(&format!("https://{address}/v3/kv/{call}"), body);
@@ -155,7 +155,7 @@ impl Gateway {
     /// After a failure, selects the other member with the fewest failures. Like etcd's own clients, this avoids a
     /// member that is down. Plain round robin would add its timeout to every slow response of the member before it.
     fn record_result(&mut self, error: Option<&CallError>) {
-        let count = &mut self.failures[self.turn];
+        let count = &mut self.failures[self.current];
         *count = match error {
             None => 0,
             Some(CallError::Unknown(_)) => count.saturating_add(1),
@@ -164,8 +164,8 @@ impl Gateway {
         if error.is_none() {
             return;
         }
-        let others = (1..self.members.len()).map(|step| (self.turn + step) % self.members.len());
-        self.turn = others.min_by_key(|member| self.failures[*member]).unwrap_or(self.turn);
+        let others = (1..self.members.len()).map(|step| (self.current + step) % self.members.len());
+        self.current = others.min_by_key(|member| self.failures[*member]).unwrap_or(self.current);
     }
 
     fn post(&self, url: &str, body: &Json) -> Result<Json, CallError> {
@@ -195,16 +195,16 @@ fn classify(error: &ureq::Error) -> CallError {
 }
 
 fn key(prefix: &str, value: Value) -> String {
-    format!("{}{:020}", writer(prefix, value.writer), value.sequence)
+    format!("{}{:020}", writer_prefix(prefix, value.writer), value.sequence)
 }
 
 /// The prefix of a writer's keys.
-fn writer(prefix: &str, writer: u16) -> String {
+fn writer_prefix(prefix: &str, writer: u16) -> String {
     format!("{prefix}{writer:05}/")
 }
 
 /// The exclusive range end for a prefix that ends with a slash.
-fn after(prefix: &str) -> String {
+fn range_end(prefix: &str) -> String {
     let mut end = prefix.trim_end_matches('/').to_owned();
     end.push('0');
     end
@@ -238,14 +238,18 @@ mod tests {
         assert_eq!(parse("q/d1/", &key(&name, json!(1))), Ok((value, 1)));
         assert!(parse("q/d1/", &key("q/d1/other", json!(1))).is_err());
         // All keys of one writer, and of all writers, end before this.
-        assert!(name < after(&writer("q/d1/", 3)) && writer("q/d1/", 4) >= after(&writer("q/d1/", 3)));
-        assert!(name < after("q/d1/") && *"q/d10/" >= *after("q/d1/"));
+        assert!(
+            name < range_end(&writer_prefix("q/d1/", 3))
+                && writer_prefix("q/d1/", 4) >= range_end(&writer_prefix("q/d1/", 3))
+        );
+        assert!(name < range_end("q/d1/") && *"q/d10/" >= *range_end("q/d1/"));
     }
 
     #[test]
     fn an_unreachable_member_is_retried_only_when_the_others_fail_as_often() {
         let members = ["a", "b", "c"].map(|name| (name.to_owned(), ([127, 0, 0, 1], 1).into())).to_vec();
-        let mut gateway = Gateway { agent: ureq::Agent::new_with_defaults(), members, turn: 0, failures: vec![0; 3] };
+        let mut gateway =
+            Gateway { agent: ureq::Agent::new_with_defaults(), members, current: 0, failures: vec![0; 3] };
         let (gone, slow) = (Some(&CallError::NotSent(String::new())), Some(&CallError::Unknown(String::new())));
         let asked = [gone, slow, None, slow, slow, slow, slow, slow, slow, None].map(|error| {
             let member = gateway.member().unwrap();

@@ -38,7 +38,7 @@ pub(super) fn clients(
             kind,
             member: member.cloned(),
             interval: micros(interval),
-            patience: micros(pace.etcd_patience),
+            patience: micros(pace.etcd_timeout),
         })
     };
     let mut writers = vec![Values::new(client("etcd-writer", Kind::Write, None, pace.put))];
@@ -52,7 +52,7 @@ pub(super) fn clients(
     let pair = |members: &[(String, std::net::SocketAddr)], own| {
         Ok::<_, Error>(Pair {
             recorder: Arc::clone(recorder),
-            gateway: Gateway::new(target, members, pace.etcd_patience)?,
+            gateway: Gateway::new(target, members, pace.etcd_timeout)?,
             prefix: prefix.to_owned(),
             writers: Arc::clone(&writers),
             own,
