@@ -1,11 +1,12 @@
 //! The pod network check, for workflows that move pods away from nodes.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use components::Subject;
 use components::inspection::Impairment;
 use model::{Capability, Cluster, HostName};
 use planner::outage::{Cause, Outage, Refusal};
+use retry::Retry;
 use runner::Fleet;
 use ssh::Limits;
 use wire::Note;
@@ -78,13 +79,11 @@ pub(crate) async fn await_recovery(session: &Session, file: &ClusterFile, next: 
         return Ok(());
     }
     let (applied, mut fleet) = session.connect_applied(file, Required::AllHosts, Limits::default()).await?;
-    let (hosts, begun) = (std::slice::from_ref(next), Instant::now());
-    while begun.elapsed() < RECOVERY_LIMIT
-        && !session.is_cancelled()
+    let (hosts, retry) = (std::slice::from_ref(next), Retry::new(RECOVERY_LIMIT, PAUSE));
+    while !session.is_cancelled()
         && boxed(|| runner::actions::platform::stop_refusal(&applied.cluster, hosts, &mut fleet)).await.is_some()
-    {
-        tokio::time::sleep(PAUSE).await;
-    }
+        && retry.pause_async().await
+    {}
     Ok(())
 }
 

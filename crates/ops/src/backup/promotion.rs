@@ -1,9 +1,10 @@
 //! Temporarily promotes the host whose directory has the backups: only a primary accepts a load, and only that host can
 //! read them.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use model::HostName;
+use retry::Retry;
 use runner::actions::backup::HostPurpose;
 use tokio::sync::watch;
 use wire::backup::{BackupReply, BackupRequest};
@@ -83,18 +84,17 @@ async fn switch_to(Client { file, fleet, .. }: &Client<'_>, host: &HostName) -> 
 /// is reported as the primary, unless it is unreachable.
 async fn switch_back(client: &Client<'_>, promoted: &HostName, former: &HostName) {
     let Client { session, file, fleet } = client;
-    let deadline = Instant::now() + SWITCHOVER_LIMIT;
+    let retry = Retry::new(SWITCHOVER_LIMIT, PAUSE);
     while let Err(why) = switch_to(client, former).await {
         if !runner::actions::database::statuses(&file.cluster, fleet).await.0.contains_key(promoted) {
             return;
         }
-        if Instant::now() >= deadline
-            || [code::DB_SUCCESSOR_RESTS, code::DB_SUCCESSOR_LINK_DOWN].contains(&why.code.as_str())
+        if [code::DB_SUCCESSOR_RESTS, code::DB_SUCCESSOR_LINK_DOWN].contains(&why.code.as_str())
+            || !retry.pause_async().await
         {
             let note = Note::new("restore-lead-stays").with("host", promoted).with("before", former);
             return session.report(Level::Progress, note);
         }
-        tokio::time::sleep(PAUSE).await;
     }
     warn_unless_synchronous(session, &file.cluster, fleet, former).await;
 }

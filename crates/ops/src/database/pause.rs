@@ -5,10 +5,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use components::Replicas;
 use model::{Cluster, DatabaseMode, HostName};
+use retry::Retry;
 use runner::Fleet;
 use runner::actions::database::{order, statuses, until};
 use runner::connection::{call, fleet};
@@ -172,7 +173,7 @@ struct Agents(BTreeMap<HostName, Option<String>>);
 impl Agents {
     /// Polls until the agents are `ready`, or have had time to start.
     async fn when(cluster: &Cluster, fleet: &Fleet, ready: impl Fn(&Self) -> bool) -> Self {
-        let (members, deadline) = (cluster.database_members(), Instant::now() + STARTUP);
+        let (members, retry) = (cluster.database_members(), Retry::new(STARTUP, Duration::from_millis(250)));
         let request = |name: &HostName| {
             let host = members.iter().find(|host| host.name == *name)?;
             Some(call::agent_metrics(SocketAddr::new(host.address, AGENT_PORT)))
@@ -180,10 +181,9 @@ impl Agents {
         loop {
             let replies = fleet::ask(&fleet.links, LIMIT, request).await;
             let agents = Self(replies.into_iter().map(|(host, reply)| (host, reply.ok().flatten())).collect());
-            if ready(&agents) || Instant::now() >= deadline {
+            if ready(&agents) || !retry.pause_async().await {
                 return agents;
             }
-            tokio::time::sleep(Duration::from_millis(250)).await;
         }
     }
 

@@ -1,8 +1,9 @@
 //! The administrator's login, and the wait until the platform accepts logins.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use model::{Cluster, HostName, Install};
+use retry::Retry;
 use runner::FACTS_LIMIT;
 use runner::connection::call;
 use secret::Secret;
@@ -43,7 +44,7 @@ fn probe(cluster: &Cluster, host: &HostName) -> Option<Probe> {
 /// Waits for as long as a release may take.
 pub(super) async fn await_login(session: &Session, file: &ClusterFile) -> Result<(), Failure> {
     let timeout_s = file.cluster.install().map_or(Install::TIMEOUT_S, |install| install.timeout_s);
-    let (fleet, begun) = (session.connect(file).await?, Instant::now());
+    let (fleet, retry) = (session.connect(file).await?, Retry::new(Duration::from_secs(timeout_s), PAUSE));
     loop {
         let request = |host: &HostName| probe(&file.cluster, host).map(|probe| call::probe(vec![probe]));
         let mut why = Note::new("platform-no-control-host");
@@ -57,9 +58,8 @@ pub(super) async fn await_login(session: &Session, file: &ClusterFile) -> Result
                 Err(note) => why = note,
             }
         }
-        if begun.elapsed().as_secs() >= timeout_s {
+        if !session.cancellable(retry.pause_async()).await? {
             return Err(why.into());
         }
-        session.cancellable(tokio::time::sleep(PAUSE)).await?;
     }
 }

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 use components::{Capability, Replicas};
 use model::{Cluster, DatabaseMode, HostName};
 use planner::health::{CapabilityHealth, ComponentHealth};
+use retry::Retry;
 use wire::database::replication::{
     AgentRequest, MemberState, STOP_REFUSALS, SYNC_HANDOVER_TIMEOUT, Status, Verification,
 };
@@ -166,20 +167,19 @@ pub async fn order(fleet: &Fleet, host: &HostName, ask: AgentRequest) -> Result<
 
 /// If this host is the synchronous replica, moves that role to another replica, provided that there is one.
 pub async fn move_sync_replica(cluster: &Cluster, fleet: &Fleet, host: &HostName) -> Result<(), Note> {
-    let begun = Instant::now();
+    let retry = Retry::new(SYNC_HANDOVER_TIMEOUT, POLL_INTERVAL);
     let mut last = None;
     loop {
         let Err(why) = order(fleet, host, AgentRequest::Rest {}).await else { return Ok(()) };
         last = Some(why).filter(|why| STOP_REFUSALS.contains(&why.code.as_str())).or(last);
         // The host is lost, or has no replicated database.
         let Some(why) = &last else { return Ok(()) };
-        if begun.elapsed() >= SYNC_HANDOVER_TIMEOUT {
+        if !retry.pause_async().await {
             let (replies, _) = statuses(cluster, fleet).await;
             let has_other_primary =
                 replies.iter().any(|(other, status)| other != host && status.state == MemberState::Primary);
             return if has_other_primary { Ok(()) } else { Err(why.clone()) };
         }
-        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use components::{ClusterFacts, Component, Snapshots};
 use model::{Cluster, HostName};
+use retry::Retry;
 use secret::Secret;
 use wire::{Facts, Note, Resource, SnapshotRequest};
 
@@ -171,14 +172,15 @@ async fn restore_locked(
 
 /// Waits until no component relies on state from before the restore, or until the timeout.
 async fn wait_while_state_is_stale(cluster: &Cluster, fleet: &mut Fleet) {
-    let begun = Instant::now();
-    while begun.elapsed() < STALE_STATE_TIMEOUT {
+    let retry = Retry::new(STALE_STATE_TIMEOUT, POLL_INTERVAL);
+    loop {
         let facts = facts::facts(cluster, fleet, FACTS_LIMIT, |_| vec![]).await.facts;
         let view = ClusterFacts { cluster, facts: &facts, recover_with: None };
-        if components::all().iter().all(|c| c.membership().has_stale_state(view) != Some(true)) {
+        if components::all().iter().all(|c| c.membership().has_stale_state(view) != Some(true))
+            || !retry.pause_async().await
+        {
             return;
         }
-        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

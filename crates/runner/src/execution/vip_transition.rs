@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use model::Cluster;
 use planner::moving::{between, first, last, previous_if_unfinished};
 use planner::select::select;
 use planner::{Plan, check};
+use retry::Retry;
 use wire::{ClusterState, Note, Probe, Progress, code};
 
 use crate::connection::call;
@@ -84,17 +85,16 @@ async fn wait_for_new_addresses(run: &Run, between: &Cluster) -> Option<Note> {
     let published = components::published(between).into_iter();
     let mut open: Vec<Probe> =
         published.filter(|p| !p.endpoint.former && moves(&p.endpoint.name)).map(|p| p.probe).collect();
-    let deadline = Instant::now() + NEW_ADDRESS_TIMEOUT;
+    let retry = Retry::new(NEW_ADDRESS_TIMEOUT, POLL_INTERVAL);
     loop {
         let answers = ask(&run.links, POLL_INTERVAL * 20, |_| Some(call::probe(open.clone()))).await;
         let reports: Vec<_> = answers.into_values().flatten().flatten().collect();
         open.retain(|probe| !reports.iter().any(|r| r.name == probe.name && r.ok));
         let still = open.first()?;
-        if Instant::now() >= deadline || run.stop.is_cancelled() {
+        if run.stop.is_cancelled() || !retry.pause_async().await {
             let seen = reports.into_iter().find(|r| r.name == still.name).and_then(|r| r.note);
             return Some(seen.unwrap_or_else(|| Note::new(code::RUN_STOPPED)));
         }
-        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 

@@ -2,10 +2,11 @@
 //! DCE-14).
 
 use std::collections::BTreeMap;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use components::registry::{SOURCES, fetch_by_name_probe, fetch_probe, integrity_probe, remarks, service};
 use model::{Cluster, Host, HostName};
+use retry::Retry;
 use serde::Serialize;
 use wire::registry::{ANSWERED_BY, Generation, ON_STANDBY};
 use wire::{Note, ProbeReport};
@@ -137,12 +138,11 @@ pub(super) async fn survey_until(
     done: impl Fn(&Survey) -> bool,
 ) -> Result<Survey, Note> {
     let ttl_s = cluster.bootstrap.as_ref().and_then(|pair| pair.dns.as_ref()).map_or(0, |dns| dns.ttl_s);
-    let (begun, limit) = (Instant::now(), SETTLE_TIMEOUT + Duration::from_secs(ttl_s.into()));
+    let retry = Retry::new(SETTLE_TIMEOUT + Duration::from_secs(ttl_s.into()), Duration::from_millis(200));
     loop {
         let seen = survey(cluster, fleet).await?;
-        if (done(&seen) && seen.served == seen.tried) || begun.elapsed() > limit {
+        if (done(&seen) && seen.served == seen.tried) || !retry.pause_async().await {
             return Ok(seen);
         }
-        tokio::time::sleep(Duration::from_millis(200)).await;
     }
 }
