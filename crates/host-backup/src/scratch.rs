@@ -103,10 +103,7 @@ pub(super) fn require_reserve() -> Result<(), Error> {
 
 /// A quarter of what the host has free, within the scratch server's limit.
 fn buffer_pool_mib() -> u64 {
-    let text = fs::read_to_string("/proc/meminfo").unwrap_or_default();
-    let line = text.lines().find_map(|l| l.strip_prefix("MemAvailable:"));
-    let free_kib: u64 = line.and_then(|l| l.split_whitespace().next()?.parse().ok()).unwrap_or_default();
-    (free_kib / 1024 / 4).clamp(128, 1024)
+    (host_system::kernel::available_memory_mib() / 4).clamp(128, 1024)
 }
 
 /// Settings of the live server without which its data or its logs cannot be read.

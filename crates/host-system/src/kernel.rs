@@ -35,11 +35,19 @@ fn unmet_requirement(
 }
 
 pub fn memory_mib() -> u64 {
+    meminfo_mib("MemTotal:")
+}
+
+pub fn available_memory_mib() -> u64 {
+    meminfo_mib("MemAvailable:")
+}
+
+fn meminfo_mib(field: &str) -> u64 {
     // The `procfs` crate requires many other fields, which the emulated file of a container may lack.
     fs::read_to_string("/proc/meminfo")
         .unwrap_or_default()
         .lines()
-        .find_map(|l| l.strip_prefix("MemTotal:")?.trim().strip_suffix(" kB")?.trim().parse::<u64>().ok())
+        .find_map(|l| l.strip_prefix(field)?.trim().strip_suffix(" kB")?.trim().parse::<u64>().ok())
         .map_or(0, |kib| kib / 1024)
 }
 

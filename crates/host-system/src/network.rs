@@ -172,9 +172,8 @@ pub fn shut_down(processes: impl IntoIterator<Item = u32>, matches: impl Fn(&Soc
 /// VRRP router identifiers heard, by multicast or addressed to this host. The group is joined on the interface with
 /// the address `at`, or else on that of the default route.
 pub fn vrids(at: Option<IpAddr>) -> Option<Vec<u8>> {
-    use rustix::net::{AddressFamily, Protocol, SocketType, ipproto, recv, socket, sockopt};
+    use rustix::net::{AddressFamily, Protocol, SocketType, recv, socket, sockopt};
     const VRRP: u32 = 112;
-    let _ = ipproto::ICMP;
     let protocol = Protocol::from_raw(std::num::NonZeroU32::new(VRRP)?);
     let raw = socket(AddressFamily::INET, SocketType::RAW, Some(protocol)).ok()?;
     let group = Ipv4Addr::new(224, 0, 0, 18);

@@ -59,7 +59,7 @@ impl Status {
     /// Reads the `status` file in the directory of a process or thread.
     // The `procfs` crate fails if any of some fifty other fields is missing or unusual, which would hide a hung process.
     pub fn read(directory: impl AsRef<Path>) -> Option<Self> {
-        let status = fs::read_to_string(directory.as_ref().join("status")).ok()?;
+        let status = String::from_utf8_lossy(&fs::read(directory.as_ref().join("status")).ok()?).into_owned();
         let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).map(str::trim);
         Some(Self {
             parent: field("PPid:")?.parse().ok()?,
@@ -109,9 +109,9 @@ pub fn processes(unit: &str) -> Result<Vec<Process>, Error> {
 }
 
 pub fn pids() -> Result<impl Iterator<Item = u32>, Error> {
-    let all = process::all_processes().map_err(io::Error::other).map_err(Error::file("cannot list", "/proc"))?;
-    // A process that exits during the listing is an error item.
-    Ok(all.flatten().map(|process| process.pid.cast_unsigned()))
+    // The `procfs` crate opens each process's directory, and hides those that it cannot open.
+    let entries = fs::read_dir("/proc").map_err(Error::file("cannot list", "/proc"))?.flatten();
+    Ok(entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok()))
 }
 
 pub fn cgroups(pid: u32) -> String {

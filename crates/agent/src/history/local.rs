@@ -55,12 +55,9 @@ pub struct Boot {
 
 impl Boot {
     pub fn read() -> Self {
-        /// `starttime`, counted from the field after the command's name; in hundredths of a second.
-        const FIELD: usize = 19;
         let kernel = fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default();
-        let init = fs::read_to_string("/proc/1/stat").unwrap_or_default();
-        let started = init.rsplit(')').next().and_then(|fields| fields.split_whitespace().nth(FIELD)?.parse().ok());
-        let at_ms = started.map_or(0, |hundredths: i64| hundredths * 10);
+        // The start time is in hundredths of a second.
+        let at_ms = host_system::procfs::Process::read(1).map_or(0, |init| init.start_time.cast_signed() * 10);
         Self { id: format!("{}+{at_ms}", kernel.trim()), at_ms }
     }
 }

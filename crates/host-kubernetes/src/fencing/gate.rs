@@ -71,11 +71,8 @@ pub(super) fn is_mount_of(id: &str, mount: &Mount) -> bool {
 
 /// The mounts of all processes. The kernel is queried, because a pod that was force-deleted can still be running.
 pub(super) fn all_mounts() -> Result<Vec<Mount>, Error> {
-    let names =
-        fs::read_dir("/proc").map_err(Error::file("cannot read", "/proc"))?.flatten().map(|entry| entry.file_name());
-    let processes = names.filter_map(|name| name.into_string().ok()).filter(|name| name.parse::<u32>().is_ok());
     let of_volume = |mount: &Mount| mount.root.to_string_lossy().contains(VOLUMES) || mount.source.contains(VOLUMES);
-    Ok(processes.flat_map(|process| mounts::of(&process)).filter(of_volume).collect())
+    Ok(host_system::procfs::pids()?.flat_map(|pid| mounts::of(&pid.to_string())).filter(of_volume).collect())
 }
 
 #[cfg(test)]
