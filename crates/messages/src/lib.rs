@@ -508,8 +508,15 @@ mod tests {
     #[test]
     fn every_reason_has_a_text() {
         let node = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../failover/src/node");
-        let before =
-            ["fence(\"", "lose(\"", "return Some(\"", "  Some(\"", "stand_down(now, \"", "waits = \"", "waits: \""];
+        let before = [
+            "fence(\"",
+            "lose_lease(\"",
+            "return Some(\"",
+            "  Some(\"",
+            "stand_down(now, \"",
+            "waits = \"",
+            "waits: \"",
+        ];
         let catalogues = ["en", "zh-CN"].map(|l| std::fs::read_to_string(format!("locales/{l}/codes.ftl")).unwrap());
         let mut known = 0;
         for file in std::fs::read_dir(node).unwrap().flatten() {
