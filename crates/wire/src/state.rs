@@ -159,12 +159,44 @@ pub struct Outside {
     /// A removed host had the intermediate's key, or the key of a certificate that it issued.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub exposed: bool,
-    /// Such a host was lost during a rotation that keeps these CAs, so the following rotation retires them.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub lost: bool,
-    /// These CAs are retired by the CA rotation in progress, or else by the next one.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub ends: bool,
+    #[serde(flatten)]
+    pub retirement: Retirement,
+}
+
+/// When the CAs for external clients are dropped. From then on, those clients must trust the cluster's root.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "StoredRetirement", into = "StoredRetirement")]
+pub enum Retirement {
+    NotPlanned,
+    /// In the CA rotation that is in progress, or else in the next one.
+    Due,
+    /// In the rotation after the one in progress, which had begun to keep these CAs when a host with their keys was lost.
+    Deferred,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+struct StoredRetirement {
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    lost: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    ends: bool,
+}
+
+impl From<StoredRetirement> for Retirement {
+    fn from(stored: StoredRetirement) -> Self {
+        match stored {
+            StoredRetirement { ends: true, .. } => Self::Due,
+            StoredRetirement { lost: true, .. } => Self::Deferred,
+            _ => Self::NotPlanned,
+        }
+    }
+}
+
+impl From<Retirement> for StoredRetirement {
+    fn from(retirement: Retirement) -> Self {
+        Self { lost: retirement == Retirement::Deferred, ends: retirement == Retirement::Due }
+    }
 }
 
 /// The secrets for backups. Only the control hosts and the operators have the decryption key.
@@ -251,4 +283,25 @@ pub enum Outcome {
     Failed(String),
     /// A later run completed without needing the step.
     Superseded,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_retirement_of_the_external_ca_keeps_its_stored_flags() {
+        let stored = |flags: &str| {
+            format!(r#"{{"root":"r","intermediate":{{"certificate":"c","key":"k"}},"accepted":"r"{flags}}}"#)
+        };
+        for (read, retirement, written) in [
+            ("", Retirement::NotPlanned, ""),
+            (r#","exposed":true,"lost":true"#, Retirement::Deferred, r#","exposed":true,"lost":true"#),
+            (r#","ends":true"#, Retirement::Due, r#","ends":true"#),
+            (r#","lost":true,"ends":true"#, Retirement::Due, r#","ends":true"#),
+        ] {
+            let ca: Outside = serde_json::from_str(&stored(read)).unwrap();
+            assert_eq!((ca.retirement, serde_json::to_string(&ca).unwrap()), (retirement, stored(written)));
+        }
+    }
 }

@@ -9,6 +9,7 @@ use runner::credentials::keyring::{self, ROOT_CERTIFICATE};
 use runner::credentials::rotation::{Phase, Renew};
 use wire::Note;
 use wire::kubernetes::{CA, ETCD_CA};
+use wire::state::Retirement;
 
 use crate::cluster_file::ClusterFile;
 use crate::failure::Failure;
@@ -66,7 +67,7 @@ impl<'a> CaRotation<'a> {
         let missing_key = external_ca::required_missing_key(&state.secrets, &file.directory).filter(|_| begins);
         let stays = match begins {
             true => due.unwrap_or(keep_outside) && missing_key.is_none(),
-            false => state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends),
+            false => state.secrets.outside.as_ref().is_some_and(|outside| outside.retirement != Retirement::Due),
         };
         Ok(Self {
             session,

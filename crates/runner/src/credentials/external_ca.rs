@@ -10,7 +10,7 @@ use components::At;
 use components::authorities::Phase;
 use model::{Cluster, HostName};
 use time::OffsetDateTime;
-use wire::state::{Authority, ClusterSecrets, Outside};
+use wire::state::{Authority, ClusterSecrets, Outside, Retirement};
 use wire::{ClusterState, Facts, Resource};
 
 use crate::Error;
@@ -19,7 +19,10 @@ use crate::state::revision::keepers;
 
 /// The CAs of the client-facing servers, if they differ from the cluster's.
 pub(crate) fn issuer(secrets: &ClusterSecrets) -> Option<&Outside> {
-    secrets.outside.as_ref().filter(|outside| !(outside.ends && Phase::of(secrets) == Phase::Replaced))
+    secrets
+        .outside
+        .as_ref()
+        .filter(|outside| !(outside.retirement == Retirement::Due && Phase::of(secrets) == Phase::Replaced))
 }
 
 /// The certificates that a client must trust to reach any server of the cluster.
@@ -35,14 +38,24 @@ pub(crate) fn decide(secrets: &mut ClusterSecrets, stays: bool) {
         let (certificate, key) = (secrets.intermediate_certificate.clone(), secrets.intermediate_key.clone());
         let (root, intermediate) = (secrets.root_certificate.clone(), Authority { certificate, key });
         let accepted = root.clone();
-        secrets.outside =
-            Some(Outside { root, intermediate, next: None, accepted, exposed: false, lost: false, ends: false });
+        secrets.outside = Some(Outside {
+            root,
+            intermediate,
+            next: None,
+            accepted,
+            exposed: false,
+            retirement: Retirement::NotPlanned,
+        });
     }
-    match (Phase::of(secrets), &mut secrets.outside) {
-        (Phase::Settled, Some(outside)) => outside.ends = !stays,
-        // The rotation's first phase is over, so it is too late to give clients another root during this rotation.
-        (_, Some(outside)) => outside.lost |= !stays,
-        (_, None) => {}
+    let phase = Phase::of(secrets);
+    if let Some(outside) = &mut secrets.outside {
+        outside.retirement = match (phase, outside.retirement) {
+            (Phase::Settled, _) if stays => Retirement::NotPlanned,
+            (Phase::Settled, _) => Retirement::Due,
+            // The rotation's first phase is over, so it is too late to give clients another root during this rotation.
+            (_, Retirement::NotPlanned) if !stays => Retirement::Deferred,
+            (_, unchanged) => unchanged,
+        };
     }
 }
 
@@ -58,7 +71,9 @@ pub(crate) fn advance(
     let first = pki::first(&outside.accepted).to_owned();
     match phase {
         Phase::Settled => {
-            let Some(root) = root(&outside.root).filter(|_| !outside.ends) else { return Ok(()) };
+            let Some(root) = root(&outside.root).filter(|_| outside.retirement != Retirement::Due) else {
+                return Ok(());
+            };
             let next = pki::new_intermediate(cluster, &root, now)?;
             outside.accepted = first + &pki::anchor(cluster, &next, now)?;
             outside.next = Some(Authority { certificate: next.certificate, key: next.key });
@@ -76,9 +91,9 @@ pub(crate) fn advance(
 
 /// Completes a CA rotation: drops the external CA if it was replaced, or schedules that if a host was lost meanwhile.
 pub(crate) fn settle(outside: &mut Option<Outside>) {
-    outside.take_if(|outside| outside.ends);
-    if let Some(outside) = outside {
-        outside.ends = std::mem::take(&mut outside.lost);
+    outside.take_if(|outside| outside.retirement == Retirement::Due);
+    if let Some(outside) = outside.as_mut().filter(|outside| outside.retirement == Retirement::Deferred) {
+        outside.retirement = Retirement::Due;
     }
 }
 
@@ -94,7 +109,7 @@ pub fn missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf
 
 /// Like [`missing_key`], but only if the key is required: the root stays, and its intermediate must be replaced.
 pub fn required_missing_key(secrets: &ClusterSecrets, directory: &Path) -> Option<PathBuf> {
-    secrets.outside.as_ref().filter(|outside| outside.exposed && !outside.ends)?;
+    secrets.outside.as_ref().filter(|outside| outside.exposed && outside.retirement != Retirement::Due)?;
     missing_key(secrets, directory)
 }
 
@@ -104,7 +119,8 @@ fn is_due(state: &ClusterState) -> bool {
 
 /// Whether the pending or running CA rotation keeps the external root. `None` if there is no such rotation.
 pub fn pending_rotation_keeps_root(state: &ClusterState) -> Option<bool> {
-    is_due(state).then(|| state.secrets.outside.as_ref().is_some_and(|outside| !outside.ends && !outside.lost))
+    is_due(state)
+        .then(|| state.secrets.outside.as_ref().is_some_and(|outside| outside.retirement == Retirement::NotPlanned))
 }
 
 /// The `hosts` that store keys with which an attacker could impersonate a client-facing server.

@@ -8,7 +8,7 @@ use model::{Cluster, HostName};
 use planner::leave::unfinished_replacements;
 use planner::preflight::applied;
 use time::OffsetDateTime;
-use wire::state::Author;
+use wire::state::{Author, Retirement};
 use wire::{ClusterState, Facts, Note};
 
 use crate::Error;
@@ -175,7 +175,12 @@ pub async fn commit(
 ) -> Result<(), Error> {
     if let Some(root) = root {
         // Save the key before any host trusts the root: without the key, the intermediate could not be renewed.
-        let outside = state.secrets.outside.as_ref().filter(|outside| !outside.ends).map(|it| it.root.as_str());
+        let outside = state
+            .secrets
+            .outside
+            .as_ref()
+            .filter(|outside| outside.retirement != Retirement::Due)
+            .map(|it| it.root.as_str());
         options.changes.record();
         tell(options, keyring::save_root(&options.directory, &root, outside, OffsetDateTime::now_utc())?);
     }
