@@ -7,7 +7,7 @@ use components::Gauge;
 use components::agent_config::Metric;
 use wire::database::pause;
 use wire::maintenance::Maintained;
-use wire::{AWAITED, ProbeReport};
+use wire::{AWAITED, ProbeReport, reading};
 
 use crate::board::{Answer, Board};
 
@@ -130,7 +130,7 @@ fn write_readings(text: &mut String, reports: &[&ProbeReport], own: &[Metric]) {
     for (component, metric, help, reading) in common.chain(own) {
         let read = |r: &&ProbeReport| {
             component.is_none_or(|c| *c == r.component).then_some(())?;
-            Some((r.component.clone(), r.readings.get(reading)?.parse::<u64>().ok()?))
+            Some((r.component.clone(), r.number::<u64>(reading)?))
         };
         // A series must be unique, and a gateway has one reading for each certificate.
         let mut lowest = BTreeMap::<String, u64>::new();
@@ -171,7 +171,7 @@ fn write_conditions(text: &mut String, reports: &[&ProbeReport]) {
 
 /// Exports the Galera cluster's UUID as a label, so that a query can detect two UUIDs in one cluster.
 fn write_galera_group(text: &mut String, reports: &[&ProbeReport]) {
-    let uuid = |report: &ProbeReport| report.readings.get("uuid").cloned();
+    let uuid = |report: &ProbeReport| report.readings.get(reading::GALERA_UUID).cloned();
     if let Some(uuid) = reports.iter().copied().find_map(uuid) {
         let metric = "quorate_galera_group";
         write_header(text, metric, "The Galera group that this member belongs to.", "gauge");
@@ -183,7 +183,7 @@ fn write_galera_group(text: &mut String, reports: &[&ProbeReport]) {
 fn write_virtual_ips(text: &mut String, reports: &[&ProbeReport]) {
     let reports = reports.iter().filter(|r| r.name.starts_with("holds-"));
     let held: BTreeMap<_, _> =
-        reports.filter_map(|r| Some((r.readings.get("address")?, r.readings.get("holds")? == "yes"))).collect();
+        reports.filter_map(|r| Some((r.readings.get(reading::ADDRESS)?, r.flag(reading::HOLDS)?))).collect();
     let metric = "quorate_vip_held";
     write_header(text, metric, "Whether this host holds the virtual IP.", "gauge");
     for (address, held) in held {

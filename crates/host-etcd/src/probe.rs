@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use components::{ETCD_CORRUPT, ETCD_FULL};
 use net::probes::{LIMIT, ProbeResult};
 use wire::facts::EtcdMember;
-use wire::{NOT_JOINED, Note};
+use wire::{NOT_JOINED, Note, reading};
 
 use super::{Access, Change, Client, Compare, EtcdError, Txn};
 
@@ -96,7 +96,7 @@ fn probe_member(address: SocketAddr, access: &Access, expected: &[String]) -> Pr
     let seen = if status.leader == status.member() { seen.reading(wire::LEADS, "etcd") } else { seen };
     seen.reading("version", &status.version)
         .reading("member", status.member())
-        .reading("leader", &status.leader)
+        .reading(reading::ETCD_LEADER, &status.leader)
         .reading("raftTerm", status.raft_term())
         .reading("raftIndex", &status.raft_index)
 }
@@ -122,7 +122,7 @@ fn compare(expected: &[String], members: &[EtcdMember]) -> ProbeResult {
     let seen = ProbeResult { note: (!same).then(note), ..ProbeResult::good() };
     let seen = if missing.is_empty() { seen } else { seen.reading(NOT_JOINED, missing.join(" ")) };
     let names: Vec<_> = members.iter().map(|m| m.name.as_str()).collect();
-    seen.reading("members", names.join(" "))
+    seen.reading(reading::ETCD_MEMBERS, names.join(" "))
 }
 
 fn note(error: &EtcdError, address: SocketAddr) -> Note {

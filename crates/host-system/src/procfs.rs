@@ -1,8 +1,8 @@
 //! Processes, read from `/proc`.
 
 use std::ffi::OsStr;
+use std::fs;
 use std::path::Path;
-use std::{fs, io};
 
 use ::procfs::FromRead;
 use ::procfs::process::{self, Io, Stat};

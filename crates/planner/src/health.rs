@@ -13,7 +13,7 @@ use wire::{BLOCKS_CLUSTER, Note, ProbeReport, code};
 use crate::finding::Finding;
 use crate::reachability::findings;
 pub use crate::reports::ClusterReports;
-use crate::reports::{holds_vip, is_probed, is_unconfirmed};
+use crate::reports::{is_probed, is_unconfirmed};
 
 /// The note code for a host in maintenance that yields a role to other hosts.
 pub(crate) const MAINTENANCE: &str = "maintenance-yields";
@@ -422,10 +422,11 @@ fn host_health(seen: ClusterReports<'_>, host: &model::Host, of_components: Vec<
 
 /// A host's active roles as its agent reports them, and the virtual IPs that it holds.
 pub fn leads(reports: &[ProbeReport]) -> BTreeSet<String> {
-    let reported =
-        reports.iter().filter_map(|r| r.readings.get(wire::LEADS)).flat_map(|all| all.split(' ')).map(str::to_owned);
-    let held =
-        reports.iter().filter(|r| holds_vip(r)).filter_map(|r| Some(format!("vip-{}", r.name.strip_prefix("holds-")?)));
+    let reported = reports.iter().flat_map(|r| r.list(wire::LEADS)).map(str::to_owned);
+    let held = reports
+        .iter()
+        .filter(|r| r.holds_vip())
+        .filter_map(|r| Some(format!("vip-{}", r.name.strip_prefix("holds-")?)));
     reported.chain(held).collect()
 }
 

@@ -10,10 +10,10 @@ use components::{
 };
 use model::{Capability, Endpoint, EndpointKind, HostName, Owner, Service};
 use wire::platform::login;
-use wire::{HOSTS_ONLY, Note, ProbeReport, code};
+use wire::{HOSTS_ONLY, Note, ProbeReport, code, reading};
 
 use crate::finding::Finding;
-use crate::reports::{ClusterReports, holds_vip, is_unconfirmed};
+use crate::reports::{ClusterReports, is_unconfirmed};
 
 /// Findings for the endpoints of these capabilities and for the relevant services. `from_operator` has the probe
 /// results of the operator's machine, if any.
@@ -257,7 +257,7 @@ fn missing_firewall_rules(seen: ClusterReports<'_>, place: &Published<'_>, holde
 /// The hosts that hold the endpoint's address now.
 fn holders(seen: ClusterReports<'_>, endpoint: &Endpoint) -> Vec<String> {
     let name = format!("holds-{}", endpoint.tag());
-    let holds = |reports: &[ProbeReport]| reports.iter().any(|r| r.name == name && holds_vip(r));
+    let holds = |reports: &[ProbeReport]| reports.iter().any(|r| r.name == name && r.holds_vip());
     match &endpoint.kind {
         EndpointKind::Host { host } => seen.reports.get(host).map(|_| host.to_string()).into_iter().collect(),
         _ => seen.reports.iter().filter(|(_, reports)| holds(reports)).map(|(host, _)| host.to_string()).collect(),
@@ -342,7 +342,7 @@ fn port_state(
     let missed: Vec<String> = missed.into_iter().map(|(host, _)| host).collect();
     let reports_blocked = |host: &String| {
         let mut reports = seen.reports.get(&HostName::from(host.as_str())).into_iter().flatten();
-        reports.any(|r| r.readings.get("shut").is_some_and(|all| all.split(' ').any(|name| name == probe)))
+        reports.any(|r| r.list(reading::BLOCKED_PROBES).any(|name| name == probe))
     };
     let blocked = holders.iter().all(reports_blocked);
     let (itself, from_operator) = (own.iter().any(|(_, ok)| *ok), answered(from_operator));

@@ -77,8 +77,7 @@ impl ClusterReports<'_> {
     /// Whether other members report that this host's copy of the data lacks writes.
     fn is_behind(&self, component: &str, host: &HostName) -> bool {
         let mut own = self.reports.get(host).into_iter().flatten();
-        let mut named =
-            self.reports.values().flatten().filter_map(|r| r.readings.get(BEHIND)).flat_map(|all| all.split(' '));
+        let mut named = self.reports.values().flatten().flat_map(|r| r.list(BEHIND));
         own.any(|r| r.component == component && r.readings.contains_key(COPY))
             && named.any(|name| name == host.as_str())
     }
@@ -128,11 +127,6 @@ pub(crate) fn impaired_according_to<'a>(
 ) -> impl Iterator<Item = &'a str> {
     let warnings = reports.iter().filter_map(|report| report.note.as_ref());
     warnings.flat_map(|note| wire::network::implicated(note, host.as_str()))
-}
-
-/// Whether the probe of a virtual IP found the address on its host.
-pub(crate) fn holds_vip(report: &ProbeReport) -> bool {
-    report.readings.get("holds").is_some_and(|holds| holds == "yes")
 }
 
 /// Whether a component, or this part of it, has probes on a host.

@@ -8,10 +8,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use components::{Capability, MOUNT, Rule};
 use model::{Cluster, HostName};
 use wire::singleton::STANDBY;
-use wire::{Note, Probe, ProbeReport};
+use wire::{Note, Probe, ProbeReport, reading};
 
 use crate::health::{CapabilityHealth, Health, State, health_from, probes};
-use crate::reports::{ClusterReports, holds_vip, impaired_according_to};
+use crate::reports::{ClusterReports, impaired_according_to};
 
 type Reports = BTreeMap<HostName, Vec<ProbeReport>>;
 
@@ -250,7 +250,7 @@ fn with_assumed_members(
 ) -> BTreeMap<HostName, Vec<ProbeReport>> {
     let mut reports = seen.reports.clone();
     let mut held: BTreeSet<String> =
-        reports.values().flatten().filter(|it| holds_vip(it)).map(|it| it.name.clone()).collect();
+        reports.values().flatten().filter(|it| it.holds_vip()).map(|it| it.name.clone()).collect();
     for host in seen.cluster.hosts.iter().filter(|host| agentless.contains(&host.name)) {
         let is_local = |probe: &Probe| probe.component != "endpoint" || probe.name.starts_with("holds-");
         let members = probes(seen.cluster, host).into_iter().filter(is_local);
@@ -258,7 +258,7 @@ fn with_assumed_members(
         // A virtual IP without a known holder may be here. The probes of its endpoint decide whether it works.
         for report in &mut assumed {
             if report.name.starts_with("holds-") && held.insert(report.name.clone()) {
-                report.readings.insert("holds".to_owned(), "yes".to_owned());
+                report.readings.insert(reading::HOLDS.to_owned(), reading::yes_or_no(true).to_owned());
             }
         }
         reports.entry(host.name.clone()).or_insert(assumed);

@@ -31,6 +31,7 @@ pub mod platform;
 pub mod probe;
 pub mod query;
 pub mod reach;
+pub mod reading;
 pub mod registry;
 pub mod relocation;
 pub mod resource;

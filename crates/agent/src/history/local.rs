@@ -3,6 +3,7 @@
 use std::fs;
 
 use history::record::Snapshot;
+use wire::reading;
 
 use crate::board::{Board, DATABASE};
 use crate::metrics::STALE_MS;
@@ -37,7 +38,7 @@ pub fn snapshot(board: &Board, stalled: bool) -> Option<Snapshot> {
                 report.readings.insert(history::FAILOVER_PAUSED.to_owned(), "yes".to_owned());
             }
             // The probe runs too seldom to time the move of a virtual IP.
-            let address = report.readings.get("address").filter(|_| report.name.starts_with("holds-"));
+            let address = report.readings.get(reading::ADDRESS).filter(|_| report.name.starts_with("holds-"));
             if let Some(address) = address.and_then(|address| address.parse().ok()) {
                 report.readings = host_system::probes::holds::address(address).readings;
             }

@@ -2,13 +2,13 @@
 
 use model::SiteCertificate;
 use wire::service::{Escape, Piece};
-use wire::{Note, ProbeReport, Resource, Touch};
+use wire::{Note, ProbeReport, Resource, Touch, reading};
 
 use super::secret_resource;
 use crate::{AlertRule, Metric};
 
 /// The reading of an expiry probe.
-pub const SECONDS_LEFT: &str = "secondsLeft";
+pub const SECONDS_LEFT: &str = reading::SECONDS_LEFT;
 /// Enough time to order another certificate.
 const WARNING_S: u64 = 14 * 86_400;
 
@@ -38,6 +38,6 @@ pub fn alert(seconds_left: &Metric) -> AlertRule {
 
 /// Adds the date to `remark` if the certificate expires soon. It is only a remark, because no run could renew it.
 pub fn expiring(report: &ProbeReport, remark: Note) -> Option<Note> {
-    let left_s: u64 = report.readings.get(SECONDS_LEFT)?.parse().ok()?;
-    (left_s < WARNING_S).then_some(remark.with("until", report.readings.get("until")?))
+    let left_s: u64 = report.number(SECONDS_LEFT)?;
+    (left_s < WARNING_S).then_some(remark.with("until", report.text(reading::EXPIRY_DATE)?))
 }

@@ -3,6 +3,7 @@
 use model::{Host, HostName};
 use wire::Note;
 use wire::facts::EtcdMember;
+use wire::reading::{ETCD_LEADER, ETCD_MEMBERS};
 
 use crate::component::Reports;
 
@@ -34,8 +35,9 @@ pub(super) fn two_clusters(one: &HostName, other: &HostName) -> Note {
 /// other.
 pub(super) fn detect_split(component: &str, reports: &Reports) -> Option<(HostName, Note)> {
     let writes = reports.iter().filter_map(|(host, reports)| {
-        let report = reports.iter().find(|r| r.component == component && r.ok && r.readings.contains_key("members"))?;
-        Some((host, report.readings.get("leader")?, report.readings.get("members")?))
+        let report =
+            reports.iter().find(|r| r.component == component && r.ok && r.readings.contains_key(ETCD_MEMBERS))?;
+        Some((host, report.readings.get(ETCD_LEADER)?, report.readings.get(ETCD_MEMBERS)?))
     });
     let writes: Vec<_> = writes.collect();
     writes.iter().find_map(|(one, leader, members)| {

@@ -107,7 +107,7 @@ impl Monitoring for Firewall {
     }
 
     fn remarks(&self, _cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-        let is_skipped = |r: &ProbeReport| r.component == ID && r.readings.get(INSPECTED).is_some_and(|it| it == "no");
+        let is_skipped = |r: &ProbeReport| r.component == ID && r.flag(INSPECTED) == Some(false);
         let skipped = reports.iter().filter(|(_, reports)| reports.iter().any(is_skipped));
         let hosts: Vec<_> = skipped.map(|(host, _)| host.as_str()).collect();
         Vec::from_iter((!hosts.is_empty()).then(|| Note::new("firewall-unchecked").with("hosts", hosts.join(", "))))

@@ -91,7 +91,7 @@ pub(super) fn probes(cluster: &Cluster, host: &Host) -> Vec<Probe> {
 
 /// Whether a gateway's report names the backend of a service's route, counted from 1, among those without a server.
 pub(crate) fn lacks_servers(report: &wire::ProbeReport, service: &Service, route: usize) -> bool {
-    let mut empty = report.readings.get(wire::EMPTY).into_iter().flat_map(|backends| backends.split(' '));
+    let mut empty = report.list(wire::EMPTY);
     empty.any(|backend| backend.strip_suffix(TLS_CHECK).unwrap_or(backend) == backend_name(service, route))
 }
 

@@ -2,7 +2,7 @@
 
 use model::{Cluster, Host, HostName};
 use wire::resource::Certificate;
-use wire::{Note, Probe, ProbeKind, ProbeReport, Resource};
+use wire::{Note, Probe, ProbeKind, ProbeReport, Resource, reading};
 
 use crate::component::*;
 use crate::shared::ids::IDENTITY as ID;
@@ -17,7 +17,7 @@ pub const DIR: &str = "/etc/quorate/pki";
 const SECONDS_LEFT: Metric = Metric {
     name: "quorate_certificate_seconds_left",
     help: "Seconds until the earliest expiry of a cluster certificate on this host.",
-    reading: "secondsLeft",
+    reading: reading::SECONDS_LEFT,
 };
 
 /// Only `apply` renews them, and a stable cluster may see none for a year.
@@ -80,8 +80,10 @@ impl Monitoring for Identity {
         let expiring = |(host, reports): (&HostName, &Vec<ProbeReport>)| {
             let readings = &reports.iter().find(|report| report.component == ID)?.readings;
             let left_s: u64 = readings.get(SECONDS_LEFT.reading)?.parse().ok()?;
-            let note = Note::new("certificate-expiring").with("host", host).with("path", readings.get("path")?);
-            (1..EXPIRY_WARNING_S).contains(&left_s).then_some((left_s, note.with("until", readings.get("until")?)))
+            let note = Note::new("certificate-expiring").with("host", host).with("path", readings.get(reading::PATH)?);
+            (1..EXPIRY_WARNING_S)
+                .contains(&left_s)
+                .then_some((left_s, note.with("until", readings.get(reading::EXPIRY_DATE)?)))
         };
         reports.iter().filter_map(expiring).min().map(|(_, note)| note).into_iter().collect()
     }

@@ -9,7 +9,7 @@ use wire::kubernetes::{
     KUBELET, PAUSE, PKI, SIGNING, Work, minor, secret,
 };
 use wire::maintenance::Drain;
-use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code};
+use wire::{FactQuery, Note, Probe, ProbeKind, Resource, code, reading};
 
 use super::authorities::{self, replace};
 use super::nodes::{contains_host, pki_file, reachable_nodes, work_resource};
@@ -72,7 +72,7 @@ const DESCRIPTOR: Descriptor = Descriptor {
         Metric {
             name: SECONDS_LEFT,
             help: "Seconds until the API server certificate expires.",
-            reading: "secondsLeft",
+            reading: reading::SECONDS_LEFT,
         },
         Metric { name: SIZE, help: "Size of the Kubernetes etcd database in bytes.", reading: ETCD_SIZE },
         Metric { name: QUOTA, help: "Kubernetes etcd storage quota in bytes.", reading: ETCD_QUOTA },

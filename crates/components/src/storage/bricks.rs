@@ -9,7 +9,7 @@ use wire::storage::{
     BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CERTIFICATE, CLIENT, DATA, DIVERGENT, HEAL_UNIT, JOIN, LOST_LOCKS, PORT,
     ROLLED_BACK, SAVED, UNCHECKED, VOLUME, alone,
 };
-use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect};
+use wire::{BEHIND, FactQuery, Fault, Note, Probe, ProbeKind, ProbeReport, Resource, Touch, UnitEffect, reading};
 
 use super::membership;
 use super::volume::{self, Client};
@@ -24,7 +24,7 @@ const METRICS: &[Metric] = &[
     Metric {
         name: "quorate_storage_unhealed_files",
         help: "Number of files with a pending heal from this brick to another brick.",
-        reading: "unhealed",
+        reading: reading::UNHEALED,
     },
     Metric {
         name: "quorate_storage_split_brain_files",
@@ -211,14 +211,13 @@ impl Monitoring for Bricks {
             // A failed brick reports its own fault.
             own.iter().any(|r| r.component == ID).then_some(())?;
             own.iter().filter(|r| r.component == ID).all(|r| r.ok).then_some(())?;
-            let names =
-                |r: &ProbeReport| r.readings.get(BEHIND).is_some_and(|all| all.split(' ').any(|h| h == host.as_str()));
+            let names = |r: &ProbeReport| r.list(BEHIND).any(|h| h == host.as_str());
             let told_by = |component: &'static str| {
                 let all = reports.iter().flat_map(|(other, reports)| reports.iter().map(move |r| (other, r)));
                 all.filter(move |(_, r)| r.component == component && names(r))
             };
             let cut_off: Vec<_> = told_by(MOUNT).map(|(other, _)| other.as_str()).collect();
-            let files = told_by(ID).filter_map(|(_, r)| r.readings.get("unhealed")?.parse::<u64>().ok()).max();
+            let files = told_by(ID).filter_map(|(_, r)| r.number::<u64>(reading::UNHEALED)).max();
             let note = match files {
                 _ if is_listed(reports, ROLLED_BACK, host) => Note::new("brick-stale-serving"),
                 _ if !cut_off.is_empty() => {

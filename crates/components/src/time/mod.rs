@@ -222,7 +222,7 @@ impl Monitoring for Time {
     }
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
-        let best = reports.values().flatten().filter_map(|r| r.readings.get(STRATUM)?.parse::<u8>().ok()).min();
+        let best = reports.values().flatten().filter_map(|r| r.number::<u8>(STRATUM)).min();
         let alone = !servers(cluster).is_empty() && best.is_some_and(|stratum| stratum >= ORPHAN_STRATUM);
         alone.then(|| Note::new("time-alone").with("servers", servers(cluster).join(", "))).into_iter().collect()
     }

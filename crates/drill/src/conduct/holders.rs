@@ -135,7 +135,7 @@ async fn sample(
     let mut holders = Holding::new();
     for (host, answer) in answers {
         let Ok(reports) = answer else { continue };
-        for report in reports.iter().filter(|r| r.readings.get("holds").is_some_and(|h| h == "yes")) {
+        for report in reports.iter().filter(|r| r.holds_vip()) {
             let address = probes.get(&host).into_iter().flatten().find(|p| p.name == report.name);
             if let Some(ProbeKind::Holds { address }) = address.map(|p| &p.kind) {
                 holders.entry(*address).or_default().insert(host.clone());

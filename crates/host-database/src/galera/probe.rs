@@ -2,7 +2,7 @@
 
 use host_system::probes::unit;
 use net::probes::{LIMIT, ProbeResult};
-use wire::{BLOCKS_CLUSTER, Note};
+use wire::{BLOCKS_CLUSTER, Note, reading};
 
 use super::backoff::starting_note;
 use super::preserve::{self, ONLY_COPY};
@@ -47,9 +47,9 @@ impl Status {
             ("clusterSize", "wsrep_cluster_size"),
             ("clusterStatus", "wsrep_cluster_status"),
             ("stateComment", "wsrep_local_state_comment"),
-            ("uuid", "wsrep_cluster_state_uuid"),
-            ("confId", "wsrep_cluster_conf_id"),
-            ("incoming", "wsrep_incoming_addresses"),
+            (reading::GALERA_UUID, "wsrep_cluster_state_uuid"),
+            (reading::GALERA_VIEW, "wsrep_cluster_conf_id"),
+            (reading::GALERA_ADDRESSES, "wsrep_incoming_addresses"),
             ("flowControlPaused", "wsrep_flow_control_paused"),
             ("receiveQueue", "wsrep_local_recv_queue"),
             ("localState", "wsrep_local_state"),
@@ -96,8 +96,10 @@ pub fn member(members: usize) -> ProbeResult {
             }
             // Only readings: the member is healthy even before the table exists.
             if let Ok(Some(row)) = writer::read(&mut session) {
-                seen =
-                    seen.reading("writer", row.host).reading("writerEpoch", row.epoch).reading("writerBeat", row.beat);
+                seen = seen
+                    .reading("writer", row.host)
+                    .reading("writerEpoch", row.epoch)
+                    .reading(reading::WRITER_HEARTBEAT, row.beat);
             }
             seen
         }

@@ -6,7 +6,7 @@ use std::path::Path;
 use components::EXTERNAL_CA_FILE;
 use net::probes::{LIMIT, ProbeResult};
 use secret::Secret;
-use wire::{ExternalServer, Note};
+use wire::{ExternalServer, Note, reading};
 
 use super::{external, first, takes_writes};
 
@@ -34,7 +34,7 @@ pub fn writable(server: &ExternalServer, password_file: &Path) -> ProbeResult {
     };
     match first::<(String, String)>(&mut connection, "SELECT @@version, @@GLOBAL.read_only") {
         Ok(Some((version, read_only))) if takes_writes(&read_only) => {
-            ProbeResult::good().reading("version", version).reading("encrypted", if encrypted { "yes" } else { "no" })
+            ProbeResult::good().reading("version", version).reading(reading::ENCRYPTED, reading::yes_or_no(encrypted))
         }
         Ok(Some(_)) => ProbeResult::bad(note("external-read-only")),
         Ok(None) => ProbeResult::bad(note("external-refuses").with("error", "no answer")),

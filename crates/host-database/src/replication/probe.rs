@@ -4,7 +4,7 @@ use host_system::transfer;
 use net::probes::ProbeResult;
 use wire::database::replication::{MemberState, Status};
 use wire::transfer::Kind;
-use wire::{Note, RELIEVABLE, TAKEOVER_REQUIRES};
+use wire::{Note, RELIEVABLE, TAKEOVER_REQUIRES, reading};
 
 use crate::agent;
 
@@ -56,7 +56,7 @@ fn evaluate(status: &Status) -> ProbeResult {
     let synchronous = record.is_some_and(|r| r.sync.contains(&status.host));
     let blocks_writes = status.blocked.is_some() || (status.writes_stalled && !status.asynchronous);
     for (name, value) in [
-        ("role", Some(role.to_owned())),
+        (reading::ROLE, Some(role.to_owned())),
         ("leader", status.leader.clone()),
         ("epoch", record.map(|r| r.epoch.to_string())),
         ("synchronous", Some(if synchronous { "yes" } else { "no" }.to_owned())),

@@ -16,7 +16,7 @@ use net::probes::ProbeResult;
 use wire::storage::{
     BRICK_DIR, BRICK_UNIT, BRICK_WATCH_UNIT, CLIENT, DATA, DIVERGENT, HEAL_UNIT, ROLLED_BACK, SAVED, UNCHECKED, VOLUME,
 };
-use wire::{BEHIND, COPY, Note};
+use wire::{BEHIND, COPY, Note, reading};
 
 use super::pending_heals::{FACTS_FILE, HealingFacts, observe, recent_facts};
 use super::scrub::summary::Summary;
@@ -168,7 +168,7 @@ pub fn probe() -> ProbeResult {
     result
         .reading(COPY, "yes")
         .reading(BEHIND, behind)
-        .reading("unhealed", seen.unhealed)
+        .reading(reading::UNHEALED, seen.unhealed)
         .reading("splitBrain", split)
         .reading(ROLLED_BACK, rolled_back.join(" "))
         .reading("staleBricks", rolled_back.len())

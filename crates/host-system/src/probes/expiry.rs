@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use net::probes::ProbeResult;
 use time::OffsetDateTime;
-use wire::Note;
+use wire::{Note, reading};
 
 pub fn probe_certificate(certificate: &Path) -> ProbeResult {
     report(vec![certificate.to_owned()], OffsetDateTime::now_utc())
@@ -40,7 +40,7 @@ fn report(chains: Vec<PathBuf>, now: OffsetDateTime) -> ProbeResult {
     let Some((until, path)) = chains.into_iter().filter_map(expiry).min() else { return ProbeResult::good() };
     let expired = Note::new("certificate-expired").with("path", path.display()).with("until", until.date());
     ProbeResult { note: (until <= now).then_some(expired), ..ProbeResult::good() }
-        .reading("secondsLeft", (until - now).whole_seconds().max(0))
-        .reading("until", until.date())
-        .reading("path", path.display())
+        .reading(reading::SECONDS_LEFT, (until - now).whole_seconds().max(0))
+        .reading(reading::EXPIRY_DATE, until.date())
+        .reading(reading::PATH, path.display())
 }

@@ -4,13 +4,13 @@ use std::net::IpAddr;
 use std::path::Path;
 
 use net::probes::ProbeResult;
-use wire::Note;
+use wire::{Note, reading};
 
 use crate::addresses::interface_of;
 
 /// False if the kernel cannot be queried.
 pub fn holds(held: IpAddr) -> bool {
-    address(held).readings.get("holds").is_some_and(|holds| holds == "yes")
+    address(held).readings.get(reading::HOLDS).is_some_and(|holds| holds == reading::yes_or_no(true))
 }
 
 /// Always passes. The caller that probes all hosts counts how many hold the address.
@@ -23,8 +23,8 @@ pub fn address(address: IpAddr) -> ProbeResult {
                 let v6 = found.as_sockaddr_in6().map(|a| IpAddr::V6(a.ip()));
                 v4.or(v6) == Some(address)
             });
-            let seen = ProbeResult::good().reading("holds", if here.is_some() { "yes" } else { "no" });
-            let seen = seen.reading("address", address);
+            let seen = ProbeResult::good().reading(reading::HOLDS, reading::yes_or_no(here.is_some()));
+            let seen = seen.reading(reading::ADDRESS, address);
             match here {
                 Some(interface) => seen.reading("interface", interface.interface_name),
                 None => seen,

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use net::probes::{LIMIT, ProbeResult, http};
-use wire::Note;
 use wire::reach::{Handicap, ReachReport};
+use wire::{Note, reading};
 
 /// Passes unless the agent reports that this host yields one of the elections. An agent that does not know or does not
 /// reply is no evidence of an unreachable port, and has its own probe.
@@ -35,6 +35,7 @@ pub(super) fn probe(
     });
     let seen =
         elections.iter().find_map(left).map_or(ProbeResult { note: stalls, ..ProbeResult::good() }, ProbeResult::bad);
-    let readings = [("shut", shut), (wire::LEADS, leads)].into_iter().filter(|(_, names)| !names.is_empty());
+    let readings =
+        [(reading::BLOCKED_PROBES, shut), (wire::LEADS, leads)].into_iter().filter(|(_, names)| !names.is_empty());
     readings.fold(seen, |seen, (reading, names)| seen.reading(reading, names.join(" ")))
 }

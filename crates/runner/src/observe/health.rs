@@ -12,7 +12,7 @@ use planner::slow::SlowHosts;
 use wire::engines::{Condition, Image, ImageSet};
 use wire::maintenance::{Maintained, Maintenance};
 use wire::state::ClusterSecrets;
-use wire::{ClusterState, Note, Probe, ProbeReport, Progress, code};
+use wire::{ClusterState, Note, Probe, ProbeReport, Progress, code, reading};
 
 use crate::Error;
 use crate::connection::call;
@@ -166,7 +166,7 @@ pub async fn status_with_reports(
 /// The virtual IP reports of the hosts that are not in the previous file. They may already hold an address.
 fn new_holders(before: &Cluster, answers: &Probed) -> Probed {
     let holds = |(host, answer): (&HostName, &Result<Vec<ProbeReport>, Note>)| {
-        let held = answer.as_ref().ok()?.iter().filter(|report| report.readings.contains_key("holds"));
+        let held = answer.as_ref().ok()?.iter().filter(|report| report.readings.contains_key(reading::HOLDS));
         Some((host.clone(), Ok(held.cloned().collect())))
     };
     answers.iter().filter(|(host, _)| before.host(host).is_none()).filter_map(holds).collect()

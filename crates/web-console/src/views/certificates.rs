@@ -3,7 +3,7 @@
 use messages::Texts;
 use model::HostName;
 use survival::alerts::{ReadingAlert, reading_alerts};
-use wire::ProbeReport;
+use wire::{ProbeReport, reading};
 
 use crate::api::{CertificateView, Named, Tone};
 use crate::source::Observation;
@@ -11,7 +11,7 @@ use crate::source::Observation;
 pub(super) fn view(observation: &Observation, texts: &Texts) -> Vec<CertificateView> {
     let alerts = reading_alerts(&observation.cluster);
     let certificate = |host: &HostName, report: &ProbeReport| {
-        let left_s: i64 = report.readings.get("secondsLeft")?.parse().ok()?;
+        let left_s: i64 = report.number(reading::SECONDS_LEFT)?;
         let (expires_ms, tone) = if left_s > 0 {
             let is_soon = alert_threshold_s(&alerts, &report.component).is_some_and(|limit_s| left_s < limit_s);
             let expires_ms = observation.at_ms.saturating_add(left_s.saturating_mul(1000));
@@ -47,6 +47,6 @@ fn alert_threshold_s(alerts: &[ReadingAlert], component: &str) -> Option<i64> {
 
 /// The probe of an expired certificate reports only the date.
 fn expiry_day_ms(report: &ProbeReport) -> Option<i64> {
-    let day = report.readings.get("until")?.replace('-', "");
+    let day = report.text(reading::EXPIRY_DATE)?.replace('-', "");
     backup::parse_timestamp(&format!("{day}T000000Z"))?.checked_mul(1000)
 }

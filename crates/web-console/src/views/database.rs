@@ -26,7 +26,7 @@ pub(super) fn view(observation: &Observation, states: &[ComponentStatus], texts:
         own.find_map(|report| report.readings.get(name)).map(String::as_str)
     };
     let writes = |host: &HostName| health.hosts.iter().any(|it| it.host == *host && it.leads.contains(history::WRITER));
-    let role = |host: &HostName| match (configured, reading(host, "role")) {
+    let role = |host: &HostName| match (configured, reading(host, wire::reading::ROLE)) {
         (DatabaseMode::Replication(_), Some(PRIMARY)) => PRIMARY,
         (DatabaseMode::Replication(_), Some("replica")) => "replica",
         (DatabaseMode::Galera(_), _) if writes(host) => PRIMARY,

@@ -6,7 +6,7 @@ pub mod version;
 
 use model::{Cluster, DatabaseTls, Host, Role};
 use wire::query::{self, Query};
-use wire::{ExternalError, ExternalFacts, Note, Probe, ProbeKind, Resource};
+use wire::{ExternalError, ExternalFacts, Note, Probe, ProbeKind, Resource, reading};
 
 use super::mode;
 use crate::component::*;
@@ -81,7 +81,7 @@ impl Monitoring for External {
 
     fn remarks(&self, cluster: &Cluster, reports: &Reports) -> Vec<Note> {
         let mut own = reports.values().flatten().filter(|report| report.component == ID);
-        let plain = own.any(|report| report.readings.get("encrypted").is_some_and(|value| value == "no"));
+        let plain = own.any(|report| report.flag(reading::ENCRYPTED) == Some(false));
         let server = mode::external(cluster).filter(|server| plain && server.tls.is_none());
         server
             .map(|server| Note::new("preflight-external-plain").with("database", server.place()))

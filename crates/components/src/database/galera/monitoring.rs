@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 
 use model::{Host, HostName};
-use wire::{Note, ProbeReport};
+use wire::{Note, ProbeReport, reading};
 
 use crate::component::AlertRule;
 use crate::shared::{capacity, ids};
@@ -34,7 +34,7 @@ pub fn compare(members: &[&Host], reports: &BTreeMap<HostName, Vec<ProbeReport>>
 /// Servers at addresses that are not members'. While a member is missing, the cluster size does not reveal them.
 fn foreign_members(members: &[&Host], seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let Some((host, report)) = seen.first() else { return vec![] };
-    let all = report.readings.get("incoming").into_iter().flat_map(|all| all.split(','));
+    let all = report.text(reading::GALERA_ADDRESSES).into_iter().flat_map(|all| all.split(','));
     let addresses = all.filter_map(|one| Some(one.parse::<SocketAddr>().ok()?.ip()));
     let strange = addresses.filter(|address| members.iter().all(|member| member.address != *address));
     strange
@@ -53,8 +53,8 @@ type Reports<'a> = [(&'a HostName, &'a ProbeReport)];
 fn check_single_group(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let mut groups: BTreeMap<(&str, &str), Vec<&HostName>> = BTreeMap::new();
     for (host, report) in seen {
-        let reading = |name: &str| report.readings.get(name).map_or("", String::as_str);
-        groups.entry((reading("uuid"), reading("confId"))).or_default().push(host);
+        let text = |name: &str| report.text(name).unwrap_or_default();
+        groups.entry((text(reading::GALERA_UUID), text(reading::GALERA_VIEW))).or_default().push(host);
     }
     let Some(largest) = groups.values().max_by_key(|hosts| hosts.len()).cloned() else { return vec![] };
     let uuids = groups.keys().map(|(uuid, _)| uuid).collect::<std::collections::BTreeSet<_>>().len();
@@ -67,7 +67,7 @@ fn check_single_group(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
 
 fn check_heartbeats(seen: &Reports<'_>) -> Vec<(HostName, Note)> {
     let beats: Vec<(&HostName, u64)> =
-        seen.iter().filter_map(|(h, r)| Some((*h, r.readings.get("writerBeat")?.parse().ok()?))).collect();
+        seen.iter().filter_map(|(h, r)| Some((*h, r.number(reading::WRITER_HEARTBEAT)?))).collect();
     let newest = beats.iter().map(|(_, beat)| *beat).max().unwrap_or(0);
     beats
         .into_iter()

@@ -1,7 +1,7 @@
 //! Cross-member checks and alert rules, which detect a failing replicated database while every member still answers.
 
 use model::{Host, HostName};
-use wire::Note;
+use wire::{Note, reading};
 
 use crate::component::{AlertRule, Reports};
 use crate::shared::{capacity, ids};
@@ -14,7 +14,7 @@ pub(super) const MEMBER: &str = "member";
 pub(super) fn compare(members: &[&Host], reports: &Reports) -> Vec<(HostName, Note)> {
     let primary = |host: &HostName| {
         let of = reports.get(host)?.iter().find(|r| r.component == ids::REPLICATION && r.name == MEMBER)?;
-        (of.readings.get("role").map(String::as_str) == Some("primary")).then(|| host.clone())
+        (of.text(reading::ROLE) == Some("primary")).then(|| host.clone())
     };
     let primaries: Vec<HostName> = members.iter().filter_map(|h| primary(&h.name)).collect();
     if primaries.len() < 2 {
